@@ -39,7 +39,7 @@ module.exports = {
       name: 'threads-meet-only-in-rings-and-messages',
       severity: 'error',
       from: { path: folder('shard') },
-      to: { path: folder('acceptor|cli|config|log') },
+      to: { path: folder('acceptor|cli|config|logger') },
     },
     {
       name: 'threads-meet-only-in-rings-and-messages-2',
@@ -51,7 +51,7 @@ module.exports = {
       name: 'http-is-a-client-of-the-acceptor',
       severity: 'error',
       from: { path: folder('http') },
-      to: { path: `${folder('shard|cli|embed|ring|wasm|load')}|^dist/(server|supervisor|main|index)` },
+      to: { path: `${folder('shard|cli|embed|ring|wasm|load')}|^dist/(server|main|index)` },
     },
     {
       name: 'nobody-waits-for-http',
@@ -63,13 +63,13 @@ module.exports = {
     {
       name: 'parts-of-the-main-thread-know-no-other',
       severity: 'error',
-      from: { path: '^dist/server-parts' },
+      from: { path: '^dist/server/wiring' },
       to: { path: folder('shard|consensus|http|cli|embed') },
     },
     {
       name: 'leaves-know-nobody',
       severity: 'error',
-      from: { path: folder('config|log|ring|wasm') },
+      from: { path: folder('config|logger|ring|wasm') },
       to: { path: `${folder('acceptor|shard|cli|embed|http')}|^dist/(server|main|index)` },
     },
     {
@@ -83,7 +83,7 @@ module.exports = {
       comment: 'it works against any server, and would hide our bugs if it shared our code',
       severity: 'error',
       from: { path: folder('load') },
-      to: { path: `${folder('acceptor|commands|engine|message|ring|shard|wasm')}|^dist/(server|supervisor)` },
+      to: { path: `${folder('acceptor|commands|engine|message|ring|shard|wasm')}|^dist/(server)` },
     },
     {
       name: 'no-server-knows-the-load-generator',
@@ -107,7 +107,7 @@ module.exports = {
       name: 'consensus-meets-other-threads-only-in-rings-and-messages',
       severity: 'error',
       from: { path: folder('consensus') },
-      to: { path: `${folder('acceptor|shard|http|cli|embed|load')}|^dist/(server|supervisor|main|index)` },
+      to: { path: `${folder('acceptor|shard|http|cli|embed|load')}|^dist/(server|main|index)` },
     },
     {
       name: 'consensus-meets-other-threads-only-in-rings-and-messages-2',

@@ -21,7 +21,7 @@ export interface Join {
   /** Without the new node, beside a process that does nothing but take as much CPU time as that one did: `share` of a processor. */
   readonly beside: Latencies;
   readonly share: number;
-  readonly imageMib: number;
+  readonly snapshotMib: number;
   readonly seconds: number;
 }
 
@@ -70,7 +70,7 @@ export async function measureJoin(data: Data, seconds: number): Promise<Join> {
     const share = ((cpuSeconds(learner.server.pid) ?? Number.NaN) - cpuBefore) / joined;
     end.abort();
     const during = await loading;
-    const imageMib = (await figureOf(learner, 'raft', 'raft_snapshot_bytes')) / 1024 ** 2;
+    const snapshotMib = (await figureOf(learner, 'raft', 'raft_snapshot_bytes')) / 1024 ** 2;
     await learner.stop();
     learner = undefined;
     // One that is due now would be felt, too.
@@ -78,7 +78,7 @@ export async function measureJoin(data: Data, seconds: number): Promise<Join> {
     const endBurning = burn(share);
     const beside = await load(seconds);
     await endBurning();
-    return { rate, before, during, beside, share, imageMib, seconds: joined };
+    return { rate, before, during, beside, share, snapshotMib, seconds: joined };
   } finally {
     await learner?.stop();
     await leader.stop();

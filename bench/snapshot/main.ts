@@ -41,13 +41,13 @@ async function addExtra(figures: Figures, name: Name, data: Data): Promise<void>
   add('save', 'the save takes', 's', saveSeconds);
 }
 
-function joinTable({ before, during, beside, share, rate, imageMib, seconds }: Join): HeadedTable {
+function joinTable({ before, during, beside, share, rate, snapshotMib, seconds }: Join): HeadedTable {
   const times = (title: string, { p50, p99, generator }: Join['before']) => [
     title,
     ...[p50, p99, generator].map((ms) => `${ms.toFixed(2)} ms`),
   ];
   return {
-    heading: `A node joins: it gets ${imageMib.toFixed(0)} MiB in ${seconds.toFixed(1)} s, while its leader takes half of its top load, ${rate.toLocaleString('en-US')} requests a second (less is better)`,
+    heading: `A node joins: it gets ${snapshotMib.toFixed(0)} MiB in ${seconds.toFixed(1)} s, while its leader takes half of its top load, ${rate.toLocaleString('en-US')} requests a second (less is better)`,
     rows: [
       ['', 'p50', 'p99', "the generator's longest stall"],
       times('before', before),

@@ -1,5 +1,5 @@
 /** What the benchmarks use of ringshard's inside: as it was built, since that is what runs. */
-export { ShardPort } from '../../dist/acceptor/shard-port.js';
+export { ShardPort } from '../../dist/acceptor/shards/shard-port.js';
 export { DiskLog, openLog } from '../../dist/consensus/log/disk-log.js';
 export { NodeDisk } from '../../dist/consensus/log/node-disk.js';
 export { CONN_AUTHENTICATED, FRAMED_ALL } from '../../dist/engine/layout/connection.js';

@@ -17,7 +17,7 @@ import {
   resolveConfig,
   textOfBytes,
 } from '../config/index.js';
-import { machineWithData } from '../kept-shards.js';
+import { machineWithData } from '../server/durability/stored-shards.js';
 import { COMMANDS } from './command-arguments.js';
 import { meantCommand, meantFlag } from './meant.js';
 import { type GivenOption, splitServeArguments } from './serve-arguments.js';

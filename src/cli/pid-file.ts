@@ -1,7 +1,7 @@
 import { unlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Config, placeToWrite, systemErrorText } from '../config/index.js';
-import type { Logger } from '../log/index.js';
+import type { Logger } from '../logger/index.js';
 
 /** The file that holds the process id while the server runs. A relative path also names one in the working directory. */
 export class PidFile {

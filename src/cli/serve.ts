@@ -2,9 +2,9 @@
 import { humanBytes } from '../base/human-bytes.js';
 import { type Config, formatMemory, LiveConfig, placeToWrite } from '../config/index.js';
 import { formatAddress } from '../consensus/peers/address.js';
-import { howKept } from '../kept-data.js';
-import { Logger } from '../log/index.js';
-import { type Address, Server } from '../server.js';
+import { Logger } from '../logger/index.js';
+import { howKept } from '../server/durability/stored-data.js';
+import { type Address, Server } from '../server/server.js';
 import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';

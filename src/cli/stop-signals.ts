@@ -3,8 +3,8 @@
  * interrupt the saving of data, unless somebody at a terminal insists.
  */
 import type { Config } from '../config/index.js';
-import type { Logger } from '../log/index.js';
-import type { Server } from '../server.js';
+import type { Logger } from '../logger/index.js';
+import type { Server } from '../server/server.js';
 import { EXIT_RUNTIME } from './fail.js';
 
 export interface StopSignalsOptions {

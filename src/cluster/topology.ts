@@ -3,7 +3,7 @@
  * consensus thread tells, without asking anybody.
  */
 import { type ClientAddress, hostPortOf, NOWHERE } from '../message/client-address.js';
-import type { ConsensusStatus, ImageProgress, PeerStatus } from '../message/consensus.js';
+import type { ConsensusStatus, PeerStatus, SnapshotProgress } from '../message/consensus.js';
 
 export interface ClusterNode {
   /** What operators call it (option `node-id`). */
@@ -28,8 +28,8 @@ export interface ClusterNode {
   /** Entries that it lacks; only the leader knows. */
   readonly lag: number;
   readonly isNominee: boolean;
-  /** It is being given an image of the data; only the leader knows. */
-  readonly image: ImageProgress | undefined;
+  /** It is being given a snapshot of the data; only the leader knows. */
+  readonly image: SnapshotProgress | undefined;
 }
 
 export interface Topology {

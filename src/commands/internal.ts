@@ -41,16 +41,16 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** A step of memcached's `lru_crawler metadump`. */
   { name: '_metadump', arity: 3 },
 
-  /** Images of all shards (engine/snapshot): begins one, whose number and room are told; ends it. */
-  { name: '_capture', arity: 3, write: true },
-  { name: '_end-image', arity: 1 },
+  /** Snapshots of all shards (engine/snapshot): begins one, whose number and room are told; ends it. */
+  { name: '_begin-snapshot', arity: 3, write: true },
+  { name: '_end-snapshot', arity: 1 },
   /** Whether a change of several keys is half made. */
   { name: '_half-made', arity: 1 },
-  /** Fills a shard with records of an image (engine/snapshot/fill.ts). */
+  /** Fills a shard with records of a snapshot (engine/snapshot/fill.ts). */
   { name: '_load', arity: -2 },
   { name: '_reserve', arity: 3 },
 
-  /** HTTP's If-Match when there is a log: key, what it must hold, what it shall hold (acceptor/compare-and-set.ts). */
+  /** HTTP's If-Match when there is a log: key, what it must hold, what it shall hold (acceptor/commands/multi-shard/compare-and-set.ts). */
   { name: '_compare-and-set', arity: -3, keys: [1, 1], write: true, place: 'acceptor' },
 
   ...MEMCACHED,

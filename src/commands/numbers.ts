@@ -12,7 +12,7 @@ _release _unpin _fail _config _active-expire _victims _evict debug|object _hot _
 mc|store mc|refused mc|delete mc|delta mc|touch mc|text mc|meta|get mc|meta|change mc|meta|store
 mc|meta|delete mc|meta|delta mc|meta|debug mc|binary|get mc|binary|gat mc|binary|store mc|binary|refused
 mc|binary|delete mc|binary|delta mc|binary|status mc|local mc|auth mc|binary|local
-_capture _end-image _load _reserve dump restore _half-made _metadump _go
+_begin-snapshot _end-snapshot _load _reserve dump restore _half-made _metadump _go
 `
   .trim()
   .split(/\s+/);

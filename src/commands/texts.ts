@@ -71,7 +71,7 @@ export const TEXTS = {
   INVALID_SECOND_DATABASE: '-ERR invalid second DB index\r\n',
   LFU_SELECTED: `-ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHED}`,
   LFU_NOT_SELECTED: `-ERR An LFU maxmemory policy is not selected, access frequency not tracked. ${SWITCHED}`,
-  IMAGE_UNFINISHED: '-ERR the shard has not finished with its last image\r\n',
+  SNAPSHOT_UNFINISHED: '-ERR the shard has not finished with its last image\r\n',
 
   // DUMP and RESTORE.
   BUSY_KEY: '-BUSYKEY Target key name already exists.\r\n',

@@ -10,22 +10,22 @@ import type { Message } from '../raft/message.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
-import { Applier } from './applier.js';
-import { Freshness } from './freshness.js';
+import { Applier } from './apply/applier.js';
+import { Origins } from './apply/origins.js';
+import type { ShardCommits } from './apply/shard-commits.js';
+import { Compaction } from './compaction/compaction.js';
+import type { SnapshotSettings } from './compaction/parts.js';
+import type { Checksum } from './compaction/receiver.js';
 import { Leadership } from './leadership.js';
 import type { Disk } from './log/disk.js';
 import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
-import { Origins } from './origins.js';
 import { Outage } from './outage.js';
-import { OwnWrites, type OwnWritesSettings } from './own-writes.js';
-import type { Pending } from './pending.js';
-import { Proposer } from './proposer.js';
-import { Reads } from './reads.js';
-import type { ShardCommits } from './shard-commits.js';
-import type { SnapshotSettings } from './snapshots/parts.js';
-import type { Checksum } from './snapshots/receiver.js';
-import { Snapshots } from './snapshots/snapshots.js';
+import { OwnWrites, type OwnWritesSettings } from './propose/own-writes.js';
+import type { Pending } from './propose/pending.js';
+import { Proposer } from './propose/proposer.js';
+import { Freshness } from './read/freshness.js';
+import { Reads } from './read/reads.js';
 import { TickClock } from './tick-clock.js';
 import type { Transport } from './transport.js';
 
@@ -57,7 +57,7 @@ export interface DriverSettings extends OwnWritesSettings {
 export interface DriverParts {
   readonly raft: RaftNode;
   readonly log: DiskLog;
-  /** Where images of the state are kept. */
+  /** Where snapshots of the state are kept. */
   readonly images: Disk;
   readonly checksum: () => Checksum;
   readonly lane: LaneMemory;
@@ -88,7 +88,7 @@ export class Driver {
   readonly #proposer: Proposer;
   readonly applier: Applier;
   readonly reads: Reads;
-  readonly snapshots: Snapshots;
+  readonly snapshots: Compaction;
   readonly #outage: Outage;
   readonly #clock: TickClock;
   /** Time of the latest entry that the clock has heard of. */
@@ -139,7 +139,7 @@ export class Driver {
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
     this.#proposer = new Proposer(settings.idleTickMs, { ...parts, applier: this.applier });
-    this.snapshots = new Snapshots(settings.snapshots, {
+    this.snapshots = new Compaction(settings.snapshots, {
       ...parts,
       disk: parts.images,
       applier: this.applier,
@@ -382,7 +382,7 @@ export class Driver {
     this.snapshots.install(snapshot);
   }
 
-  /** The shards have the data of an image. */
+  /** The shards have the data of a snapshot. */
   #restored(): void {
     this.#proposer.hasGenesis = true;
     this.#own.restored(this.origins.sequenceOf(this.#settings.id, this.#own.boot));

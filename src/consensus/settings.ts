@@ -2,7 +2,7 @@
 import type { ClientAddress } from '../message/client-address.js';
 import type { NodeTls } from '../message/consensus.js';
 import type { HashKey } from '../wasm/engine.js';
-import type { SnapshotSettings } from './snapshots/parts.js';
+import type { SnapshotSettings } from './compaction/parts.js';
 
 export interface ConsensusSettings {
   readonly id: string;
@@ -12,8 +12,8 @@ export interface ConsensusSettings {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly cacheBytes: number;
-  /** Directory of images of the state. */
-  readonly imageDirectory: string;
+  /** Directory of snapshots of the state. */
+  readonly snapshotDirectory: string;
   readonly snapshots: Omit<SnapshotSettings, 'id'>;
   /** There is a file that this node has saved without a log: one that nobody has written to yet begins with it. */
   readonly hasSaved: boolean;

@@ -1,18 +1,19 @@
 /**
- * How a server begins to keep a log while it runs. What it does is in the log from its first entry on; once there is an image of
+ * How a server begins to keep a log while it runs. What it does is in the log from its first entry on; once there is a snapshot of
  * what it had before, the log is whole and takes the place of what lay in its directory (log/successor.ts).
  */
+
+import type { Compaction } from './compaction/compaction.js';
 import type { DiskLog } from './log/disk-log.js';
 import { type SuccessorDisk, succeed } from './log/successor.js';
-import type { Snapshots } from './snapshots/snapshots.js';
 
-/** Directories of the log and of its images. */
+/** Directories of the log and of its snapshots. */
 export type Successors = readonly [log: SuccessorDisk, images: SuccessorDisk];
 
 export interface SuccessionParts {
   readonly successors: Successors;
   readonly log: DiskLog;
-  readonly snapshots: Snapshots;
+  readonly snapshots: Compaction;
 }
 
 export class Succession {
@@ -48,7 +49,7 @@ export class Succession {
     }
   }
 
-  /** With an error: there will be no image, or the log can't be written. */
+  /** With an error: there will be no snapshot, or the log can't be written. */
   end(error?: string): void {
     this.#done?.(error);
     this.#done = undefined;

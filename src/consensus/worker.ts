@@ -11,9 +11,12 @@ import { DOORBELL } from '../ring/shard-rings.js';
 import { SharedClock } from '../ring/shared-clock.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { Engine } from '../wasm/engine.js';
+import { ShardCommits } from './apply/shard-commits.js';
 import { Duties } from './cluster/duties.js';
+import { Crc64 } from './compaction/crc64.js';
+import { finishFirstSnapshot, forgetEnds, noteEnd } from './compaction/first-snapshot.js';
+import { takeSaved } from './compaction/take-saved.js';
 import { Driver } from './driver.js';
-import { firstVoters, genesisOf } from './first-entry.js';
 import type { Disk } from './log/disk.js';
 import { type DiskLog, openLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
@@ -21,13 +24,10 @@ import { NodeDisk } from './log/node-disk.js';
 import { finishSuccession, SuccessorDisk } from './log/successor.js';
 import type { ControlValue } from './peers/control.js';
 import { Peers } from './peers/peers.js';
-import { ProposalRing } from './proposal-ring.js';
+import { firstVoters, genesisOf } from './propose/first-entry.js';
+import { ProposalRing } from './propose/proposal-ring.js';
 import { Rounds } from './rounds.js';
 import type { ConsensusTask } from './settings.js';
-import { ShardCommits } from './shard-commits.js';
-import { Crc64 } from './snapshots/crc64.js';
-import { finishFirstImage, forgetEnds, noteEnd } from './snapshots/first-image.js';
-import { takeSaved } from './snapshots/take-saved.js';
 import { statusOf } from './status.js';
 import { Succession, type Successors } from './succession.js';
 import { ALONE, type Transport } from './transport.js';
@@ -257,17 +257,17 @@ class ConsensusThread {
       case 'shard-moved':
         this.#shardMoved(message.shard, message.memory as WebAssembly.Memory);
         break;
-      case 'image-limits':
+      case 'snapshot-limits':
         this.#driver.snapshots.limit(message);
         return;
       case 'cut':
         this.#driver.snapshots.jobs.cutWanted(message);
         break;
-      case 'image-done':
-        this.#driver.snapshots.jobs.imageDone(message);
+      case 'snapshot-done':
+        this.#driver.snapshots.jobs.snapshotDone(message);
         break;
-      case 'image-loaded':
-        this.#driver.snapshots.jobs.imageLoaded(message);
+      case 'snapshot-loaded':
+        this.#driver.snapshots.jobs.snapshotLoaded(message);
         break;
       case 'publish':
         this.#transport.broadcast({ kind: PUBLISHED, heads: message.heads }, message.bytes);
@@ -369,12 +369,12 @@ function tellPublished({ heads }: ControlValue, bytes: Uint8Array): void {
 
 const fatal = (error: Error) => post({ type: 'fatal', reason: error.message });
 
-/** Of the log and of images; nobody else uses them from then on. */
+/** Of the log and of snapshots; nobody else uses them from then on. */
 async function openDisks(): Promise<readonly [log: NodeDisk, images: NodeDisk]> {
   const onWait = (message: string) => post({ type: 'log', level: 'warning', message, fields: {} });
   const disk = await NodeDisk.open(settings.directory, { onWait, onLost: fatal });
   try {
-    return [disk, await NodeDisk.open(settings.imageDirectory, { onWait, onLost: fatal })];
+    return [disk, await NodeDisk.open(settings.snapshotDirectory, { onWait, onLost: fatal })];
   } catch (error) {
     disk.close();
     throw error;
@@ -418,7 +418,7 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
       if (error !== '') fatal(new Error(error));
       log.close(() => images.close());
     };
-    finishFirstImage(log, images);
+    finishFirstSnapshot(log, images);
     const { hasSaved, isSavedNewer: isNewer } = settings;
     if (hasSaved) takeSaved({ port, log, images, membership: initial.membership, genesis, isNewer }, begin, giveUp);
     else begin([]);

@@ -1,6 +1,6 @@
 /** The client of an embedded server: any command by `call`, and the common ones as methods with types. */
-import type { Reply } from '../acceptor/local/reply-parser.js';
-import type { Word } from '../acceptor/local/request-writer.js';
+import type { Reply } from '../acceptor/in-process/reply-parser.js';
+import type { Word } from '../acceptor/in-process/request-writer.js';
 import { msOf, type Span } from './span.js';
 
 export type Key = string | Uint8Array;
@@ -12,7 +12,7 @@ export interface ClientOptions {
   readonly name?: string;
 }
 
-/** What carries the calls (acceptor/local/local-client.ts). */
+/** What carries the calls (acceptor/in-process/local-client.ts). */
 interface Caller {
   call(words: readonly Word[], wantsBytes?: boolean): Promise<Reply>;
   ready(): Promise<void>;

@@ -1,10 +1,10 @@
 /** Servers inside a program or a test: no signal handlers, no end of the process, nothing on the console unless asked for. */
-import { LocalClient } from '../acceptor/local/local-client.js';
+import { LocalClient } from '../acceptor/in-process/local-client.js';
 import { ANY, type Config, type ConfigOptions, configOf, LiveConfig, placeToWrite } from '../config/index.js';
-import { howKept } from '../kept-data.js';
-import { machineWithData } from '../kept-shards.js';
-import { Logger, type LogLevel } from '../log/index.js';
-import { type Address, Server } from '../server.js';
+import { Logger, type LogLevel } from '../logger/index.js';
+import { howKept } from '../server/durability/stored-data.js';
+import { machineWithData } from '../server/durability/stored-shards.js';
+import { type Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { KeepAlive } from './keep-alive.js';
 import { msOf, type Span } from './span.js';

@@ -6,7 +6,7 @@ import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
 import { STAT_EVICTED } from "./layout/stats";
 import { compactOne } from "./memory/compact";
-import { CAPTURING } from "./snapshot/capture";
+import { CAPTURING } from "./snapshot/copy-on-write";
 import { noteItem } from "./notify";
 import { state } from "./state";
 import { count } from "./stats";
@@ -16,7 +16,7 @@ const VICTIMS_PER_STEP: u32 = 64;
 /** Makes one step of housekeeping; false when there is nothing to do. */
 export function housekeep(): bool {
   state().changing = 1;
-  // What an image still needs of emptied databases would have to be copied.
+  // What a snapshot still needs of emptied databases would have to be copied.
   const busy = (state().capture != CAPTURING && freeGarbage()) || adoptSome() || (overTarget() && shrink());
   state().changing = 0;
   return busy;

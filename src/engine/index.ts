@@ -30,7 +30,7 @@ export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loa
 
 // The acceptor's memory.
 export { frameResp } from "./wire/resp-framer";
-export { frameMemcached } from "./wire/memcached-framer";
+export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";
 export { closeConnection, openConnection, recordOf, releaseRequest } from "./wire/connections";
 export { gather } from "./wire/gather";
@@ -40,15 +40,15 @@ export {
 export { shardOfKey } from "./wire/route";
 
 // A memory of the RDB codec's own.
-export { initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys } from "./rdb/state";
+export { initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys } from "./snapshot/rdb/state";
 export {
   addToCrc, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodeRecords, encodeWith, setDatabaseSize,
-} from "./rdb/encode";
-export { keysSet, requestCount, writeRequests } from "./rdb/request";
+} from "./snapshot/rdb/encode";
+export { keysSet, requestCount, writeRequests } from "./snapshot/rdb/request";
 export {
   beginDecode, decode, expiredKeys, foundFirst, foundFirstBytes, foundSecond, foundSecondBytes, foundShard, missingBytes,
   passedValues, roomEnd, setRoom,
-} from "./rdb/decode";
+} from "./snapshot/rdb/decode";
 
 function initMemory(limitPages: u32, reservePages: u32, key0: u64, key1: u64): void {
   checkState();
@@ -268,24 +268,24 @@ export function currentFrame(): u32 {
   return state().currentFrame;
 }
 
-// The image that is being taken (snapshot/).
+// The snapshot that is being taken (snapshot/).
 /** Whether there is one, or something left to do for the next. */
-export function hasImage(): bool {
+export function hasSnapshot(): bool {
   return (state().image | state().capture) != 0;
 }
 
-export function imageNumber(): u32 {
+export function snapshotNumber(): u32 {
   return state().image;
 }
 
-/** How it has ended (IMAGE_..., layout/image.ts), 0 while it has not. */
-export function imageEnd(): u32 {
-  return state().imageEnd;
+/** How it has ended (SNAPSHOT_..., engine/layout/snapshot.ts), 0 while it has not. */
+export function snapshotEnd(): u32 {
+  return state().snapshotEnd;
 }
 
 /** Keys that it came to and that clients can't find by their names: not 0 when the shard's memory is damaged. */
-export function imageUnfound(): u32 {
-  return state().imageUnfound;
+export function snapshotUnfound(): u32 {
+  return state().snapshotUnfound;
 }
 
 /** Pieces that have been filled, and the first of those that are still there. */
@@ -297,12 +297,12 @@ export function firstPiece(): u32 {
   return state().firstPiece;
 }
 
-/** Bytes that the image takes beside the data, and most that the last one took. */
-export function imageBytes(): u32 {
+/** Bytes that the snapshot takes beside the data, and most that the last one took. */
+export function snapshotBytes(): u32 {
   return state().pieceBytes + state().keptBytes;
 }
 
-export function imagePeak(): u32 {
+export function snapshotPeak(): u32 {
   return state().piecePeak;
 }
 

@@ -33,9 +33,9 @@ export class State {
 
   /** 1 while a command that changes data is half done: a thread that dies then leaves a shard that can't be trusted. */
   changing: u32;
-  /** snapshot/capture.ts: CAPTURE_..., and the mark of items that are not to be captured any more. */
+  /** engine/snapshot/copy-on-write.ts: CAPTURE_..., and the mark of items that are not to be captured any more. */
   capture: u32;
-  imageMark: u32;
+  snapshotMark: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;
@@ -130,13 +130,13 @@ export class State {
   hotWindow: f64;
   hotTotal: f64;
 
-  /** snapshot/capture.ts: the image's number (0: none), and its moment in milliseconds since 1970. */
+  /** engine/snapshot/copy-on-write.ts: the snapshot's number (0: none), and its moment in milliseconds since 1970. */
   image: u32;
-  imageMs: i64;
-  /** How it has ended, once it has: IMAGE_... (layout/image.ts). */
-  imageEnd: u32;
+  snapshotMs: i64;
+  /** How it has ended, once it has: SNAPSHOT_... (engine/layout/snapshot.ts). */
+  snapshotEnd: u32;
   /** Items that the walk came to and that clients can't find by their names (snapshot/findable.ts). */
-  imageUnfound: u32;
+  snapshotUnfound: u32;
   /** snapshot/walk.ts: the physical database, hash prefix and bucket that come next; `indexShape` when the bucket was noted. */
   walkDatabase: u32;
   walkPrefix: u32;
@@ -153,7 +153,7 @@ export class State {
   freedPieces: u32;
   /**
    * Most bytes that pieces may take; bytes of those that have not been read, and most that there were; bytes of values kept
-   * only for the image.
+   * only for the snapshot.
    */
   pieceLimit: u32;
   pieceBytes: u32;
@@ -162,7 +162,7 @@ export class State {
   /** Bytes of values that pieces refer to: what is still to be written, beside the pieces. */
   referredBytes: u32;
   /** Pages by which the limits are raised for all this. */
-  imagePages: u32;
+  snapshotPages: u32;
 }
 
 @inline
@@ -206,10 +206,10 @@ export const HOT: u32 = FRAMER + FRAMER_SIZE;
 export const HOT_PLACES: u32 = 128;
 export const HOT_SIZE: u32 = HOT_PLACES * 168;
 
-/** The logical number that each physical database had at the image's moment (snapshot/capture.ts). */
-export const IMAGE_MAP: u32 = HOT + HOT_SIZE;
+/** The logical number that each physical database had at the snapshot's moment (engine/snapshot/copy-on-write.ts). */
+export const SNAPSHOT_MAP: u32 = HOT + HOT_SIZE;
 
-export const STATE_END: u32 = IMAGE_MAP + DATABASE_COUNT;
+export const STATE_END: u32 = SNAPSHOT_MAP + DATABASE_COUNT;
 
 export function checkState(): void {
   assert(STATE_END <= STATE + STATE_SIZE);

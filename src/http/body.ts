@@ -1,7 +1,7 @@
 /** Reads what a request brings, up to a limit. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ServerParts } from '../acceptor/commands/context.js';
-import type { Steps } from '../acceptor/slices.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
 import { Problem } from './problem.js';
 
 /** Clients that send a body only when they are told to, and how to tell them. */

@@ -1,8 +1,8 @@
 /** What the parts of the HTTP service share. */
 import type { User } from '../acceptor/acl/user.js';
 import type { ServerParts } from '../acceptor/commands/context.js';
-import type { Connection } from '../acceptor/connection.js';
-import { LocalClient } from '../acceptor/local/local-client.js';
+import type { Connection } from '../acceptor/connection/connection.js';
+import { LocalClient } from '../acceptor/in-process/local-client.js';
 import { Listeners } from './channels/listeners.js';
 import { Tickets } from './channels/tickets.js';
 import { Problem } from './problem.js';

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Access } from '../acceptor/acl/access.js';
 import type { User } from '../acceptor/acl/user.js';
-import { isLoopback } from '../acceptor/client.js';
+import { isLoopback } from '../acceptor/clients/client.js';
 import type { ServerParts } from '../acceptor/commands/context.js';
 import { type Command, commandByFullName } from '../commands/table.js';
 import { hostName, isKnownHost } from './hosts.js';

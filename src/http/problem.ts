@@ -1,6 +1,6 @@
 /** Errors as RFC 9457 has them: application/problem+json. */
 import { type ServerResponse, STATUS_CODES } from 'node:http';
-import { ReplyError } from '../acceptor/local/reply-parser.js';
+import { ReplyError } from '../acceptor/in-process/reply-parser.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 

@@ -1,6 +1,6 @@
 /** Answers that are written in several pieces. */
 import type { ServerResponse } from 'node:http';
-import type { Steps } from '../acceptor/slices.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { JsonText } from './json/reply-text.js';
 
 /** Sends a text of JSON. */

@@ -4,10 +4,10 @@ import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import type { ServerParts } from '../acceptor/commands/context.js';
-import type { Connection } from '../acceptor/connection.js';
-import { type Address, isTaken, listenOn } from '../acceptor/listen-on.js';
+import type { Connection } from '../acceptor/connection/connection.js';
+import { type Address, isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
+import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import type { TlsDoor } from '../acceptor/tls/door.js';
-import { TurnedAway } from '../acceptor/turned-away.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
 import { expectBody } from './body.js';
 import { HttpContext } from './context.js';
@@ -32,7 +32,7 @@ export class HttpService {
   readonly #upgrades: Upgrades;
   readonly #listeners: Server[] = [];
   readonly #doors: TlsDoor[] = [];
-  readonly #turnedAway = new TurnedAway();
+  readonly #turnedAway = new RejectedSockets();
   /** Of all listeners, and how many there may be: each of them has a limit of its own. */
   #connections = 0;
   most = Number.POSITIVE_INFINITY;

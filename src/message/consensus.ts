@@ -33,14 +33,14 @@ export type AdminAction =
 
 export type AdminRequest = AdminAction & { readonly type: 'admin'; readonly number: number };
 
-/** An image of this node's state is to be taken now; answered with AdminResult when it is there. */
+/** A snapshot of this node's state is to be taken now; answered with AdminResult when it is there. */
 interface SnapshotRequest {
   readonly type: 'snapshot';
   readonly number: number;
 }
 
 /**
- * The log has what the server does since it runs; with an image of what it had before it is whole, and takes the place of what lay in
+ * The log has what the server does since it runs; with a snapshot of what it had before it is whole, and takes the place of what lay in
  * its directory. Answered with AdminResult when that is done, or can't be.
  */
 interface SucceedRequest {
@@ -62,9 +62,9 @@ interface ShardMoved {
   readonly memory: object;
 }
 
-/** When images are due was set anew (consensus/snapshots/parts.ts). */
-interface ImageLimits {
-  readonly type: 'image-limits';
+/** When snapshots are due was set anew (consensus/compaction/parts.ts). */
+interface SnapshotLimits {
+  readonly type: 'snapshot-limits';
   readonly minBytes: number;
   readonly percentage: number;
 }
@@ -89,7 +89,7 @@ interface PublishRequest {
 }
 
 /**
- * An answer to ImageWanted, or a wish of the main thread's own, whose number is below 0: all shards are to be given these batches,
+ * An answer to SnapshotWanted, or a wish of the main thread's own, whose number is below 0: all shards are to be given these batches,
  * one each, at the same place of the log. Answered with CutMade.
  */
 export interface CutWanted {
@@ -101,9 +101,9 @@ export interface CutWanted {
 /** The digest of a node whose clients do not find all keys that it has: it equals nobody's, not even itself. */
 export const UNFOUND_KEYS = 'keys not found';
 
-/** An image was written, and is on the disk; or it was not. */
-export interface ImageDone {
-  readonly type: 'image-done';
+/** A snapshot was written, and is on the disk; or it was not. */
+export interface SnapshotDone {
+  readonly type: 'snapshot-done';
   readonly number: number;
   /** 16 hexadecimal digits, the same for the same data; UNFOUND_KEYS; '' after an error. */
   readonly digest: string;
@@ -111,11 +111,11 @@ export interface ImageDone {
   readonly error: string;
 }
 
-/** The shards have what an image has, or nothing. */
-export interface ImageLoaded {
-  readonly type: 'image-loaded';
+/** The shards have what a snapshot has, or nothing. */
+export interface SnapshotLoaded {
+  readonly type: 'snapshot-loaded';
   readonly number: number;
-  /** As the image tells it (shared-state.ts); '' after an error. */
+  /** As the snapshot tells it (shared-state.ts); '' after an error. */
   readonly state: string;
   /** '' if there was none. */
   readonly error: string;
@@ -123,9 +123,9 @@ export interface ImageLoaded {
   readonly isDoubtful: boolean;
 }
 
-/** An answer to FirstImageWanted. */
-interface FirstImageDone {
-  readonly type: 'first-image-done';
+/** An answer to FirstSnapshotWanted. */
+interface FirstSnapshotDone {
+  readonly type: 'first-snapshot-done';
   /** '' if there was none. */
   readonly error: string;
 }
@@ -159,12 +159,12 @@ export type ToConsensus =
   | SucceedRequest
   | HoldShard
   | ShardMoved
-  | ImageLimits
+  | SnapshotLimits
   | WaitRequest
   | CutWanted
-  | ImageDone
-  | ImageLoaded
-  | FirstImageDone
+  | SnapshotDone
+  | SnapshotLoaded
+  | FirstSnapshotDone
   | StopRequest;
 
 /** An entry will not be in the log, or nobody can say whether it will be: its clients are told so. */
@@ -184,44 +184,44 @@ export interface LocalNext {
   readonly isOwn: boolean;
 }
 
-/** An image of all shards is to be written to a file; '': only its digest is wanted. CutWanted is the first answer. */
-export interface ImageWanted {
-  readonly type: 'image';
+/** A snapshot of all shards is to be written to a file; '': only its digest is wanted. CutWanted is the first answer. */
+export interface SnapshotWanted {
+  readonly type: 'snapshot-wanted';
   readonly number: number;
   readonly path: string;
 }
 
-/** What the server has saved without a log is to become the image that its log begins with. Nobody is served yet. */
-export interface FirstImageWanted {
-  readonly type: 'first-image';
+/** What the server has saved without a log is to become the snapshot that its log begins with. Nobody is served yet. */
+export interface FirstSnapshotWanted {
+  readonly type: 'first-snapshot';
   readonly path: string;
-  /** For the image's head (shared-state.ts). */
+  /** For the snapshot's head (shared-state.ts). */
   readonly state: string;
 }
 
-/** The shards have been given their batches: the image is of this moment, and its file is to say so (shared-state.ts). */
+/** The shards have been given their batches: the snapshot is of this moment, and its file is to say so (shared-state.ts). */
 export interface CutMade {
   readonly type: 'cut-made';
   readonly number: number;
-  /** '': there will be no cut, and no image. */
+  /** '': there will be no cut, and no snapshot. */
   readonly state: string;
 }
 
 /**
- * How good an image must be to be used. Up to version 0.1.0 servers could lose sight of keys when they began with the whole log: clients
+ * How good a snapshot must be to be used. Up to version 0.1.0 servers could lose sight of keys when they began with the whole log: clients
  * missed these keys, and made others of the same name.
  *
  *   sure     it was taken by a server that looks each key up for it
  *   single   it has no key twice
  */
-export type ImageGrade = 'sure' | 'single' | 'any';
+export type SnapshotGrade = 'sure' | 'single' | 'any';
 
-/** The shards are to have what this image has, and nothing else. '': nothing at all. */
+/** The shards are to have what this snapshot has, and nothing else. '': nothing at all. */
 export interface LoadWanted {
   readonly type: 'load';
   readonly number: number;
   readonly path: string;
-  readonly grade: ImageGrade;
+  readonly grade: SnapshotGrade;
   /** Of the file, in a second; 0: as fast as it can be read. */
   readonly bytesPerSecond: number;
 }
@@ -299,28 +299,28 @@ export interface PeerStatus {
   readonly lagEntries: number;
   /** It becomes a voter by itself, when it has caught up. */
   readonly isNominee: boolean;
-  /** It lacks more than the log has, and gets an image of the leader's, which tells this; undefined elsewhere. */
-  readonly image: ImageProgress | undefined;
+  /** It lacks more than the log has, and gets a snapshot of the leader's, which tells this; undefined elsewhere. */
+  readonly image: SnapshotProgress | undefined;
 }
 
 /** In bytes. */
-export interface ImageProgress {
+export interface SnapshotProgress {
   readonly sent: number;
   readonly size: number;
 }
 
-/** Images of the state, and what is done with them. */
+/** Snapshots of the state, and what is done with them. */
 export interface SnapshotStatus {
   /** Entries that the newest one has in it; 0: there is none. */
   readonly index: number;
   /** Of all that are kept. */
   readonly bytes: number;
   readonly isTaking: boolean;
-  /** This node has no data to serve with yet: it is being read from an image, or comes from another node. */
+  /** This node has no data to serve with yet: it is being read from a snapshot, or comes from another node. */
   readonly isLoading: boolean;
-  /** Bytes of another node's image that have come, while one is being received. */
+  /** Bytes of another node's snapshot that have come, while one is being received. */
   readonly received: number;
-  /** Bytes of images that others were sent, since the start. */
+  /** Bytes of snapshots that others were sent, since the start. */
   readonly sentBytes: number;
   /** When the last one was finished, in milliseconds since 1970; 0: not since the start. */
   readonly takenMs: number;
@@ -395,8 +395,8 @@ export type FromConsensus =
   | Published
   | Refused
   | LocalNext
-  | ImageWanted
-  | FirstImageWanted
+  | SnapshotWanted
+  | FirstSnapshotWanted
   | CutMade
   | LoadWanted
   | ReadsAllowed

@@ -1,23 +1,23 @@
 /**
- * What all replicas have in common beside their keys, as an image of them tells it: one field at the head of the file (RDB's
- * AUX), which holds JSON. With it a node can go on with the entry behind the image as if it had run all before.
+ * What all replicas have in common beside their keys, as a snapshot of them tells it: one field at the head of the file (RDB's
+ * AUX), which holds JSON. With it a node can go on with the entry behind the snapshot as if it had run all before.
  */
 import type { Membership } from '../raft/entry.js';
 import type { Genesis } from './consensus.js';
 
 /** Name of the field. */
 export const STATE_FIELD = 'ringshard-log';
-/** Another one, without a meaning to its value: each key was looked up when the image was taken (ImageGrade). */
+/** Another one, without a meaning to its value: each key was looked up when the snapshot was taken (SnapshotGrade). */
 export const SURE_FIELD = 'ringshard-sure';
 
-/** Which proposals of a node have taken effect (consensus/origins.ts). */
+/** Which proposals of a node have taken effect (consensus/apply/origins.ts). */
 export interface OriginState {
   readonly boot: bigint;
   readonly sequence: number;
 }
 
 export interface SharedState {
-  /** The image is what the shards had when they had run all entries up to this one. */
+  /** The snapshot is what the shards had when they had run all entries up to this one. */
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;

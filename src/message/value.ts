@@ -1,6 +1,6 @@
 /**
  * Replies as values, for commands that TypeScript answers. What RESP2 can't say is said the way Redis does: a map as
- * a flat array, a double as a string, a boolean as 0 or 1 (wire format: acceptor/resp.ts).
+ * a flat array, a double as a string, a boolean as 0 or 1 (wire format: acceptor/connection/resp.ts).
  */
 
 /** A status such as OK: a simple string, without CR or LF. */

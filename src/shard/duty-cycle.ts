@@ -33,10 +33,10 @@ import {
   roomWantedFlag,
   slowThreshold,
 } from '../ring/shard-rings.js';
+import { ShardWalker } from '../snapshot/save/shard-walker.js';
 import type { Engine } from '../wasm/engine.js';
 import { Meter } from '../wasm/meter.js';
 import { NoteTaker } from '../wasm/note-taker.js';
-import { ImageTaker } from './image-taker.js';
 import { Loader } from './loader.js';
 
 /** Reply area that one call of the engine gets: enough for a full socket buffer's worth, little enough to share. */
@@ -55,8 +55,8 @@ const PAUSE_MS = 0.05;
 const EXPIRE_STEPS = 256;
 /** Expired keys are looked for this often, in milliseconds. */
 const TICK_MS = 100;
-/** How long the thread sleeps while an image waits to be written, in milliseconds; the writer wakes it, too. */
-const IMAGE_PAUSE_MS = 1;
+/** How long the thread sleeps while a snapshot waits to be written, in milliseconds; the writer wakes it, too. */
+const SNAPSHOT_PAUSE_MS = 1;
 /** Longest record of notes on keys; the longest key fits into it. */
 const NOTES_MAX = 128 * 1024;
 
@@ -80,7 +80,7 @@ export class DutyCycle {
   readonly #bell: Doorbell;
   readonly #acceptorBell: Doorbell;
   readonly #loader: Loader;
-  readonly #image: ImageTaker;
+  readonly #image: ShardWalker;
   readonly #order;
   readonly #roomWanted;
   readonly #heartbeat;
@@ -111,7 +111,7 @@ export class DutyCycle {
     this.#bell = new Doorbell(words, DOORBELL);
     this.#acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
     this.#loader = new Loader(engine, memories);
-    this.#image = new ImageTaker(engine);
+    this.#image = new ShardWalker(engine);
     this.#order = orderFlag(words);
     this.#roomWanted = roomWantedFlag(words);
     this.#heartbeat = heartbeat(words);
@@ -128,7 +128,7 @@ export class DutyCycle {
     while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#keyNotes.length !== 0) {
       this.#heartbeat.add(1);
       const worked = this.doWork();
-      const pause = worked ? PAUSE_MS : this.#image.isBusy ? IMAGE_PAUSE_MS : TICK_MS;
+      const pause = worked ? PAUSE_MS : this.#image.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
       if (this.#lacksRoom) this.#waitForRoom();
       else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(pause);
     }
@@ -143,7 +143,7 @@ export class DutyCycle {
     this.#obey();
     let worked = this.#drainBoth();
     if (this.#isBusy()) worked = this.#workSlices() || worked;
-    if (this.#image.isBusy) worked = this.#workOnImage() || worked;
+    if (this.#image.isBusy) worked = this.#workOnSnapshot() || worked;
     const now = this.#clock.elapsed();
     if (this.#dueLeft || now >= this.#nextTick) {
       worked = this.#tick(now) || worked;
@@ -325,7 +325,7 @@ export class DutyCycle {
     return worked;
   }
 
-  #workOnImage(): boolean {
+  #workOnSnapshot(): boolean {
     const until = this.#clock.elapsed() + SLICE_MS;
     return this.#image.work(() => this.#clock.elapsed() < until);
   }

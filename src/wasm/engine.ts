@@ -146,12 +146,12 @@ export interface EngineExports {
   touchedHigh(): number;
   readBuffer(): number;
 
-  hasImage(): number;
-  imageNumber(): number;
-  imageEnd(): number;
-  imageUnfound(): number;
-  imageBytes(): number;
-  imagePeak(): number;
+  hasSnapshot(): number;
+  snapshotNumber(): number;
+  snapshotEnd(): number;
+  snapshotUnfound(): number;
+  snapshotBytes(): number;
+  snapshotPeak(): number;
   filledPieces(): number;
   firstPiece(): number;
   releasePieces(count: number): void;

@@ -73,7 +73,7 @@ it(
 it(
   'notices an image of another moment',
   async () => {
-    const played = play({ seed: 1, shards: 1, dispatch: 'direct', rounds: 500, lateImages: true });
+    const played = play({ seed: 1, shards: 1, dispatch: 'direct', rounds: 500, lateSnapshots: true });
     await expect(played).rejects.toMatchObject({
       cause: { message: expect.stringMatching(/^the image (has|lacks) /) },
     });

@@ -1,4 +1,4 @@
-import type { Dispatch } from '../../src/acceptor/dispatcher.js';
+import type { Dispatch } from '../../src/acceptor/turn/dispatcher.js';
 
 /** All that decides what a run does: the same options do the same again. */
 export interface FuzzOptions {

@@ -6,9 +6,9 @@ import { Stack } from '../support/stack.js';
 import { deliver } from './delivery.js';
 import { FuzzFailure } from './failure.js';
 import { Requests, type Sizes } from './generate/index.js';
-import { Images } from './images.js';
 import { Model, type Rules } from './model/index.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
+import { Images } from './snapshots.js';
 import { Speaker } from './speaker.js';
 
 const DATABASES = 4;
@@ -19,8 +19,8 @@ const POLICIES = ['noeviction', 'allkeys-lru', 'volatile-lru'] as const;
 export interface PlayOptions extends RoundsOptions {
   /** Rules of the model; others than the right ones show that the comparison sees what is wrong. */
   readonly rules?: Rules;
-  /** Another mistake that must be seen (images.ts). */
-  readonly lateImages?: boolean;
+  /** Another mistake that must be seen (snapshots.ts). */
+  readonly lateSnapshots?: boolean;
 }
 
 class Player {
@@ -55,7 +55,7 @@ class Player {
       requests: new Requests(random, sizes),
       rules,
     });
-    this.images = new Images(this.#stack, random, options.lateImages);
+    this.images = new Images(this.#stack, random, options.lateSnapshots);
   }
 
   async begin(): Promise<void> {

@@ -63,7 +63,7 @@ async function storeWith(dir: string, options: Options, then?: (port: number) =>
   }
 }
 
-async function takeImage(port: number, dir: string): Promise<void> {
+async function takeSnapshot(port: number, dir: string): Promise<void> {
   await send(port, [['BGREWRITEAOF']]);
   // It has its name when it is whole.
   await waitFor(() => readdirSync(join(dir, 'snapshotdir')).some((name) => /^\d+-\d+\.rdb$/.test(name)));
@@ -94,7 +94,7 @@ export async function storeAll(folder: string): Promise<void> {
   const log = join(folder, 'log');
   const options = { appendonly: 'yes', shards: 4 };
   const [expected = '', ...others] = await Promise.all([
-    storeWith(log, options, (port) => takeImage(port, log)),
+    storeWith(log, options, (port) => takeSnapshot(port, log)),
     storeWith(join(folder, 'entries'), options),
     storeCluster(join(folder, 'cluster')),
   ]);

@@ -1,4 +1,4 @@
-/** What earlier releases have stored opens whole: an image and the log behind it, a log alone, a dump.rdb, a cluster. */
+/** What earlier releases have stored opens whole: a snapshot and the log behind it, a log alone, a dump.rdb, a cluster. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

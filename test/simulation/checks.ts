@@ -3,7 +3,7 @@ import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js
 import type { StorageAppend } from '../../src/raft/ready.js';
 import type { RaftStatus } from '../../src/raft/status.js';
 import { must } from './failure.js';
-import type { LogImage } from './image.js';
+import type { LogSnapshot } from './snapshot.js';
 
 /** Terms below this many: index and term in one number. */
 const TERMS = 2 ** 20;
@@ -40,7 +40,7 @@ export class SafetyChecks {
     return this.#committed.length - 1;
   }
 
-  onStart(id: NodeId, image: LogImage): void {
+  onStart(id: NodeId, image: LogSnapshot): void {
     const first = image.firstIndex - 1;
     const terms: number[] = [];
     for (let index = first; index <= image.lastIndex; index++) terms.push(image.term(index));

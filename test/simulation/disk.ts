@@ -5,11 +5,11 @@
 import type { SnapshotMeta } from '../../src/raft/entry.js';
 import type { StorageAppend } from '../../src/raft/ready.js';
 import type { Random } from '../support/random.js';
-import { type LogImage, recordsOf } from './image.js';
+import { type LogSnapshot, recordsOf } from './snapshot.js';
 import type { Timeline } from './timeline.js';
 
 export class Disk {
-  image: LogImage;
+  image: LogSnapshot;
   /** Milliseconds that a sync takes at the most. */
   slowness = 2;
   #pending: { readonly append: StorageAppend; readonly snapshot: Uint8Array | undefined }[] = [];
@@ -21,7 +21,7 @@ export class Disk {
   readonly #timeline: Timeline;
   readonly #random: Random;
 
-  constructor(timeline: Timeline, random: Random, image: LogImage) {
+  constructor(timeline: Timeline, random: Random, image: LogSnapshot) {
     this.#timeline = timeline;
     this.#random = random;
     this.image = image;

@@ -10,9 +10,9 @@ import { type Breach, rulesOf } from './canaries.js';
 import type { SafetyChecks } from './checks.js';
 import { Clock, TICK_MS } from './clock.js';
 import { Disk } from './disk.js';
-import type { LogImage } from './image.js';
 import { Machine } from './machine.js';
 import { Newcomer, type Note } from './newcomer.js';
+import type { LogSnapshot } from './snapshot.js';
 import type { Timeline } from './timeline.js';
 
 /** A clock that is behind by more than this is not believed. */
@@ -47,7 +47,7 @@ export class Host {
   /** Undefined while it is down. */
   node: RaftNode | undefined = undefined;
   readonly #world: World;
-  readonly #emptyLog: () => LogImage;
+  readonly #emptyLog: () => LogSnapshot;
   #newcomer: Newcomer | undefined = undefined;
   #life = 0;
   #nextTick = 0;
@@ -64,7 +64,7 @@ export class Host {
   #reads: Map<number, (index: number) => void> = new Map();
   #waiting: { readonly index: number; readonly read: () => void }[] = [];
 
-  constructor(id: NodeId, world: World, emptyLog: () => LogImage) {
+  constructor(id: NodeId, world: World, emptyLog: () => LogSnapshot) {
     this.id = id;
     this.#world = world;
     this.clock = new Clock(world.timeline);

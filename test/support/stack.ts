@@ -3,44 +3,44 @@
  * here, one after the other. With a seed and a clock that stands still, everything happens again as it did.
  */
 import { setImmediate as untilImmediate } from 'node:timers/promises';
-import { Acceptor, READ_BYTES } from '../../src/acceptor/acceptor.js';
 import { Access } from '../../src/acceptor/acl/access.js';
 import { AclLog } from '../../src/acceptor/acl/acl-log.js';
 import { Users } from '../../src/acceptor/acl/users.js';
-import { Blocked } from '../../src/acceptor/blocked.js';
-import { ClientFigures } from '../../src/acceptor/client-figures.js';
-import { Clients } from '../../src/acceptor/clients.js';
+import { Blocked } from '../../src/acceptor/clients/blocked.js';
+import { Clients } from '../../src/acceptor/clients/clients.js';
+import { Pause } from '../../src/acceptor/clients/pause.js';
 import { Cluster } from '../../src/acceptor/cluster/cluster.js';
 import { Redirects } from '../../src/acceptor/cluster/redirects.js';
-import { CommandStats } from '../../src/acceptor/command-stats.js';
 import type { ServerParts } from '../../src/acceptor/commands/context.js';
 import { HANDLERS } from '../../src/acceptor/commands/index.js';
+import { spread } from '../../src/acceptor/commands/multi-shard/spread.js';
 import { CommandRouter } from '../../src/acceptor/commands/router.js';
-import { spread } from '../../src/acceptor/commands/spread.js';
-import { Counters } from '../../src/acceptor/counters.js';
-import { Dispatcher } from '../../src/acceptor/dispatcher.js';
-import { Gate } from '../../src/acceptor/gate.js';
-import { GATHER_ROOM, Gatherer } from '../../src/acceptor/gather.js';
-import { HASH_ROOM, InternalRequests } from '../../src/acceptor/internal.js';
-import { KeyNotes } from '../../src/acceptor/keys/key-notes.js';
-import { LatencyMonitor } from '../../src/acceptor/latency-monitor.js';
-import { LongChanges } from '../../src/acceptor/long-changes.js';
+import { GATHER_ROOM, Gatherer } from '../../src/acceptor/connection/gather.js';
+import { HASH_ROOM, InternalRequests } from '../../src/acceptor/internal/internal-requests.js';
+import { shardChanges } from '../../src/acceptor/internal/shard-changes.js';
+import { KeyNotes } from '../../src/acceptor/key-events/key-notes.js';
 import { MemcachedCommands } from '../../src/acceptor/memcached/commands.js';
-import { Pause } from '../../src/acceptor/pause.js';
 import type { Replication } from '../../src/acceptor/replicated/replication.js';
-import { shardChanges } from '../../src/acceptor/shard-changes.js';
-import { ShardPort } from '../../src/acceptor/shard-port.js';
-import { atOnce, Slices } from '../../src/acceptor/slices.js';
-import { SlowLog } from '../../src/acceptor/slow-log.js';
+import { Gate } from '../../src/acceptor/scheduling/gate.js';
+import { LongChanges } from '../../src/acceptor/scheduling/long-changes.js';
+import { atOnce, Slices } from '../../src/acceptor/scheduling/slices.js';
+import { ShardPort } from '../../src/acceptor/shards/shard-port.js';
+import { ClientMemory } from '../../src/acceptor/stats/client-memory.js';
+import { CommandStats } from '../../src/acceptor/stats/command-stats.js';
+import { Counters } from '../../src/acceptor/stats/counters.js';
+import { LatencyMonitor } from '../../src/acceptor/stats/latency-monitor.js';
+import { SlowLog } from '../../src/acceptor/stats/slow-log.js';
 import type { Tracking } from '../../src/acceptor/tracking/tracking.js';
+import { Acceptor, READ_BYTES } from '../../src/acceptor/turn/acceptor.js';
+import { Dispatcher } from '../../src/acceptor/turn/dispatcher.js';
 import { type ConfigOptions, configOf, LiveConfig } from '../../src/config/index.js';
 import { CONN_AUTHENTICATED } from '../../src/engine/layout/connection.js';
-import { Logger } from '../../src/log/index.js';
+import { Logger } from '../../src/logger/index.js';
 import type { ConsensusStatus } from '../../src/message/consensus.js';
 import { SLOW_NOTES } from '../../src/message/slow.js';
+import { applyToAcceptor, initShard, watchSettings } from '../../src/server/shard-settings.js';
 import { DutyCycle } from '../../src/shard/duty-cycle.js';
-import { applyToAcceptor, initShard, watchSettings } from '../../src/shard-settings.js';
-import type { Saves } from '../../src/snapshot/saves.js';
+import type { Saves } from '../../src/snapshot/save/saves.js';
 import { Engine, type HashKey, reserveMemory } from '../../src/wasm/engine.js';
 import { compileEngine } from './engine.js';
 import { FakeClock } from './fake-clock.js';
@@ -161,7 +161,7 @@ export class Stack {
       internal,
       ports,
       clients,
-      clientFigures: new ClientFigures(clients, acceptor),
+      clientMemory: new ClientMemory(clients, acceptor),
       access,
       now,
       shown: (at: number) => at,

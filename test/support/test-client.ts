@@ -1,6 +1,6 @@
-import type { Acceptor } from '../../src/acceptor/acceptor.js';
-import { READ_BYTES } from '../../src/acceptor/acceptor.js';
-import type { Connection } from '../../src/acceptor/connection.js';
+import type { Connection } from '../../src/acceptor/connection/connection.js';
+import type { Acceptor } from '../../src/acceptor/turn/acceptor.js';
+import { READ_BYTES } from '../../src/acceptor/turn/acceptor.js';
 import { FakeSocket } from './fake-socket.js';
 import { splitReplies } from './resp.js';
 

@@ -1,4 +1,4 @@
-/** Large values that nobody looks at: they make logs long, so that these are cut behind images, and nodes that were away need one. */
+/** Large values that nobody looks at: they make logs long, so that these are cut behind snapshots, and nodes that were away need one. */
 
 import type { Cluster } from '../support/cluster/cluster.js';
 import { RawClient } from '../support/raw-client.js';

@@ -48,7 +48,7 @@ const REST_MS = 500;
 const KEYS = 3;
 const PAUSE_MS = 20;
 const WRITE_TIMEOUT_MS = 1500;
-/** Images are taken all the time, and the log is cut right behind them. */
+/** Snapshots are taken all the time, and the log is cut right behind them. */
 const SHORT_LOGS = { 'auto-aof-rewrite-min-size': '1mb', 'log-keep-size': 0, 'cluster-compare-interval': 2 };
 
 /** What a node says when it finds that (consensus/snapshots). */

@@ -6,10 +6,10 @@ import type { Word } from '../../commands/command-keys.js';
 import type { Command } from '../../commands/table.js';
 import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
-import type { Acceptor } from '../acceptor.js';
-import type { Connection } from '../connection.js';
-import { OneByOne } from '../one-by-one.js';
-import type { Steps } from '../slices.js';
+import type { Connection } from '../connection/connection.js';
+import { SerialQueue } from '../scheduling/serial-queue.js';
+import type { Steps } from '../scheduling/slices.js';
+import type { Acceptor } from '../turn/acceptor.js';
 import type { AclLog } from './acl-log.js';
 import { type Refusal, refusalOf, refusalText } from './check.js';
 import { textOf } from './latin1.js';
@@ -38,7 +38,7 @@ export class Access {
   readonly users: Users;
   readonly log: AclLog;
   /** Commands that change users. */
-  readonly changes = new OneByOne();
+  readonly changes = new SerialQueue();
   readonly #acceptor: Acceptor;
   readonly #describe: AccessOptions['describe'];
   readonly #watchers: ((user: User, isGone: boolean) => void)[] = [];

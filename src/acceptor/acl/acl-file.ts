@@ -1,5 +1,5 @@
 /** A file of users: a line `user <name> <rules>` each. It is written by the server, so it has no comments. */
-import type { Steps } from '../slices.js';
+import type { Steps } from '../scheduling/slices.js';
 import { ByName } from './by-name.js';
 import { UNKNOWN } from './problems.js';
 import { applyRule, mergeSelectors } from './rules.js';

@@ -1,5 +1,5 @@
 /** The rules of one user, as a command, a directive or a line of a file gives them. */
-import type { Steps } from '../slices.js';
+import type { Steps } from '../scheduling/slices.js';
 import { type Problem, SYNTAX } from './problems.js';
 import { Selector } from './selector.js';
 import type { RuleDefaults, User } from './user.js';

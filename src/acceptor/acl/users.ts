@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { absentTopic } from '../../commands/absent.js';
 import { type Command, commandByFullName } from '../../commands/table.js';
 import { type LiveConfig, placeOf, plainBytes, quoteIfNeeded, systemErrorText } from '../../config/index.js';
-import { atOnce, type Steps } from '../slices.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
 import { parseAclFile } from './acl-file.js';
 import { ByName } from './by-name.js';
 import { latin1Of, textOf } from './latin1.js';

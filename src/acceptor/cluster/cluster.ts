@@ -4,7 +4,7 @@ import { type ClusterNode, PORT_OF, type PortOf, type Topology, topologyOf } fro
 import type { LiveConfig } from '../../config/index.js';
 import type { HostPort } from '../../message/client-address.js';
 import type { ConsensusStatus } from '../../message/consensus.js';
-import type { ClientSocket } from '../client-socket.js';
+import type { ClientSocket } from '../connection/client-socket.js';
 import type { Replication } from '../replicated/replication.js';
 
 export interface ClusterOptions {

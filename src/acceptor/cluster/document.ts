@@ -1,6 +1,6 @@
 /** The cluster, the log and the nodes in one document: what RAFT STATUS, HTTP, the dashboard and `ringshard cluster` tell. */
 import { hostPortText } from '../../message/client-address.js';
-import type { ImageProgress, SnapshotStatus } from '../../message/consensus.js';
+import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
 import type { ServerParts } from '../commands/context.js';
 import type { Asker } from './cluster.js';
 
@@ -18,8 +18,8 @@ export interface NodeDocument {
   readonly lag: number | null;
   /** A learner that becomes a voter by itself, when it has caught up. */
   readonly isNominee: boolean;
-  /** Bytes of an image that the leader gives it, since it lacks more than the log has; null if it does not, or elsewhere. */
-  readonly image: ImageProgress | null;
+  /** Bytes of a snapshot that the leader gives it, since it lacks more than the log has; null if it does not, or elsewhere. */
+  readonly image: SnapshotProgress | null;
 }
 
 export interface ClusterDocument {

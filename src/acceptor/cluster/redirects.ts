@@ -8,9 +8,9 @@ import type { Command } from '../../commands/table.js';
 import type { LiveConfig } from '../../config/index.js';
 import { CONN_REDIRECTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
-import type { Client } from '../client.js';
-import type { Clients } from '../clients.js';
-import type { ConnectionRecords } from '../connection-records.js';
+import type { Client } from '../clients/client.js';
+import type { Clients } from '../clients/clients.js';
+import type { ConnectionRecords } from '../connection/connection-records.js';
 import type { Cluster } from './cluster.js';
 
 export interface RedirectsOptions {

@@ -1,30 +1,30 @@
 /** All commands that the acceptor answers itself. */
 import { ACL_HANDLERS } from './acl/index.js';
-import { CLIENT_HANDLERS } from './client.js';
-import { CLIENT_KILL_HANDLERS } from './client-kill.js';
-import { CLIENT_LIST_HANDLERS } from './client-list.js';
-import { CLIENT_TRACKING_HANDLERS } from './client-tracking.js';
+import { CLIENT_HANDLERS } from './client/client.js';
+import { CONNECTION_HANDLERS } from './client/connection.js';
+import { CLIENT_KILL_HANDLERS } from './client/kill.js';
+import { CLIENT_LIST_HANDLERS } from './client/list.js';
+import { CLIENT_TRACKING_HANDLERS } from './client/tracking.js';
 import { CLUSTER_CHANGE_HANDLERS } from './cluster/change.js';
 import { CLUSTER_CLIENT_HANDLERS } from './cluster/client.js';
 import { CLUSTER_SHOW_HANDLERS } from './cluster/show.js';
 import { CLUSTER_SLOT_HANDLERS } from './cluster/slots.js';
-import { COMMAND_HANDLERS } from './command.js';
-import { CONFIG_HANDLERS } from './config.js';
-import { CONNECTION_HANDLERS } from './connection.js';
 import type { Handlers } from './context.js';
 import { DEBUG_HANDLERS } from './debug/index.js';
-import { FUNCTION_HANDLERS } from './function.js';
+import { LATENCY_HANDLERS } from './diagnostics/latency.js';
+import { MEMORY_HANDLERS } from './diagnostics/memory.js';
+import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
+import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
 import { HELP_HANDLERS } from './help.js';
 import { INFO_HANDLERS } from './info/index.js';
-import { LATENCY_HANDLERS } from './latency.js';
-import { LOLWUT_HANDLERS } from './lolwut.js';
-import { MEMORY_HANDLERS } from './memory.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
-import { REPLICATION_HANDLERS } from './replication.js';
-import { SAVE_HANDLERS } from './save.js';
-import { SERVER_HANDLERS } from './server.js';
-import { SLOWLOG_HANDLERS } from './slowlog.js';
-import { TOP_KEYS_HANDLERS } from './top-keys.js';
+import { COMMAND_HANDLERS } from './server/command.js';
+import { CONFIG_HANDLERS } from './server/config.js';
+import { FUNCTION_HANDLERS } from './server/function.js';
+import { LOLWUT_HANDLERS } from './server/lolwut.js';
+import { REPLICATION_HANDLERS } from './server/replication.js';
+import { SAVE_HANDLERS } from './server/save.js';
+import { SERVER_HANDLERS } from './server/server.js';
 
 export const HANDLERS: Handlers = {
   ...CONNECTION_HANDLERS,

@@ -1,7 +1,7 @@
 /** Replies that grow with what there is: they are written while they are put together, and nothing is kept but their bytes. */
 import type { Value } from '../../message/value.js';
-import { mapHead, RespWriter, verbatimHead } from '../resp.js';
-import type { Steps } from '../slices.js';
+import { mapHead, RespWriter, verbatimHead } from '../connection/resp.js';
+import type { Steps } from '../scheduling/slices.js';
 import { type CommandContext, Pieces } from './context.js';
 
 function writerFor({ server, connection }: CommandContext): RespWriter {

@@ -3,11 +3,11 @@ import { matchesGlob } from '../../base/glob.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
-import type { Client } from '../client.js';
+import type { Client } from '../clients/client.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { TopicKind } from '../pubsub/registry.js';
 import { RespSubscriber } from '../pubsub/resp-subscriber.js';
-import type { Steps } from '../slices.js';
+import type { Steps } from '../scheduling/slices.js';
 import { wrongArguments } from './arguments.js';
 import {
   type Answer,

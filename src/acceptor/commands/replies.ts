@@ -1,5 +1,5 @@
 /** Between a client and the requests that are made of shards for it. */
-import type { CallOptions, InternalResult } from '../internal.js';
+import type { CallOptions, InternalResult } from '../internal/internal-requests.js';
 import { type CommandContext, Pieces } from './context.js';
 
 /** The reply of a shard as it is to be sent. */

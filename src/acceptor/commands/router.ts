@@ -19,13 +19,13 @@ import {
 import { SLOW_FRAME_MAX } from '../../message/slow.js';
 import { Failure } from '../../message/value.js';
 import { refusalOf } from '../acl/check.js';
-import type { Client } from '../client.js';
-import { isRefusal } from '../command-stats.js';
-import type { Connection } from '../connection.js';
-import type { LocalCommands, LocalReply, LocalRequest } from '../local-requests.js';
+import type { Client } from '../clients/client.js';
+import type { Connection } from '../connection/connection.js';
+import { encodeReply } from '../connection/resp.js';
 import { QuickPublish } from '../pubsub/quick-publish.js';
-import { encodeReply } from '../resp.js';
-import { wordsOfNote } from '../slow-log.js';
+import { isRefusal } from '../stats/command-stats.js';
+import { wordsOfNote } from '../stats/slow-log.js';
+import type { LocalCommands, LocalReply, LocalRequest } from '../turn/acceptor-requests.js';
 import {
   type Answer,
   type CommandContext,
@@ -35,9 +35,9 @@ import {
   Pieces,
   type ServerParts,
 } from './context.js';
+import { rememberKeys } from './multi-shard/remember-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
-import { rememberKeys } from './remember-keys.js';
 import { UnknownCommands } from './unknown.js';
 
 /** A command and its arguments for the slow log, and how many of these are left out. */

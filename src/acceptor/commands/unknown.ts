@@ -3,9 +3,9 @@ import { absentTopic } from '../../commands/absent.js';
 import { latin1 } from '../../commands/ascii.js';
 import { unknownSubcommand } from '../../commands/command-docs.js';
 import type { Command } from '../../commands/table.js';
-import type { Logger } from '../../log/index.js';
+import type { Logger } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../connection/connection.js';
 
 /** Longest part of a client's words that an error shows, as in Redis. */
 const SHOWN_MAX = 128;

@@ -13,8 +13,8 @@ import {
   STATUS_NOT_FOUND,
   STATUS_OK,
 } from '../../engine/layout/memcached-binary.js';
-import type { Connection } from '../connection.js';
-import type { LocalReply } from '../local-requests.js';
+import type { Connection } from '../connection/connection.js';
+import type { LocalReply } from '../turn/acceptor-requests.js';
 import { logIn, readPlain } from './login.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
 import { FLUSH, RESET_STATS, refusalText, STATS } from './permission.js';

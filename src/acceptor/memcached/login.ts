@@ -1,6 +1,6 @@
 /** Name and password, as memcached's protocols give them: bytes, one character each. */
 import type { ServerParts } from '../commands/context.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../connection/connection.js';
 
 export interface Login {
   readonly user: string;

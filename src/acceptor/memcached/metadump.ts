@@ -3,8 +3,8 @@
  * looked for when the client has taken those before.
  */
 import { commandId } from '../../commands/table.js';
-import { type Connection, memcachedError } from '../connection.js';
-import { shardOfCursor } from '../scan-cursor.js';
+import { type Connection, memcachedError } from '../connection/connection.js';
+import { shardOfCursor } from '../shards/scan-cursor.js';
 import type { MemcachedParts } from './parts.js';
 
 const METADUMP = commandId('_metadump');

@@ -1,7 +1,7 @@
 /** What the commands of memcached's protocols act on. */
 import type { ServerParts } from '../commands/context.js';
-import type { Connection } from '../connection.js';
-import type { UdpCounts } from '../udp/listener.js';
+import type { Connection } from '../connection/connection.js';
+import type { UdpCounts } from '../sockets/udp/listener.js';
 import type { Flusher } from './flush.js';
 import type { Baseline } from './stats/baseline.js';
 

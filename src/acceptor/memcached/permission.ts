@@ -3,7 +3,7 @@
  * (commands/memcached.ts); those of the acceptor need one of these.
  */
 import { type Command, commandByFullName } from '../../commands/table.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../connection/connection.js';
 import type { MemcachedParts } from './parts.js';
 
 function named(name: string): Command {

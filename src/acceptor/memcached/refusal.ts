@@ -1,4 +1,4 @@
-import { TOO_MANY_CLIENTS } from '../clients.js';
+import { TOO_MANY_CLIENTS } from '../clients/clients.js';
 
 /** What a connection that may not come in is told, in memcached's words where it has some. */
 export function refusalText(error: string): string {

@@ -1,7 +1,7 @@
 /** Lines of memcached's text protocol that are no business of the engine's. The words are memcached's own. */
 import type { ServerParts } from '../commands/context.js';
-import type { Connection } from '../connection.js';
-import type { LocalReply } from '../local-requests.js';
+import type { Connection } from '../connection/connection.js';
+import type { LocalReply } from '../turn/acceptor-requests.js';
 import { metadump } from './metadump.js';
 import { numberOf } from './number.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';

@@ -5,8 +5,9 @@
  *   RESP2   *3 message channel payload      *4 pmessage pattern channel payload
  *   RESP3   >3 ...                          >4 ...
  */
+
+import type { Slab, Text } from '../connection/slab.js';
 import type { Posts } from './posts.js';
-import type { Slab, Text } from './slab.js';
 import type { Written } from './written.js';
 
 export type MessageKind = 'message' | 'pmessage' | 'smessage';

@@ -4,8 +4,8 @@
  * as long as each turn brings more, for a quarter of a millisecond: a write costs as much as some hundred messages do.
  */
 import { performance } from 'node:perf_hooks';
-import type { Connection } from '../connection.js';
-import { Slab } from './slab.js';
+import type { Connection } from '../connection/connection.js';
+import { Slab } from '../connection/slab.js';
 
 /** The longest that a message waits for others, in milliseconds. */
 const GATHER_MS = 0.25;

@@ -7,12 +7,12 @@ import { performance } from 'node:perf_hooks';
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { ARG_EXTERNAL, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../connection/connection.js';
+import { wholeOf } from '../connection/slab.js';
 import type { Name } from './delivery.js';
 import { integerReplies } from './integer-replies.js';
 import type { Posts } from './posts.js';
 import type { PubSub } from './registry.js';
-import { wholeOf } from './slab.js';
 import { Written } from './written.js';
 
 export interface QuickPublishOptions {

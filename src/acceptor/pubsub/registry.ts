@@ -3,7 +3,7 @@
  * subscriber remembers its own, so that it can be taken out of all of them when it goes.
  */
 import { matchesGlob } from '../../base/glob.js';
-import { atOnce, type Steps } from '../slices.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
 import { Delivery, type Heads, headsOf, type MessageKind, type Name } from './delivery.js';
 import type { Posts } from './posts.js';
 import type { Written } from './written.js';

@@ -1,9 +1,9 @@
 /** A connection of the Redis protocol as a subscriber. */
-import type { Connection } from '../connection.js';
+import type { Connection } from '../connection/connection.js';
+import { wholeOf } from '../connection/slab.js';
 import type { Delivery, Name } from './delivery.js';
 import type { Posts } from './posts.js';
 import { type Subscriber, Subscriptions } from './registry.js';
-import { wholeOf } from './slab.js';
 
 export class RespSubscriber implements Subscriber {
   readonly subscriptions = new Subscriptions();

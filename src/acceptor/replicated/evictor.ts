@@ -9,10 +9,10 @@
  */
 import { commandId } from '../../commands/table.js';
 import { type LiveConfig, shardShare } from '../../config/index.js';
-import type { Gate } from '../gate.js';
-import type { InternalRequests } from '../internal.js';
-import { parseReply } from '../parse-reply.js';
-import type { ShardPort } from '../shard-port.js';
+import type { InternalRequests } from '../internal/internal-requests.js';
+import { parseReply } from '../internal/parse-reply.js';
+import type { Gate } from '../scheduling/gate.js';
+import type { ShardPort } from '../shards/shard-port.js';
 import type { LogLane } from './log-lane.js';
 
 const VICTIMS = commandId('_victims');
@@ -89,8 +89,8 @@ export class Evictor {
     const underWay = lane.unanswered / ports.length;
     let isFull = false;
     for (const { shard, engine } of ports) {
-      // An image's pieces lie beside the data.
-      const used = engine.exports.usedBytes() - (engine.exports.imageBytes() >>> 0);
+      // A snapshot's pieces lie beside the data.
+      const used = engine.exports.usedBytes() - (engine.exports.snapshotBytes() >>> 0);
       const most = evicts && !this.#barren.has(shard) ? share + slack : share;
       isFull ||= used + underWay > most;
       if (evicts && used > share && leads()) this.#start(shard, used - share + share / SPARE);

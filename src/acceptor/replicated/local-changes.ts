@@ -17,11 +17,11 @@ import {
 } from '../../message/local-change.js';
 import { Failure } from '../../message/value.js';
 import { copyBytes } from '../../wasm/copy.js';
-import type { Client } from '../client.js';
+import type { Client } from '../clients/client.js';
 import type { Answer, Handler, ServerParts } from '../commands/context.js';
-import type { Connection } from '../connection.js';
-import { LocalConnection } from '../local/local-connection.js';
-import { LOOK_MS } from './committed.js';
+import type { Connection } from '../connection/connection.js';
+import { LocalConnection } from '../in-process/local-connection.js';
+import { LOOK_MS } from '../shards/committed.js';
 
 /** In whose name, and in which protocol, a change is answered. */
 export interface ChangeOptions {

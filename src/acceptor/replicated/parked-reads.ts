@@ -4,8 +4,8 @@
  */
 import { isAfter, numberAfter } from '../../base/serial-number.js';
 import type { ReadsAllowed } from '../../message/consensus.js';
-import type { ShardPort } from '../shard-port.js';
-import { LOOK_MS } from './committed.js';
+import { LOOK_MS } from '../shards/committed.js';
+import type { ShardPort } from '../shards/shard-port.js';
 
 /** Batches of reads for one shard. */
 export interface ReadBatches {

@@ -15,8 +15,8 @@ import {
   JOIN_NONE,
 } from '../../engine/layout/batch.js';
 import { eachBatch } from '../../message/frames.js';
-import { type CommandStats, isRefusal } from '../command-stats.js';
-import { INTERNAL } from '../internal-connection.js';
+import { INTERNAL } from '../shards/internal-connection.js';
+import { type CommandStats, isRefusal } from '../stats/command-stats.js';
 
 /** An MGET that was taken apart is a header and a part for each key. */
 const ARRAY_HEADER = commandId('array|header');

@@ -52,7 +52,7 @@ export class Replication {
   isRecovered = false;
   #onRecovered: (() => void)[] = [];
   #onHeld: () => void = () => {};
-  /** Has all shards begin an image at the same place of the log (log-images.ts). */
+  /** Has all shards begin a snapshot at the same place of the log (log-snapshots.ts). */
   readonly cut: ReplicationOptions['cut'];
 
   constructor(options: ReplicationOptions) {
@@ -173,7 +173,7 @@ export class Replication {
     return this.#ask((number) => ({ ...action, type: 'admin', number }));
   }
 
-  /** Has an image of this node's data taken, so that the log gets short; an error, or undefined when it is there. */
+  /** Has a snapshot of this node's data taken, so that the log gets short; an error, or undefined when it is there. */
   async snapshot(): Promise<string | undefined> {
     const { error } = await this.#ask<AdminOutcome>((number) => ({ type: 'snapshot', number }));
     return error;

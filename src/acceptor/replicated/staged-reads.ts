@@ -16,9 +16,9 @@ import {
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { Connection } from '../connection.js';
-import type { ShardPort } from '../shard-port.js';
-import type { StagedExchanges } from '../staged-exchanges.js';
+import type { Connection } from '../connection/connection.js';
+import type { ShardPort } from '../shards/shard-port.js';
+import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from './batches.js';
 import type { ParkedReads, ReadBatches } from './parked-reads.js';
 

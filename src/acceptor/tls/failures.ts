@@ -1,5 +1,5 @@
 /** Handshakes that came to nothing: counted by their reason, and logged, of each reason one line in a while. */
-import type { Logger } from '../../log/index.js';
+import type { Logger } from '../../logger/index.js';
 
 /** What went wrong, and the words of the log for it. */
 const REASONS = {

@@ -2,7 +2,7 @@
 import type { TLSSocket } from 'node:tls';
 import { timerMs } from '../../base/timer.js';
 import type { LiveConfig, OptionName } from '../../config/index.js';
-import type { Logger } from '../../log/index.js';
+import type { Logger } from '../../logger/index.js';
 import { TlsDoor } from './door.js';
 import { TlsFailures } from './failures.js';
 import { readTlsSettings, type TlsSettings } from './settings.js';

@@ -1,5 +1,5 @@
 /** Clients that want to know of every change of keys with a prefix, and the keys that have changed in this turn. */
-import type { Client } from '../client.js';
+import type { Client } from '../clients/client.js';
 import type { Name } from '../pubsub/delivery.js';
 
 interface Prefix {

@@ -14,12 +14,12 @@ import {
   NOTE_READ,
 } from '../../engine/layout/note.js';
 import type { KeyNote } from '../../message/notes.js';
-import type { Client } from '../client.js';
-import type { Answering, Connection } from '../connection.js';
-import type { NoteReader } from '../keys/key-notes.js';
+import type { Client } from '../clients/client.js';
+import type { Answering, Connection } from '../connection/connection.js';
+import { wholeOf } from '../connection/slab.js';
+import type { NoteReader } from '../key-events/key-notes.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { Posts } from '../pubsub/posts.js';
-import { wholeOf } from '../pubsub/slab.js';
 import { brokenRedirectText, invalidationText, type Keys } from './messages.js';
 import { Prefixes } from './prefixes.js';
 import { TrackingTable } from './table.js';

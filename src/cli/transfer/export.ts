@@ -1,7 +1,7 @@
 /** Writes the keys of a source to a file that Redis reads. */
 import { NewFile } from '../../files/new-file.js';
-import { Encoder } from '../../rdb/encoder.js';
-import { recordSize, writeRecordHead } from '../../rdb/image-key.js';
+import { Encoder } from '../../snapshot/rdb/encoder.js';
+import { recordSize, writeRecordHead } from '../../snapshot/rdb/snapshot-key.js';
 import { VERSION } from '../../version.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { compileEngine } from '../../wasm/load.js';

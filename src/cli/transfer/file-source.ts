@@ -1,9 +1,9 @@
 /** Reads the keys of a file of Redis's. */
 import { statSync } from 'node:fs';
 import { CODEC_REQUESTS } from '../../engine/layout/codec.js';
-import { type Decoder, RdbError } from '../../rdb/decoder.js';
-import { fileRecords } from '../../rdb/file-records.js';
-import { type ImageKey, readRecords } from '../../rdb/image-key.js';
+import { type Decoder, RdbError } from '../../snapshot/rdb/decoder.js';
+import { fileRecords } from '../../snapshot/rdb/file-records.js';
+import { readRecords, type SnapshotKey } from '../../snapshot/rdb/snapshot-key.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { compileEngine } from '../../wasm/load.js';
 import type { Entry, Requests, Source } from './source.js';
@@ -62,6 +62,6 @@ export class FileSource implements Source {
 }
 
 /** `ttl` is negative when it has expired. */
-function entryOf({ expiry, ...key }: ImageKey): Entry {
+function entryOf({ expiry, ...key }: SnapshotKey): Entry {
   return { ...key, ttl: expiry === 0 ? 0 : expiry - Date.now() || -1 };
 }

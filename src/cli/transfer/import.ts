@@ -1,5 +1,5 @@
 /** Puts the keys of a source into a server. Whoever is interrupted begins again: what is there already is set once more. */
-import { type Reply, ReplyError } from '../../acceptor/local/reply-parser.js';
+import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Link } from './link.js';
 import type { Entry, Source } from './source.js';
 

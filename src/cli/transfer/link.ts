@@ -1,7 +1,7 @@
 /** A connection on which many requests are under way at a time. */
 import { connect, type Socket } from 'node:net';
-import { type Reply, ReplyError, ReplyParser } from '../../acceptor/local/reply-parser.js';
-import { RequestWriter, type Word } from '../../acceptor/local/request-writer.js';
+import { type Reply, ReplyError, ReplyParser } from '../../acceptor/in-process/reply-parser.js';
+import { RequestWriter, type Word } from '../../acceptor/in-process/request-writer.js';
 import { bytesOfText } from '../../config/byte-text.js';
 import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';

@@ -5,7 +5,7 @@
 import { Command, CommanderError } from 'commander';
 import { UsageError } from '../../load/plan/usage-error.js';
 import type { Dialer } from '../../load/worker/dialer.js';
-import { describeCounts } from '../../rdb/types.js';
+import { describeCounts } from '../../snapshot/rdb/types.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME } from '../fail.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';

@@ -1,5 +1,5 @@
 /** Reads the keys of a running server, while others may change them. */
-import { type Reply, ReplyError } from '../../acceptor/local/reply-parser.js';
+import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Link } from './link.js';
 import type { Entry, Source } from './source.js';
 

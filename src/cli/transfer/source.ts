@@ -1,8 +1,8 @@
 /** Where keys are read from: a file of Redis's or a running server. */
-import type { ImageKey } from '../../rdb/image-key.js';
+import type { SnapshotKey } from '../../snapshot/rdb/snapshot-key.js';
 
 /** A key, and how long it has to live from now on, in milliseconds; 0: for good. */
-export interface Entry extends Omit<ImageKey, 'expiry'> {
+export interface Entry extends Omit<SnapshotKey, 'expiry'> {
   readonly ttl: number;
 }
 

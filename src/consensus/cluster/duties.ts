@@ -4,7 +4,7 @@ import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { ControlValue } from '../peers/control.js';
-import type { Pending } from '../pending.js';
+import type { Pending } from '../propose/pending.js';
 import type { Transport } from '../transport.js';
 import { AdminJobs, readAction } from './admin.js';
 import { Blank, UNKNOWN_ACTION } from './blank.js';
@@ -37,9 +37,9 @@ export interface DutiesParts {
   readonly monotonic: () => number;
   readonly post: (message: FromConsensus) => void;
   readonly firstNumber: number;
-  /** The newest image of the state, which this node may still have when its log is gone; undefined: there is none. */
+  /** The newest snapshot of the state, which this node may still have when its log is gone; undefined: there is none. */
   readonly image?: { readonly index: number; readonly term: number } | undefined;
-  /** The others give this node all that it needs: images that it has are of no use. */
+  /** The others give this node all that it needs: snapshots that it has are of no use. */
   readonly returned?: () => void;
 }
 

@@ -5,7 +5,7 @@
 import type { WaitRequest } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { RaftStatus } from '../../raft/status.js';
-import type { Pending } from '../pending.js';
+import type { Pending } from '../propose/pending.js';
 import type { CallBody, Calls } from './calls.js';
 
 /** The leader keeps a question so long until it has a better answer, in milliseconds. */

@@ -1,6 +1,6 @@
 /**
  * A log that is to take the place of another one while the server runs. Until it is whole, its files lie beside those of the other
- * one, under names of their own, and so do its images. A start that finds them removes them, and goes on with what was there before,
+ * one, under names of their own, and so do its snapshots. A start that finds them removes them, and goes on with what was there before,
  * unless there is one of these files, which are empty:
  *
  *   whole    it is whole: what was there before is removed
@@ -11,7 +11,7 @@ import type { Disk, DiskFile } from './disk.js';
 const PREFIX = 'new-';
 const WHOLE = 'whole';
 const MOVING = 'moving';
-/** What a log and its images are made of. */
+/** What a log and its snapshots are made of. */
 const FILES = /\.(log|tmp|rdb)$|^(begun-with|ended-\d+)$/;
 
 /** The directory as the new log sees it. */

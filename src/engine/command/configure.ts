@@ -9,8 +9,8 @@ export function configure(
   pages: u32, target: u32, reserve: u32, policy: u32, byFrequency: u32, protoMaxBulk: u32, notify: u32,
 ): void {
   const s = state();
-  s.targetPages = target + s.imagePages;
-  s.limitPages = pages + s.imagePages;
+  s.targetPages = target + s.snapshotPages;
+  s.limitPages = pages + s.snapshotPages;
   s.reservePages = reserve;
   setPolicy(policy);
   s.frequencyNamed = byFrequency;

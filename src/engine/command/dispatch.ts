@@ -38,7 +38,7 @@ import { debugObject, memoryUsage, objectEncoding, objectFreq, objectIdletime, o
 import { hotCommand } from "./hot";
 import { copy, move, rename } from "./rename";
 import { goCommand } from "./settle";
-import { captureCommand, endImageCommand } from "./image";
+import { beginSnapshotCommand, endSnapshotCommand } from "./snapshot";
 import { loadCommand, reserveCommand } from "../snapshot/fill";
 import { biggest, keys, metadump, scan } from "./scan";
 import { typeCommand } from "./type";
@@ -130,8 +130,8 @@ export function dispatch(): void {
     case C.VICTIMS: victimsCommand(); break;
     case C.EVICT: evictCommand(); break;
     case C.DEBUG_OBJECT: debugObject(); break;
-    case C.CAPTURE: captureCommand(); break;
-    case C.END_IMAGE: endImageCommand(); break;
+    case C.BEGIN_SNAPSHOT: beginSnapshotCommand(); break;
+    case C.END_SNAPSHOT: endSnapshotCommand(); break;
     case C.GO: goCommand(); break;
     case C.HALF_MADE: integer(<i64>isHalfMade()); break;
     case C.LOAD: loadCommand(); break;

@@ -13,7 +13,7 @@ import { blobOfItem, flagsOf, SEPARATE, setDatabase, VOLATILE } from "../keyspac
 import { countChange, find, noteChange, place, removeItem } from "../keyspace/keys";
 import { copyItem, copySize, expiryOrNone, linkItem } from "../keyspace/link";
 import { noteArgument, noteBytes, noteKey, wanted } from "../notify";
-import { preserve } from "../snapshot/capture";
+import { preserve } from "../snapshot/copy-on-write";
 import { state } from "../state";
 import { boolean, ok } from "../wire/resp";
 import { integerValue, readInteger } from "./arguments";

@@ -20,7 +20,7 @@ import { expiryOf, flagsOf, keyLength, keyOf, TYPE_MASK, VOLATILE } from "../key
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { state } from "../state";
 import { dumpItem } from "../type/memcached/dump";
-import { numberLine } from "../wire/memcached-reply";
+import { numberLine } from "../wire/memcached/reply";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
 import { integerValue, readInteger } from "./arguments";
 import { argc, argData, argLength, firstArg, nextArg, now, root } from "./context";

@@ -4,7 +4,7 @@ import { unschedule } from "../expiry/wheel";
 import { Root } from "../index/table";
 import { give } from "../memory/heap";
 import { dropBlob } from "./blob";
-import { preserve } from "../snapshot/capture";
+import { preserve } from "../snapshot/copy-on-write";
 import { blobOfItem, flagsOf, SEPARATE, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {

@@ -7,7 +7,7 @@ import { forget, noteReplacement } from "../eviction/queues";
 import { hashOf } from "../index/hash";
 import { relink } from "../expiry/wheel";
 import { give, takeItemAnyway } from "../memory/heap";
-import { preserve } from "../snapshot/capture";
+import { preserve } from "../snapshot/copy-on-write";
 import { state } from "../state";
 import {
   blobOfItem, EXTENSION_FIELDS, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, itemBytes, SEPARATE,

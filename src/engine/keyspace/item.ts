@@ -15,7 +15,7 @@
  *            bits 16-23  length of the key; 255 = the length stands before the key
  *            bits 24-31  physical database
  *   word 1   bits 0-13   length of a value that is not separate
- *            bit  14     mark: whether an image that is being taken has it (snapshot/capture.ts)
+ *            bit  14     mark: whether a snapshot that is being taken has it (engine/snapshot/copy-on-write.ts)
  *            bits 15-31  time of the last access, seconds modulo 2^17
  *   [ i64 expiry in ms | u32 previous | u32 next in its wheel slot ]       if HAS_EXPIRY_FIELDS
  *   [ u64 CAS id | u32 client's flags | u32 marks ]                        if HAS_EXTENSION
@@ -53,7 +53,7 @@ export const QUEUE_BITS: u32 = COUNT_MASK | MAIN | TAG_MASK | QUEUED | ERA;
 
 const LONG_KEY: u32 = 255;
 const INLINE_MASK: u32 = 0x3fff;
-/** Two marks take turns; state().imageMark is the one of items that need not be captured. */
+/** Two marks take turns; state().snapshotMark is the one of items that need not be captured. */
 export const MARK: u32 = 1 << 14;
 const BELOW_CLOCK: u32 = INLINE_MASK | MARK;
 const CLOCK_SHIFT: u32 = 15;
@@ -146,7 +146,7 @@ export function overhead(keyBytes: u32, expiry: bool): u32 {
 export function formatItem(item: usize, flags: u32, database: u32, key: usize, keyBytes: u32, clock: u32): void {
   const stored = keyBytes >= LONG_KEY ? LONG_KEY : keyBytes;
   store<u32>(item, flags | (stored << 16) | (database << 24));
-  store<u32>(item, ((clock & CLOCK_MASK) << CLOCK_SHIFT) | state().imageMark, 4);
+  store<u32>(item, ((clock & CLOCK_MASK) << CLOCK_SHIFT) | state().snapshotMark, 4);
   let at = item + prefixSize(flags);
   if (stored == LONG_KEY) {
     store<u32>(at, keyBytes);

@@ -7,7 +7,7 @@ import { findPlace, placeOf, remove, Root } from "../index/table";
 import { NOTE_EXPIRED, NOTE_MISS } from "../layout/note";
 import { STAT_DIRTY, STAT_EXPIRED, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
-import { preserve } from "../snapshot/capture";
+import { preserve } from "../snapshot/copy-on-write";
 import { count } from "../stats";
 import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";

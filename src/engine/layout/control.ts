@@ -39,14 +39,14 @@ export const CLOCK_MOVED: u32 = 656;
 /** How often the shard's thread has woken the acceptor. */
 export const RINGS: u32 = 704;
 /**
- * The image that the shard's thread hands over (engine/snapshot; ring/image-lane.ts): its number, the address of its first
+ * The snapshot that the shard's thread hands over (engine/snapshot; ring/snapshot-queue.ts): its number, the address of its first
  * piece, how many pieces there are, and how it has ended, all written by the shard's thread; how many pieces are read.
  */
-export const IMAGE_NUMBER: u32 = 1024;
-export const IMAGE_FIRST: u32 = 1088;
-export const IMAGE_PIECES: u32 = 1152;
-export const IMAGE_ENDED: u32 = 1216;
-export const IMAGE_READ: u32 = 1280;
+export const SNAPSHOT_NUMBER: u32 = 1024;
+export const SNAPSHOT_FIRST: u32 = 1088;
+export const SNAPSHOT_PIECES: u32 = 1152;
+export const SNAPSHOT_ENDED: u32 = 1216;
+export const SNAPSHOT_READ: u32 = 1280;
 
 export const OWNER_NOBODY: u32 = 0;
 export const OWNER_SHARD: u32 = 1;

@@ -1,5 +1,5 @@
 /**
- * Records of an image become items: the command `_load`, with records whose values lie in them, or with one record and its
+ * Records of a snapshot become items: the command `_load`, with records whose values lie in them, or with one record and its
  * value. What was there under the same key goes; the answer is how often there was something. Nobody is told of any of it.
  */
 import { copyBytes } from "../base/bytes";
@@ -21,9 +21,9 @@ import {
 import { findAnyway } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
 import {
-  IMAGE_CAS, IMAGE_CLIENT_FLAGS, IMAGE_DATABASE, IMAGE_EXPIRY, IMAGE_EXTENDED, IMAGE_EXTENSION, IMAGE_FLAGS, IMAGE_HEADER, IMAGE_KEY_BYTES,
-  IMAGE_MARKS, IMAGE_RAW, IMAGE_SIZE, IMAGE_TYPE, IMAGE_VALUE_BYTES,
-} from "../layout/image";
+  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+} from "../layout/snapshot";
 import { takeItem, takeRun } from "../memory/heap";
 import { integer, ok } from "../wire/resp";
 
@@ -45,7 +45,7 @@ export function loadCommand(): void {
     return;
   }
   const end = records + argLength(firstArg);
-  for (let record = records; record < end; record += load<u32>(record, IMAGE_SIZE)) {
+  for (let record = records; record < end; record += load<u32>(record, SNAPSHOT_SIZE)) {
     if (!loadRecord(record, 0, 0)) {
       outOfMemory();
       return;
@@ -68,12 +68,12 @@ export function reserveCommand(): void {
  * no memory for it.
  */
 function loadRecord(record: usize, value: usize, blob: usize): bool {
-  const flags: u32 = load<u8>(record, IMAGE_FLAGS);
-  const isExtended = (flags & IMAGE_EXTENDED) != 0;
-  const keyBytes = load<u32>(record, IMAGE_KEY_BYTES);
-  const key = record + IMAGE_HEADER + (isExtended ? IMAGE_EXTENSION : 0);
-  const expiry = load<i64>(record, IMAGE_EXPIRY);
-  const length = load<u32>(record, IMAGE_VALUE_BYTES);
+  const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
+  const isExtended = (flags & SNAPSHOT_EXTENDED) != 0;
+  const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
+  const key = record + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
+  const length = load<u32>(record, SNAPSHOT_VALUE_BYTES);
   const base = overhead(keyBytes, expiry != 0) + (isExtended ? EXTENSION_FIELDS : 0);
   const isInline = blob == 0 && base + length <= INLINE_ITEM_MAX;
   if (value == 0) value = key + keyBytes;
@@ -81,16 +81,16 @@ function loadRecord(record: usize, value: usize, blob: usize): bool {
     blob = newBlob(value, length);
     if (blob == 0) return false;
   }
-  selectDatabase(load<u8>(record, IMAGE_DATABASE));
+  selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
   const size = base + (isInline ? length : 4);
   const item = makeRoom(size) ? takeItem(size) : 0;
   if (item == 0) return giveUp(blob);
-  const itemFlags = (load<u8>(record, IMAGE_TYPE) & TYPE_MASK) | ((flags & IMAGE_RAW) != 0 ? RAW : 0)
+  const itemFlags = (load<u8>(record, SNAPSHOT_TYPE) & TYPE_MASK) | ((flags & SNAPSHOT_RAW) != 0 ? RAW : 0)
     | (isExtended ? HAS_EXTENSION : 0) | (expiry != 0 ? HAS_EXPIRY_FIELDS : 0) | (isInline ? 0 : SEPARATE);
   formatItem(item, itemFlags, database, key, keyBytes, clock);
   if (isExtended) {
-    const cas = load<u64>(record, IMAGE_CAS);
-    setExtension(item, cas, load<u32>(record, IMAGE_CLIENT_FLAGS), load<u32>(record, IMAGE_MARKS));
+    const cas = load<u64>(record, SNAPSHOT_CAS);
+    setExtension(item, cas, load<u32>(record, SNAPSHOT_CLIENT_FLAGS), load<u32>(record, SNAPSHOT_MARKS));
     noteCas(cas);
   }
   if (isInline) {

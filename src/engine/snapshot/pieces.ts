@@ -1,10 +1,10 @@
 /**
- * The memory that an image's records wait in until somebody has written them to where they shall go: pieces, in the order in
- * which they were filled (layout/image.ts). They lie beside the data: what they take, the limits are raised by, so that
+ * The memory that a snapshot's records wait in until somebody has written them to where they shall go: pieces, in the order in
+ * which they were filled (engine/layout/snapshot.ts). They lie beside the data: what they take, the limits are raised by, so that
  * nothing is given up or refused for them; and they take no more than they may.
  */
 import { blobLength, BLOB_HEADER, dropBlob, shareBlob } from "../keyspace/blob";
-import { IMAGE_BLOB, IMAGE_FLAGS, IMAGE_KEY_BYTES, IMAGE_EXTENDED, IMAGE_EXTENSION, IMAGE_HEADER, IMAGE_SIZE, PIECE_HEADER } from "../layout/image";
+import { SNAPSHOT_BLOB, SNAPSHOT_FLAGS, SNAPSHOT_KEY_BYTES, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER, SNAPSHOT_SIZE, PIECE_HEADER } from "../layout/snapshot";
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { give, sizeOf, takeRun } from "../memory/heap";
 import { state } from "../state";
@@ -73,7 +73,7 @@ function openPiece(size: u32, waits: bool): usize {
 
 function raiseLimits(pages: i32): void {
   const s = state();
-  s.imagePages += pages;
+  s.snapshotPages += pages;
   s.limitPages += pages;
   s.targetPages += pages;
 }
@@ -89,7 +89,7 @@ export function closePiece(): void {
   s.pieces++;
 }
 
-/** Whether a value that its item lets go may be kept for the image. A single one always may, however long it is. */
+/** Whether a value that its item lets go may be kept for the snapshot. A single one always may, however long it is. */
 export function canKeep(blob: usize): bool {
   const s = state();
   return s.keptBytes == 0 || s.keptBytes + sizeOf(blob) <= s.pieceLimit;
@@ -97,7 +97,7 @@ export function canKeep(blob: usize): bool {
 
 /**
  * The record claimed last refers to a blob, which stays as it is until the piece is given back. `keeps`: its item is about to
- * let go of it, so it takes memory for the image alone.
+ * let go of it, so it takes memory for the snapshot alone.
  */
 export function referTo(blob: usize, keeps: bool): void {
   const s = state();
@@ -115,7 +115,7 @@ export function referTo(blob: usize, keeps: bool): void {
   shareBlob(blob);
 }
 
-/** `count` pieces of the image have been read. The last of them still has to say where the next one is. */
+/** `count` pieces of the snapshot have been read. The last of them still has to say where the next one is. */
 export function freePieces(count: u32): void {
   const s = state();
   while (s.freedPieces + 1 < count) freeFirst();
@@ -156,15 +156,15 @@ function letGo(address: usize): void {
 
 function dropBlobs(record: usize, end: usize): void {
   while (record < end) {
-    const flags: u32 = load<u8>(record, IMAGE_FLAGS);
-    if ((flags & IMAGE_BLOB) != 0) dropBlob(load<u32>(blobField(record, flags)));
-    record += load<u32>(record, IMAGE_SIZE);
+    const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
+    if ((flags & SNAPSHOT_BLOB) != 0) dropBlob(load<u32>(blobField(record, flags)));
+    record += load<u32>(record, SNAPSHOT_SIZE);
   }
 }
 
 /** Where a record names its value's blob. */
 @inline
 function blobField(record: usize, flags: u32): usize {
-  const extension = (flags & IMAGE_EXTENDED) != 0 ? IMAGE_EXTENSION : 0;
-  return record + IMAGE_HEADER + extension + load<u32>(record, IMAGE_KEY_BYTES);
+  const extension = (flags & SNAPSHOT_EXTENDED) != 0 ? SNAPSHOT_EXTENSION : 0;
+  return record + SNAPSHOT_HEADER + extension + load<u32>(record, SNAPSHOT_KEY_BYTES);
 }

@@ -7,10 +7,10 @@ import { touchItems } from "../index/prefetch";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { rootOf } from "../keyspace/databases";
-import { IMAGE_COMPLETE } from "../layout/image";
+import { SNAPSHOT_COMPLETE } from "../layout/snapshot";
 import { flipMark, markOf } from "../keyspace/item";
 import { DATABASE_COUNT, state } from "../state";
-import { captureItem, CAPTURING, IDLE } from "./capture";
+import { captureItem, CAPTURING, IDLE } from "./copy-on-write";
 import { FOUND, HIDDEN, lookUp } from "./findable";
 import { closePiece, freePieces } from "./pieces";
 
@@ -41,7 +41,7 @@ export function walk(): bool {
   return true;
 }
 
-/** So many of the image's pieces have been read. */
+/** So many of the snapshot's pieces have been read. */
 export function releasePieces(count: u32): void {
   const s = state();
   if (s.firstPiece == 0 || count == 0) return;
@@ -80,10 +80,10 @@ function captureBucket(bucket: usize, depth: u32): void {
   for (let bits = usedPlaces(bucket); bits != 0; bits &= bits - 1) {
     const i = ctz<u32>(bits);
     const item: usize = load<u32>(placeAt(bucket, i));
-    if (s.capture == CAPTURING && markOf(item) != s.imageMark) {
+    if (s.capture == CAPTURING && markOf(item) != s.snapshotMark) {
       const seen = lookUp(root, s.walkPrefix, depth, s.walkBucket, bucket, i);
-      if (seen != FOUND) s.imageUnfound++;
-      // An image has each key once, with the value that clients see.
+      if (seen != FOUND) s.snapshotUnfound++;
+      // A snapshot has each key once, with the value that clients see.
       if (seen == HIDDEN) flipMark(item);
     }
     captureItem(item, false);
@@ -95,7 +95,7 @@ function finish(): void {
   const s = state();
   if (s.capture == CAPTURING) {
     closePiece();
-    s.imageEnd = IMAGE_COMPLETE;
+    s.snapshotEnd = SNAPSHOT_COMPLETE;
   }
   s.capture = IDLE;
 }

@@ -66,7 +66,7 @@ export class Framer {
 }
 
 const AREAS: usize = FRAMER + 160;
-/** Words of a memcached line: u32 address | u32 length (wire/memcached-tokens.ts). */
+/** Words of a memcached line: u32 address | u32 length (engine/wire/memcached/tokens.ts). */
 export const TOKENS: usize = AREAS + SHARDS_MAX * 16;
 
 /** u32 start | u32 next free byte | u32 open batch (0 if none) | u32 frames in it */

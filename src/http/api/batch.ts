@@ -1,9 +1,9 @@
 /** `POST /v1/keys:batch` */
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
-import { type Reply, ReplyError } from '../../acceptor/local/reply-parser.js';
-import type { Word } from '../../acceptor/local/request-writer.js';
-import type { Steps } from '../../acceptor/slices.js';
+import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import type { Word } from '../../acceptor/in-process/request-writer.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';

@@ -1,7 +1,7 @@
 /** `/v1/cluster`: the cluster, its log and its nodes; and what operators ask of it. */
 import { createRoute, type RouteConfig, z } from '@hono/zod-openapi';
 import { clusterDocument, whyUnknown } from '../../acceptor/cluster/document.js';
-import { ReplyError } from '../../acceptor/local/reply-parser.js';
+import { ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { AdminAction } from '../../message/consensus.js';
 import type { HttpContext } from '../context.js';
 import { assertMayRun } from '../gate.js';

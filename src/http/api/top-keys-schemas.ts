@@ -1,7 +1,7 @@
 /** The documents about keys that are asked for most or take most. */
 import { z } from '@hono/zod-openapi';
-import { BIG_KEYS_MAX } from '../../acceptor/top-keys/big-keys.js';
-import { HOT_KEYS_MAX } from '../../acceptor/top-keys/hot-keys.js';
+import { BIG_KEYS_MAX } from '../../acceptor/stats/top-keys/big-keys.js';
+import { HOT_KEYS_MAX } from '../../acceptor/stats/top-keys/hot-keys.js';
 import { Encoding } from './schemas.js';
 
 const MOST = Math.min(BIG_KEYS_MAX, HOT_KEYS_MAX);

@@ -1,5 +1,5 @@
 /** Words of commands in JSON, as text or as base64. */
-import type { Word } from '../../acceptor/local/request-writer.js';
+import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 

@@ -5,9 +5,9 @@
 import type { Socket } from 'node:net';
 import { mayListen } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
+import { leavesTooMuch, type Unread, type UnreadWatch } from '../../acceptor/connection/output-limit.js';
 import type { Delivery, Form, Name } from '../../acceptor/pubsub/delivery.js';
 import { type Subscriber, Subscriptions, type TopicKind } from '../../acceptor/pubsub/registry.js';
-import { leavesTooMuch, type Unread, type UnreadWatch } from '../../acceptor/unread.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { checkChannel } from './permission.js';

@@ -1,5 +1,5 @@
 /** JSON that clients send. What is read of it becomes bytes again: so nothing may be lost on the way, or it is refused. */
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 import { type Visitor, walkJson } from './walk.js';
 

@@ -2,7 +2,7 @@
  * Parts of a UTF-8 text that are to be left out when it is finished. Each is marked where it lies, by a byte that no such text has and
  * by its length: it may have others in it, and nobody has to remember or sort them.
  */
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 const MARK = 0xff;
 /** Holes between two pauses. */

@@ -3,7 +3,7 @@
  * texts: whatever is not changed stays as it was written, and so does what the patch brings. Numbers would be others if they
  * were read.
  */
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { digHole, withoutHoles } from './holes.js';
 import { Nesting } from './nesting.js';
 import { Numbers } from './numbers.js';

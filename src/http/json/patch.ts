@@ -1,5 +1,5 @@
 /** A merge patch (RFC 7396), read once and then applied. */
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { digHole, withoutHoles } from './holes.js';
 import { Names } from './names.js';
 import { Nesting } from './nesting.js';

@@ -2,8 +2,8 @@
  * JSON texts of what commands have answered, written a little at a time. Integers that JavaScript could not read exactly are
  * strings; maps are objects.
  */
-import { type Reply, ReplyError } from '../../acceptor/local/reply-parser.js';
-import type { Steps } from '../../acceptor/slices.js';
+import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 export type Encoding = 'utf8' | 'base64';
 

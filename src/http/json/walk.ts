@@ -3,7 +3,7 @@
  * it is and however deep. Whoever wants to know what it says is told piece by piece.
  */
 import { isUtf8 } from 'node:buffer';
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 import { Nesting } from './nesting.js';
 

@@ -2,7 +2,7 @@
 import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { ServerParts } from '../../acceptor/commands/context.js';
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 
 /** Longer values have no tag: nobody is to wait while they are hashed. */

@@ -1,6 +1,6 @@
 /** GET and HEAD of a key. */
 import { isUtf8 } from 'node:buffer';
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';
 import { walkJson, withoutMark } from '../json/walk.js';
 import { Problem } from '../problem.js';

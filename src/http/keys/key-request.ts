@@ -1,7 +1,7 @@
 /** A request for one key, taken apart. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
-import type { LocalClient } from '../../acceptor/local/local-client.js';
+import type { LocalClient } from '../../acceptor/in-process/local-client.js';
 import type { HttpContext } from '../context.js';
 import { databaseOf, decodeBytes, type Target } from '../target.js';
 

@@ -1,6 +1,6 @@
 /** PATCH: changes a part of a value that is a JSON document, as RFC 7396 (JSON Merge Patch) says, as one step. */
-import { type Change, compareAndSet } from '../../acceptor/compare-and-set.js';
-import type { Steps } from '../../acceptor/slices.js';
+import { type Change, compareAndSet } from '../../acceptor/commands/multi-shard/compare-and-set.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { mergePatch } from '../json/merge-patch.js';
 import { type Patch, readPatch } from '../json/patch.js';

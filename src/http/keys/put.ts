@@ -1,8 +1,8 @@
 /** PUT of a key, POST for a key that must be new, DELETE; with conditions on what is there, as one step. */
 
 import type { ServerParts } from '../../acceptor/commands/context.js';
-import { type Change, compareAndSet, type Held } from '../../acceptor/compare-and-set.js';
-import type { Word } from '../../acceptor/local/request-writer.js';
+import { type Change, compareAndSet, type Held } from '../../acceptor/commands/multi-shard/compare-and-set.js';
+import type { Word } from '../../acceptor/in-process/request-writer.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { walkJson, withoutMark } from '../json/walk.js';
 import { Problem } from '../problem.js';

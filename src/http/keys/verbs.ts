@@ -1,6 +1,6 @@
 /** `POST /v1/keys/{key}:increment`, `:append` and `:expire`. */
 import { z } from 'zod';
-import { atOnce } from '../../acceptor/slices.js';
+import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { readBody } from '../body.js';
 import { documentOf, WrittenNumber } from '../json/document.js';
 import { Problem } from '../problem.js';

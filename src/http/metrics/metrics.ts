@@ -8,8 +8,8 @@ import { REPLICATION } from '../../acceptor/commands/info/replication.js';
 import type { Fields } from '../../acceptor/commands/info/section.js';
 import { SERVER } from '../../acceptor/commands/info/server.js';
 import { STATS } from '../../acceptor/commands/info/stats.js';
-import { shardFigures } from '../../acceptor/shard-figures.js';
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
 import type { Listeners } from '../channels/listeners.js';
 import { COUNTERS, GAUGES } from './names.js';
@@ -137,7 +137,7 @@ function addRingshard(text: MetricsText, server: ServerParts): void {
   add('gauge', 'outstanding_requests', 'Groups of requests that shards owe replies for', dispatcher.awaited.count);
   add('counter', 'shard_restarts_total', "Restarts of shards' threads", restarts);
   add('counter', 'shards_emptied_total', 'Shards that were emptied after a failure', emptied);
-  const figures = ports.map((port) => [port.shard, shardFigures(port, config.current.databases)] as const);
+  const figures = ports.map((port) => [port.shard, shardStats(port, config.current.databases)] as const);
   const each = (
     kind: 'gauge' | 'counter',
     name: string,

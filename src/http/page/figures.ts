@@ -1,10 +1,10 @@
 /** What the dashboard draws: counters as they are now; the page makes rates of them. */
 import { clusterDocument } from '../../acceptor/cluster/document.js';
 import type { ServerParts } from '../../acceptor/commands/context.js';
-import { memoryFigures } from '../../acceptor/commands/memory-figures.js';
-import { shardFigures } from '../../acceptor/shard-figures.js';
-import type { ShardPort } from '../../acceptor/shard-port.js';
-import type { Steps } from '../../acceptor/slices.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { memoryStats } from '../../acceptor/stats/memory-stats.js';
+import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { VERSION } from '../../version.js';
 
 const SLOW_ENTRIES = 12;
@@ -15,7 +15,7 @@ export function* dashboardFigures(server: ServerParts): Steps<object> {
   const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
   const time = now();
   const { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut } = counters.totals();
-  const { used, resident } = memoryFigures(server);
+  const { used, resident } = memoryStats(server);
   yield;
   const shards: ReturnType<typeof figuresOf>[] = [];
   for (const port of ports) {
@@ -58,7 +58,7 @@ export function* dashboardFigures(server: ServerParts): Steps<object> {
 }
 
 function figuresOf(port: ShardPort, databases: number) {
-  const { keys, usedBytes, queuedBytes, queuedPeak, suspended, commands, ...rest } = shardFigures(port, databases);
+  const { keys, usedBytes, queuedBytes, queuedPeak, suspended, commands, ...rest } = shardStats(port, databases);
   const { direct, rings, ringsBack, busyMicros } = rest;
   const ring = { queuedBytes, queuedPeak, rings, ringsBack };
   return { shard: port.shard, keys, usedBytes, suspended, commands, direct, busyMicros, ...ring };

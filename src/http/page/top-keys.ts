@@ -1,6 +1,6 @@
 /** What the dashboard shows of the hottest and biggest keys. Keys are base64: they may be any bytes. */
 import type { ServerParts } from '../../acceptor/commands/context.js';
-import { hotKeys } from '../../acceptor/top-keys/hot-keys.js';
+import { hotKeys } from '../../acceptor/stats/top-keys/hot-keys.js';
 
 const SHOWN = 12;
 

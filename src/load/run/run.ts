@@ -1,5 +1,5 @@
 /** A run from its beginning to its end: find the server, start the threads, store keys, warm up, measure, report. */
-import { openFilesLimit } from '../../open-files.js';
+import { openFilesLimit } from '../../files/open-files.js';
 import { settingsOf } from '../plan/describe.js';
 import type { Plan } from '../plan/plan.js';
 import { describeMachine } from '../result/machine.js';

@@ -6,14 +6,14 @@ import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
 import type { Ready, StorageAppend } from '../../../src/raft/ready.js';
 import { RULES, type Rules } from '../../../src/raft/rules.js';
-import { LogImage } from '../../simulation/image.js';
+import { LogSnapshot } from '../../simulation/snapshot.js';
 import { appendText, entryText, messageText } from './text.js';
 
 const CHUNK_BYTES = 4;
 export const ELECTION_TICKS = 10;
 
 interface Member {
-  readonly image: LogImage;
+  readonly image: LogSnapshot;
   node: RaftNode | undefined;
   /** Handed to the disk, and not there yet. */
   unsynced: StorageAppend[];
@@ -37,7 +37,7 @@ export class Group {
   create(ids: readonly NodeId[], voters: readonly NodeId[]): void {
     const membership = { ...NO_MEMBERS, voters };
     for (const id of ids) {
-      const image = new LogImage({ index: 0, term: 0, membership }, new Uint8Array(0));
+      const image = new LogSnapshot({ index: 0, term: 0, membership }, new Uint8Array(0));
       this.members.set(id, { image, node: undefined, unsynced: [], isSlow: false, state: '', received: [] });
       this.start(id);
     }

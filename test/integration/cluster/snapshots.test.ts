@@ -1,4 +1,4 @@
-/** Nodes that lack more than the log has: they get an image of the data from the leader, and serve again by themselves. */
+/** Nodes that lack more than the log has: they get a snapshot of the data from the leader, and serve again by themselves. */
 import { expect, it } from 'vitest';
 import type { ClusterDocument } from '../../../src/acceptor/cluster/document.js';
 import { compareContents } from '../../support/cluster/contents.js';

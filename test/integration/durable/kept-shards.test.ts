@@ -17,7 +17,7 @@ const LOG = {
   logKeepSize: 0,
 } satisfies CreateServerOptions;
 const PATIENT = { timeout: 20_000 };
-const isImage = (name: string) => /^\d+-\d+\.rdb$/.test(name);
+const isSnapshot = (name: string) => /^\d+-\d+\.rdb$/.test(name);
 
 /** The value of `a`, and how many shards there are. */
 async function look(options: CreateServerOptions) {
@@ -42,11 +42,11 @@ it('also when images have taken the place of the beginning of the log', async ()
   const client = server.client();
   const files = () => readdirSync(join(dir, LOG.appenddirname));
   const [first] = files();
-  // Two images are kept, and what the older one has not.
+  // Two snapshots are kept, and what the older one has not.
   for (let i = 0; i < 2; i++) {
     for (let j = 0; j < 3; j++) await client.set('long', 'x'.repeat(900_000));
     await client.call('BGREWRITEAOF');
-    await expect.poll(() => readdirSync(join(dir, LOG.snapshotDirname)).filter(isImage).length, PATIENT).toBe(i + 1);
+    await expect.poll(() => readdirSync(join(dir, LOG.snapshotDirname)).filter(isSnapshot).length, PATIENT).toBe(i + 1);
   }
   await expect.poll(files, PATIENT).not.toContain(first);
   await server.close();

@@ -1,6 +1,6 @@
 /**
  * A server with a log of its own is killed at random moments while clients write over every protocol. What it has
- * acknowledged is there after each start; what it has not may or may not be, as it was asked for. Images are taken all the
+ * acknowledged is there after each start; what it has not may or may not be, as it was asked for. Snapshots are taken all the
  * time, and the log is cut behind them: some kills hit a server in the middle of that.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,8 +18,8 @@ const ROUNDS = 4;
 const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 const LIMIT_MS = 120_000;
 
-/** Has one image taken after the other, until the server is gone; settles when the first is there. */
-async function takeImages(server: ServerProcess): Promise<void> {
+/** Has one snapshot taken after the other, until the server is gone; settles when the first is there. */
+async function takeSnapshots(server: ServerProcess): Promise<void> {
   const client = await RawClient.open(server.port);
   const take = () => client.call('RAFT', 'SNAPSHOT');
   const goOn = (): Promise<void> => take().then(goOn, () => {});
@@ -57,7 +57,7 @@ it('has all that it has acknowledged after every kill -9', { timeout: LIMIT_MS }
         const count = await write(name, expected, random, set);
         written.set(name, (written.get(name) ?? 0) + count);
       });
-      await takeImages(server);
+      await takeSnapshots(server);
       await sleep(300 + random.below(700));
       await server.kill();
       await Promise.all(writers);

@@ -67,7 +67,7 @@ it('has all that was there before, and each change since, once', { timeout: LIMI
   const writers = (await openSetters(server, memcached, http)).map(([name, set]) => write(name, expected, random, set));
   const counters = await Promise.all(Array.from({ length: COUNTERS }, () => servers.open(server)));
   const counts = counters.map((each, i) => count(each, `count:${i}`));
-  // Off again, and on: what changes in between is in no log but in the image that the next one begins with.
+  // Off again, and on: what changes in between is in no log but in the snapshot that the next one begins with.
   for (const value of ['yes', 'no', 'yes'] as const) {
     expect(await keepLog(client, value)).toBe('OK');
     expect(await isLogKept(client)).toEqual(value === 'yes' ? ['yes', '1'] : ['no', '0']);

@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { type Client, type CreateServerOptions, createServer } from 'ringshard';
 import { expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
-import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../support/image.js';
 import { isInstalled, redisServer } from '../../support/load/real-servers.js';
 import { Random } from '../../support/random.js';
 import { RawClient, request } from '../../support/raw-client.js';
 import { runProgram, ServerProcess } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
+import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
 import { TextClient } from '../../support/text-client.js';
 import { waitFor } from '../../support/wait.js';
 

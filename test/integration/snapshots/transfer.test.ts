@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
-import type { ImageKey } from '../../../src/rdb/image-key.js';
-import { anyKeys, codecEngine, encodeFile } from '../../support/image.js';
+import type { SnapshotKey } from '../../../src/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../support/random.js';
+import { anyKeys, codecEngine, encodeFile } from '../../support/snapshot.js';
 
 const ALL_TYPES = fileURLToPath(new URL('../../fixtures/redis-7.0-all-types.rdb', import.meta.url));
 const undo: (() => unknown)[] = [];
@@ -39,7 +39,7 @@ async function run(name: 'import' | 'export', ...args: readonly string[]): Promi
 }
 
 /** How many of the keys a server has, with all that belongs to them. */
-async function countFound(server: EmbeddedServer, keys: readonly ImageKey[]): Promise<number> {
+async function countFound(server: EmbeddedServer, keys: readonly SnapshotKey[]): Promise<number> {
   const client = server.client();
   let found = 0;
   for (const { database, key, value, expiry } of keys) {

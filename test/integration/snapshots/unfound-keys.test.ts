@@ -1,11 +1,11 @@
-/** A server some of whose keys clients can't find by their names says so whenever it looks at all of them, and keeps no such image. */
+/** A server some of whose keys clients can't find by their names says so whenever it looks at all of them, and keeps no such snapshot. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { configOf, LiveConfig } from '../../../dist/config/index.js';
-import { Logger } from '../../../dist/log/index.js';
-import { Server } from '../../../dist/server.js';
+import { Logger } from '../../../dist/logger/index.js';
+import { Server } from '../../../dist/server/server.js';
 import { RawClient } from '../../support/raw-client.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';

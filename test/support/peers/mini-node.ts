@@ -1,7 +1,7 @@
 /** A node without shards and disk: the core over a log in memory, real sockets, and what it does for its cluster. */
 import { Duties } from '../../../src/consensus/cluster/duties.js';
 import { Peers } from '../../../src/consensus/peers/peers.js';
-import { Pending } from '../../../src/consensus/pending.js';
+import { Pending } from '../../../src/consensus/propose/pending.js';
 import type { AdminAction, FromConsensus } from '../../../src/message/consensus.js';
 import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
 import type { Entry, SnapshotMeta } from '../../../src/raft/entry.js';

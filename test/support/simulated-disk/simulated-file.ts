@@ -1,7 +1,7 @@
 /**
  * A file whose bytes get to the disk sector by sector, in any order, when it is synced or whenever the system likes.
  *
- * Each sector has its image on the disk and the images it has had in memory since: a crash leaves any one of them.
+ * Each sector has its snapshot on the disk and the snapshots it has had in memory since: a crash leaves any one of them.
  */
 import type { Random } from '../random.js';
 
@@ -76,7 +76,7 @@ export class SimulatedFile {
     return file.#durable;
   }
 
-  /** The first `kept` images have reached the disk, the first `gone` are no longer waiting for it. */
+  /** The first `kept` snapshots have reached the disk, the first `gone` are no longer waiting for it. */
   #settle(sector: number, kept: number, gone: number): void {
     const images = this.#newer.get(sector) ?? [];
     const image = images[kept - 1];

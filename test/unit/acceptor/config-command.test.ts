@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { CONFIG_HANDLERS } from '../../../src/acceptor/commands/config.js';
 import type { Answer, CommandContext } from '../../../src/acceptor/commands/context.js';
-import { OneByOne } from '../../../src/acceptor/one-by-one.js';
-import { Slices } from '../../../src/acceptor/slices.js';
+import { CONFIG_HANDLERS } from '../../../src/acceptor/commands/server/config.js';
+import { SerialQueue } from '../../../src/acceptor/scheduling/serial-queue.js';
+import { Slices } from '../../../src/acceptor/scheduling/slices.js';
 import { configOf, LiveConfig } from '../../../src/config/index.js';
 import { Failure, OK } from '../../../src/message/value.js';
 
 const config = new LiveConfig(configOf({}).config);
 
 async function run(name: string, ...words: string[]): Promise<Answer> {
-  const server = { config, log: { warning() {} }, slices: new Slices(), access: { changes: new OneByOne() } };
+  const server = { config, log: { warning() {} }, slices: new Slices(), access: { changes: new SerialQueue() } };
   const context = { server, client: { isLocal: true }, words };
   return CONFIG_HANDLERS[`config|${name}`]?.(context as unknown as CommandContext) ?? null;
 }

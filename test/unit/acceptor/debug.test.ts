@@ -3,8 +3,8 @@ import { keyDigest, valueDigest } from '../../../src/acceptor/commands/debug/dig
 import { serializedLength } from '../../../src/acceptor/commands/debug/object.js';
 import { protocolReply } from '../../../src/acceptor/commands/debug/protocol.js';
 import { HELP_HANDLERS } from '../../../src/acceptor/commands/help.js';
-import { drawRing } from '../../../src/acceptor/commands/lolwut.js';
-import { encodeReply } from '../../../src/acceptor/resp.js';
+import { drawRing } from '../../../src/acceptor/commands/server/lolwut.js';
+import { encodeReply } from '../../../src/acceptor/connection/resp.js';
 import { PUBLIC_COMMANDS } from '../../../src/commands/table.js';
 import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../src/engine/layout/batch.js';
 import { Failure } from '../../../src/message/value.js';

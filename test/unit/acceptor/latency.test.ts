@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { CommandFigures } from '../../../src/acceptor/command-stats.js';
-import { latencyReport } from '../../../src/acceptor/commands/latency-doctor.js';
-import { latencyGraph } from '../../../src/acceptor/commands/latency-graph.js';
-import { histograms } from '../../../src/acceptor/commands/latency-histogram.js';
-import { LatencyMonitor } from '../../../src/acceptor/latency-monitor.js';
+import { latencyReport } from '../../../src/acceptor/commands/diagnostics/latency-doctor.js';
+import { latencyGraph } from '../../../src/acceptor/commands/diagnostics/latency-graph.js';
+import { histograms } from '../../../src/acceptor/commands/diagnostics/latency-histogram.js';
+import type { CommandFigures } from '../../../src/acceptor/stats/command-stats.js';
+import { LatencyMonitor } from '../../../src/acceptor/stats/latency-monitor.js';
 
 function figures(calls: number, histogram: number[]): CommandFigures {
   return { calls, micros: 0, failed: 0, rejected: 0, histogram };

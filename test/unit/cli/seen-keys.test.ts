@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SeenKeys } from '../../../src/cli/transfer/seen-keys.js';
-import { codecEngine } from '../../support/image.js';
 import { Random } from '../../support/random.js';
+import { codecEngine } from '../../support/snapshot.js';
 
 it('knows each key that there has been', () => {
   const random = new Random(5);

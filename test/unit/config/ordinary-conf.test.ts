@@ -1,4 +1,4 @@
-/** Configuration files as packages, images and operators of Redis and Valkey write them: they start, and nothing is left out silently. */
+/** Configuration files as packages, snapshots and operators of Redis and Valkey write them: they start, and nothing is left out silently. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 /** Logs of other versions: older ones are read, and newer ones refused before anything of theirs is run. */
 import { describe, expect, it } from 'vitest';
-import { Applier } from '../../../src/consensus/applier.js';
-import { Origins } from '../../../src/consensus/origins.js';
+import { Applier } from '../../../src/consensus/apply/applier.js';
+import { Origins } from '../../../src/consensus/apply/origins.js';
 import { ENTRY_HEADER, LOG_LOCAL, writeEntryHead } from '../../../src/message/log-entry.js';
 import { ENTRY_COMMANDS, type Entry } from '../../../src/raft/entry.js';
 

@@ -1,14 +1,14 @@
 /**
  * Drivers on simulated disks and clocks, joined by a network that loses and repeats: nodes are cut off, killed and started
- * again. Each proposal has a number; what each node makes of the log is kept and compared. The numbers are also what images
- * of the state hold, which are taken all the time: so logs are short, and nodes that were away need other nodes' images.
+ * again. Each proposal has a number; what each node makes of the log is kept and compared. The numbers are also what snapshots
+ * of the state hold, which are taken all the time: so logs are short, and nodes that were away need other nodes' snapshots.
  */
 import { SteadyClock } from '../../../src/base/steady-clock.js';
 import { Duties } from '../../../src/consensus/cluster/duties.js';
+import { Crc64 } from '../../../src/consensus/compaction/crc64.js';
 import { Driver } from '../../../src/consensus/driver.js';
 import { type DiskLog, openLog } from '../../../src/consensus/log/disk-log.js';
 import type { LogError } from '../../../src/consensus/log/log-error.js';
-import { Crc64 } from '../../../src/consensus/snapshots/crc64.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
 import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
 import { writeGenesis } from '../../../src/message/genesis.js';
@@ -19,7 +19,7 @@ import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
 import { LaneMemory } from '../../../src/ring/lane-memory.js';
 import { Random } from '../../support/random.js';
 import { SimulatedDisk } from '../../support/simulated-disk/simulated-disk.js';
-import { FakeImages } from './fake-images.js';
+import { FakeSnapshots } from './fake-snapshots.js';
 
 const STEP_MS = 10;
 const TICK_MS = 50;
@@ -28,7 +28,7 @@ const REPEAT = 0.05;
 /** That a call of a disk takes another step. */
 const SLOW = 0.5;
 const DELAY_MAX_MS = 60;
-/** What it may take to give shards the data of an image. */
+/** What it may take to give shards the data of a snapshot. */
 const LOAD_MAX_MS = 1500;
 const STALENESS_MS = 1000;
 /** Without its ring. */
@@ -41,9 +41,9 @@ export interface GroupOptions {
   readonly nodes: number;
   /** Changes a driver before it is used: canaries. */
   readonly change?: (driver: Driver) => void;
-  /** Log that makes an image due; none is taken without. */
-  readonly imageBytes?: number;
-  /** Images that are damaged while a node is down: the newest; or all of the first node, which gets one from another. */
+  /** Log that makes a snapshot due; none is taken without. */
+  readonly snapshotBytes?: number;
+  /** Snapshots that are damaged while a node is down: the newest; or all of the first node, which gets one from another. */
   readonly damages?: 'newest' | 'all';
 }
 
@@ -188,8 +188,8 @@ export class DriverGroup {
         commands: 0,
         snapshots: {
           id: node.id,
-          minBytes: this.#options.imageBytes ?? 0,
-          percentage: this.#options.imageBytes === undefined ? 0 : 1,
+          minBytes: this.#options.snapshotBytes ?? 0,
+          percentage: this.#options.snapshotBytes === undefined ? 0 : 1,
           keepBytes: 0,
           pieceBytes: 200,
           sendBytesPerSecond: 100_000,
@@ -229,17 +229,17 @@ export class DriverGroup {
     return driver;
   }
 
-  #images(node: Node): FakeImages {
+  #images(node: Node): FakeSnapshots {
     const { run: life } = node;
-    return new FakeImages({
+    return new FakeSnapshots({
       disk: node.images,
       read: () => node.made,
       write: (made) => {
         node.made = made;
       },
       answer: (message) => {
-        // Meanwhile another image may come from another node.
-        const at = this.#now + (message.type === 'image-loaded' ? this.#random.below(LOAD_MAX_MS) : 0);
+        // Meanwhile another snapshot may come from another node.
+        const at = this.#now + (message.type === 'snapshot-loaded' ? this.#random.below(LOAD_MAX_MS) : 0);
         const run = () => {
           if (node.run === life && node.driver !== undefined) this.#answer(node, node.driver, message);
         };
@@ -251,13 +251,13 @@ export class DriverGroup {
   #answer(node: Node, { snapshots: { jobs } }: Driver, message: ToConsensus): void {
     if (message.type === 'cut') {
       jobs.cutWanted(message);
-    } else if (message.type === 'image-done') {
+    } else if (message.type === 'snapshot-done') {
       if (message.error === '') this.seen.images++;
-      jobs.imageDone(message);
-    } else if (message.type === 'image-loaded') {
+      jobs.snapshotDone(message);
+    } else if (message.type === 'snapshot-loaded') {
       // What it did not begin with came from another node.
       if (message.error === '') this.seen[node.hasRecovered ? 'installs' : 'restores']++;
-      jobs.imageLoaded(message);
+      jobs.snapshotLoaded(message);
     }
   }
 
@@ -392,7 +392,7 @@ export class DriverGroup {
   propose(): void {
     const { id, driver } = this.#random.pick(this.#nodes);
     if (driver === undefined || !driver.wantsProposals) return;
-    const data = new Uint8Array(ENTRY_HEADER + (this.#options.imageBytes === undefined ? 8 : 400));
+    const data = new Uint8Array(ENTRY_HEADER + (this.#options.snapshotBytes === undefined ? 8 : 400));
     data[0] = LOG_LOCAL;
     new DataView(data.buffer).setUint32(ENTRY_HEADER, this.proposals.length, true);
     this.proposals.push({ by: id, outcome: 'open' });
@@ -423,7 +423,7 @@ export class DriverGroup {
   /** The disk of a node gets full, or fails; or does no longer. */
   spoil(): void {
     const node = this.#random.pick(this.#nodes);
-    const disk = this.#options.imageBytes !== undefined && this.#random.chance(0.5) ? node.images : node.disk;
+    const disk = this.#options.snapshotBytes !== undefined && this.#random.chance(0.5) ? node.images : node.disk;
     const isBroken = disk.writeFault !== undefined || disk.syncFault !== undefined;
     const isFull = this.#random.chance(0.5);
     disk.writeFault = !isBroken && isFull ? 'ENOSPC' : undefined;
@@ -448,7 +448,7 @@ export class DriverGroup {
     }
   }
 
-  /** A node comes back without its log, and at times with its images; not before the last one that did votes again. */
+  /** A node comes back without its log, and at times with its snapshots; not before the last one that did votes again. */
   lose(): void {
     const leader = this.#nodes.find(({ raft, driver }) => driver !== undefined && raft?.role === 'leader')?.raft;
     if (leader?.hasCommittedInTerm !== true || !leader.status.isMembershipCommitted) return;

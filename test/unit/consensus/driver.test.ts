@@ -93,18 +93,18 @@ describe('a driver', () => {
   });
 
   it('goes on from images of the state, which make the log short', { timeout: LIMIT_MS }, () => {
-    const { done, images, restores } = lives({ nodes: 1, imageBytes: 2000 });
+    const { done, images, restores } = lives({ nodes: 1, snapshotBytes: 2000 });
     expect(done).toBeGreaterThan(SEEDS * 100);
     expect(images).toBeGreaterThan(SEEDS * 3);
     expect(restores).toBeGreaterThan(SEEDS);
   });
 
   it('gives nodes that were away for long an image, among three', { timeout: LIMIT_MS }, () => {
-    const { done, agreed } = lives({ nodes: 3, imageBytes: 700 });
+    const { done, agreed } = lives({ nodes: 3, snapshotBytes: 700 });
     expect(done).toBeGreaterThan(SEEDS * 20);
     expect(agreed).toBeGreaterThan(0);
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const group = new DriverGroup({ seed, nodes: 3, imageBytes: 700 });
+      const group = new DriverGroup({ seed, nodes: 3, snapshotBytes: 700 });
       for (let step = 0; step < 1000; step++) {
         if (step % 3 === 0) group.propose();
         if (step === 300 || step === 800) group.cut('n0');
@@ -116,9 +116,9 @@ describe('a driver', () => {
   });
 
   it('does without an image that is damaged, alone and among three', { timeout: LIMIT_MS }, () => {
-    const alone = lives({ nodes: 1, imageBytes: 2000, damages: 'newest' });
+    const alone = lives({ nodes: 1, snapshotBytes: 2000, damages: 'newest' });
     expect(alone.damaged).toBeGreaterThan(SEEDS / 4);
-    const { damaged, done } = lives({ nodes: 3, imageBytes: 1000, damages: 'all' });
+    const { damaged, done } = lives({ nodes: 3, snapshotBytes: 1000, damages: 'all' });
     expect(damaged).toBeGreaterThan(SEEDS / 4);
     expect(done).toBeGreaterThan(SEEDS * 20);
   });
@@ -127,15 +127,15 @@ describe('a driver', () => {
     const whole = lives({ nodes: 3, losesDisks: true });
     expect(whole.losses).toBeGreaterThan(SEEDS);
     expect(whole.done).toBeGreaterThan(SEEDS * 20);
-    // Its images may be there still; and it needs one of another node.
-    const { losses, restores } = lives({ nodes: 3, losesDisks: true, imageBytes: 1000 });
+    // Its snapshots may be there still; and it needs one of another node.
+    const { losses, restores } = lives({ nodes: 3, losesDisks: true, snapshotBytes: 1000 });
     expect(losses).toBeGreaterThan(SEEDS);
     expect(restores).toBeGreaterThan(SEEDS / 2);
   });
 
   it('a canary: an image without what had taken effect before is caught', { timeout: LIMIT_MS }, () => {
     const change: GroupOptions['change'] = ({ origins }) => void Object.assign(origins, { restore: () => {} });
-    expect(() => lives({ nodes: 3, imageBytes: 1000, change })).toThrow(/seed/);
+    expect(() => lives({ nodes: 3, snapshotBytes: 1000, change })).toThrow(/seed/);
   });
 
   it('a canary: one that accepts what comes again is caught', { timeout: LIMIT_MS }, () => {

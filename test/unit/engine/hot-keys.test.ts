@@ -1,6 +1,6 @@
 /** The table of hot keys: what it says must be certain, what is hot must be found, what was hot must be forgotten. */
 import { expect, it } from 'vitest';
-import { parseReply } from '../../../src/acceptor/parse-reply.js';
+import { parseReply } from '../../../src/acceptor/internal/parse-reply.js';
 import { Random } from '../../support/random.js';
 import { Stack } from '../../support/stack.js';
 

@@ -1,6 +1,6 @@
 /** Restricted users: what the engine lets through by itself, on each protocol. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { atOnce } from '../../../src/acceptor/slices.js';
+import { atOnce } from '../../../src/acceptor/scheduling/slices.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
 import { binary, binaryReplies } from '../../support/memcached-binary.js';
 import { request } from '../../support/resp.js';

@@ -1,7 +1,7 @@
 /** JSON that belongs to users: what is not to be changed comes out as it went in. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { atOnce, type Steps } from '../../../src/acceptor/slices.js';
+import { atOnce, type Steps } from '../../../src/acceptor/scheduling/slices.js';
 import { documentOf, WrittenNumber } from '../../../src/http/json/document.js';
 import { mergePatch } from '../../../src/http/json/merge-patch.js';
 import { readPatch } from '../../../src/http/json/patch.js';

@@ -4,18 +4,18 @@ import type { Entry } from '../../../src/raft/entry.js';
 import { RaftLog } from '../../../src/raft/log.js';
 import { NO_MEMBERS } from '../../../src/raft/membership.js';
 import { Random } from '../../support/random.js';
-import { entriesOf, entry, imageOf, placesOf, write } from './entries.js';
+import { entriesOf, entry, placesOf, snapshotOf, write } from './entries.js';
 
 describe('a log of what is on the disk and what is not', () => {
   it('reads over the border', () => {
-    const log = new RaftLog(imageOf(entriesOf(1, 1, 1)), 0, 0);
+    const log = new RaftLog(snapshotOf(entriesOf(1, 1, 1)), 0, 0);
     log.append(entriesOf(3, 2, 2));
     expect(placesOf(log.entries(1, 4, 100))).toEqual(['1/1', '1/2', '2/3', '2/4']);
     expect([log.term(0), log.term(2), log.term(3), log.term(5)]).toEqual([0, 1, 2, -1]);
   });
 
   it('stops at the limit, also right at the border, but returns at least one entry', () => {
-    const log = new RaftLog(imageOf([entry(1, 1, 10), entry(2, 1, 10)]), 0, 0);
+    const log = new RaftLog(snapshotOf([entry(1, 1, 10), entry(2, 1, 10)]), 0, 0);
     log.append([entry(3, 1, 10), entry(4, 1, 10)]);
     const counts = [0, 10, 19, 20, 29, 30, 40].map((bytes) => log.entries(1, 4, bytes).length);
     expect(counts).toEqual([1, 1, 1, 2, 2, 3, 4]);
@@ -31,7 +31,7 @@ describe('a log of what is on the disk and what is not', () => {
         return term;
       });
       const onDisk = random.below(terms.length + 1);
-      const log = new RaftLog(imageOf(entriesOf(1, ...terms.slice(0, onDisk))), 0, 0);
+      const log = new RaftLog(snapshotOf(entriesOf(1, ...terms.slice(0, onDisk))), 0, 0);
       log.append(entriesOf(onDisk + 1, ...terms.slice(onDisk)));
       const from = random.below(terms.length + 5);
       const wanted = random.below(term + 2);
@@ -42,7 +42,7 @@ describe('a log of what is on the disk and what is not', () => {
   });
 
   it('refuses to overwrite what is committed, and gaps', () => {
-    const log = new RaftLog(imageOf(entriesOf(1, 1, 1, 1)), 2, 0);
+    const log = new RaftLog(snapshotOf(entriesOf(1, 1, 1, 1)), 2, 0);
     expect(() => log.append(entriesOf(2, 2))).toThrow(RaftAssertion);
     expect(() => log.append(entriesOf(5, 2))).toThrow(RaftAssertion);
     expect(() => log.commitTo(4)).toThrow(RaftAssertion);
@@ -51,7 +51,7 @@ describe('a log of what is on the disk and what is not', () => {
   });
 
   it('hands the state machine what is committed and on the disk, as much as it may have at a time', () => {
-    const image = imageOf([]);
+    const image = snapshotOf([]);
     const log = new RaftLog(image, 0, 0);
     const entries: Entry[] = [entry(1, 1, 10), entry(2, 1, 10), entry(3, 1, 10)];
     log.append(entries);
@@ -68,7 +68,7 @@ describe('a log of what is on the disk and what is not', () => {
   });
 
   it('applies a snapshot when that is on the disk', () => {
-    const image = imageOf(entriesOf(1, 1));
+    const image = snapshotOf(entriesOf(1, 1));
     const log = new RaftLog(image, 1, 0);
     const snapshot = { index: 9, term: 4, membership: NO_MEMBERS };
     log.restore(snapshot);

@@ -12,12 +12,12 @@ import type { Append, Message } from '../../../src/raft/message.js';
 import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS, type RaftOptions } from '../../../src/raft/options.js';
 import type { Ready, StorageApply } from '../../../src/raft/ready.js';
-import { LogImage } from '../../simulation/image.js';
+import { LogSnapshot } from '../../simulation/snapshot.js';
 
 const NEW = { term: 0, votedFor: '', commit: 0 } as const;
 
-function nodeOf(voters: readonly string[], options: Partial<RaftOptions> = {}): { node: RaftNode; image: LogImage } {
-  const image = new LogImage({ index: 0, term: 0, membership: { ...NO_MEMBERS, voters } }, new Uint8Array(0));
+function nodeOf(voters: readonly string[], options: Partial<RaftOptions> = {}): { node: RaftNode; image: LogSnapshot } {
+  const image = new LogSnapshot({ index: 0, term: 0, membership: { ...NO_MEMBERS, voters } }, new Uint8Array(0));
   const node = new RaftNode({
     ...RAFT_DEFAULTS,
     id: 'a',
@@ -289,7 +289,7 @@ it('is in the term of its last entry, if the hard state that came with it was no
     commit: 0,
   });
   const append = node.ready()?.append;
-  const image = new LogImage({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
+  const image = new LogSnapshot({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
   if (append !== undefined) image.write(append, undefined, 1);
   expect(image.hardState.term).toBe(0);
   expect(nodeOf([], { log: image, hardState: image.hardState }).node.status.term).toBe(4);

@@ -1,5 +1,5 @@
 /** Commands that change users, or write them down: in slices, and one after the other. */
-import type { Steps } from '../../slices.js';
+import type { Steps } from '../../scheduling/slices.js';
 import type { Answer, CommandContext, Handler } from '../context.js';
 import { inSlices } from '../in-slices.js';
 

@@ -3,10 +3,10 @@
 import type { SomeUsers } from '../../acl/access.js';
 import { mayListen } from '../../acl/check.js';
 import type { User } from '../../acl/user.js';
-import type { Client } from '../../client.js';
-import type { Steps } from '../../slices.js';
+import type { Client } from '../../clients/client.js';
+import type { Steps } from '../../scheduling/slices.js';
+import { endClients } from '../client/end-client.js';
 import type { CommandContext } from '../context.js';
-import { endClients } from '../end-client.js';
 
 /** `changed` has other rights now: its subscribers that would not be let in any more must go. The last step of a command. */
 export function* cutOff(context: CommandContext, gone: SomeUsers, changed?: User): Steps<void> {

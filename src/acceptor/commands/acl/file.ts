@@ -4,7 +4,7 @@ import { replaceFile } from '../../../files/replace-file.js';
 import { Failure, OK } from '../../../message/value.js';
 import { formatAclFile } from '../../acl/acl-file.js';
 import { textOf } from '../../acl/latin1.js';
-import type { Steps } from '../../slices.js';
+import type { Steps } from '../../scheduling/slices.js';
 import type { Answer, CommandContext, Handlers } from '../context.js';
 import { changing } from './changing.js';
 import { cutOff } from './cut-off.js';

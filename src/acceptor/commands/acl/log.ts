@@ -1,7 +1,7 @@
 /** ACL LOG: what was refused. */
 import { Double, OK, type Value } from '../../../message/value.js';
 import type { AclLogEntry } from '../../acl/acl-log.js';
-import type { Steps } from '../../slices.js';
+import type { Steps } from '../../scheduling/slices.js';
 import { integerOf, wrongArguments } from '../arguments.js';
 import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';

@@ -3,7 +3,7 @@ import { latin1 } from '../../../commands/ascii.js';
 import { Failure, OK } from '../../../message/value.js';
 import { textOf } from '../../acl/latin1.js';
 import { DEFAULT_USER, type User } from '../../acl/user.js';
-import type { Steps } from '../../slices.js';
+import type { Steps } from '../../scheduling/slices.js';
 import type { Answer, CommandContext, Handlers } from '../context.js';
 import { changing } from './changing.js';
 import { cutOff } from './cut-off.js';

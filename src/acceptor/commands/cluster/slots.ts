@@ -5,8 +5,8 @@
 import { SLOTS, slotOf } from '../../../cluster/slots.js';
 import { commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
-import { parseReply } from '../../parse-reply.js';
-import { shardOfCursor } from '../../scan-cursor.js';
+import { parseReply } from '../../internal/parse-reply.js';
+import { shardOfCursor } from '../../shards/scan-cursor.js';
 import { integerOf } from '../arguments.js';
 import type { Answer, CommandContext, Handlers, ServerParts } from '../context.js';
 import { inCluster } from './parts.js';

@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { commandId } from '../../../commands/table.js';
 import { Failure, OK, Status } from '../../../message/value.js';
-import { parseReply } from '../../parse-reply.js';
-import type { PlacedReference } from '../../reference.js';
+import { parseReply } from '../../internal/parse-reply.js';
+import type { PlacedReference } from '../../shards/reference.js';
 import type { Answer, CommandContext } from '../context.js';
-import { type HeldKey, toHold, withHeld } from '../held.js';
+import { type HeldKey, toHold, withHeld } from '../multi-shard/held.js';
 
 const KEYS = commandId('keys');
 const DIGEST_BYTES = 20;

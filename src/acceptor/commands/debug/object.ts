@@ -1,7 +1,7 @@
 /** DEBUG OBJECT, SDSLEN and other questions about the inside of a value. */
 import { commandId } from '../../../commands/table.js';
 import { Failure, Status, Verbatim } from '../../../message/value.js';
-import { parseReply } from '../../parse-reply.js';
+import { parseReply } from '../../internal/parse-reply.js';
 import type { Answer, CommandContext } from '../context.js';
 import { optionsOf } from '../replies.js';
 

@@ -3,8 +3,8 @@ import type { ServerParts } from '../context.js';
 import type { Fields, Section } from './section.js';
 
 function fields(server: ServerParts): Fields {
-  const { clients, clientFigures, config, blocked, tracking } = server;
-  const { mostInput, mostOutput } = clientFigures.current;
+  const { clients, clientMemory, config, blocked, tracking } = server;
+  const { mostInput, mostOutput } = clientMemory.current;
   return {
     connected_clients: clients.size,
     cluster_connections: 0,

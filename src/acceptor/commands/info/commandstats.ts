@@ -1,5 +1,5 @@
 /** INFO commandstats: calls and time of each command that was used, subcommands as `config|get`. */
-import type { CommandFigures } from '../../command-stats.js';
+import type { CommandFigures } from '../../stats/command-stats.js';
 import type { Fields, Section } from './section.js';
 import { ratio } from './units.js';
 

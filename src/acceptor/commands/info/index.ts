@@ -1,6 +1,6 @@
 /** INFO. */
 import { Verbatim } from '../../../message/value.js';
-import type { Steps } from '../../slices.js';
+import type { Steps } from '../../scheduling/slices.js';
 import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { CLIENTS } from './clients.js';

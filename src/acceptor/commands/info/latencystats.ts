@@ -1,5 +1,5 @@
 /** INFO latencystats: within how many microseconds which part of each command's calls was done. */
-import type { CommandFigures } from '../../command-stats.js';
+import type { CommandFigures } from '../../stats/command-stats.js';
 import type { ServerParts } from '../context.js';
 import type { Fields, Section } from './section.js';
 

@@ -5,14 +5,14 @@
  */
 import { totalmem } from 'node:os';
 import { humanBytes } from '../../../base/human-bytes.js';
+import { type MemoryStats, memoryStats, sumOfShards } from '../../stats/memory-stats.js';
 import type { ServerParts } from '../context.js';
-import { type MemoryFigures, memoryFigures, sumOfShards } from '../memory-figures.js';
 import type { Fields, Section } from './section.js';
 import { percentage, ratio } from './units.js';
 
 function fields(server: ServerParts): Fields {
   const { config, counters } = server;
-  const memory = memoryFigures(server);
+  const memory = memoryStats(server);
   const { used, peak, resident, clients } = memory;
   const system = totalmem();
   const { maxmemory, maxmemoryPolicy } = config.current;
@@ -63,7 +63,7 @@ function fields(server: ServerParts): Fields {
   };
 }
 
-function allocatorFields({ used, pages: active, touched, resident }: MemoryFigures): Fields {
+function allocatorFields({ used, pages: active, touched, resident }: MemoryStats): Fields {
   return {
     allocator_allocated: used,
     allocator_active: active,

@@ -1,9 +1,9 @@
 /**
  * INFO persistence. The start of the server counts as the last save until there is one, as in Redis; nothing is forked: what
- * is said of copying on write is true of images (engine/snapshot). What is told of the append-only file is true of the log.
+ * is said of copying on write is true of snapshots (engine/snapshot). What is told of the append-only file is true of the log.
  */
 import type { ConsensusStatus } from '../../../message/consensus.js';
-import type { Loads } from '../../../snapshot/loads.js';
+import type { Loads } from '../../../snapshot/load/loads.js';
 import type { ServerParts } from '../context.js';
 import type { Fields, Section } from './section.js';
 

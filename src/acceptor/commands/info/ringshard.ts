@@ -3,7 +3,7 @@
  * since the start; CONFIG RESETSTAT leaves them alone.
  */
 import { performance } from 'node:perf_hooks';
-import { type ShardFigures, shardFigures } from '../../shard-figures.js';
+import { type ShardStats, shardStats } from '../../stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../tls/failures.js';
 import type { ServerParts } from '../context.js';
 import type { Fields, Section } from './section.js';
@@ -11,8 +11,8 @@ import type { Fields, Section } from './section.js';
 function fields({ config, dispatcher, ports, recoveries, tls }: ServerParts): Fields {
   const { restarts, emptied } = recoveries();
   const { databases, shards } = config.current;
-  const figures = ports.map((port) => [port.shard, shardFigures(port, databases)] as const);
-  const sum = (of: (figures: ShardFigures) => number) => figures.reduce((total, [, one]) => total + of(one), 0);
+  const figures = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
+  const sum = (of: (figures: ShardStats) => number) => figures.reduce((total, [, one]) => total + of(one), 0);
   return {
     shards,
     dispatch: dispatcher.dispatch,
@@ -34,7 +34,7 @@ function fields({ config, dispatcher, ports, recoveries, tls }: ServerParts): Fi
   };
 }
 
-function lineOf(figures: ShardFigures): string {
+function lineOf(figures: ShardStats): string {
   return [
     `keys=${figures.keys}`,
     `expires=${figures.expires}`,

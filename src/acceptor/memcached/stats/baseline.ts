@@ -21,7 +21,7 @@ import {
   STAT_MC_TOUCH_HITS,
   STAT_MC_TOUCH_MISSES,
 } from '../../../engine/layout/stats.js';
-import type { ShardPort } from '../../shard-port.js';
+import type { ShardPort } from '../../shards/shard-port.js';
 
 const COUNTERS = {
   getHits: STAT_MC_GET_HITS,

@@ -16,7 +16,7 @@ import {
   STAT_MC_DELETE_HITS, STAT_MC_DELETE_MISSES, STAT_MC_TOO_LARGE, STAT_MC_TOUCH_HITS, STAT_MC_TOUCH_MISSES,
 } from "../../layout/stats";
 import { count } from "../../stats";
-import { referValue } from "../../wire/memcached-reply";
+import { referValue } from "../../wire/memcached/reply";
 import { COPY_MAX, moveOut, out, room } from "../../wire/reply";
 import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { extended, isPast, makeRoomForExpiry, markFetched, NO_ROOM, readItem, setTime } from "./access";

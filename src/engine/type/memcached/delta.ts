@@ -9,7 +9,7 @@ import { flagsOf, RAW, SEPARATE, setFlags } from "../../keyspace/item";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { MC_DOWN } from "../../layout/memcached";
 import { STAT_MC_DECR_HITS, STAT_MC_DECR_MISSES, STAT_MC_INCR_HITS, STAT_MC_INCR_MISSES } from "../../layout/stats";
-import { preserve } from "../../snapshot/capture";
+import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
 import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { casToGive, delta, expectedCas, has } from "./options";

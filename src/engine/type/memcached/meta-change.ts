@@ -12,9 +12,9 @@ import {
   MC_COMPARE, MC_EMPTY, MC_INITIAL, MC_INVALIDATE, MC_MAKE, MC_MAKE_TIME, MC_QUIET, MC_TOUCH, MC_WITH_VALUE,
 } from "../../layout/memcached";
 import { STAT_MC_DELETE_HITS, STAT_MC_DELETE_MISSES, STAT_MC_META } from "../../layout/stats";
-import { preserve } from "../../snapshot/capture";
+import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
-import { line, numberLine } from "../../wire/memcached-reply";
+import { line, numberLine } from "../../wire/memcached/reply";
 import { moveOut, out, room } from "../../wire/reply";
 import { isString, NO_EXPIRY } from "../string/value";
 import { extended, isPast, makeRoomForExpiry, NO_ROOM, setTime } from "./access";

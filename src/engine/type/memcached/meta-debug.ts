@@ -13,7 +13,7 @@ import { STAT_MC_META } from "../../layout/stats";
 import { sizeOf } from "../../memory/heap";
 import { classOf, SLAB_BLOCK_MAX } from "../../memory/slab";
 import { count } from "../../stats";
-import { line } from "../../wire/memcached-reply";
+import { line } from "../../wire/memcached/reply";
 import { moveOut, out, room } from "../../wire/reply";
 import { NO_EXPIRY } from "../string/value";
 import { secondsLeft } from "./exptime";

@@ -11,9 +11,9 @@ import {
   MC_WITH_VALUE,
 } from "../../layout/memcached";
 import { STAT_MC_META, STAT_MC_TOUCH_HITS, STAT_MC_TOUCH_MISSES } from "../../layout/stats";
-import { preserve } from "../../snapshot/capture";
+import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
-import { line, writeData } from "../../wire/memcached-reply";
+import { line, writeData } from "../../wire/memcached/reply";
 import { COPY_MAX, moveOut, out, room } from "../../wire/reply";
 import { isString, NO_EXPIRY, stringLength } from "../string/value";
 import { extended, isPast, makeRoomForExpiry, NO_ROOM, readItem, setTime } from "./access";

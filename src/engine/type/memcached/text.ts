@@ -10,7 +10,7 @@ import {
   STAT_MC_DELETE_HITS, STAT_MC_DELETE_MISSES, STAT_MC_TOO_LARGE, STAT_MC_TOUCH_HITS, STAT_MC_TOUCH_MISSES,
 } from "../../layout/stats";
 import { count } from "../../stats";
-import { line, numberLine, writeValue } from "../../wire/memcached-reply";
+import { line, numberLine, writeValue } from "../../wire/memcached/reply";
 import { isString } from "../string/value";
 import { extended, makeRoomForExpiry, markFetched, NO_ROOM, readItem, setTime } from "./access";
 import { changeNumber, number } from "./delta";

@@ -15,7 +15,7 @@ import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { expiryOrNone, linkItem } from "../../keyspace/link";
 import { takeItem, takeRun } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
-import { preserve } from "../../snapshot/capture";
+import { preserve } from "../../snapshot/copy-on-write";
 import { KEEP_EXPIRY, NO_EXPIRY, stringData } from "../string/value";
 
 @inline

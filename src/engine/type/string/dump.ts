@@ -15,8 +15,8 @@ import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, setBlobLength,
 import { blobOfItem } from "../../keyspace/item";
 import { RDB_STRING, RDB_STRING_HEAD, RDB_VERSION_WRITTEN } from "../../layout/rdb";
 import { takeWork } from "../../memory/heap";
-import { crc64 } from "../../rdb/crc64";
-import { writeLength, writeString } from "../../rdb/write";
+import { crc64 } from "../../snapshot/rdb/crc64";
+import { writeLength, writeString } from "../../snapshot/rdb/write";
 import { bulkOfBlob, nil } from "../../wire/resp";
 import { stringData, stringLength } from "./value";
 

@@ -25,7 +25,7 @@ import { APPEND } from "../../generated/commands";
 import { noteChange, place } from "../../keyspace/keys";
 import { moveItem } from "../../keyspace/move";
 import { extend, sizeOf, takeRun } from "../../memory/heap";
-import { preserve } from "../../snapshot/capture";
+import { preserve } from "../../snapshot/copy-on-write";
 import { abandon } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { itemSize, KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
@@ -144,7 +144,7 @@ function install(item: usize, blob: usize): usize {
 export function writeAt(item: usize, offset: u32, arg: usize): void {
   const bytes = argLength(arg);
   const old: u32 = item == 0 ? 0 : stringLength(item);
-  // An image shares the value with the item, which decides whether it can grow where it lies.
+  // A snapshot shares the value with the item, which decides whether it can grow where it lies.
   if (item != 0) preserve(item);
   // The job writes the argument too: once the string is longer, APPEND would find another end of it.
   if (bytes > SLICE || takesLong(item, old, max(old, offset + bytes))) {
@@ -168,7 +168,7 @@ function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
   if (length < old) length = old;
   let blob: usize = 0;
   let done: u32 = 0;
-  // Until the job has ended, the value is as it was, also for an image (snapshot/capture.ts): it may only grow in place.
+  // Until the job has ended, the value is as it was, also for a snapshot (engine/snapshot/copy-on-write.ts): it may only grow in place.
   const grows = arg == 0 || offset >= old;
   if (item != 0) preserve(item);
   if (item != 0 && (flagsOf(item) & SEPARATE) != 0 && grows && canGrowInPlace(item, length)) {

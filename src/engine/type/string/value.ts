@@ -13,7 +13,7 @@ import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";
 import { give, takeItem, takeRun } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
-import { preserve } from "../../snapshot/capture";
+import { preserve } from "../../snapshot/copy-on-write";
 
 /** In place of a time to expire: none, or the one that the key has. */
 export const NO_EXPIRY: i64 = 0;

@@ -1,6 +1,6 @@
 import { applyRules } from '../../../../src/acceptor/acl/rules.js';
 import { User } from '../../../../src/acceptor/acl/user.js';
-import { atOnce } from '../../../../src/acceptor/slices.js';
+import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
 
 const DEFAULTS = { allChannels: false };
 

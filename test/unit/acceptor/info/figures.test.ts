@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { CommandFigures } from '../../../../src/acceptor/command-stats.js';
 import { commandFields } from '../../../../src/acceptor/commands/info/commandstats.js';
 import { errorFields } from '../../../../src/acceptor/commands/info/errorstats.js';
 import { latencyFields } from '../../../../src/acceptor/commands/info/latencystats.js';
+import type { CommandFigures } from '../../../../src/acceptor/stats/command-stats.js';
 
 /** Figures with the first buckets of the histogram: up to 1, 1, 2, 4, 8... microseconds. */
 function figures(of: Partial<CommandFigures>): CommandFigures {

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import type { Connection } from '../../../../src/acceptor/connection.js';
+import type { Connection } from '../../../../src/acceptor/connection/connection.js';
 import { Posts } from '../../../../src/acceptor/pubsub/posts.js';
 
 /** A subscriber that counts how often it is given what waits for it. */

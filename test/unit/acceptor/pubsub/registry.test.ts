@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Connection } from '../../../../src/acceptor/connection.js';
+import type { Connection } from '../../../../src/acceptor/connection/connection.js';
+import { Outbox } from '../../../../src/acceptor/connection/outbox.js';
+import { Slab } from '../../../../src/acceptor/connection/slab.js';
 import type { Delivery } from '../../../../src/acceptor/pubsub/delivery.js';
-import { Outbox } from '../../../../src/acceptor/pubsub/outbox.js';
 import { Posts } from '../../../../src/acceptor/pubsub/posts.js';
 import { PubSubRegistry, type Subscriber, Subscriptions } from '../../../../src/acceptor/pubsub/registry.js';
-import { Slab } from '../../../../src/acceptor/pubsub/slab.js';
 
 class Listener implements Subscriber {
   readonly subscriptions = new Subscriptions();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Client } from '../../../../src/acceptor/client.js';
+import type { Client } from '../../../../src/acceptor/clients/client.js';
 import { Prefixes } from '../../../../src/acceptor/tracking/prefixes.js';
 import { TrackingTable } from '../../../../src/acceptor/tracking/table.js';
 import { Random } from '../../../support/random.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type CallBody, Calls } from '../../../../src/consensus/cluster/calls.js';
 import { Waits } from '../../../../src/consensus/cluster/waits.js';
 import type { ControlValue } from '../../../../src/consensus/peers/control.js';
-import { Pending } from '../../../../src/consensus/pending.js';
+import { Pending } from '../../../../src/consensus/propose/pending.js';
 import { ALONE } from '../../../../src/consensus/transport.js';
 import type { RaftStatus } from '../../../../src/raft/status.js';
 

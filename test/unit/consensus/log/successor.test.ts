@@ -5,7 +5,7 @@ import { Random } from '../../../support/random.js';
 import { SimulatedDisk } from '../../../support/simulated-disk/simulated-disk.js';
 
 const NAMES = ['000000000001.log', '000000000002.log', 'next.tmp'];
-const IMAGES = ['0000000000000007-1.rdb', 'begun-with'];
+const SNAPSHOTS = ['0000000000000007-1.rdb', 'begun-with'];
 
 class PowerFailure extends Error {}
 
@@ -50,11 +50,11 @@ it('leaves one of both after a power failure at any moment', async () => {
       const random = new Random(seed);
       const disks = [
         diskWith(random, [...NAMES, '000000000003.log']),
-        diskWith(random, [...IMAGES, 'lost+found']),
+        diskWith(random, [...SNAPSHOTS, 'lost+found']),
       ] as const;
       const successors = [new SuccessorDisk(disks[0]), new SuccessorDisk(disks[1])] as const;
       await write(successors[0], NAMES);
-      await write(successors[1], IMAGES);
+      await write(successors[1], SNAPSHOTS);
       failAt(disks, moment);
       try {
         succeed(...successors);
@@ -67,7 +67,7 @@ it('leaves one of both after a power failure at any moment', async () => {
       const isNew = log.files.get(NAMES[0] as string)?.toString() === 'new';
       outcomes.add(isNew ? 'new' : 'old');
       expect(contentsOf(log)).toEqual(isNew ? all(NAMES, 'new') : all([...NAMES, '000000000003.log'], 'old'));
-      expect(contentsOf(images)).toEqual([...all(IMAGES, isNew ? 'new' : 'old'), 'lost+found old'].sort());
+      expect(contentsOf(images)).toEqual([...all(SNAPSHOTS, isNew ? 'new' : 'old'), 'lost+found old'].sort());
       if (isOver) expect(isNew).toBe(true);
     }
   }

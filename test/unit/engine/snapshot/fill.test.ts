@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { commandId } from '../../../../src/commands/table.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../../src/engine/layout/connection.js';
-import { writeImage } from '../../../support/image.js';
+import { writeSnapshot } from '../../../support/snapshot.js';
 import { Stack } from '../../../support/stack.js';
 import { feed } from '../feed.js';
 
 it('gives no CAS id again that a key was loaded with', async () => {
   const stack = new Stack();
   const extension = { cas: 1000n, flags: 7, marks: 0 };
-  const { memory, end } = writeImage([
+  const { memory, end } = writeSnapshot([
     { database: 0, key: Buffer.from('a'), value: Buffer.from('x'), expiry: 0, extension },
   ]);
   const loaded = stack.internal.call(0, commandId('_load'), [memory.subarray(0, end)]);

@@ -1,7 +1,7 @@
-/** Keys that clients can't find, because they were put in while the shard hashed names with another key, are noticed by an image. */
+/** Keys that clients can't find, because they were put in while the shard hashed names with another key, are noticed by a snapshot. */
 import { beforeEach, expect, it } from 'vitest';
 import type { HashKey } from '../../../../src/wasm/engine.js';
-import { ImageReader, nameIn } from '../../../support/image-reader.js';
+import { nameIn, SnapshotReader } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';
 
 const MIB = 1024 ** 2;
@@ -11,10 +11,10 @@ const names = Array.from({ length: 6000 }, (_, i) => `key:${i}`);
 
 let stack: Stack;
 
-const unfound = () => stack.shards.reduce((sum, { exports }) => sum + exports.imageUnfound(), 0);
+const unfound = () => stack.shards.reduce((sum, { exports }) => sum + exports.snapshotUnfound(), 0);
 
-async function image(): Promise<ImageReader> {
-  const reader = new ImageReader(stack, 64 * MIB);
+async function image(): Promise<SnapshotReader> {
+  const reader = new SnapshotReader(stack, 64 * MIB);
   await reader.readAll();
   await reader.end();
   return reader;
@@ -73,6 +73,6 @@ it('notices keys that are in the shard of others', async () => {
   const { hashKey } = stack.engine;
   first?.exports.setHashKey(...OTHER_KEY);
   await image();
-  expect(first?.exports.imageUnfound()).toBeGreaterThan(before / 4);
+  expect(first?.exports.snapshotUnfound()).toBeGreaterThan(before / 4);
   first?.exports.setHashKey(...hashKey);
 });

@@ -1,12 +1,12 @@
 /**
- * Images while memory is full: keys are given up, slabs are emptied, the index grows and shrinks. What an image must be is what
- * another one has said a moment before, when nothing went on (the fuzzer compares images with a model: test/fuzz/images.ts).
+ * Snapshots while memory is full: keys are given up, slabs are emptied, the index grows and shrinks. What a snapshot must be is what
+ * another one has said a moment before, when nothing went on (the fuzzer compares snapshots with a model: test/fuzz/snapshots.ts).
  */
 import { expect, it } from 'vitest';
-import { IMAGE_COMPLETE } from '../../../../src/engine/layout/image.js';
-import { type ImageKeys, ImageReader } from '../../../support/image-reader.js';
+import { SNAPSHOT_COMPLETE } from '../../../../src/engine/layout/snapshot.js';
 import { Random } from '../../../support/random.js';
 import { request } from '../../../support/resp.js';
+import { type SnapshotKeys, SnapshotReader } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';
 
 const MIB = 1024 ** 2;
@@ -38,9 +38,9 @@ class Pressure {
     this.#stack.clock.advance(random.below(50));
   }
 
-  /** An image while so many rounds of changes go on. */
-  async image(rounds: number): Promise<ImageKeys> {
-    const reader = new ImageReader(this.#stack, 32 * MIB);
+  /** A snapshot while so many rounds of changes go on. */
+  async image(rounds: number): Promise<SnapshotKeys> {
+    const reader = new SnapshotReader(this.#stack, 32 * MIB);
     for (const { shard } of this.#stack.ports) this.#stack.stepShard(shard);
     for (let round = 0; round < rounds; round++) {
       await this.change(300);
@@ -48,7 +48,7 @@ class Pressure {
         reader.read(this.#random.below(this.#stack.shards.length));
     }
     await reader.readAll();
-    expect(reader.ended).toEqual(this.#stack.shards.map(() => IMAGE_COMPLETE));
+    expect(reader.ended).toEqual(this.#stack.shards.map(() => SNAPSHOT_COMPLETE));
     await reader.end();
     return reader.keys;
   }

@@ -1,0 +1,130 @@
+/** CLIENT LIST and CLIENT INFO: a line about each client, in the format of Redis 7.2. */
+import { commandById } from '../../../commands/table.js';
+import { Failure, Verbatim } from '../../../message/value.js';
+import type { Client } from '../../clients/client.js';
+import type { Connection } from '../../connection/connection.js';
+import { Subscriptions } from '../../pubsub/registry.js';
+import type { Steps } from '../../scheduling/slices.js';
+import { memoryOf } from '../../stats/client-memory.js';
+import { integerOf, SYNTAX_ERROR } from '../arguments.js';
+import type { Answer, CommandContext, Handlers, ServerParts } from '../context.js';
+import { inSlices } from '../in-slices.js';
+import { LongText } from '../long-reply.js';
+
+const NO_ID = new Failure('ERR Invalid client ID');
+
+export type ClientType = 'normal' | 'master' | 'replica' | 'pubsub';
+
+const TYPES: Readonly<Record<string, ClientType>> = {
+  normal: 'normal',
+  master: 'master',
+  replica: 'replica',
+  slave: 'replica',
+  pubsub: 'pubsub',
+};
+
+/** What a client writes in TYPE filters. Throws a Failure. */
+export function clientType(word: string): ClientType {
+  const type = TYPES[word.toLowerCase()];
+  if (type === undefined) throw new Failure(`ERR Unknown client type '${word}'`);
+  return type;
+}
+
+/** Nobody replicates from here in Redis's way. */
+export function typeOf(client: Client): ClientType {
+  return client.isSubscribed ? 'pubsub' : 'normal';
+}
+
+/** Where the descriptor is, if there is one: encrypted sockets have it in what Node calls a handle. */
+interface WithDescriptor {
+  readonly fd?: number | undefined;
+  readonly _handle?: { readonly fd?: number } | null;
+}
+
+function descriptorOf({ connection }: Client): number {
+  const socket = connection.socket as WithDescriptor;
+  return socket.fd ?? socket._handle?.fd ?? -1;
+}
+
+const NO_SUBSCRIPTIONS = new Subscriptions();
+
+function flagsOf({ blocked }: ServerParts, client: Client): string {
+  const flags = [
+    client.isSubscribed ? 'P' : '',
+    client.tracking === undefined ? '' : 't',
+    client.tracking?.isBroken ? 'R' : '',
+    client.tracking?.broadcast ? 'B' : '',
+    blocked.has(client) ? 'b' : '',
+    client.isEnding ? 'c' : '',
+    client.noEvict ? 'e' : '',
+    client.noTouch ? 'T' : '',
+  ].join('');
+  return flags === '' ? 'N' : flags;
+}
+
+/** The command that it has sent last. */
+function lastCommandOf({ acceptor }: ServerParts, { connection, lastLocal }: Client): string {
+  const command = commandById(acceptor.records.lastCommand(connection));
+  if (command === undefined) return 'NULL';
+  return lastLocal?.container === command.name ? lastLocal.name : command.name;
+}
+
+function lineOf(server: ServerParts, client: Client): string {
+  const { acceptor, elapsed } = server;
+  const { connection, subscriber, tracking } = client;
+  const { input, request, output } = memoryOf(acceptor, client);
+  const seconds = (since: number) => Math.max(0, Math.floor((elapsed() - since) / 1000));
+  const { channel, pattern, shard } = subscriber?.subscriptions ?? NO_SUBSCRIPTIONS;
+  // Clients share one read buffer, and replies have no buffer of a fixed size: qbuf-free, rbs and their like are 0.
+  return (
+    `id=${client.id} addr=${client.address} laddr=${client.localAddress} fd=${descriptorOf(client)} name=${client.name}` +
+    ` age=${seconds(client.since)} idle=${seconds(connection.lastActive)} flags=${flagsOf(server, client)}` +
+    ` db=${acceptor.records.database(connection)} sub=${channel.size} psub=${pattern.size} ssub=${shard.size} multi=-1` +
+    ` qbuf=${input} qbuf-free=0 argv-mem=${request} multi-mem=0 rbs=0 rbp=0 obl=0 oll=${connection.output.pieces}` +
+    ` omem=${output} tot-mem=${input + request + output} events=${connection.isHeld ? '' : 'r'}${output > 0 ? 'w' : ''}` +
+    ` cmd=${lastCommandOf(server, client)} user=${client.user} redir=${tracking?.redirect ?? -1}` +
+    ` resp=${acceptor.records.protocol(connection)} lib-name=${client.libraryName} lib-ver=${client.libraryVersion}\n`
+  );
+}
+
+/** The line of a connection; one that lives for a datagram has none. */
+export function describeConnection(server: ServerParts, connection: Connection): string {
+  const client = server.clients.find(connection);
+  return client === undefined ? 'UDP' : lineOf(server, client).trimEnd();
+}
+
+function* wantedClients({ server, words }: CommandContext): Steps<readonly Client[]> {
+  const { clients } = server;
+  const [filter, ...values] = words;
+  if (filter === undefined) return [...clients];
+  const kind = filter.toLowerCase();
+  if (kind === 'type' && values.length === 1) {
+    const type = clientType(values[0] as string);
+    return [...clients].filter((client) => typeOf(client) === type);
+  }
+  if (kind !== 'id' || values.length === 0) throw SYNTAX_ERROR;
+  const found: Client[] = [];
+  for (const word of values) {
+    const client = clients.byId(integerOf(word, NO_ID));
+    if (client !== undefined) found.push(client);
+    yield;
+  }
+  return found;
+}
+
+function* list(context: CommandContext): Steps<Answer> {
+  const { server } = context;
+  const text = new LongText(context);
+  for (const client of yield* wantedClients(context)) {
+    // It may have gone meanwhile.
+    if (server.clients.find(client.connection) !== undefined) text.add(lineOf(server, client));
+    yield;
+  }
+  return text.end();
+}
+
+function info({ server, client }: CommandContext): Answer {
+  return new Verbatim(lineOf(server, client));
+}
+
+export const CLIENT_LIST_HANDLERS: Handlers = { 'client|list': inSlices(list), 'client|info': info };

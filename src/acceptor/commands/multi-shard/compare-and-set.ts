@@ -1,0 +1,156 @@
+/**
+ * Looks at a key and changes it according to what was seen, in one step for everybody else: the key is held meanwhile
+ * (engine/command/hold.ts), and commands on it wait.
+ */
+import { createHash } from 'node:crypto';
+import type { Word } from '../../../commands/command-keys.js';
+import { type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
+import { Failure } from '../../../message/value.js';
+import type { LocalClient } from '../../in-process/local-client.js';
+import { ReplyError } from '../../in-process/reply-parser.js';
+import type { InternalResult } from '../../internal/internal-requests.js';
+import type { Replication } from '../../replicated/replication.js';
+import type { Answer, CommandContext, ServerParts } from '../context.js';
+import { optionsOf } from '../replies.js';
+import { type HeldKey, newToken, readHeld, toHold, withHeld } from './held.js';
+
+const HOLD = commandId('_hold');
+const RELEASE = commandId('_release');
+const PUT = commandId('_put');
+const DEL = commandId('del');
+const CHANGE = commandById(commandId('_compare-and-set')) as Command;
+/** What a change that stores something needs as SET does. */
+const SET = commandById(commandId('set')) as Command;
+/** How often a change is decided anew before its client is told to. */
+const ATTEMPTS = 32;
+/** What the client's user must be allowed to run. */
+const LOOKS = commandByName('get') as Command;
+const SETS = commandByName('set') as Command;
+const DELETES = commandByName('del') as Command;
+
+/** What shall become of the key. */
+export type Change =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'delete' }
+  /** `expiry` in milliseconds since 1970, 0 for none. */
+  | { readonly kind: 'set'; readonly value: Uint8Array; readonly expiry: number | bigint };
+
+export type Held = Omit<HeldKey, 'shard' | 'key'>;
+
+/** Runs `decide` on what the key holds, which may take a while, and does what it says. Rejects with a `ReplyError` when that fails. */
+export async function compareAndSet(
+  server: ServerParts,
+  client: LocalClient,
+  database: number,
+  key: Uint8Array,
+  decide: (held: Held) => Change | Promise<Change>,
+): Promise<void> {
+  const { pause, replication } = server;
+  const assertMay = (command: Command, ...args: readonly Word[]) => {
+    const refusal = server.access.refusal(client.identity.connection, command, args);
+    if (refusal !== undefined) throw new ReplyError(refusal.text);
+  };
+  assertMay(LOOKS, key);
+  const decideAllowed = async (held: Held): Promise<Change> => {
+    const change = await decide(held);
+    if (change.kind === 'delete') assertMay(DELETES, key);
+    else if (change.kind === 'set') assertMay(SETS, key, change.value);
+    return change;
+  };
+  if (pause.mode !== undefined && !(await pause.over(client.identity))) throw new Error('the client is gone');
+  // A snapshot has all of it or nothing, and so has a log that begins, or ends, meanwhile.
+  return server.longChanges.make(async () => {
+    const log = replication();
+    if (log !== undefined) return changeThroughLog(server, log, client, database, key, decideAllowed);
+    const refused = server.gate.refusal(DELETES);
+    if (refused !== undefined) throw new ReplyError(refused);
+    return changeHere(server, database, key, decideAllowed);
+  });
+}
+
+async function changeHere(
+  { internal }: ServerParts,
+  database: number,
+  key: Uint8Array,
+  decide: (held: Held) => Change | Promise<Change>,
+): Promise<void> {
+  const shard = internal.shardOf(key);
+  const token = newToken();
+  const result = await internal.call(shard, HOLD, [token, Buffer.from('1'), key], { database });
+  try {
+    throwIfError(result);
+    const [held] = readHeld(result);
+    const change = await decide(held as Held);
+    if (change.kind === 'none') return;
+    const options = { database, force: true };
+    if (change.kind === 'delete') throwIfError(await internal.call(shard, DEL, [key], options));
+    else
+      throwIfError(await internal.call(shard, PUT, [key, Buffer.from(String(change.expiry)), change.value], options));
+  } finally {
+    void internal.call(shard, RELEASE, [token], { force: true });
+  }
+}
+
+/**
+ * With a log nobody can hold a key while he makes up his mind: the change says what it was decided upon, and is made if
+ * the key still holds that; else it is decided anew.
+ */
+async function changeThroughLog(
+  server: ServerParts,
+  log: Replication,
+  client: LocalClient,
+  database: number,
+  key: Uint8Array,
+  decide: (held: Held) => Change | Promise<Change>,
+): Promise<void> {
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    await log.confirmed().catch((error: Error) => {
+      throw new ReplyError(error.message);
+    });
+    const held = await look(server, database, key);
+    const change = await decide(held);
+    if (change.kind === 'none') return;
+    const args = [key, digestOf(held)];
+    const refused = change.kind === 'set' ? server.gate.refusal(SET) : undefined;
+    if (refused !== undefined) throw new ReplyError(refused);
+    if (change.kind === 'set') args.push(Buffer.from(String(change.expiry)), Buffer.from(change.value));
+    const { connection } = client.identity;
+    const answer = await log.change({ server, client: client.identity, connection, command: CHANGE, args, words: [] });
+    if (answer instanceof Failure) throw new ReplyError(answer.text);
+    if (answer === 1) return;
+  }
+  throw new ReplyError('TRYAGAIN the key is changed by others all the time');
+}
+
+async function look({ internal }: ServerParts, database: number, key: Uint8Array): Promise<Held> {
+  const shard = internal.shardOf(key);
+  const token = newToken();
+  const result = await internal.call(shard, HOLD, [token, Buffer.from('1'), key], { database });
+  void internal.call(shard, RELEASE, [token], { force: true });
+  throwIfError(result);
+  return readHeld(result)[0] as Held;
+}
+
+/** What a key holds, in short. */
+function digestOf({ type, expiry, value }: Held): Buffer {
+  return createHash('sha256').update(`${type} ${expiry} `).update(value).digest();
+}
+
+/** `_compare-and-set key digest [expiry value]`: sets the key, or deletes it, if it holds what the digest says; 1 or 0. */
+export function compareAndSetChange(context: CommandContext): Promise<Answer> | Answer {
+  const { server, args } = context;
+  const [key, digest, expiry, value] = args as [Uint8Array, Uint8Array, Uint8Array?, Uint8Array?];
+  return withHeld(context, [toHold(server.internal, key)], true, async ([held]) => {
+    if (held === undefined || !digestOf(held).equals(digest)) return 0;
+    const options = { ...optionsOf(context), force: true };
+    const isSet = expiry !== undefined && value !== undefined;
+    const result = await (isSet
+      ? server.internal.call(held.shard, PUT, [key, expiry, value], options)
+      : server.internal.call(held.shard, DEL, [key], options));
+    return result.error === undefined ? 1 : new Failure(result.error);
+  });
+}
+
+function throwIfError({ error }: InternalResult): void {
+  if (error !== undefined) throw new ReplyError(error);
+}

@@ -1,0 +1,49 @@
+/** A request with many keys, divided into a frame for each shard that has some of them (engine/wire/divide.ts). */
+import type { Engine } from '../../../wasm/engine.js';
+import type { FramedPart } from '../../internal/internal-requests.js';
+import type { Steps } from '../../scheduling/slices.js';
+
+export class Division {
+  readonly #engine: Engine;
+  readonly #address: number;
+  /** Their frames belong to whoever sends them. */
+  readonly shares: readonly FramedPart[];
+
+  private constructor(engine: Engine, address: number, shares: readonly FramedPart[]) {
+    this.#engine = engine;
+    this.#address = address;
+    this.shares = shares;
+  }
+
+  /** Divides the request in a frame, which must stay there until the shards have answered; undefined: there is no memory for it. */
+  static *of(engine: Engine, frame: number, shards: number): Steps<Division | undefined> {
+    const { exports } = engine;
+    const address = exports.beginDivision(frame) >>> 0;
+    if (address === 0) return undefined;
+    while (exports.locateKeys(address) === 0) yield;
+    if (exports.makeShares(address) === 0) {
+      exports.endDivision(address);
+      return undefined;
+    }
+    while (exports.fillShares(address) === 0) yield;
+    const frames = Array.from({ length: shards }, (_, shard) => ({
+      shard,
+      frame: exports.shareFrame(address, shard) >>> 0,
+    }));
+    return new Division(
+      engine,
+      address,
+      frames.filter((share) => share.frame !== 0),
+    );
+  }
+
+  /** For each key the shard that has it; gone when the division ends. */
+  get turns(): Uint8Array {
+    const { bytes, exports } = this.#engine;
+    return bytes.subarray(exports.turnsOf(this.#address) >>> 0, exports.turnsEnd(this.#address) >>> 0);
+  }
+
+  end(): void {
+    this.#engine.exports.endDivision(this.#address);
+  }
+}

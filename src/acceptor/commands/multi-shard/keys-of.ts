@@ -1,0 +1,48 @@
+/** The keys among the arguments of a command, and their shards. */
+import type { Command } from '../../../commands/table.js';
+import type { InternalRequests } from '../../internal/internal-requests.js';
+
+export interface LocatedKey {
+  /** Its place among the arguments. */
+  readonly place: number;
+  readonly key: Uint8Array;
+  readonly shard: number;
+}
+
+export function keysOf(internal: InternalRequests, command: Command, args: readonly Uint8Array[]): LocatedKey[] {
+  const { first, last, step } = command.keyRange;
+  if (first === 0) return [];
+  // Positions count the command's name, and a subcommand's too.
+  const offset = command.container === undefined ? 1 : 2;
+  const end = last < 0 ? args.length + last : last - offset;
+  const found: LocatedKey[] = [];
+  for (let place = first - offset; place <= end && place < args.length; place += step) {
+    const key = args[place] as Uint8Array;
+    found.push({ place, key, shard: internal.shardOf(key) });
+  }
+  return found;
+}
+
+/** What of a command's keys, with the arguments that belong to each, goes to which shard. */
+export interface Group {
+  readonly shard: number;
+  readonly args: Uint8Array[];
+  /** Numbers of its keys among all keys. */
+  readonly places: number[];
+}
+
+/** `keys` are those of the command, in their order. */
+export function groupByShard(command: Command, args: readonly Uint8Array[], keys: readonly LocatedKey[]): Group[] {
+  const { step } = command.keyRange;
+  const groups = new Map<number, Group>();
+  for (const [i, { place, shard }] of keys.entries()) {
+    let group = groups.get(shard);
+    if (group === undefined) {
+      group = { shard, args: [], places: [] };
+      groups.set(shard, group);
+    }
+    for (let at = place; at < place + step; at++) group.args.push(args[at] as Uint8Array);
+    group.places.push(i);
+  }
+  return [...groups.values()];
+}

@@ -1,0 +1,120 @@
+/** Puts the replies of several shards to the parts of one MGET together. */
+import { copyBytes } from '../../../wasm/copy.js';
+import type { InternalResult } from '../../internal/internal-requests.js';
+import type { Steps } from '../../scheduling/slices.js';
+import type { PlacedReference, Reference } from '../../shards/reference.js';
+import { Pieces } from '../context.js';
+
+const [LF, CR, DOLLAR, MINUS, ZERO] = [0x0a, 0x0d, 0x24, 0x2d, 0x30];
+/** Fewer bytes are copied faster one by one than by a call. */
+const CALL_LEAST = 64;
+/** Elements between two looks at the clock: some ten microseconds. */
+const AT_ONCE = 256;
+/** Bytes of text that are handed on together. */
+const PIECE = 128 * 1024;
+
+/** The elements of one shard's array, strings and nulls. */
+class Source {
+  readonly #chunks: readonly Buffer[];
+  readonly #references: readonly PlacedReference[];
+  #nextChunk = 0;
+  #nextReference = 0;
+  /** Bytes before the current chunk: references are placed by them. */
+  #before = 0;
+  #chunk: Buffer = Buffer.alloc(0);
+  #at = 0;
+
+  constructor({ chunks, references }: InternalResult) {
+    // Only text is kept elsewhere, and only that of arrays that come in parts.
+    this.#chunks = chunks.filter(Buffer.isBuffer);
+    this.#references = references;
+    this.#need();
+    this.#at = this.#chunk.indexOf(LF) + 1;
+  }
+
+  /** An element is never cut but before and behind a value that is not in the text. */
+  #need(): void {
+    while (this.#at === this.#chunk.length && this.#nextChunk !== this.#chunks.length) {
+      this.#before += this.#chunk.length;
+      this.#chunk = this.#chunks[this.#nextChunk++] as Buffer;
+      this.#at = 0;
+    }
+  }
+
+  /** Passes the next element on. */
+  moveTo(merged: Merged): void {
+    this.#need();
+    const chunk = this.#chunk;
+    const start = this.#at;
+    const isNull = chunk[start] !== DOLLAR || chunk[start + 1] === MINUS;
+    let length = 0;
+    let end = start + 1;
+    for (; chunk[end] !== CR; end++) length = 10 * length + (chunk[end] as number) - ZERO;
+    end += 2;
+    const reference = this.#references[this.#nextReference];
+    if (!isNull && reference?.at === this.#before + end) {
+      merged.add(chunk, start, end);
+      merged.refer(reference);
+      this.#nextReference++;
+      this.#at = end;
+      this.#need();
+      merged.add(this.#chunk, this.#at, this.#at + 2);
+      this.#at += 2;
+      return;
+    }
+    if (!isNull) end += length + 2;
+    merged.add(chunk, start, end);
+    this.#at = end;
+  }
+}
+
+/** What is sent: text, and the values that are not in it. */
+class Merged {
+  readonly pieces: (Buffer | Reference)[] = [];
+  #text = Buffer.allocUnsafe(PIECE);
+  #start = 0;
+  #end = 0;
+
+  add(from: Buffer, start: number, end: number): void {
+    const size = end - start;
+    if (this.#end + size > this.#text.length) {
+      this.finish();
+      this.#text = Buffer.allocUnsafe(Math.max(PIECE, size));
+      this.#start = 0;
+      this.#end = 0;
+    }
+    const to = this.#text;
+    const at = this.#end;
+    if (size < CALL_LEAST) for (let i = 0; i < size; i++) to[at + i] = from[start + i] as number;
+    else copyBytes(to, at, from, start, size);
+    this.#end = at + size;
+  }
+
+  refer(value: Reference): void {
+    this.finish();
+    this.pieces.push(value);
+  }
+
+  finish(): void {
+    if (this.#end !== this.#start) this.pieces.push(this.#text.subarray(this.#start, this.#end));
+    this.#start = this.#end;
+  }
+}
+
+/**
+ * The elements of several arrays, strings and nulls, as one array. `results` has them by their shards, and `turns` tells for
+ * each place the shard whose next element stands there.
+ */
+export function* mergeArrays(results: readonly InternalResult[], turns: Uint8Array): Steps<Pieces> {
+  const sources: Source[] = [];
+  for (const shard of results.keys()) if (results[shard] !== undefined) sources[shard] = new Source(results[shard]);
+  const merged = new Merged();
+  const header = Buffer.from(`*${turns.length}\r\n`);
+  merged.add(header, 0, header.length);
+  for (let i = 0; i < turns.length; i++) {
+    (sources[turns[i] as number] as Source).moveTo(merged);
+    if (i % AT_ONCE === 0) yield;
+  }
+  merged.finish();
+  return new Pieces(merged.pieces);
+}

@@ -1,0 +1,143 @@
+/**
+ * Commands of the engine that concern several shards and were not taken apart by the framer. All requests to shards
+ * that one handler makes without waiting in between stand together in every shard's queue; that is what makes such a
+ * command one step for everybody else.
+ */
+import { Failure } from '../../../message/value.js';
+import { type InternalResult, NO_MEMORY } from '../../internal/internal-requests.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../context.js';
+import { errorAmong, optionsOf, piecesOf } from '../replies.js';
+import { Division } from './division.js';
+import { bitop, copy, lcs, msetnx, rename } from './held.js';
+import { keysOf } from './keys-of.js';
+import { mergeArrays } from './merge-arrays.js';
+
+/** Asks all shards the same. */
+function askAll(context: CommandContext): Promise<InternalResult[]> {
+  const { server, command, args } = context;
+  const options = optionsOf(context);
+  return Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
+}
+
+/** All shards say the same, or one an error. */
+async function allOk(context: CommandContext): Promise<Answer> {
+  return okOf(await askAll(context));
+}
+
+/** FLUSHALL, FLUSHDB: clients that keep copies must forget them all, those of other databases too, as in Redis. */
+async function flush(context: CommandContext): Promise<Answer> {
+  const { server, command } = context;
+  const results = await askAll(context);
+  if (results.every(({ error }) => error === undefined)) server.tracking.forgetAll();
+  // A log says so by itself.
+  if (command.name === 'flushall' && server.replication() === undefined) await server.saves.emptied();
+  return okOf(results);
+}
+
+function okOf(results: readonly InternalResult[]): Answer {
+  return errorAmong(results) ?? piecesOf(results[0] as InternalResult);
+}
+
+function sumOf(results: readonly InternalResult[]): Answer {
+  const integerOf = ({ payload }: InternalResult) => Number(payload.toString('latin1', 1, payload.length - 2));
+  return errorAmong(results) ?? results.reduce((total, result) => total + integerOf(result), 0);
+}
+
+async function dbsize(context: CommandContext): Promise<Answer> {
+  return sumOf(await askAll(context));
+}
+
+/** Each shard sends its keys without the array's first line. */
+async function keys(context: CommandContext): Promise<Answer> {
+  const results = await askAll(context);
+  const error = errorAmong(results);
+  if (error !== undefined) return error;
+  const count = results.reduce((total, result) => total + result.count, 0);
+  const header = Buffer.from(`*${count}\r\n`);
+  return new Pieces([header, ...results.flatMap((result) => piecesOf(result).pieces)]);
+}
+
+/** A random key of a shard that is drawn by its share of the keys. */
+async function randomkey(context: CommandContext): Promise<Answer> {
+  const { server } = context;
+  const { database } = optionsOf(context);
+  const counts = server.ports.map((port) => port.engine.exports.keysIn(database) >>> 0);
+  let at = Math.random() * counts.reduce((total, count) => total + count, 0);
+  const drawn = counts.findIndex((count) => {
+    at -= count;
+    return at < 0;
+  });
+  // All keys of a shard may have expired: then another one is asked.
+  const order = server.ports.map((_, i) => (Math.max(drawn, 0) + i) % server.ports.length);
+  let result: InternalResult | undefined;
+  for (const shard of order) {
+    result = await server.internal.call(shard, context.command.id, [], optionsOf(context));
+    if (!isNull(result.payload)) break;
+  }
+  return piecesOf(result as InternalResult);
+}
+
+function isNull(payload: Buffer): boolean {
+  return payload[0] === 0x5f || payload.toString('latin1', 0, 3) === '$-1';
+}
+
+/** DEL, UNLINK, EXISTS, TOUCH, MSET, MGET with more keys than the framer takes apart: each shard gets its own. */
+async function byShard(context: CommandContext): Promise<Answer> {
+  const { server, command } = context;
+  const { engine } = server.acceptor;
+  const frame = context.frame ?? server.internal.writeFrame(command.id, context.args);
+  if (frame === 0) return new Failure(NO_MEMORY);
+  const division = await server.slices.run(Division.of(engine, frame, server.ports.length), context);
+  try {
+    return division === undefined ? new Failure(NO_MEMORY) : await runDivided(context, division);
+  } finally {
+    division?.end();
+    if (context.frame === undefined) engine.exports.giveRoom(frame);
+  }
+}
+
+async function runDivided(context: CommandContext, { shares, turns }: Division): Promise<Answer> {
+  const { server, command, isLogged } = context;
+  const { split } = command.spec;
+  const options = optionsOf(context);
+  const run = () => server.internal.callTogether(shares, command.id, options);
+  // It counts as done at once, but shards come to its keys one after the other.
+  const results = await (split !== 'array' && isLogged !== true ? server.longChanges.make(run) : run());
+  if (split === 'ok') return okOf(results);
+  if (split === 'sum') return sumOf(results);
+  const ofShards: InternalResult[] = [];
+  for (const [i, { shard }] of shares.entries()) ofShards[shard] = results[i] as InternalResult;
+  return errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, turns), context);
+}
+
+const SPREAD: Handlers = {
+  dbsize,
+  flushall: flush,
+  flushdb: flush,
+  swapdb: allOk,
+  keys,
+  randomkey,
+  rename,
+  renamenx: rename,
+  copy,
+  msetnx,
+  bitop,
+  lcs,
+};
+
+/** Runs any command of the engine, on the shards that it concerns. */
+export const spread: Handler = async (context) => {
+  const { server, command } = context;
+  if (command.spec.split !== undefined) return byShard(context);
+  const { args } = context;
+  const found = keysOf(server.internal, command, args);
+  const shard = found[0]?.shard;
+  if (shard !== undefined && found.every((key) => key.shard === shard)) {
+    return piecesOf(await server.internal.call(shard, command.id, args, optionsOf(context)));
+  }
+  const handler = SPREAD[command.name];
+  if (handler !== undefined) return handler(context);
+  if (command.place === 'anywhere')
+    return piecesOf(await server.internal.call(0, command.id, args, optionsOf(context)));
+  return new Failure(`ERR ${command.name} can't be run on several shards`);
+};

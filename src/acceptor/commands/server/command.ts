@@ -1,0 +1,31 @@
+/** COMMAND: what the command table says about the commands. */
+import { commandDocs } from '../../../commands/command-docs.js';
+import { commandCount, commandInfos, commandList } from '../../../commands/command-info.js';
+import { commandKeys } from '../../../commands/command-keys.js';
+import type { Steps } from '../../scheduling/slices.js';
+import type { Answer, CommandContext, Handlers } from '../context.js';
+import { inSlices } from '../in-slices.js';
+import { arrayOf, LongMap } from '../long-reply.js';
+
+function info(context: CommandContext): Steps<Answer> {
+  return arrayOf(context, commandInfos(context.words), (one) => one);
+}
+
+function* docs(context: CommandContext): Steps<Answer> {
+  const all = new LongMap(context);
+  for (const [name, one] of commandDocs(context.words)) {
+    all.set(name, one);
+    yield;
+  }
+  return all.end();
+}
+
+export const COMMAND_HANDLERS: Handlers = {
+  command: inSlices(info),
+  'command|count': () => commandCount(),
+  'command|docs': inSlices(docs),
+  'command|getkeys': ({ args }) => commandKeys(args, false),
+  'command|getkeysandflags': ({ args }) => commandKeys(args, true),
+  'command|info': inSlices(info),
+  'command|list': ({ words }) => commandList(words),
+};

@@ -1,0 +1,80 @@
+/** CONFIG: reads and changes options while the server runs. */
+import { isUtf8 } from 'node:buffer';
+import { bytesOfText, ConfigError } from '../../../config/index.js';
+import { Failure, OK } from '../../../message/value.js';
+import type { Steps } from '../../scheduling/slices.js';
+import { SYNTAX_ERROR } from '../arguments.js';
+import type { Answer, CommandContext, Handlers } from '../context.js';
+import { inSlices } from '../in-slices.js';
+
+function* get({ server, words }: CommandContext): Steps<Answer> {
+  // Each option once, under the name that the client has written first.
+  const found = new Map<string, [string, string | Uint8Array]>();
+  for (const pattern of words) {
+    for (const asked of server.config.namesLike(pattern)) {
+      const key = asked.toLowerCase();
+      if (!found.has(key)) for (const [name, value] of server.config.get([asked])) found.set(key, [name, shown(value)]);
+      yield;
+    }
+    yield;
+  }
+  return new Map(found.values());
+}
+
+/** Bytes only where a text would not have them. */
+function shown(text: string): string | Uint8Array {
+  const bytes = bytesOfText(text);
+  return isUtf8(bytes) ? text : bytes;
+}
+
+function set({ server, client, words }: CommandContext): Answer | Promise<Answer> {
+  if (words.length % 2 !== 0) return SYNTAX_ERROR;
+  const pairs: [string, string][] = [];
+  for (let i = 0; i < words.length; i += 2) pairs.push([words[i] as string, words[i + 1] as string]);
+  const change = () => server.config.set(pairs, { local: client.isLocal });
+  // With what there is to be saved, that may take a while.
+  if (pairs.some(([name]) => name.toLowerCase() === 'appendonly'))
+    return server
+      .logKeeping()
+      .follow(change)
+      .then(() => OK, refused);
+  return orRefusal(change);
+}
+
+/** What was counted is forgotten; the slow log, the latency monitor and the memory's peak are not, as in Redis. */
+function resetstat({ server }: CommandContext): Answer {
+  server.stats.reset();
+  server.counters.reset();
+  server.sampler.reset();
+  return OK;
+}
+
+function rewrite({ server }: CommandContext): Answer {
+  const answer = orRefusal(() => server.config.rewrite());
+  if (answer === OK) server.log.notice('CONFIG REWRITE executed with success.');
+  else server.log.warning('CONFIG REWRITE failed');
+  return answer;
+}
+
+/** OK, or the error that tells why not. */
+function orRefusal(change: () => void): Answer {
+  try {
+    change();
+    return OK;
+  } catch (error) {
+    return refused(error);
+  }
+}
+
+function refused(error: unknown): Failure {
+  if (error instanceof ConfigError) return new Failure(`ERR ${error.message}`);
+  throw error;
+}
+
+export const CONFIG_HANDLERS: Handlers = {
+  'config|get': inSlices(get),
+  // It may change the default user's password, and ACL SETUSER goes by the rules that there were when it began.
+  'config|set': (context) => context.server.access.changes.run(() => set(context)),
+  'config|resetstat': resetstat,
+  'config|rewrite': rewrite,
+};

@@ -1,0 +1,130 @@
+/** Writes values in RESP2 and RESP3, for the commands that the acceptor answers itself. */
+import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
+import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../../message/value.js';
+
+const NO_LINE_END = /[\r\n]/g;
+/** Short texts and byte strings are put together to pieces of that size. */
+const PIECE = 16 * 1024;
+
+/** A value as bytes of the protocol (PROTOCOL_RESP2 or PROTOCOL_RESP3). */
+export function encodeReply(value: Value, protocol: number): Buffer {
+  const writer = new RespWriter(protocol);
+  writer.write(value);
+  const parts = writer.take();
+  return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+}
+
+export class RespWriter {
+  readonly isResp3: boolean;
+  readonly #parts: Buffer[] = [];
+  /** Bytes that are in no part yet, one a character. */
+  #text = '';
+  /** Of all that has been written. */
+  bytes = 0;
+
+  constructor(protocol: number) {
+    this.isResp3 = protocol === PROTOCOL_RESP3;
+  }
+
+  take(): Buffer[] {
+    this.#flush();
+    return this.#parts;
+  }
+
+  #flush(): void {
+    if (this.#text === '') return;
+    this.#parts.push(Buffer.from(this.#text, 'latin1'));
+    this.#text = '';
+  }
+
+  /** Text that belongs to no value; `bytes`: how many it has. */
+  add(text: string, bytes = Buffer.byteLength(text)): void {
+    if (bytes !== text.length || bytes > PIECE) {
+      this.#addBytes(Buffer.from(text));
+      return;
+    }
+    this.bytes += bytes;
+    this.#text += text;
+    if (this.#text.length > PIECE) this.#flush();
+  }
+
+  #addBytes({ buffer, byteOffset, byteLength }: Uint8Array): void {
+    const bytes = Buffer.from(buffer, byteOffset, byteLength);
+    if (byteLength <= PIECE) {
+      this.add(bytes.toString('latin1'), byteLength);
+      return;
+    }
+    this.#flush();
+    this.bytes += byteLength;
+    this.#parts.push(bytes);
+  }
+
+  write(value: Value): void {
+    if (value === null) this.add(this.isResp3 ? '_\r\n' : '$-1\r\n');
+    else if (typeof value === 'string') this.#bulk(value);
+    else if (typeof value === 'number' || typeof value === 'bigint') this.add(`:${value}\r\n`);
+    else if (typeof value === 'boolean') this.add(this.isResp3 ? `#${value ? 't' : 'f'}\r\n` : `:${value ? 1 : 0}\r\n`);
+    else if (Array.isArray(value)) this.#all('*', value);
+    else this.#writeObject(value as Exclude<typeof value, readonly Value[]>);
+  }
+
+  #writeObject(value: Exclude<Value, null | string | number | bigint | boolean | readonly Value[]>): void {
+    if (value instanceof Status) this.add(`+${value.text}\r\n`);
+    else if (value instanceof Failure) this.add(`-${value.text.replace(NO_LINE_END, ' ')}\r\n`);
+    else if (value instanceof Uint8Array) this.#bulkBytes(value);
+    else if (value instanceof Raw) this.#addBytes(value.bytes);
+    else if (value instanceof Double) this.#double(value.value);
+    else if (value instanceof SetOf) this.#all(this.isResp3 ? '~' : '*', value.items);
+    else if (value instanceof Verbatim) this.#verbatim(value.text);
+    else this.#map(value as ReadonlyMap<Value, Value>);
+  }
+
+  #bulk(text: string): void {
+    const bytes = Buffer.byteLength(text);
+    this.add(`$${bytes}\r\n`);
+    this.add(text, bytes);
+    this.add('\r\n');
+  }
+
+  #bulkBytes(bytes: Uint8Array): void {
+    this.add(`$${bytes.byteLength}\r\n`);
+    this.#addBytes(bytes);
+    this.add('\r\n');
+  }
+
+  #verbatim(text: string): void {
+    const bytes = Buffer.byteLength(text);
+    this.add(verbatimHead(bytes, this.isResp3));
+    this.add(text, bytes);
+    this.add('\r\n');
+  }
+
+  #double(n: number): void {
+    const text = Number.isFinite(n) ? String(n) : Number.isNaN(n) ? 'nan' : n > 0 ? 'inf' : '-inf';
+    if (this.isResp3) this.add(`,${text}\r\n`);
+    else this.#bulk(text);
+  }
+
+  #all(mark: string, values: readonly Value[]): void {
+    this.add(`${mark}${values.length}\r\n`);
+    for (const value of values) this.write(value);
+  }
+
+  #map(map: ReadonlyMap<Value, Value>): void {
+    this.add(mapHead(map.size, this.isResp3));
+    for (const [key, value] of map) {
+      this.write(key);
+      this.write(value);
+    }
+  }
+}
+
+/** What a map of so many members begins with. */
+export function mapHead(members: number, isResp3: boolean): string {
+  return isResp3 ? `%${members}\r\n` : `*${members * 2}\r\n`;
+}
+
+/** What a text of so many bytes begins with. */
+export function verbatimHead(bytes: number, isResp3: boolean): string {
+  return isResp3 ? `=${bytes + 4}\r\ntxt:` : `$${bytes}\r\n`;
+}

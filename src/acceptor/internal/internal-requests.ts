@@ -1,0 +1,392 @@
+/** Requests that the acceptor makes for itself: of one shard, with the reply as a promise. */
+import type { Command } from '../../commands/table.js';
+import { COMMANDS, commandId } from '../../commands/table.js';
+import {
+  BATCH_FORCE,
+  BATCH_LOGGED,
+  BATCH_SILENT,
+  BATCH_TOGETHER,
+  FRAME_SIZE,
+  PROTOCOL_RESP2,
+} from '../../engine/layout/batch.js';
+import {
+  type BatchHeader,
+  frameSize,
+  wrapBatch,
+  writeBatch,
+  writeFrame,
+  writeRemoteBatch,
+} from '../../message/frames.js';
+import { KEY_NOTES } from '../../message/notes.js';
+import { SLOW_NOTES } from '../../message/slow.js';
+import type { Engine } from '../../wasm/engine.js';
+import type { Part } from '../connection/exchange.js';
+import { LongText, Rooms } from '../connection/long-text.js';
+import { INTERNAL } from '../shards/internal-connection.js';
+import { letGo, type PlacedReference, type Reference, takeBytes } from '../shards/reference.js';
+import type { ShardPort } from '../shards/shard-port.js';
+import type { Dispatcher } from '../turn/dispatcher.js';
+import type { InternalReply } from '../turn/reply-delivery.js';
+
+const MINUS = 0x2d;
+
+/** A reply in protocol text, with the values that have stayed in the shard's memory. */
+export class InternalResult {
+  readonly references: readonly PlacedReference[];
+  /** Elements of an array that came in parts, without its first line; -1 for any other reply. */
+  readonly count: number;
+  #chunks: readonly (Buffer | Reference)[];
+
+  constructor(chunks: readonly (Buffer | Reference)[], references: readonly PlacedReference[] = [], count = -1) {
+    this.#chunks = chunks;
+    this.references = references;
+    this.count = count;
+  }
+
+  /** The text, in pieces. */
+  get chunks(): readonly (Buffer | Reference)[] {
+    return this.#chunks;
+  }
+
+  /** All of the text in one piece, for who wants to read it. */
+  get payload(): Buffer {
+    const [first] = this.#chunks;
+    if (this.#chunks.length === 1 && Buffer.isBuffer(first)) return first;
+    const payload = Buffer.concat(this.#chunks.map(takeBytes));
+    this.#chunks = [payload];
+    return payload;
+  }
+
+  /** What went wrong, without the mark and the line's end; undefined if this is no error. */
+  get error(): string | undefined {
+    const [first] = this.#chunks;
+    if (!Buffer.isBuffer(first) || first[0] !== MINUS) return undefined;
+    return this.payload.toString('utf8', 1, this.payload.length - 2);
+  }
+
+  /** Nobody will read or send this. */
+  drop(): void {
+    letGo(this.#chunks);
+    letGo(this.references);
+  }
+}
+
+export interface CallOptions {
+  readonly database?: number;
+  readonly protocol?: number;
+  /** It belongs to the entry of the log that the shards have come to. */
+  readonly logged?: boolean;
+  /** Goes past held keys: the caller holds them. */
+  readonly force?: boolean;
+}
+
+interface Pending {
+  readonly shard: number;
+  /** Address of its frame in the acceptor's memory, 0 when it travels in the ring. */
+  readonly frame: number;
+  readonly chunks: Buffer[];
+  /** Bytes in these. */
+  bytes: number;
+  readonly references: PlacedReference[];
+  /** The text in place of these, and its elements, if it is an array that comes in parts. */
+  text: LongText | undefined;
+  count: number;
+  readonly resolve: (result: InternalResult) => void;
+  /** Called when its shard is ready to begin, if it does not do so by itself. */
+  ready?: () => void;
+}
+
+/** The part of a command that a shard has: address of its frame in the acceptor's memory. */
+export interface FramedPart {
+  readonly shard: number;
+  readonly frame: number;
+}
+
+/** Larger requests than this don't travel in the ring. */
+const IN_RING_MAX = 128 * 1024;
+/** Exchanges from here on are notes that a shard sends unasked (message/notes.ts, message/slow.ts). */
+const FIRST_NOTES = Math.min(KEY_NOTES, SLOW_NOTES);
+export const NO_MEMORY = 'ERR no memory for a request of this size';
+/** Room for a key whose hash is asked for. */
+export const HASH_ROOM = 64 * 1024;
+
+export class InternalRequests {
+  readonly #engine: Engine;
+  readonly #rooms: Rooms;
+  readonly #pending = new Map<number, Pending>();
+  readonly #room: number;
+  readonly #dispatcher: Dispatcher;
+  /** Number of the last request. */
+  #last = 0;
+  readonly #calls = new Map<number, number>();
+
+  /** `room` is the address of HASH_ROOM bytes in the acceptor's memory. */
+  constructor(engine: Engine, dispatcher: Dispatcher, room: number) {
+    this.#engine = engine;
+    this.#dispatcher = dispatcher;
+    this.#rooms = new Rooms(engine);
+    this.#room = room;
+    dispatcher.onRead = (port, blobs) => this.#tellRead(port, blobs);
+  }
+
+  get #ports(): readonly ShardPort[] {
+    return this.#dispatcher.ports;
+  }
+
+  /** The shard that a key belongs to. */
+  shardOf(key: Uint8Array): number {
+    return this.#withKey(key, 0, this.#engine.exports.shardOfKey);
+  }
+
+  #hashOf(key: Uint8Array): bigint {
+    return BigInt.asUintN(64, this.#withKey(key, 0n, this.#engine.exports.hashOf));
+  }
+
+  /** Has the engine look at a key. Without memory for a long one it is `none`: its requests will fail, wherever they go. */
+  #withKey<T>(key: Uint8Array, none: T, look: (at: number, length: number) => T): T {
+    const { bytes, exports } = this.#engine;
+    if (key.byteLength <= HASH_ROOM) {
+      bytes.set(key, this.#room);
+      return look(this.#room, key.byteLength);
+    }
+    const room = exports.takeRoom(key.byteLength) >>> 0;
+    if (room === 0) return none;
+    bytes.set(key, room);
+    const seen = look(room, key.byteLength);
+    exports.giveRoom(room);
+    return seen;
+  }
+
+  /** Runs a command on a shard. `args` are its arguments without its name. */
+  call(
+    shard: number,
+    command: number,
+    args: readonly Uint8Array[],
+    options: CallOptions = {},
+  ): Promise<InternalResult> {
+    const hash = this.#hashOfFirstKey(command, args);
+    if (frameSize(args) > IN_RING_MAX) {
+      const frame = this.writeFrame(command, args, hash);
+      if (frame === 0) return Promise.resolve(new InternalResult([Buffer.from(`-${NO_MEMORY}\r\n`)]));
+      return this.#callFrame(shard, command, frame, options).result;
+    }
+    const dispatcher = this.#dispatcher;
+    const header = this.#begin(command, options);
+    const batch = writeBatch(header, command, args, hash);
+    const result = this.#expect(header.exchange, shard, 0);
+    const port = this.#ports[shard] as ShardPort;
+    const isForced = options.force === true;
+    // Others may wait for the keys that are held. What the log brings does not begin before what it has brought earlier.
+    if (isForced || command === HOLD) {
+      dispatcher.sendUrgent(port, batch, isForced || options.logged !== true);
+    } else {
+      dispatcher.send(port, batch);
+    }
+    return result;
+  }
+
+  /**
+   * Has shards run their parts of one command, as one step for everybody else. Their frames lie in the acceptor's memory: the shards
+   * fetch them, and they are given back with the replies.
+   */
+  async callTogether(parts: readonly FramedPart[], command: number, options: CallOptions): Promise<InternalResult[]> {
+    const together = parts.length > 1 ? BATCH_TOGETHER : 0;
+    const calls = parts.map(({ shard, frame }) => this.#callFrame(shard, command, frame, options, together));
+    const results = Promise.all(calls.map(({ result }) => result));
+    if (together === 0) return results;
+    const areReady = await Promise.all(
+      calls.map(({ ready, result }) => Promise.race([ready.then(() => true), result.then(() => false)])),
+    );
+    const begins = !areReady.includes(false);
+    for (const [i, { exchange }] of calls.entries()) {
+      if (areReady[i]) this.#go((parts[i] as FramedPart).shard, exchange, begins, options);
+    }
+    return results;
+  }
+
+  /** Tells a shard that is ready that others are, too, or that nothing comes of it. */
+  #go(shard: number, exchange: number, begins: boolean, options: CallOptions = {}): void {
+    const args = [exchange, begins ? 1 : 0].map((word) => Buffer.from(`${word}`));
+    void this.call(shard, GO, args, { ...options, force: true });
+  }
+
+  /** Runs a command on a shard whose frame lies in the acceptor's memory, until the reply is there. */
+  #callFrame(shard: number, command: number, frame: number, options: CallOptions, flags = 0) {
+    const header = this.#begin(command, options, flags);
+    const { exchange } = header;
+    const size = this.#engine.unsigned[(frame + FRAME_SIZE) >> 2] as number;
+    const result = this.#expect(exchange, shard, frame);
+    const ready = new Promise<void>((resolve) => {
+      if (flags !== 0) (this.#pending.get(exchange) as Pending).ready = resolve;
+    });
+    this.#dispatcher.send(this.#ports[shard] as ShardPort, writeRemoteBatch(header, 0, frame, size));
+    return { exchange, ready, result };
+  }
+
+  #begin(command: number, options: CallOptions, flags = 0): BatchHeader {
+    this.#calls.set(command, this.calls(command) + 1);
+    this.#dispatcher.awaited.count++;
+    return {
+      connection: INTERNAL,
+      exchange: this.#nextExchange(),
+      flags: flags | (options.force === true ? BATCH_FORCE : 0) | (options.logged === true ? BATCH_LOGGED : 0),
+      database: options.database ?? 0,
+      protocol: options.protocol ?? PROTOCOL_RESP2,
+    };
+  }
+
+  /**
+   * The same for a command without keys whose only argument lies at `at` in `bytes`, a multiple of 8 long; WRAP_BYTES before it
+   * are written to, 4 behind it are read. All of it must fit into a ring.
+   */
+  callWith(shard: number, command: number, bytes: Uint8Array, at: number, length: number): Promise<InternalResult> {
+    const dispatcher = this.#dispatcher;
+    const exchange = this.#nextExchange();
+    this.#calls.set(command, this.calls(command) + 1);
+    const header = { connection: INTERNAL, exchange, flags: 0, database: 0, protocol: PROTOCOL_RESP2 };
+    dispatcher.awaited.count++;
+    const result = this.#expect(exchange, shard, 0);
+    dispatcher.send(this.#ports[shard] as ShardPort, wrapBatch(bytes, at, length, header, command));
+    return result;
+  }
+
+  /**
+   * The same for a command that changes data when there is a log: `propose` sends the batch there, and what the shard says
+   * to it comes when it has been committed.
+   */
+  callThroughLog(
+    shard: number,
+    command: number,
+    args: readonly Uint8Array[],
+    database: number,
+    propose: (batch: Uint8Array) => void,
+  ): Promise<InternalResult> {
+    const exchange = this.#nextExchange();
+    const header = { connection: INTERNAL, exchange, flags: 0, database, protocol: PROTOCOL_RESP2 };
+    this.#calls.set(command, this.calls(command) + 1);
+    this.#dispatcher.awaited.count++;
+    const result = this.#expect(exchange, shard, 0);
+    propose(writeBatch(header, command, args, this.#hashOfFirstKey(command, args)));
+    return result;
+  }
+
+  /** Numbers travel in 32 bits, and the highest ones are those of notes; those of requests that are under way are left out. */
+  #nextExchange(): number {
+    do this.#last = this.#last + 1 < FIRST_NOTES ? this.#last + 1 : 1;
+    while (this.#pending.has(this.#last));
+    return this.#last;
+  }
+
+  #expect(exchange: number, shard: number, frame: number): Promise<InternalResult> {
+    return new Promise((resolve) => {
+      this.#pending.set(exchange, {
+        shard,
+        frame,
+        chunks: [],
+        bytes: 0,
+        references: [],
+        text: undefined,
+        count: -1,
+        resolve,
+      });
+    });
+  }
+
+  /** How often a command was run here. The shards count these too, although no client has asked for them. */
+  calls(command: number): number {
+    return this.#calls.get(command) ?? 0;
+  }
+
+  /** Puts a frame that is too large for the ring into the acceptor's memory; 0: there is no room for it. */
+  writeFrame(command: number, args: readonly Uint8Array[], hash = 0n): number {
+    const { exports, bytes } = this.#engine;
+    const size = frameSize(args);
+    const frame = exports.takeRoom(size) >>> 0;
+    if (frame === 0) return 0;
+    writeFrame(new DataView(bytes.buffer, frame, size), command, args, hash);
+    return frame;
+  }
+
+  #end(exchange: number, pending: Pending): void {
+    this.#pending.delete(exchange);
+    this.#dispatcher.awaited.count--;
+    if (pending.frame !== 0) this.#engine.exports.giveRoom(pending.frame);
+  }
+
+  #hashOfFirstKey(id: number, args: readonly Uint8Array[]): bigint {
+    const { keyRange, container } = COMMANDS[id - 1] as Command;
+    if (keyRange.first === 0) return 0n;
+    const key = args[keyRange.first - (container === undefined ? 1 : 2)];
+    return key === undefined ? 0n : this.#hashOf(key);
+  }
+
+  /** Takes a reply record for one of these requests. */
+  onReply({ exchange, part, count, isPart, isReady, last }: InternalReply): void {
+    const pending = this.#pending.get(exchange);
+    if (pending === undefined) {
+      letGo(part.references);
+      if (isReady) this.#go(part.shard, exchange, false);
+      return;
+    }
+    if (isReady) {
+      pending.ready?.();
+      return;
+    }
+    if (isPart) {
+      pending.text ??= new LongText(this.#rooms);
+      pending.count = Math.max(pending.count, 0) + count;
+    }
+    addText(pending, part);
+    if (!last) return;
+    this.#end(exchange, pending);
+    const chunks = pending.text?.end() ?? pending.chunks;
+    pending.resolve(new InternalResult(chunks, pending.references, pending.count));
+  }
+
+  /** Answers what a shard will not answer any more. */
+  fail(shard: number, error: Buffer): void {
+    for (const [exchange, pending] of this.#pending) if (pending.shard === shard) this.failExchange(exchange, error);
+  }
+
+  failExchange(exchange: number, error: Buffer): void {
+    const pending = this.#pending.get(exchange);
+    if (pending === undefined) return;
+    this.#end(exchange, pending);
+    pending.text?.drop();
+    pending.resolve(new InternalResult([error]));
+  }
+
+  #tellRead(port: ShardPort, blobs: readonly number[]): void {
+    const args = blobs.map((blob) => Buffer.from(String(blob)));
+    const header = { connection: INTERNAL, exchange: 0, flags: BATCH_FORCE | BATCH_SILENT, database: 0, protocol: 2 };
+    const batch = writeBatch(header, UNPIN, args, 0n);
+    this.#dispatcher.sendShort(port, batch, true);
+  }
+}
+
+/** Adds what a record says to a reply: all of its text, wherever that lies; values stay where they are. */
+function addText(pending: Pending, { from, start, end, references: all }: Part): void {
+  const { chunks, references, text } = pending;
+  let at = 0;
+  const add = (bytes: Uint8Array) => {
+    if (text === undefined) chunks.push(Buffer.from(bytes));
+    else text.add(bytes);
+    pending.bytes += bytes.byteLength;
+  };
+  for (const reference of all) {
+    const { keeper, address, blob, epoch } = reference;
+    add(from.subarray(start + at, start + reference.at));
+    at = reference.at;
+    if (!reference.isText) {
+      references.push({ ...reference, at: pending.bytes });
+      continue;
+    }
+    add(keeper.engine.bytes.subarray(address, address + reference.length));
+    keeper.noteRead(blob, epoch);
+  }
+  add(from.subarray(start + at, end));
+}
+
+const HOLD = commandId('_hold');
+const GO = commandId('_go');
+const UNPIN = commandId('_unpin');

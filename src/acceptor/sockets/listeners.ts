@@ -1,0 +1,172 @@
+/**
+ * Where clients come in: Redis's protocol and memcached's, each without TLS and with it, and memcached's over UDP. Options
+ * say which of them there are.
+ */
+import { ANY, AUTO, type Config } from '../../config/index.js';
+import { CONN_MEMCACHED, CONN_UNDECIDED } from '../../engine/layout/connection.js';
+import type { ServerParts } from '../commands/context.js';
+import { refusalText } from '../memcached/refusal.js';
+import type { Steps } from '../scheduling/slices.js';
+import type { Traffic } from '../stats/counters.js';
+import { type Address, isTaken, listenOn } from './listen-on.js';
+import { RejectedSockets } from './rejected-sockets.js';
+import { TcpListener, type TcpOptions } from './tcp.js';
+import { UdpGuard } from './udp/guard.js';
+import { UdpListener } from './udp/listener.js';
+
+/** Where memcached's clients look for it. */
+const MEMCACHED_PORT = 11211;
+
+/** Linux refuses more. */
+const KEEPALIVE_MAX_S = 32_767;
+
+/** What listens on addresses. */
+interface Listener {
+  listen(host: string, port: number): Promise<number>;
+  close(): void;
+}
+
+export class Listeners {
+  readonly #server: ServerParts;
+  readonly #resp: TcpListener;
+  readonly #respTls: TcpListener;
+  readonly #memcached: TcpListener;
+  readonly #memcachedTls: TcpListener;
+  readonly udp: UdpListener;
+  /** Where there are any, without TLS and with it. */
+  addresses: readonly Address[] = [];
+  tlsAddresses: readonly Address[] = [];
+  memcachedAddresses: readonly Address[] = [];
+  memcachedTlsAddresses: readonly Address[] = [];
+
+  constructor(server: ServerParts) {
+    const { config, acceptor, access, clients, blocked, redirects, tls, elapsed, isStopping } = server;
+    const { users } = access;
+    this.#server = server;
+    const guard = new UdpGuard({
+      replyFactor: () => config.current.udpReplyFactor,
+      rate: () => config.current.udpRate,
+      trustLoopback: () => config.current.udpTrustLoopback,
+      now: elapsed,
+    });
+    this.udp = new UdpListener({
+      acceptor,
+      guard,
+      opened: (connection) => access.attach(connection, users.default),
+      isClosed: () => !users.default.isOpen || isStopping(),
+      isProtected: () => config.current.protectedMode,
+    });
+    const common: Omit<TcpOptions, 'flags' | 'refusal' | 'door'> = {
+      unwantedTls: ({ remoteAddress }) => tls.failures.note('unwanted', remoteAddress),
+      backlog: config.current.tcpBacklog,
+      keepAlive: () => Math.min(config.current.tcpKeepalive, KEEPALIVE_MAX_S),
+      refuse: (socket) => clients.refuse(socket),
+      turnedAway: new RejectedSockets(),
+      failed: (error) => clients.failed(error),
+      opened: (connection) => {
+        access.begin(connection);
+        clients.opened(connection);
+        redirects.apply(clients.of(connection));
+        guard.opened(connection.socket.remoteAddress);
+      },
+      ended: (connection) => {
+        const client = clients.find(connection);
+        if (client !== undefined && blocked.has(client)) clients.close(client);
+        else acceptor.end(connection);
+      },
+      closed: (connection, address) => {
+        clients.closed(connection);
+        guard.closed(address);
+      },
+    };
+    const resp: TcpOptions = { ...common, refusal: (error) => `-${error}\r\n`, flags: () => clients.flags() };
+    const memcached: TcpOptions = {
+      ...common,
+      refusal: refusalText,
+      flags: () => clients.flags() | CONN_MEMCACHED | CONN_UNDECIDED,
+    };
+    const door: NonNullable<TcpOptions['door']> = (opened) => tls.door((underWay) => clients.isFull(underWay), opened);
+    this.#resp = new TcpListener(acceptor, resp);
+    this.#respTls = new TcpListener(acceptor, { ...resp, door });
+    this.#memcached = new TcpListener(acceptor, memcached);
+    this.#memcachedTls = new TcpListener(acceptor, { ...memcached, door });
+  }
+
+  get #tcp(): readonly TcpListener[] {
+    return [this.#resp, this.#respTls, this.#memcached, this.#memcachedTls];
+  }
+
+  /** Brings the traffic up to date. */
+  *count(): Steps<void> {
+    for (const listener of this.#tcp) yield* listener.count();
+  }
+
+  get traffic(): Traffic {
+    const { udp } = this;
+    const traffic = { in: udp.bytesRead, out: udp.bytesWritten, reads: 0 };
+    for (const { bytesRead, bytesWritten, reads } of this.#tcp) {
+      traffic.in += bytesRead;
+      traffic.out += bytesWritten;
+      traffic.reads += reads;
+    }
+    return traffic;
+  }
+
+  /** Rejects when an address that was asked for can't be listened on. */
+  async listen(): Promise<void> {
+    const { config, log, access } = this.#server;
+    const { port, tlsPort, bind, memcachedPort, memcachedTlsPort, memcachedUdpPort, udpBind } = config.current;
+    this.tlsAddresses = await this.#listenIfWanted(this.#respTls, tlsPort);
+    // As in Redis, port 0 is no port; only that a server that listened nowhere would be of no use.
+    this.addresses = await this.#listenIfWanted(this.#resp, port === 0 && tlsPort === 0 ? ANY : port);
+    if (this.addresses.length + this.tlsAddresses.length === 0) {
+      throw new Error('none of the addresses to bind to is available');
+    }
+    this.memcachedTlsAddresses = await this.#listenIfWanted(this.#memcachedTls, memcachedTlsPort);
+    this.memcachedAddresses = await this.#listenIfFree(this.#memcached, bind, memcachedPort, MEMCACHED_PORT);
+    const tcpPort = this.memcachedAddresses[0]?.port ?? 0;
+    // Where there is no TCP, nobody expects UDP; unless it is asked for.
+    const udpPort = memcachedUdpPort === AUTO && tcpPort === 0 ? 0 : memcachedUdpPort;
+    const udpAddresses = await this.#listenIfFree(this.udp, udpBind, udpPort, tcpPort);
+    if (udpAddresses.length !== 0 && !access.users.default.isOpen) {
+      log.notice('UDP requests are refused while there is a password: datagrams have none');
+    }
+  }
+
+  /** Listens on a port, unless that is 0. */
+  async #listenIfWanted(listener: TcpListener, port: number | typeof ANY): Promise<readonly Address[]> {
+    if (port === 0) return [];
+    const { bind } = this.#server.config.current;
+    return listenOn((host, at) => listener.listen(host, at), bind, port === ANY ? 0 : port);
+  }
+
+  /** Listens on a port; `auto` stands for `usual`, which can be done without if somebody else has it. */
+  async #listenIfFree(
+    listener: Listener,
+    bind: Config['bind'],
+    port: Config['memcachedPort'],
+    usual: number,
+  ): Promise<readonly Address[]> {
+    if (port === 0) return [];
+    try {
+      const number = port === AUTO ? usual : port === ANY ? 0 : port;
+      return await listenOn((host, at) => listener.listen(host, at), bind, number);
+    } catch (error) {
+      if (port !== AUTO || !isTaken(error)) throw error;
+      listener.close();
+      const kind = listener === this.udp ? 'UDP port' : 'Port';
+      this.#server.log.notice(`${kind} ${usual} is taken: going on without memcached's protocols there`);
+      return [];
+    }
+  }
+
+  /** Waiting for clients does not keep the process alive. */
+  unref(): void {
+    for (const listener of [...this.#tcp, this.udp]) listener.unref();
+  }
+
+  /** Takes no more connections; those that there are stay, and datagrams are refused (`udp`). */
+  close(): void {
+    for (const listener of this.#tcp) listener.close();
+  }
+}

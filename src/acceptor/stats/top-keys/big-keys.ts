@@ -1,0 +1,143 @@
+/**
+ * The keys that take the most memory. Nobody keeps account of them: while somebody wants to know, the shards are walked
+ * over again and again, a step of some ten microseconds at a time, so many a second. A pass over a million keys takes
+ * twenty seconds and half a percent of a core.
+ */
+import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
+import { commandId } from '../../../commands/table.js';
+import type { InternalRequests } from '../../internal/internal-requests.js';
+import { parseReply } from '../../internal/parse-reply.js';
+import { shardOfCursor } from '../../shards/scan-cursor.js';
+import type { ShardPort } from '../../shards/shard-port.js';
+import { type BigKey, Largest } from './largest.js';
+
+export interface BigKeysReport {
+  /** Keys that the pass has looked at, of those that there are. */
+  readonly looked: number;
+  readonly of: number;
+  /** The keys are those of a pass that came to its end; else of the one that is under way. */
+  readonly isWhole: boolean;
+  /** Largest first. */
+  readonly keys: readonly BigKey[];
+}
+
+export interface BigKeysOptions {
+  readonly internal: InternalRequests;
+  readonly ports: readonly ShardPort[];
+  readonly databases: () => number;
+  readonly isStopping: () => boolean;
+}
+
+/** Most keys that a report can have. */
+export const BIG_KEYS_MAX = 100;
+/** How long who asks once waits for the end of a pass, in milliseconds. */
+export const BIG_KEYS_WAIT_MS = 1000;
+/** Keys that one step looks at, and the time between two steps, in milliseconds. */
+const STEP_KEYS = 1024;
+const STEP_MS = 20;
+/** The walk ends when nobody has wanted to know for so long. */
+const WANTED_MS = 10_000;
+
+const BIGGEST = commandId('_biggest');
+
+type Step = readonly [cursor: Buffer, rows: readonly (readonly [key: Buffer, bytes: number])[]];
+
+export class BigKeys {
+  readonly #options: BigKeysOptions;
+  #wantedAt = 0;
+  #isWalking = false;
+  /** Of the pass that is under way. */
+  #found = new Largest(BIG_KEYS_MAX);
+  #looked = 0;
+  /** What the last whole pass has found. */
+  #whole: BigKeysReport | undefined;
+  #onEnd: (() => void)[] = [];
+
+  constructor(options: BigKeysOptions) {
+    this.#options = options;
+  }
+
+  /** What is known now; has the walk go on. */
+  report(): BigKeysReport {
+    this.#want();
+    return this.#whole ?? { looked: this.#looked, of: this.#keys(), isWhole: false, keys: this.#found.list() };
+  }
+
+  /** The same at the end of a pass that has begun since, or of `waitMs` milliseconds. */
+  async fresh(waitMs: number): Promise<BigKeysReport> {
+    if (!this.#isWalking) this.#whole = undefined;
+    this.#want();
+    if (this.#whole === undefined) {
+      const given = new AbortController();
+      const ended = new Promise<void>((resolve) => this.#onEnd.push(resolve));
+      await Promise.race([ended, delay(waitMs, undefined, { ref: false, signal: given.signal })]);
+      given.abort();
+    }
+    return this.report();
+  }
+
+  #want(): void {
+    this.#wantedAt = performance.now();
+    if (!this.#isWalking) void this.#walk();
+  }
+
+  async #walk(): Promise<void> {
+    this.#isWalking = true;
+    while (this.#isWanted) {
+      this.#found = new Largest(BIG_KEYS_MAX);
+      this.#looked = 0;
+      const isWhole = await this.#pass();
+      if (isWhole) {
+        this.#whole = { looked: this.#looked, of: this.#looked, isWhole: true, keys: this.#found.list() };
+        for (const tell of this.#onEnd.splice(0)) tell();
+      }
+      await delay(STEP_MS, undefined, { ref: false });
+    }
+    this.#isWalking = false;
+  }
+
+  /** Looks at all keys once; false if it was given up. */
+  async #pass(): Promise<boolean> {
+    const databases = Array.from({ length: this.#options.databases() }, (_, i) => i);
+    for (const database of databases.filter((one) => this.#keysOf(one) !== 0)) {
+      const before = this.#looked;
+      const expected = this.#keysOf(database);
+      for (let cursor = 0n, steps = 1; ; steps++) {
+        if (!this.#isWanted) return false;
+        const next = await this.#step(database, cursor);
+        if (next === undefined) return false;
+        // A step looks at as many keys as it is told, or a few more.
+        this.#looked = before + Math.min(expected, steps * STEP_KEYS);
+        cursor = next;
+        if (cursor === 0n) break;
+        await delay(STEP_MS, undefined, { ref: false });
+      }
+      this.#looked = before + expected;
+    }
+    return true;
+  }
+
+  /** The next cursor; 0 at the end, undefined if the shard has failed. */
+  async #step(database: number, cursor: bigint): Promise<bigint | undefined> {
+    const words = [cursor, STEP_KEYS, this.#found.least].map((word) => Buffer.from(String(word)));
+    const { payload } = await this.#options.internal.call(shardOfCursor(cursor), BIGGEST, words, { database });
+    const reply = parseReply(payload);
+    if (!Array.isArray(reply)) return undefined;
+    const [next, rows] = reply as unknown as Step;
+    for (const [key, bytes] of rows) this.#found.add(key, database, bytes);
+    return BigInt(next.toString('latin1'));
+  }
+
+  get #isWanted(): boolean {
+    return performance.now() - this.#wantedAt < WANTED_MS && !this.#options.isStopping();
+  }
+
+  #keysOf(database: number): number {
+    return this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.keysIn(database) >>> 0), 0);
+  }
+
+  #keys(): number {
+    return Array.from({ length: this.#options.databases() }, (_, i) => this.#keysOf(i)).reduce((a, b) => a + b, 0);
+  }
+}

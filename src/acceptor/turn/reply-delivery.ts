@@ -1,0 +1,95 @@
+/** Takes what shards have answered, record by record (engine/layout/reply.ts), to the connections that are owed it. */
+import {
+  REPLY_BYTES,
+  REPLY_CONNECTION,
+  REPLY_COUNT,
+  REPLY_EXCHANGE,
+  REPLY_FLAGS,
+  REPLY_HEADER,
+  REPLY_LAST,
+  REPLY_PART,
+  REPLY_READY,
+} from '../../engine/layout/reply.js';
+import type { Connection } from '../connection/connection.js';
+import type { Part } from '../connection/exchange.js';
+import type { Gatherer } from '../connection/gather.js';
+import { INTERNAL } from '../shards/internal-connection.js';
+import { letGo } from '../shards/reference.js';
+import { readReferences } from '../shards/reply-records.js';
+import type { ShardPort } from '../shards/shard-port.js';
+import type { TurnVolume } from './turn-volume.js';
+
+/** What one record brings for a request that the acceptor itself has made. */
+export interface InternalReply {
+  readonly exchange: number;
+  readonly part: Part;
+  readonly count: number;
+  readonly isPart: boolean;
+  /** It is no reply yet: the shard is ready to begin. */
+  readonly isReady: boolean;
+  readonly last: boolean;
+}
+
+export interface ReplyDeliveryOptions {
+  readonly gatherer: Gatherer;
+  readonly volume: TurnVolume;
+  readonly connection: (id: number) => Connection | undefined;
+  readonly onInternal: (reply: InternalReply) => void;
+}
+
+export class ReplyDelivery {
+  readonly #gatherer: Gatherer;
+  readonly #volume: TurnVolume;
+  readonly #connection: ReplyDeliveryOptions['connection'];
+  readonly #onInternal: ReplyDeliveryOptions['onInternal'];
+
+  constructor({ gatherer, volume, connection, onInternal }: ReplyDeliveryOptions) {
+    this.#gatherer = gatherer;
+    this.#volume = volume;
+    this.#connection = connection;
+    this.#onInternal = onInternal;
+  }
+
+  /** Takes the record at that address in a shard's memory. */
+  readonly deliver = (port: ShardPort, record: number): void => {
+    const { unsigned, halves } = port.engine;
+    const id = unsigned[(record + REPLY_CONNECTION) >> 2] as number;
+    const exchangeId = unsigned[(record + REPLY_EXCHANGE) >> 2] as number;
+    const flags = halves[(record + REPLY_FLAGS) >> 1] as number;
+    const start = record + REPLY_HEADER;
+    const end = start + (unsigned[(record + REPLY_BYTES) >> 2] as number);
+    const references = readReferences(port, record);
+    const last = (flags & REPLY_LAST) !== 0;
+    const count = halves[(record + REPLY_COUNT) >> 1] as number;
+    this.#volume.noteReplies(count, end - start);
+    const connection = id === INTERNAL ? undefined : this.#connection(id);
+    if (connection !== undefined && connection.exchanges.length === 0 && references.length === 0) {
+      if (!connection.muted) connection.sendBytes(port.engine.bytes, start, end);
+      noteDelivered(connection, exchangeId, count, last);
+      return;
+    }
+    const part: Part = { shard: port.shard, from: port.engine.bytes, start, end, references };
+    if (id === INTERNAL) {
+      const isPart = (flags & REPLY_PART) !== 0;
+      this.#onInternal({ exchange: exchangeId, part, count, isPart, isReady: (flags & REPLY_READY) !== 0, last });
+      return;
+    }
+    if (connection === undefined) {
+      letGo(references);
+      return;
+    }
+    const exchange = connection.find(exchangeId);
+    if (exchange === undefined) {
+      connection.send(part);
+      noteDelivered(connection, exchangeId, count, last);
+      return;
+    }
+    connection.deliver(exchange, part, count, last, this.#gatherer);
+  };
+}
+
+/** Replies have been sent of an exchange that was not opened. */
+function noteDelivered(connection: Connection, exchange: number, count: number, last: boolean): void {
+  if (last) connection.delivered = exchange;
+  connection.deliveredPart = last ? 0 : connection.deliveredPart + count;
+}

@@ -1,0 +1,210 @@
+/**
+ * What the log brings to one shard: puts it into the shard's commit ring, and behind what the ring has no room for. A
+ * batch that is too large for the ring lies in the consensus thread's own memory, from where the shard fetches it.
+ */
+import { BATCH_FLAGS, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_HEADER } from '../../engine/layout/batch.js';
+import { MARK_SIZE, type Mark, silence, writeMark } from '../../message/commit.js';
+import { Doorbell } from '../../ring/doorbell.js';
+import type { Flag } from '../../ring/flag.js';
+import { RingProducer } from '../../ring/ring.js';
+import { commitRing, commitsDone, DOORBELL } from '../../ring/shard-rings.js';
+import type { Engine } from '../../wasm/engine.js';
+
+/** Longer batches are fetched by the shard. */
+const IN_RING_MAX = 1024 * 1024;
+
+/** A shard is woken for so many bytes, whoever waits: it must not fall far behind. */
+const UNSEEN_MAX = 64 * 1024;
+
+/** Room in this thread's memory that is free again when the shard has come to a position. */
+interface Lent {
+  readonly position: number;
+  readonly room: number;
+  readonly roomBytes: number;
+}
+
+/** What waits for place in the ring, and the room in memory that it speaks of; 0: none. */
+interface Waiting {
+  readonly bytes: Uint8Array;
+  readonly room: number;
+  readonly roomBytes: number;
+}
+
+export class ShardCommits {
+  readonly shard: number;
+  readonly #memoryNumber: number;
+  readonly #rooms: Engine;
+  #ring!: RingProducer;
+  #view!: DataView;
+  #bytes!: Uint8Array;
+  #bell!: Doorbell;
+  readonly #runner: Doorbell | undefined;
+  #done!: Flag;
+  /** Nothing is put into the ring: the shard is about to have another memory. */
+  #isHeld = false;
+  readonly #backlog: Waiting[] = [];
+  #backlogBytes = 0;
+  readonly #lent: Lent[] = [];
+  #roomBytes = 0;
+  /** The shard was shown something and not woken. */
+  #isNews = false;
+
+  /**
+   * `rooms` is the engine over this thread's own memory, which is number `memoryNumber` for the shards. `runner` is the bell of a
+   * thread that runs what is short while the shard is idle.
+   */
+  constructor(shard: number, memory: WebAssembly.Memory, rooms: Engine, memoryNumber: number, runner?: Doorbell) {
+    this.shard = shard;
+    this.#rooms = rooms;
+    this.#memoryNumber = memoryNumber;
+    this.#runner = runner;
+    this.use(memory);
+  }
+
+  /** What comes waits here until use() is called. */
+  hold(): void {
+    this.publish();
+    this.#isHeld = true;
+  }
+
+  /** The shard has this memory, and in it all that it had before. */
+  use(memory: WebAssembly.Memory): void {
+    const words = new Int32Array(memory.buffer);
+    this.#ring = new RingProducer(commitRing(words));
+    this.#view = new DataView(memory.buffer);
+    this.#bytes = new Uint8Array(memory.buffer);
+    this.#bell = new Doorbell(words, DOORBELL);
+    this.#done = commitsDone(words);
+    this.#isHeld = false;
+  }
+
+  /** Position behind all that was put into the ring. */
+  get position(): number {
+    return this.#ring.position;
+  }
+
+  /** Bytes in the ring that the shard has not finished. */
+  get #unseenBytes(): number {
+    return (this.#ring.position - this.#done.get()) | 0;
+  }
+
+  get hasBacklog(): boolean {
+    return this.#backlog.length !== 0;
+  }
+
+  /** Bytes that wait for place in the ring, or to be fetched by the shard. */
+  get waitingBytes(): number {
+    return this.#backlogBytes + this.#roomBytes;
+  }
+
+  /** Whether something may go into the ring now. */
+  get #mayPut(): boolean {
+    return !this.#isHeld && this.#backlog.length === 0;
+  }
+
+  /** Whether the shard has finished all that it was given. */
+  get isDone(): boolean {
+    return this.#backlog.length === 0 && this.#isPast(this.#ring.position);
+  }
+
+  /** An entry begins. */
+  mark(mark: Mark): void {
+    const at = this.#mayPut ? this.#ring.claim(MARK_SIZE) : -1;
+    if (at >= 0) {
+      writeMark(this.#view, at, mark);
+      this.#ring.commit(MARK_SIZE);
+      return;
+    }
+    const bytes = new Uint8Array(MARK_SIZE);
+    writeMark(new DataView(bytes.buffer), 0, mark);
+    this.#wait({ bytes, room: 0, roomBytes: 0 });
+  }
+
+  /** Batches of the entry, from byte offset `start` of its data to `end`. Silent: nobody here is sent replies. */
+  push(data: Uint8Array, start: number, end: number, isSilent: boolean): void {
+    if (end - start > IN_RING_MAX) {
+      this.#pushEach(data, start, end, isSilent);
+      return;
+    }
+    const at = this.#mayPut ? this.#ring.claim(end - start) : -1;
+    if (at < 0) {
+      const copy = data.slice(start, end);
+      if (isSilent) silence(copy, 0, copy.byteLength);
+      this.#wait({ bytes: copy, room: 0, roomBytes: 0 });
+      return;
+    }
+    this.#bytes.set(data.subarray(start, end), at);
+    if (isSilent) silence(this.#bytes, at, at + end - start);
+    this.#ring.commit(end - start);
+  }
+
+  #pushEach(data: Uint8Array, start: number, end: number, isSilent: boolean): void {
+    const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
+    for (let at = start; at < end; ) {
+      const size = view.getUint32(at + BATCH_SIZE, true);
+      if (size <= IN_RING_MAX) this.push(data, at, at + size, isSilent);
+      else this.#pushRemote(data, at, size, isSilent);
+      at += size;
+    }
+  }
+
+  /** The shard fetches the batch's only frame. */
+  #pushRemote(data: Uint8Array, at: number, size: number, isSilent: boolean): void {
+    const bytes = size - BATCH_HEADER;
+    const room = this.#rooms.exports.takeRoom(bytes) >>> 0;
+    if (room === 0) throw new Error(`there is no memory for an entry of ${bytes} bytes`);
+    this.#rooms.bytes.set(data.subarray(at + BATCH_HEADER, at + size), room);
+    const batch = new Uint8Array(BATCH_HEADER + FRAME_HEADER);
+    batch.set(data.subarray(at, at + BATCH_HEADER));
+    const view = new DataView(batch.buffer);
+    view.setUint32(BATCH_SIZE, batch.byteLength, true);
+    batch[BATCH_FLAGS] = (batch[BATCH_FLAGS] as number) | BATCH_REMOTE;
+    if (isSilent) silence(batch, 0, batch.byteLength);
+    view.setUint32(BATCH_HEADER, this.#memoryNumber, true);
+    view.setUint32(BATCH_HEADER + 4, room, true);
+    view.setUint32(BATCH_HEADER + 8, bytes, true);
+    this.#roomBytes += bytes;
+    const waiting = { bytes: batch, room, roomBytes: bytes };
+    if (!this.#mayPut || !this.#put(waiting)) this.#wait(waiting);
+  }
+
+  #put({ bytes, room, roomBytes }: Waiting): boolean {
+    const at = this.#ring.claim(bytes.byteLength);
+    if (at < 0) return false;
+    this.#bytes.set(bytes, at);
+    this.#ring.commit(bytes.byteLength);
+    if (room !== 0) this.#lent.push({ position: this.#ring.position, room, roomBytes });
+    return true;
+  }
+
+  #wait(waiting: Waiting): void {
+    this.#backlog.push(waiting);
+    this.#backlogBytes += waiting.bytes.byteLength;
+  }
+
+  /** Shows the shard what it was given, as far as the ring has room, and wakes it, unless nobody waits for it. */
+  publish(isAwaited = true): void {
+    if (this.#isHeld) return;
+    while (this.#backlog.length !== 0 && this.#put(this.#backlog[0] as Waiting)) {
+      this.#backlogBytes -= (this.#backlog.shift() as Waiting).bytes.byteLength;
+    }
+    this.#isNews = this.#ring.publish() || this.#isNews;
+    const isLong = this.hasBacklog || this.#unseenBytes > UNSEEN_MAX;
+    if (this.#isNews && (isAwaited || isLong)) {
+      // Who is awake looks by himself.
+      if (isLong || this.#runner === undefined) this.#bell.ring();
+      else if (this.#bell.hasSleeper) this.#runner.ring();
+      this.#isNews = false;
+    }
+    while (this.#lent.length !== 0 && this.#isPast((this.#lent[0] as Lent).position)) {
+      const { room, roomBytes } = this.#lent.shift() as Lent;
+      this.#rooms.exports.giveRoom(room);
+      this.#roomBytes -= roomBytes;
+    }
+  }
+
+  /** Whether the shard has finished all up to that position. */
+  #isPast(position: number): boolean {
+    return ((this.#done.get() - position) | 0) >= 0;
+  }
+}

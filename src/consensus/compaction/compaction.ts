@@ -1,0 +1,198 @@
+/**
+ * Snapshots of the state instead of a log without end (docs/snapshots.md). The driver knows this file; beside it stand when they are
+ * taken (taking.ts), how the shards get one (restoring.ts), how they travel (sender.ts, receiver.ts, rescue.ts), and whether
+ * all nodes have the same data (comparing.ts). What the main thread does for all of these: jobs.ts.
+ */
+import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
+import type { NodeId, SnapshotMeta } from '../../raft/entry.js';
+import type { SnapshotChunk } from '../../raft/message.js';
+import type { ChunkRequest } from '../../raft/ready.js';
+import type { ControlValue } from '../peers/control.js';
+import { isOnThisMachine } from '../peers/same-machine.js';
+import { CatchingUp } from './catching-up.js';
+import { Comparing } from './comparing.js';
+import { Jobs } from './jobs.js';
+import { Learners } from './learners.js';
+import { Pace } from './pace.js';
+import { type CompactionParts, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
+import { Receiver } from './receiver.js';
+import { NO_MEMBERSHIP, NO_TERM, readWanted, sendPiece, wantNewer } from './rescue.js';
+import { Restoring } from './restoring.js';
+import { Sender } from './sender.js';
+import { INCOMING, SnapshotStore, type StoredSnapshot } from './snapshot-store.js';
+import { type TakenAnswer, Taking } from './taking.js';
+
+/** How often the shards are looked at that are to be given other data, and what has come for them. */
+const WAIT_MS = 5;
+
+export class Compaction {
+  readonly #parts: CompactionParts;
+  readonly #store: SnapshotStore;
+  readonly #pace: Pace;
+  readonly #learners: Learners;
+  readonly #sender: Sender;
+  readonly #receiver: Receiver;
+  readonly #taking: Taking;
+  readonly #restoring: Restoring;
+  readonly #comparing: Comparing;
+  readonly #catchingUp: CatchingUp;
+  readonly jobs: Jobs;
+
+  constructor(settings: SnapshotSettings, parts: CompactionParts) {
+    this.#parts = parts;
+    const { disk, transport, raft, checksum, wake, applier } = parts;
+    const store = new SnapshotStore(disk);
+    const jobs = new Jobs(parts);
+    const taking = new Taking(settings, parts, store, jobs);
+    const { id, pieceBytes, sendBytesPerSecond: bytesPerSecond, compareMs } = settings;
+    this.#store = store;
+    this.jobs = jobs;
+    this.#taking = taking;
+    this.#comparing = new Comparing(compareMs, parts, jobs);
+    this.#learners = new Learners(raft);
+    this.#pace = new Pace({ bytesPerSecond, pieceBytes, grown: () => applier.bytes });
+    this.#sender = new Sender({
+      ...{ id, store, pieceBytes, pace: this.#pace },
+      send: (chunk) => (chunk.term === NO_TERM ? sendPiece(transport, chunk) : transport.send([chunk])),
+      missing: ({ index }, error) => {
+        warn(parts, 'the image that another node needs can not be read: a new one is taken', { index, error });
+        taking.isWanted = true;
+      },
+    });
+    this.#receiver = new Receiver({
+      ...{ store, checksum, name: INCOMING },
+      known: (chunk) => raft.receivedOf(chunk),
+      step: (chunk) => {
+        raft.step(chunk);
+        wake();
+      },
+      failed: (chunk, error) => {
+        const { from, meta, isLast } = chunk;
+        warn(parts, 'an image from another node can not be used', { node: from, index: meta.index, error });
+        if (isLast) wantNewer(transport, chunk);
+        raft.dropSnapshot();
+      },
+    });
+    this.#catchingUp = new CatchingUp({ applier, isOver: parts.isRecovered });
+    this.#restoring = new Restoring({
+      ...parts,
+      ...{ id, store, jobs },
+      damaged: () => {
+        taking.isWanted = true;
+      },
+      done: () => {
+        taking.restored();
+        this.#catchingUp.restored(parts.monotonic());
+      },
+    });
+  }
+
+  /** Undefined: there is none. */
+  get newest(): StoredSnapshot | undefined {
+    return this.#store.images[0];
+  }
+
+  /** Others have all that is in the snapshots here, and give it to this node. */
+  forget(): void {
+    this.#store.retain(() => false);
+  }
+
+  /** Somebody wants a snapshot now. */
+  take(done: TakenAnswer): void {
+    if (this.#restoring.isOn) done('LOADING this node has no data yet');
+    else this.#taking.take(done);
+  }
+
+  /** From now on. */
+  limit(limits: SnapshotLimits): void {
+    this.#taking.limits = limits;
+  }
+
+  /** An entry of kind LOG_COMPARE has been handed on. */
+  compare(data: Uint8Array): void {
+    this.#comparing.entry(data);
+  }
+
+  /** A piece of a snapshot has come. */
+  receive(chunk: SnapshotChunk): void {
+    const { raft, transport, monotonic } = this.#parts;
+    // The core answers what it does not need, or what comes from another term.
+    if (chunk.term !== raft.term || chunk.meta.index <= raft.commit) this.#receiver.ask(chunk);
+    else this.#receiver.take(chunk);
+    if (chunk.offset === 0) this.#catchingUp.begin(monotonic(), isOnThisMachine(transport.peerAddress(chunk.from)));
+  }
+
+  /** Others need pieces. */
+  send(requests: readonly ChunkRequest[]): void {
+    this.#sender.ask(requests, this.#parts.monotonic());
+  }
+
+  /** How much of a snapshot a node has been sent that is being given one. */
+  sentTo(node: NodeId): SnapshotProgress {
+    return this.#sender.progressOf(node);
+  }
+
+  /** A snapshot has taken the place of the log: it is to become the state. */
+  install({ index }: SnapshotMeta): void {
+    const given = this.#store.images.filter((image) => image.index === index);
+    const bytesPerSecond = this.#catchingUp.received(this.#parts.monotonic(), given[0]?.bytes ?? 0);
+    this.#restoring.begin(given, bytesPerSecond);
+  }
+
+  /** Another node has something to say or to ask; whether it was about snapshots. */
+  control(from: NodeId, value: ControlValue, data: Uint8Array): boolean {
+    const now = this.#parts.monotonic();
+    const wanted = readWanted(value);
+    if (wanted === undefined) {
+      return this.#restoring.rescue.take(from, value, data, now) || this.#comparing.take(from, value);
+    }
+    // What lies here may be of no use either, as long as it has not been loaded.
+    if (this.#restoring.isOn) return true;
+    const image = wanted.index === 0 ? this.#store.images[0] : this.#store.at(wanted.index);
+    if (image !== undefined && image.index >= wanted.least) {
+      const meta = { index: image.index, term: image.term, membership: NO_MEMBERSHIP };
+      this.#sender.ask([{ to: from, term: NO_TERM, meta, offset: wanted.offset }], now);
+    } else {
+      this.#taking.isWanted = true;
+    }
+    return true;
+  }
+
+  /** Does what can be done now. */
+  work(now: number): void {
+    const { raft } = this.#parts;
+    // Snapshots and the log share what nodes that are behind may be sent.
+    if (raft.isLearnerHeld) this.#sender.noteFollowing(now);
+    this.#learners.allow(now, this.#sender.work(now, this.#learners.left));
+    this.#catchingUp.work(now);
+    this.#comparing.work(now);
+    this.jobs.work(now, this.#restoring.isOn);
+    if (this.#restoring.isOn) this.#restoring.work(now);
+    else this.#taking.work(now, this.#sender.isActive(now));
+  }
+
+  /** Milliseconds until there is something to do. */
+  get untilNext(): number {
+    if (this.#restoring.isOn && this.jobs.isFree) return WAIT_MS;
+    const { raft } = this.#parts;
+    const isAwaited = this.#sender.isAsked || raft.isLearnerHeld;
+    return isAwaited ? this.#pace.until(this.#learners.left) : Number.POSITIVE_INFINITY;
+  }
+
+  status(): SnapshotStatus {
+    const { agreedIndex, mismatches, lastText } = this.#comparing.comparison;
+    return {
+      index: this.#parts.log.snapshot.index,
+      bytes: this.#store.bytes,
+      isTaking: this.jobs.isTaking,
+      isLoading: this.#restoring.isOn,
+      received: this.#receiver.progress,
+      sentBytes: this.#sender.sentBytes,
+      takenMs: this.#taking.takenMs,
+      error: this.#taking.error,
+      agreedIndex,
+      mismatches,
+      mismatch: lastText,
+    };
+  }
+}

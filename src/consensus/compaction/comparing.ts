@@ -1,0 +1,57 @@
+/** Compares the data of all nodes (comparison.ts): who asks for it when, and how they tell each other. */
+import { COMPARE_MAKE, ENTRY_HEADER, LOG_COMPARE, writeEntryHead } from '../../message/log-entry.js';
+import type { NodeId } from '../../raft/entry.js';
+import type { ControlValue } from '../peers/control.js';
+import { Comparison } from './comparison.js';
+import type { Jobs } from './jobs.js';
+import { type CompactionParts, warn } from './parts.js';
+
+/** Kind of the control frames by which nodes tell each other digests of their states. */
+const DIGEST = 'digest';
+
+export class Comparing {
+  readonly #parts: CompactionParts;
+  readonly #jobs: Jobs;
+  readonly comparison: Comparison;
+
+  constructor(intervalMs: number, parts: CompactionParts, jobs: Jobs) {
+    this.#parts = parts;
+    this.#jobs = jobs;
+    this.comparison = new Comparison(intervalMs, ({ index, node, digest, ownDigest }) => {
+      const fields = { index, node, digest, own: ownDigest };
+      warn(parts, 'the data of two nodes differs behind the same entry of the log', fields);
+    });
+  }
+
+  /** The leader puts an entry into the log if it is time. */
+  work(now: number): void {
+    const { raft, propose } = this.#parts;
+    const due = this.comparison.due(now, raft.role === 'leader' && this.#jobs.genesis !== undefined);
+    if (due === undefined) return;
+    const data = new Uint8Array(ENTRY_HEADER + 8);
+    writeEntryHead(data, { kind: LOG_COMPARE, commands: 0, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+    data[ENTRY_HEADER] = due === 'make' ? COMPARE_MAKE : 0;
+    propose(data);
+  }
+
+  /** Such an entry has been handed on. Who is busy with a snapshot takes no part. */
+  entry(data: Uint8Array): void {
+    if (data[ENTRY_HEADER] === COMPARE_MAKE) {
+      this.#jobs.digestHere();
+    } else if (this.#jobs.isFree) {
+      this.#jobs.digest((meta, digest, error) => {
+        if (meta === undefined || error !== '') return;
+        this.#parts.transport.broadcast({ kind: DIGEST, index: meta.index, digest });
+        this.comparison.noteOwn(meta.index, digest);
+      });
+    }
+  }
+
+  /** Another node tells its digest; whether it was that. */
+  take(from: NodeId, { kind, index, digest }: ControlValue): boolean {
+    if (kind !== DIGEST) return false;
+    if (typeof index === 'number' && typeof digest === 'string')
+      this.comparison.noteOther(from, index, digest.slice(0, 16));
+    return true;
+  }
+}

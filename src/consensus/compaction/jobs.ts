@@ -1,0 +1,149 @@
+/**
+ * What the main thread does for this one (log-snapshots.ts), one thing at a time, and the moments in the log at which snapshots begin:
+ *
+ *   snapshot(), digest()  ─► 'snapshot' ─► it gets ready ─► 'cut' ─► batches into all commit rings ─► 'cut-made' ─► 'snapshot-done'
+ *   load()             ─► 'load' ─► 'snapshot-loaded'
+ */
+import type { CutWanted, LoadWanted, SnapshotDone, SnapshotLoaded } from '../../message/consensus.js';
+import { type SharedState, writeSharedState } from '../../message/shared-state.js';
+import type { SnapshotMeta } from '../../raft/entry.js';
+import type { CompactionParts } from './parts.js';
+
+/** A digest for which no entry of the log comes after it was prepared is given up after this time, in milliseconds. */
+const DIGEST_MS = 10_000;
+
+/** Undefined `meta`: there was no moment for it. */
+type Taken = (meta: SnapshotMeta | undefined, digest: string, error: string) => void;
+type Loaded = (loaded: Omit<SnapshotLoaded, 'type' | 'number'>) => void;
+
+interface Job {
+  readonly number: number;
+  readonly kind: 'image' | 'digest' | 'load';
+  readonly since: number;
+  readonly taken?: Taken;
+  readonly loaded?: Loaded;
+  /** What the shards are to be given, once the main thread is ready. */
+  batches: readonly Uint8Array[] | undefined;
+  /** Once the batches were given. */
+  meta: SnapshotMeta | undefined;
+  /** There will be no moment for it: the main thread is told when it asks. */
+  isRefused: boolean;
+}
+
+type Cut = Pick<CutWanted, 'number' | 'batches'>;
+
+export class Jobs {
+  readonly #parts: CompactionParts;
+  #job: Job | undefined;
+  #number = 0;
+  /** Wanted by the main thread itself: somebody saves the data to a file of his own. */
+  readonly #cuts: Cut[] = [];
+  /** The log's first entry; without it there is nothing to take a snapshot of. */
+  genesis: SharedState['genesis'] | undefined;
+
+  constructor(parts: CompactionParts) {
+    this.#parts = parts;
+  }
+
+  get isFree(): boolean {
+    return this.#job === undefined;
+  }
+
+  get isTaking(): boolean {
+    return this.#job?.kind === 'image';
+  }
+
+  image(path: string, taken: Taken): void {
+    this.#begin({ kind: 'image', taken });
+    this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path });
+  }
+
+  /** Gets ready for one, which digestHere() then makes. */
+  digest(taken: Taken): void {
+    this.#begin({ kind: 'digest', taken });
+    this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path: '' });
+  }
+
+  load(wanted: Omit<LoadWanted, 'type' | 'number'>, loaded: Loaded): void {
+    this.#begin({ kind: 'load', loaded });
+    this.#parts.post({ type: 'load', number: this.#number, ...wanted });
+  }
+
+  #begin(job: Pick<Job, 'kind' | 'taken' | 'loaded'>): void {
+    const since = this.#parts.monotonic();
+    this.#job = { ...job, number: ++this.#number, since, batches: undefined, meta: undefined, isRefused: false };
+  }
+
+  /** Of what is there behind the entry that was handed on last, if all is ready for it. */
+  digestHere(): void {
+    const job = this.#job;
+    if (job?.kind !== 'digest' || job.meta !== undefined) return;
+    this.#cutFor(job);
+    if (job.meta === undefined) this.#refuse(job);
+  }
+
+  /** Gives shards what they are to be given now. `isLoading`: they have no data, and there is nothing to take a snapshot of. */
+  work(now: number, isLoading: boolean): void {
+    this.#makeCuts(isLoading);
+    const job = this.#job;
+    if (job === undefined || job.meta !== undefined) return;
+    if (isLoading || (job.kind === 'digest' && now - job.since > DIGEST_MS)) this.#refuse(job);
+    else if (job.kind === 'image') this.#cutFor(job);
+  }
+
+  #makeCuts(isLoading: boolean): void {
+    while (this.#cuts.length !== 0) {
+      const { number, batches } = this.#cuts[0] as Cut;
+      if (isLoading) this.#tellRefused(number);
+      else if (this.#cut(number, batches) === undefined) return;
+      this.#cuts.shift();
+    }
+  }
+
+  #cutFor(job: Job): void {
+    if (job.batches !== undefined && !job.isRefused) job.meta = this.#cut(job.number, job.batches);
+  }
+
+  /** Gives the shards their batches behind what they were given last; undefined: not now. */
+  #cut(number: number, batches: readonly Uint8Array[]): SnapshotMeta | undefined {
+    const { applier, origins, raft, post } = this.#parts;
+    if (this.genesis === undefined || !applier.cut(batches)) return undefined;
+    const { index, timeMs } = applier;
+    const meta = raft.snapshotMeta(index);
+    const state = writeSharedState({ ...meta, timeMs, genesis: this.genesis, origins: origins.state });
+    post({ type: 'cut-made', number, state });
+    return meta;
+  }
+
+  #refuse(job: Job): void {
+    if (job.kind === 'load' || job.isRefused) return;
+    job.isRefused = true;
+    if (job.batches !== undefined) this.#tellRefused(job.number);
+  }
+
+  #tellRefused(number: number): void {
+    this.#parts.post({ type: 'cut-made', number, state: '' });
+  }
+
+  cutWanted({ number, batches }: CutWanted): void {
+    const job = this.#job;
+    if (number < 0) this.#cuts.push({ number, batches });
+    if (job?.number !== number) return;
+    job.batches = batches;
+    if (job.isRefused) this.#tellRefused(number);
+  }
+
+  snapshotDone({ number, digest, error }: SnapshotDone): void {
+    const job = this.#job;
+    if (job?.number !== number) return;
+    this.#job = undefined;
+    job.taken?.(job.meta, digest, error);
+  }
+
+  snapshotLoaded({ number, ...loaded }: SnapshotLoaded): void {
+    const job = this.#job;
+    if (job?.number !== number) return;
+    this.#job = undefined;
+    job.loaded?.(loaded);
+  }
+}

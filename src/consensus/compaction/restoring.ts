@@ -1,0 +1,186 @@
+/**
+ * Gives the shards what a snapshot has: at the start the newest that is whole, later on one that has come from the leader because
+ * this node was too far behind. Until then nothing of the log is handed on, and this node leads nobody.
+ */
+import type { SnapshotLoaded } from '../../message/consensus.js';
+import { readSharedState, type SharedState } from '../../message/shared-state.js';
+import type { NodeId } from '../../raft/entry.js';
+import type { Jobs } from './jobs.js';
+import { type CompactionParts, note, warn } from './parts.js';
+import { Rescue } from './rescue.js';
+import type { SnapshotStore, StoredSnapshot } from './snapshot-store.js';
+
+export interface RestoringParts extends CompactionParts {
+  readonly id: NodeId;
+  readonly store: SnapshotStore;
+  readonly jobs: Jobs;
+  /** A snapshot was found to be of no use: there should be another one soon. */
+  readonly damaged: () => void;
+  /** The shards have their data. */
+  readonly done: () => void;
+}
+
+export class Restoring {
+  readonly #parts: RestoringParts;
+  readonly rescue: Rescue;
+  /** Snapshots that the shards could be given, best first; undefined: they have their data. */
+  #candidates: StoredSnapshot[] | undefined;
+  /** Could not be loaded. They stay where they are until something stands in for them. */
+  #useless: StoredSnapshot[] = [];
+  /** Could be loaded, but there may be something better: see SnapshotGrade. */
+  #doubtful: StoredSnapshot[] = [];
+  /** There is nothing better. */
+  #takesAny = false;
+  /** There is none, and that was told. */
+  #isLost = false;
+  #isRefused = false;
+  /** As in LoadWanted. */
+  #bytesPerSecond = 0;
+
+  constructor(parts: RestoringParts) {
+    this.#parts = parts;
+    const { log, store, wake } = parts;
+    this.rescue = new Rescue({
+      ...parts,
+      others: () => this.#others(),
+      least: () => log.firstIndex - 1,
+      isWanted: () => this.#candidates?.length === 0,
+      failed: (node, error) => warn(parts, 'an image from another node can not be used', { node, error }),
+      done: (image) => {
+        this.#candidates = [image];
+        wake();
+      },
+    });
+    const isAlone = this.#others().length === 0;
+    // One that was killed while another node gave it its first data remembers a term.
+    const isLogGone = log.lastIndex === 0 && (isAlone || log.hardState.term === 0);
+    if (isLogGone && store.images.length !== 0) {
+      const problem = 'there are images of the data, but the log is gone: put it back, or move them away to begin anew';
+      if (isAlone) this.#refuse(problem);
+      // Others may have all of it (cluster/blank.ts). The snapshots stay until that is certain.
+      else warn(parts, problem, { directory: parts.disk.path });
+      return;
+    }
+    // What does not fit to the log is older than it, or has come from another node just before a crash, and will again.
+    const fitting = store.images.filter(({ index, term }) => log.term(index) === term);
+    // If there is none, a node on its own can't go on: people may want to see why.
+    if (fitting.length !== 0 || log.firstIndex === 1 || !isAlone) store.retain((image) => fitting.includes(image));
+    if (fitting.length !== 0 || log.firstIndex > 1) this.begin(fitting);
+  }
+
+  get isOn(): boolean {
+    return this.#candidates !== undefined;
+  }
+
+  /** `bytesPerSecond`: as in LoadWanted. */
+  begin(candidates: readonly StoredSnapshot[], bytesPerSecond = 0): void {
+    const { applier, raft } = this.#parts;
+    this.#candidates = [...candidates];
+    this.#doubtful = [];
+    this.#takesAny = candidates.length === 1;
+    this.#bytesPerSecond = bytesPerSecond;
+    applier.hold();
+    raft.mayLead = false;
+  }
+
+  /** This node can't go on, and nothing is written or removed from now on. */
+  #refuse(problem: string): void {
+    const { disk, post } = this.#parts;
+    this.begin([]);
+    this.#isRefused = true;
+    post({ type: 'fatal', reason: `${disk.path}: ${problem}` });
+  }
+
+  work(now: number): void {
+    const { applier, jobs, log, store } = this.#parts;
+    if (!this.isOn || this.#isRefused || !jobs.isFree || !applier.isQuiet) return;
+    const isLogWhole = log.firstIndex === 1;
+    if (this.#candidates?.length === 0 && !isLogWhole && this.#doubtful.length !== 0) {
+      this.#candidates = this.#doubtful.splice(0);
+      this.#takesAny = true;
+    }
+    const image = this.#candidates?.[0];
+    if (image === undefined && !isLogWhole) {
+      this.#needRescue(now);
+      return;
+    }
+    // One from another node may be ahead of the log here, which others go on to make longer.
+    if (image !== undefined && log.term(image.index) !== image.term) return;
+    // Without a snapshot the whole log is there.
+    const path = image === undefined ? '' : store.pathOf(image.name);
+    const grade = isLogWhole ? 'sure' : this.#takesAny ? 'any' : 'single';
+    jobs.load({ path, grade, bytesPerSecond: this.#bytesPerSecond }, (loaded) => this.#loaded(image, loaded));
+  }
+
+  #loaded(
+    image: StoredSnapshot | undefined,
+    { state: text, error, isDoubtful }: Omit<SnapshotLoaded, 'type' | 'number'>,
+  ): void {
+    const { store, damaged } = this.#parts;
+    // Another one has come meanwhile that takes the place of the whole log: the shards are given that next.
+    if (this.#candidates?.[0] !== image) return;
+    this.#candidates?.shift();
+    try {
+      if (error !== '') throw new Error(error);
+      const state = image === undefined ? undefined : readSharedState(text);
+      if (state?.index !== image?.index) throw new Error(`it says that it is of entry ${state?.index}`);
+      this.#restored(state);
+      if (image !== undefined)
+        note(this.#parts, 'data was loaded from an image', { index: image.index, bytes: image.bytes });
+      else if (this.#doubtful.length !== 0)
+        note(this.#parts, 'the data is made anew from the log, which goes back to the beginning', {});
+    } catch (failure) {
+      if (image !== undefined) (isDoubtful ? this.#doubtful : this.#useless).push(image);
+      const file = image === undefined ? 'none' : store.pathOf(image.name);
+      const message = isDoubtful
+        ? 'an image may be wrong: what was there before it is tried'
+        : 'an image can not be used';
+      warn(this.#parts, message, { file, error: (failure as Error).message });
+      damaged();
+      return;
+    }
+    const replaced = [...this.#useless.splice(0), ...this.#doubtful.splice(0)];
+    // Of those that are put aside the last stays: that is the newest.
+    for (const useless of replaced.sort((a, b) => a.index - b.index)) store.putAside(useless);
+  }
+
+  #restored(state: SharedState | undefined): void {
+    const { applier, origins, jobs, raft, restored, done, wake } = this.#parts;
+    this.#candidates = undefined;
+    this.#isLost = false;
+    raft.mayLead = true;
+    // A group of one has nobody to wait for.
+    if (this.#others().length === 0) raft.campaign();
+    if (state !== undefined) {
+      origins.restore(state.origins);
+      jobs.genesis = state.genesis;
+      restored(state);
+      raft.skipTo(state.index);
+    }
+    applier.restored(state?.index ?? 0, state?.timeMs ?? 0);
+    done();
+    wake();
+  }
+
+  /** The log does not go back to the beginning, and there is no snapshot to begin with. */
+  #needRescue(now: number): void {
+    if (this.#others().length === 0) {
+      this.#refuse('there is no image of the data that could be used, and the log begins behind it');
+      return;
+    }
+    if (!this.#isLost) {
+      const message = 'there is no image of the data that could be used: other nodes are asked for one';
+      warn(this.#parts, message, { directory: this.#parts.disk.path });
+    }
+    this.#isLost = true;
+    this.rescue.work(now);
+  }
+
+  /** Who may have a snapshot for this node, the leader first. */
+  #others(): NodeId[] {
+    const { id, raft } = this.#parts;
+    const { leader, membership } = raft.status;
+    const others = membership.voters.filter((voter) => voter !== id);
+    return others.sort((a, b) => Number(b === leader) - Number(a === leader));
+  }
+}

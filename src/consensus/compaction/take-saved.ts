@@ -1,0 +1,41 @@
+/** Has a log that nobody has written to yet begin with what the server has saved without one: the main thread reads that file. */
+import type { MessagePort } from 'node:worker_threads';
+import type { FromConsensus, ToConsensus } from '../../message/consensus.js';
+import { beginWithSaved, type FirstSnapshotParts } from './first-snapshot.js';
+
+export interface TakeSavedParts extends Omit<FirstSnapshotParts, 'write' | 'now'> {
+  /** To the main thread. */
+  readonly port: MessagePort;
+}
+
+/** `begin` gets what the main thread has said meanwhile; `giveUp` why the log can't begin, '' when the server is to stop. */
+export function takeSaved(
+  { port, ...parts }: TakeSavedParts,
+  begin: (early: readonly ToConsensus[]) => void,
+  giveUp: (error: string) => void,
+): void {
+  const early: ToConsensus[] = [];
+  let written = (_error: string): void => {};
+  const listen = (message: ToConsensus) => {
+    if (message.type === 'first-snapshot-done') written(message.error);
+    else if (message.type === 'stop') end('');
+    else early.push(message);
+  };
+  const end = (error: string) => {
+    port.off('message', listen);
+    giveUp(error);
+  };
+  const write = (path: string, state: string, done: (error: string) => void) => {
+    written = done;
+    port.postMessage({ type: 'first-snapshot', path, state } satisfies FromConsensus);
+  };
+  port.on('message', listen);
+  beginWithSaved({ ...parts, now: Date.now, write }, (error) => {
+    if (error !== '') {
+      end(error);
+      return;
+    }
+    begin(early);
+    port.off('message', listen);
+  });
+}

@@ -1,0 +1,144 @@
+/** When a snapshot of the state is taken, and what becomes of the log then. */
+import type { SnapshotMeta } from '../../raft/entry.js';
+import type { Jobs } from './jobs.js';
+import { type CompactionParts, note, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
+import { type SnapshotStore, TAKEN } from './snapshot-store.js';
+
+/** After a failure the next snapshot is begun no sooner than this, in milliseconds, or so many times what the attempt took. */
+const RETRY_MS = 10_000;
+const RETRY_TIMES = 10;
+/** While others are being sent a snapshot no new one takes its place, unless the log gets so many times as long as it should. */
+const PATIENCE = 4;
+
+/** Undefined: it is there. Else an error as clients are told it. */
+export type TakenAnswer = (error: string | undefined) => void;
+
+export class Taking {
+  readonly #settings: SnapshotSettings;
+  readonly #parts: CompactionParts;
+  readonly #store: SnapshotStore;
+  readonly #jobs: Jobs;
+  /** The applier's count of bytes at the last snapshot. */
+  #bytesBefore = 0;
+  #bytesAtCut = 0;
+  #begunAt = 0;
+  #retryAt = Number.NEGATIVE_INFINITY;
+  #waiting: TakenAnswer[] = [];
+  limits: SnapshotLimits;
+  /** However short the log is. */
+  isWanted = false;
+  /** When the last one was finished, in milliseconds since 1970; and why there is none of the last attempt. */
+  takenMs = 0;
+  error = '';
+
+  constructor(settings: SnapshotSettings, parts: CompactionParts, store: SnapshotStore, jobs: Jobs) {
+    this.#settings = settings;
+    this.limits = settings;
+    this.#parts = parts;
+    this.#store = store;
+    this.#jobs = jobs;
+  }
+
+  /** Somebody wants one now. */
+  take(done: TakenAnswer): void {
+    this.#waiting.push(done);
+    this.isWanted = true;
+    this.#retryAt = Number.NEGATIVE_INFINITY;
+  }
+
+  /** The state is as a snapshot has it: the log behind that one counts from here. */
+  restored(): void {
+    this.#bytesBefore = this.#parts.applier.bytes;
+  }
+
+  /** `isSending`: other nodes are being sent the last one. */
+  work(now: number, isSending: boolean): void {
+    if (!this.#jobs.isFree || !this.#isDue(now, isSending)) return;
+    this.#begunAt = now;
+    if (this.#store.at(this.#parts.applier.index) !== undefined) {
+      // Nothing has been written since.
+      this.#ended('');
+      return;
+    }
+    if (!this.#hasRoom()) {
+      this.#ended('there is no room for it on the disk');
+      return;
+    }
+    this.#bytesAtCut = this.#parts.applier.bytes;
+    this.#jobs.image(this.#store.pathOf(TAKEN), (meta, _, error) => {
+      if (meta === undefined || error !== '') this.#ended(error);
+      else this.#keep(meta);
+    });
+  }
+
+  /** It will be about as large as the last one. To try in vain would take the room that the log has left. */
+  #hasRoom(): boolean {
+    try {
+      return this.#parts.disk.freeBytes() >= (this.#store.images[0]?.bytes ?? 0);
+    } catch {
+      return true;
+    }
+  }
+
+  #isDue(now: number, isSending: boolean): boolean {
+    const { applier, log, isRecovered } = this.#parts;
+    const isPossible = this.#jobs.genesis !== undefined && log.failure === undefined && isRecovered();
+    if (!isPossible || now < this.#retryAt) return false;
+    if (this.isWanted) return true;
+    const { minBytes, percentage } = this.limits;
+    if (percentage === 0) return false;
+    const least = Math.max(minBytes, ((this.#store.images[0]?.bytes ?? 0) * percentage) / 100);
+    return applier.bytes - this.#bytesBefore >= least * (isSending ? PATIENCE : 1);
+  }
+
+  /** The snapshot is complete: the log is told, and both are made shorter. */
+  #keep(meta: SnapshotMeta): void {
+    const { log } = this.#parts;
+    // Another node's may have come meanwhile.
+    if (log.term(meta.index) !== meta.term || meta.index < log.snapshot.index) {
+      this.#ended('');
+      return;
+    }
+    try {
+      this.#store.keep(TAKEN, meta.index, meta.term);
+    } catch (error) {
+      this.#ended((error as Error).message);
+      return;
+    }
+    this.#bytesBefore = this.#bytesAtCut;
+    // Until the log has answered, no other one is begun.
+    this.isWanted = false;
+    log.mark(meta, (failure) => {
+      if (failure === undefined) this.#shorten(meta);
+      this.#ended(failure?.message ?? '');
+    });
+  }
+
+  /** Keeps two snapshots, and the log from the older one on. */
+  #shorten(newest: SnapshotMeta): void {
+    const { log } = this.#parts;
+    try {
+      const before = this.#store.images.find(({ index }) => index < newest.index);
+      this.#store.retain(({ index }) => index >= (before?.index ?? 0));
+      log.compact(before?.index ?? 0, this.#settings.keepBytes);
+    } catch (error) {
+      warn(this.#parts, 'an old image can not be removed', { error: (error as Error).message });
+    }
+  }
+
+  #ended(error: string): void {
+    this.error = error;
+    this.isWanted = false;
+    if (error === '') {
+      this.takenMs = this.#parts.now();
+      const [newest] = this.#store.images;
+      const fields = { index: newest?.index ?? 0, bytes: newest?.bytes ?? 0, log: this.#parts.log.sizeBytes };
+      note(this.#parts, 'an image was taken', fields);
+    } else {
+      const now = this.#parts.monotonic();
+      this.#retryAt = now + Math.max(RETRY_MS, (now - this.#begunAt) * RETRY_TIMES);
+      warn(this.#parts, 'no image could be taken: the log stays as it is', { error });
+    }
+    for (const done of this.#waiting.splice(0)) done(error === '' ? undefined : `ERR ${error}`);
+  }
+}

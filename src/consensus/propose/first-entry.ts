@@ -1,0 +1,25 @@
+/** What a new log begins with: who votes, and what all nodes must have in common (message/genesis.ts). */
+import { randomBytes } from 'node:crypto';
+import { writeGenesis } from '../../message/genesis.js';
+import { writeEntryHead } from '../../message/log-entry.js';
+import type { ConsensusSettings } from '../settings.js';
+
+/** Who begins the cluster. A node that is to be added is not among them, and does nothing before it is. */
+export function firstVoters({ id: own, peers, join }: ConsensusSettings): string[] {
+  if (peers.length === 0) return [own];
+  const ids = peers.map(({ id }) => id).sort();
+  return join ? ids.filter((id) => id !== own) : ids;
+}
+
+export function genesisOf({ shards, databases, commands, successor }: ConsensusSettings): Uint8Array {
+  const key = randomBytes(16);
+  const data = writeGenesis({
+    clusterId: randomBytes(20).toString('hex'),
+    hashKey: successor?.hashKey ?? [key.readBigInt64LE(0), key.readBigInt64LE(8)],
+    shards,
+    databases,
+    commands,
+  });
+  writeEntryHead(data, { kind: data[0] as number, commands, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+  return data;
+}

@@ -1,0 +1,96 @@
+/** The consensus thread's end of the proposal ring. */
+import { ENTRY_KIND, LOG_BATCHES } from '../../message/log-entry.js';
+import {
+  PROPOSAL_BYTES,
+  PROPOSAL_ENTRY,
+  PROPOSAL_HEADER,
+  PROPOSAL_KIND,
+  PROPOSAL_LARGE,
+  PROPOSAL_NUMBER,
+  PROPOSAL_SIZE,
+} from '../../message/proposal.js';
+import type { Doorbell } from '../../ring/doorbell.js';
+import type { LaneMemory } from '../../ring/lane-memory.js';
+import { RingConsumer } from '../../ring/ring.js';
+import { copyBytes } from '../../wasm/copy.js';
+import { ownBytes } from '../own-bytes.js';
+import { JOINED_MAX, joinEntries } from './join-entries.js';
+
+export interface ProposalEvents {
+  /** The data of an entry, the caller's own; its head is still to be filled in. */
+  readonly entry: (data: Uint8Array) => void;
+  readonly read: (number: number) => void;
+  /** The large data of that number, which has been posted before. */
+  readonly large: (number: number) => Uint8Array;
+}
+
+export class ProposalRing {
+  readonly #lane: LaneMemory;
+  readonly #ring: RingConsumer;
+  readonly #view: DataView;
+  readonly #acceptorBell: Doorbell;
+  readonly #events: ProposalEvents;
+  /** Entries, still in the ring, that will become one. */
+  #gathered: Uint8Array[] = [];
+  #gatheredBytes = 0;
+
+  constructor(lane: LaneMemory, acceptorBell: Doorbell, events: ProposalEvents) {
+    this.#lane = lane;
+    this.#ring = new RingConsumer(lane.proposals);
+    this.#view = new DataView(lane.bytes.buffer);
+    this.#acceptorBell = acceptorBell;
+    this.#events = events;
+  }
+
+  hasMore(): boolean {
+    return this.#ring.hasMore();
+  }
+
+  /** Takes what there is, as long as `wants` says so; whether there was anything. */
+  drain(wants: () => boolean): boolean {
+    let any = false;
+    for (let at = this.#ring.next(); at >= 0 && wants(); at = this.#ring.next()) {
+      any = true;
+      this.#take(at);
+      this.#ring.advance(this.#view.getUint32(at + PROPOSAL_SIZE, true));
+    }
+    this.#endGathering();
+    if (this.#ring.release() && this.#lane.roomWanted.take() !== 0) this.#acceptorBell.ring();
+    return any;
+  }
+
+  #take(at: number): void {
+    const kind = this.#view.getUint32(at + PROPOSAL_KIND, true);
+    const number = this.#view.getUint32(at + PROPOSAL_NUMBER, true);
+    if (kind === PROPOSAL_ENTRY) {
+      const start = at + PROPOSAL_HEADER;
+      this.#gather(this.#lane.bytes.subarray(start, start + this.#view.getUint32(at + PROPOSAL_BYTES, true)));
+      return;
+    }
+    this.#endGathering();
+    if (kind === PROPOSAL_LARGE) this.#events.entry(this.#events.large(number));
+    else this.#events.read(number);
+  }
+
+  #gather(data: Uint8Array): void {
+    const mayJoin = data[ENTRY_KIND] === LOG_BATCHES;
+    if (!mayJoin || this.#gatheredBytes + data.byteLength > JOINED_MAX) this.#endGathering();
+    this.#gathered.push(data);
+    this.#gatheredBytes += data.byteLength;
+    if (!mayJoin) this.#endGathering();
+  }
+
+  #endGathering(): void {
+    const entries = this.#gathered;
+    if (entries.length === 0) return;
+    this.#events.entry(entries.length === 1 ? ownCopy(entries[0] as Uint8Array) : joinEntries(entries));
+    this.#gathered = [];
+    this.#gatheredBytes = 0;
+  }
+}
+
+function ownCopy(data: Uint8Array): Uint8Array {
+  const copy = ownBytes(data.byteLength);
+  copyBytes(copy, 0, data, 0, data.byteLength);
+  return copy;
+}

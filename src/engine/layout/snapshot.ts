@@ -1,0 +1,50 @@
+/**
+ * A record of a snapshot: one key as it was at the cut. Shards write them (snapshot/), the RDB codec (rdb/) makes them bytes
+ * of a file, and back.
+ *
+ *   u32 size of the record, a multiple of 8 | u8 type (keyspace/item.ts) | u8 logical database | u8 flags | u8 0
+ *   u32 length of the key | u32 length of the value | i64 expiry in ms since 1970, 0: none
+ *   [ u64 CAS id | u32 client's flags | u32 marks ]    if SNAPSHOT_EXTENDED (keyspace/extension.ts)
+ *   key | value, or u32 address of its blob if SNAPSHOT_BLOB
+ *
+ * Little endian. Records lie one behind the other, the first at a multiple of 8; what follows the value up to the next
+ * multiple of 8 means nothing.
+ *
+ * A shard hands records over in pieces, which are chained:
+ *
+ *   u32 next piece, written before it is handed over | u32 bytes of records | 24 bytes for the engine | records
+ *
+ * Compiled by `tsc` and by `asc`.
+ */
+export const SNAPSHOT_SIZE: u32 = 0;
+export const SNAPSHOT_TYPE: u32 = 4;
+export const SNAPSHOT_DATABASE: u32 = 5;
+export const SNAPSHOT_FLAGS: u32 = 6;
+export const SNAPSHOT_KEY_BYTES: u32 = 8;
+export const SNAPSHOT_VALUE_BYTES: u32 = 12;
+export const SNAPSHOT_EXPIRY: u32 = 16;
+export const SNAPSHOT_HEADER: u32 = 24;
+
+/** Behind the header, if SNAPSHOT_EXTENDED. */
+export const SNAPSHOT_CAS: u32 = 24;
+export const SNAPSHOT_CLIENT_FLAGS: u32 = 32;
+export const SNAPSHOT_MARKS: u32 = 36;
+export const SNAPSHOT_EXTENSION: u32 = 16;
+
+export const SNAPSHOT_EXTENDED: u32 = 1;
+/**
+ * The value lies in a blob of the shard's memory (keyspace/blob.ts: its bytes begin 8 behind the address). Nobody changes
+ * it before the piece that the record lies in has been given back.
+ */
+export const SNAPSHOT_BLOB: u32 = 2;
+/** The item's RAW: edited in place, so it never counts as a short or an integer string. */
+export const SNAPSHOT_RAW: u32 = 4;
+
+export const PIECE_NEXT: u32 = 0;
+export const PIECE_BYTES: u32 = 4;
+export const PIECE_HEADER: u32 = 32;
+
+/** How a shard's part of a snapshot ends: all is there; it took more memory than it may; the shard was emptied. */
+export const SNAPSHOT_COMPLETE: u32 = 1;
+export const SNAPSHOT_TOO_LARGE: u32 = 2;
+export const SNAPSHOT_LOST: u32 = 3;

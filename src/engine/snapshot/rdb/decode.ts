@@ -1,0 +1,278 @@
+/**
+ * A file becomes records of a snapshot. The host gives it in pieces, each beginning where the last call came to
+ * (`codecConsumed`), and takes the records of each shard when their room is full. Whether the file is whole is only known at
+ * its end: nobody may be shown anything before.
+ */
+import {
+  CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_LONG, DECODE_MORE, DECODE_SIZE,
+  DECODE_UNKNOWN,
+} from "../../layout/codec";
+import {
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+} from "../../layout/snapshot";
+import {
+  RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FREQ, RDB_FUNCTION2,
+  RDB_HASH_TEMPLATE, RDB_IDLE, RDB_KEY_META, RDB_MODULE_AUX, RDB_RESIZEDB, RDB_SELECTDB, RDB_SLOT_IMPORT, RDB_SLOT_INFO, RDB_STRING,
+} from "../../layout/rdb";
+import { copyBytes } from "../../base/bytes";
+import { hashOf } from "../../index/hash";
+import { TYPE_STRING } from "../../keyspace/item";
+import { mixBytes } from "./digest";
+import {
+  at, data, isDamaged, isShort, length, missing, openPiece, readByte, readBytes, readPlainLength, readString,
+} from "./read";
+import { countRecord, EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST, hashHead } from "./record";
+import {
+  beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT, TEMPLATE_LAYOUT,
+} from "./skip";
+import { codec, PASSED, ROOMS } from "./state";
+
+/** Values from this length on are handed over by themselves: no room for records need be larger. */
+const LONG_VALUE: u32 = 32 * 1024;
+
+/** Begins to read for so many shards and databases; `now` 0 keeps keys that have expired. After `initCodec`. */
+export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: bool): void {
+  const c = codec();
+  c.isValkey = isValkey;
+  c.shards = shards;
+  c.databases = databases;
+  c.now = <i64>now;
+  c.database = 0;
+}
+
+/** The records of a shard are to be written from one address to another. */
+export function setRoom(shard: u32, from: u32, end: u32): void {
+  store<u32>(ROOMS + (shard << 3), from);
+  store<u32>(ROOMS + (shard << 3), end, 4);
+}
+
+/** End of the records that have been written for a shard. */
+export function roomEnd(shard: u32): u32 {
+  return load<u32>(ROOMS + (shard << 3));
+}
+
+/** Values of a type that have been passed over; 256 types, by their number in the file. */
+export function passedValues(type: u32): u32 {
+  return load<u32>(PASSED + (type << 2));
+}
+
+/** What was found: for DECODE_FULL the record's size; two strings; a record and its value; a database and its keys. */
+export function foundFirst(): u32 {
+  return codec().first;
+}
+
+export function foundFirstBytes(): u32 {
+  return codec().firstBytes;
+}
+
+export function foundSecond(): u32 {
+  return codec().second;
+}
+
+export function foundSecondBytes(): u32 {
+  return codec().secondBytes;
+}
+
+export function foundShard(): u32 {
+  return codec().shard;
+}
+
+export function expiredKeys(): f64 {
+  return <f64>codec().expired;
+}
+
+/** What the piece must be longer by at least. */
+export function missingBytes(): u32 {
+  return missing;
+}
+
+/** Reads on; returns why it came to an end (DECODE_...). */
+export function decode(from: usize, end: usize): u32 {
+  const c = codec();
+  openPiece(from, end);
+  while (true) {
+    c.consumed = <u32>at;
+    if (c.step != 0 && !skip(end)) return isDamaged ? DECODE_DAMAGED : DECODE_MORE;
+    c.consumed = <u32>at;
+    const reason = decodePart();
+    if (isShort) return DECODE_MORE;
+    if (isDamaged) return DECODE_DAMAGED;
+    if (reason == DECODE_FULL || reason == DECODE_UNKNOWN) return reason;
+    if (reason != DECODE_MORE) {
+      c.consumed = <u32>at;
+      return reason;
+    }
+  }
+}
+
+/** Reads an opcode and what belongs to it. DECODE_MORE: go on. */
+function decodePart(): u32 {
+  const c = codec();
+  const type = readByte();
+  if (isShort) return DECODE_MORE;
+  if (type == RDB_STRING) return decodeString();
+  switch (type) {
+    case RDB_EOF: return DECODE_END;
+    case RDB_AUX: return decodeAux();
+    case RDB_SELECTDB: return selectDatabase();
+    case RDB_EXPIRETIME_MS: {
+      const from = readBytes(8);
+      if (from != 0) c.expiry = load<i64>(from);
+      return DECODE_MORE;
+    }
+    case RDB_EXPIRETIME: {
+      const from = readBytes(4);
+      if (from != 0) c.expiry = <i64>load<i32>(from) * 1000;
+      return DECODE_MORE;
+    }
+    case RDB_RESIZEDB: return readSize();
+    case RDB_IDLE: case RDB_ENTERPRISE_LRU: case RDB_ENTERPRISE_SLOT: readPlainLength(); return DECODE_MORE;
+    case RDB_FREQ: readByte(); return DECODE_MORE;
+    case RDB_MODULE_AUX: pass(type, MODULE_AUX_LAYOUT); return DECODE_MORE;
+    case RDB_FUNCTION2: pass(type, FUNCTION_LAYOUT); return DECODE_MORE;
+    case RDB_SLOT_INFO: beginSkip(SLOT_LAYOUT); return DECODE_MORE;
+    default: return decodeSpecial(type);
+  }
+}
+
+function readSize(): u32 {
+  const keys = readPlainLength();
+  readPlainLength();
+  if (isShort || isDamaged) return DECODE_MORE;
+  const c = codec();
+  c.first = c.database;
+  c.second = <u32>min<u64>(keys, u32.MAX_VALUE);
+  return DECODE_SIZE;
+}
+
+function selectDatabase(): u32 {
+  const database = readPlainLength();
+  if (isShort || isDamaged) return DECODE_MORE;
+  const c = codec();
+  c.first = <u32>min<u64>(database, u32.MAX_VALUE);
+  if (database >= c.databases) return DECODE_DATABASE;
+  c.database = <u32>database;
+  return DECODE_MORE;
+}
+
+function pass(type: u32, layout: string): void {
+  const count = PASSED + (type << 2);
+  store<u32>(count, load<u32>(count) + 1);
+  beginSkip(layout);
+}
+
+/** What only files of Redis, or only those of Valkey, have. */
+function decodeSpecial(type: u32): u32 {
+  if (codec().isValkey != 0) {
+    if (type != RDB_SLOT_IMPORT) return decodeUnknown(type);
+    pass(type, SLOT_IMPORT_LAYOUT);
+  } else if (type == RDB_KEY_META) beginSkip(KEY_META_LAYOUT);
+  else if (type == RDB_HASH_TEMPLATE) beginSkip(TEMPLATE_LAYOUT);
+  else return decodeUnknown(type);
+  return DECODE_MORE;
+}
+
+/** A key whose type does not exist here. */
+function decodeUnknown(type: u32): u32 {
+  const layout = layoutOf(type);
+  if (layout.length == 0) {
+    codec().first = type;
+    return DECODE_UNKNOWN;
+  }
+  if (!readString(CODEC_KEY)) return DECODE_MORE;
+  pass(type, layout);
+  forgetAttributes();
+  return DECODE_MORE;
+}
+
+@inline
+function forgetAttributes(): void {
+  const c = codec();
+  c.expiry = 0;
+  c.isExtended = 0;
+}
+
+function decodeAux(): u32 {
+  if (!readString(CODEC_KEY)) return DECODE_MORE;
+  const name = data;
+  const nameBytes = length;
+  if (!readString(CODEC_VALUE)) return DECODE_MORE;
+  const c = codec();
+  if (
+    nameBytes == EXTENSION_NAME_BYTES && length == SNAPSHOT_EXTENSION && load<u64>(name) == EXTENSION_NAME
+    && load<u8>(name, 8) == EXTENSION_NAME_LAST
+  ) {
+    c.isExtended = 1;
+    c.cas = load<u64>(data);
+    c.clientFlags = load<u32>(data, 8);
+    c.marks = load<u32>(data, 12);
+    return DECODE_MORE;
+  }
+  c.first = <u32>name;
+  c.firstBytes = nameBytes;
+  c.second = <u32>data;
+  c.secondBytes = length;
+  return DECODE_AUX;
+}
+
+/** Hashes are ranges of shards (wire/route.ts). */
+@inline
+function shardOf(key: usize, keyBytes: u32): u32 {
+  const shards = codec().shards;
+  return shards == 1 ? 0 : <u32>(((hashOf(key, keyBytes) >> 32) * shards) >> 32);
+}
+
+function decodeString(): u32 {
+  if (!readString(CODEC_KEY)) return DECODE_MORE;
+  const key = data;
+  const keyBytes = length;
+  if (!readString(CODEC_VALUE)) return DECODE_MORE;
+  const c = codec();
+  if (c.now != 0 && c.expiry != 0 && c.expiry < c.now) {
+    c.expired++;
+    forgetAttributes();
+    return DECODE_MORE;
+  }
+  const isLong = length >= LONG_VALUE;
+  const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
+  const size = (base + (isLong ? 4 : length) + 7) & ~7;
+  const shard = shardOf(key, keyBytes);
+  const room = ROOMS + (shard << 3);
+  const record: usize = load<u32>(room);
+  c.shard = shard;
+  c.firstBytes = size;
+  if (record + size > load<u32>(room, 4)) return DECODE_FULL;
+  writeRecord(record, size, key, keyBytes, length);
+  const hash = mixBytes(hashHead(record), data, length);
+  countRecord(hash);
+  forgetAttributes();
+  if (!isLong) {
+    copyBytes(record + base, data, length);
+    store<u32>(room, <u32>record + size);
+    return DECODE_MORE;
+  }
+  // It is handed over by itself: what comes next takes its place.
+  store<u8>(record, load<u8>(record, SNAPSHOT_FLAGS) | SNAPSHOT_BLOB, SNAPSHOT_FLAGS);
+  c.first = <u32>record;
+  c.second = <u32>data;
+  c.secondBytes = length;
+  return DECODE_LONG;
+}
+
+function writeRecord(record: usize, size: u32, key: usize, keyBytes: u32, valueBytes: u32): void {
+  const c = codec();
+  store<u32>(record, size, SNAPSHOT_SIZE);
+  store<u32>(record, TYPE_STRING | (c.database << 8) | (c.isExtended != 0 ? SNAPSHOT_EXTENDED << 16 : 0), SNAPSHOT_TYPE);
+  store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
+  store<u32>(record, valueBytes, SNAPSHOT_VALUE_BYTES);
+  store<i64>(record, c.expiry, SNAPSHOT_EXPIRY);
+  let to = record + SNAPSHOT_HEADER;
+  if (c.isExtended != 0) {
+    store<u64>(record, c.cas, SNAPSHOT_CAS);
+    store<u32>(record, c.clientFlags, SNAPSHOT_CLIENT_FLAGS);
+    store<u32>(record, c.marks, SNAPSHOT_MARKS);
+    to += SNAPSHOT_EXTENSION;
+  }
+  copyBytes(to, key, keyBytes);
+}

@@ -1,0 +1,128 @@
+/**
+ * LZF, the compression that Redis uses for strings (liblzf; the format is its own documentation):
+ *
+ *   000LLLLL                        L + 1 bytes follow as they are
+ *   LLLooooo oooooooo               L + 2 bytes again from o + 1 bytes back      L is 1 to 6
+ *   111ooooo LLLLLLLL oooooooo      L + 9 bytes again from o + 1 bytes back
+ */
+import { RDB_SEEN } from "../../layout/memory";
+
+const SEEN_BITS: u32 = 13;
+const DISTANCE_MAX: u32 = 1 << 13;
+const MATCH_MAX: u32 = 264;
+const LITERALS_MAX: u32 = 32;
+/** After so many bytes without a match (a power of 2), every other one is looked at, then every third... */
+const HURRY_SHIFT: u32 = 7;
+
+/**
+ * Where the last three bytes like these may have been seen. Nobody clears that: an entry of another string leads to
+ * bytes that are compared, or out of reach.
+ */
+@inline
+function seen(three: u32): usize {
+  return RDB_SEEN + (((three * 0x9e3779b1) >> (32 - SEEN_BITS)) << 2);
+}
+
+@inline
+function threeAt(at: usize): u32 {
+  return load<u32>(at) << 8;
+}
+
+/** Writes bytes as they are; returns the end of what is written, 0 when that is beyond `limit`. */
+function putLiterals(to: usize, limit: usize, from: usize, end: usize): usize {
+  while (from < end) {
+    const count = min<u32>(<u32>(end - from), LITERALS_MAX);
+    if (to + 1 + count > limit) return 0;
+    store<u8>(to, count - 1);
+    memory.copy(to + 1, from, count);
+    to += 1 + count;
+    from += count;
+  }
+  return to;
+}
+
+@inline
+function matchLength(a: usize, b: usize, most: u32): u32 {
+  let length: u32 = 3;
+  while (length < most) {
+    const difference = load<u64>(a + length) ^ load<u64>(b + length);
+    if (difference != 0) return min(most, length + (<u32>ctz(difference) >> 3));
+    length += 8;
+  }
+  return most;
+}
+
+/** Compresses to at most `room` bytes; returns how many it took, 0 when they are too few. Looks 8 bytes past the end. */
+export function compress(from: usize, length: u32, to: usize, room: u32): u32 {
+  if (length < 4) return 0;
+  const start = to;
+  const limit = to + room;
+  const end = from + length;
+  let literals = from;
+  let at = from;
+  while (at + 2 < end) {
+    const three = threeAt(at);
+    const slot = seen(three);
+    const before: usize = load<u32>(slot);
+    store<u32>(slot, <u32>at);
+    const distance = <u32>(at - before) - 1;
+    if (distance >= DISTANCE_MAX || before < from || threeAt(before) != three) {
+      at += 1 + ((at - literals) >> HURRY_SHIFT);
+      continue;
+    }
+    const matched = matchLength(before, at, min<u32>(<u32>(end - at), MATCH_MAX));
+    to = putLiterals(to, limit, literals, at);
+    if (to == 0 || to + 3 > limit) return 0;
+    const stored = matched - 2;
+    if (stored < 7) {
+      store<u8>(to++, (stored << 5) | (distance >> 8));
+    } else {
+      store<u8>(to++, (7 << 5) | (distance >> 8));
+      store<u8>(to++, stored - 7);
+    }
+    store<u8>(to++, distance);
+    at += matched;
+    literals = at;
+    // What ends here may begin here again.
+    if (at + 1 < end) store<u32>(seen(threeAt(at - 1)), <u32>at - 1);
+  }
+  to = putLiterals(to, limit, literals, end);
+  return to == 0 ? 0 : <u32>(to - start);
+}
+
+/** Whether the bytes decompress to exactly `length` bytes; if so, they are at `to`. */
+export function decompress(from: usize, bytes: u32, to: usize, length: u32): bool {
+  const fromEnd = from + bytes;
+  const start = to;
+  const end = to + length;
+  while (from < fromEnd) {
+    const control: u32 = load<u8>(from++);
+    if (control < LITERALS_MAX) {
+      const count = control + 1;
+      if (from + count > fromEnd || to + count > end) return false;
+      memory.copy(to, from, count);
+      from += count;
+      to += count;
+      continue;
+    }
+    let count = control >> 5;
+    if (from + 1 + <u32>(count == 7) > fromEnd) return false;
+    if (count == 7) count += load<u8>(from++);
+    count += 2;
+    const distance = (((control & 31) << 8) | load<u8>(from++)) + 1;
+    if (distance > <u32>(to - start) || to + count > end) return false;
+    repeat(to, distance, count);
+    to += count;
+  }
+  return to == end;
+}
+
+/** Copies bytes from where they may still be being written. */
+@inline
+function repeat(to: usize, distance: u32, count: u32): void {
+  if (distance >= count) {
+    memory.copy(to, to - distance, count);
+    return;
+  }
+  for (const end = to + count; to < end; to++) store<u8>(to, load<u8>(to - distance));
+}

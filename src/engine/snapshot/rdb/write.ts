@@ -1,0 +1,76 @@
+/** Lengths and strings, as Redis writes them to files and into DUMP's answers. */
+import { copyBytes } from "../../base/bytes";
+import { readSigned, value } from "../../base/decimal";
+import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LZF } from "../../layout/rdb";
+import { compress } from "./lzf";
+
+/** Longest text of a number of 32 bits. */
+const INTEGER_MAX: u32 = 11;
+/** Shorter strings are not worth compressing. */
+const COMPRESSED_MIN: u32 = 21;
+
+@inline
+function lengthSize(length: u32): u32 {
+  return length < 64 ? 1 : length < 16384 ? 2 : 5;
+}
+
+export function writeLength(to: usize, length: u32): usize {
+  if (length < 64) {
+    store<u8>(to, length);
+    return to + 1;
+  }
+  if (length < 16384) {
+    store<u16>(to, bswap<u16>(<u16>(length | (RDB_LENGTH_14 << 8))));
+    return to + 2;
+  }
+  store<u8>(to, RDB_LENGTH_32);
+  store<u32>(to, bswap<u32>(length), 1);
+  return to + 5;
+}
+
+/** Writes a number if the text is what that number looks like; 0 if not. */
+function writeInteger(to: usize, data: usize, length: u32): usize {
+  if (!readSigned(data, length)) return 0;
+  const number = value;
+  if (number == <i8>number) {
+    store<u8>(to, RDB_INT8);
+    store<i8>(to, <i8>number, 1);
+    return to + 2;
+  }
+  if (number == <i16>number) {
+    store<u8>(to, RDB_INT16);
+    store<i16>(to, <i16>number, 1);
+    return to + 3;
+  }
+  if (number != <i32>number) return 0;
+  store<u8>(to, RDB_INT32);
+  store<i32>(to, <i32>number, 1);
+  return to + 5;
+}
+
+/** Writes a string if it gets shorter by compression; 0 if not. */
+function writeCompressed(to: usize, data: usize, length: u32): usize {
+  const most = length - 4;
+  const sizes = lengthSize(length);
+  const head = 1 + lengthSize(most) + sizes;
+  const bytes = compress(data, length, to + head, most);
+  if (bytes == 0) return 0;
+  store<u8>(to, RDB_LZF);
+  const body = writeLength(writeLength(to + 1, bytes), length);
+  if (body != to + head) memory.copy(body, to + head, bytes);
+  return body + bytes;
+}
+
+/** Writes a string in the form that takes least; it needs at most RDB_STRING_HEAD bytes more than it has. */
+export function writeString(to: usize, data: usize, length: u32): usize {
+  if (length <= INTEGER_MAX) {
+    const end = writeInteger(to, data, length);
+    if (end != 0) return end;
+  } else if (length >= COMPRESSED_MIN) {
+    const end = writeCompressed(to, data, length);
+    if (end != 0) return end;
+  }
+  const body = writeLength(to, length);
+  copyBytes(body, data, length);
+  return body + length;
+}

@@ -1,0 +1,84 @@
+/**
+ * Long lines: a `get` may name any number of keys. Such a line is gathered in a block, where unfinished lines are carried, and
+ * framed when it is whole. Its line end stays in the input until the last key has been framed, so that there is always
+ * something to come back for.
+ *
+ *   CONN_CARRY         the block
+ *   CONN_CARRY_LENGTH  bytes of the line in it
+ *   CONN_BYTES_LEFT    of a whole line: where the next key is
+ */
+import {
+  CONN_ARGS_LEFT, CONN_BYTES_LEFT, CONN_CARRY, CONN_CARRY_LENGTH, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
+} from "../../layout/connection";
+import { extend, give, sizeOf, takeWork } from "../../memory/heap";
+import { frameKeys, frameLine, KEYS, keysAt, LONG_LINE, LONG_WHOLE, trimLine } from "./text";
+import { framer } from "../staging";
+
+/** Of whole pages, so that it can be extended. */
+const FIRST_BYTES: u32 = 65536;
+
+/** Up to where the input has been taken. */
+export let longTaken: usize = 0;
+
+@inline
+export function isLong(state: u32): bool {
+  return state >= LONG_LINE;
+}
+
+/** What follows belongs to a long line. `state`: LONG_LINE, or LONG_KEYS when its first keys have been framed. */
+export function beginLong(connection: usize, state: u32): void {
+  store<u32>(connection, state, CONN_ARGS_LEFT);
+  store<u32>(connection, 0, CONN_CARRY_LENGTH);
+}
+
+/** Takes what has come of the line, and frames it when it is whole. Returns FRAMED_... */
+export function frameLong(connection: usize, at: usize, end: usize): u32 {
+  const state = load<u32>(connection, CONN_ARGS_LEFT);
+  let newline = at;
+  if (state != LONG_WHOLE) {
+    while (newline < end && load<u8>(newline) != 0x0a) newline++;
+    longTaken = newline;
+    if (!gather(connection, at, <u32>(newline - at))) return FRAMED_BROKEN;
+    if (newline == end) return FRAMED_ALL;
+  }
+  const line: usize = load<u32>(connection, CONN_CARRY);
+  const lineEnd = trimLine(line, line + load<u32>(connection, CONN_CARRY_LENGTH));
+  const from = state == LONG_WHOLE ? line + load<u32>(connection, CONN_BYTES_LEFT) : line;
+  store<u32>(connection, 0, CONN_ARGS_LEFT);
+  const result = state == LONG_LINE ? frameLine(connection, line, lineEnd) : frameKeys(connection, from, lineEnd);
+  if (load<u32>(connection, CONN_ARGS_LEFT) == KEYS) {
+    store<u32>(connection, LONG_WHOLE, CONN_ARGS_LEFT);
+    store<u32>(connection, <u32>(keysAt - line), CONN_BYTES_LEFT);
+    longTaken = newline;
+    return result == FRAMED_ALL ? FRAMED_FULL : result;
+  }
+  longTaken = newline + 1;
+  store<u32>(connection, 0, CONN_CARRY);
+  give(line);
+  return result;
+}
+
+/** Adds bytes to the block; false when it can't take them. */
+function gather(connection: usize, from: usize, bytes: u32): bool {
+  const length = load<u32>(connection, CONN_CARRY_LENGTH);
+  if (<u64>length + bytes > <u64>framer().maxHeld || !makeRoom(connection, length, bytes)) return false;
+  memory.copy(load<u32>(connection, CONN_CARRY) + length, from, bytes);
+  store<u32>(connection, length + bytes, CONN_CARRY_LENGTH);
+  return true;
+}
+
+function makeRoom(connection: usize, length: u32, bytes: u32): bool {
+  const block: usize = load<u32>(connection, CONN_CARRY);
+  const room: u32 = block == 0 ? 0 : sizeOf(block);
+  if (length + bytes <= room) return true;
+  const size = max<u32>(max<u32>(FIRST_BYTES, room * 2), length + bytes);
+  if (block != 0 && extend(block, size)) return true;
+  const larger = takeWork(size);
+  if (larger == 0) return false;
+  if (block != 0) {
+    memory.copy(larger, block, length);
+    give(block);
+  }
+  store<u32>(connection, <u32>larger, CONN_CARRY);
+  return true;
+}

@@ -1,0 +1,235 @@
+/** Puts the log into a server: the consensus thread, its lane, and what all replicas must have in common. */
+import { join } from 'node:path';
+import type { Handler, ServerParts } from '../../acceptor/commands/context.js';
+import { compareAndSetChange } from '../../acceptor/commands/multi-shard/compare-and-set.js';
+import { spread } from '../../acceptor/commands/multi-shard/spread.js';
+import { Replication } from '../../acceptor/replicated/replication.js';
+import { readNodeTls } from '../../acceptor/tls/settings.js';
+import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
+import { NUMBERED } from '../../commands/numbers.js';
+import type { Config } from '../../config/index.js';
+import { parsePeers } from '../../config/peers.js';
+import type { ConsensusSettings } from '../../consensus/settings.js';
+import { Consensus } from '../../consensus/thread.js';
+import type { Genesis, LogLine, ToConsensus } from '../../message/consensus.js';
+import { LaneMemory, reserveLane } from '../../ring/lane-memory.js';
+import { LogSnapshots } from '../../snapshot/log-snapshots.js';
+import type { Snapshots } from '../../snapshot/snapshots.js';
+import type { Engine } from '../../wasm/engine.js';
+import { announcedAddress } from './announced-address.js';
+import { fsyncOf } from './stored-data.js';
+
+/** A node without a name is alone. */
+const ALONE = 'single';
+/** What handing leadership over may take, when the server ends. */
+const TRANSFER_MS = 1000;
+/** Snapshots travel in pieces of this size. */
+const PIECE_BYTES = 256 * 1024;
+
+const ANNOUNCED = [
+  'cluster-announce-ip',
+  'cluster-announce-port',
+  'cluster-announce-tls-port',
+  'cluster-announce-hostname',
+] as const;
+
+export interface DurabilityOptions {
+  readonly server: ServerParts;
+  readonly module: WebAssembly.Module;
+  /** By number: the acceptor's, the shards', the consensus thread's. */
+  readonly memories: readonly WebAssembly.Memory[];
+  readonly engines: readonly Engine[];
+  readonly images: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast' | 'hasSaved'>;
+  /** Has all memories stay with their shards until it is called with false. */
+  readonly holdMemories: (on: boolean) => Promise<void>;
+  /** Of what the server has saved, as in ConsensusSettings. */
+  readonly isSavedNewer: boolean;
+  /** The server runs already: the log begins with what it has (consensus/succession.ts). */
+  readonly successor?: ConsensusSettings['successor'];
+  readonly fatal: (reason: string) => void;
+}
+
+export class Durability {
+  readonly replication: Replication;
+  readonly #consensus: Consensus;
+  readonly #server: ServerParts;
+  /** Other nodes can connect, if there are to be any. */
+  readonly #isListening: Promise<void>;
+  readonly #images: LogSnapshots;
+  readonly #unlisten: readonly (() => void)[];
+
+  constructor(options: DurabilityOptions) {
+    const { server, module, memories, engines, images, fatal } = options;
+    const { log } = server;
+    const { current } = server.config;
+    this.#server = server;
+    const lane = reserveLane();
+    const post = (message: ToConsensus) => this.#consensus.post(message);
+    const logSnapshots = new LogSnapshots({ server, module, post, images, holdMemories: options.holdMemories });
+    this.#images = logSnapshots;
+    this.replication = new Replication({
+      server,
+      lane: new LaneMemory(lane),
+      post,
+      cut: (args) => logSnapshots.cut(args),
+      handler: localChange,
+      genesis: (genesis) => {
+        const problem = problemWith(genesis, current);
+        if (problem !== undefined) {
+          fatal(problem);
+          return false;
+        }
+        for (const { exports } of engines) exports.setHashKey(...genesis.hashKey);
+        return true;
+      },
+      log: ({ level, message, fields }: LogLine) => log[level](message, fields),
+      fatal,
+    });
+    let listening = (): void => {};
+    this.#isListening = new Promise((resolve) => {
+      listening = resolve;
+    });
+    this.#consensus = new Consensus(
+      { settings: settingsOf(current, { ...options, hasSaved: images.hasSaved }), module, memories, lane },
+      {
+        message: (message) => {
+          if (message.type === 'listening') listening();
+          else if (!logSnapshots.take(message)) this.replication.take(message);
+        },
+        failed: (error) => fatal(`the consensus thread has failed: ${error.message}`),
+      },
+    );
+    const limit = () => {
+      const { autoAofRewriteMinSize: minBytes, autoAofRewritePercentage: percentage } = server.config.current;
+      post({ type: 'snapshot-limits', minBytes, percentage });
+    };
+    const { config } = server;
+    this.#unlisten = [
+      config.on('auto-aof-rewrite-min-size', () => queueMicrotask(limit)),
+      config.on('auto-aof-rewrite-percentage', () => queueMicrotask(limit)),
+      ...TLS_OPTIONS.map((name) => config.on(name, () => this.reloadTls())),
+      ...ANNOUNCED.map((name) => config.on(name, () => queueMicrotask(() => this.announce()))),
+    ];
+  }
+
+  /** Whether nobody needs the log at this moment. */
+  get isQuiet(): boolean {
+    return this.#images.isIdle && this.replication.isQuiet;
+  }
+
+  /** The log ends, and the server goes on without it. To be called while it is quiet. */
+  detach(): void {
+    this.replication.detach();
+    this.#images.close();
+    for (const end of this.#unlisten) end();
+  }
+
+  /** Tells the other nodes where clients find this one: it has begun to listen, or an option says otherwise. */
+  announce(): void {
+    const { config, addresses, tlsAddresses } = this.#server;
+    const listening = { addresses: addresses(), tlsAddresses: tlsAddresses() };
+    const address = announcedAddress(config.current, ownAddress(config.current), listening);
+    this.#consensus.post({ type: 'clients', address });
+  }
+
+  /** Reads the certificates between nodes again. Throws when they can't be used: then the old ones stay. */
+  reloadTls(): void {
+    const tls = nodeTlsOf(this.#server.config.current);
+    if (tls !== undefined) this.#consensus.post({ type: 'tls', tls });
+  }
+
+  /**
+   * Settles when clients may come. A node that is alone has then all that it kept. One of several may need the others for
+   * that: whoever asks it for data before is told that it is loading (acceptor/scheduling/gate.ts), and operators can look at it.
+   */
+  async ready(isCluster: boolean): Promise<void> {
+    await (isCluster ? this.#isListening : this.replication.recovered());
+  }
+
+  /** Hands leadership over if there is somebody to take it: so nobody's clients have to wait for an election. */
+  async handOver(): Promise<void> {
+    const target = this.#successor();
+    if (target === undefined) return;
+    const late = new Promise((resolve) => setTimeout(resolve, TRANSFER_MS).unref());
+    await Promise.race([this.replication.administer({ action: 'transfer', target }), late]);
+  }
+
+  unref(): void {
+    this.#consensus.unref();
+  }
+
+  /** Syncs and closes the log. `goesOn`: the server does so without it. */
+  async stop(goesOn = false): Promise<void> {
+    await this.#consensus.stop(goesOn);
+  }
+
+  /** Who has most of the log, if this node leads. */
+  #successor(): string | undefined {
+    const { status } = this.replication;
+    if (status?.role !== 'leader') return undefined;
+    const others = status.peers.filter(({ id, isVoter, isConnected }) => id !== status.id && isVoter && isConnected);
+    return others.sort((a, b) => b.matchIndex - a.matchIndex)[0]?.id;
+  }
+}
+
+const localChange: Handler = (context) =>
+  context.command.name === '_compare-and-set' ? compareAndSetChange(context) : spread(context);
+
+function settingsOf(
+  config: Config,
+  {
+    hasSaved,
+    isSavedNewer,
+    successor,
+  }: Pick<DurabilityOptions, 'isSavedNewer' | 'successor'> & { readonly hasSaved: boolean },
+): ConsensusSettings {
+  const peers = config.clusterEnabled ? parsePeers(config.peers) : [];
+  return {
+    id: config.nodeId === '' ? ALONE : config.nodeId,
+    clusterName: config.clusterName,
+    directory: join(config.dir, config.appenddirname),
+    segmentBytes: config.logSegmentSize,
+    cacheBytes: config.logCacheSize,
+    snapshotDirectory: join(config.dir, config.snapshotDirname),
+    snapshots: {
+      minBytes: config.autoAofRewriteMinSize,
+      percentage: config.autoAofRewritePercentage,
+      keepBytes: config.logKeepSize,
+      pieceBytes: PIECE_BYTES,
+      sendBytesPerSecond: config.snapshotSendRate,
+      compareMs: config.clusterCompareInterval * 1000,
+    },
+    // Of several nodes that begin a cluster each may have a file of its own: none is taken for the data of all.
+    hasSaved: hasSaved && successor === undefined && peers.length <= 1 && !config.clusterJoin,
+    isSavedNewer,
+    successor,
+    fsync: fsyncOf(config),
+    peers,
+    tls: nodeTlsOf(config),
+    join: config.clusterJoin,
+    clientAddress: announcedAddress(config, ownAddress(config), { addresses: [], tlsAddresses: [] }),
+    tickMs: config.clusterTick,
+    writeTimeoutMs: config.clusterWriteTimeout,
+    maxPendingBytes: config.clusterPendingMax,
+    stalenessMs: config.replicaMaxStaleness,
+    shards: config.shards,
+    acceptorRuns: config.dispatch !== 'ring',
+    databases: config.databases,
+    commands: NUMBERED.length,
+  };
+}
+
+function nodeTlsOf(config: Config): ConsensusSettings['tls'] {
+  return config.clusterEnabled && config.tlsCluster ? { ...readNodeTls(config) } : undefined;
+}
+
+/** Where its peers find this node; '' if it has none. */
+function ownAddress({ peers, nodeId }: Config): string {
+  return parsePeers(peers).find(({ id }) => id === nodeId)?.address ?? '';
+}
+
+function problemWith({ shards, databases }: Genesis, config: Config): string | undefined {
+  if (shards !== config.shards) return `the data has been kept by ${shards} shards: start with --shards ${shards}`;
+  if (databases !== config.databases) return `the data has ${databases} databases: start with --databases ${databases}`;
+  return undefined;
+}

@@ -1,0 +1,119 @@
+/**
+ * What a start says of the data on the disk: how it is kept, and what lies there that the server does not read.
+ */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Config, hasLog } from '../../config/index.js';
+import { parsePeers } from '../../config/peers.js';
+
+const SEGMENT = /^\d+\.log$/;
+
+export interface Line {
+  readonly level: 'notice' | 'warning';
+  readonly text: string;
+}
+
+/** To be made before anything of that is written. */
+export class StoredData {
+  readonly #config: Config;
+  /** When log and file were written last, in milliseconds since 1970; undefined: there is none. */
+  readonly #logMs: number | undefined;
+  readonly #savedMs: number | undefined;
+
+  constructor(config: Config) {
+    this.#config = config;
+    this.#logMs = lastWritten(logDirectory(config));
+    this.#savedMs = timeOf(savedFile(config));
+  }
+
+  /** The log that the server goes on with; undefined: it begins one, or keeps none. */
+  get log(): string | undefined {
+    return hasLog(this.#config) && this.#logMs !== undefined ? logDirectory(this.#config) : undefined;
+  }
+
+  /** What the server has saved was written after the log. */
+  get isSavedNewer(): boolean {
+    return (this.#savedMs ?? 0) > (this.#logMs ?? 0);
+  }
+
+  /** The log has something that the server has not begun with. */
+  get hasUnreadLog(): boolean {
+    return !hasLog(this.#config) && this.#logMs !== undefined && this.#logMs > (this.#savedMs ?? 0);
+  }
+
+  /** What lies there and is not read. `hasUnread`: there is a file where the server saves to, which the log knows nothing of. */
+  beside(hasUnread: boolean): Line | undefined {
+    return hasLog(this.#config) ? this.#unreadFile(hasUnread) : this.#unreadLog();
+  }
+
+  #unreadFile(hasUnread: boolean): Line | undefined {
+    if (!hasUnread) return undefined;
+    const path = savedFile(this.#config);
+    const isNewer = this.isSavedNewer;
+    return {
+      level: isNewer ? 'warning' : 'notice',
+      text: `${path} is not read${isNewer ? ', although it is newer than the log' : ''}: the data is what the log says. To add what the file has: ringshard import ${path}`,
+    };
+  }
+
+  #unreadLog(): Line | undefined {
+    if (!this.hasUnreadLog) return undefined;
+    const path = savedFile(this.#config);
+    const data =
+      this.#savedMs === undefined ? `there is no ${path}: the server begins without data` : `${path} is older`;
+    return {
+      level: 'warning',
+      text: `The log in ${logDirectory(this.#config)} is not read, and ${data}. To begin with what the log has: --appendonly yes`,
+    };
+  }
+}
+
+/** How data is kept from now on: one sentence. */
+export function howKept(config: Config): string {
+  const ways: string[] = [];
+  const { clusterEnabled, save } = config;
+  if (hasLog(config)) ways.push(`in the log in ${logDirectory(config)} (appendfsync ${fsyncOf(config)})`);
+  if (clusterEnabled)
+    ways.push(`on all nodes of the cluster (${Math.max(1, parsePeers(config.peers).length)} to begin with)`);
+  if (save.length !== 0) {
+    const points = save.map(([seconds, changes]) => `${seconds} s with ${changes} change${changes === 1 ? '' : 's'}`);
+    ways.push(`in ${savedFile(config)}, saved after ${points.join(', ')}, and when the server ends`);
+  }
+  if (ways.length !== 0) return `data is kept ${ways.join('; ')}`;
+  return "data is kept in memory only, and gone when the server ends (see 'save' and 'appendonly')";
+}
+
+/** What `auto` stands for: a node with others has nobody to wait for but its disk. */
+export function fsyncOf({ appendfsync, clusterEnabled, peers }: Config): 'always' | 'everysec' | 'no' {
+  if (appendfsync !== 'auto') return appendfsync;
+  return clusterEnabled && parsePeers(peers).length > 1 ? 'always' : 'everysec';
+}
+
+function savedFile({ dir, dbfilename }: Config): string {
+  return join(dir, dbfilename);
+}
+
+function logDirectory({ dir, appenddirname }: Config): string {
+  return join(dir, appenddirname);
+}
+
+/** Whether there is a log in a directory. */
+export function hasLogIn(directory: string): boolean {
+  return lastWritten(directory) !== undefined;
+}
+
+function lastWritten(directory: string): number | undefined {
+  try {
+    const times = readdirSync(directory)
+      .filter((name) => SEGMENT.test(name))
+      .map((name) => timeOf(join(directory, name)) ?? 0);
+    return times.length === 0 ? undefined : Math.max(...times);
+  } catch {
+    return undefined;
+  }
+}
+
+function timeOf(path: string): number | undefined {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return stat?.isFile() === true ? stat.mtimeMs : undefined;
+}

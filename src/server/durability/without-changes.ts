@@ -1,0 +1,52 @@
+/** A moment at which nobody changes any data, while reads go on. */
+import { setTimeout as after } from 'node:timers/promises';
+import type { Client } from '../../acceptor/clients/client.js';
+import type { ServerParts } from '../../acceptor/commands/context.js';
+
+/** How often it is looked whether that is so, in milliseconds. */
+const LOOK_MS = 1;
+
+type Parts = Pick<ServerParts, 'acceptor' | 'blocked' | 'clients' | 'dispatcher' | 'longChanges' | 'pause'>;
+
+/**
+ * Calls `act` when no change is under way, and `isReady` says yes. New ones wait until it has settled: what it does before it
+ * first waits for something is done in one go with the last look.
+ */
+export async function withoutChanges(
+  server: Parts,
+  isReady: () => boolean,
+  act: () => void | Promise<void>,
+): Promise<void> {
+  const { dispatcher, longChanges, pause } = server;
+  pause.hold(true);
+  try {
+    dispatcher.readFeeds();
+    dispatcher.turn();
+    while (isAnyUnderWay(server) || !isReady()) await after(LOOK_MS);
+    longChanges.hold(true);
+    try {
+      await act();
+    } finally {
+      longChanges.hold(false);
+    }
+  } finally {
+    pause.hold(false);
+  }
+}
+
+function isAnyUnderWay(server: Parts): boolean {
+  const { acceptor, clients, longChanges } = server;
+  if (!longChanges.isIdle || [...clients].some((client) => isInChange(server, client))) return true;
+  return acceptor.connections.some(
+    (connection) =>
+      connection !== undefined &&
+      (connection.deferred.length !== 0 || connection.exchanges.some(({ changes, isLogged }) => changes || isLogged)),
+  );
+}
+
+/** Whether the acceptor makes a change for a client. */
+export function isInChange({ blocked }: Pick<Parts, 'blocked'>, client: Client): boolean {
+  const { connection, lastLocal } = client;
+  if (!connection.isInCommand || blocked.has(client)) return false;
+  return connection.isMemcached || lastLocal?.flags.has('write') === true;
+}

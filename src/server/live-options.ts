@@ -1,0 +1,27 @@
+/** What a change of an option while the server runs brings with it. */
+import type { ServerParts } from '../acceptor/commands/context.js';
+import { atOnce } from '../acceptor/scheduling/slices.js';
+import { formatMemory, SHARD_MAX_BYTES } from '../config/index.js';
+import { roomForClients } from './memories.js';
+
+/** What CONFIG SET changes beyond what is looked up when it is needed. */
+export function watchOptions({ config, access, slowLog, stats }: ServerParts): void {
+  const most = roomForClients(config.current);
+  config.on('maxclients', (count) => {
+    if (count > most) throw new Error(`the server can't handle so many clients: at most ${most}, or a restart`);
+  });
+  config.on('maxmemory', (bytes) => {
+    const { shards } = config.current;
+    const limit = shards * SHARD_MAX_BYTES;
+    if (bytes > limit)
+      throw new Error(`at most ${formatMemory(limit)} with ${shards === 1 ? '1 shard' : `${shards} shards`}`);
+  });
+  config.on('requirepass', (password) => {
+    access.users.setDefaultPassword(password);
+    atOnce(access.changed(access.users.default));
+  });
+  config.on('acllog-max-len', () => queueMicrotask(() => access.log.trim()));
+  config.on('slowlog-max-len', () => queueMicrotask(() => slowLog.trim()));
+  config.on('latency-tracking', (on) => stats.track(on));
+  stats.track(config.current.latencyTracking);
+}

@@ -1,0 +1,55 @@
+/** The memories of a server, with an engine over each: the acceptor's and those of the shards. */
+import { randomBytes } from 'node:crypto';
+import { READ_BYTES } from '../acceptor/turn/acceptor.js';
+import type { Config, LiveConfig } from '../config/index.js';
+import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
+import { applyToAcceptor, initShard } from './shard-settings.js';
+
+/** What requests that have not arrived in full may take, of all clients together. */
+const ACCEPTOR_BYTES = 2 * 1024 ** 3;
+const PAGE = 4096;
+/** Connections that may be closing while as many as are allowed are open. */
+const SPARE_CONNECTIONS = 1024;
+/** To so many clients CONFIG SET can raise `maxclients`; what is not used of the room for them takes no memory. */
+const CLIENTS_MAX = 65536;
+
+/** Memories by number: the acceptor's, the shards', and the consensus thread's, which there may be later on. With engines over them. */
+export interface Memories {
+  /** Those of shards may be exchanged: nobody else may keep one (spare-memory.ts). */
+  readonly all: WebAssembly.Memory[];
+  readonly acceptor: Engine;
+  readonly shards: readonly Engine[];
+}
+
+/** Clients for which there is room. */
+export function roomForClients({ maxclients }: Config): number {
+  return Math.max(maxclients, CLIENTS_MAX);
+}
+
+export function hashKey(seed: string): HashKey {
+  const bytes = seed === '' ? randomBytes(16) : Buffer.from(seed, 'hex');
+  return [bytes.readBigInt64LE(0), bytes.readBigInt64LE(8)];
+}
+
+export function makeMemories(module: WebAssembly.Module, config: LiveConfig, key: HashKey, now: number): Memories {
+  const { shards: count } = config.current;
+  const all: WebAssembly.Memory[] = [];
+  try {
+    for (let i = 0; i <= count + 1; i++) all.push(reserveMemory());
+  } catch {
+    throw new Error(`too little address space for ${count} shards: each reserves 4 GiB`);
+  }
+  const [acceptor, ...shards] = all.slice(0, -1).map((memory) => new Engine(module, memory)) as [Engine, ...Engine[]];
+  const most = roomForClients(config.current);
+  const connections = most + SPARE_CONNECTIONS;
+  if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, ACCEPTOR_BYTES / PAGE, ...key) === 0) {
+    throw new Error(`too little memory for ${most} clients`);
+  }
+  acceptor.writeTables();
+  for (const [i, shard] of shards.entries()) {
+    initShard(shard, i, config, key, now);
+    shard.writeTables();
+  }
+  applyToAcceptor(config, acceptor);
+  return { all, acceptor, shards };
+}

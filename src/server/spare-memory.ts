@@ -1,0 +1,186 @@
+/**
+ * Gives memory back to the system that shards do not need any more. A WebAssembly memory never gets smaller. But all that a shard has
+ * can go to another one, at the same places, without the pages that are free; the old memory goes as soon as nobody refers to it.
+ *
+ *   1  the shard's thread ends when it has nothing to do; requests wait in the ring
+ *   2  pages in use are copied, in slices: nobody runs the engine on them meanwhile
+ *   3  in one go: what is before them is copied, with the ring, everybody looks at the new memory, and the thread begins anew
+ */
+import { performance } from 'node:perf_hooks';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { ServerParts } from '../acceptor/commands/context.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import { CONTROL, HEAP, PAGE, PAGE_ENTRY, PAGES, REQUESTS } from '../engine/layout/memory.js';
+import { KIND_FREE, KIND_MASK, KIND_RUN, NUMBER_SHIFT } from '../engine/layout/page.js';
+import { isEmpty, type RingMemory } from '../ring/ring.js';
+import { commitRing, replyRing, requestRing } from '../ring/shard-rings.js';
+import type { ShardPool } from '../shard/pool.js';
+import type { Snapshots } from '../snapshot/snapshots.js';
+import { collectGarbage } from '../wasm/collect-garbage.js';
+import { copyBytes } from '../wasm/copy.js';
+import { reserveMemory } from '../wasm/engine.js';
+import type { ServerClock } from './clock.js';
+
+/** Less is not worth the trouble. */
+const WORTH_PAGES = (64 * 1024 ** 2) / PAGE;
+/** So much of what a shard has must be free. */
+const FREE_PART = 0.75;
+/** With more than this in use the shard's clients would wait for too long: then somebody has to ask for it. */
+const QUICK_PAGES = (16 * 1024 ** 2) / PAGE;
+/** What is left after a collection is looked at again after this time, and each time after twice as long. */
+const AGAIN_MS = 500;
+/** For so long it must have been so: who fills a cache anew again and again keeps its memory. */
+const PATIENCE_MS = 5000;
+/** Of copying at a time: for so long all clients wait. */
+const SLICE_MS = 0.5;
+const SLICE_BYTES = 256 * 1024;
+
+export interface SpareMemoryOptions {
+  readonly server: Pick<ServerParts, 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'>;
+  readonly pool: ShardPool;
+  /** By number, as everybody else gets them: the shards' are exchanged. */
+  readonly memories: WebAssembly.Memory[];
+  readonly clock: ServerClock;
+  readonly snapshots: Snapshots;
+}
+
+export class SpareMemory {
+  readonly #options: SpareMemoryOptions;
+  #underWay: Promise<void> | undefined;
+  #holds = 0;
+  /** Memories that shards have had: replies on their way to clients may refer to them for a while. */
+  #left: WeakRef<WebAssembly.Memory>[] = [];
+  #lookAt = 0;
+  #pauseMs = 0;
+  /** Since when there is something that could be given back; undefined: there is nothing. */
+  #spareSince: number | undefined;
+
+  constructor(options: SpareMemoryOptions) {
+    this.#options = options;
+  }
+
+  /** To be called often. */
+  review(): void {
+    const { ports, elapsed } = this.#options.server;
+    for (const port of ports) port.notePages();
+    if (this.#left.length !== 0 && elapsed() >= this.#lookAt) this.#collectLeft();
+    if (ports.some((port) => isWorthIt(port, QUICK_PAGES))) this.#spareSince ??= elapsed();
+    else this.#spareSince = undefined;
+    if (this.#spareSince === undefined || elapsed() - this.#spareSince < PATIENCE_MS || !this.#isPossible) return;
+    this.#spareSince = undefined;
+    void this.#begin(QUICK_PAGES);
+  }
+
+  /** Gives back what can be; settles when that is done. */
+  async purge(): Promise<void> {
+    await this.#underWay;
+    // Snapshots look at the memories as they are.
+    await this.#options.snapshots.without(async () => {});
+    if (this.#isPossible) await this.#begin(Number.POSITIVE_INFINITY);
+  }
+
+  /** Settles when no memory is being exchanged, and none will be until it is called with false. */
+  async hold(on: boolean): Promise<void> {
+    this.#holds += on ? 1 : -1;
+    if (on) await this.#underWay;
+  }
+
+  get #isPossible(): boolean {
+    const { server, snapshots } = this.#options;
+    const isBusy = this.#underWay !== undefined || snapshots.isTaking || server.gate.isLoading || server.isStopping();
+    return this.#holds === 0 && !isBusy;
+  }
+
+  #begin(most: number): Promise<void> {
+    this.#underWay = this.#options.snapshots
+      .without(() => this.#giveBack(most))
+      .finally(() => {
+        this.#underWay = undefined;
+      });
+    return this.#underWay;
+  }
+
+  async #giveBack(most: number): Promise<void> {
+    const { server, snapshots } = this.#options;
+    const resident = () => server.ports.reduce((total, { residentPages }) => total + residentPages, 0) * PAGE;
+    const before = resident();
+    let shards = 0;
+    try {
+      for (const port of server.ports) if (isWorthIt(port, most) && (await this.#move(port))) shards++;
+    } catch (error) {
+      // There is no address space for another memory.
+      if (!(error instanceof RangeError)) throw error;
+      server.log.verbose('no memory could be given back', { error: error.message });
+    }
+    if (shards === 0) return;
+    await snapshots.forgetMemories();
+    collectGarbage();
+    this.#pauseMs = AGAIN_MS;
+    this.#lookAt = server.elapsed() + AGAIN_MS;
+    server.log.notice('memory was given back', { shards, bytes: before - resident() });
+  }
+
+  #collectLeft(): void {
+    this.#left = this.#left.filter((memory) => memory.deref() !== undefined);
+    this.#pauseMs *= 2;
+    this.#lookAt = this.#options.server.elapsed() + this.#pauseMs;
+    // Who has asked for a memory keeps it until he returns.
+    if (this.#left.length !== 0) setImmediate(collectGarbage);
+  }
+
+  async #move(port: ShardPort): Promise<boolean> {
+    const { pool, memories, clock, server } = this.#options;
+    const { shard, engine } = port;
+    const log = server.replication();
+    const memory = reserveMemory();
+    await log?.holdShard(shard);
+    if (!(await pool.pause(shard))) {
+      log?.shardMoved(shard, engine.memory);
+      return false;
+    }
+    port.ownership.seize();
+    const from = engine.bytes;
+    const to = new Uint8Array(memory.buffer);
+    const top = HEAP / PAGE + (engine.exports.touchedPages() >>> 0);
+    const copy = async (start: number, end: number) => {
+      for (let at = start; at < end; at += SLICE_BYTES) {
+        if (performance.now() >= until) {
+          await nextTurn();
+          until = performance.now() + SLICE_MS;
+        }
+        copyBytes(to, at, from, at, Math.min(SLICE_BYTES, end - at));
+      }
+    };
+    let until = performance.now() + SLICE_MS;
+    await copy(PAGES + (HEAP / PAGE) * PAGE_ENTRY, PAGES + top * PAGE_ENTRY);
+    for (let page = HEAP / PAGE; page < top; ) {
+      const word = engine.unsigned[(PAGES + page * PAGE_ENTRY) >> 2] as number;
+      const kind = word & KIND_MASK;
+      const pages = kind === KIND_FREE || kind === KIND_RUN ? word >>> NUMBER_SHIFT : 1;
+      if (kind !== KIND_FREE) await copy(page * PAGE, (page + pages) * PAGE);
+      page += pages;
+    }
+    port.publish();
+    copyBytes(to, CONTROL, from, CONTROL, REQUESTS - CONTROL);
+    for (const ring of [requestRing, replyRing, commitRing]) copyRing(ring(engine.words), to, from);
+    memories[shard + 1] = memory;
+    clock.replace(shard + 1, memory);
+    this.#left.push(new WeakRef(engine.memory));
+    port.moveTo(memory);
+    log?.shardMoved(shard, memory);
+    pool.start(shard, true);
+    port.ownership.release();
+    port.wake();
+    return true;
+  }
+}
+
+function copyRing(ring: RingMemory, to: Uint8Array, from: Uint8Array): void {
+  if (!isEmpty(ring)) copyBytes(to, ring.data, from, ring.data, ring.capacity);
+}
+
+function isWorthIt(port: ShardPort, most: number): boolean {
+  const used = port.engine.exports.usedPages() >>> 0;
+  const resident = port.residentPages;
+  return used <= most && resident - used >= Math.max(WORTH_PAGES, resident * FREE_PART);
+}

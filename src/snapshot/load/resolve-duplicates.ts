@@ -1,0 +1,77 @@
+/**
+ * A file had keys twice, and shards have taken whichever came last: they are given the right ones once more (snapshot/rdb/duplicates.ts). What
+ * comes out depends on nothing but the file, so that all nodes that load it have the same.
+ */
+import { CODEC_REQUESTS as COPY } from '../../engine/layout/codec.js';
+import {
+  SNAPSHOT_CAS,
+  SNAPSHOT_DATABASE,
+  SNAPSHOT_EXTENDED,
+  SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS,
+  SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_SIZE,
+} from '../../engine/layout/snapshot.js';
+import { readSharedState, STATE_FIELD } from '../../message/shared-state.js';
+import type { Engine } from '../../wasm/engine.js';
+import type { Decoder } from '../rdb/decoder.js';
+import { Doubles } from '../rdb/duplicates.js';
+import { fileRecords } from '../rdb/file-records.js';
+import type { LoadTask, Range } from './messages.js';
+
+/** Gives a record to a shard; settles when that has it. */
+type Give = (shard: number, record: Range, value: Range | undefined) => Promise<void>;
+
+/** `records`: as many as the file has. */
+export async function settleDoubles(engine: Engine, task: LoadTask, records: number, give: Give): Promise<void> {
+  const { path, now, hashKey, shards } = task;
+  const right = findDoubles(engine, path, now, records).right();
+  const { bytes, unsigned, exports } = engine;
+  let number = 0;
+  let next = 0;
+  for (const [{ from, end, value }] of fileRecords(engine, path, now)) {
+    exports.setHashKey(...hashKey);
+    for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
+      if (right[next] !== number++) continue;
+      next++;
+      const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
+      const shard = Number(((hashAt(engine, at) >> 32n) * BigInt(shards)) >> 32n);
+      // The main thread writes around what it passes on.
+      bytes.copyWithin(COPY, at, at + size);
+      await give(shard, { from: COPY, end: COPY + size }, value);
+    }
+  }
+}
+
+function findDoubles(engine: Engine, path: string, now: number, records: number): Doubles {
+  const { bytes, unsigned, exports } = engine;
+  const view = new DataView(bytes.buffer);
+  let doubles: Doubles | undefined;
+  for (const [{ from, end }, decoder] of fileRecords(engine, path, now)) {
+    doubles ??= doublesOf(decoder, records, (key) => exports.setHashKey(...key));
+    for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
+      const cas = isExtended(engine, at) ? view.getBigUint64(at + SNAPSHOT_CAS, true) : 0n;
+      doubles.add(hashAt(engine, at), bytes[at + SNAPSHOT_DATABASE] as number, cas);
+    }
+  }
+  return doubles ?? new Doubles(0, 0);
+}
+
+/** A server that keeps a log says in its files what it hashed keys with. */
+function doublesOf(decoder: Decoder, records: number, setKey: (key: readonly [bigint, bigint]) => void): Doubles {
+  const state = decoder.aux[STATE_FIELD];
+  if (state === undefined) return new Doubles(records, 0);
+  const { hashKey, shards } = readSharedState(Buffer.from(state).toString()).genesis;
+  setKey(hashKey);
+  return new Doubles(records, shards);
+}
+
+function isExtended({ bytes }: Engine, record: number): boolean {
+  return ((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;
+}
+
+function hashAt(engine: Engine, record: number): bigint {
+  const key = record + SNAPSHOT_HEADER + (isExtended(engine, record) ? SNAPSHOT_EXTENSION : 0);
+  return BigInt.asUintN(64, engine.exports.hashOf(key, engine.unsigned[(record + SNAPSHOT_KEY_BYTES) >>> 2] as number));
+}

@@ -1,0 +1,238 @@
+/**
+ * A file in Redis's format becomes records of a snapshot (engine/layout/snapshot.ts), for each shard in room that the caller
+ * provides. `next` reads on until the caller has something to do. Only when it says that the end has come, the file is known
+ * to be whole.
+ */
+import {
+  CODEC_INPUT,
+  CODEC_VALUE,
+  DECODE_AUX,
+  DECODE_DAMAGED,
+  DECODE_DATABASE,
+  DECODE_END,
+  DECODE_FULL,
+  DECODE_LONG,
+  DECODE_MORE,
+  DECODE_SIZE,
+  DECODE_UNKNOWN,
+} from '../../engine/layout/codec.js';
+import { RDB_VERSION_KNOWN } from '../../engine/layout/rdb.js';
+import type { Engine, HashKey } from '../../wasm/engine.js';
+import { countPassed } from './types.js';
+
+/** Why a file can't be read, in one line. */
+export class RdbError extends Error {}
+
+/** Fills a part of a buffer with what comes next; returns how many bytes, 0 at the end. */
+export type ReadMore = (into: Uint8Array) => number;
+
+export interface DecoderOptions {
+  readonly shards: number;
+  /** What keys are hashed with, to find their shards. */
+  readonly hashKey: HashKey;
+  readonly databases: number;
+  /** Keys that have expired by then are left out; 0: none are. Milliseconds since 1970. */
+  readonly now: number;
+}
+
+/**
+ * What there is to do: give `shard` another room, as the next record of `bytes` does not fit; take a record whose value lies
+ * elsewhere, before `next` is called again; make room for as many keys as a database will have; or nothing any more.
+ */
+export type Step =
+  | { readonly type: 'full'; readonly shard: number; readonly bytes: number }
+  | {
+      readonly type: 'long';
+      readonly shard: number;
+      readonly record: number;
+      readonly recordBytes: number;
+      readonly value: number;
+      readonly valueBytes: number;
+    }
+  | { readonly type: 'size'; readonly database: number; readonly keys: number }
+  | { readonly type: 'end' };
+
+/** So much is read at once: it stays in the processor's cache until it has been gone through. */
+const READ_BYTES = 256 * 1024;
+const SIGNATURE_BYTES = 9;
+/** Valkey has one of its own since 9.0; before, it wrote Redis's. */
+const SIGNATURE = /^(?:REDIS(\d{4})|VALKEY(\d{3}))$/;
+const CHECKSUM_BYTES = 8;
+/** Files of older versions have no checksum. */
+const CHECKSUM_VERSION = 5;
+
+export class Decoder {
+  readonly #engine: Engine;
+  readonly #options: DecoderOptions;
+  readonly #read: ReadMore;
+  readonly #aux: Record<string, Uint8Array> = {};
+  /** What has been read and not gone through lies between these. */
+  #at = CODEC_INPUT;
+  #end = CODEC_INPUT;
+  /** Offset in the file of `#end`. */
+  #bytes = 0;
+  #version = 0;
+
+  /** `engine` is over a memory that is the codec's alone. */
+  constructor(engine: Engine, read: ReadMore, options: DecoderOptions) {
+    this.#engine = engine;
+    this.#read = read;
+    this.#options = options;
+  }
+
+  /** Bytes of the file that have been gone through. */
+  get bytes(): number {
+    return this.#bytes - (this.#end - this.#at);
+  }
+
+  get keys(): number {
+    return this.#engine.exports.codecKeys();
+  }
+
+  get expired(): number {
+    return this.#engine.exports.expiredKeys();
+  }
+
+  get digest(): string {
+    return BigInt.asUintN(64, this.#engine.exports.codecDigest()).toString(16).padStart(16, '0');
+  }
+
+  /** What the file says of itself. */
+  get aux(): Readonly<Record<string, Uint8Array>> {
+    return this.#aux;
+  }
+
+  /** How many values there were that don't exist here, by the names of their types. */
+  get skipped(): Readonly<Record<string, number>> {
+    return countPassed((type) => this.#engine.exports.passedValues(type));
+  }
+
+  /** Reads the file's signature. Throws an RdbError if it is none. */
+  begin(): void {
+    const { exports, bytes } = this.#engine;
+    const { shards, databases, now, hashKey } = this.#options;
+    exports.initCodec();
+    exports.setHashKey(...hashKey);
+    while (this.#end - this.#at < SIGNATURE_BYTES) {
+      if (!this.#more(SIGNATURE_BYTES)) throw new RdbError('it is no file of Redis: it is too short');
+    }
+    const signature = Buffer.from(bytes.subarray(this.#at, this.#at + SIGNATURE_BYTES)).toString('latin1');
+    const [, redis, valkey] = SIGNATURE.exec(signature) ?? [];
+    this.#version = Number(redis ?? valkey ?? 0);
+    if (this.#version === 0)
+      throw new RdbError("it is no file of Redis: it does not begin with 'REDIS' or 'VALKEY' and a version");
+    exports.beginDecode(shards, databases, now, valkey !== undefined);
+    this.#advance(this.#at + SIGNATURE_BYTES);
+  }
+
+  /** Records of a shard go there from now on. */
+  setRoom(shard: number, from: number, end: number): void {
+    this.#engine.exports.setRoom(shard, from, end);
+  }
+
+  /** End of the records in a shard's room. */
+  roomEnd(shard: number): number {
+    return this.#engine.exports.roomEnd(shard) >>> 0;
+  }
+
+  /** Reads on. Throws an RdbError when the file is damaged. */
+  next(): Step {
+    const { exports } = this.#engine;
+    for (;;) {
+      const reason = exports.decode(this.#at, this.#end);
+      this.#advance(exports.codecConsumed() >>> 0);
+      switch (reason) {
+        case DECODE_MORE:
+          if (!this.#more(exports.missingBytes() >>> 0)) throw this.#cut();
+          break;
+        case DECODE_AUX:
+          this.#addAux();
+          break;
+        case DECODE_FULL:
+          return { type: 'full', shard: exports.foundShard(), bytes: exports.foundFirstBytes() >>> 0 };
+        case DECODE_LONG:
+          return {
+            type: 'long',
+            shard: exports.foundShard(),
+            record: exports.foundFirst() >>> 0,
+            recordBytes: exports.foundFirstBytes() >>> 0,
+            value: exports.foundSecond() >>> 0,
+            valueBytes: exports.foundSecondBytes() >>> 0,
+          };
+        case DECODE_SIZE:
+          return { type: 'size', database: exports.foundFirst() >>> 0, keys: exports.foundSecond() >>> 0 };
+        case DECODE_END:
+          this.#finish();
+          return { type: 'end' };
+        default:
+          throw this.#problem(reason);
+      }
+    }
+  }
+
+  #problem(reason: number): RdbError {
+    const isKnown = this.#version <= RDB_VERSION_KNOWN;
+    if (reason === DECODE_DAMAGED || (reason === DECODE_UNKNOWN && isKnown))
+      return new RdbError(`it is damaged at byte ${this.bytes}`);
+    if (reason === DECODE_UNKNOWN) {
+      const type = this.#engine.exports.foundFirst() >>> 0;
+      return new RdbError(
+        `it has something of type ${type} at byte ${this.bytes}, which is not known here: version ${this.#version} of the format is newer, or the file is damaged`,
+      );
+    }
+    if (reason !== DECODE_DATABASE) throw new Error(`the codec stopped for reason ${reason}`);
+    const database = this.#engine.exports.foundFirst() >>> 0;
+    return new RdbError(`it has keys in database ${database}, and 'databases' is ${this.#options.databases}`);
+  }
+
+  #cut(): RdbError {
+    return new RdbError(`it has been cut off: it ends after ${this.#bytes} bytes, in the middle`);
+  }
+
+  /** All before `at` has been gone through. */
+  #advance(at: number): void {
+    this.#engine.exports.addToCrc(this.#at, at - this.#at);
+    this.#at = at;
+  }
+
+  /** Reads at least `missing` bytes more, if there are as many; whether there were any. */
+  #more(missing: number): boolean {
+    const { bytes } = this.#engine;
+    const left = this.#end - this.#at;
+    bytes.copyWithin(CODEC_INPUT, this.#at, this.#end);
+    this.#at = CODEC_INPUT;
+    this.#end = CODEC_INPUT + left;
+    const wanted = Math.min(this.#end + Math.max(missing, READ_BYTES), CODEC_VALUE);
+    const before = this.#end;
+    do {
+      const read = this.#read(bytes.subarray(this.#end, wanted));
+      if (read === 0) break;
+      this.#end += read;
+      this.#bytes += read;
+    } while (this.#end - before < missing);
+    return this.#end > before;
+  }
+
+  #addAux(): void {
+    const { bytes, exports } = this.#engine;
+    const first = exports.foundFirst() >>> 0;
+    const second = exports.foundSecond() >>> 0;
+    const name = Buffer.from(bytes.slice(first, first + exports.foundFirstBytes())).toString('latin1');
+    this.#aux[name] = bytes.slice(second, second + exports.foundSecondBytes());
+  }
+
+  #finish(): void {
+    const { bytes, exports } = this.#engine;
+    const computed = BigInt.asUintN(64, exports.codecCrc());
+    if (this.#version >= CHECKSUM_VERSION) {
+      while (this.#end - this.#at < CHECKSUM_BYTES) if (!this.#more(CHECKSUM_BYTES)) throw this.#cut();
+      const stored = new DataView(bytes.buffer).getBigUint64(this.#at, true);
+      // Redis writes 0 when it is told to make none (rdbchecksum no).
+      if (stored !== 0n && stored !== computed) throw new RdbError('it is damaged: its checksum is wrong');
+      this.#at += CHECKSUM_BYTES;
+    }
+    if (this.#end > this.#at || this.#more(1)) {
+      throw new RdbError(`it goes on behind its end, at byte ${this.bytes}: is it an append-only file?`);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Records of a snapshot (engine/layout/snapshot.ts) become a file in Redis's format. Pieces of records go in, pieces of the file
+ * come out at once; neither is kept. Without a file only the digest is made.
+ */
+import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../engine/layout/codec.js';
+import { RDB_EOF, RDB_VERSION_WRITTEN } from '../../engine/layout/rdb.js';
+import {
+  SNAPSHOT_BLOB,
+  SNAPSHOT_EXTENDED,
+  SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS,
+  SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_SIZE,
+  SNAPSHOT_VALUE_BYTES,
+} from '../../engine/layout/snapshot.js';
+import type { Engine } from '../../wasm/engine.js';
+
+/** Takes a piece of the file. It may be read until this returns. */
+export type TakePiece = (piece: Uint8Array) => void;
+
+/** How many keys a database has, and how many of them expire: for readers to make room. */
+export interface DatabaseSize {
+  readonly database: number;
+  readonly keys: number;
+  readonly volatile: number;
+}
+
+/**
+ * Longer values are not compressed but copied in pieces of this size, so that they take no memory; a multiple of 8, for
+ * the digest's sake.
+ */
+const LONG_BYTES = 1024 ** 2;
+/** Behind the address of a blob (engine/keyspace/blob.ts). */
+const BLOB_HEADER = 8;
+const CHECKSUM_BYTES = 8;
+
+export class Encoder {
+  readonly #engine: Engine;
+  readonly #take: TakePiece | undefined;
+  #bytes = 0;
+
+  /** `engine` is over a memory that is the codec's alone; without `take` there is no file. */
+  constructor(engine: Engine, take?: TakePiece) {
+    this.#engine = engine;
+    this.#take = take;
+  }
+
+  /** Bytes of the file so far. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get keys(): number {
+    return this.#engine.exports.codecKeys();
+  }
+
+  /** 16 hexadecimal digits, the same for the same data. */
+  get digest(): string {
+    return BigInt.asUintN(64, this.#engine.exports.codecDigest()).toString(16).padStart(16, '0');
+  }
+
+  /**
+   * Writes the file's beginning. `aux` are fields that say something of the file as a whole; `ahead` milliseconds are taken off
+   * times to expire.
+   */
+  begin(aux: Readonly<Record<string, string | Uint8Array>>, sizes: Iterable<DatabaseSize> = [], ahead = 0): void {
+    const { exports, bytes } = this.#engine;
+    exports.initCodec();
+    exports.setCodecAhead(ahead);
+    for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
+    if (this.#take === undefined) return;
+    const signature = Buffer.from(`REDIS${String(RDB_VERSION_WRITTEN).padStart(4, '0')}`);
+    bytes.set(signature, OUTPUT);
+    exports.addToCrc(OUTPUT, signature.length);
+    this.#give(OUTPUT, OUTPUT + signature.length);
+    for (const [name, value] of Object.entries(aux)) this.#aux(Buffer.from(name), Buffer.from(value));
+  }
+
+  #aux(name: Uint8Array, value: Uint8Array): void {
+    const { exports, bytes } = this.#engine;
+    bytes.set(name, INPUT);
+    bytes.set(value, VALUE);
+    this.#give(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
+  }
+
+  /** Writes the records that lie in `source` (a shard's memory, where their blobs are too) from one offset to another. */
+  add(source: Uint8Array, from: number, end: number): void {
+    const { exports, bytes } = this.#engine;
+    bytes.set(source.subarray(from, end), INPUT);
+    const inputEnd = INPUT + end - from;
+    let at = INPUT;
+    while (at < inputEnd) {
+      if (this.#take === undefined) exports.digestRecords(at, inputEnd);
+      else this.#give(OUTPUT, exports.encodeRecords(at, inputEnd, OUTPUT) >>> 0);
+      at = exports.codecConsumed() >>> 0;
+      if (at < inputEnd) at += this.#addSeparate(source, at);
+    }
+  }
+
+  /** Writes a record whose value lies in a blob; returns the record's size. */
+  #addSeparate(source: Uint8Array, record: number): number {
+    const { exports, bytes, unsigned } = this.#engine;
+    const flags = bytes[record + SNAPSHOT_FLAGS] as number;
+    if ((flags & SNAPSHOT_BLOB) === 0) throw new Error('the codec stopped at a record that is complete');
+    const extension = (flags & SNAPSHOT_EXTENDED) === 0 ? 0 : SNAPSHOT_EXTENSION;
+    const behindKey = record + SNAPSHOT_HEADER + extension + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
+    const value = new DataView(bytes.buffer).getUint32(behindKey, true) + BLOB_HEADER;
+    const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
+    if (this.#take !== undefined && length <= LONG_BYTES) {
+      bytes.set(source.subarray(value, value + length), VALUE);
+      this.#give(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
+    } else {
+      this.#addLong(record, source.subarray(value, value + length));
+    }
+    return unsigned[(record + SNAPSHOT_SIZE) >> 2] as number;
+  }
+
+  #addLong(record: number, value: Uint8Array): void {
+    const { exports, bytes } = this.#engine;
+    if (this.#take !== undefined) this.#give(OUTPUT, exports.encodeLong(record, OUTPUT) >>> 0);
+    exports.digestLong(record);
+    // Of an empty value there is one piece, too: with the last one the key counts.
+    for (let at = 0; at === 0 || at < value.length; at += LONG_BYTES) {
+      const piece = value.subarray(at, at + LONG_BYTES);
+      bytes.set(piece, VALUE);
+      exports.digestPiece(VALUE, piece.length, at + piece.length === value.length ? 1 : 0);
+      if (this.#take === undefined) continue;
+      exports.addToCrc(VALUE, piece.length);
+      this.#give(VALUE, VALUE + piece.length);
+    }
+  }
+
+  /** Writes the file's end. */
+  end(): void {
+    if (this.#take === undefined) return;
+    const { exports, bytes } = this.#engine;
+    bytes[OUTPUT] = RDB_EOF;
+    exports.addToCrc(OUTPUT, 1);
+    new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);
+    this.#give(OUTPUT, OUTPUT + 1 + CHECKSUM_BYTES);
+  }
+
+  #give(from: number, end: number): void {
+    if (from === end) return;
+    this.#bytes += end - from;
+    this.#take?.(this.#engine.bytes.subarray(from, end));
+  }
+}

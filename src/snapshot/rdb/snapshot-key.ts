@@ -1,0 +1,80 @@
+/** Records of a snapshot (engine/layout/snapshot.ts) as objects, for who moves keys one by one. */
+import {
+  SNAPSHOT_CAS,
+  SNAPSHOT_CLIENT_FLAGS,
+  SNAPSHOT_DATABASE,
+  SNAPSHOT_EXPIRY,
+  SNAPSHOT_EXTENDED,
+  SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS,
+  SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_MARKS,
+  SNAPSHOT_SIZE,
+  SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES,
+} from '../../engine/layout/snapshot.js';
+
+export interface SnapshotKey {
+  readonly database: number;
+  readonly key: Buffer;
+  readonly value: Buffer;
+  /** Milliseconds since 1970; 0: it does not expire. */
+  readonly expiry: number;
+  /** What memcached's protocols keep of it. */
+  readonly extension?: { readonly cas: bigint; readonly flags: number; readonly marks: number };
+}
+
+const STRING = 1;
+
+/** Bytes of a record whose value lies in it. */
+export function recordSize({ key, value, extension }: SnapshotKey): number {
+  return (SNAPSHOT_HEADER + (extension === undefined ? 0 : SNAPSHOT_EXTENSION) + key.length + value.length + 7) & ~7;
+}
+
+/** Writes all of a record but its value; returns where that goes. `flags` and `size` are the record's. */
+export function writeRecordHead(
+  memory: Buffer,
+  at: number,
+  { database, key, value, expiry, extension }: SnapshotKey,
+  size: number,
+  flags = 0,
+): number {
+  memory.writeUInt32LE(size, at + SNAPSHOT_SIZE);
+  memory[at + SNAPSHOT_TYPE] = STRING;
+  memory[at + SNAPSHOT_DATABASE] = database;
+  memory.writeUInt16LE(flags | (extension === undefined ? 0 : SNAPSHOT_EXTENDED), at + SNAPSHOT_FLAGS);
+  memory.writeUInt32LE(key.length, at + SNAPSHOT_KEY_BYTES);
+  memory.writeUInt32LE(value.length, at + SNAPSHOT_VALUE_BYTES);
+  memory.writeBigInt64LE(BigInt(expiry), at + SNAPSHOT_EXPIRY);
+  let to = at + SNAPSHOT_HEADER;
+  if (extension !== undefined) {
+    memory.writeBigUInt64LE(extension.cas, at + SNAPSHOT_CAS);
+    memory.writeUInt32LE(extension.flags, at + SNAPSHOT_CLIENT_FLAGS);
+    memory.writeUInt32LE(extension.marks, at + SNAPSHOT_MARKS);
+    to += SNAPSHOT_EXTENSION;
+  }
+  key.copy(memory, to);
+  return to + key.length;
+}
+
+/** Reads the records that lie between two offsets, copied. `value` is that of a single one whose value lies elsewhere. */
+export function* readRecords(memory: Buffer, from: number, end: number, value?: Buffer): Generator<SnapshotKey> {
+  for (let at = from; at < end; at += memory.readUInt32LE(at + SNAPSHOT_SIZE)) {
+    const isExtended = ((memory[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;
+    const key = at + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
+    const behind = key + memory.readUInt32LE(at + SNAPSHOT_KEY_BYTES);
+    const extension = () => ({
+      cas: memory.readBigUInt64LE(at + SNAPSHOT_CAS),
+      flags: memory.readUInt32LE(at + SNAPSHOT_CLIENT_FLAGS),
+      marks: memory.readUInt32LE(at + SNAPSHOT_MARKS),
+    });
+    yield {
+      database: memory[at + SNAPSHOT_DATABASE] as number,
+      key: Buffer.from(memory.subarray(key, behind)),
+      value: value ?? Buffer.from(memory.subarray(behind, behind + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES))),
+      expiry: Number(memory.readBigInt64LE(at + SNAPSHOT_EXPIRY)),
+      ...(isExtended ? { extension: extension() } : {}),
+    };
+  }
+}

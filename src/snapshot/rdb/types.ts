@@ -1,0 +1,59 @@
+/** What a file of Redis's can hold that does not exist here, by the numbers that the types have there. */
+import { RDB_FUNCTION2, RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
+
+const NAMES: Readonly<Record<number, string>> = {
+  1: 'list',
+  2: 'set',
+  3: 'sorted set',
+  4: 'hash',
+  5: 'sorted set',
+  7: 'module value',
+  9: 'hash',
+  10: 'list',
+  11: 'set',
+  12: 'sorted set',
+  13: 'hash',
+  14: 'list',
+  15: 'stream',
+  16: 'hash',
+  17: 'sorted set',
+  18: 'list',
+  19: 'stream',
+  20: 'set',
+  21: 'stream',
+  22: 'hash',
+  23: 'hash',
+  24: 'hash',
+  25: 'hash',
+  26: 'stream',
+  27: 'stream',
+  28: 'array',
+  30: 'hash',
+  32: 'hash',
+  34: 'set',
+  35: 'set',
+  [RDB_FUNCTION2]: 'function library',
+  [RDB_MODULE_AUX]: 'module field',
+  [RDB_SLOT_IMPORT]: 'unfinished slot migration',
+};
+
+export function countPassed(countOf: (type: number) => number): Readonly<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for (const [type, name] of Object.entries(NAMES)) {
+    const count = countOf(Number(type));
+    if (count !== 0) counts[name] = (counts[name] ?? 0) + count;
+  }
+  return counts;
+}
+
+/** "3 hashes, 1 list". */
+export function describeCounts(counts: Readonly<Record<string, number>>): string {
+  return Object.entries(counts)
+    .map(([name, count]) => `${count} ${count === 1 ? name : plural(name)}`)
+    .join(', ');
+}
+
+function plural(name: string): string {
+  if (name.endsWith('library')) return name.replace(/y$/, 'ies');
+  return name.endsWith('h') ? `${name}es` : `${name}s`;
+}

@@ -1,0 +1,56 @@
+/** The parts of a snapshot that the shards hand over, in whatever order they come. */
+import { SNAPSHOT_COMPLETE, SNAPSHOT_TOO_LARGE } from '../../engine/layout/snapshot.js';
+import { SnapshotReceiver } from '../../ring/snapshot-queue.js';
+import { SnapshotError } from '../file.js';
+
+interface Part {
+  readonly shard: number;
+  readonly bytes: Uint8Array;
+  readonly receiver: SnapshotReceiver;
+}
+
+/** Takes the records that lie in `source` from one offset to another. Longer values lie elsewhere in `source`. */
+export type TakeRecords = (source: Uint8Array, from: number, end: number) => void;
+
+export class ShardPieces {
+  #open: readonly Part[];
+
+  /** `memories` are the shards'. */
+  constructor(memories: readonly WebAssembly.Memory[], image: number) {
+    this.#open = memories.map((memory, shard) => ({
+      shard,
+      bytes: new Uint8Array(memory.buffer),
+      receiver: new SnapshotReceiver(memory, image),
+    }));
+  }
+
+  /** Whether all of it has been taken. */
+  get isComplete(): boolean {
+    return this.#open.length === 0;
+  }
+
+  /** Takes what has come, a piece of each shard; false when there was nothing. Throws an SnapshotError. */
+  take(records: TakeRecords): boolean {
+    let any = false;
+    let ended = false;
+    for (const part of this.#open) {
+      const piece = part.receiver.next();
+      if (piece !== undefined) {
+        any = true;
+        records(part.bytes, piece.from, piece.end);
+      }
+      ended = hasEnded(part) || ended;
+    }
+    if (ended) this.#open = this.#open.filter((part) => !hasEnded(part));
+    return any;
+  }
+}
+
+function hasEnded({ shard, receiver }: Part): boolean {
+  const { ended } = receiver;
+  if (ended === 0) return false;
+  if (ended === SNAPSHOT_COMPLETE) return true;
+  throw ended === SNAPSHOT_TOO_LARGE
+    ? new SnapshotError('memory', 'keys were changed faster than what they were could be written (snapshot-memory)')
+    : new SnapshotError('lost', `shard ${shard} was emptied after a failure`);
+}

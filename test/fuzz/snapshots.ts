@@ -1,0 +1,85 @@
+/**
+ * Snapshots that are taken while the fuzzer plays: each must be what the model was at its moment, whatever has come since. Their
+ * pieces are read a few at a time, so that some of what is changed meanwhile has been written and some has not.
+ */
+import { SNAPSHOT_COMPLETE } from '../../src/engine/layout/snapshot.js';
+import type { Random } from '../support/random.js';
+import { nameIn, SnapshotReader } from '../support/snapshot-reader.js';
+import type { Stack } from '../support/stack.js';
+import type { Entry, Model } from './model/index.js';
+
+/** Room for a snapshot's pieces in a shard: little, so that its walk has to wait, or enough for all. */
+const LIMITS = [512 * 1024, 4 * 1024 ** 2, 64 * 1024 ** 2];
+
+type Expected = ReadonlyMap<string, Entry>;
+
+function contentsOf(model: Model): Expected {
+  const entries = model.databases.flatMap((database, number) =>
+    [...database]
+      .filter(([, entry]) => !model.isExpired(entry))
+      .map(([key, entry]) => [nameIn(number, Buffer.from(key, 'latin1')), entry] as const),
+  );
+  return new Map(entries);
+}
+
+export class Images {
+  readonly #stack: Stack;
+  readonly #random: Random;
+  readonly #isLate: boolean;
+  #reader: SnapshotReader | undefined;
+  #expected: Expected = new Map();
+  /** Those that were compared, and those that took too much memory. */
+  compared = 0;
+  givenUp = 0;
+
+  /** `isLate`: what a snapshot must be is noted a round too late, which has to be noticed. */
+  constructor(stack: Stack, random: Random, isLate = false) {
+    this.#isLate = isLate;
+    this.#stack = stack;
+    this.#random = random;
+  }
+
+  /**
+   * Called when all that the model knows has been done, and nothing else. True when a snapshot has been asked for, whose moment
+   * comes with the next round: until then the clock must stand still.
+   */
+  async betweenRounds(model: Model): Promise<boolean> {
+    if (this.#reader === undefined) {
+      if (!this.#random.chance(0.2)) return false;
+      this.#expected = contentsOf(model);
+      this.#reader = new SnapshotReader(this.#stack, this.#random.pick(LIMITS));
+      return true;
+    }
+    if (this.#isLate) this.#expected = contentsOf(model);
+    for (let left = this.#random.below(6); left > 0; left--) {
+      this.#reader.read(this.#random.below(this.#stack.shards.length));
+    }
+    if (this.#random.chance(0.1)) await this.#finish(this.#reader);
+    return false;
+  }
+
+  async #finish(reader: SnapshotReader): Promise<void> {
+    await reader.readAll();
+    if (reader.ended.every((how) => how === SNAPSHOT_COMPLETE)) {
+      this.compared++;
+      compare(reader, this.#expected);
+    } else {
+      this.givenUp++;
+    }
+    await reader.end();
+    this.#reader = undefined;
+  }
+}
+
+function compare({ keys }: SnapshotReader, expected: Expected): void {
+  for (const [name, { value, expiry }] of expected) {
+    const found = keys.get(name);
+    const shown = JSON.stringify(name.slice(0, 40));
+    if (found === undefined) throw new Error(`the image lacks ${shown}`);
+    if (!found.value.equals(value)) throw new Error(`the image has another value of ${shown}`);
+    if (found.expiry !== Number(expiry ?? 0n)) throw new Error(`the image has another time to expire of ${shown}`);
+  }
+  for (const name of keys.keys()) {
+    if (!expected.has(name)) throw new Error(`the image has ${JSON.stringify(name.slice(0, 40))}, which was not there`);
+  }
+}

@@ -1,0 +1,124 @@
+/** Takes a snapshot of a stack's shards and reads it, piece by piece, as the thread does that writes it. */
+import { commandId } from '../../src/commands/table.js';
+import {
+  SNAPSHOT_BLOB,
+  SNAPSHOT_CAS,
+  SNAPSHOT_CLIENT_FLAGS,
+  SNAPSHOT_DATABASE,
+  SNAPSHOT_EXPIRY,
+  SNAPSHOT_EXTENDED,
+  SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS,
+  SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_MARKS,
+  SNAPSHOT_SIZE,
+  SNAPSHOT_VALUE_BYTES,
+} from '../../src/engine/layout/snapshot.js';
+import { SnapshotReceiver } from '../../src/ring/snapshot-queue.js';
+import type { SnapshotKey } from '../../src/snapshot/rdb/snapshot-key.js';
+import type { Engine } from '../../src/wasm/engine.js';
+import type { Stack } from './stack.js';
+
+const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
+const END_SNAPSHOT = commandId('_end-snapshot');
+const BLOB_HEADER = 8;
+
+/** Keys of a snapshot by database and name. */
+export type SnapshotKeys = ReadonlyMap<string, SnapshotKey>;
+
+export function nameIn(database: number, key: Uint8Array): string {
+  return `${database} ${Buffer.from(key).toString('latin1')}`;
+}
+
+let lastSnapshot = 0;
+
+export class SnapshotReader {
+  readonly #stack: Stack;
+  readonly #receivers: readonly SnapshotReceiver[];
+  readonly #ended: number[];
+  readonly #keys = new Map<string, SnapshotKey>();
+
+  /** The snapshot's moment is now: behind all that the stack was sent, and before all that it will be. */
+  constructor(stack: Stack, limit: number) {
+    const image = ++lastSnapshot;
+    this.#stack = stack;
+    this.#receivers = stack.shards.map(({ memory }) => new SnapshotReceiver(memory, image));
+    this.#ended = stack.shards.map(() => 0);
+    const args = [image, limit].map((n) => Buffer.from(String(n)));
+    for (const { shard } of stack.ports) {
+      void stack.internal.call(shard, BEGIN_SNAPSHOT, args).then(({ payload }) => {
+        if (payload[0] === 0x2d) throw new Error(payload.toString());
+      });
+    }
+  }
+
+  get keys(): SnapshotKeys {
+    return this.#keys;
+  }
+
+  /** How each shard's part has ended, 0 for those that have not. */
+  get ended(): readonly number[] {
+    return this.#ended;
+  }
+
+  /** Reads the next piece of a shard; false when there is none. */
+  read(shard: number): boolean {
+    const receiver = this.#receivers[shard] as SnapshotReceiver;
+    const piece = receiver.next();
+    if (piece === undefined) {
+      this.#ended[shard] = receiver.ended;
+      return false;
+    }
+    const { buffer } = (this.#stack.shards[shard] as Engine).memory;
+    for (let at = piece.from; at < piece.end; ) at += this.#take(new DataView(buffer, at), buffer);
+    return true;
+  }
+
+  #take(record: DataView, buffer: ArrayBufferLike): number {
+    const flags = record.getUint8(SNAPSHOT_FLAGS);
+    const database = record.getUint8(SNAPSHOT_DATABASE);
+    const isExtended = (flags & SNAPSHOT_EXTENDED) !== 0;
+    const keyBytes = record.getUint32(SNAPSHOT_KEY_BYTES, true);
+    const valueBytes = record.getUint32(SNAPSHOT_VALUE_BYTES, true);
+    const keyAt = SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
+    const copy = (at: number, bytes: number) => Buffer.from(new Uint8Array(buffer, at, bytes).slice());
+    const key = copy(record.byteOffset + keyAt, keyBytes);
+    const isBlob = (flags & SNAPSHOT_BLOB) !== 0;
+    const valueAt = isBlob
+      ? record.getUint32(keyAt + keyBytes, true) + BLOB_HEADER
+      : record.byteOffset + keyAt + keyBytes;
+    const name = nameIn(database, key);
+    if (this.#keys.has(name)) throw new Error(`${name.slice(0, 100)} is in the image twice`);
+    this.#keys.set(name, {
+      database,
+      key,
+      value: copy(valueAt, valueBytes),
+      expiry: Number(record.getBigInt64(SNAPSHOT_EXPIRY, true)),
+      ...(isExtended
+        ? {
+            extension: {
+              cas: record.getBigUint64(SNAPSHOT_CAS, true),
+              flags: record.getUint32(SNAPSHOT_CLIENT_FLAGS, true),
+              marks: record.getUint32(SNAPSHOT_MARKS, true),
+            },
+          }
+        : {}),
+    });
+    return record.getUint32(SNAPSHOT_SIZE, true);
+  }
+
+  /** Reads all that is still to come. */
+  async readAll(): Promise<void> {
+    while (this.#ended.includes(0)) {
+      await this.#stack.settle();
+      for (const { shard } of this.#stack.ports) while (this.read(shard));
+    }
+  }
+
+  /** Lets the shards forget the snapshot; another one can be taken when they have settled. */
+  async end(): Promise<void> {
+    for (const { shard } of this.#stack.ports) void this.#stack.internal.call(shard, END_SNAPSHOT, []);
+    await this.#stack.settle();
+  }
+}

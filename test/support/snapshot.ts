@@ -1,0 +1,135 @@
+/** Snapshots and files of Redis's for tests, and the codec over a memory of its own. */
+import { CODEC_OUTPUT } from '../../src/engine/layout/codec.js';
+import { SNAPSHOT_BLOB, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from '../../src/engine/layout/snapshot.js';
+import { Decoder } from '../../src/snapshot/rdb/decoder.js';
+import { Encoder } from '../../src/snapshot/rdb/encoder.js';
+import { readRecords, type SnapshotKey, writeRecordHead } from '../../src/snapshot/rdb/snapshot-key.js';
+import { Engine, reserveMemory } from '../../src/wasm/engine.js';
+import { compileEngine } from './engine.js';
+import type { Random } from './random.js';
+
+export function codecEngine(): Engine {
+  return new Engine(compileEngine(), reserveMemory());
+}
+
+/** Writes records one behind the other; values from `separate` bytes on lie in blobs behind them. */
+export function writeSnapshot(keys: readonly SnapshotKey[], separate = 16384): { memory: Buffer; end: number } {
+  const isSeparate = ({ value }: SnapshotKey) => value.length >= separate;
+  const sizes = keys.map((each) => {
+    const value = isSeparate(each) ? 4 : each.value.length;
+    return (SNAPSHOT_HEADER + (each.extension ? SNAPSHOT_EXTENSION : 0) + each.key.length + value + 7) & ~7;
+  });
+  const end = sizes.reduce((sum, size) => sum + size, 0);
+  const blobs = keys.reduce((sum, each) => sum + (isSeparate(each) ? 8 + each.value.length : 0), 0);
+  const memory = Buffer.alloc(end + blobs + 8, 0xaa);
+  let at = 0;
+  let blob = end;
+  for (const [i, each] of keys.entries()) {
+    const size = sizes[i] as number;
+    const inBlob = isSeparate(each);
+    const to = writeRecordHead(memory, at, each, size, inBlob ? SNAPSHOT_BLOB : 0);
+    if (inBlob) {
+      memory.writeUInt32LE(blob, to);
+      each.value.copy(memory, blob + 8);
+      blob += 8 + each.value.length;
+    } else {
+      each.value.copy(memory, to);
+    }
+    at += size;
+  }
+  return { memory, end };
+}
+
+/** The keys as a file of Redis's. */
+export function encodeFile(
+  engine: Engine,
+  keys: readonly SnapshotKey[],
+  aux: Readonly<Record<string, string | Uint8Array>> = {},
+): { file: Buffer; digest: string } {
+  const pieces: Buffer[] = [];
+  const encoder = new Encoder(engine, (piece) => pieces.push(Buffer.from(piece)));
+  encoder.begin(aux);
+  const { memory, end } = writeSnapshot(keys);
+  encoder.add(memory, 0, end);
+  encoder.end();
+  return { file: Buffer.concat(pieces), digest: encoder.digest };
+}
+
+/** Text that repeats itself, bytes that don't, numbers: whatever is stored in a way of its own. */
+function anyBytes(random: Random, most: number): Buffer {
+  const length = random.below(random.chance(0.1) ? most : 80);
+  switch (random.below(5)) {
+    case 0:
+      return random.bytes(length);
+    case 1:
+      return Buffer.from(String(random.word() - 2 ** random.pick([7, 15, 31])));
+    case 2:
+      return Buffer.from('ring shard '.repeat(length).slice(0, length));
+    case 3:
+      return Buffer.alloc(length, random.pick(['x', '\0']));
+    default:
+      return Buffer.from(String(BigInt(random.word()) * BigInt(random.word())));
+  }
+}
+
+/** Keys that differ, in databases 0 to 15, some with a time to expire after `now`. */
+export function anyKeys(random: Random, count: number, now: number, mostBytes = 40_000): SnapshotKey[] {
+  return Array.from({ length: count }, (_, i) => ({
+    database: random.chance(0.8) ? 0 : random.below(16),
+    key: Buffer.concat([Buffer.from(`${i}`), random.chance(0.3) ? anyBytes(random, 2000) : Buffer.alloc(0)]),
+    value: anyBytes(random, mostBytes),
+    expiry: random.chance(0.2) ? now + 100_000 + random.word() : 0,
+    ...(random.chance(0.1)
+      ? { extension: { cas: BigInt(random.word()) << 20n, flags: random.word(), marks: random.below(16) } }
+      : {}),
+  }));
+}
+
+const ROOM = CODEC_OUTPUT;
+const ROOM_BYTES = 64 * 1024;
+/** Room for a record with a key that fits into no other. */
+const LARGE_ROOM = ROOM + 2 ** 28;
+
+export interface DecodedFile {
+  readonly keys: readonly SnapshotKey[];
+  readonly decoder: Decoder;
+}
+
+/** Reads a file of Redis's, which comes in pieces of `pieceBytes` at most. */
+export function decodeFile(
+  engine: Engine,
+  file: Uint8Array,
+  { shards = 1, pieceBytes = Number.POSITIVE_INFINITY, now = 0, databases = 16 } = {},
+): DecodedFile {
+  let at = 0;
+  const read = (into: Uint8Array) => {
+    const piece = file.subarray(at, at + Math.min(into.length, pieceBytes));
+    into.set(piece);
+    at += piece.length;
+    return piece.length;
+  };
+  const decoder = new Decoder(engine, read, { shards, databases, now, hashKey: [1n, 2n] });
+  decoder.begin();
+  const memory = Buffer.from(engine.bytes.buffer);
+  const keys: SnapshotKey[] = [];
+  const roomOf = (shard: number) => ROOM + shard * ROOM_BYTES;
+  const starts = Array.from({ length: shards }, (_, shard) => roomOf(shard));
+  const take = (shard: number, bytes: number) => {
+    keys.push(...readRecords(memory, starts[shard] as number, decoder.roomEnd(shard)));
+    const isLarge = bytes > ROOM_BYTES;
+    starts[shard] = isLarge ? LARGE_ROOM : roomOf(shard);
+    decoder.setRoom(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, ROOM_BYTES));
+  };
+  for (let shard = 0; shard < shards; shard++) take(shard, 0);
+  for (let step = decoder.next(); step.type !== 'end'; step = decoder.next()) {
+    if (step.type === 'size') continue;
+    if (step.type === 'full') {
+      take(step.shard, step.bytes);
+    } else {
+      const value = Buffer.from(memory.subarray(step.value, step.value + step.valueBytes));
+      keys.push(...readRecords(memory, step.record, step.record + step.recordBytes, value));
+    }
+  }
+  for (let shard = 0; shard < shards; shard++) take(shard, 0);
+  return { keys, decoder };
+}

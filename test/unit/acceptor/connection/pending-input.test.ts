@@ -1,0 +1,68 @@
+import { beforeEach, expect, it } from 'vitest';
+import { Connection } from '../../../../src/acceptor/connection/connection.js';
+import { PendingInput } from '../../../../src/acceptor/connection/pending-input.js';
+import { WritePool } from '../../../../src/acceptor/connection/write-pool.js';
+import { FakeSocket } from '../../../support/fake-socket.js';
+
+const ROOM = 8;
+
+let readBuffer: Uint8Array;
+let connection: Connection;
+let framed: string[];
+/** Takes the pieces; returns how much of one it can take now. */
+let take: (text: string) => number;
+let kept: PendingInput;
+
+beforeEach(() => {
+  readBuffer = new Uint8Array(ROOM);
+  connection = new Connection(1, new FakeSocket().asSocket, new WritePool());
+  framed = [];
+  take = ({ length }) => length;
+  kept = new PendingInput({
+    readBuffer,
+    frame: (from, length) => {
+      const text = Buffer.from(readBuffer.subarray(0, length)).toString();
+      const taken = take(text);
+      if (taken !== 0) framed.push(text.slice(0, taken));
+      kept.keep(from, taken, length);
+    },
+    tried: () => framed.push('.'),
+  });
+});
+
+function receive(text: string): void {
+  readBuffer.set(Buffer.from(text));
+  kept.keep(connection, 0, text.length);
+}
+
+it('goes on in order, through a buffer that holds a part of it, and not before the caller has returned', async () => {
+  connection.hold();
+  for (const text of ['abcdef', 'ghij', 'klmnopqr', 's']) receive(text);
+  connection.release();
+  kept.goOn(connection);
+  expect(framed).toEqual([]);
+  await Promise.resolve();
+  expect(framed).toEqual(['abcdefgh', 'ijklmnop', 'qrs', '.']);
+  expect(connection.input).toBeUndefined();
+});
+
+it('keeps what can not be taken in front of what comes behind it', async () => {
+  receive('abcdefgh');
+  receive('ijkl');
+  take = () => {
+    connection.hold();
+    return 3;
+  };
+  kept.goOn(connection);
+  await Promise.resolve();
+  expect(framed).toEqual(['abc', '.']);
+  expect(connection.input?.toString()).toBe('defghijkl');
+});
+
+it('takes nothing of a client that has gone', async () => {
+  receive('abc');
+  connection.closed = true;
+  kept.goOn(connection);
+  await Promise.resolve();
+  expect(framed).toEqual(['.']);
+});

@@ -1,0 +1,109 @@
+/** What the log has brought is run by the shard's thread or by the acceptor, whoever comes first, and in one order. */
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import type { LogLane } from '../../../../src/acceptor/replicated/log-lane.js';
+import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
+import { commandId } from '../../../../src/commands/table.js';
+import { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
+import { Doorbell } from '../../../../src/ring/doorbell.js';
+import { DOORBELL } from '../../../../src/ring/shard-rings.js';
+import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
+import { compileEngine } from '../../../support/engine.js';
+import { Random } from '../../../support/random.js';
+import { Stack } from '../../../support/stack.js';
+
+const KEY = Buffer.from('key');
+const MEMORY_NUMBER = 2;
+const ROOM_PAGES = 1024;
+
+let stack: Stack;
+let port: ShardPort;
+let commits: ShardCommits;
+let shardBell: Doorbell;
+let index: number;
+
+beforeEach(() => {
+  stack = new Stack({ shards: 1 });
+  const log: Partial<LogLane> = { takeTurn: () => {}, noteEnded: () => {}, endTurn: () => {} };
+  stack.dispatcher.log = log as LogLane;
+  port = stack.ports[0] as ShardPort;
+  const rooms = new Engine(compileEngine(), reserveMemory());
+  rooms.exports.initRooms(ROOM_PAGES);
+  const acceptorBell = new Doorbell(stack.engine.words, DOORBELL);
+  commits = new ShardCommits(0, port.engine.memory, rooms, MEMORY_NUMBER, acceptorBell);
+  shardBell = new Doorbell(port.engine.words, DOORBELL);
+  index = 0;
+});
+
+/** An entry of the log with one command; its reply as text. */
+async function commit(command: string, ...args: Uint8Array[]): Promise<string> {
+  const reply = await stack.internal.callThroughLog(0, commandId(command), args, 0, (batch) => {
+    commits.mark({ index: ++index, timeMs: stack.clock.now(), aheadMs: 0 });
+    commits.push(batch, 0, batch.byteLength, false);
+    commits.publish();
+  });
+  return reply.payload.toString();
+}
+
+/** 1 if it had something to run. */
+function runByAcceptor(): number {
+  const { isDone } = commits;
+  stack.dispatcher.turn();
+  return !isDone && commits.isDone ? 1 : 0;
+}
+
+describe('what the log has brought to a shard', () => {
+  it('is run by the acceptor while the shard sleeps, which goes on sleeping', async () => {
+    stack.stepShard(0);
+    const reply = commit('append', KEY, Buffer.from('abc'));
+    expect(commits.isDone).toBe(false);
+    stack.dispatcher.turn();
+    expect(await reply).toBe(':3\r\n');
+    expect(commits.isDone).toBe(true);
+    expect(shardBell.hasSleeper).toBe(true);
+    expect(await stack.ask('GET', KEY)).toBe('$3\r\nabc\r\n');
+  });
+
+  it('is run once and in order, whoever takes it', async () => {
+    const random = new Random(7);
+    const replies: Promise<string>[] = [];
+    let length = 0;
+    let byAcceptor = 0;
+    const lengths: number[] = [];
+    for (let i = 0; i < 3000; i++) {
+      // The ring comes round several times.
+      const value = Buffer.alloc(1 + random.below(4000), 97 + (i % 26));
+      length = i % 100 === 0 ? value.length : length + value.length;
+      lengths.push(length);
+      if (i % 100 === 0) replies.push(commit('set', KEY, value).then(() => `:${value.length}\r\n`));
+      else replies.push(commit('append', KEY, value));
+      const who = random.below(3);
+      if (who === 0) byAcceptor += runByAcceptor();
+      // The shard's thread keeps what it has until it finds nothing to do.
+      if (who === 1) while (stack.stepShard(0));
+    }
+    expect(byAcceptor).toBeGreaterThan(200);
+    await stack.settle();
+    expect(await Promise.all(replies)).toEqual(lengths.map((each) => `:${each}\r\n`));
+  });
+
+  it('is left to the shard if it has to fetch something', async () => {
+    stack.stepShard(0);
+    void commit('set', KEY, Buffer.alloc(2 * 1024 * 1024));
+    stack.dispatcher.turn();
+    expect(commits.isDone).toBe(false);
+    expect(shardBell.hasSleeper).toBe(false);
+  });
+
+  it('ends the server when the engine fails in it, and nobody uses the shard any more', () => {
+    stack.stepShard(0);
+    const onFailure = vi.fn();
+    stack.dispatcher.onDirectFailure = onFailure;
+    vi.spyOn(port.meter, 'execute').mockImplementation(() => {
+      throw new Error('unreachable');
+    });
+    void commit('append', KEY, Buffer.from('abc'));
+    stack.dispatcher.turn();
+    expect(onFailure).toHaveBeenCalledWith(port, { error: new Error('unreachable'), changing: true, lost: [] });
+    expect(port.ownership.tryBorrow()).toBe(false);
+  });
+});

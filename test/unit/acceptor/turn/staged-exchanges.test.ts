@@ -1,0 +1,96 @@
+/** An exchange is opened only for those who will wait for their replies. */
+import { beforeEach, expect, it } from 'vitest';
+import { Connection } from '../../../../src/acceptor/connection/connection.js';
+import { WritePool } from '../../../../src/acceptor/connection/write-pool.js';
+import type { AwaitedReplies } from '../../../../src/acceptor/turn/awaited-replies.js';
+import { StagedExchanges } from '../../../../src/acceptor/turn/staged-exchanges.js';
+import type { Engine } from '../../../../src/wasm/engine.js';
+import { FakeSocket } from '../../../support/fake-socket.js';
+
+const SHARDS = 40;
+
+let staged: StagedExchanges;
+let awaited: { count: number };
+let exchanges: number;
+/** Shards that the requests to be staged are for. */
+let touched: readonly number[];
+
+beforeEach(() => {
+  exchanges = 0;
+  awaited = { count: 0 };
+  const exports = {
+    exchangeOpened: () => ++exchanges,
+    replyCount: () => 3,
+    touchedCount: () => touched.length,
+    touchedLow: () => maskOf(touched.filter((shard) => shard < 32)),
+    touchedHigh: () => maskOf(touched.filter((shard) => shard >= 32)),
+    hasArrays: () => 0,
+    stagedWrites: () => 1,
+  };
+  staged = new StagedExchanges({ exports } as unknown as Engine, SHARDS, awaited as AwaitedReplies);
+});
+
+function maskOf(shards: readonly number[]): number {
+  return shards.reduce((mask, shard) => mask | (1 << (shard & 31)), 0);
+}
+
+/** Somebody who asks for something of some shards; of another one in each exchange. */
+function connectionThatAsks(id: number, ...asked: (readonly number[])[]): Connection {
+  const connection = new Connection(id, new FakeSocket().asSocket, new WritePool());
+  for (const shards of asked) {
+    touched = shards;
+    expect(staged.add(connection)).toMatchObject({ count: 3, changes: true });
+  }
+  return connection;
+}
+
+const openOf = ({ exchanges: open }: Connection) => open.map(({ id }) => id);
+
+it('opens none that a borrowed shard will have answered', () => {
+  const direct = [connectionThatAsks(1, [2]), connectionThatAsks(2, [33])];
+  const byRing = [connectionThatAsks(3, [1]), connectionThatAsks(4, [34])];
+  staged.open(maskOf([2]), maskOf([33]));
+  expect(direct.map(openOf)).toEqual([[], []]);
+  expect(byRing.map(openOf)).toEqual([[3], [4]]);
+  expect(awaited.count).toBe(2);
+});
+
+it('opens those whose replies may come in another order, or in pieces', () => {
+  const ofTwo = connectionThatAsks(1, [2], [3]);
+  const inPieces = connectionThatAsks(2, [2, 3]);
+  staged.open(maskOf([2, 3]), 0);
+  expect(openOf(ofTwo)).toEqual([1, 2]);
+  expect(openOf(inPieces)).toEqual([3]);
+});
+
+it('opens late what a borrowed shard has put off, with what has been answered of it', () => {
+  const [finished, putOff, other] = [
+    connectionThatAsks(1, [33]),
+    connectionThatAsks(2, [33]),
+    connectionThatAsks(3, [1]),
+  ];
+  staged.open(maskOf([1]), maskOf([33]));
+  finished.delivered = 1;
+  putOff.deliveredPart = 2;
+  staged.openSuspended(33);
+  expect([finished, putOff, other].map(openOf)).toEqual([[], [2], []]);
+  expect(putOff.find(2)?.answered).toBe(2);
+  expect(putOff.deliveredPart).toBe(0);
+});
+
+it('opens what was lost, and nothing twice', () => {
+  const [lost, other] = [connectionThatAsks(1, [2]), connectionThatAsks(2, [2])];
+  staged.open(maskOf([2]), 0);
+  for (let i = 0; i < 2; i++) staged.openLost([{ connection: 1, exchange: 1 }]);
+  expect([lost, other].map(openOf)).toEqual([[1], []]);
+  expect(awaited.count).toBe(1);
+});
+
+it('knows nothing of the last turn', () => {
+  const before = connectionThatAsks(1, [2]);
+  staged.open(maskOf([2]), 0);
+  staged.clear();
+  const now = connectionThatAsks(2, [3]);
+  staged.open(0, 0);
+  expect([before, now].map(openOf)).toEqual([[], [2]]);
+});

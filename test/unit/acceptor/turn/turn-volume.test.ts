@@ -1,0 +1,27 @@
+/** When a turn is long: by what the replies to its requests are likely to be. */
+import { expect, test } from 'vitest';
+import { TurnVolume } from '../../../../src/acceptor/turn/turn-volume.js';
+
+const KIB = 1024;
+
+test('a turn is long when replies are due that have been long of late', () => {
+  const volume = new TurnVolume();
+  volume.noteDue(16);
+  expect(volume.isLong).toBe(false);
+  volume.begin();
+  for (let turn = 0; turn < 20; turn++) {
+    volume.noteReplies(16, 16 * 16 * KIB);
+    volume.end();
+  }
+  volume.noteDue(7);
+  expect(volume.isLong).toBe(false);
+  volume.noteDue(2);
+  expect(volume.isLong).toBe(true);
+  volume.begin();
+  for (let turn = 0; turn < 60; turn++) {
+    volume.noteReplies(16, 80);
+    volume.end();
+  }
+  volume.noteDue(1000);
+  expect(volume.isLong).toBe(false);
+});

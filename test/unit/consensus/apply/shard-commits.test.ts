@@ -1,0 +1,149 @@
+import { readFileSync } from 'node:fs';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
+import {
+  BATCH_CONNECTION,
+  BATCH_FLAGS,
+  BATCH_REMOTE,
+  BATCH_SILENT,
+  BATCH_SIZE,
+} from '../../../../src/engine/layout/batch.js';
+import { MARK_SIZE } from '../../../../src/message/commit.js';
+import { writeBatch } from '../../../../src/message/frames.js';
+import { Doorbell } from '../../../../src/ring/doorbell.js';
+import { RingConsumer } from '../../../../src/ring/ring.js';
+import { commitRing, commitsDone, DOORBELL } from '../../../../src/ring/shard-rings.js';
+import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
+
+const PAGES = 64 * 1024;
+const MEMORY_NUMBER = 2;
+const CONNECTION = 7;
+const module = new WebAssembly.Module(readFileSync(new URL('../../../../dist/engine-checked.wasm', import.meta.url)));
+
+let words: Int32Array;
+let rooms: Engine;
+let commits: ShardCommits;
+let shard: RingConsumer;
+let bell: Doorbell;
+
+beforeEach(() => {
+  const memory = reserveMemory();
+  words = new Int32Array(memory.buffer);
+  rooms = new Engine(module, reserveMemory());
+  rooms.exports.initRooms(PAGES);
+  commits = new ShardCommits(0, memory, rooms, MEMORY_NUMBER);
+  shard = new RingConsumer(commitRing(words));
+  bell = new Doorbell(words, DOORBELL);
+});
+
+function batchOf(bytes: number): Uint8Array {
+  const header = { connection: CONNECTION, exchange: 1, flags: 0, database: 0, protocol: 2 };
+  return writeBatch(header, 1, [new Uint8Array(bytes).fill(1)], 0n);
+}
+
+/** Takes what the shard is shown; sizes of the batches, and the bytes of the last one. */
+function take(): { sizes: number[]; last: Uint8Array } {
+  const sizes: number[] = [];
+  let last = new Uint8Array(0);
+  for (let at = shard.next(); at >= 0; at = shard.next()) {
+    const size = words[(at + BATCH_SIZE) >> 2] as number;
+    last = new Uint8Array(words.buffer).slice(at, at + size);
+    sizes.push(size);
+    shard.advance(size);
+  }
+  shard.release();
+  commitsDone(words).set(shard.position | 0);
+  return { sizes, last };
+}
+
+describe('what the log brings to a shard', () => {
+  it('waits while the shard gets another memory', () => {
+    const batch = batchOf(8);
+    commits.push(batch, 0, batch.byteLength, false);
+    commits.hold();
+    commits.push(batch, 0, batch.byteLength, false);
+    commits.mark({ index: 1, timeMs: 1, aheadMs: 0 });
+    commits.publish();
+    expect(take().sizes).toEqual([batch.byteLength]);
+    expect([commits.hasBacklog, commits.isDone]).toEqual([true, false]);
+    const memory = reserveMemory();
+    new Int32Array(memory.buffer).set(words.subarray(0, 1 << 16));
+    words = new Int32Array(memory.buffer);
+    shard = new RingConsumer(commitRing(words));
+    commits.use(memory);
+    commits.publish();
+    expect(take().sizes).toEqual([batch.byteLength, MARK_SIZE]);
+    expect([commits.hasBacklog, commits.isDone]).toEqual([false, true]);
+  });
+
+  it('is shown as a whole, and done when the shard says so', () => {
+    const batch = batchOf(10);
+    commits.mark({ index: 1, timeMs: 1000, aheadMs: 0 });
+    commits.push(batch, 0, batch.byteLength, false);
+    expect(take().sizes).toEqual([]);
+    commits.publish();
+    expect(commits.isDone).toBe(false);
+    expect(take()).toEqual({ sizes: [MARK_SIZE, batch.byteLength], last: batch });
+    expect(commits.isDone).toBe(true);
+  });
+
+  it("is nobody's when it comes from another node", () => {
+    const batch = batchOf(10);
+    commits.push(batch, 0, batch.byteLength, true);
+    commits.publish();
+    const { last } = take();
+    expect((last[BATCH_FLAGS] as number) & BATCH_SILENT).not.toBe(0);
+    expect(new DataView(last.buffer).getUint32(BATCH_CONNECTION, true)).toBe(0);
+    // The log's own bytes stay: other nodes are sent them.
+    expect(batch).toEqual(batchOf(10));
+  });
+
+  it('waits in order when the ring is full', () => {
+    const sizes: number[] = [];
+    for (let i = 0; !commits.hasBacklog; i++) {
+      const batch = batchOf(500_000 + 8 * i);
+      sizes.push(batch.byteLength);
+      commits.push(batch, 0, batch.byteLength, false);
+    }
+    commits.mark({ index: 2, timeMs: 1000, aheadMs: 0 });
+    sizes.push(MARK_SIZE);
+    expect(commits.waitingBytes).toBeGreaterThan(500_000);
+    const seen: number[] = [];
+    while (seen.length < sizes.length) {
+      commits.publish();
+      seen.push(...take().sizes);
+    }
+    expect(seen).toEqual(sizes);
+    expect(commits.waitingBytes).toBe(0);
+  });
+
+  it('is fetched by the shard when it is too large for the ring, and gives its room back', () => {
+    const batch = batchOf(3_000_000);
+    for (let i = 0; i < 3; i++) {
+      commits.push(batch, 0, batch.byteLength, false);
+      commits.publish();
+      expect(commits.waitingBytes).toBeGreaterThanOrEqual(3_000_000);
+      const { last } = take();
+      expect((last[BATCH_FLAGS] as number) & BATCH_REMOTE).not.toBe(0);
+      commits.publish();
+      expect(commits.waitingBytes).toBe(0);
+    }
+  });
+
+  it('wakes the shard if somebody waits for it, else when there is a lot', () => {
+    bell.announce();
+    commits.mark({ index: 1, timeMs: 1000, aheadMs: 0 });
+    commits.publish(false);
+    expect(take().sizes).toEqual([MARK_SIZE]);
+    expect(bell.ring()).toBe(true);
+    bell.announce();
+    // It was shown without a ring: that is made up for.
+    commits.publish(true);
+    expect(bell.ring()).toBe(false);
+    bell.announce();
+    const batch = batchOf(100_000);
+    commits.push(batch, 0, batch.byteLength, true);
+    commits.publish(false);
+    expect(bell.ring()).toBe(false);
+  });
+});

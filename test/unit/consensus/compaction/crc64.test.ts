@@ -1,0 +1,33 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { Crc64 } from '../../../../src/consensus/compaction/crc64.js';
+
+/** As Redis tells it in its crc64.c. */
+const CHECK = 0xe9c6d914c4b8d9can;
+
+it('is that of Redis', () => {
+  const checksum = new Crc64();
+  checksum.add(Buffer.concat([Buffer.from('123456789'), Buffer.alloc(8)]));
+  expect(checksum.value).toBe(CHECK);
+});
+
+it('is the same however the bytes are cut, and right only with the checksum behind them', () => {
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 100 }), fc.array(fc.nat(30)), (bytes, cuts) => {
+      const whole = new Crc64();
+      whole.add(Buffer.concat([bytes, Buffer.alloc(8)]));
+      const all = Buffer.concat([bytes, Buffer.alloc(8)]);
+      all.writeBigUInt64LE(whole.value, bytes.length);
+      const inPieces = new Crc64();
+      let at = 0;
+      for (const cut of cuts) {
+        inPieces.add(all.subarray(at, at + cut));
+        at += cut;
+      }
+      inPieces.add(all.subarray(at));
+      expect(inPieces.isRight()).toBe(true);
+      inPieces.add(Buffer.of(1));
+      expect(inPieces.isRight()).toBe(false);
+    }),
+  );
+});

@@ -1,0 +1,138 @@
+/** A log that begins with what was saved before there was one, and a crash in the middle of that. */
+import { expect, it } from 'vitest';
+import {
+  beginWithSaved,
+  FIRST,
+  finishFirstSnapshot,
+  forgetEnds,
+  noteEnd,
+} from '../../../../src/consensus/compaction/first-snapshot.js';
+import { writeGenesis } from '../../../../src/message/genesis.js';
+import { ENTRY_HEADER, LOG_BATCHES, LOG_TICK, writeEntryHead } from '../../../../src/message/log-entry.js';
+import { readSharedState } from '../../../../src/message/shared-state.js';
+import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../../../src/raft/entry.js';
+import { appended, diskAtOnce, INITIAL, opened } from '../../../support/simulated-disk/at-once.js';
+
+type Disk = ReturnType<typeof diskAtOnce>;
+type Log = Awaited<ReturnType<typeof opened>>;
+
+const genesis = () =>
+  writeGenesis({ clusterId: 'c'.repeat(40), hashKey: [1n, 2n], shards: 3, databases: 16, commands: 100 });
+
+type Write = (state: string, done: (error: string) => void) => void;
+
+function begin(log: Log, images: Disk, write: Write, isNewer = false): Promise<string> {
+  const { membership } = INITIAL;
+  return new Promise((resolve) => {
+    beginWithSaved(
+      { log, images, membership, genesis, now: () => 5, isNewer, write: (_, state, done) => write(state, done) },
+      resolve,
+    );
+  });
+}
+
+/** What the main thread does: the file is complete and on the disk when it answers. */
+function save(images: Disk, state: string): void {
+  images.create(FIRST).write(Buffer.from(state), 0, () => {});
+  images.syncDirectory();
+}
+
+function entryOf(index: number, kind: number, origin: string): Entry {
+  const data = new Uint8Array(ENTRY_HEADER);
+  writeEntryHead(data, { kind, commands: 1, timeMs: 1, sequence: 1, boot: 1n, origin });
+  return { index, term: 1, kind: ENTRY_COMMANDS, data };
+}
+
+it('begins behind an image that says so', async () => {
+  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const log = await opened(disk);
+  let head = '';
+  const error = await begin(log, images, (state, done) => {
+    head = state;
+    save(images, state);
+    done('');
+  });
+  expect([error, log.firstIndex, log.lastIndex]).toEqual(['', 2, 1]);
+  expect(images.list()).toEqual(['0000000000000001-1.rdb']);
+  expect(readSharedState(head)).toMatchObject({
+    index: 1,
+    term: 1,
+    genesis: { shards: 3 },
+    membership: INITIAL.membership,
+  });
+  const again = await opened(disk.crash());
+  expect(again.snapshot).toMatchObject({ index: 1, term: 1 });
+  expect(again.hardState).toMatchObject({ term: 1 });
+  finishFirstSnapshot(again, images);
+  expect(images.list()).toEqual(['0000000000000001-1.rdb']);
+});
+
+it('does all of it again after a crash before the log knew of the image', async () => {
+  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const log = await opened(disk);
+  void begin(log, images, (state) => save(images, state));
+  const [diskAfter, snapshotsAfter] = [disk.crash(), images.crash()];
+  const again = await opened(diskAfter);
+  expect(snapshotsAfter.list()).toEqual([FIRST]);
+  finishFirstSnapshot(again, snapshotsAfter);
+  expect([again.lastIndex, snapshotsAfter.list()]).toEqual([0, []]);
+});
+
+it('gives the image its name after a crash behind that', async () => {
+  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const log = await opened(disk);
+  let before: ReadonlyMap<string, Buffer> = new Map();
+  await begin(log, images, (state, done) => {
+    save(images, state);
+    before = images.files;
+    done('');
+  });
+  const left = diskAtOnce(before);
+  finishFirstSnapshot(await opened(disk.crash()), left);
+  expect(left.list()).toEqual(['0000000000000001-1.rdb']);
+});
+
+it('leaves the log as it was when there is no image', async () => {
+  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const log = await opened(disk);
+  expect(await begin(log, images, (_, done) => done('the file is damaged'))).toBe('the file is damaged');
+  expect([log.firstIndex, log.lastIndex]).toEqual([1, 0]);
+});
+
+it.each([
+  ['nobody has written', [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_TICK, '')], true],
+  ['a client has written', [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_BATCHES, 'single')], false],
+  ['another node was added', [{ ...entryOf(1, LOG_TICK, ''), kind: ENTRY_MEMBERSHIP }], false],
+] as const)('takes the place of a log to which %s: %j', async (_, entries, isTaken) => {
+  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const log = await opened(disk);
+  await appended(log, { entries, hardState: { term: 1, votedFor: 'a', commit: 1 } });
+  let isAsked = false;
+  await begin(log, images, (state, done) => {
+    isAsked = true;
+    save(images, state);
+    done('');
+  });
+  expect([isAsked, log.firstIndex]).toEqual([isTaken, isTaken ? entries.length + 2 : 1]);
+});
+
+it.each([
+  ['a newer file', true, 0, true],
+  ['an older file', false, 0, false],
+  ['a newer file, but the log has gone on', true, 1, false],
+] as const)('after a log was ended there is %s', async (_, isNewer, more, isTaken) => {
+  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const log = await opened(disk);
+  const entries = [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_BATCHES, 'single')];
+  await appended(log, { entries, hardState: { term: 1, votedFor: 'a', commit: 2 } });
+  noteEnd(images, log.lastIndex);
+  if (more !== 0) await appended(log, { entries: [entryOf(3, LOG_BATCHES, 'single')], hardState: undefined });
+  const write: Write = (state, done) => {
+    save(images, state);
+    done('');
+  };
+  await begin(log, images, write, isNewer);
+  expect(log.firstIndex).toBe(isTaken ? 4 : 1);
+  forgetEnds(images);
+  expect(images.list()).toEqual(isTaken ? ['0000000000000003-1.rdb'] : []);
+});

@@ -1,0 +1,64 @@
+import { describe, expect, it } from 'vitest';
+import { Pace } from '../../../../src/consensus/compaction/pace.js';
+
+const PIECE = 1000;
+
+/** Somebody writes, but little. */
+function few(): () => number {
+  let bytes = 0;
+  return () => {
+    bytes += 2000;
+    return bytes;
+  };
+}
+
+function paceOf(grown = few()): Pace {
+  return new Pace({ bytesPerSecond: 10_000, pieceBytes: PIECE, grown });
+}
+
+/** Sends pieces as soon as it may, looking every `step` milliseconds; returns how many bytes that were. */
+function send(pace: Pace, from: number, to: number, step: number): number {
+  let sent = 0;
+  let left = 0;
+  for (let now = from; now < to; now += step) {
+    left = pace.earn(now, left);
+    for (; left > 0; left -= PIECE) sent += PIECE;
+  }
+  return sent;
+}
+
+describe('the pace of a node that is behind', () => {
+  it.each([1, 7, 50])('is that of the option, looked at every %i ms', (step) => {
+    expect(Math.abs(send(paceOf(), 0, 10_000, step) - 100_000)).toBeLessThanOrEqual(2 * PIECE);
+  });
+
+  it('makes up for no pause', () => {
+    const pace = paceOf();
+    send(pace, 0, 1000, 10);
+    expect(pace.earn(1900, 0)).toBe(PIECE);
+  });
+
+  it('tells when more may go', () => {
+    const pace = paceOf();
+    pace.earn(1000, 0);
+    const until = pace.until(-500);
+    expect(until).toBe(50);
+    expect(pace.earn(1000 + until, -500)).toBe(0);
+  });
+
+  it('is twice that of the log, if that is more', () => {
+    let bytes = 0;
+    const pace = paceOf(() => bytes);
+    for (let now = 0; now <= 5000; now += 10) {
+      bytes += 500;
+      pace.earn(now, 0);
+    }
+    expect(Math.round(pace.rate / 1000)).toBe(100);
+  });
+
+  it('is faster while nobody writes', () => {
+    const pace = paceOf(() => 0);
+    pace.earn(1000, 0);
+    expect(pace.rate).toBe(80_000);
+  });
+});

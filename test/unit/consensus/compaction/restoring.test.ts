@@ -1,0 +1,124 @@
+/** What a node makes of its snapshots at the start, above all when they are of no use: nothing is removed that people may need. */
+import { beforeEach, expect, it } from 'vitest';
+import type { Jobs } from '../../../../src/consensus/compaction/jobs.js';
+import { Restoring, type RestoringParts } from '../../../../src/consensus/compaction/restoring.js';
+import { SnapshotStore } from '../../../../src/consensus/compaction/snapshot-store.js';
+import type { FromConsensus } from '../../../../src/message/consensus.js';
+import { writeSharedState } from '../../../../src/message/shared-state.js';
+import { diskAtOnce } from '../../../support/simulated-disk/at-once.js';
+
+const OLDER = '0000000000000100-2.rdb';
+const NEWER = '0000000000000200-2.rdb';
+
+interface Log {
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  /** Of the hard state, and of all entries. */
+  readonly term: number;
+}
+
+let disk: ReturnType<typeof diskAtOnce>;
+let told: string[];
+/** Snapshots can be loaded, but have keys twice. */
+let isDoubtful: boolean;
+
+beforeEach(() => {
+  disk = diskAtOnce(new Map([OLDER, NEWER].map((name) => [name, Buffer.from(name)])));
+  told = [];
+  isDoubtful = false;
+});
+
+function stateOf(index: number): string {
+  const genesis = { clusterId: 'c', hashKey: [1n, 2n], shards: 1, databases: 16, commands: 1 } as const;
+  const membership = { voters: ['a'], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
+  return writeSharedState({ index, term: 2, membership, timeMs: 0, genesis, origins: new Map() });
+}
+
+/** Of a node `a` whose snapshots can all not be loaded. */
+function start(voters: readonly string[], { firstIndex, lastIndex, term }: Log): Restoring {
+  const parts = {
+    id: 'a',
+    disk,
+    store: new SnapshotStore(disk),
+    log: {
+      firstIndex,
+      lastIndex,
+      hardState: { term },
+      term: (index: number) => (index >= firstIndex - 1 && index <= lastIndex ? term : -1),
+    },
+    raft: { status: { leader: '', membership: { voters } }, campaign: () => {}, skipTo: () => {} },
+    applier: { hold: () => {}, isQuiet: true, restored: () => told.push('restored') },
+    origins: { restore: () => {} },
+    restored: () => {},
+    done: () => {},
+    jobs: {
+      isFree: true,
+      load: (({ path, grade }, loaded) => {
+        const name = path.slice(path.lastIndexOf('/') + 1);
+        told.push(`${isDoubtful ? grade : 'load'} ${name}`);
+        if (isDoubtful && (name === '' || grade === 'any')) {
+          loaded({ state: name === '' ? '' : stateOf(Number(name.slice(0, 16))), error: '', isDoubtful: false });
+          return;
+        }
+        if (isDoubtful) {
+          loaded({ state: '', error: 'it has 7 keys twice', isDoubtful });
+          return;
+        }
+        loaded({ state: '', error: 'there is not enough memory for it', isDoubtful: false });
+      }) as Jobs['load'],
+    },
+    transport: { control: () => true },
+    post: (message: FromConsensus) => {
+      if (message.type === 'fatal') told.push(message.reason);
+      if (message.type === 'log' && message.message.includes('log is gone')) told.push(message.message);
+    },
+    damaged: () => {},
+    wake: () => {},
+  };
+  return new Restoring(parts as unknown as RestoringParts);
+}
+
+const files = () => disk.list().sort();
+
+it('leaves all images where they are if none can be loaded', () => {
+  const restoring = start(['a'], { firstIndex: 50, lastIndex: 300, term: 2 });
+  for (let now = 0; now < 5; now++) restoring.work(now);
+  expect(told).toEqual([
+    `load ${NEWER}`,
+    `load ${OLDER}`,
+    '/simulated: there is no image of the data that could be used, and the log begins behind it',
+  ]);
+  expect(files()).toEqual([OLDER, NEWER]);
+});
+
+it('leaves them where they are if none fits to the log of a node on its own', () => {
+  const restoring = start(['a'], { firstIndex: 50, lastIndex: 90, term: 2 });
+  for (let now = 0; now < 5; now++) restoring.work(now);
+  expect(told).toHaveLength(1);
+  expect(files()).toEqual([OLDER, NEWER]);
+});
+
+// One of three may get all from the others (cluster/blank.ts).
+it.each([['a'], ['a', 'b', 'c']])('leaves images of a log that is gone where they are: %s', (...voters) => {
+  const restoring = start(voters, { firstIndex: 1, lastIndex: 0, term: 0 });
+  expect(told).toEqual([expect.stringContaining('there are images of the data, but the log is gone')]);
+  expect([restoring.isOn, files()]).toEqual([voters.length === 1, [OLDER, NEWER]]);
+});
+
+it('removes what another node has sent just before a crash', () => {
+  const restoring = start(['a', 'b', 'c'], { firstIndex: 1, lastIndex: 0, term: 2 });
+  expect([told, restoring.isOn, files()]).toEqual([[], false, []]);
+});
+
+it.each([
+  // The log goes back to the beginning: no snapshot is needed that may be wrong.
+  [1, ['sure NEWER', 'sure OLDER', 'sure ', 'restored'], ['damaged.rdb']],
+  // Else the newest is better than none.
+  [50, ['single NEWER', 'single OLDER', 'any NEWER', 'restored'], [OLDER, NEWER]],
+])('prefers whatever is better to images with keys twice, with a log from entry %i on', (firstIndex, steps, left) => {
+  isDoubtful = true;
+  const restoring = start(['a'], { firstIndex, lastIndex: 300, term: 2 });
+  for (let now = 0; now < 6; now++) restoring.work(now);
+  expect(told).toEqual(steps.map((step) => step.replace('NEWER', NEWER).replace('OLDER', OLDER)));
+  expect(files()).toEqual(left);
+});

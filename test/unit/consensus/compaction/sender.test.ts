@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest';
+import { Pace } from '../../../../src/consensus/compaction/pace.js';
+import { Sender } from '../../../../src/consensus/compaction/sender.js';
+import type { SnapshotStore } from '../../../../src/consensus/compaction/snapshot-store.js';
+import { NO_MEMBERS } from '../../../../src/raft/membership.js';
+
+const PIECE = 100;
+const META = { index: 5, term: 1, membership: NO_MEMBERS };
+
+/** Asks for the pieces at these offsets, one after the other, and returns the memory in which each was sent. */
+function send(...offsets: readonly number[]): Buffer[] {
+  const sent: Buffer[] = [];
+  const file = {
+    size: () => 10 * PIECE,
+    read: (at: number, length: number, room: Buffer) => room.subarray(0, length).fill(at / PIECE),
+    close: () => {},
+  };
+  const store = { at: () => ({ name: 'x' }), open: () => file };
+  const sender = new Sender({
+    id: 'a',
+    store: store as unknown as SnapshotStore,
+    pieceBytes: PIECE,
+    pace: new Pace({ bytesPerSecond: 1e6, pieceBytes: PIECE, grown: () => 0 }),
+    send: ({ data }) => sent.push(data as Buffer),
+    missing: () => expect.unreachable(),
+  });
+  for (const [i, offset] of offsets.entries()) {
+    sender.ask([{ to: 'b', term: 1, meta: META, offset }], i);
+    expect(sender.isAsked).toBe(true);
+    sender.work(i, 1);
+    expect(sender.isAsked).toBe(false);
+  }
+  return sent;
+}
+
+it('sends the next piece in the memory of the one that has arrived', () => {
+  const [first, second, third] = send(0, PIECE, 2 * PIECE);
+  expect([second?.buffer, third?.buffer]).toEqual([first?.buffer, first?.buffer]);
+  expect(third?.[0]).toBe(2);
+});
+
+it('leaves alone what may still be under way', () => {
+  const [first, again, second, third] = send(0, 0, PIECE, 2 * PIECE);
+  expect([first?.[0], again?.[0], second?.[0]]).toEqual([0, 0, 2]);
+  expect(second?.buffer).toBe(third?.buffer);
+});
+
+it('waits until it may send', () => {
+  const sent: number[] = [];
+  const pace = new Pace({ bytesPerSecond: 1000, pieceBytes: PIECE, grown: () => 0 });
+  const file = { size: () => PIECE, read: () => Buffer.alloc(PIECE), close: () => {} };
+  const sender = new Sender({
+    id: 'a',
+    store: { at: () => ({ name: 'x' }), open: () => file } as unknown as SnapshotStore,
+    pieceBytes: PIECE,
+    pace,
+    send: ({ offset }) => sent.push(offset),
+    missing: () => expect.unreachable(),
+  });
+  sender.ask([{ to: 'b', term: 1, meta: META, offset: 0 }], 0);
+  let left = sender.work(0, -10 * PIECE);
+  expect(sent).toEqual([]);
+  for (let now = 0; left < 0 && now < 10_000; now += 10) left = sender.work(now, left);
+  sender.work(10_000, left);
+  expect(sent).toEqual([0]);
+});

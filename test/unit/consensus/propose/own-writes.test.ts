@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import { OwnWrites } from '../../../../src/consensus/propose/own-writes.js';
+import type { FromConsensus } from '../../../../src/message/consensus.js';
+import { ENTRY_HEADER, readEntryHead } from '../../../../src/message/log-entry.js';
+
+/** Writes of node a; a leader that may refuse. */
+class Node {
+  readonly passed: { readonly leader: string; readonly sequences: readonly number[] }[] = [];
+  readonly errors: string[] = [];
+  takes = true;
+  readonly writes = new OwnWrites(
+    { id: 'a', commands: 9 },
+    {
+      post: (message: FromConsensus) => {
+        if (message.type === 'refused') this.errors.push(message.error);
+      },
+      pass: (leader, data) => {
+        if (this.takes) this.passed.push({ leader, sequences: data.map((one) => readEntryHead(one).sequence) });
+        return this.takes;
+      },
+    },
+  );
+
+  add(count: number, now = 0): void {
+    for (let i = 0; i < count; i++) this.writes.pending.add(new Uint8Array(ENTRY_HEADER), now);
+  }
+}
+
+describe('writes of this node', () => {
+  it('are passed once to a leader, and again to the next one', () => {
+    const node = new Node();
+    node.add(2);
+    node.writes.pass(0, 'b');
+    node.writes.pass(10, 'b');
+    expect(node.passed).toEqual([{ leader: 'b', sequences: [1, 2] }]);
+    expect(node.writes.applied(1, 10)).toBe(true);
+    node.writes.pending.passAgain();
+    node.writes.pass(20, 'c');
+    expect(node.passed.at(-1)).toEqual({ leader: 'c', sequences: [2] });
+  });
+
+  it('are passed again when nothing has come of them for 2 s, unless this node leads', () => {
+    const node = new Node();
+    node.add(1);
+    for (const now of [0, 1999, 2000]) node.writes.pass(now, 'b');
+    expect(node.passed).toHaveLength(2);
+    node.writes.pending.passAgain();
+    for (const now of [4000, 9000]) node.writes.pass(now, 'a');
+    expect(node.passed).toHaveLength(3);
+  });
+
+  it('are known not to be done if nobody was passed them, and else nobody knows', () => {
+    const node = new Node();
+    node.add(1);
+    node.writes.pass(0, 'b');
+    node.takes = false;
+    node.add(1);
+    node.writes.pass(0, 'b');
+    node.writes.giveUp(0, () => 'ERR nobody leads');
+    expect(node.errors).toEqual([]);
+    node.writes.giveUp(1, () => 'ERR nobody leads');
+    expect(node.errors).toEqual([
+      'ERR nobody leads: the write was not done',
+      expect.stringMatching(/^UNKNOWNOUTCOME .*may be done, or still be done later$/),
+    ]);
+    // It is passed on all the same until it is applied, and its clients hear nothing more.
+    node.writes.giveUp(4000, () => '');
+    expect(node.errors).toHaveLength(2);
+    expect(node.writes.applied(1, 5000)).toBe(false);
+    expect(node.writes.pending.count).toBe(0);
+  });
+
+  it('that an image has in it are done, with answers that nobody knows', () => {
+    const node = new Node();
+    node.add(3);
+    node.writes.restored(2);
+    expect(node.errors).toHaveLength(2);
+    expect(node.errors[0]).toMatch(/^UNKNOWNOUTCOME this node was far behind/);
+    expect(node.writes.pending.oldest?.sequence).toBe(3);
+  });
+});

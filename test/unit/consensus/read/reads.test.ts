@@ -1,0 +1,102 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
+import { Reads } from '../../../../src/consensus/read/reads.js';
+import type { FromConsensus } from '../../../../src/message/consensus.js';
+
+const TIMEOUT_MS = 1000;
+const FIRST = 500;
+
+let shard: { position: number; hasBacklog: boolean };
+let asked: number[];
+let told: FromConsensus[];
+let reads: Reads;
+
+beforeEach(() => {
+  shard = { position: 64, hasBacklog: false };
+  asked = [];
+  told = [];
+  reads = new Reads({
+    shards: [shard as ShardCommits],
+    ask: (request) => asked.push(request),
+    post: (message) => told.push(message),
+    timeoutMs: TIMEOUT_MS,
+    patienceMs: 250,
+    nextRequest: () => FIRST + asked.length,
+  });
+});
+
+describe('reads', () => {
+  it('that come in one round share a question, and are allowed when what they must see has been handed on', () => {
+    reads.add(1);
+    reads.add(3);
+    reads.ask(0);
+    reads.ask(0);
+    expect(asked).toEqual([FIRST]);
+    reads.settle(100);
+    reads.answer({ request: FIRST, index: 7 });
+    reads.settle(6);
+    expect(told).toEqual([]);
+    reads.settle(7);
+    expect(told).toEqual([{ type: 'reads', number: 3, positions: [64] }]);
+    expect(reads.isEmpty).toBe(true);
+  });
+
+  it('wait for what has no place in a commit ring yet: the position would not tell of it', () => {
+    reads.add(1);
+    reads.ask(0);
+    reads.answer({ request: FIRST, index: 1 });
+    shard.hasBacklog = true;
+    reads.settle(1);
+    expect(told).toEqual([]);
+    shard.hasBacklog = false;
+    reads.settle(1);
+    expect(told).toHaveLength(1);
+  });
+
+  it('are allowed in their order, whatever is answered first', () => {
+    for (const number of [1, 2]) {
+      reads.add(number);
+      reads.ask(0);
+    }
+    reads.answer({ request: FIRST + 1, index: 1 });
+    reads.settle(5);
+    expect(told).toEqual([]);
+    reads.answer({ request: FIRST, index: 5 });
+    reads.settle(5);
+    expect(told).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
+  });
+
+  it('are asked about again, with another number, when nobody knew or no answer came', () => {
+    reads.add(1);
+    reads.ask(0);
+    reads.answer({ request: FIRST, index: -1 });
+    reads.review(100);
+    expect(asked).toEqual([FIRST]);
+    reads.review(300);
+    expect(asked).toEqual([FIRST, FIRST + 1]);
+    // Late, and of a question that was given up.
+    reads.answer({ request: FIRST, index: 1 });
+    reads.settle(1);
+    expect(told).toEqual([]);
+  });
+
+  it('are refused after some time', () => {
+    reads.add(1);
+    reads.ask(0);
+    reads.review(TIMEOUT_MS - 1);
+    expect(told).toEqual([]);
+    reads.review(TIMEOUT_MS);
+    expect(told).toEqual([{ type: 'reads-refused', number: 1, error: expect.stringMatching(/^CLUSTERDOWN /) }]);
+    expect(reads.isEmpty).toBe(true);
+  });
+
+  it('are refused all at once, those that nobody was asked about too', () => {
+    reads.refuse('ERR none');
+    reads.add(1);
+    reads.ask(0);
+    reads.add(2);
+    reads.refuse('ERR none');
+    expect(told).toEqual([{ type: 'reads-refused', number: 2, error: 'ERR none' }]);
+    expect(reads.isEmpty).toBe(true);
+  });
+});

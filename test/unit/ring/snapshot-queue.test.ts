@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import {
+  PIECE_BYTES,
+  PIECE_HEADER,
+  PIECE_NEXT,
+  SNAPSHOT_COMPLETE,
+  SNAPSHOT_LOST,
+} from '../../../src/engine/layout/snapshot.js';
+import { loseSnapshot, SnapshotReceiver, SnapshotSender } from '../../../src/ring/snapshot-queue.js';
+import { reserveMemory } from '../../../src/wasm/engine.js';
+
+it('hands pieces over wherever they lie in the memory', () => {
+  const memory = reserveMemory();
+  const places = [0x08000000, 0x90000000, 0xf0000000];
+  const view = new DataView(memory.buffer);
+  for (const [i, place] of places.entries()) {
+    view.setUint32(place + PIECE_NEXT, places[i + 1] ?? 0, true);
+    view.setUint32(place + PIECE_BYTES, 8 * (i + 1), true);
+  }
+  const sender = new SnapshotSender(new Int32Array(memory.buffer));
+  const receiver = new SnapshotReceiver(memory, 7);
+  expect(receiver.next()).toBeUndefined();
+  sender.begin(7);
+  sender.send(3, places[0] as number);
+  sender.end(SNAPSHOT_COMPLETE);
+  for (const [i, place] of places.entries()) {
+    expect(receiver.ended).toBe(0);
+    const from = place + PIECE_HEADER;
+    expect(receiver.next()).toEqual({ from, end: from + 8 * (i + 1) });
+  }
+  expect(receiver.ended).toBe(SNAPSHOT_COMPLETE);
+});
+
+it('tells the reader when a shard is emptied, also before it has begun and when only the reader had something to do', () => {
+  const memory = reserveMemory();
+  const words = new Int32Array(memory.buffer);
+  const receiver = new SnapshotReceiver(memory, 7);
+  loseSnapshot(words, 7);
+  expect(receiver.ended).toBe(SNAPSHOT_LOST);
+  const next = new SnapshotReceiver(memory, 8);
+  const sender = new SnapshotSender(words);
+  sender.begin(8);
+  sender.send(1, 0x08000000);
+  sender.end(SNAPSHOT_COMPLETE);
+  expect(next.ended).toBe(0);
+  loseSnapshot(words, 8);
+  expect(next.ended).toBe(SNAPSHOT_LOST);
+});

@@ -1,0 +1,222 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { RdbError } from '../../../../src/snapshot/rdb/decoder.js';
+import type { SnapshotKey } from '../../../../src/snapshot/rdb/snapshot-key.js';
+import { Random } from '../../../support/random.js';
+import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../../support/snapshot.js';
+
+const engine = codecEngine();
+const NOW = 1_700_000_000_000;
+
+/** Whatever their order, as texts: comparing them is quick. */
+function sorted(keys: readonly SnapshotKey[]): string[] {
+  const text = ({ database, key, value, expiry, extension }: SnapshotKey) =>
+    [database, key.toString('hex'), hashOf(value), expiry, extension?.cas, extension?.flags, extension?.marks].join();
+  return keys.map(text).sort();
+}
+
+function hashOf(bytes: Buffer): string {
+  return createHash('sha1').update(bytes).digest('hex');
+}
+
+/** A file that the real server has written. */
+function fixture(name: string): Buffer {
+  return readFileSync(new URL(`../../fixtures/${name}`, import.meta.url));
+}
+
+const fromHex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');
+
+/** A file with this before its only key, the string b=c. */
+function fileBehind(signature: string, before: string): Buffer {
+  return Buffer.concat([Buffer.from(signature), fromHex(before), fromHex('00 0162 0163 ff 0000000000000000')]);
+}
+
+/** A file of one key of a type that does not exist here, and a string behind it. */
+function fileWith(type: number, value: string, signature = 'REDIS0011'): Buffer {
+  return fileBehind(signature, `${type.toString(16).padStart(2, '0')} 0161 ${value}`);
+}
+
+const texts = (keys: readonly SnapshotKey[]) => keys.map(({ key, value }) => `${key}=${value}`);
+
+describe('the decoder', () => {
+  it('reads what the encoder has written, in pieces of any size, for any number of shards', () => {
+    const seed = Date.now() >>> 0;
+    const random = new Random(seed);
+    for (let round = 0; round < 8; round++) {
+      const keys = anyKeys(random, 200, NOW, 100_000);
+      const { file, digest } = encodeFile(engine, keys, { origin: 'test' });
+      const options = { shards: random.pick([1, 3, 64]), pieceBytes: random.pick([199, 4096, 1e9]) };
+      const { keys: read, decoder } = decodeFile(engine, file, options);
+      expect(sorted(read), `seed ${seed}, round ${round}`).toEqual(sorted(keys));
+      expect(decoder.digest, `seed ${seed}, round ${round}`).toBe(digest);
+      expect(decoder.bytes).toBe(file.length);
+      expect(Buffer.from(decoder.aux.origin ?? []).toString()).toBe('test');
+    }
+  });
+
+  it('reads long values that were hardly compressed', () => {
+    // 33 bytes of the file for each 32: no more than 132 times as many would be more than 32 bits can say.
+    const runs = 990_000;
+    const packed = Buffer.alloc(33 * runs, 0x78);
+    for (let at = 0; at < packed.length; at += 33) packed[at] = 31;
+    const head = Buffer.from('REDIS0011\0\x01a\xc3\x80....\x80....', 'latin1');
+    head.writeUInt32BE(packed.length, head.length - 9);
+    head.writeUInt32BE(32 * runs, head.length - 4);
+    const { keys } = decodeFile(engine, Buffer.concat([head, packed, Buffer.from('ff0000000000000000', 'hex')]));
+    expect(keys[0]?.value.equals(Buffer.alloc(32 * runs, 0x78))).toBe(true);
+  });
+
+  it('reads a file of Redis: numbers, compressed strings, times to expire, databases', () => {
+    const { keys } = decodeFile(engine, fixture('redis-7.0-strings.rdb'));
+    const texts = keys.map(({ database, key, value, expiry }) => [`${database} ${key}`, `${value}`, expiry]);
+    expect(Object.fromEntries(texts.map(([name, value]) => [name, value]))).toEqual({
+      '0 short': 'abc',
+      '0 number': '12345',
+      '0 negative': '-70000',
+      '0 small': '-3',
+      '0 empty': '',
+      '0 repeated': 'ring shard '.repeat(60),
+      '0 json': '{"id":1,"name":"first","tags":["a","b"]},{"id":2,"name":"second","tags":["a","c"]}',
+      '0 expires': 'soon',
+      '0 zs': 'z'.repeat(300),
+      '9 elsewhere': 'here',
+    });
+    expect(texts.filter(([, , expiry]) => expiry !== 0)).toEqual([['0 expires', 'soon', 4_102_444_800_000]]);
+  });
+
+  it('passes over other types and counts them', () => {
+    for (const pieceBytes of [1, 1e9]) {
+      const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { pieceBytes });
+      expect(keys).toHaveLength(10);
+      const expected = { list: 2, set: 3, 'sorted set': 2, hash: 2, stream: 1, 'function library': 1 };
+      expect(decoder.skipped).toEqual(expected);
+    }
+  });
+
+  it.each([
+    ['a set of Redis 7.2', 20, '03 616263', 'set'],
+    // A node, its length and ids, a group with a message that waits for a consumer.
+    [
+      'a stream of Redis 7.2',
+      21,
+      `01 0161 0162 ${'01'.repeat(8)} 01 0167 010101 01 ${'00'.repeat(24)} 01 01 0163 ${'00'.repeat(16)} 01 ${'00'.repeat(16)}`,
+      'stream',
+    ],
+    [
+      "a module's value",
+      7,
+      '81 0000000000000001 02 05 05 03616263 03 00000000 04 0000000000000000 01 07 00',
+      'module value',
+    ],
+    ['a sorted set of old', 3, '02 0161 03312e35 0162 fe', 'sorted set'],
+  ])('passes over %s', (_, type, value, name) => {
+    const { keys, decoder } = decodeFile(engine, fileWith(type, value));
+    expect(decoder.skipped).toEqual({ [name]: 1 });
+    expect(texts(keys)).toEqual(['b=c']);
+  });
+
+  const TIME = '0011223344556677';
+  const ID = '00112233445566778899aabbccddeeff';
+  // Entries, ids, a group with a message that waits for a consumer.
+  const STREAM = `01 0161 0162 ${'01'.repeat(8)} 01 0167 010101 01 ${ID}${TIME} 01 01 0163 ${TIME}${TIME} 01 ${ID}`;
+  const PRODUCERS = '4064 4064 01 0170 02 0169 0101 016a 0102 03 04';
+
+  it.each([
+    ['a hash of Redis 7.4 whose fields expire', 'REDIS0012', 24, `${TIME} 02 05 0161 0162 00 0163 c001`, 'hash'],
+    ['the same in one string', 'REDIS0012', 25, `${TIME} 03616263`, 'hash'],
+    ['one of a release candidate', 'REDIS0012', 22, '02 05 0161 0162 00 0163 0164', 'hash'],
+    ['a stream of Redis 8.6', 'REDIS0013', 26, `${STREAM} ${PRODUCERS}`, 'stream'],
+    ['a stream of Redis 8.8', 'REDIS0014', 27, `${STREAM} 01 ${ID} ${PRODUCERS}`, 'stream'],
+    ['an array', 'REDIS0014', 28, `04 00 00 00 0161 01 01 ${TIME} 02 02 ${TIME} 4300 03 0162`, 'array'],
+    ['an array that was added to', 'REDIS0014', 28, '01 01 05 00 00 0161', 'array'],
+    ['a hash with a template, in one string', 'REDIS0015', 30, '03616263', 'hash'],
+    ['a set whose members expire', 'REDIS0017', 35, `${TIME} 02 05 0161 00 0163`, 'set'],
+    ['a hash of Valkey 9 whose fields expire', 'VALKEY080', 22, `02 0161 0162 ${TIME} 0163 0164 ${TIME}`, 'hash'],
+    ['a hash of hashes of Valkey', 'VALKEY081', 23, '02 0161 01 0162 0163 0164 02 0161 0162 0163 0164', 'hash'],
+  ])('passes over %s', (_, signature, type, value, name) => {
+    for (const pieceBytes of [1, 1e9]) {
+      const { keys, decoder } = decodeFile(engine, fileWith(type, value, signature), { pieceBytes });
+      expect(decoder.skipped).toEqual({ [name]: 1 });
+      expect(texts(keys)).toEqual(['b=c']);
+    }
+  });
+
+  it.each([
+    ['how many keys a slot has', 'REDIS0012', 'f4 05 01 00'],
+    ['the same in a file of Valkey', 'VALKEY080', 'f4 7fff 01 00'],
+    ['what modules keep of a key', 'REDIS0013', `f3 02 6b6d6574 02 05 00 6b6d6575 05 0161 04 ${TIME} 00`],
+    ['how often and when a key was used', 'REDIS0012', 'f9 ff f8 8000001000'],
+    ["Redis Enterprise's use and slot of a key", 'REDIS0012', '79 4100 6b 05'],
+    ['a hash template', 'REDIS0015', 'f2 01 02 0161 0162'],
+  ])('reads a string behind %s', (_, signature, before) => {
+    for (const pieceBytes of [1, 1e9]) {
+      const { keys, decoder } = decodeFile(engine, fileBehind(signature, before), { pieceBytes });
+      expect(decoder.skipped).toEqual({});
+      expect(texts(keys)).toEqual(['b=c']);
+    }
+  });
+
+  it('knows how long a hash is by its template', () => {
+    const hash = (template: string) => `f2 00 01 0161 f2 01 03 0161 0162 0163 20 0168 ${template} 0161 c001 0163`;
+    const { keys, decoder } = decodeFile(engine, fileBehind('REDIS0015', hash('01')));
+    expect(decoder.skipped).toEqual({ hash: 1 });
+    expect(texts(keys)).toEqual(['b=c']);
+    expect(() => decodeFile(engine, fileBehind('REDIS0015', hash('02')))).toThrow('damaged');
+  });
+
+  it('tells of slots that were only half there', () => {
+    const { decoder } = decodeFile(engine, fileBehind('VALKEY080', 'f3 03616263 02 00 05 07 4100'));
+    expect(decoder.skipped).toEqual({ 'unfinished slot migration': 1 });
+  });
+
+  it('finds every bit that is wrong and every byte that is missing', () => {
+    const keys = anyKeys(new Random(3), 12, NOW, 100).map((key) => ({ ...key, value: key.value.subarray(0, 60) }));
+    const { file } = encodeFile(engine, keys, { origin: 'test' });
+    for (let length = 0; length < file.length; length++) {
+      expect(() => decodeFile(engine, file.subarray(0, length)), `${length} bytes`).toThrow(RdbError);
+    }
+    for (let bit = 0; bit < file.length * 8; bit++) {
+      const broken = Buffer.from(file);
+      broken[bit >> 3] = (broken[bit >> 3] as number) ^ (1 << (bit & 7));
+      expect(() => decodeFile(engine, broken), `bit ${bit}`).toThrow(RdbError);
+    }
+  });
+
+  it('leaves out what has expired, when it is told the time', () => {
+    const key = (name: string, expiry: number) => ({
+      database: 0,
+      key: Buffer.from(name),
+      value: Buffer.from('v'),
+      expiry,
+    });
+    const { file } = encodeFile(engine, [key('a', NOW - 1), key('b', NOW + 1), key('c', 0)]);
+    const { keys, decoder } = decodeFile(engine, file, { now: NOW });
+    expect(keys.map((each) => each.key.toString())).toEqual(['b', 'c']);
+    expect(decoder.expired).toBe(1);
+    expect(decodeFile(engine, file).keys).toHaveLength(3);
+  });
+
+  it('says in one line what is wrong', () => {
+    const { file } = encodeFile(engine, anyKeys(new Random(1), 3, NOW, 20));
+    const problem = (bytes: Buffer, databases = 16) => {
+      try {
+        decodeFile(engine, bytes, { databases });
+      } catch (error) {
+        return (error as Error).message;
+      }
+    };
+    expect(problem(Buffer.from('hello, this is some text'))).toMatch(/^it is no file of Redis/);
+    expect(problem(Buffer.from('REDIS0000aaaaaa'))).toMatch(/^it is no file of Redis/);
+    expect(problem(fileWith(60, '', 'REDIS0011'))).toBe('it is damaged at byte 9');
+    expect(problem(fileWith(60, '', 'REDIS0018'))).toBe(
+      'it has something of type 60 at byte 9, which is not known here: version 18 of the format is newer, or the file is damaged',
+    );
+    expect(problem(file.subarray(0, -4))).toBe(
+      `it has been cut off: it ends after ${file.length - 4} bytes, in the middle`,
+    );
+    expect(problem(Buffer.concat([file, Buffer.from('*1')]))).toMatch(/^it goes on behind its end/);
+    const { file: other } = encodeFile(engine, [{ database: 20, key: file, value: file, expiry: 0 }]);
+    expect(problem(other)).toBe("it has keys in database 20, and 'databases' is 16");
+  });
+});

@@ -1,0 +1,79 @@
+import { expect, it } from 'vitest';
+import { Doubles } from '../../../../src/snapshot/rdb/duplicates.js';
+import { Random } from '../../../support/random.js';
+
+const SHARDS = 2;
+const SEGMENTS = 16;
+const BUCKETS = 60;
+const PER_BUCKET = 8;
+
+interface Record {
+  readonly hash: bigint;
+  readonly cas?: bigint;
+}
+
+/** Hash of a key that belongs into that bucket, as the walk over an index comes to it. */
+function hashIn(random: Random, segment: number, bucket: number): bigint {
+  const low = Math.floor(((segment + random.below(1000) / 1000) * 2 ** 32) / SEGMENTS);
+  const home = Math.ceil((bucket * 65536) / BUCKETS) + random.below(1000);
+  return (BigInt(random.below(65536) * 65536 + home) << 32n) | BigInt(low);
+}
+
+function orderly(random: Random): Record[] {
+  return Array.from({ length: SEGMENTS * BUCKETS * PER_BUCKET }, (_, i) => {
+    const bucket = Math.floor(i / PER_BUCKET);
+    return { hash: hashIn(random, Math.floor(bucket / BUCKETS), bucket % BUCKETS) };
+  });
+}
+
+function right(records: readonly Record[], shards = SHARDS): Record[] {
+  const doubles = new Doubles(records.length, shards);
+  for (const { hash, cas = 0n } of records) doubles.add(hash, 0, cas);
+  return [...doubles.right()].map((i) => records[i] as Record);
+}
+
+it('finds nothing in a file that has each key once', () => {
+  expect(right(orderly(new Random(1)))).toEqual([]);
+});
+
+it.each(['before', 'behind'])(
+  'takes the one that stands where look-ups find it, if the other one is %s it',
+  (place) => {
+    const random = new Random(2);
+    const records = orderly(random);
+    const found = [1, 2, 3, 4, 5].map((i) => records[i * 1200 + 600] as Record);
+    const lost = found.map(({ hash }) => ({ hash }));
+    for (const record of lost)
+      records.splice(random.below(500) + (place === 'before' ? 0 : records.length - 500), 0, record);
+    const taken = right(records);
+    expect(taken).toHaveLength(found.length);
+    for (const record of taken) expect(found).toContain(record);
+  },
+);
+
+it('takes the first of two in the same bucket, since that is the one that is found', () => {
+  const records = orderly(new Random(3));
+  const first = records[4000] as Record;
+  records.splice(4002, 0, { hash: first.hash });
+  expect(right(records)[0]).toBe(first);
+});
+
+it('takes the greater CAS id, wherever it stands', () => {
+  const records = orderly(new Random(4));
+  const { hash } = records[4000] as Record;
+  records[4000] = { hash, cas: 5n };
+  const later = { hash, cas: 9n };
+  expect(right([later, ...records])).toEqual([later]);
+});
+
+it('takes the last one of a file that somebody else has written', () => {
+  const last = { hash: 1n };
+  expect(right([{ hash: 1n }, { hash: 1n }, { hash: 2n }, last], 0)[0]).toBe(last);
+});
+
+it('tells databases apart', () => {
+  const doubles = new Doubles(2, 0);
+  doubles.add(1n, 0, 0n);
+  doubles.add(1n, 1, 0n);
+  expect(doubles.right()).toHaveLength(0);
+});
