@@ -1,13 +1,14 @@
+/** Test configuration: in-process tests run first, then those that spawn processes. */
 import { defineConfig } from 'vitest/config';
 
-/** Only what hangs runs into it: the machine may be busy. */
+/** Generous, because the machine may be busy. They only catch hangs. */
 const LIMITS = { testTimeout: 120_000, hookTimeout: 120_000, expect: { poll: { timeout: 60_000 } } };
 
 export default defineConfig({
   test: {
     projects: [
       {
-        // All in this process's threads, which load each module once; most files take less time than a process of their own.
+        // Shared threads load each module once. Most of these files run faster than a new process would start.
         test: {
           ...LIMITS,
           name: 'inside',
@@ -19,7 +20,7 @@ export default defineConfig({
         },
       },
       {
-        // Servers, browsers and load generators in processes of their own, for which the tests mostly wait.
+        // These tests mostly wait for the servers, browsers and load generators that they spawn.
         test: {
           ...LIMITS,
           name: 'outside',

@@ -1,7 +1,9 @@
 /**
- * Builds what is needed: TypeScript, the constants that the engine shares with it, then the engines, side by side. Does nothing
- * when nothing has changed, and leaves engines as they are whose own sources have not; `--force` builds all the same. `--to-run`
- * leaves out what only tests need; `--if-possible` does nothing where the tools are not installed.
+ * The incremental build: compiles TypeScript, generates the engine's constants, compiles the engines in parallel and
+ * bundles. It does nothing if no input has changed, and skips the engines if their sources have not.
+ *
+ * `--force` rebuilds everything. `--to-run` skips outputs that only tests need. `--if-possible` exits successfully if
+ * the build tools are not installed.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,13 +11,13 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = new URL('../', import.meta.url);
-/** Built from AssemblyScript: its configuration, the target there, what it is. */
+/** AssemblyScript builds: configuration file, target, description. */
 const ENGINES = [
   ['asconfig.json', 'release', 'the engine'],
   ['asconfig.load.json', 'release', 'the engine of the load generator'],
 ];
 const ENGINES_FOR_TESTS = [['asconfig.json', 'checked', 'the engine with assertions']];
-/** What engines are made of; `src/engine/generated` is among it. */
+/** Includes `src/engine/generated`. */
 const ENGINE_INPUTS = ['src/engine', 'src/load/engine', 'package-lock.json', 'asconfig.json', 'asconfig.load.json'];
 const GENERATED = 'src/engine/generated';
 const INPUTS = [
@@ -49,7 +51,7 @@ function fingerprint(inputs, suits = () => true) {
   return hash.digest('hex');
 }
 
-/** Ends with the first step that fails: what it printed says why. */
+/** Runs a build step. If it fails, exits with its code; the step has already printed the reason. */
 function run(module, ...args) {
   const child = spawn(process.execPath, [fileURLToPath(new URL(module, ROOT)), ...args], {
     cwd: ROOT,
@@ -68,7 +70,7 @@ if (process.argv.includes('--if-possible') && !existsSync(new URL('node_modules/
 const wanted = fingerprint(INPUTS, (file) => !file.startsWith(GENERATED));
 const isForced = process.argv.includes('--force');
 
-/** Whether what a stamp stands for was built from other sources than there are now. */
+/** Whether a stamp file is missing or records another source fingerprint. */
 function isOld(stamp, sources = wanted) {
   return isForced || !existsSync(stamp) || readFileSync(stamp, 'utf8') !== sources;
 }

@@ -1,7 +1,7 @@
 /**
- * Makes dist/lib, which is what the package ships: the program and the library in few files, with the libraries and the engines that
- * they use. Node takes longer to find and open hundreds of modules than to run them. The modules stay beside it, for tests and
- * benchmarks.
+ * Builds dist/lib, which the package ships: the CLI and the library in a few files, with dependencies and engines
+ * inlined. Node takes longer to resolve and open hundreds of modules than to run them. The unbundled modules stay in
+ * dist for tests and benchmarks.
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
@@ -29,7 +29,7 @@ const OPTIONS = {
   metafile: true,
   logLevel: 'warning',
 };
-/** The modules of threads by the files for their texts. */
+/** Maps each worker's output file name to its entry module. */
 const threads = new Map();
 const files = inlineFiles((module) => {
   const name = `thread-${relative(DIST, module)
@@ -39,7 +39,7 @@ const files = inlineFiles((module) => {
   return threadFile(name);
 });
 const noThreads = inlineFiles((module) => {
-  throw new Error(`${module}: a thread that a thread starts`);
+  throw new Error(`${module}: nested workers cannot be bundled`);
 });
 
 const { outputFiles, metafile } = await build({
@@ -60,7 +60,7 @@ const metafiles = [metafile];
 rmSync(LIB, { recursive: true, force: true });
 mkdirSync(LIB, { recursive: true });
 for (const { path, text } of outputFiles) {
-  // Names stay, and lines are short: stack traces show both.
+  // Keep names and short lines, since stack traces show both.
   const { code } = await transform(toCommonJs(text), { minifyWhitespace: true, lineLimit: 120, legalComments: 'none' });
   writeFileSync(join(LIB, basename(path)), code);
 }
@@ -73,7 +73,7 @@ writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
 copyTypes(DIST, join(LIB, 'types'), 'index.d.ts');
 
-// What a command line starts.
+// Point the CLI entry at the bundle.
 await build({
   ...OPTIONS,
   entryPoints: [join(DIST, 'main.js')],

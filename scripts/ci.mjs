@@ -1,8 +1,9 @@
 /**
- * Everything that must hold before a change is taken (.ci/run): a clean installation, the versions of Node.js to test
- * with, the build, lint (style, types, dead code, import rules) and the README's test command. The last line is the total: "N passed, N failed".
+ * The CI run (.ci/run): a clean install, the Node.js versions to test, the build, lint and `npm test`. The last line of
+ * output is "N passed, N failed".
  *
- * Files with failed tests run once more, one at a time. What passes then is named as flaky, and counts as passed.
+ * Files with failed tests are rerun once, one at a time. A test that then passes counts as passed and is reported as
+ * flaky.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,9 +13,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 
-/** For everything together, whatever hangs. */
+/** Time limit for the whole run. */
 const LIMIT_MS = 23 * 60_000;
-/** Between being asked to end and being ended. */
+/** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000;
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
@@ -25,17 +26,17 @@ const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
 let running;
 
-/** Signals a command and all that it has started. */
+/** Signals a command's process group. */
 function signal(child, name) {
   if (child.pid === undefined) return;
   try {
     process.kill(-child.pid, name);
   } catch {
-    // Nothing is left of it.
+    // The group has already exited.
   }
 }
 
-/** Runs a command in a process group of its own, of which nothing is left afterwards; resolves to whether it succeeded. */
+/** Runs a command in its own process group, which is killed afterwards. Resolves to true on success. */
 async function run(command, args, env = {}) {
   console.log(`== ${[command, ...args].join(' ')}`);
   const child = spawn(command, args, {
@@ -46,7 +47,7 @@ async function run(command, args, env = {}) {
   });
   running = child;
   const stop = () => {
-    console.log(`stopped: everything together may take ${LIMIT_MS / 60_000} minutes`);
+    console.log(`stopped: the run exceeded ${LIMIT_MS / 60_000} minutes`);
     signal(child, 'SIGTERM');
     setTimeout(signal, GRACE_MS, child, 'SIGKILL').unref();
   };
@@ -68,7 +69,7 @@ async function test(name, command, args) {
   try {
     text = readFileSync(path, 'utf8');
   } catch {
-    // The tests did not even begin.
+    // No report: the tests never started.
   }
   return readReport(text, succeeded);
 }

@@ -1,13 +1,13 @@
 /**
- * Compares ringshard with a naive model for as long as it is told (test/fuzz): one client; a crowd of them; a crowd whose server
- * has a log and is stopped or killed now and then, or whose cluster is. In between it sends memcached's framers anything
- * (test/fuzz/memcached).
- * Stops at the first difference and says how to see it again.
+ * Fuzzes ringshard against a simple model (test/fuzz). Modes: one client (`model`), concurrent clients (`crowd`), the
+ * same with a durable server or a cluster that is stopped or killed (`restarts`, `cluster`), and random input to the
+ * memcached framers (`memcached`). Stops at the first mismatch and prints how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N] [--dispatch auto|direct|ring] [--rounds N]
+ *   npm run fuzz -- [--what model|crowd|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N]
+ *     [--dispatch auto|direct|ring] [--rounds N]
  *
- * With a seed and a number of rounds it plays that run only; otherwise it goes from seed to seed, and what is not named
- * is drawn for each.
+ * With both `--seed` and `--rounds`, it replays that one run. Otherwise it tries consecutive seeds until the time is
+ * up.
  */
 import { parseArgs } from 'node:util';
 import { playCrowd } from '../test/fuzz/crowd.ts';
@@ -36,7 +36,7 @@ const until = Date.now() + Number(values.seconds) * 1000;
 const isReplay = values.seed !== undefined && values.rounds !== undefined;
 const first = values.seed === undefined ? Math.floor(Math.random() * SEED_LIMIT) : Number(values.seed);
 
-/** What is not named follows from the seed, so that a run can be had again. */
+/** Derives unspecified options from the seed, so that a run is reproducible. */
 function optionsOf(seed) {
   return {
     seed,

@@ -1,4 +1,4 @@
-/** Writes what docs/ shows of the tables of commands and of options. Runs after tsc, on its output. */
+/** Generates docs/commands.md and docs/options.md from the command and option tables in dist. */
 import { writeFile } from 'node:fs/promises';
 import { commandsPage } from './docs/commands.mjs';
 import { optionsPage } from './docs/options.mjs';

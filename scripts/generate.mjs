@@ -1,7 +1,6 @@
 /**
- * Writes the constants that the engine's source shares with the command table: src/engine/generated/commands.ts (ids)
- * and texts.ts (numbers of constant replies). Runs after tsc, on its output, and before asc. A file that would not
- * change is not touched, so that builds which look at times stay quick.
+ * Generates the engine's constants from the command table: src/engine/generated/commands.ts (command ids) and texts.ts
+ * (ids of constant replies). Runs on tsc's output, before asc. Unchanged files are not rewritten, to keep their mtime.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { COMMANDS } from '../dist/commands/table.js';

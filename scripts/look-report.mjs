@@ -1,9 +1,9 @@
 /**
- * Opens reports in headless Chromium and takes pictures of them: light, dark and narrow. Fails when a page logs an error,
- * asks for anything over the network, or is wider than the window.
+ * Takes light, dark and narrow screenshots of load reports in headless Chromium. Fails if a page logs an error or a
+ * warning, makes a network request, has a blank chart or is wider than the window.
  *
  *   node scripts/look-report.mjs FOLDER REPORT.html...
- *   node --import tsx scripts/look-report.mjs FOLDER      pages of sample results, which are left in the folder too
+ *   node --import tsx scripts/look-report.mjs FOLDER      writes sample reports to FOLDER and uses those
  *
  * CHROMIUM names the browser, /usr/bin/chromium by default.
  */

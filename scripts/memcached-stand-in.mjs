@@ -1,10 +1,10 @@
 /**
- * ringshard with memcached's command line, as memcached's own tests start it (test-memcached.mjs): what has a meaning here is
- * translated, what does not matter to a test is taken and forgotten, anything else is an error, as it is in memcached.
+ * Runs ringshard with memcached's command line, for memcached's own tests (test-memcached.mjs). Flags are translated,
+ * or ignored if no test depends on them. Unknown flags are an error, as in memcached.
  *
  *   node scripts/memcached-stand-in.mjs -p 11211 -U 11211 -m 64 -I 1m ...
  *
- * Tests that move the clock of a debug build (`debugtime`) write the seconds to the socket `clock-PORT` in the working directory.
+ * In place of `debugtime`, tests advance the clock by writing seconds to the Unix socket `./clock-PORT`.
  */
 import { rmSync } from 'node:fs';
 import { createServer as createSocketServer } from 'node:net';
@@ -27,12 +27,12 @@ const OPTIONS = {
   backlog: { type: 'string', short: 'b', default: '1024' },
   'no-flush': { type: 'boolean', short: 'F', default: false },
   extended: { type: 'string', short: 'o', multiple: true, default: [] },
-  // Taken and forgotten: threads, requests of a connection in one turn, the user to become, and how much is told.
+  // Accepted and ignored: threads, requests per event, user and verbosity.
   threads: { type: 'string', short: 't', default: '4' },
   turns: { type: 'string', short: 'R' },
   user: { type: 'string', short: 'u' },
   verbose: { type: 'boolean', short: 'v', multiple: true },
-  // Which protocol a client speaks is always seen from its first byte.
+  // Ignored too: the protocol is always detected from a connection's first byte.
   protocol: { type: 'string', short: 'B', default: 'auto' },
 };
 
@@ -61,7 +61,7 @@ function optionsOf(values) {
     memcachedPort: Number(values.port),
     memcachedUdpPort: Number(values.udp),
     bind: [values.listen],
-    // A shard has at least so much.
+    // A shard needs at least 4 MiB.
     maxmemory: Math.max(Number(values.memory), 4) * MIB,
     maxmemoryPolicy: values['no-eviction'] ? 'noeviction' : 'allkeys-lru',
     maxclients: atLeastOne(values.connections, 'the number of connections'),
@@ -73,7 +73,7 @@ function optionsOf(values) {
   };
 }
 
-/** Whoever has the port has the socket that is named after it: one that lies there was left by a process that was killed. */
+/** This process owns the port, so an existing socket file named after it is stale and can be removed. */
 function serveClock(clock, path) {
   const remove = () => rmSync(path, { force: true });
   remove();

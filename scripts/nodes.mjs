@@ -1,13 +1,13 @@
 /**
- * `npm run nodes`: gets the newest Node.js of each major version from npm, for `test/integration/node-versions.test.ts`. Names those
- * that can't be had, and ends with 1 then; their tests are skipped.
+ * `npm run nodes`: installs the latest release of each tested Node.js major version from npm, for
+ * `test/integration/node-versions.test.ts`. Reports unavailable versions and exits with 1; their tests are skipped.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { folderOf, MAJORS, PACKAGE } from './ci/node-versions.mjs';
 
-/** For a machine without a network, which npm would wait for. */
+/** Stops npm from waiting on a machine without a network. */
 const LIMIT_MS = 120_000;
 const QUIETLY = ['--no-save', '--no-audit', '--no-fund', '--ignore-scripts', '--fetch-retries=1', '--loglevel=error'];
 
@@ -20,7 +20,7 @@ async function install(major) {
   });
   const [code] = await once(npm, 'close');
   console.log(
-    code === 0 ? `Node.js ${major} is there` : `Node.js ${major} can't be had from npm: it is not tested with`,
+    code === 0 ? `Node.js ${major} is installed` : `Node.js ${major} is not available from npm: its tests are skipped`,
   );
   return code === 0;
 }

@@ -1,9 +1,9 @@
 /**
- * Simulates whole clusters (test/simulation), a seed after the other, for as long as it is told. Stops at the first property
- * that does not hold and says how to see it again.
+ * Simulates Raft clusters (test/simulation) with consecutive seeds until the time is up. Stops at the first violated
+ * property and prints how to reproduce it.
  *
- *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000] [--plan all|assaults|naps|losses]
- *     [--canary NAME]
+ *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
+ *     [--plan all|assaults|naps|losses] [--canary NAME]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';

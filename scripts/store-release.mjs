@@ -1,4 +1,4 @@
-/** Has this build store data in every way that there is, for the tests of later releases (npm run store-release). */
+/** `npm run store-release`: archives data in each of this build's stored formats, for later compatibility tests. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL('../', import.meta.url));
 const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: ROOT, encoding: 'utf8' }).trim();
 const archive = join(ROOT, 'test/released/stored', `${commit}.tar.gz`);
 if (existsSync(archive)) {
-  console.error(`${relative(ROOT, archive)} is there already, and archives are never changed`);
+  console.error(`${relative(ROOT, archive)} already exists, and archives are never changed`);
   process.exit(1);
 }
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-store-'));

@@ -1,12 +1,12 @@
 /**
- * Runs memcached's own tests (Perl, t/*.t) against ringshard (npm run test:memcached): each test starts its servers itself, with
- * memcached's command line, and gets ours (memcached-stand-in.mjs). MEMCACHED_SUITE names the folder of memcached's source, or
- * it is `memcached-1*` in the working directory (apt-get source memcached); it needs Perl.
+ * Runs memcached's own Perl tests (t/*.t) against ringshard. Each test starts its servers through
+ * memcached-stand-in.mjs. MEMCACHED_SUITE is memcached's source folder, by default `memcached-1*` in the working
+ * directory (apt-get source memcached). The results are in docs/test-suites.md.
  *
  *   npm run test:memcached -- [--all] [--verbose] [test ...]
  *
- * memcached-tests.json says which tests are not for us, and why, and how many parts of a test fail by intent. It is a failure
- * when more do. `--all` runs also those that are not for us.
+ * memcached-tests.json lists the tests that do not apply (`other`) and each test's expected number of failures
+ * (`fails`). More failures fail the run. `--all` includes the tests that do not apply.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -28,10 +28,10 @@ import { parseArgs } from 'node:util';
 const TESTS = JSON.parse(readFileSync(new URL('./memcached-tests.json', import.meta.url), 'utf8'));
 const STAND_IN = fileURLToPath(new URL('./memcached-stand-in.mjs', import.meta.url));
 const TEST_SECONDS = 240;
-/** So many of a test's failures are named. */
+/** Maximum number of failures listed per test. */
 const NAMED_MOST = 12;
 
-/** In place of the one that asks a debug build of memcached. */
+/** Overrides the Perl helper that advances the clock of a memcached debug build. */
 const MOVE_TIME = `
 package MemcachedTest;
 no warnings 'redefine';
@@ -54,21 +54,21 @@ function findSuite() {
   return process.env.MEMCACHED_SUITE ?? readdirSync('.').find((name) => /^memcached-1/.test(name) && isSuite(name));
 }
 
-/** Tests expect the programs that they start beside them. */
+/** Copies the tests and adds the executables that they expect in the build directory. */
 function copySuite(from) {
   const to = mkdtempSync(join(tmpdir(), 'memcached-suite-'));
   cpSync(join(from, 't'), join(to, 't'), { recursive: true });
   appendFileSync(join(to, 't/lib/MemcachedTest.pm'), MOVE_TIME);
   const write = (name, text) => writeFileSync(join(to, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  // By what help does not name tests know what they need not try.
+  // Tests skip features that the help text does not mention.
   const help = '[ "$1" = -h ] && echo memcached 1.6.18 && exit';
-  // Not the test's own output: Node.js would make it non-blocking, and the test would lose lines.
+  // Do not share the test's stdout: Node.js would make it non-blocking, and the test would lose lines.
   write('memcached-debug', `${help}\nexec '${process.execPath}' '${STAND_IN}' "$@" >/dev/null`);
   write('timedrun', 'shift; exec "$@"');
   return to;
 }
 
-/** What a test has said of its parts, in the Test Anything Protocol. */
+/** Parses a test's TAP output. */
 function readOutcome(text, wasStopped) {
   const whole = /^1\.\.0 # SKIP (.*)$/m.exec(text)?.[1];
   const lines = text.split('\n');
@@ -89,7 +89,7 @@ function readOutcome(text, wasStopped) {
   };
 }
 
-/** In a process group of its own, which ends with the test: a test that dies leaves its servers behind. */
+/** Runs a test in its own process group and then kills the group, since a crashed test leaves servers running. */
 async function runTest(suite, name) {
   const test = spawn('perl', ['-It/lib', `t/${name}.t`], {
     cwd: suite,
@@ -105,7 +105,7 @@ async function runTest(suite, name) {
   try {
     process.kill(-test.pid, 'SIGKILL');
   } catch {
-    // Nothing was left.
+    // The group has already exited.
   }
   await closed;
   const text = Buffer.concat(pieces).toString();
@@ -116,7 +116,7 @@ async function runTest(suite, name) {
 const source = findSuite();
 if (source === undefined || spawnSync('perl', ['-e', '1']).status !== 0) {
   console.log(
-    'memcached’s tests or Perl are not here: nothing was run (MEMCACHED_SUITE names the folder of the source).',
+    'memcached’s tests or Perl not found: nothing was run (MEMCACHED_SUITE names the folder of the source).',
   );
   process.exit(0);
 }

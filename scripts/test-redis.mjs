@@ -66,20 +66,20 @@ function freePort() {
   });
 }
 
-/** Makes the suite's certificates; whether that, and TLS in tclsh, is to be had here. */
+/** Generates the suite's certificates. Returns false if that fails or tclsh lacks TLS support. */
 function makeCertificates(suite) {
   if (spawnSync('tclsh', [], { input: 'package require tls' }).stderr.length !== 0) return false;
   return spawnSync('bash', ['utils/gen-test-certs.sh'], { cwd: suite }).status === 0;
 }
 
-/** What a server with the suite's certificates is started with. */
+/** Server options for the suite's certificates. */
 function tlsOptions(suite, port) {
   const file = (name) => join(suite, 'tests/tls', name);
   const own = ['--tls-cert-file', file('server.crt'), '--tls-key-file', file('server.key')];
   return ['--port', '0', '--tls-port', String(port), ...own, '--tls-ca-cert-file', file('ca.crt')];
 }
 
-/** The same for redis-cli. */
+/** redis-cli options for the suite's certificates. */
 function tlsClient(suite) {
   const file = (name) => join(suite, 'tests/tls', name);
   return ['--tls', '--cert', file('client.crt'), '--key', file('client.key'), '--cacert', file('ca.crt')];
@@ -110,7 +110,7 @@ function stop(server) {
   });
 }
 
-/** Counts the suite's own lines; those after its last line repeat the errors. */
+/** Counts result lines up to "The End", after which the suite repeats its errors. */
 function readOutcome(output) {
   const text = output.split(/^\s*The End/m)[0];
   const count = (mark) => text.match(new RegExp(`^\\[${mark}\\]:`, 'gm'))?.length ?? 0;
@@ -126,9 +126,9 @@ function readOutcome(output) {
 }
 
 /**
- * Changes a unit: lets it run on a server that the suite has not started, although it says that it can't; leaves out
- * what follows a text, for servers that only the suite could start; and puts Redis 7.2's words in the place of 7.0's.
- * Returns how many tests were left out.
+ * Patches a unit's source. `external` removes its `external:skip` tags. `until` cuts it off where tests need servers
+ * that only the suite can start. `words` are regex replacements, mostly of Redis 7.0's messages by 7.2's. Returns the
+ * number of tests cut off.
  */
 function adapt(suite, unit, { external = false, until, close = '', words = [] }) {
   const file = join(suite, 'tests', `${unit}.tcl`);
@@ -157,7 +157,7 @@ async function runUnit(suite, unit) {
     '127.0.0.1',
     '--port',
     String(port),
-    // Ports of the suite's own: others than those of a run beside this one.
+    // Vary the suite's own ports by pid to avoid clashes with a concurrent run.
     '--baseport',
     String(20_100 + (process.pid % 20) * 100),
     '--portcount',
@@ -194,7 +194,7 @@ async function runUnit(suite, unit) {
 
 const source = findSuite();
 if (source === undefined || spawnSync('tclsh', [], { input: '' }).error !== undefined) {
-  console.log('Redis’s test suite or tclsh is not here: nothing was run (REDIS_SUITE names the folder of the suite).');
+  console.log('Redis’s test suite or tclsh not found: nothing was run (REDIS_SUITE names the folder of the suite).');
   process.exit(0);
 }
 const suite = copySuite(source);

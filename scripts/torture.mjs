@@ -1,6 +1,6 @@
 /**
- * Breaks clusters of real processes (test/torture) for as long as it is told, and checks what clients were told. Stops at the
- * first thing that is wrong, with the seed, what the nodes wrote and what was done to them.
+ * Injects faults into a real cluster (test/torture) until the time is up, and checks the clients' histories. Stops at
+ * the first violation and prints the seed, the server logs and the faults. See docs/torture.md.
  *
  *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 3|5] [--clients 6] [--fault-seconds 4]
  */
@@ -55,7 +55,7 @@ try {
   const { rounds, faults, known, unknown, refused, undecided, images, loaded } = await torture(options);
   console.log(
     `${rounds} rounds, ${faults} faults: ${known} operations, ${unknown} of unknown outcome, ${refused} refused; ` +
-      `${images} images were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
+      `${images} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );
 } catch (error) {

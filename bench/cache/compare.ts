@@ -1,4 +1,4 @@
-/** Plays every trace to every server and to the exact policies. */
+/** Replays every trace against every server and the exact policies. */
 import { say } from '../support/run.js';
 import type { ServerCommand } from '../support/servers.js';
 import { REDIS_LFU, REDIS_LRU, RINGSHARD, redisWith, ringshardWith } from './contestants.js';
@@ -8,9 +8,9 @@ import { ExactS3Fifo } from './s3-fifo.js';
 import type { Trace } from './traces.js';
 
 export interface Limits {
-  /** Bytes for everybody. */
+  /** `maxmemory` in bytes for the equal-memory comparison. */
   readonly memory: number;
-  /** Bytes with which ringshard holds as many items as Redis does with `memory`. */
+  /** `maxmemory` at which ringshard holds as many items as Redis does with `memory`. */
   readonly sameItems: number;
   readonly hasRedis: boolean;
 }
@@ -21,7 +21,7 @@ export interface Result {
   readonly hits: number;
   /** Items held: a server's average, or an exact policy's fixed number. */
   readonly items: number;
-  /** The rest is known of servers only. */
+  /** This field and the following ones are set for servers only. */
   readonly maxmemory?: number;
   readonly evicted?: number;
   readonly seconds?: number;
@@ -36,15 +36,16 @@ export interface Comparison {
 
 const EXACT_LRU = 'exact LRU';
 const EXACT_FIFO = 'exact FIFO';
-/** What ringshard's policy comes to without ringshard: no rival, but a measure for the engine. */
+/** The reference for the engine's implementation of S3-FIFO. It is not ranked with the other policies. */
 export const EXACT_S3_FIFO = 'exact S3-FIFO';
 
-/** ringshard's servers are each a process with several threads. */
+/** Limited because each ringshard process has several threads. */
 const RINGSHARDS_AT_ONCE = 2;
 
 /**
- * Redis's servers all run at the same time: Redis dates accesses in whole seconds, and ages its frequencies by the
- * minute. Had each trace a second or two for itself, all accesses would look alike. ringshard's policy knows no time.
+ * The Redis servers all run concurrently, so that each trace spans a long time. Redis records accesses in whole seconds
+ * and decays frequencies by the minute: in a trace of a second or two, all accesses would look alike. ringshard's
+ * policy does not depend on time.
  */
 export async function compareAll(traces: readonly Trace[], limits: Limits, valueBytes: number): Promise<Comparison[]> {
   const take = pool(RINGSHARDS_AT_ONCE);
@@ -84,7 +85,7 @@ function exactly(trace: Trace, items: number): Result[] {
   ];
 }
 
-/** Lets so many at a time do something. */
+/** Returns a function that runs at most `size` actions concurrently. */
 function pool(size: number): <T>(action: () => Promise<T>) => Promise<T> {
   const lanes: Promise<unknown>[] = Array.from({ length: size }, () => Promise.resolve());
   let next = 0;

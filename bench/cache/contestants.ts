@@ -1,14 +1,14 @@
-/** The servers that are compared, and the memory limits under which they are. */
+/** The servers under comparison and their memory limits. */
 import { redisCommand, ringshardCommand, type ServerCommand } from '../support/servers.js';
 import { replay } from './replay.js';
 import type { Trace } from './traces.js';
 
-/** Names of policies, as the table shows them and the JSON does. */
+/** Policy names in the table and the JSON output. */
 export const RINGSHARD = 'ringshard';
 export const REDIS_LRU = 'redis LRU';
 export const REDIS_LFU = 'redis LFU';
 
-/** What Redis takes for itself, and for an item of this benchmark beside its value; only about. */
+/** Estimates of Redis's base memory and its overhead per item. */
 const REDIS_BYTES = 1024 ** 2;
 const REDIS_ITEM_BYTES = 95;
 const SIZE_CLASSES = 1.2;
@@ -16,8 +16,8 @@ const SIZE_CLASSES = 1.2;
 const POLICIES: Readonly<Record<string, string>> = { [REDIS_LRU]: 'allkeys-lru', [REDIS_LFU]: 'allkeys-lfu' };
 
 /**
- * One shard: the limit is divided among shards, and each evicts by itself. `allkeys-lfu` would be the same: ringshard
- * has one policy, S3-FIFO, behind both names.
+ * Uses one shard, because shards split the limit and evict independently. `allkeys-lfu` would give the same result:
+ * both names select S3-FIFO.
  */
 export function ringshardWith(limit: number): ServerCommand {
   return ringshardCommand(RINGSHARD, ['--shards', '1', ...limited(limit, 'allkeys-lru')]);
@@ -31,14 +31,14 @@ function limited(limit: number, policy: string): string[] {
   return ['--maxmemory', String(limit), '--maxmemory-policy', policy];
 }
 
-/** The memory in which Redis holds about so many items. */
+/** Estimates the memory that Redis needs for `items` items. */
 export function bytesForItems(items: number, valueBytes: number): number {
   return Math.round(REDIS_BYTES + items * (valueBytes * SIZE_CLASSES + REDIS_ITEM_BYTES));
 }
 
 const FILL = { keys: 3, warmup: 2.5 };
 
-/** How many items a server holds when it is full; `about` so many. */
+/** Measures how many items a full server holds. `about` is an estimate that sizes the fill. */
 export async function itemsHeld(command: ServerCommand, about: number, valueBytes: number): Promise<number> {
   const keyCount = Math.ceil(FILL.keys * about);
   const keys = Uint32Array.from({ length: keyCount }, (_, i) => i);
@@ -51,7 +51,7 @@ export async function itemsHeld(command: ServerCommand, about: number, valueByte
 const CLOSE = 0.01;
 const TRIES = 6;
 
-/** The limit with which ringshard holds `items` items: what was found to come closest. */
+/** Searches for the memory limit at which ringshard holds closest to `items` items. */
 export async function ringshardLimit(items: number, first: number, valueBytes: number): Promise<number> {
   let limit = first;
   let best = { limit, off: Number.POSITIVE_INFINITY };

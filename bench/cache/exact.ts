@@ -1,4 +1,4 @@
-/** Exact LRU and exact FIFO, to compare with: caches of a number of items, played in this process. */
+/** In-process reference implementations of LRU and FIFO, with a capacity in items. */
 import type { Trace } from './traces.js';
 
 export interface Counted {
@@ -7,7 +7,7 @@ export interface Counted {
 }
 
 export interface ExactCache {
-  /** Asks for a key, and takes it in when it is not there. Whether it was. */
+  /** Looks up a key and inserts it on a miss. Returns true on a hit. */
   ask(key: number): boolean;
 }
 
@@ -20,9 +20,8 @@ export function replayExact(trace: Trace, cache: ExactCache): Counted {
   return { gets: keys.length - warmup, hits };
 }
 
-/** What came in first goes first. */
 export class ExactFifo implements ExactCache {
-  /** Keys from the oldest on, in a circle. */
+  /** Circular buffer of keys in insertion order. */
   readonly #queue: Uint32Array;
   readonly #isIn: Uint8Array;
   #count = 0;
@@ -42,10 +41,9 @@ export class ExactFifo implements ExactCache {
   }
 }
 
-/** What was asked for least recently goes first. */
 export class ExactLru implements ExactCache {
   readonly #items: number;
-  /** A ring of keys; `#end` stands between the newest, before it, and the oldest, after it. */
+  /** Circular doubly linked list. The sentinel `#end` comes after the newest key and before the oldest. */
   readonly #before: Uint32Array;
   readonly #after: Uint32Array;
   readonly #isIn: Uint8Array;

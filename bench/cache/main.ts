@@ -1,4 +1,4 @@
-/** `npm run bench:cache`: how well eviction chooses what stays, on generated traces. See `--help`. */
+/** `npm run bench:cache`: hit ratios under eviction, on generated traces. See `--help`. */
 import { UsageError } from '../support/options.js';
 import { findPeers } from '../support/peers.js';
 import { type Written as Published, publish } from '../support/report.js';
@@ -9,21 +9,23 @@ import { COMMAND_LINE, type Options } from './options.js';
 import { comparisonRows } from './report.js';
 import { makeTraces, type Trace } from './traces.js';
 
-/** What a shard needs to run, whatever it holds (src/config/shard-memory.ts), and some for the search for a limit. */
+/** A shard's minimum memory (src/config/shard-memory.ts), plus headroom for the limit search. */
 const LEAST_BYTES = 4.2 * 1024 ** 2;
 
-/** What is written with `--json`. */
+/** The `--json` output. */
 export interface Written extends Published {
   readonly limits: Limits;
   readonly items: number;
   readonly comparisons: readonly Comparison[];
 }
 
-/** The limits, and the number of items that traces are measured in: what Redis holds, or else ringshard. */
+/**
+ * Finds the memory limits and the cache size in items (Redis's if installed, else ringshard's), which scales traces.
+ */
 async function findLimits(options: Options, hasRedis: boolean): Promise<{ limits: Limits; items: number }> {
   const { value } = options;
   const memory = bytesForItems(options.items, value);
-  say(`looking for memory limits\n`);
+  say(`calibrating memory limits\n`);
   if (!hasRedis) {
     const items = await itemsHeld(ringshardWith(memory), 2 * options.items, value);
     return { limits: { memory, sameItems: memory, hasRedis }, items };
@@ -38,13 +40,13 @@ function notesOf({ memory, sameItems, hasRedis }: Limits): string[] {
   return [
     ...(hasRedis
       ? [
-          `a: the same memory: maxmemory ${mib(memory)} (ringshard: 1 shard, ${policies}).`,
-          `b: the same number of items: Redis as in a, ringshard with ${mib(sameItems)}, which holds as many; exact policies with ringshard's average.`,
+          `a: equal memory: maxmemory ${mib(memory)} (ringshard: 1 shard, ${policies}).`,
+          `b: equal item count: Redis as in a, ringshard with ${mib(sameItems)}; the exact policies hold ringshard's average count.`,
         ]
       : [
-          `b: the same number of items: ringshard with ${mib(memory)} (1 shard, ${policies}); exact policies with its average.`,
+          `b: equal item count: ringshard with ${mib(memory)} (1 shard, ${policies}); the exact policies hold its average count.`,
         ]),
-    `More is better. Bold: the best${hasRedis ? ' of a, and of b' : ''}.`,
+    `More is better. Bold: the best${hasRedis ? ' within a and within b' : ''}.`,
   ];
 }
 
@@ -52,7 +54,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const { value, seed, smoke, only } = options;
   const least = Math.ceil(LEAST_BYTES / (value + 40) / 1000) * 1000;
   if (!smoke && options.items < least) {
-    throw new UsageError(`--items must be ${least} or more: a shard has to have 4 MiB`);
+    throw new UsageError(`--items must be ${least} or more: a shard needs 4 MiB`);
   }
   const peers = findPeers(['redis-server']);
   const { limits, items } = await findLimits(options, peers.versions['redis-server'] !== undefined);
@@ -63,10 +65,10 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `a look-aside cache (GET; SET what was missed), keys of 16 B, values of ${value} B; seed ${seed}; Zipf's law over ${counts[0]} keys; ${counts[1]} GETs of each trace count, after ${counts[2]} to warm up`,
+      setup: `a look-aside cache (GET, then SET on a miss), keys of 16 B, values of ${value} B; seed ${seed}; Zipf's law over ${counts[0]} keys; ${counts[1]} measured GETs per trace after ${counts[2]} warm-up GETs`,
       peers,
       notes: notesOf(limits),
-      tables: [{ heading: 'Hits of 100 GETs', rows: comparisonRows(comparisons) }],
+      tables: [{ heading: 'Hit ratio (%)', rows: comparisonRows(comparisons) }],
       more: { limits, items, comparisons },
     },
     options,

@@ -6,21 +6,21 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cache',
     about:
-      "Hit ratios of ringshard's eviction on generated traces, beside redis-server's LRU and LFU, and exact LRU and FIFO.",
+      "Hit ratios of ringshard's eviction on generated traces, compared with redis-server's LRU and LFU, and exact LRU and FIFO.",
     example: '--only loop --items 100000',
   },
   {
     items: {
       kind: 'whole',
-      help: 'about how many items Redis shall hold; memory limit and traces follow',
+      help: 'approximate cache size in Redis; determines the memory limit and trace lengths',
       usual: 50_000,
       smoke: 4000,
     },
-    /** Large values in the tiny form: a shard has to have some MiB, and they fill it with fewer requests. */
-    value: { kind: 'whole', value: '<bytes>', help: 'length of the values', usual: 64, smoke: 1024 },
-    warmup: { kind: 'number', value: '<items>', help: 'GETs that are not counted, in items', usual: 24, smoke: 3 },
-    counted: { kind: 'number', value: '<items>', help: 'GETs that are counted, in items', usual: 16, smoke: 2 },
-    seed: { kind: 'whole', help: 'another seed makes other traces of the same kinds', usual: 1 },
+    /** Smoke runs use large values to fill a shard's minimum memory with fewer requests. */
+    value: { kind: 'whole', value: '<bytes>', help: 'value size', usual: 64, smoke: 1024 },
+    warmup: { kind: 'number', value: '<items>', help: 'warm-up GETs, as a multiple of the cache size', usual: 24, smoke: 3 },
+    counted: { kind: 'number', value: '<items>', help: 'measured GETs, as a multiple of the cache size', usual: 16, smoke: 2 },
+    seed: { kind: 'whole', help: 'random seed for the traces', usual: 1 },
     only: { kind: 'parts', help: 'traces, or parts of their names', of: traceNames() },
   },
 );

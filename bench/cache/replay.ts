@@ -1,4 +1,4 @@
-/** Plays a trace to a server, through a socket, as a client of a look-aside cache. */
+/** Replays a trace against a server over a socket, as a look-aside client. */
 import { LookAside } from '../support/look-aside.js';
 import { type RespClient, withClient } from '../support/resp-client.js';
 import { type ServerCommand, withServer } from '../support/servers.js';
@@ -6,17 +6,16 @@ import type { Counted } from './exact.js';
 import type { Trace } from './traces.js';
 
 const KEY_PREFIX = 'key:';
-/** Far fewer than any cache holds, so that it does not matter that the SETs of a batch come after its GETs. */
+/** Far below any cache's size, so sending a batch's SETs after its GETs does not affect the result. */
 const DEPTH = 128;
-/** How often the items are counted that the server holds. */
+/** Number of DBSIZE samples per trace. */
 const LOOKS = 20;
 
-/** All but the seconds: without the warm-up. */
+/** All fields except `seconds` exclude the warm-up. */
 export interface Replayed extends Counted {
   /** Items that the server held, on average. */
   readonly items: number;
   readonly evicted: number;
-  /** The whole trace. */
   readonly seconds: number;
 }
 
@@ -39,19 +38,19 @@ async function replayTo(port: number, client: RespClient, trace: Trace, valueByt
   const items = (await Promise.all(looks)).reduce((sum, n) => sum + n, 0) / looks.length;
   const after = await statsOf(client);
   if (after.hits !== allHits || after.misses !== keys.length - allHits) {
-    throw new Error(`of ${keys.length} GETs ${allHits} have hit, but the server says ${after.hits}`);
+    throw new Error(`${allHits} of ${keys.length} GETs hit, but the server reports ${after.hits}`);
   }
   const evicted = after.evicted - ((await before)?.evicted ?? 0);
   return { gets: keys.length - warmup, hits, items, evicted, seconds };
 }
 
 interface Hits {
-  /** Without the warm-up, and with it. */
+  /** `hits` excludes the warm-up; `allHits` includes it. */
   readonly hits: number;
   readonly allHits: number;
 }
 
-/** `onBatch` is told how many requests have been answered. */
+/** `onBatch` receives the number of requests answered so far. */
 function play(port: number, trace: Trace, valueBytes: number, onBatch: (done: number) => void): Promise<Hits> {
   const { keys, warmup, keyCount } = trace;
   let place = 0;
@@ -85,7 +84,7 @@ function play(port: number, trace: Trace, valueBytes: number, onBatch: (done: nu
   });
 }
 
-/** What the server has counted since it was started. */
+/** Server counters since start-up. */
 interface Stats {
   readonly hits: number;
   readonly misses: number;
@@ -96,7 +95,7 @@ async function statsOf(client: RespClient): Promise<Stats> {
   const fields = await client.info('stats');
   const field = (name: string) => {
     const n = Number(fields.get(name));
-    if (Number.isNaN(n)) throw new Error(`the server does not say its ${name}`);
+    if (Number.isNaN(n)) throw new Error(`the server does not report ${name}`);
     return n;
   };
   return { hits: field('keyspace_hits'), misses: field('keyspace_misses'), evicted: field('evicted_keys') };

@@ -1,8 +1,8 @@
-/** The table of hit ratios, a trace a row. */
+/** The hit ratio table, with one row per trace. */
 import type { Row } from '../support/table.js';
 import { type Comparison, EXACT_S3_FIFO, type Result } from './compare.js';
 
-/** Percent points that count as equal. */
+/** Differences below this many percentage points are a tie. */
 const EQUAL = 0.05;
 
 function hitPercent({ hits, gets }: Result): number {
@@ -28,7 +28,7 @@ function rowOf({ trace, sameMemory, sameItems }: Comparison): Row {
   return [trace, ...marked(sameMemory), ...marked(sameItems), ...items];
 }
 
-/** The best are in bold type; S3-FIFO without the engine takes no part. */
+/** Sets the best results in bold. The reference S3-FIFO is not ranked. */
 function marked(results: readonly Result[]): string[] {
   const rivals = results.filter(({ policy }) => policy !== EXACT_S3_FIFO);
   const best = Math.max(...rivals.map(hitPercent));

@@ -1,11 +1,11 @@
 /**
- * S3-FIFO as it was published (Yang et al., SOSP 2023), exact: the policy that the engine has, without the engine. Where
- * ringshard differs from it, the engine's way to do it is the reason, not the policy.
+ * Reference S3-FIFO as published (Yang et al., SOSP 2023). Any difference from ringshard's hit ratio comes from the
+ * engine's implementation, not from the policy.
  */
 import type { ExactCache } from './exact.js';
 
 const SMALL_SHARE = 0.1;
-/** Accesses that are remembered, and those with which a key leaves the small queue for the main one. */
+/** The access counter's cap, and the count that promotes a key from the small queue to the main one. */
 const COUNT_MAX = 3;
 const COUNT_TO_MOVE = 2;
 
@@ -13,7 +13,7 @@ const OUT = 0;
 const SMALL = 1;
 const MAIN = 2;
 
-/** Keys in the order in which they came. */
+/** A fixed-capacity FIFO of keys. */
 class Queue {
   readonly #keys: Uint32Array;
   #first = 0;
@@ -42,7 +42,7 @@ export class ExactS3Fifo implements ExactCache {
   readonly #main: Queue;
   readonly #place: Uint8Array;
   readonly #count: Uint8Array;
-  /** When a key left the small queue for good, counted in such keys, from 1 on; 0: it did not, or has come back. */
+  /** Per key, the 1-based sequence number of its eviction from the small queue; 0 if none or since reinserted. */
   readonly #ghost: Float64Array;
   #ghosts = 0;
 
@@ -78,7 +78,7 @@ export class ExactS3Fifo implements ExactCache {
     (place === MAIN ? this.#main : this.#small).push(key);
   }
 
-  /** One step: a key goes, or moves on. */
+  /** Evicts or requeues one key. */
   #evict(): void {
     if (this.#small.length > this.#smallMost || this.#main.length === 0) {
       const key = this.#small.shift();

@@ -1,39 +1,39 @@
-/** Generated sequences of keys. Those of one seed are always the same. */
+/** Generates key sequences, deterministically for a given seed. */
 import { isNamed } from '../support/options.js';
 import { Chance } from '../support/requests.js';
 import { Zipf } from '../support/zipf.js';
 
 export interface Trace {
   readonly name: string;
-  /** The numbers of the keys, in the order of the requests. */
+  /** Key numbers in request order. */
   readonly keys: Uint32Array;
-  /** Every number is below. */
+  /** Exclusive upper bound of the key numbers. */
   readonly keyCount: number;
-  /** So many requests from the beginning fill the cache and are not counted. */
+  /** Number of initial requests that fill the cache and are not counted. */
   readonly warmup: number;
 }
 
 export interface Scale {
-  /** What lengths are measured in: the number of items that a cache holds. */
+  /** Cache size in items. `warmup` and `counted` are multiples of it. */
   readonly items: number;
   readonly warmup: number;
   readonly counted: number;
   readonly seed: number;
 }
 
-/** How a trace comes by its next key. */
+/** Returns the key for a position in the trace. */
 type Source = (place: number) => number;
 
 interface Kind {
   readonly name: string;
-  /** Keys, in items. */
+  /** Number of keys, as a multiple of the cache size. */
   readonly keys: number;
   readonly source: (scale: Scale, keyCount: number, chance: Chance) => Source;
 }
 
-/** What batches of requests divide: none of them lies across the end of the warm-up. */
+/** The warm-up is rounded up to a multiple of this, so that no batch straddles its end. */
 const BATCHES = 1024;
-/** Keys that Zipf's law is drawn over, in items. */
+/** Size of the Zipf population, as a multiple of the cache size. */
 const POPULATION = 10;
 const SKEW = 0.99;
 
@@ -47,7 +47,7 @@ const KINDS: readonly Kind[] = [
   { name: 'Zipf 0.99 jumping', keys: POPULATION, source: jumps },
 ];
 
-/** The traces whose names contain one of `only`; all when there is none. */
+/** Returns the trace names that match `only`, or all if it is empty. */
 export function traceNames(only: readonly string[] = []): string[] {
   return wanted(only).map(({ name }) => name);
 }
@@ -89,14 +89,14 @@ function loop(length: number): Kind {
   };
 }
 
-/** Popular keys, and every fifth request one for a key that comes once and not again for a long time. */
+/** Zipf traffic in which a random fifth of the requests belong to a long scan. */
 function steadyScan(_scale: Scale, keyCount: number, chance: Chance): Source {
   const ranks = new Zipf(chance, keyCount / 2, SKEW);
   const scanned = scanOf(keyCount);
   return () => (chance.below(5) === 0 ? scanned() : ranks.next());
 }
 
-/** Now and then a scan that is as long as the cache is large, and nothing else meanwhile; a fifth of all requests. */
+/** Zipf traffic interrupted by scans as long as the cache size, which make up a fifth of the requests. */
 function burstsOfScans(scale: Scale, keyCount: number, chance: Chance): Source {
   const ranks = new Zipf(chance, keyCount / 2, SKEW);
   const scanned = scanOf(keyCount);
@@ -110,7 +110,7 @@ function scanOf(keyCount: number): () => number {
   return () => first + (at++ % (keyCount - first));
 }
 
-/** New keys come in as the most popular ones, and all others lose a rank: every 25 requests. */
+/** Every 25 requests a new key becomes the most popular, and all others drop one rank. */
 function drift(_scale: Scale, keyCount: number, chance: Chance): Source {
   const ranks = new Zipf(chance, keyCount, SKEW);
   return (place) => {
@@ -119,7 +119,7 @@ function drift(_scale: Scale, keyCount: number, chance: Chance): Source {
   };
 }
 
-/** Every key gets another rank at once, far away from its old one: twice while requests count. */
+/** Shifts all ranks by a third of the keyspace, twice during the counted requests. */
 function jumps({ items, warmup, counted }: Scale, keyCount: number, chance: Chance): Source {
   const ranks = new Zipf(chance, keyCount, SKEW);
   const step = Math.floor(keyCount / 3);

@@ -1,4 +1,4 @@
-/** Three etcd nodes on the loopback address, as they are after their installation: each put is synced by a majority. */
+/** A three-node etcd cluster on loopback with default settings: a quorum syncs every put. */
 import { execFile } from 'node:child_process';
 import { connect } from 'node:http2';
 import { freePort } from '../support/ports.js';
@@ -11,7 +11,7 @@ const CHECK_LIMIT_MS = 180_000;
 
 export class EtcdCluster {
   readonly nodes: readonly RunningServer[];
-  /** Who leads; clients of the best case ask it. */
+  /** Load goes to the leader, which is etcd's best case. */
   readonly leader: RunningServer;
 
   private constructor(nodes: readonly RunningServer[], leader: RunningServer) {
@@ -26,11 +26,11 @@ export class EtcdCluster {
     return new EtcdCluster(nodes, nodes[leads.indexOf(true)] ?? (nodes[0] as RunningServer));
   }
 
-  /** Writes a second by etcd's own client, as it says itself. */
+  /** Returns the writes per second reported by `etcdctl check perf`. */
   async checkPerf(): Promise<number | undefined> {
     const args = ['check', 'perf', '--load=xl', `--endpoints=127.0.0.1:${this.leader.port}`];
     const env = { ...process.env, ETCDCTL_API: '3' };
-    // It ends with 1 when it finds etcd too slow.
+    // Ignore the exit code: it is 1 when etcdctl considers the cluster too slow.
     const text = await new Promise<string>((resolve) => {
       execFile('etcdctl', args, { env, timeout: CHECK_LIMIT_MS }, (_, stdout, stderr) => resolve(stdout + stderr));
     });
@@ -43,7 +43,7 @@ export class EtcdCluster {
   }
 }
 
-/** Status: field 4 of the answer is the leader's id; field 2 of its header the node's own. */
+/** In a Status response, field 4 is the leader's id, and field 2 of the header is the responding node's. */
 async function isLeader({ port }: RunningServer): Promise<boolean> {
   const session = connect(`http://127.0.0.1:${port}`);
   try {

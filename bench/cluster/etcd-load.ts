@@ -1,4 +1,4 @@
-/** Puts of clients that each wait for their answer, over etcd's own protocol; some share a connection, as in etcd's benchmark. */
+/** Closed-loop puts over etcd's gRPC API. Clients share connections, as in etcd's own benchmark. */
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { unaryCall } from './grpc.js';
 import { bytesField } from './protobuf.js';

@@ -1,4 +1,4 @@
-/** How long nobody can write after the leader was killed: clients at the other nodes try all the time. */
+/** Measures the write outage after the leader is killed, with clients that keep retrying on the other nodes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '../../test/support/cluster/cluster.js';
 import type { ClusterNode } from '../../test/support/cluster/node.js';
@@ -8,7 +8,7 @@ import { say } from '../support/run.js';
 const PAUSE_MS = 2;
 const LIMIT_MS = 60_000;
 
-/** Milliseconds from the kill to the answer of the first write that was sent after it; one for each kill. */
+/** Returns, for each kill, the milliseconds until a write sent after it is acknowledged. */
 export async function measureFailOvers(count: number): Promise<number[]> {
   const cluster = await Cluster.start(3, { shards: 1, 'log-segment-size': '64mb' }, false);
   const gaps: number[] = [];
@@ -30,7 +30,7 @@ export async function measureFailOvers(count: number): Promise<number[]> {
 async function measureOne(leader: ClusterNode, others: readonly ClusterNode[]): Promise<number> {
   const clients = await Promise.all(others.map((node) => RawClient.open(node.ports.client)));
   try {
-    // They have written before, so nothing is done for the first time.
+    // Warm up the write path.
     for (const client of clients) await client.call('SET', 'fail-over', 'before');
     const killedAt = performance.now();
     await leader.kill();
@@ -46,5 +46,5 @@ async function firstWrite(client: RawClient, since: number): Promise<number> {
     if ((await client.call('SET', 'fail-over', 'after')) === 'OK') return performance.now();
     await sleep(PAUSE_MS);
   }
-  throw new Error('nobody could write for a minute');
+  throw new Error('no write succeeded within a minute');
 }

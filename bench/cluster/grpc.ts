@@ -1,9 +1,9 @@
-/** gRPC's unary calls over Node's own HTTP/2. */
+/** Unary gRPC calls over `node:http2`. */
 import type { ClientHttp2Session } from 'node:http2';
 
 const HEAD = 5;
 
-/** The answer's message. Rejects when there is none. */
+/** Resolves to the response message. Rejects unless the gRPC status is OK. */
 export function unaryCall(session: ClientHttp2Session, path: string, request: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const stream = session.request({

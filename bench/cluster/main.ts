@@ -1,4 +1,4 @@
-/** `npm run bench:cluster`: three nodes beside three etcd nodes, a synced single node, reads, fail-over. See `--help`. */
+/** `npm run bench:cluster`: replicated and synced writes, leader reads and failover. See `--help`. */
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
@@ -10,7 +10,7 @@ import { COMMAND_LINE } from './options.js';
 import { measureClusters, measureSingle } from './sections.js';
 
 const ETCD_NOTE =
-  'etcd is asked over its own protocol (gRPC over HTTP/2) by a client in Node.js, which takes more of the machine than one in Go would: with --check-perf its own client is measured too. One put a request: it has no pipelines.';
+  'etcd is driven over gRPC by a Node.js client, which uses more CPU than a Go client would; --check-perf also measures with etcdctl. etcd has no pipelining, so each request is one put.';
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds } = options;
@@ -28,7 +28,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   await attempt('clusters', () => measureClusters(options, hasEtcd, figures));
   await attempt('single node', () => measureSingle(options, peers.versions['redis-server'] !== undefined, figures));
   await attempt('fail-over', async () => {
-    const text = { id: 'fail-over', group: 'The leader is killed', unit: 'ms' } as const;
+    const text = { id: 'fail-over', group: 'Failover after the leader is killed', unit: 'ms' } as const;
     for (const [round, ms] of (await measureFailOvers(options.failOvers)).entries()) {
       figures.add({ ...text, label: 'until the next write is acknowledged' }, 'nodes', round, ms);
     }
@@ -41,7 +41,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       peers,
       figures,
       columns: [
-        { name: 'etcd', title: 'three of etcd', role: 'peer' },
+        { name: 'etcd', title: 'etcd, three nodes', role: 'peer' },
         { name: 'redis', title: 'Redis', role: 'peer' },
         { name: 'alone', title: 'not replicated', role: 'peer' },
         { name: 'nodes', title: 'three nodes', role: 'ours' },

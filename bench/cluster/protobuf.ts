@@ -1,4 +1,4 @@
-/** As much of protocol buffers as etcd's key-value calls need: bytes and whole numbers. */
+/** The subset of protocol buffers that etcd's key-value calls need: bytes and varints. */
 
 function varint(n: number): Buffer {
   const bytes: number[] = [];
@@ -8,12 +8,12 @@ function varint(n: number): Buffer {
   return Buffer.from(bytes);
 }
 
-/** A field that holds bytes. */
+/** Encodes a length-delimited field. */
 export function bytesField(field: number, bytes: Buffer): Buffer {
   return Buffer.concat([varint((field << 3) | 2), varint(bytes.length), bytes]);
 }
 
-/** The last value of each field: a whole number or bytes. */
+/** Decodes a message into the last value of each field number. */
 export function message(bytes: Buffer): Map<number, bigint | Buffer> {
   const fields = new Map<number, bigint | Buffer>();
   let at = 0;

@@ -1,4 +1,4 @@
-/** One run of a load, and the load that Redis's protocol is measured with. */
+/** The result type of one measurement, and the RESP workload. */
 import { lengthArgs, runLoad } from '../support/load.js';
 import type { Options } from './options.js';
 

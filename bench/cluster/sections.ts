@@ -1,4 +1,4 @@
-/** What is compared in each round, in turn: who begins changes from round to round. */
+/** The comparisons of bench:cluster. The server order rotates each round. */
 import { Cluster } from '../../test/support/cluster/cluster.js';
 import type { Figures } from '../support/figures.js';
 import type { Unit } from '../support/format.js';
@@ -11,7 +11,7 @@ import type { Options } from './options.js';
 import { loadRedis, type Run } from './run.js';
 
 const PIPELINES = [16, 1] as const;
-/** Clients and connections that etcd is tried with; its own benchmark has 1000 clients on 100 connections. */
+/** Concurrency levels tried on etcd. Its own benchmark uses 1000 clients on 100 connections. */
 const ETCD_CROWDS = [
   { clients: 100, connections: 10 },
   { clients: 300, connections: 30 },
@@ -21,7 +21,7 @@ const ETCD_FIFTY = { clients: 50, connections: 50 };
 const SMOKE_CROWD = { clients: 10, connections: 2 };
 const SHARDS = ['--shards', '1'];
 
-/** A load, and who can take it: by the name of a column. */
+/** A workload, with one runner per column name. */
 interface Case {
   readonly id: string;
   readonly group: string;
@@ -42,7 +42,7 @@ async function measure(figures: Figures, round: number, { id, group, label, p99,
   }
 }
 
-/** Writes to the leader of three nodes beside etcd, and reads of it beside a server without a log. */
+/** Compares a three-node leader's writes with etcd, and its reads with a server that has no log. */
 export async function measureClusters(options: Options, hasEtcd: boolean, figures: Figures): Promise<void> {
   const cluster = await Cluster.start(3, { shards: 1, 'log-segment-size': '64mb' }, false);
   let etcd: EtcdCluster | undefined;
@@ -67,7 +67,7 @@ export async function measureClusters(options: Options, hasEtcd: boolean, figure
 
 type Target = Pick<RunningServer, 'port' | 'pid'>;
 
-const WRITES = 'Writes that a majority of three nodes has synced';
+const WRITES = 'Writes synced by a quorum of three nodes';
 
 function writes(options: Options, own: Target, etcd: EtcdCluster | undefined): Case[] {
   return PIPELINES.map((pipeline) => {
@@ -88,7 +88,7 @@ function writes(options: Options, own: Target, etcd: EtcdCluster | undefined): C
 function reads(options: Options, own: Target, alone: Target): Case[] {
   return PIPELINES.map((pipeline) => ({
     id: `get-p${pipeline}`,
-    group: 'Linearizable reads of the leader',
+    group: 'Linearizable reads on the leader',
     label: `GET, pipeline ${pipeline}`,
     runs: {
       nodes: () => loadRedis({ ...own, command: 'GET', pipeline }, options),
@@ -114,7 +114,7 @@ async function bestOfEtcd(
   return runs.reduce((best, run) => (run.perSecond > best.perSecond ? run : best));
 }
 
-/** One node that syncs every write, beside redis-server that does. */
+/** Compares a single node with redis-server, both with `appendfsync always`. */
 export async function measureSingle(options: Options, hasRedis: boolean, figures: Figures): Promise<void> {
   const always = ['--appendonly', 'yes', '--appendfsync', 'always'];
   const single = ringshardCommand('single', [...SHARDS, ...always, '--http-port', '0', '--dir', '{dir}']);
@@ -126,7 +126,7 @@ export async function measureSingle(options: Options, hasRedis: boolean, figures
         );
         await measure(figures, round, {
           id: `single-p${pipeline}`,
-          group: 'Writes that one node has synced',
+          group: 'Synced writes on one node',
           label: `SET, pipeline ${pipeline}`,
           runs: Object.fromEntries(runs),
         });

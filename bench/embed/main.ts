@@ -1,4 +1,4 @@
-/** `npm run bench:embed`: a server inside a program, beside one that the program starts. See `--help`. */
+/** `npm run bench:embed`: an embedded server compared with a spawned redis-server. See `--help`. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -10,19 +10,19 @@ import { runBenchmark, say } from '../support/run.js';
 import { redisCommand, withServer } from '../support/servers.js';
 import { COMMAND_LINE, type Options } from './options.js';
 
-/** What a round measures. */
+/** Label and unit of each metric. */
 const FIGURES = {
   importMs: ['loading the package (peer: ioredis)', 'ms'],
-  firstReadyMs: ['the first server of the process is ready', 'ms'],
-  nextReadyMs: ['any further one is (median)', 'ms'],
+  firstReadyMs: ['starting the first server', 'ms'],
+  nextReadyMs: ['starting each further server (median)', 'ms'],
   firstReplyMs: ['first reply to the client', 'ms'],
-  closeMs: ['a server is closed', 'ms'],
-  serialUs: ['one GET after the other, each', 'us'],
+  closeMs: ['closing a server', 'ms'],
+  serialUs: ['sequential GET latency', 'us'],
   batchedPerSecond: ['GETs, 1000 at once', 'per second'],
 } as const satisfies Record<string, readonly [string, Unit]>;
 type Round = Readonly<Partial<Record<keyof typeof FIGURES, number>>>;
 
-/** In a process of its own, so that nothing is loaded or compiled yet. */
+/** Runs in a fresh process, so that nothing is loaded or compiled yet. */
 async function runRound(file: string, ...args: number[]): Promise<Round> {
   const path = fileURLToPath(new URL(file, import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [path, ...args.map(String)]);
@@ -33,7 +33,7 @@ function ringshardRound({ servers, calls }: Options): Promise<Round> {
   return runRound('./round.mjs', servers, calls);
 }
 
-/** Every redis-server is a process: a further one takes as long as the first. */
+/** Each redis-server is a new process, so later ones take as long to start as the first. */
 function redisRound({ calls }: Options): Promise<Round> {
   return withServer(redisCommand(), async ({ port, readyMs }) => {
     const round = await runRound('./redis-round.mjs', port, calls);
@@ -55,7 +55,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
         const taken = await take(options);
         for (const [id, [label, unit]] of Object.entries(FIGURES)) {
           const value = taken[id as keyof Round];
-          if (value !== undefined) figures.add({ id, group: 'A server of a program', label, unit }, name, round, value);
+          if (value !== undefined) figures.add({ id, group: 'Embedded server', label, unit }, name, round, value);
         }
       });
     }
@@ -65,7 +65,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')}, each in a process of its own; ${countText(servers, 'server')} side by side, ${countText(calls, 'GET')} of 64 B`,
+      setup: `${countText(rounds, 'round')}, each in a fresh process; ${countText(servers, 'server')} side by side, ${countText(calls, 'GET')} of 64 B`,
       peers,
       figures,
       columns: [

@@ -5,13 +5,13 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:embed',
     about:
-      'How fast a server inside a program is there, and how fast its client is, beside a redis-server that the program starts and asks with ioredis.',
+      'Start-up time of an embedded server and speed of its in-process client, compared with a spawned redis-server and ioredis.',
     example: '--rounds 3 --servers 5',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds, each in a process of its own', usual: 7, smoke: 1 },
+    rounds: { kind: 'whole', help: 'rounds, each in a fresh process', usual: 7, smoke: 1 },
     servers: { kind: 'whole', help: 'servers side by side in one process', usual: 20, smoke: 2 },
-    calls: { kind: 'whole', help: 'GETs at 1000 a time; a tenth of them one by one', usual: 100_000, smoke: 1000 },
+    calls: { kind: 'whole', help: 'GETs sent in batches of 1000; a tenth as many are sent sequentially', usual: 100_000, smoke: 1000 },
   },
 );
 

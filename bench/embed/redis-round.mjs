@@ -1,4 +1,4 @@
-/** The same with ioredis and a redis-server that was started before. Arguments: its port, calls. */
+/** One round of bench:embed with ioredis and a running redis-server. Arguments: port, calls. */
 import { timed, timeGets } from './timing.mjs';
 
 const [port, calls] = process.argv.slice(2).map(Number);

@@ -1,4 +1,4 @@
-/** One round of bench:embed, in a process of its own: prints its figures as JSON. Arguments: servers, calls. */
+/** One round of bench:embed in its own process. Prints the results as JSON. Arguments: servers, calls. */
 import { timed, timeGets } from './timing.mjs';
 
 const [servers, calls] = process.argv.slice(2).map(Number);

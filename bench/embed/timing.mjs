@@ -1,13 +1,13 @@
-/** What both rounds time alike. */
+/** Timing helpers for round.mjs and redis-round.mjs. */
 
-/** Milliseconds that `work` took, and what it gave. */
+/** Returns the elapsed milliseconds and the result of `work`. */
 export async function timed(work) {
   const since = performance.now();
   const result = await work();
   return [performance.now() - since, result];
 }
 
-/** How fast a client gets one key: 1000 GETs at once, and one after the other. */
+/** Times GETs of one key, in concurrent batches of 1000 and sequentially. */
 export async function timeGets(client, calls) {
   const batches = Math.ceil(calls / 1000);
   const inBatches = async () => {

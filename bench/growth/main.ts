@@ -1,4 +1,4 @@
-/** `npm run bench:growth`: every single SET while the index grows. See `--help`. */
+/** `npm run bench:growth`: the latency of each SET while the index grows. See `--help`. */
 import { createHistogram } from 'node:perf_hooks';
 import { EnginePair } from '../support/engine-pair.js';
 import { Figures } from '../support/figures.js';
@@ -26,12 +26,12 @@ function grow(figures: Figures, name: string, count: number, insert: (index: num
     since = performance.now();
   }
   const add = (id: string, label: string, unit: Unit, value: number) =>
-    figures.add({ id, group: 'One SET', label, unit, better: 'less' }, name, 0, value);
+    figures.add({ id, group: 'SET latency', label, unit, better: 'less' }, name, 0, value);
   add('p50', 'p50', 'us', histogram.percentile(50) / 1000);
   add('p9999', 'p99.99', 'us', histogram.percentile(99.99) / 1000);
   add('slowest', 'slowest', 'us', histogram.max / 1000);
-  add('long', 'longer than 1 ms: how many', 'count', long);
-  add('all', 'all together', 's', (performance.now() - begun) / 1000);
+  add('long', 'SETs longer than 1 ms', 'count', long);
+  add('all', 'total time', 's', (performance.now() - begun) / 1000);
 }
 
 function engineInsert(count: number, valueBytes: number): (index: number) => void {
@@ -65,13 +65,13 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       setup: `${countText(keys, 'key')} of 16 B set one by one, values of ${value} B`,
       figures,
       columns: [
-        { name: 'clock', title: 'the clock alone', role: 'aside' },
+        { name: 'clock', title: 'empty loop', role: 'aside' },
         { name: 'map', title: 'Map', role: 'peer' },
         { name: 'engine', title: 'ringshard engine', role: 'ours' },
       ],
       notes: [
         'The engine frames a request, stores the item and writes the reply; the Map holds strings, all with one value.',
-        'What takes long with the clock alone was the machine.',
+        'The empty loop only reads the clock, so its outliers are machine noise.',
       ],
     },
     options,

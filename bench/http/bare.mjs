@@ -1,4 +1,4 @@
-/** The least that a server on `node:http` can do. Arguments: port, bytes of the answer. */
+/** A minimal `node:http` server as a baseline. Arguments: port, response size in bytes. */
 import { createServer } from 'node:http';
 
 const [port, bytes] = process.argv.slice(2).map(Number);

@@ -1,4 +1,4 @@
-/** `npm run bench:http`: GET of a key over HTTP beside the least that `node:http` can do. See `--help`. */
+/** `npm run bench:http`: GET over HTTP, compared with a minimal `node:http` server. See `--help`. */
 import { fileURLToPath } from 'node:url';
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
@@ -22,7 +22,7 @@ const SERVERS: readonly ServerCommand[] = [
   ringshardCommand(OURS, ['--port', '0', '--http-port', '{port}', '--http-bind', '127.0.0.1']),
 ];
 
-/** A fresh server each time: none has the other's luck with its compiler. */
+/** Starts a fresh server each time, so that one lucky or unlucky JIT compilation cannot bias every round. */
 function measure(command: ServerCommand, options: Options): Promise<Taken> {
   return withServer(command, async ({ port, pid }) => {
     const { result, serverCpuUs } = await runLoad(

@@ -1,11 +1,11 @@
-/** The lowest rung: the engine in this thread, a pipeline a call, nothing between it and the bytes. */
+/** The lowest rung: calls the engine directly in this thread, once per pipeline. */
 import type { EnginePair } from '../support/engine-pair.js';
 import { type Command, Prepared } from './workload.js';
 
-/** Pipelines between two looks at the clock. */
+/** Pipelines between clock readings. */
 const STRIDE = 256;
 
-/** Commands a second. */
+/** Returns commands per second. */
 export function climbEngine(pair: EnginePair, command: Command, depth: number, keys: number, seconds: number): number {
   const prepared = new Prepared(pair, command, depth, keys);
   checkReplies(pair, command, depth, prepared);

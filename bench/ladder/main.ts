@@ -19,14 +19,14 @@ import { SocketRung } from './socket-rung.js';
 import { type Command, KEY_PREFIX, VALUE_BYTES } from './workload.js';
 
 const RUNGS = ['engine', 'ring', 'sockets, ring', 'sockets, auto'] as const;
-/** The rung below each. A server in auto mode executes in its own thread: the engine is what bounds it. */
+/** The rung that bounds each rung. In auto mode the acceptor executes commands itself, so its bound is the engine. */
 const BELOW: Readonly<Record<string, string>> = { ring: 'engine', 'sockets, ring': 'ring', 'sockets, auto': 'engine' };
 const DEPTHS = [1, 16, 64];
 
 interface Step {
   readonly command: Command;
   readonly depth: number;
-  /** Commands a second by rung, one for each round. */
+  /** Commands per second, by rung and round. */
   readonly samples: Record<string, number[]>;
   /** Rungs where the load generator was the limit. */
   readonly bounded: Set<string>;
@@ -85,7 +85,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       setup: `${countText(rounds, 'round')} of ${seconds} s each; ${countText(keys, 'key')}, values of ${VALUE_BYTES} B, ${CONNECTIONS} connections`,
       notes: [
         'Less time is better. The percentage is the throughput as a share of the rung that bounds it: more is better.',
-        '* the load generator used a whole core: the server might do more.',
+        '* the load generator used a whole core, so the server may be faster.',
       ],
       tables: [{ heading: 'Nanoseconds per command, median', rows: [names, ...steps.map(rowOf)] }],
       more: { steps: steps.map((step) => ({ ...step, bounded: [...step.bounded] })) },

@@ -5,13 +5,13 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:ladder',
     about:
-      'The same GETs and SETs at each layer, engine, ring, sockets: where time is lost. Each layer is compared with the one that bounds it.',
+      'Runs the same GETs and SETs at each layer (engine, ring, sockets) to show where the time goes. Each layer is compared with the one that bounds it.',
     example: '--rounds 3 --keys 100000',
   },
   {
     rounds: { kind: 'whole', help: 'rounds over all layers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'length of one measurement', usual: 0.5, smoke: 0.02 },
-    keys: { kind: 'whole', help: 'keys of 16 bytes', usual: 1_000_000, smoke: 2000 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 0.5, smoke: 0.02 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys', usual: 1_000_000, smoke: 2000 },
   },
 );
 

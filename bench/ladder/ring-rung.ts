@@ -1,6 +1,6 @@
 /**
- * The middle rung: a shard in a thread of its own (the Piscina task of the server), fed through its rings by this
- * thread, which frames what 50 connections send. No sockets, no event loop.
+ * The middle rung: a real shard thread (the server's Piscina task), fed through its rings. This thread frames the
+ * requests of 50 simulated connections, without sockets or an event loop.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -17,7 +17,7 @@ import {
 import type { EnginePair } from '../support/engine-pair.js';
 import { type Command, Prepared } from './workload.js';
 
-/** As many as the sockets' rung has. */
+/** Shared with the socket rung. */
 export const CONNECTIONS = 50;
 const WAIT_MS = 1000;
 const START_LIMIT_MS = 10_000;
@@ -31,7 +31,7 @@ export class RingRung {
   readonly #ready: number[] = [];
   #replies = 0;
 
-  /** The shard's memory belongs to its thread from now on. */
+  /** Hands the shard's memory over to its thread. */
   static async start(pair: EnginePair): Promise<RingRung> {
     const rung = new RingRung(pair);
     const beats = heartbeat(pair.shard.words);
@@ -59,7 +59,7 @@ export class RingRung {
     this.#pool.start(0);
   }
 
-  /** Commands a second. */
+  /** Returns commands per second. */
   climb(command: Command, depth: number, keys: number, seconds: number): number {
     const prepared = new Prepared(this.#pair, command, depth, keys);
     this.#run(prepared, seconds / 5, depth);
@@ -95,7 +95,7 @@ export class RingRung {
     this.#port.publish();
   }
 
-  /** Takes replies, and sleeps until there are some. */
+  /** Drains the reply ring, sleeping first if it is empty. */
   #await(): void {
     const until = performance.now() + WAIT_MS;
     while (!this.#port.drain(this.#deliver)) {

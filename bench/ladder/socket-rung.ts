@@ -1,4 +1,4 @@
-/** The upper rung: the server in a process of its own, and clients in another one, over the loopback interface. */
+/** The top rung: server and clients in separate processes, over loopback. */
 import { Generator } from '../server/generator/client.js';
 import { type RunningServer, ringshardCommand, startServer } from '../support/servers.js';
 import { CONNECTIONS } from './ring-rung.js';
@@ -28,7 +28,7 @@ export class SocketRung {
     this.#generator = new Generator();
   }
 
-  /** Commands a second, and whether the generator, not the server, was the limit. */
+  /** Returns commands per second, and whether the generator was the bottleneck. */
   async climb(
     command: Command,
     depth: number,

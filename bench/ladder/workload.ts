@@ -6,18 +6,18 @@ export type Command = 'GET' | 'SET';
 
 export const KEY_PREFIX = 'key:';
 export const VALUE_BYTES = 64;
-/** Requests that are prepared for each depth: enough that caches do not hold their keys. */
+/** Requests prepared per depth: enough that their keys do not fit in the CPU caches. */
 const PREPARED = 131_072;
-/** With few keys caches hold them anyhow. */
+/** Used for a small keyspace, which fits in the CPU caches anyway. */
 const PREPARED_OF_FEW = 4096;
 
-/** Pipelines of `depth` requests with random keys, one behind the other. */
+/** Pipelines of `depth` requests with random keys, stored contiguously. */
 export class Prepared {
   readonly count: number;
   readonly #start: number;
   readonly #size: number;
 
-  /** They take the place of those prepared before. */
+  /** Overwrites any requests prepared earlier in `pair`. */
   constructor(pair: EnginePair, command: Command, depth: number, keys: number) {
     const chance = new Chance(7);
     const rest = command === 'SET' ? [valueText(VALUE_BYTES)] : [];
@@ -29,7 +29,7 @@ export class Prepared {
     this.#size = pipeline.bytes.byteLength / this.count;
   }
 
-  /** Address of pipeline number `n`, which begins again after the last one. */
+  /** Address of pipeline `n`, wrapping around after the last one. */
   start(n: number): number {
     return this.#start + (n % this.count) * this.#size;
   }

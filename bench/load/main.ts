@@ -1,4 +1,4 @@
-/** `npm run bench:load`: the load generator itself, its speed and its honesty. See `--help`. */
+/** `npm run bench:load`: the speed and accuracy of the load generator. See `--help`. */
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
@@ -13,9 +13,9 @@ import { CONNECTIONS, casesOf, measureSpeed, OURS, THEIRS, VALUE_BYTES } from '.
 import { measureStall, type StallOutcome } from './stall.js';
 
 const NOTES = [
-  'CPU time of redis-benchmark: its whole process; of ringshard load: all its threads over the measured time, after start and warm-up.',
-  'CPU time of the server: over all requests it has served, with those of the warm-up.',
-  'Calculation: requests that come at any time wait for the rest of the stall; an open loop counts from the time at which a request was due, a closed loop does not ask while it waits.',
+  'Generator CPU time covers the whole process for redis-benchmark, and all threads after start-up and warm-up for ringshard load.',
+  'Server CPU time is averaged over all requests, including the warm-up.',
+  'Calculation: a request that arrives during a stall waits for the rest of it. An open loop measures from the intended send time; a closed loop sends nothing while it waits.',
 ];
 
 await runBenchmark(COMMAND_LINE, async (options) => {

@@ -1,4 +1,4 @@
-/** The table of what is seen of a stall. */
+/** The table of measured and calculated latencies of a stalling server. */
 import type { Latency } from '../../dist/load/result/result.js';
 import { formatNumber } from '../support/format.js';
 import type { HeadedTable } from '../support/table.js';
@@ -15,12 +15,12 @@ const PERCENTILES: readonly (readonly [number, keyof Latency & `p${string}`])[] 
 export function stallTable(outcome: StallOutcome): HeadedTable {
   const { everyMs, forMs, rate, connections, open, sending, closed } = outcome;
   const ms = (micros: number) => `${formatNumber(micros / 1000)} ms`;
-  const heading = `A server that stands still for ${forMs} ms every ${everyMs} ms: a generator is right that comes near the calculation`;
+  const heading = `Latency of a server that stalls for ${forMs} ms every ${everyMs} ms (closer to the calculation is better)`;
   const names = [
     '',
     'by calculation',
     `open loop, ${rate.toLocaleString('en-US')}/s`,
-    'the same, from sending',
+    'open loop, from the actual send time',
     `closed loop, ${connections} connections`,
   ];
   const rows = PERCENTILES.map(([percentile, name]) => {

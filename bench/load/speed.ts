@@ -1,11 +1,10 @@
 /**
- * `ringshard load` and redis-benchmark as users start them, in turns on one server: closed loop, one thread.
+ * Runs the `ringshard load` and redis-benchmark programs alternately against one server: closed loop, one thread.
  *
- * Requests a second: each program's own figure. Ours is of the time after its warm-up, which a program that is compiled
- * while it runs needs and redis-benchmark, compiled before, does not.
- * CPU time: redis-benchmark's is that of its whole process (its start takes some milliseconds) over its requests; ours
- * that of its whole process, all threads, over the same time as the requests. What our whole process takes, with start
- * and warm-up, is shown beside it.
+ * Throughput is what each program reports. Ours excludes the JIT warm-up, which redis-benchmark does not need.
+ *
+ * CPU time per request covers redis-benchmark's whole process, whose start takes only milliseconds. Ours covers all
+ * threads during the measured interval; the total with start-up and warm-up is reported separately.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,7 +28,7 @@ export const CONNECTIONS = 50;
 export const VALUE_BYTES = 64;
 const PIPELINES = [1, 16, 64];
 const SMOKE_PIPELINES = [16];
-/** Requests of redis-benchmark's first run, a pipeline; later ones go by the speed of the run before. */
+/** Requests in redis-benchmark's first run, per unit of pipeline depth. Later runs are sized by the previous rate. */
 const FIRST_REQUESTS = 20_000;
 const SMOKE_REQUESTS = 200;
 
@@ -41,10 +40,10 @@ interface Case {
 
 interface Taken {
   readonly perSecond: number;
-  /** CPU time of the generator in microseconds a request: at full speed, and with all that its process ever did. */
+  /** The generator's CPU microseconds per request. `wholeCpuMs` is the total of its process. */
   readonly cpu: number | undefined;
   readonly wholeCpuMs: number | undefined;
-  /** Of the server. */
+  /** Microseconds per request. */
   readonly serverCpu: number | undefined;
 }
 
@@ -124,7 +123,7 @@ async function takeTheirs(
   };
 }
 
-/** The server's CPU time over all requests that it has served meanwhile, in microseconds a request. */
+/** Runs `action` and measures the server's CPU microseconds per request served meanwhile. */
 async function aroundServer<T>(
   { port, pid }: RunningServer,
   action: () => Promise<T>,
@@ -162,8 +161,8 @@ function note(figures: Figures, { name, command, pipeline }: Case, by: string, r
     const label = `${command}, pipeline ${pipeline}`;
     figures.add({ id: `${name}/${quantity}`, group, label, unit }, by, round, value);
   };
-  add('per-second', 'Requests a second', 'per second', taken.perSecond);
-  add('cpu', 'CPU time of the generator per request', 'us', taken.cpu);
-  add('server-cpu', 'CPU time of the server per request', 'us', taken.serverCpu);
-  add('whole', 'CPU time of our whole process, with start and warm-up', 'ms', taken.wholeCpuMs);
+  add('per-second', 'Throughput', 'per second', taken.perSecond);
+  add('cpu', 'Generator CPU time per request', 'us', taken.cpu);
+  add('server-cpu', 'Server CPU time per request', 'us', taken.serverCpu);
+  add('whole', 'Total CPU time of ringshard load, including start-up and warm-up', 'ms', taken.wholeCpuMs);
 }

@@ -1,7 +1,7 @@
 /**
- * What a measurement says of a server that stands still at known times. Whoever comes at any time waits, on average
- * over a period, as long as is left of the stall: that gives each percentile by calculation. A closed loop stops asking
- * while it waits, so only its few requests under way see the stall.
+ * Checks for coordinated omission with a server that stalls at known times. A request that arrives during a stall waits
+ * for the rest of it, so every percentile can be calculated. A closed loop stops sending while it waits, so only its
+ * few requests in flight see the stall.
  */
 import { fileURLToPath } from 'node:url';
 import type { Latency } from '../../dist/load/result/result.js';
@@ -12,7 +12,7 @@ import { type ServerCommand, startServer } from '../support/servers.js';
 interface StallSettings {
   readonly everyMs: number;
   readonly forMs: number;
-  /** Measured time: a whole number of stalls. */
+  /** Length of the measurement, in stall periods. */
   readonly stalls: number;
   readonly rate: number;
 }
@@ -24,13 +24,13 @@ const WARMUP_SECONDS = 0.5;
 
 export interface StallOutcome extends StallSettings {
   readonly connections: number;
-  /** From the intended time, and from the moment of sending. */
+  /** Open-loop latency from the intended send time (`open`) and from the actual one (`sending`). */
   readonly open: Latency;
   readonly sending: Latency;
   readonly closed: Latency;
 }
 
-/** The milliseconds that a share of the requests waits at most, if the server answers at once but for its stalls. */
+/** The expected latency at a percentile, if the server replies instantly outside its stalls. */
 export function calculatedMs({ everyMs, forMs }: Pick<StallSettings, 'everyMs' | 'forMs'>, percentile: number): number {
   return Math.max(0, forMs - ((100 - percentile) * everyMs) / 100);
 }

@@ -1,10 +1,10 @@
 /**
- * A server that answers GETs at once, but at fixed times stands still: `stalling-server.ts <port> <everyMs> <forMs>`.
- * Nothing else is as well known of a server as what it does not do meanwhile.
+ * A server with known latencies: it answers GETs at once, but stalls at fixed intervals. Usage: `stalling-server.ts
+ * <port> <everyMs> <forMs>`.
  */
 import { createServer } from 'node:net';
 
-/** `*2 $3 GET $<n> <key>`: each request has so many lines, whatever the key. */
+/** Lines per request: `*2 $3 GET $<n> <key>`. */
 const LINES = 5;
 const LINE_FEED = 10;
 const REPLY = '$2\r\nok\r\n';
@@ -27,7 +27,7 @@ const server = createServer({ noDelay: true }, (socket) => {
     lines -= requests * LINES;
     if (requests > 0) socket.write(REPLY.repeat(requests));
   });
-  // A client that goes away in the middle of a reply is no matter here.
+  // Clients may disconnect in the middle of a reply.
   socket.on('error', () => socket.destroy());
 });
 server.listen(port, '127.0.0.1', () => {

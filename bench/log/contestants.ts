@@ -1,11 +1,11 @@
-/** What is measured: the log, and what is written by hand: a write and an fdatasync of the same bytes, one after the other. */
+/** The writers under comparison: the durable log, and a plain write followed by fdatasync. */
 import { closeSync, fdatasync, fdatasyncSync, openSync, write, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DiskLog, ENTRY_COMMANDS, type Entry, NodeDisk, openLog } from '../support/built.js';
 
-/** One batch after the other; several may be under way. Resolves when the batch is on the disk. */
+/** `append` writes one batch and resolves when it is on disk. */
 export interface Contestant {
-  /** Batches under way at a time. */
+  /** Number of batches in flight. */
   readonly depth: number;
   append(): Promise<void>;
   close(): Promise<void>;
@@ -23,7 +23,7 @@ const INITIAL = {
   membership: { voters: ['a'], outgoing: [], learners: [], learnersNext: [], autoLeave: false },
 };
 const ZEROS = Buffer.alloc(1024 ** 2);
-/** Room for what is written by hand; it begins again at the end. */
+/** Size of the plain writer's file. Writes wrap around at its end. */
 const PLAIN_BYTES = 32 * 1024 ** 2;
 
 export async function log(directory: string, { entries, entryBytes }: Batch, depth: number): Promise<Contestant> {
@@ -65,7 +65,7 @@ export async function log(directory: string, { entries, entryBytes }: Batch, dep
   };
 }
 
-/** Into a file whose room was written before, so that only the bytes change: the best that a program can do. */
+/** Overwrites a preallocated file, so a sync has no metadata to write. This is the best case for any program. */
 export async function plain(directory: string, { entries, entryBytes }: Batch): Promise<Contestant> {
   const fd = openSync(join(directory, 'plain'), 'w+');
   for (let at = 0; at < PLAIN_BYTES; at += ZEROS.length) writeSync(fd, ZEROS, 0, ZEROS.length, at);

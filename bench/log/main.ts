@@ -1,4 +1,4 @@
-/** `npm run bench:log`: synced batches of the durable log beside plain writes. See `--help`. */
+/** `npm run bench:log`: synced appends to the durable log, compared with plain writes. See `--help`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Figures } from '../support/figures.js';
@@ -27,7 +27,7 @@ interface Measured {
 }
 
 async function measure({ depth, append }: Contestant, seconds: number): Promise<Measured> {
-  // The first one makes the files.
+  // The first append creates the files and is not timed.
   await append();
   const times: number[] = [];
   const begin = performance.now();
@@ -57,7 +57,7 @@ async function measureBatch(figures: Figures, batch: Batch, round: number, { dir
       const add = (quantity: string, label: string, unit: Unit, value: number) =>
         figures.add({ id: `${entries}x${entryBytes}/${quantity}`, group, label, unit }, name, round, value);
       add('per-second', 'batches', 'per second', perSecond);
-      add('p50', 'until one is on the disk, p50', 'us', p50Us);
+      add('p50', 'latency until synced, p50', 'us', p50Us);
       add('p99', 'p99', 'us', p99Us);
     } finally {
       rmSync(folder, { recursive: true, force: true });

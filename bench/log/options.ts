@@ -6,13 +6,13 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:log',
     about:
-      'Batches that the durable log takes, each synced, beside a write and an fdatasync of the same bytes. It is mostly the disk that is measured: compare columns of one run.',
+      'Synced appends to the durable log, compared with a write and fdatasync of the same bytes. The disk dominates, so compare only within one run.',
     example: '--dir /var/lib --seconds 1',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over all ways to write', usual: 3, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'length of one measurement', usual: 1, smoke: 0.05 },
-    dir: { kind: 'text', value: '<folder>', help: 'where to write: on the disk to be measured', usual: tmpdir() },
+    rounds: { kind: 'whole', help: 'rounds over all writers', usual: 3, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 1, smoke: 0.05 },
+    dir: { kind: 'text', value: '<folder>', help: 'a directory on the disk to measure', usual: tmpdir() },
   },
 );
 

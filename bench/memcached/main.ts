@@ -1,4 +1,4 @@
-/** `npm run bench:memcached`: memcached's protocols beside memcached itself. See `--help`. */
+/** `npm run bench:memcached`: the memcached protocol, compared with memcached. See `--help`. */
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { lengthArgs, lengthText, runLoad } from '../support/load.js';
@@ -12,7 +12,7 @@ import { CASES, type Case, COMMAND_LINE, type Options } from './options.js';
 const MEBIBYTES = 1024;
 const [CONNECTIONS, KEYS, BYTES] = [50, 100_000, 64];
 
-/** The port that is waited for is the one that the load goes to. */
+/** The load goes to `{port}`, so that is the memcached port here. */
 const OURS = ringshardCommand('ringshard', [
   ...['--port', '{port2}', '--memcached-port', '{port}', '--maxmemory', `${MEBIBYTES}mb`, '--shards', '1'],
 ]);

@@ -13,14 +13,14 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:memcached',
     about:
-      "memcached's protocols over TCP and UDP, beside memcached itself with one thread: throughput and CPU time, with ringshard's own load generator.",
+      "Throughput and CPU time of the memcached protocol over TCP and UDP under ringshard load, compared with single-threaded memcached.",
     example: '--only UDP --rounds 3',
   },
   {
     rounds: { kind: 'whole', help: 'rounds over both servers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'length of one measurement', usual: 5 },
-    warmup: { kind: 'number', value: '<seconds>', help: 'before each measurement', usual: 1 },
-    only: { kind: 'choice', value: '<protocol>', help: 'one protocol; both if it is not given', of: ['TCP', 'UDP'] },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 5 },
+    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', usual: 1 },
+    only: { kind: 'choice', value: '<protocol>', help: 'measure only this transport', of: ['TCP', 'UDP'] },
   },
 );
 

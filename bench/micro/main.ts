@@ -1,4 +1,4 @@
-/** `npm run bench:micro`: the parts one by one, beside what one would take otherwise. See `--help`. */
+/** `npm run bench:micro`: individual components, compared with common alternatives. See `--help`. */
 import { publish } from '../support/report.js';
 import { runBenchmark, say } from '../support/run.js';
 import { COMMAND_LINE, type GROUPS } from './options.js';

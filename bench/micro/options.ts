@@ -7,11 +7,11 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:micro',
     about:
-      'The parts one by one, each beside what one would take otherwise: ringbuf.js, redis-parser, a Map, and so on.',
+      'Individual components, compared with common alternatives: ringbuf.js, redis-parser, a Map, and so on.',
     example: '--only rings,framing --seconds 0.5',
   },
   {
-    only: { kind: 'names', help: 'parts', of: GROUPS },
-    seconds: { kind: 'number', value: '<seconds>', help: 'length of one measurement', usual: 1, smoke: 0.01 },
+    only: { kind: 'names', help: 'components', of: GROUPS },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 1, smoke: 0.01 },
   },
 );

@@ -1,45 +1,45 @@
-/** Runs cases with benchmark.js, which repeats each until it knows its mean well. */
+/** Runs cases with benchmark.js, which samples each repeatedly to estimate its mean. */
 import Benchmark from 'benchmark';
 import { formatNumber } from '../support/format.js';
 import type { Row } from '../support/table.js';
 
 export interface Settings {
   readonly smoke: boolean;
-  /** For each case. */
+  /** Time per case. */
   readonly seconds: number;
 }
 
-/** One of several ways to do the same. */
+/** One implementation of a suite's task. */
 export interface Case {
   readonly name: string;
   /** How many items one run handles. */
   readonly items: number;
-  /** For what ends in the same call. */
+  /** Set for a synchronous case. */
   readonly run?: () => void;
-  /** For what ends later. */
+  /** Set for an asynchronous case. */
   readonly runLater?: () => Promise<void>;
-  /** Ends what was started for it. */
+  /** Releases the case's resources. */
   readonly close?: () => Promise<void>;
 }
 
 export interface Suite {
   readonly name: string;
-  /** What the items are. */
+  /** The unit of work, such as "request". */
   readonly item: string;
-  /** Each is made when it is its turn, so that no thread and no memory of another one is in its way. Ours first. */
+  /** Created lazily, so that other cases' threads and memory do not interfere. Ours comes first. */
   readonly cases: readonly (() => Case | Promise<Case>)[];
 }
 
 export interface Result {
   readonly name: string;
-  /** Nanoseconds for an item. */
+  /** Nanoseconds per item. */
   readonly ns: number;
   /** Half the width of the 95 % confidence interval of the mean, in percent of it. */
   readonly plusMinus: number;
   readonly samples: number;
 }
 
-/** Below this, one sample of a smoke run. */
+/** Minimum duration of a sample in a smoke run. */
 const SMOKE_SAMPLE_SECONDS = 0.002;
 
 export async function runSuite({ cases }: Suite, settings: Settings): Promise<Result[]> {

@@ -1,4 +1,4 @@
-/** The plots of the page. */
+/** The charts of the HTML report. */
 import type { Chart, Colour, Line } from '../../dist/load/report/page/chart.js';
 import { percentileCurve } from '../../dist/load/report/run-charts.js';
 import { spreadOf } from '../support/statistics.js';
@@ -26,11 +26,11 @@ export function peerCharts(context: Context): Chart[] {
   ): Chart => ({
     id,
     title,
-    note: quantity === 'per-second' ? 'Replies a second, median of the rounds.' : 'Closed loop, median of the rounds.',
+    note: quantity === 'per-second' ? 'Replies per second, median of the rounds.' : 'Closed loop, median of the rounds.',
     x: { label: axis.label, unit: axis.unit },
     y:
       quantity === 'per-second'
-        ? { label: 'requests a second', unit: 'rate', log: false }
+        ? { label: 'requests per second', unit: 'rate', log: false }
         : { label: 'latency', unit: 'latency', log: true },
     lines: linesAlong(context, quantity, axis, fixed),
     reach: [0],
@@ -43,7 +43,7 @@ export function peerCharts(context: Context): Chart[] {
     along('get-sizes', 'GET, pipeline 16, by size', 'per-second', KIBIBYTES, { gets: 100, pipeline: 16 }),
     along('set-sizes', 'SET, pipeline 16, by size', 'per-second', KIBIBYTES, { gets: 0, pipeline: 16 }),
     percentiles(context, OPEN_LOOP, 'Latency at the same rate', openLoopText(options.rate)),
-    percentiles(context, SLOW_COMMAND, 'Latency beside a slow command', slowCommandText(options)),
+    percentiles(context, SLOW_COMMAND, 'Latency during a slow command', slowCommandText(options)),
   ];
 }
 
@@ -53,15 +53,15 @@ interface Axis {
   readonly of: (mix: Mix) => number;
 }
 
-const PIPELINE: Axis = { label: 'requests under way on a connection', unit: 'count', of: (mix) => mix.pipeline };
-const GETS: Axis = { label: 'GETs among the requests', unit: 'share', of: (mix) => mix.gets / 100 };
+const PIPELINE: Axis = { label: 'pipeline depth', unit: 'count', of: (mix) => mix.pipeline };
+const GETS: Axis = { label: 'share of GETs', unit: 'share', of: (mix) => mix.gets / 100 };
 const KIBIBYTES: Axis = {
-  label: `KiB a value (${[...new Set(MIXES.map(({ valueBytes }) => sizeText(valueBytes)))].join(', ')})`,
+  label: `KiB per value (${[...new Set(MIXES.map(({ valueBytes }) => sizeText(valueBytes)))].join(', ')})`,
   unit: 'count',
   of: (mix) => mix.valueBytes / 1024,
 };
 
-/** The mixes that agree with what is fixed, from left to right. */
+/** One line per server over the mixes that match `fixed`, sorted along `axis`. */
 function linesAlong({ figures, contestants }: Context, quantity: string, axis: Axis, fixed: Partial<Mix>): Line[] {
   const mixes = MIXES.filter((mix) =>
     Object.entries(fixed).every(([name, value]) => mix[name as keyof Mix] === value),
@@ -81,7 +81,7 @@ function percentiles({ contestants, curves }: Context, id: string, title: string
   return {
     id,
     title,
-    note: `${note}. All rounds; every step to the right is a tenth of the slower rest.`,
+    note: `${note}. All rounds merged; each step to the right adds a nine to the percentile.`,
     x: { label: 'percentile (%)', unit: 'percentile' },
     y: { label: 'latency from the intended time', unit: 'latency', log: true },
     lines: contestants.flatMap((contestant) => {

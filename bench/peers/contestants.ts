@@ -1,4 +1,4 @@
-/** The servers that are compared: how each is started, addressed and, where it is missing, installed. */
+/** The servers under comparison: their commands, URL schemes and required programs. */
 import type { Column } from '../support/comparison.js';
 import { findPeers, type Peers, type Program } from '../support/peers.js';
 import {
@@ -9,7 +9,7 @@ import {
   type ServerCommand,
 } from '../support/servers.js';
 
-/** What the servers may hold; more than any case needs. */
+/** Memory limit, above what any case needs. */
 const LIMIT_MIB = 3072;
 
 export interface Contestant {
@@ -17,7 +17,7 @@ export interface Contestant {
   readonly title: string;
   readonly command: ServerCommand;
   readonly scheme: 'redis' | 'memcached' | 'http';
-  /** The program that must be installed; undefined: it is our own. */
+  /** The program that must be installed; undefined for ringshard. */
   readonly needs?: Program;
 }
 
@@ -30,7 +30,7 @@ const REDIS = 'redis';
 export const MEMCACHED = 'memcached';
 export const ETCD = 'etcd';
 
-/** Each as it is after its installation, but for Redis's snapshots, which are off, and room enough. */
+/** Default settings, except for the memory limits and Redis's snapshots, which are off. */
 const ALL: readonly Contestant[] = [
   {
     name: REDIS,
@@ -64,7 +64,7 @@ export interface Field {
   readonly peers: Peers;
 }
 
-/** Those of `names` that are installed. */
+/** Returns the named servers that are installed. */
 export function findContestants(names: readonly string[]): Field {
   const wanted = ALL.filter(({ name }) => names.includes(name));
   const peers = findPeers(wanted.flatMap(({ needs }) => needs ?? []));

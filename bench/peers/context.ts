@@ -1,4 +1,4 @@
-/** What every section works with. */
+/** State and helpers shared by the sections of bench:peers. */
 import { decodeHistogram, type Histogram, merged } from '../../dist/load/result/histogram.js';
 import type { Figures } from '../support/figures.js';
 import { type LoadResult, type LoadRun, runLoad } from '../support/load.js';
@@ -7,7 +7,7 @@ import { type RunningServer, withServers } from '../support/servers.js';
 import type { Contestant } from './contestants.js';
 import type { Options } from './options.js';
 
-/** Share of the time from which the generator's thread counts as the limit. */
+/** Utilization above which the generator counts as the bottleneck. */
 const BUSY = 0.95;
 
 export interface Context {
@@ -22,7 +22,7 @@ export interface Running {
   readonly server: RunningServer;
 }
 
-/** Latencies of all rounds together, by case and server: for plots. */
+/** Latency histograms for the charts, merged over all rounds, by case and server. */
 export class Curves {
   readonly #histograms = new Map<string, Map<string, Histogram>>();
 
@@ -39,12 +39,12 @@ export class Curves {
   }
 }
 
-/** Whether a case is to be measured. */
+/** Whether `--only` selects a case. */
 export function isWanted({ options }: Context, name: string): boolean {
   return isNamed(options.only, name);
 }
 
-/** Starts servers, which end when `use` has. */
+/** Runs the servers for the duration of `use`. */
 export async function withContestants(
   contestants: readonly Contestant[],
   use: (running: readonly Running[]) => Promise<void>,
@@ -55,7 +55,7 @@ export async function withContestants(
   );
 }
 
-/** Puts a load on a server; what the generator's words are is said in `ringshard load --help`. */
+/** Runs a workload. `args` are options of `ringshard load`. */
 export function load({ contestant, server }: Running, args: readonly string[], signal?: AbortSignal): Promise<LoadRun> {
   return runLoad([`${contestant.scheme}://127.0.0.1:${server.port}`, ...args], server.pid, signal);
 }
@@ -63,10 +63,10 @@ export function load({ contestant, server }: Running, args: readonly string[], s
 /** Stores every key once. */
 export async function fill(running: Running, keys: number, valueBytes: number): Promise<void> {
   const { result } = await load(running, ['-r', `${keys}`, '-d', `${valueBytes}`, '--preload', '-n', '1', '-t', 'get']);
-  if (result.totals.hits !== 1) throw new Error(`${running.contestant.title} has not kept what was stored`);
+  if (result.totals.hits !== 1) throw new Error(`${running.contestant.title} lost a preloaded key`);
 }
 
-/** Whether the generator, not the server, has set the pace. */
+/** Whether the generator was the bottleneck. */
 export function isBounded({ result }: LoadRun): boolean {
   return !result.generator.valid || result.generator.utilization > BUSY;
 }

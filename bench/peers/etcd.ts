@@ -1,4 +1,4 @@
-/** etcd, for the order of magnitude: it keeps every write on disk and agrees on it before it answers. */
+/** Measures etcd, for scale only: it commits every write to disk through consensus before it replies. */
 
 import type { Unit } from '../support/format.js';
 import { lengthArgs } from '../support/load.js';
@@ -20,9 +20,9 @@ const CASES = [
 
 const GROUP = `etcd, values of ${VALUE_BYTES} B, ${CONNECTIONS} connections with one request each: JSON over HTTP, puts synced to disk`;
 
-export const ETCD_NOTE = `etcd is not the same service: one node, asked through its JSON gateway, it syncs every put to disk and answers every range linearizably; the others only keep what they are told in memory. Compare with pipeline 1, which also has ${CONNECTIONS} connections with one request each.`;
+export const ETCD_NOTE = `etcd (one node, through its JSON gateway) gives stronger guarantees: it syncs every put and serves ranges linearizably, while the others keep data in memory only. Compare with pipeline 1, which also has ${CONNECTIONS} connections with one request each.`;
 
-/** Puts come first: ranges then find what was put. */
+/** Puts run first, so that range requests find the keys. */
 export async function measureEtcd(context: Context): Promise<void> {
   const cases = CASES.filter(({ name }) => isWanted(context, `${ETCD}/${name}`));
   const contestants = context.contestants.filter(({ name }) => name === ETCD);
@@ -61,5 +61,5 @@ async function measureOne(
   add('p50', 'p50', 'us', latency.p50);
   add('p99', 'p99', 'us', latency.p99);
   add('p999', 'p99.9', 'us', latency.p999);
-  add('cpu', 'CPU time of the server per request', 'us', serverCpuUs);
+  add('cpu', 'Server CPU time per request', 'us', serverCpuUs);
 }

@@ -1,4 +1,4 @@
-/** `npm run bench:peers`: ringshard beside Redis, memcached and etcd on one machine, in one run. See `--help`. */
+/** `npm run bench:peers`: compares ringshard with Redis, memcached and etcd in one run. See `--help`. */
 import { writeFileSync } from 'node:fs';
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
@@ -22,10 +22,10 @@ const SECTIONS = [measureMixes, measureOpenLoop, measureSlowCommand, measureMemo
 function notesOf({ contestants }: Context): string[] {
   const has = (name: string) => contestants.some((one) => one.name === name);
   return [
-    'Each server as it is after its installation: Redis with one thread and without snapshots, memcached with its usual four threads.',
+    'Servers use their default settings: Redis has one thread (snapshots are off), and memcached has four.',
     ...(has(MEMCACHED)
       ? [
-          'memcached has no command such as KEYS, so it takes no part in the slow command; it answers each pipelined get with a system call of its own.',
+          'memcached has no KEYS, so it is not in the slow-command test. It makes one system call per pipelined get reply.',
         ]
       : []),
     ...(has(ETCD) ? [ETCD_NOTE] : []),

@@ -1,4 +1,4 @@
-/** Resident memory that an item takes: how much a fresh server grows when it is filled. Once: rounds hardly differ. */
+/** Resident memory per item, from the growth of a fresh server when filled. Measured once, since it hardly varies. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { residentBytes } from '../support/process-figures.js';
 import { say } from '../support/run.js';
@@ -8,15 +8,15 @@ import { sizeText } from './mix.js';
 
 const SECTION = 'memory';
 const GROUP = 'Resident bytes per item (key of 16 B)';
-/** Allocators and garbage collectors settle. */
+/** Time for allocators and garbage collectors to settle. */
 const SETTLE_MS = 1000;
 const SMOKE_SETTLE_MS = 50;
-/** Keys that are stored before the beginning, so that code and buffers are there. */
+/** Keys stored before the first reading, so that it includes compiled code and buffers. */
 const WARM_KEYS = 1000;
 
 interface Size {
   readonly valueBytes: number;
-  /** A share of the many keys. */
+  /** Item count as a fraction of `--many-keys`. */
   readonly share: number;
 }
 

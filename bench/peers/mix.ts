@@ -1,4 +1,4 @@
-/** GETs and SETs as fast as the servers take them: by mix, pipeline and size of values. */
+/** Maximum GET and SET throughput by mix, pipeline depth and value size. */
 
 import type { Unit } from '../support/format.js';
 import { type LoadRun, lengthArgs } from '../support/load.js';
@@ -11,7 +11,7 @@ export const CONNECTIONS = 50;
 const THROUGHPUT = 'Throughput';
 
 export interface Mix {
-  /** In percent; the others are SETs. */
+  /** Percentage of GETs; the rest are SETs. */
   readonly gets: number;
   readonly valueBytes: number;
   readonly pipeline: number;
@@ -19,7 +19,7 @@ export interface Mix {
 
 const KIB = 1024;
 
-/** Not all that can be combined: every mix, every pipeline and every size, each with the middle of the others. */
+/** Covers every mix, depth and size, but not their full cross product. */
 export const MIXES: readonly Mix[] = [
   ...[1, 16, 64].flatMap((pipeline) => [100, 0].map((gets) => ({ gets, valueBytes: 64, pipeline }))),
   { gets: 90, valueBytes: 64, pipeline: 1 },
@@ -104,9 +104,9 @@ function note({ figures }: Context, server: string, mix: Mix, run: LoadRun, roun
     if (isBounded(run)) figures.markBounded(id, server);
   };
   add('per-second', THROUGHPUT, 'per second', totals.throughput);
-  add('cpu', 'CPU time of the server per request', 'us', run.serverCpuUs);
+  add('cpu', 'Server CPU time per request', 'us', run.serverCpuUs);
   add('p50', 'Latency, p50', 'us', totals.latency.p50);
   add('p99', 'Latency, p99', 'us', totals.latency.p99);
   add('p999', 'Latency, p99.9', 'us', totals.latency.p999);
-  add('generator', "The load generator's own share of a core", 'count', generator.utilization);
+  add('generator', "Load generator utilization (cores)", 'count', generator.utilization);
 }

@@ -1,4 +1,4 @@
-/** Latency at a rate that every server sustains: what users see who come whenever they like. */
+/** Open-loop latency with random arrivals, at a rate that every server sustains. */
 
 import type { Unit } from '../support/format.js';
 import { lengthArgs } from '../support/load.js';
@@ -13,7 +13,7 @@ const VALUE_BYTES = 64;
 const GETS = 90;
 
 export function openLoopText(rate: number): string {
-  return `${rate.toLocaleString('en-US')} requests a second at random times (open loop, Poisson), ${GETS} % GET, ${VALUE_BYTES} B`;
+  return `${rate.toLocaleString('en-US')} requests per second at random times (open loop, Poisson), ${GETS} % GET, ${VALUE_BYTES} B`;
 }
 
 export async function measureOpenLoop(context: Context): Promise<void> {
@@ -55,7 +55,7 @@ async function measureOne(context: Context, running: Running, round: number): Pr
   add('p99', 'p99', 'us', totals.latency.p99);
   add('p999', 'p99.9', 'us', totals.latency.p999);
   add('answered', 'answered', 'per second', totals.throughput);
-  add('cpu', 'CPU time of the server per request', 'us', run.serverCpuUs);
-  add('generator-late', 'of which the generator sent late, p99', 'us', generator.lateness?.p99);
+  add('cpu', 'Server CPU time per request', 'us', run.serverCpuUs);
+  add('generator-late', 'generator send delay, p99', 'us', generator.lateness?.p99);
   add('generator-stall', "the generator's longest stall", 'us', generator.longestStall);
 }

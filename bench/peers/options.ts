@@ -6,7 +6,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:peers',
     about:
-      "ringshard beside what is installed of redis-server, memcached and etcd: throughput, latency, memory, slow commands, with ringshard's own load generator.",
+      "Compares ringshard with redis-server, memcached and etcd, if installed: throughput, latency, memory and slow commands under ringshard load.",
     example: '--servers redis,shards-1 --only mix/get-100/64 --html peers.html',
   },
   {
@@ -14,27 +14,27 @@ export const COMMAND_LINE = commandLine(
     seconds: {
       kind: 'number',
       value: '<seconds>',
-      help: 'length of one measurement at full speed',
+      help: 'duration of one measurement at full speed',
       usual: 0.5,
     },
     openSeconds: {
       kind: 'number',
       value: '<seconds>',
-      help: 'length of one measurement at a fixed rate',
+      help: 'duration of one measurement at a fixed rate',
       usual: 2,
     },
-    warmup: { kind: 'number', value: '<seconds>', help: 'before each measurement', usual: 0.3 },
-    keys: { kind: 'whole', help: 'keys of 16 bytes; a tenth with values of 16 KiB', usual: 100_000, smoke: 1000 },
-    manyKeys: { kind: 'whole', help: 'keys of the slow command and of memory', usual: 1_000_000, smoke: 2000 },
-    rate: { kind: 'whole', help: 'requests a second of the open loop', usual: 20_000, smoke: 500 },
+    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', usual: 0.3 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys; a tenth as many for 16 KiB values', usual: 100_000, smoke: 1000 },
+    manyKeys: { kind: 'whole', help: 'number of keys in the slow and memory sections', usual: 1_000_000, smoke: 2000 },
+    rate: { kind: 'whole', help: 'requests per second of the open loop', usual: 20_000, smoke: 500 },
     threads: { kind: 'whole', help: 'threads of the load generator', usual: 1 },
     only: {
       kind: 'parts',
-      help: 'parts, or cases such as mix/get-100/64',
+      help: 'sections, or cases such as mix/get-100/64',
       of: ['mix', 'open', 'slow', 'memory', 'etcd'],
     },
-    servers: { kind: 'names', help: 'whom to measure, if installed', of: NAMES },
-    html: { kind: 'text', value: '<file>', help: 'write a page with plots' },
+    servers: { kind: 'names', help: 'servers to measure, if installed', of: NAMES },
+    html: { kind: 'text', value: '<file>', help: 'write an HTML report with charts' },
   },
 );
 

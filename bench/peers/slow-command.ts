@@ -1,4 +1,4 @@
-/** How long GETs wait while another client runs `KEYS *` over many keys, one after the other. */
+/** GET latency while another client runs `KEYS *` over many keys in a loop. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Unit } from '../support/format.js';
 import { lengthArgs } from '../support/load.js';
@@ -12,14 +12,14 @@ const VALUE_BYTES = 64;
 const CONNECTIONS = 10;
 const RATE = 2000;
 const SMOKE_RATE = 200;
-/** Until KEYS is under way. */
+/** Time for the KEYS loop to start. */
 const HEAD_START_MS = 200;
-/** Longer than the GETs take; it is ended when they are done. */
+/** Outlasts the GETs. The KEYS loop is aborted when they finish. */
 const FOREVER = '600s';
 
 export function slowCommandText({ manyKeys: keys, smoke }: Options): string {
   const rate = smoke ? SMOKE_RATE : RATE;
-  return `GET, ${rate.toLocaleString('en-US')} a second from ${CONNECTIONS} connections, while another client runs KEYS * over ${keys.toLocaleString('en-US')} keys in a loop`;
+  return `GET, ${rate.toLocaleString('en-US')} per second from ${CONNECTIONS} connections, while another client runs KEYS * over ${keys.toLocaleString('en-US')} keys in a loop`;
 }
 
 export async function measureSlowCommand(context: Context): Promise<void> {
@@ -50,7 +50,7 @@ async function measureOne(context: Context, running: Running, round: number): Pr
     ['--command', 'KEYS *', '-c', '1', '--duration', FOREVER, '--warmup', '0', '--timeout', '60s'],
     controller.signal,
   );
-  // It may fail while the GETs go on; that is looked at when they are done.
+  // Avoid an unhandled rejection; the promise is awaited after the GETs.
   keysLoop.catch(() => undefined);
   await sleep(HEAD_START_MS);
   const gets = await load(running, [

@@ -1,10 +1,10 @@
-/** Reads what `node --cpu-prof` has written, a file for each thread: how long each function ran itself. */
+/** Reads the per-thread files of `node --cpu-prof` and sums each function's self time. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Where a function begins, counted from 0. */
+/** A function's location. Lines and columns are 0-based. */
 interface CallFrame {
   readonly functionName: string;
   readonly url: string;
@@ -12,7 +12,7 @@ interface CallFrame {
   readonly columnNumber: number;
 }
 
-/** A .cpuprofile, as far as it is used here. */
+/** The fields of a .cpuprofile that are used here. */
 interface Profile {
   readonly nodes: readonly {
     readonly id: number;
@@ -25,7 +25,7 @@ interface Profile {
 
 interface SelfTime {
   readonly name: string;
-  /** File and line; empty for what is part of Node. */
+  /** File and line; empty for native code. */
   readonly place: string;
   readonly ms: number;
 }
@@ -33,21 +33,20 @@ interface SelfTime {
 export interface ThreadProfile {
   /** 0 is the main thread, the acceptor. */
   readonly thread: number;
-  /** In which something ran. */
   readonly busyMs: number;
-  /** In which the event loop waited, or the thread slept until its doorbell rang. */
+  /** Time waiting in the event loop or on a doorbell. */
   readonly idleMs: number;
-  /** Most first. */
+  /** Sorted by self time, descending. */
   readonly functions: readonly SelfTime[];
 }
 
 const FILE = /^CPU\.\d+\.\d+\.\d+\.(\d+)\.\d+\.cpuprofile$/;
-/** In which V8 waits for work. */
+/** V8's pseudo-function for idle time. */
 const IDLE = '(idle)';
 const DOORBELL = 'ring/doorbell.ts:';
 const ENGINE_FUNCTION = /^wasm-function\[(\d+)\]$/;
 
-/** Names of the engine's functions, as far as they are known, by number. */
+/** Known engine function names by Wasm function index. */
 export type EngineNames = ReadonlyMap<number, string>;
 
 export function readProfiles(directory: string, names: EngineNames): ThreadProfile[] {
@@ -92,7 +91,7 @@ function nameOf({ functionName }: CallFrame, names: EngineNames): string {
   return functionName === '' ? '(anonymous)' : functionName;
 }
 
-/** The last two parts of the path, and the line; of the source, if it is known what that was. */
+/** Returns the last two path segments and the line, source-mapped if possible. */
 function placeOf({ url, lineNumber, columnNumber }: CallFrame): string {
   if (url === '') return '';
   if (url.startsWith('wasm:')) return 'engine';
@@ -116,7 +115,7 @@ function readSourceMap(url: string): SourceMap | undefined {
   try {
     return new SourceMap(JSON.parse(readFileSync(fileURLToPath(`${url}.map`), 'utf8')));
   } catch {
-    // Not everybody has one.
+    // Not every file has a source map.
     return undefined;
   }
 }

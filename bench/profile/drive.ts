@@ -1,4 +1,4 @@
-/** Loads the server that is profiled. */
+/** Generates load for the profiled server. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Generator } from '../server/generator/client.js';
@@ -7,10 +7,10 @@ import type { Keys } from '../support/requests.js';
 import type { RunningServer } from '../support/servers.js';
 import type { Options } from './options.js';
 
-/** GETs a second of each connection beside KEYS. */
+/** GETs per second per connection in the `keys` workload. */
 const RATE = 500;
 
-/** Fills the server, and gives it the workload for so long as it is to last. */
+/** Fills the server and runs the workload. */
 export async function drive({ port, pid }: RunningServer, options: Options): Promise<Outcome> {
   const { workload, value: valueBytes, connections, pipeline, seconds } = options;
   const keys: Keys = { prefix: 'key:', count: options.keys };

@@ -1,6 +1,6 @@
 /**
- * The names of the engine's functions, which the shipped module does not hold: it is built once more with them. The code
- * must be the same byte for byte, or else the names would be of other functions.
+ * Recovers the engine's function names, which the shipped module lacks, by rebuilding it with debug information. The
+ * names apply only if both code sections are identical.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { codeOf, functionNames } from './wasm-sections.js';
 const ROOT = new URL('../../', import.meta.url);
 const PREFIX = 'src/engine/';
 
-/** By number; none if the module in dist is not what the sources make. `directory` is for the module with names. */
+/** Returns names by function index, or none if dist is out of date. Builds into `directory`. */
 export function engineNames(directory: string): ReadonlyMap<number, string> {
   const file = join(directory, 'engine-names.wasm');
   const compiler = fileURLToPath(new URL('node_modules/assemblyscript/bin/asc.js', ROOT));

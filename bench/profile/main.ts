@@ -13,7 +13,7 @@ import { drive } from './drive.js';
 import { engineNames } from './engine-names.js';
 import { COMMAND_LINE, type Options } from './options.js';
 
-/** Where the profiles go: a directory that stays, or one that goes with this process. */
+/** Returns the directory for profiles: `--out`, or a temporary one that is removed on exit. */
 function directoryFor({ out }: Options): string {
   if (out !== undefined) {
     mkdirSync(out, { recursive: true });
@@ -45,7 +45,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       ['--cpu-prof', `--cpu-prof-dir=${directory}`, `--cpu-prof-interval=${interval}`],
     ),
   );
-  // The profiles are written when the server ends by itself.
+  // Node writes the profiles only on a clean exit.
   const outcome = await drive(server, options).finally(() => server.stop());
   const threads = readProfiles(directory, names && !smoke ? engineNames(directory) : new Map());
   if (threads.length === 0) throw new Error(`no profile was written\n${server.output()}`);
@@ -54,7 +54,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     COMMAND_LINE,
     {
       setup: `${workload}, pipeline ${pipeline}, ${countText(connections, 'connection')}, ${countText(keys, 'key')}, values of ${value} B, ${countText(shards, 'shard')}, dispatch ${dispatch}`,
-      notes: [`${formatNumber(perSecond)} requests a second (profiled, and the filling is part of the profile).`],
+      notes: [`${formatNumber(perSecond)} requests per second with profiling on. The profile includes the initial fill.`],
       tables: threads.map((thread) => tableOf(thread, top)),
       more: { perSecond, threads },
     },

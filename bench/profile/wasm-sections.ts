@@ -1,9 +1,9 @@
-/** The little of the Wasm binary format that finding names takes. */
+/** A minimal Wasm binary reader for the code and name sections. */
 
 const CUSTOM = 0;
 const CODE = 10;
 const HEADER_BYTES = 8;
-/** Of the section of names: those of functions. */
+/** Subsection id within the name section. */
 const FUNCTION_NAMES = 1;
 
 class Reader {
@@ -51,13 +51,13 @@ function* sectionsOf(binary: Uint8Array): Generator<{ readonly id: number; reado
   }
 }
 
-/** The section with the functions' code. */
+/** Returns the code section. */
 export function codeOf(binary: Uint8Array): Uint8Array {
   for (const { id, bytes } of sectionsOf(binary)) if (id === CODE) return bytes;
   throw new Error('a module without code');
 }
 
-/** Names by the functions' numbers; none if the module was built without. */
+/** Returns names by function index; empty if the module has no name section. */
 export function functionNames(binary: Uint8Array): Map<number, string> {
   const names = new Map<number, string>();
   for (const { id, bytes } of sectionsOf(binary)) {

@@ -1,4 +1,4 @@
-/** Publishes to one channel with many subscribers, as fast as all of them take it, and counts by bytes what arrives. */
+/** Publishes to one channel as fast as its subscribers can read, and counts deliveries by bytes received. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,7 +7,7 @@ export interface Broadcast {
   readonly port: number;
   readonly subscribers: number;
   readonly publishers: number;
-  /** Requests of one publisher that wait for their replies. */
+  /** Requests in flight per publisher. */
   readonly pipeline: number;
   readonly payloadBytes: number;
   readonly seconds: number;
@@ -16,12 +16,12 @@ export interface Broadcast {
 export interface Outcome {
   readonly seconds: number;
   readonly published: number;
-  /** Messages that arrived, at all subscribers together. */
+  /** Total messages received by all subscribers. */
   readonly delivered: number;
 }
 
 const CHANNEL = 'broadcast';
-/** Bytes that the subscribers may be behind, each: well below what gets one cut off. */
+/** Maximum average backlog per subscriber in bytes, well below the limit that disconnects one. */
 const LAG_MAX = 2 * 1024 * 1024;
 const READ_BYTES = 256 * 1024;
 
@@ -29,7 +29,7 @@ function bulk(text: string): string {
   return `$${text.length}\r\n${text}\r\n`;
 }
 
-/** What is said on one connection or another. */
+/** The RESP encodings of the benchmark's requests and replies. */
 export function textsOf(payloadBytes: number) {
   const payload = bulk('x'.repeat(payloadBytes));
   return {

@@ -1,4 +1,4 @@
-/** `npm run bench:pubsub`: messages that reach subscribers, beside redis-server. See `--help`. */
+/** `npm run bench:pubsub`: publish/subscribe throughput, compared with redis-server. See `--help`. */
 import { fileURLToPath } from 'node:url';
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
@@ -28,7 +28,7 @@ const LOADS = [
   name: `to ${countText(load.subscribers, 'subscriber')} from ${countText(load.publishers, 'publisher')}, pipeline ${load.pipeline}`,
 }));
 
-/** What is delivered in all is the number of subscribers times as much: `broadcast` waits for it. */
+/** Rates are per PUBLISH. `broadcast` waits until every subscriber has received every message. */
 async function measure(server: RunningServer, load: (typeof LOADS)[number], options: Options): Promise<Taken> {
   const { payload: payloadBytes, seconds } = options;
   const before = cpuSeconds(server.pid);
@@ -62,7 +62,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       servers,
       measure: (server: RunningServer, load: (typeof LOADS)[number]) => measure(server, load, options),
     };
-    // In the first round V8 is still compiling what is used: it does not count.
+    // Discard one round as JIT warm-up.
     if (!smoke) await measureLoads(new Figures(), { ...plan, rounds: 1 });
     await measureLoads(figures, { ...plan, rounds });
   });
@@ -78,8 +78,8 @@ await runBenchmark(COMMAND_LINE, async (options) => {
         { name: 'relay', title: 'relay', role: 'ours' },
       ],
       notes: [
-        'Throughput is that of PUBLISH; every message has reached every subscriber.',
-        ...(relay ? ['relay: the least that a server in Node can do, which looks at no byte.'] : []),
+        'Throughput counts PUBLISH commands; every message reached every subscriber.',
+        ...(relay ? ['relay: a minimal Node server that parses nothing, as an upper bound.'] : []),
       ],
     },
     options,

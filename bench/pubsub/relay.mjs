@@ -1,15 +1,16 @@
 /**
- * The least that a server of messages does in Node, as a yardstick: what is slower here than in redis-server can't be had from Node. It
- * knows the load of this benchmark and nothing else: who sends as much as a SUBSCRIBE listens, and all other bytes are requests of one
- * length, which nobody looks at. It reads and writes by the handles of Node's sockets, past its streams.
- * Arguments: the reply to a SUBSCRIBE, a message, the port, bytes of a SUBSCRIBE, bytes of a PUBLISH.
+ * A minimal publish/subscribe server, as an upper bound on what Node can do. It handles only this benchmark's traffic
+ * and parses nothing: a read of a SUBSCRIBE's length subscribes, and all other bytes count as fixed-size PUBLISH
+ * requests. It uses socket handles directly, bypassing streams.
+ *
+ * Arguments: SUBSCRIBE reply, message, port, SUBSCRIBE length, PUBLISH length.
  */
 import { createServer } from 'node:net';
 
 const [confirmation, message, ...numbers] = process.argv.slice(2);
 const [port, subscribeBytes, publishBytes] = numbers.map(Number);
 const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
-/** Messages, and replies to one client, that may be due at once. */
+/** Maximum number of messages or replies in one write. */
 const MOST = 8192;
 const readBuffer = Buffer.alloc(64 * 1024);
 const messages = Buffer.from(message.repeat(MOST));
@@ -18,7 +19,7 @@ let reply = '';
 let replies = Buffer.alloc(0);
 let due = 0;
 
-/** Since Node 24 a write makes its request by itself, where it needs one. */
+/** From Node 24 on, a write creates its own request object when it needs one. */
 const makesRequests = Number.parseInt(process.versions.node, 10) >= 24;
 let request = makesRequests ? null : newRequest();
 
@@ -28,7 +29,7 @@ function newRequest() {
 
 function write(handle, bytes) {
   handle.writeBuffer(request, bytes);
-  // The system has not taken everything: the request is in use until it has.
+  // After a partial write, the request object stays in use until the rest is sent.
   if (!makesRequests && request.getAsyncId() !== -1) request = newRequest();
 }
 

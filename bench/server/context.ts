@@ -1,4 +1,4 @@
-/** What every section works with. */
+/** State and helpers shared by the sections of bench:server. */
 import type { Column } from '../support/comparison.js';
 import type { Figures } from '../support/figures.js';
 import { isNamed } from '../support/options.js';
@@ -17,20 +17,20 @@ export const COLUMNS: readonly Column[] = [
 export interface Context {
   readonly options: Options;
   readonly figures: Figures;
-  /** The peer first, when there is one. */
+  /** Redis comes first, if it is measured. */
   readonly servers: readonly string[];
   readonly hasRedisBenchmark: boolean;
   readonly generator: Generator;
-  /** A second one, for sections with two kinds of clients. */
+  /** A second generator, for sections with two kinds of clients. */
   readonly background: Generator;
 }
 
-/** Whether a section or a case is to be measured. */
+/** Whether `--only` selects a section or case. */
 export function isWanted({ options }: Pick<Context, 'options'>, name: string): boolean {
   return isNamed(options.only, name);
 }
 
-/** `limit` is the memory limit; Redis gets none unless it is to evict. */
+/** `limit` is `maxmemory`. It applies to Redis only with `evict`. */
 export function commandOf(server: string, limit: string, evict = false): ServerCommand {
   const policy = ['--maxmemory-policy', 'allkeys-lru'];
   if (server === PEER) return redisCommand(evict ? ['--maxmemory', limit, ...policy] : []);

@@ -1,4 +1,4 @@
-/** Writing into a full cache: each SET of a new key makes an old one go. */
+/** SET into a full cache, where each new key evicts an old one. */
 import type { Unit } from '../support/format.js';
 import { withClient } from '../support/resp-client.js';
 import { inTurn } from '../support/rounds.js';
@@ -9,7 +9,7 @@ import { type Context, commandOf, isWanted } from './context.js';
 import { fill, KEY_PREFIX } from './fill.js';
 
 const SECTION = 'eviction/set';
-/** Of so many keys by far not all fit. */
+/** Far more keys than fit. */
 const FULL = { limit: '64mb', keys: 4_000_000, valueBytes: 64 };
 const SMOKE = { limit: '16mb', keys: 80_000, valueBytes: 1024 };
 const CONNECTIONS = 50;
@@ -65,7 +65,7 @@ async function measureOne(context: Context, server: RunningServer, round: number
   add('p999', 'latency p99.9', 'us', latency?.p999);
   add('cpu', 'server CPU time per request', 'us', serverCpuSeconds && (serverCpuSeconds * 1e6) / requests);
   const kept = await withClient(port, (client) => client.integer('DBSIZE'));
-  add('kept', 'keys that it holds', 'count', kept, 'more');
+  add('kept', 'keys retained', 'count', kept, 'more');
 }
 
 async function evictedKeys({ port }: RunningServer): Promise<number | undefined> {

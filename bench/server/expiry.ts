@@ -1,4 +1,4 @@
-/** Many keys due in the same millisecond: when all are gone though nobody reads them, and how long GETs wait. */
+/** Active expiry of many keys due in the same millisecond: the time to remove them, and GET latency meanwhile. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Unit } from '../support/format.js';
@@ -14,11 +14,11 @@ const SECTION = 'expiry';
 const VALUE_BYTES = 64;
 const CONNECTIONS = 10;
 const RATE = 500;
-/** Keys that stay, which are read. */
+/** Keys without a TTL, which the GETs read. */
 const STAYING = 10_000;
 const LOOK_MS = 5;
 const GIVE_UP_MS = 30_000;
-/** GETs are watched for so long at least after the due time. */
+/** Minimum time to measure GETs after the keys are due. */
 const WATCH_MS = 1000;
 
 export async function measureExpiry(context: Context): Promise<void> {
@@ -47,7 +47,7 @@ async function measureOne(context: Context, server: RunningServer, round: number
   const due = await fillUntil(context, server, count);
   const client = await RespClient.connect(port);
   const before = await client.integer('DBSIZE');
-  // Not before: keys of an attempt to write them that took too long have expired too.
+  // Read after the fill, whose failed attempts also add to `expired_keys`.
   const expiredBefore = await expiredKeys(server);
   await sleep(due - Date.now() - (smoke ? 100 : 500));
   const gets = context.generator.start({
@@ -73,20 +73,20 @@ async function measureOne(context: Context, server: RunningServer, round: number
     const group = `Active expiry of ${count.toLocaleString('en-US')} keys due in the same millisecond`;
     const add = (quantity: string, label: string, unit: Unit, value: number | undefined) =>
       context.figures.add({ id: `${SECTION}/${quantity}`, group, label, unit }, server.name, round, value);
-    add('gone', 'all gone after', 'ms', goneMs);
+    add('gone', 'time to remove all keys', 'ms', goneMs);
     add('p50', 'GET of other keys meanwhile, p50', 'us', seen.latency?.p50);
     add('p999', 'GET of other keys meanwhile, p99.9', 'us', seen.latency?.p999);
     add('max', 'GET of other keys meanwhile, slowest', 'us', seen.latency?.max);
-    add('generator-stall', "the GETs' generator's stalls, p99", 'ms', seen.own.stallP99Ms);
+    add('generator-stall', 'GET generator stalls, p99', 'ms', seen.own.stallP99Ms);
   } finally {
     client.close();
     await gets.stop().catch(() => {});
   }
 }
 
-/** Writes the keys that expire; again, with more time, if they were due before all had been written. */
+/** Writes the expiring keys and returns their due time. Retries with a later time if writing took too long. */
 async function fillUntil(context: Context, server: RunningServer, count: number): Promise<number> {
-  // A slow guess of the time to write one, which is corrected by how long it took.
+  // A conservative estimate of the fill time. Retries use the measured time.
   let aheadMs = 600 + count * 0.006;
   for (let attempt = 0; attempt < 4; attempt++) {
     const due = Date.now() + Math.ceil(aheadMs);
@@ -99,7 +99,7 @@ async function fillUntil(context: Context, server: RunningServer, count: number)
   throw new Error('the keys can not be written in time');
 }
 
-/** Milliseconds after `due` until only the keys that stay are left. */
+/** Returns the milliseconds from `due` until only the keys without a TTL remain. */
 async function waitUntilGone(client: RespClient, due: number): Promise<number> {
   for (;;) {
     const left = (await client.integer('DBSIZE')) - STAYING;

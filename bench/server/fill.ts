@@ -8,7 +8,7 @@ import type { Context } from './context.js';
 export const KEY_PREFIX = 'key:';
 const PROBES = 100;
 
-/** Returns the seconds that it took. `options` go behind every SET's value. */
+/** Returns the elapsed seconds. `options` are appended to every SET. */
 export async function fill(
   { generator }: Context,
   { name, port, output }: RunningServer,
@@ -24,7 +24,7 @@ export async function fill(
   return seconds;
 }
 
-/** The number of keys, and the values of some of them, or at least their lengths. */
+/** Checks the key count, and the values or lengths of a sample of keys. */
 export async function checkFilled(
   { port }: RunningServer,
   keys: Keys,

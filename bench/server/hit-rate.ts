@@ -1,4 +1,4 @@
-/** How well a cache that is too small for all keys chooses what it keeps. */
+/** The hit ratio of a cache that is too small for all keys. */
 import type { Unit } from '../support/format.js';
 import { say } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
@@ -8,7 +8,7 @@ import { KEY_PREFIX } from './fill.js';
 
 const SECTION = 'eviction/hit-rate';
 const SKEW = 0.99;
-/** Redis's own guess of a key's age gets better with more memory; so both get the same. */
+/** All servers get the same limit, since Redis's LRU approximation improves with more memory. */
 const LIMIT = '32mb';
 const SMOKE_LIMIT = '16mb';
 
@@ -16,7 +16,7 @@ export async function measureHitRate(context: Context): Promise<void> {
   if (!isWanted(context, SECTION)) return;
   const limit = context.options.smoke ? SMOKE_LIMIT : LIMIT;
   for (const server of context.servers) {
-    // In what lane commands travel makes no difference here.
+    // The dispatch mode does not affect the hit ratio.
     if (server === 'ring-1') continue;
     say(`hit rate: ${server}\n`);
     await context.figures.attempt(`${SECTION}, ${server}`, () =>
@@ -40,9 +40,9 @@ async function measureOne(context: Context, { port, pid, name }: RunningServer):
     requests: gets,
     warmupRequests: gets,
   });
-  const group = `A cache of ${smoke ? SMOKE_LIMIT : LIMIT} (allkeys-lru): GETs of skewed keys (Zipf ${SKEW}), SETs of what was missed`;
+  const group = `A cache of ${smoke ? SMOKE_LIMIT : LIMIT} (allkeys-lru): GETs of skewed keys (Zipf ${SKEW}), with a SET after each miss`;
   const add = (quantity: string, label: string, unit: Unit, value: number | undefined) =>
     context.figures.add({ id: `${SECTION}/${quantity}`, group, label, unit, better: 'more' }, name, 0, value);
-  add('hits', 'GETs that hit', 'percent', ((outcome.hits ?? 0) * 100) / outcome.requests);
+  add('hits', 'hit ratio', 'percent', ((outcome.hits ?? 0) * 100) / outcome.requests);
   add('per-second', 'GETs', 'per second', outcome.requests / outcome.seconds);
 }

@@ -1,4 +1,4 @@
-/** `npm run bench:server`: ringshard beside Redis on one machine, in one run. See `--help`. */
+/** `npm run bench:server`: compares ringshard with Redis in one run. See `--help`. */
 import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { UsageError } from '../support/options.js';
@@ -58,7 +58,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       columns: COLUMNS,
       notes: [
         'auto and ring: how ringshard hands commands to its shards (--dispatch).',
-        "own and redis-benchmark: who makes the load; own is this benchmark's generator.",
+        "own and redis-benchmark: the load generator used; own is the one built into this benchmark.",
       ],
       tables: [targetTable(targets)],
       more: { servers: context.servers, targets },

@@ -1,4 +1,4 @@
-/** Commands over many keys: the time that a key takes, and how long other clients' GETs wait meanwhile. */
+/** Multi-key commands: the time per key, and other clients' GET latency meanwhile. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTurn } from '../support/rounds.js';
 import { say } from '../support/run.js';
@@ -10,15 +10,15 @@ import type { ManyKeys, Outcome } from './generator/messages.js';
 const SECTION = 'many-keys';
 const VALUE_BYTES = 64;
 const COMMANDS = ['MGET', 'MSET', 'EXISTS', 'DEL'] as const;
-/** Keys of a command, as parts of all keys. */
+/** Keys per command, as fractions of `--keys`. */
 const PARTS = [0.001, 0.1, 0.5] as const;
-/** Of those that are run beside GETs. */
+/** The fraction used while GET latency is measured. */
 const BESIDE = 0.1;
 const CONNECTIONS = 10;
-/** GETs a second of each connection. */
+/** GETs per second per connection. */
 const RATE = 200;
 const SECONDS = 2;
-/** The keys of the GETs: nobody else's. */
+/** Prefix of the GETs' keys, which the multi-key commands do not touch. */
 const OTHERS = 'oth:';
 
 export async function measureManyKeys(context: Context): Promise<void> {
@@ -48,7 +48,7 @@ async function measureOne(context: Context, server: RunningServer, round: number
   const { keys: all } = context.options;
   const add = (id: string, group: string, label: string, unit: 'ns' | 'us', value: number | undefined) =>
     context.figures.add({ id: `${SECTION}/${id}`, group, label, unit }, server.name, round, value);
-  const perKey = 'Commands over many keys, one after the other: time for each key';
+  const perKey = 'Sequential multi-key commands: time per key';
   for (const command of COMMANDS) {
     for (const part of PARTS) {
       const count = Math.round(all * part);

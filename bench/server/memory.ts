@@ -1,4 +1,4 @@
-/** Resident memory that an item takes: how much a fresh server grows when it is filled. */
+/** Resident memory per item, from the growth of a fresh server when filled. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { residentBytes } from '../support/process-figures.js';
@@ -12,9 +12,9 @@ import { checkFilled, empty, fill, KEY_PREFIX } from './fill.js';
 const SECTION = 'memory';
 const VALUE_BYTES = 64;
 const EXPIRE_SECONDS = 100_000;
-/** Allocators and garbage collectors settle. */
+/** Time for allocators and garbage collectors to settle. */
 const SETTLE_MS = 1500;
-/** Keys that are written again and again before the beginning, so that code and buffers are there. */
+/** Keys written repeatedly before the baseline reading, so that it includes compiled code and buffers. */
 const WARM_KEYS = 200;
 const WARM_TIMES = 50;
 
@@ -27,7 +27,7 @@ export async function measureMemory(context: Context): Promise<void> {
   for (const { name, text, options } of CASES) {
     if (!isWanted(context, `${SECTION}/${name}`)) continue;
     for (const server of context.servers) {
-      // In what lane commands travel makes no difference here.
+      // The dispatch mode does not affect memory per item.
       if (server === 'ring-1') continue;
       say(`memory ${text}: ${server}\n`);
       await context.figures.attempt(`${SECTION}/${name}, ${server}`, () =>

@@ -1,7 +1,7 @@
 /** The command line of bench:server. */
 import { commandLine, type OptionsOf } from '../support/options.js';
 
-/** ringshard as it is measured: options by name. */
+/** The ringshard configurations to measure, by name. */
 export const VARIANTS = {
   'auto-1': { title: 'auto, 1 shard', options: ['--shards', '1', '--dispatch', 'auto'] },
   'ring-1': { title: 'ring, 1 shard', options: ['--shards', '1', '--dispatch', 'ring'] },
@@ -12,7 +12,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:server',
     about:
-      'ringshard beside redis-server: throughput, CPU time, latency, memory, expiry, eviction and slow commands, and what of our targets is reached.',
+      'Compares ringshard with redis-server and with its performance targets: throughput, CPU time, latency, memory, expiry, eviction and slow commands.',
     example: '--only throughput/get-64,memory --servers auto-1',
   },
   {
@@ -20,25 +20,25 @@ export const COMMAND_LINE = commandLine(
     seconds: {
       kind: 'number',
       value: '<seconds>',
-      help: 'length of one measurement of throughput',
+      help: 'duration of one throughput measurement',
       usual: 0.6,
       smoke: 0.05,
     },
-    requests: { kind: 'whole', help: 'requests of one measurement of throughput, instead of a length' },
-    keys: { kind: 'whole', help: 'keys of 16 bytes', usual: 1_000_000, smoke: 5000 },
+    requests: { kind: 'whole', help: 'requests per throughput measurement; overrides --seconds' },
+    keys: { kind: 'whole', help: 'number of 16-byte keys', usual: 1_000_000, smoke: 5000 },
     only: {
       kind: 'parts',
-      help: 'parts, or cases such as throughput/get-64',
+      help: 'sections, or cases such as throughput/get-64',
       of: ['startup', 'throughput', 'slow-command', 'many-keys', 'expiry', 'memory', 'eviction'],
     },
     servers: { kind: 'names', help: "ringshard's variants: dispatch and shards", of: Object.keys(VARIANTS) },
     generator: {
       kind: 'choice',
-      help: 'what makes the load of throughput',
+      help: 'load generator for the throughput section',
       of: ['own', 'redis-benchmark', 'both'],
       usual: 'both',
     },
-    redis: { kind: 'unless', help: 'without redis-server' },
+    redis: { kind: 'unless', help: 'skip redis-server' },
   },
 );
 

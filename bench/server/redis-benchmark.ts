@@ -1,4 +1,4 @@
-/** redis-benchmark as a load generator: starts it, reads its report, and takes CPU times around it. */
+/** Runs redis-benchmark, parses its report, and measures its CPU time and the server's. */
 import { outputOf } from '../support/children.js';
 import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-figures.js';
 import type { Latency } from './generator/messages.js';
@@ -8,7 +8,7 @@ const LIMIT_MS = 60_000;
 
 export interface RedisBenchmarkRun {
   readonly port: number;
-  /** Of the server. */
+  /** The server's pid. */
   readonly pid: number;
   readonly command: 'GET' | 'SET';
   readonly keys: number;
@@ -16,7 +16,7 @@ export interface RedisBenchmarkRun {
   readonly connections: number;
   readonly pipeline: number;
   readonly requests: number;
-  /** The certificate of whom to trust, as a file: over TLS then. */
+  /** Path of the CA certificate. Enables TLS. */
   readonly tlsAuthority?: string;
 }
 
@@ -28,7 +28,7 @@ interface RedisBenchmarkReport {
 
 export interface RedisBenchmarkOutcome extends RedisBenchmarkReport {
   readonly serverCpuSeconds: number | undefined;
-  /** Of redis-benchmark itself, where that is known. */
+  /** redis-benchmark's CPU time, if available. */
   readonly ownCpuSeconds: number | undefined;
 }
 
@@ -60,7 +60,7 @@ function since(before: number | undefined, after: number | undefined): number | 
   return before === undefined || after === undefined ? undefined : after - before;
 }
 
-/** Reads the full text report. The distribution gives percentiles; for each the first line that reaches it. */
+/** Parses the text report. Each percentile comes from the first distribution line at or above it. */
 export function parseReport(text: string): RedisBenchmarkReport {
   const number = (pattern: RegExp, what: string) => {
     const found = Number(pattern.exec(text)?.[1]);

@@ -1,4 +1,4 @@
-/** What was measured against the targets. */
+/** Compares the measurements with the performance targets. */
 
 import type { Figures } from '../support/figures.js';
 import { formatNumber, formatRatios } from '../support/format.js';
@@ -46,8 +46,8 @@ export function targetTable(verdicts: readonly Verdict[]): HeadedTable {
     return [text, limit(verdict, verdict.atLeast), limit(verdict, verdict.aim), shown ?? '-', verdict.verdict];
   });
   return {
-    heading: 'Against the targets: ratio to Redis (or value), median of the rounds (least..most)',
-    rows: [['', 'at least', 'aim', 'measured', ''], ...rows],
+    heading: 'Against the targets: ratio to Redis (or value), median of the rounds (min..max)',
+    rows: [['', 'required', 'aim', 'measured', ''], ...rows],
   };
 }
 

@@ -13,7 +13,7 @@ const SECTION = 'slow-command';
 const GROUP = 'GET from 10 connections while another one runs KEYS * in a loop';
 const VALUE_BYTES = 64;
 const CONNECTIONS = 10;
-/** GETs a second of each connection. */
+/** GETs per second per connection. */
 const RATE = 500;
 const SECONDS = 2.5;
 
@@ -59,7 +59,7 @@ async function measureOne(context: Context, server: RunningServer, count: number
   gets.reset();
   slow.reset();
   await sleep(ms);
-  // GETs first: what is measured must lie within the time of the slow command.
+  // Stop the GETs first, so that all of them overlap the KEYS loop.
   const seen = await gets.stop();
   const commands = await slow.stop();
   if (commands.requests === 0) throw new Error('no KEYS was completed');
@@ -72,5 +72,5 @@ async function measureOne(context: Context, server: RunningServer, count: number
   add('max', 'GET slowest', 'us', seen.latency.max);
   add('gets', 'GETs answered', 'per second', seen.requests / seen.seconds);
   add('keys', 'KEYS completed', 'per second', commands.requests / commands.seconds);
-  add('generator-stall', "the GETs' generator's stalls, p99", 'ms', seen.own.stallP99Ms);
+  add('generator-stall', 'GET generator stalls, p99', 'ms', seen.own.stallP99Ms);
 }

@@ -1,4 +1,4 @@
-/** From the start of the process until the server says that it accepts connections. */
+/** Measures the time from process start to the server's ready line. */
 import { inTurn } from '../support/rounds.js';
 import { say } from '../support/run.js';
 import { withServer } from '../support/servers.js';

@@ -1,11 +1,11 @@
-/** What ringshard is to reach against Redis on the same machine in the same run, and what it aims at. */
+/** Performance targets, mostly relative to Redis in the same run. Each has a required level and an aim. */
 
 export interface Target {
   readonly text: string;
-  /** The figure, and ringshard's variant. */
+  /** The metric id. `server` is the ringshard variant. */
   readonly figure: string;
   readonly server: string;
-  /** `ratio`: against the peer's; `value`: as it is, in the figure's unit. */
+  /** `ratio`: relative to Redis. `value`: absolute, in the metric's unit. */
   readonly of: 'ratio' | 'value';
   readonly better: 'higher' | 'lower';
   readonly atLeast: number;
@@ -26,7 +26,7 @@ function below(atLeast: number, aim: number): Limits {
   return { of: 'value', better: 'lower', atLeast, aim };
 }
 
-/** The same for GET and for SET. `{generator}` becomes redis-benchmark where that is installed. */
+/** One target each for GET and SET. `{generator}` resolves to redis-benchmark if it ran, else to `own`. */
 function both(
   text: string,
   size: number,
@@ -58,7 +58,7 @@ export const TARGETS: readonly Target[] = [
     ...shareOf(0.65, 0.55),
   },
   { text: 'resident bytes per item, TTL', figure: 'memory/ttl/resident', server: 'auto-1', ...shareOf(0.65, 0.55) },
-  { text: 'GET p99.9 beside KEYS *', figure: 'slow-command/p999', server: 'auto-1', ...shareOf(1 / 20, 1 / 100) },
-  { text: 'active expiry: all gone after (ms)', figure: 'expiry/gone', server: 'auto-1', ...below(2000, 1000) },
+  { text: 'GET p99.9 during KEYS *', figure: 'slow-command/p999', server: 'auto-1', ...shareOf(1 / 20, 1 / 100) },
+  { text: 'active expiry: time to remove all keys (ms)', figure: 'expiry/gone', server: 'auto-1', ...below(2000, 1000) },
   { text: 'active expiry: GET p99.9 meanwhile (us)', figure: 'expiry/p999', server: 'auto-1', ...below(5000, 2000) },
 ];

@@ -1,4 +1,4 @@
-/** GET and SET as fast as the servers take them: throughput, latency, and the server's CPU time for each request. */
+/** Closed-loop GET and SET: throughput, latency and server CPU time per request. */
 import { freemem } from 'node:os';
 import type { Unit } from '../support/format.js';
 import { inTurn } from '../support/rounds.js';
@@ -17,9 +17,9 @@ const PIPELINES = [1, 16, 64];
 const SMOKE_PIPELINES = [16];
 const WARMUP_SECONDS = 0.1;
 const SMOKE_WARMUP_SECONDS = 0.02;
-/** Share of a core from which the generator counts as the limit. */
+/** Core utilization above which the generator counts as the bottleneck. */
 const BUSY = 0.93;
-/** Requests of redis-benchmark in a server's first round; later ones go by the speed of the round before. */
+/** Base request count for redis-benchmark's first round. Later rounds are sized by the previous rate. */
 const FIRST_REQUESTS = 30_000;
 const LEAST_REQUESTS = 5000;
 const MOST_REQUESTS = 10_000_000;
@@ -31,7 +31,7 @@ interface Case {
   readonly pipeline: number;
 }
 
-/** What one generator saw in one round. */
+/** One generator's result in one round. */
 interface Taken {
   readonly perSecond: number;
   readonly latency: Latency | undefined;
@@ -42,7 +42,7 @@ interface Taken {
   readonly stallMs: number | undefined;
 }
 
-/** As many keys as `servers` servers can hold in half of the free memory, `wanted` at the most. */
+/** Caps `wanted` so that all servers together fit in half of the free memory. */
 function keysThatFit(wanted: number, valueBytes: number, servers: number): number {
   const each = valueBytes * 1.5 + 200;
   return Math.min(wanted, Math.floor(freemem() / 2 / servers / each));
@@ -98,7 +98,7 @@ async function measureSize(
     say('\n');
   }
   for (const server of servers) {
-    // redis-benchmark writes values of its own.
+    // Check only lengths, because redis-benchmark writes its own values.
     await context.figures.attempt(`${SECTION}, ${server.name}`, () => checkFilled(server, keys, valueBytes, 'length'));
   }
 }
@@ -194,6 +194,6 @@ function note(context: Context, server: RunningServer, one: Case, round: number,
   add('p50', 'Latency p50', 'us', latency?.p50);
   add('p99', 'Latency p99', 'us', latency?.p99);
   add('p999', 'Latency p99.9', 'us', latency?.p999);
-  add('generator-cores', "The generators' own load: cores used", 'count', taken.busy);
-  if (taken.stallMs !== undefined) add('generator-stall', "The own generator's stalls, p99", 'ms', taken.stallMs);
+  add('generator-cores', "Load generator utilization (cores)", 'count', taken.busy);
+  if (taken.stallMs !== undefined) add('generator-stall', "Stalls of the built-in generator, p99", 'ms', taken.stallMs);
 }

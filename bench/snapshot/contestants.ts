@@ -1,4 +1,4 @@
-/** The servers that save, and what they say of it. */
+/** Starts the servers under comparison, triggers saves and reads their INFO fields. */
 import { setTimeout as after } from 'node:timers/promises';
 import { RespClient } from '../support/resp-client.js';
 import { type RunningServer, redisCommand, ringshardCommand, startServer } from '../support/servers.js';
@@ -13,7 +13,7 @@ export interface Contestant {
   stop(): Promise<void>;
 }
 
-/** Each in a directory of its own, with room for what it is to hold. */
+/** Starts a server in its own directory and connects to it. */
 export async function start(name: Name, options: readonly string[] = []): Promise<Contestant> {
   const command =
     name === 'ringshard'
@@ -38,7 +38,7 @@ export async function figureOf({ client }: Contestant, section: string, name: st
   return Number(new RegExp(`^${name}:(-?[\\d.]+)`, 'm').exec(text)?.[1] ?? Number.NaN);
 }
 
-/** Begins a save in the background; resolves when it is over, with the seconds that it took. */
+/** Runs BGSAVE to completion and returns the elapsed seconds. */
 export async function saveInBackground(contestant: Contestant): Promise<number> {
   const began = performance.now();
   const reply = await contestant.client.send('BGSAVE');

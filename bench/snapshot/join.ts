@@ -1,4 +1,4 @@
-/** What the clients of a leader feel while a new node gets all data from it. */
+/** Measures the latency of a leader's clients while a new node catches up. */
 import { setTimeout as after } from 'node:timers/promises';
 import { burn } from '../support/burner.js';
 import { runLoad } from '../support/load.js';
@@ -9,16 +9,16 @@ import type { Data } from './measure.js';
 
 const LOOK_MS = 100;
 const TOP_SECONDS = 4;
-/** The load goes on for so long at the most while the node joins. */
+/** Maximum duration of the load during the join. */
 const JOIN_SECONDS = 600;
 const CLIENTS = ['-c', '16'];
 
 export interface Join {
   readonly rate: number;
-  /** Milliseconds, from the time at which requests were due: before, and until the node has everything. */
+  /** Latencies before and during the join, in milliseconds from the intended send time. */
   readonly before: Latencies;
   readonly during: Latencies;
-  /** Without the new node, beside a process that does nothing but take as much CPU time as that one did: `share` of a processor. */
+  /** Control run: no node joins, but a dummy process uses as much CPU as the new node did (`share` of a core). */
   readonly beside: Latencies;
   readonly share: number;
   readonly snapshotMib: number;
@@ -31,7 +31,7 @@ interface Latencies {
   readonly generator: number;
 }
 
-/** Half of the highest rate of GETs and SETs, alike. */
+/** The load is 50 % GET and 50 % SET, at half of the leader's maximum rate. */
 export async function measureJoin(data: Data, seconds: number): Promise<Join> {
   const peers = { a: `127.0.0.1:${await freePort()}`, b: `127.0.0.1:${await freePort()}` };
   const options = (id: string, list: string) => [
@@ -73,7 +73,7 @@ export async function measureJoin(data: Data, seconds: number): Promise<Join> {
     const snapshotMib = (await figureOf(learner, 'raft', 'raft_snapshot_bytes')) / 1024 ** 2;
     await learner.stop();
     learner = undefined;
-    // One that is due now would be felt, too.
+    // Snapshot now, so that an automatic one does not disturb the control run.
     await leader.client.send('RAFT', 'SNAPSHOT');
     const endBurning = burn(share);
     const beside = await load(seconds);

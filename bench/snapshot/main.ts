@@ -1,4 +1,4 @@
-/** `npm run bench:snapshot`: saves, starts, and a node that joins. See `--help`. */
+/** `npm run bench:snapshot`: saving, loading, and adding a node. See `--help`. */
 import { Figures, type FigureText } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { findPeers } from '../support/peers.js';
@@ -9,19 +9,19 @@ import { type Join, measureJoin } from './join.js';
 import { type Data, measureExtra, measureSaves, measureStalls, measureStarts } from './measure.js';
 import { COMMAND_LINE, type Name, type Options } from './options.js';
 
-/** `at work`: on a machine with few cores the longest answers are mostly waiting for one. */
+/** Also reports server CPU time per request: with few cores, the worst latencies are mostly scheduling delay. */
 async function addStalls(figures: Figures, name: Name, data: Data, { rate, seconds }: Options): Promise<void> {
-  const group = `${rate.toLocaleString('en-US')} requests a second, half GET and half SET`;
+  const group = `${rate.toLocaleString('en-US')} requests per second, half GET and half SET`;
   for (const { phase, getP99, setP99, get, set, saveSeconds } of await measureStalls(name, data, rate, seconds)) {
     const add = (id: string, label: string, value: number, unit: FigureText['unit'] = 'ms') =>
       figures.add({ id: `stall/${phase}/${id}`, group, label: `${phase}: ${label}`, unit }, name, 0, value);
     add('get-p99', 'GET p99', getP99);
-    add('get-longest', 'longest answer to a GET', get.longest);
-    add('get-work', 'most work of the server in one GET', get.work);
+    add('get-longest', 'max GET latency', get.longest);
+    add('get-work', 'max server CPU time during one GET', get.work);
     add('set-p99', 'SET p99', setP99);
-    add('set-longest', 'longest answer to a SET', set.longest);
-    add('set-work', 'most work of the server in one SET', set.work);
-    if (phase === 'saving') add('save', 'the save takes', saveSeconds, 's');
+    add('set-longest', 'max SET latency', set.longest);
+    add('set-work', 'max server CPU time during one SET', set.work);
+    if (phase === 'saving') add('save', 'save duration', saveSeconds, 's');
   }
 }
 
@@ -34,11 +34,11 @@ async function addExtra(figures: Figures, name: Name, data: Data): Promise<void>
       0,
       value,
     );
-  add('data', 'memory of the data', 'bytes', dataBytes);
-  add('extra', 'memory beside it, as the server says', 'bytes', extraBytes);
-  add('share', 'the same, in percent of the data', 'percent', (extraBytes / dataBytes) * 100);
-  add('grown', 'the process grows by (Redis copies in another one)', 'bytes', grownBytes);
-  add('save', 'the save takes', 's', saveSeconds);
+  add('data', 'data size', 'bytes', dataBytes);
+  add('extra', 'extra memory reported by the server', 'bytes', extraBytes);
+  add('share', 'extra memory relative to the data', 'percent', (extraBytes / dataBytes) * 100);
+  add('grown', 'RSS growth (excludes the forked child of Redis)', 'bytes', grownBytes);
+  add('save', 'save duration', 's', saveSeconds);
 }
 
 function joinTable({ before, during, beside, share, rate, snapshotMib, seconds }: Join): HeadedTable {
@@ -47,14 +47,14 @@ function joinTable({ before, during, beside, share, rate, snapshotMib, seconds }
     ...[p50, p99, generator].map((ms) => `${ms.toFixed(2)} ms`),
   ];
   return {
-    heading: `A node joins: it gets ${snapshotMib.toFixed(0)} MiB in ${seconds.toFixed(1)} s, while its leader takes half of its top load, ${rate.toLocaleString('en-US')} requests a second (less is better)`,
+    heading: `A node joins: it receives ${snapshotMib.toFixed(0)} MiB in ${seconds.toFixed(1)} s while the leader serves half of its maximum load, ${rate.toLocaleString('en-US')} requests per second (less is better)`,
     rows: [
       ['', 'p50', 'p99', "the generator's longest stall"],
       times('before', before),
-      times('meanwhile', during),
-      times(`beside another program that takes ${(share * 100).toFixed(0)} % of a core, as the new node did`, beside),
-      ['meanwhile / before', '', `${(during.p99 / before.p99).toFixed(2)}x`, ''],
-      ['meanwhile / beside another program', '', `${(during.p99 / beside.p99).toFixed(2)}x`, ''],
+      times('during', during),
+      times(`control: no join, but a process uses ${(share * 100).toFixed(0)} % of a core, as the new node did`, beside),
+      ['during / before', '', `${(during.p99 / before.p99).toFixed(2)}x`, ''],
+      ['during / control', '', `${(during.p99 / beside.p99).toFixed(2)}x`, ''],
     ],
   };
 }
@@ -86,7 +86,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     say('start\n');
     await figures.attempt('start', async () => {
       for (const { name, seconds: all } of await measureStarts(names, resting, rounds)) {
-        addSeconds('start', 'start with the same file, until clients are served', name, all);
+        addSeconds('start', 'start-up from the same file', name, all);
       }
     });
   }
@@ -100,7 +100,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(keys, 'key')} with values of ${value} B, unless something else is said; load for ${seconds} s; ${countText(rounds, 'round')} of what is measured without clients`,
+      setup: `${countText(keys, 'key')} with values of ${value} B unless stated otherwise; load for ${seconds} s; ${countText(rounds, 'round')} of the measurements without clients`,
       peers,
       figures,
       columns: [
@@ -108,7 +108,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
         { name: 'ringshard', title: 'ringshard', role: 'ours' },
       ],
       notes: [
-        'p99 is of the load, from the time at which a request was due; longest answers are of a client beside it with one request at a time. What of them was not work of the server was waiting, mostly for a free core.',
+        'p99 is measured on the main load, from the intended send time. Maxima come from a separate client with one request in flight. Latency beyond the server CPU time is mostly waiting for a core.',
       ],
       tables: join === undefined ? [] : [joinTable(join)],
       more: { join },

@@ -1,4 +1,4 @@
-/** What is measured of a server that saves. */
+/** Measures latency and memory during a save, and the time to save and load. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,10 +27,10 @@ async function fill({ url, server }: Contestant, data: Data): Promise<void> {
 
 interface Stalls {
   readonly phase: 'at rest' | 'saving';
-  /** Of the load, in milliseconds, from the time at which a request was due. */
+  /** Latency of the main load, in milliseconds from the intended send time. */
   readonly getP99: number;
   readonly setP99: number;
-  /** Of a client beside it, which has one request out at a time. */
+  /** Results of the probe client, which has one request in flight. */
   readonly get: Probed;
   readonly set: Probed;
   readonly saveSeconds: number;
@@ -48,7 +48,7 @@ export async function measureStalls(name: Name, data: Data, rate: number, second
     const run = async (phase: Stalls['phase']): Promise<Stalls> => {
       const running = runLoad([...load, '--warmup', '1s', '--duration', `${seconds}s`], server.pid);
       let isOver = false;
-      // All begins when the warm-up is over.
+      // Start probing and saving after the warm-up.
       const probing = after(1200).then(() => probe(server, threads, () => isOver));
       const saving = phase === 'saving' ? after(1500).then(() => saveInBackground(contestant)) : Promise.resolve(0);
       const [{ result }, saveSeconds] = await Promise.all([running, saving]);
@@ -68,14 +68,14 @@ export async function measureStalls(name: Name, data: Data, rate: number, second
 
 interface Extra {
   readonly dataBytes: number;
-  /** Most that the save took beside the data, as the server tells it. */
+  /** The save's peak extra memory, as reported by the server. */
   readonly extraBytes: number;
-  /** By how much the process has grown at the most; redis-server's copies are its child's. */
+  /** Peak RSS growth. For redis-server this excludes the forked child's pages. */
   readonly grownBytes: number;
   readonly saveSeconds: number;
 }
 
-/** Every key is overwritten, as fast as the server takes it, while it saves. */
+/** Overwrites every key at full speed during a save. */
 export async function measureExtra(name: Name, data: Data): Promise<Extra> {
   const contestant = await start(name);
   try {
@@ -100,11 +100,11 @@ export async function measureExtra(name: Name, data: Data): Promise<Extra> {
 
 interface StartTimes {
   readonly name: Name;
-  /** From the start of the process until it serves. */
+  /** From process start to ready, per round. */
   readonly seconds: readonly number[];
 }
 
-/** Starts with the same file, which the first of the servers has written. */
+/** Times each server's start-up from the same file, which the first server writes. */
 export async function measureStarts(names: readonly Name[], data: Data, rounds: number): Promise<StartTimes[]> {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-start-'));
   try {
@@ -128,7 +128,7 @@ export async function measureStarts(names: readonly Name[], data: Data, rounds: 
   }
 }
 
-/** Seconds of each SAVE with nobody else there. */
+/** Returns the seconds of each SAVE on an idle server. */
 export async function measureSaves(name: Name, data: Data, rounds: number): Promise<number[]> {
   const contestant = await start(name);
   try {

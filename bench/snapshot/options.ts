@@ -8,23 +8,23 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:snapshot',
     about:
-      'What clients feel of a save, what memory and time it takes, and how long a start with what was saved, beside redis-server; and what clients feel while a new node gets all data.',
+      'Client latency, memory use and duration of a save, and start-up time from the file, compared with redis-server. Also client latency while a new node catches up.',
     example: '--only stall,time --keys 100000',
   },
   {
-    keys: { kind: 'whole', help: 'keys while clients are there', usual: 1_000_000, smoke: 2000 },
-    value: { kind: 'whole', value: '<bytes>', help: 'length of their values', usual: 1000 },
-    rate: { kind: 'whole', help: 'requests a second meanwhile, half GET and half SET', usual: 10_000, smoke: 500 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'length of that load', usual: 15, smoke: 1 },
+    keys: { kind: 'whole', help: 'number of keys in the sections with client load', usual: 1_000_000, smoke: 2000 },
+    value: { kind: 'whole', value: '<bytes>', help: 'value size of those keys', usual: 1000 },
+    rate: { kind: 'whole', help: 'requests per second in the stall section, half GET and half SET', usual: 10_000, smoke: 500 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of that load', usual: 15, smoke: 1 },
     small: {
       kind: 'whole',
-      help: 'keys with values of 64 bytes that are saved at rest',
+      help: 'number of keys, with 64-byte values, in the time and start sections',
       usual: 1_000_000,
       smoke: 2000,
     },
-    rounds: { kind: 'whole', help: 'saves and starts at rest', usual: 3, smoke: 1 },
-    only: { kind: 'names', help: 'parts', of: ['stall', 'extra', 'time', 'start', 'join'] },
-    servers: { kind: 'names', help: 'whom to measure, if installed', of: NAMES },
+    rounds: { kind: 'whole', help: 'rounds of the time and start sections', usual: 3, smoke: 1 },
+    only: { kind: 'names', help: 'sections', of: ['stall', 'extra', 'time', 'start', 'join'] },
+    servers: { kind: 'names', help: 'servers to measure, if installed', of: NAMES },
   },
 );
 

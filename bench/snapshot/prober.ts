@@ -1,6 +1,6 @@
 /**
- * Asks a server for one thing at a time, again and again, and tells how long the answers took, and how much of that the server was at
- * work. The rest is waiting: on a machine with few processors that is mostly for one of them, or for a thread that waits for one.
+ * A probe client that sends one request at a time, and measures its latency and the server's CPU time meanwhile. On a
+ * machine with few cores, the difference is mostly time that some thread waited for a core.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { setTimeout as after } from 'node:timers/promises';
@@ -11,13 +11,15 @@ const PAUSE_MS = 1;
 const LINE = Buffer.alloc(128);
 
 export interface Probed {
-  /** Milliseconds, of the longest answer. */
+  /** Maximum latency in milliseconds. */
   readonly longest: number;
-  /** The most that one thread of the server has worked while one answer was awaited; 0 if the system does not tell. */
+  /** Maximum CPU milliseconds of one server thread during one request; 0 if unavailable. */
   readonly work: number;
 }
 
-/** The threads of a server that have worked most: those that answer clients, if it has done nothing else yet. */
+/**
+ * Returns the schedstat paths of the threads with the most CPU time. After a fill, these are the ones serving clients.
+ */
 export function busiestThreads({ pid }: RunningServer, count: number): string[] {
   if (process.platform !== 'linux') return [];
   const paths = readdirSync(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}/schedstat`);
@@ -31,7 +33,7 @@ function workOf(file: number): number {
   return Number.parseInt(LINE.toString('latin1', 0, readSync(file, LINE, 0, LINE.length, 0)), 10) / 1e6;
 }
 
-/** GET and SET in turn, until `isOver`. `threads` as busiestThreads() tells them. */
+/** Alternates GET and SET until `isOver`. `threads` comes from `busiestThreads`. */
 export async function probe(
   { port }: RunningServer,
   threads: readonly string[],
@@ -49,7 +51,7 @@ export async function probe(
       const took = performance.now() - began;
       const worked = Math.max(0, ...files.map((file, i) => workOf(file) - (before[i] as number)));
       const { longest, work } = most[name];
-      // What a thread does behind the answer is seen, too.
+      // Cap at the latency, because the reading includes work done after the reply.
       most[name] = { longest: Math.max(longest, took), work: Math.max(work, Math.min(took, worked)) };
       await after(PAUSE_MS);
     }

@@ -1,4 +1,4 @@
-/** What the benchmarks use of ringshard's inside: as it was built, since that is what runs. */
+/** Re-exports ringshard internals from dist, so that benchmarks measure the built code. */
 export { ShardPort } from '../../dist/acceptor/shards/shard-port.js';
 export { DiskLog, openLog } from '../../dist/consensus/log/disk-log.js';
 export { NodeDisk } from '../../dist/consensus/log/node-disk.js';

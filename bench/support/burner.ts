@@ -1,8 +1,8 @@
-/** A process that does nothing but take CPU time, as somebody else's on the same machine would. */
+/** A process that only burns CPU time, to simulate a noisy neighbour. */
 import { spawn } from 'node:child_process';
 import { adopt, endChild } from './children.js';
 
-/** It works for so long at a time, in milliseconds, and then sleeps as long as its share says. */
+/** Length of each busy period. The sleep after it sets the duty cycle. */
 const WORK_MS = 2;
 
 const CODE = `
@@ -14,7 +14,7 @@ const turn = () => {
 };
 turn();`;
 
-/** `share` of a processor. Returns what ends it. */
+/** Burns `share` of a core. Returns a function that stops the process. */
 export function burn(share: number): () => Promise<void> {
   const child = adopt(spawn(process.execPath, ['-e', CODE, String(WORK_MS), String(share)], { stdio: 'ignore' }));
   return () => endChild(child);

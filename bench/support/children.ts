@@ -1,4 +1,4 @@
-/** Processes that a benchmark starts. None outlives it: not after an error, and not after Ctrl-C. */
+/** Tracks child processes so that none outlives the benchmark, even after an error or Ctrl-C. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { basename } from 'node:path';
@@ -7,7 +7,7 @@ const living = new Set<ChildProcess>();
 const atEnd: (() => void)[] = [];
 let watching = false;
 
-/** Ends `child` when this process ends. */
+/** Kills `child` when this process exits. */
 export function adopt<C extends ChildProcess>(child: C): C {
   watchEnd();
   living.add(child);
@@ -15,13 +15,13 @@ export function adopt<C extends ChildProcess>(child: C): C {
   return child;
 }
 
-/** Called when this process ends, after its children have been told to. */
+/** Runs `action` on exit, after the children have been sent SIGKILL. */
 export function onEnd(action: () => void): void {
   watchEnd();
   atEnd.push(action);
 }
 
-/** Ends a child: asks, and insists after `patienceMs`. Resolves when it is gone. */
+/** Sends SIGTERM, then SIGKILL after `graceMs`. Resolves when the child has exited. */
 export async function endChild(child: ChildProcess, patienceMs = 5000): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
@@ -31,7 +31,7 @@ export async function endChild(child: ChildProcess, patienceMs = 5000): Promise<
   clearTimeout(timer);
 }
 
-/** What a program prints until it ends. Rejects when it fails, or takes longer than `limitMs`. */
+/** Runs a program and returns its stdout and stderr. Rejects if it fails or exceeds `limitMs`. */
 export function outputOf(file: string, args: readonly string[], limitMs?: number): Promise<string> {
   const child = adopt(
     spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'], timeout: limitMs, killSignal: 'SIGKILL' }),

@@ -1,23 +1,22 @@
-/** Tables that compare: a line for each figure, a column for each who has it, and ratios to the peers. */
+/** Comparison tables: a row per metric, a column per server, and ratios to the baselines. */
 import type { Figure } from './figures.js';
 import { formatRatios, formatWithUnit, type Unit } from './format.js';
 import { ratios, spreadOf } from './statistics.js';
 import type { HeadedTable } from './table.js';
 
 export interface Column {
-  /** As samples have it. */
+  /** The key in `Metric.samples`. */
   readonly name: string;
   readonly title: string;
-  /** Instead of the title in the headings of ratios. */
+  /** Replaces the title in ratio headings. */
   readonly short?: string;
-  /** Each of `ours` is divided by each `peer`; what stands `aside` has no ratio. */
+  /** Each `ours` column is divided by each `peer` column. An `aside` column has no ratio. */
   readonly role: 'ours' | 'peer' | 'aside';
 }
 
-/** For the notes of a report. */
 export const RATIO_NOTE =
-  "Columns a / b: a's figure divided by b's of the same round, median (least..most) of the rounds. Other columns: medians.";
-export const BOUNDED_NOTE = '* the load generator was the limit in some round: the server might do more.';
+  "Columns a / b show the median (min..max) of the per-round ratios. Other columns show medians.";
+export const BOUNDED_NOTE = '* the load generator was the bottleneck in at least one round, so the server may be faster.';
 
 const BETTER: Readonly<Record<Unit, string>> = {
   'per second': 'more',
@@ -30,7 +29,7 @@ const BETTER: Readonly<Record<Unit, string>> = {
   count: '',
 };
 
-/** A table for each group of figures, of those who have figures there. */
+/** Builds one table per metric group, with only the columns that have samples in it. */
 export function comparisonTables(figures: readonly Figure[], columns: readonly Column[]): HeadedTable[] {
   return [...new Set(figures.map(({ group }) => group))].map((heading) => {
     const some = figures.filter(({ group }) => group === heading);
@@ -54,12 +53,12 @@ export function comparisonTables(figures: readonly Figure[], columns: readonly C
   });
 }
 
-/** Of figures of the load generator there is no better or worse server. */
+/** Metrics about the load generator do not rank servers. */
 function isOfGenerator({ id }: Figure): boolean {
   return id.includes('/generator');
 }
 
-/** The median; the spread is that of the ratios, which is not the machine's but the comparison's. */
+/** Shows only the median. The spread is shown for ratios, where machine noise mostly cancels out. */
 function valueText({ samples, unit, bounded }: Figure, name: string): string {
   const spread = spreadOf(samples[name] ?? []);
   return spread === undefined ? '-' : `${formatWithUnit(spread.median, unit)}${bounded.includes(name) ? ' *' : ''}`;

@@ -16,7 +16,7 @@ import {
 import { type Keys, Pipeline, valueText } from './requests.js';
 
 const READ_BYTES = 64 * 1024;
-/** For requests that are prepared. */
+/** Size of the buffer for prepared requests. */
 const ROOM_BYTES = 24 * 1024 * 1024;
 const LIMIT_PAGES = (3 * 1024 ** 3) / 4096;
 const RESERVE_PAGES = 1024;
@@ -44,11 +44,11 @@ export class EnginePair {
   }
 
   /**
-   * Puts requests into the acceptor's memory, in the place of those before, as reads of sockets do; returns where. So
-   * what is measured does not begin with a copy.
+   * Copies requests into the acceptor's memory as a socket read would, overwriting earlier ones, and returns their
+   * address. This lets callers keep the copy out of the timed section.
    */
   place(requests: Uint8Array): number {
-    if (requests.byteLength > ROOM_BYTES) throw new Error(`there is room for ${ROOM_BYTES} bytes of requests`);
+    if (requests.byteLength > ROOM_BYTES) throw new Error(`requests exceed the buffer of ${ROOM_BYTES} bytes`);
     this.acceptor.bytes.set(requests, this.#room);
     return this.#room;
   }
@@ -61,7 +61,7 @@ export class EnginePair {
     return exports.replyCount();
   }
 
-  /** What is staged. */
+  /** The address range of the staged batches. */
   get staged(): { readonly start: number; readonly end: number } {
     const { exports } = this.acceptor;
     return { start: exports.areaStart(0) >>> 0, end: exports.areaNext(0) >>> 0 };
@@ -78,7 +78,7 @@ export class EnginePair {
     return exports.execute(DIRECT_IN, DIRECT_IN + batch.byteLength, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE, nowMs);
   }
 
-  /** Frames and executes; what the engine does for requests from their bytes to the replies'. */
+  /** Frames and executes requests: all of the engine's work from request bytes to reply bytes. */
   serve(start: number, end: number, nowMs: number): number {
     this.frame(start, end);
     const staged = this.staged;

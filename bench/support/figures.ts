@@ -1,19 +1,19 @@
-/** What the sections measure: a figure has a sample for each server and round. */
+/** Collects a benchmark's metrics, each with one sample per server and round. */
 import type { Unit } from './format.js';
 import { attempt } from './run.js';
 import type { Sample } from './statistics.js';
 
 export interface FigureText {
   /**
-   * Parts are separated by slashes: the section, the case, the quantity, who took it. A quantity that begins with
-   * `generator` says something of the load generator, not of the server.
+   * `section/case/quantity/generator`. A quantity that starts with `generator` describes the load generator, not the
+   * server.
    */
   readonly id: string;
-  /** Heading of the table that it is shown in, and its line there. */
+  /** The table heading. `label` is the row. */
   readonly group: string;
   readonly label: string;
   readonly unit: Unit;
-  /** Where the unit does not say it. */
+  /** Overrides the direction implied by the unit. */
   readonly better?: 'more' | 'less';
 }
 
@@ -26,12 +26,12 @@ export interface Figure extends FigureText {
 
 export class Figures {
   readonly #figures = new Map<string, Figure>();
-  /** What went wrong: a run that failed, a count that does not add up. */
+  /** Messages of failed runs and consistency checks. */
   readonly failures: string[] = [];
 
   add(text: FigureText, server: string, round: number, value: number | undefined): void {
     if (value !== undefined && !Number.isFinite(value)) {
-      this.failures.push(`${text.id}, ${server}: ${value} is no figure`);
+      this.failures.push(`${text.id}, ${server}: ${value} is not a finite number`);
       return;
     }
     const figure = this.#figures.get(text.id) ?? { ...text, samples: {}, bounded: [] };
@@ -45,7 +45,7 @@ export class Figures {
     if (bounded !== undefined && !bounded.includes(server)) bounded.push(server);
   }
 
-  /** Does one measurement; what goes wrong in it is noted, and the benchmark goes on. */
+  /** Runs one measurement. An error is recorded in `failures` and does not stop the benchmark. */
   attempt(what: string, measure: () => Promise<void>): Promise<void> {
     return attempt(this.failures, what, measure);
   }

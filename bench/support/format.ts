@@ -1,4 +1,4 @@
-/** Numbers as people read them. */
+/** Formats numbers for reports. */
 import type { Spread } from './statistics.js';
 
 export type Unit = 'per second' | 'us' | 'ms' | 's' | 'bytes' | 'ns' | 'percent' | 'count';

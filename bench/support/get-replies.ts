@@ -1,16 +1,16 @@
-/** Reads replies to GETs of values of one length: tells hits from misses, however the bytes were cut. */
+/** A streaming parser that classifies GET replies as hits or misses. All values must have the same length. */
 import { bulkReplyBytes } from './requests.js';
 
 const DOLLAR = 0x24;
 const MINUS = 0x2d;
 const MISS_BYTES = '$-1\r\n'.length;
-/** What tells a hit from a miss: `$` and the byte behind it. */
+/** `$` and the next byte distinguish a hit from a miss. */
 const HEAD_BYTES = 2;
 
 export class GetReplies {
   readonly #hitBytes: number;
   readonly #onReply: (isHit: boolean) => void;
-  /** Bytes of the current reply's head that have come, and of its rest that have not. */
+  /** Head bytes seen, and bytes still to skip, of the current reply. */
   #head = 0;
   #rest = 0;
   #isHit = false;
@@ -20,7 +20,7 @@ export class GetReplies {
     this.#onReply = onReply;
   }
 
-  /** False when the bytes are no replies to GETs. */
+  /** Returns false if the bytes are not GET replies. */
   take(bytes: Uint8Array, length: number): boolean {
     for (let at = 0; at < length; ) {
       if (this.#rest > 0) {

@@ -1,4 +1,4 @@
-/** The product's own load generator, as it was built, on a server whose CPU time is taken meanwhile. */
+/** Runs the built `ringshard load` in this process and measures the server's CPU time meanwhile. */
 
 import { availableParallelism } from 'node:os';
 import { parseLoad } from '../../dist/load/options/parse.js';
@@ -9,45 +9,45 @@ import { cpuSeconds } from './process-figures.js';
 
 export type { LoadResult } from '../../dist/load/result/result.js';
 
-/** The end of the warm-up may be reported so much early, in seconds; of several reports the last one counts. */
+/** Progress reports within this many seconds of the warm-up's end mark its end. The last one wins. */
 const NEAR = 0.05;
-/** The same draws in every run. */
+/** Fixed, so that runs are repeatable. */
 const SEED = 1;
 
-/** Of a tiny run: a number of requests, which a busy machine answers, too, only later. */
+/** Smoke runs use a request count instead of a duration, so that even a busy machine yields samples. */
 const SMOKE_REQUESTS = 500;
 
 interface Length {
   readonly smoke: boolean;
   readonly seconds: number;
-  /** In seconds, too. */
+  /** In seconds. */
   readonly warmup: number;
 }
 
-/** How long a load lasts, as arguments. */
+/** The `ringshard load` arguments for a run's length. */
 export function lengthArgs({ smoke, seconds, warmup }: Length): string[] {
   return smoke
     ? ['--warmup', '0s', '-n', `${SMOKE_REQUESTS}`]
     : ['--warmup', `${warmup}s`, '--duration', `${seconds}s`];
 }
 
-/** The same in words. */
+/** Describes a run's length for the report. */
 export function lengthText({ smoke, seconds, warmup }: Length): string {
-  return smoke ? `${SMOKE_REQUESTS} requests each` : `${seconds} s each after ${warmup} s to warm up`;
+  return smoke ? `${SMOKE_REQUESTS} requests each` : `${seconds} s each after a warm-up of ${warmup} s`;
 }
 
 export interface LoadRun {
   readonly result: LoadResult;
-  /** CPU time of the server over the measured time, in microseconds a request; undefined if it is not known. */
+  /** Server CPU microseconds per request during the measured interval, if available. */
   readonly serverCpuUs: number | undefined;
 }
 
-/** `args` are what stands behind `ringshard load`. */
+/** Parses the arguments of `ringshard load`. */
 function planOf(args: readonly string[]): Plan {
   const request = parseLoad(args, {
     variables: {},
     readFile: (path) => {
-      throw new Error(`${path} is not to be read`);
+      throw new Error(`unexpected read of ${path}`);
     },
     cores: availableParallelism(),
     randomSeed: () => SEED,

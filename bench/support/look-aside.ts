@@ -1,9 +1,9 @@
 /**
- * One connection of a client that uses a server as a look-aside cache: GET a key; when it is not there, SET it. Keys
- * travel in batches, yet for every key the order is that of a client that sends one request at a time: a key that
- * comes up again within its batch is asked for only after the SET that its miss has led to.
+ * One look-aside cache client: GET a key, and SET it on a miss. Requests are batched, but each key sees the order of a
+ * sequential client: a key that repeats within a batch is requested again only after the SET that follows its first
+ * miss.
  *
- *   GETs of the batch's keys, each once  ->  SETs of what was missed, then GETs of what came up again  ->  next batch
+ *   GET each distinct key  ->  SET the misses, then GET the repeats  ->  next batch
  */
 import { connect, type Socket } from 'node:net';
 import { GetReplies } from './get-replies.js';
@@ -16,13 +16,13 @@ export interface LookAsideOptions {
   readonly port: number;
   readonly keys: Keys;
   readonly valueBytes: number;
-  /** GETs of a batch. */
+  /** GETs per batch. */
   readonly depth: number;
-  /** The number of the next key; undefined: there are no more. */
+  /** Returns the next key number, or undefined at the end. */
   readonly next: () => number | undefined;
-  /** A batch is done, with its SETs; each of its misses has had one. False: no further batch. */
+  /** Called after a batch and the SETs for its misses. Return false to stop. */
   readonly onBatch: (gets: number, hits: number) => boolean;
-  /** All keys are done. */
+  /** Called when `next` runs out of keys. */
   readonly onEnd?: () => void;
   readonly onError: (error: Error) => void;
 }
@@ -35,12 +35,12 @@ export class LookAside {
   readonly #replies: GetReplies;
   /** Keys of the batch so far. */
   readonly #seen = new Set<number>();
-  /** Keys of GETs that are on their way, and how many of these have been answered. */
+  /** Keys of the GETs in flight, and how many have been answered. */
   #asked: number[] = [];
   #answered = 0;
   #missed: number[] = [];
   #repeats: number[] = [];
-  /** Bytes of replies to SETs that are still to come. */
+  /** Outstanding bytes of SET replies. */
   #setBytes = 0;
   #batchGets = 0;
   #batchHits = 0;

@@ -1,4 +1,4 @@
-/** Says what was measured on: figures mean nothing without it. */
+/** Describes the hardware and software for a report's header. */
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os';
 
@@ -9,7 +9,7 @@ export interface Machine {
   readonly system: string;
   readonly node: string;
   readonly ringshard: string;
-  /** Versions of the programs that are compared with, by name. */
+  /** Versions of the baseline programs, by name. */
   readonly peers: Readonly<Record<string, string>>;
 }
 

@@ -1,37 +1,39 @@
-/** The command line of a benchmark: what it is for, a table of options, and an example. commander reads and explains it. */
+/**
+ * Builds a benchmark's argument parser and help (with commander) from a description, an option table and an example.
+ */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { usePorts } from './ports.js';
 
 const HELP_COLUMNS = 110;
 
-/** Thrown with one line that says what is wrong with a command line. */
+/** An invalid command line, with a one-line message. */
 export { InvalidArgumentError as UsageError } from 'commander';
 
 interface Described {
-  /** One line; with the unit, unless the name of the value says it. */
+  /** One line. Include the unit unless the placeholder gives it. */
   readonly help: string;
 }
 
 interface Valued<T> extends Described {
-  /** What stands for the value in the help: `<seconds>`. */
+  /** The placeholder in the help, such as `<seconds>`. */
   readonly value?: string;
   readonly usual?: T;
-  /** Instead of `usual` with --smoke. */
+  /** The default with --smoke. */
   readonly smoke?: T;
 }
 
 type BenchOption =
-  /** Off unless it is given. */
+  /** A boolean that defaults to false. */
   | (Described & { readonly kind: 'flag' })
-  /** On unless it is given, as `--no-<name>`. */
+  /** A boolean that defaults to true, cleared by `--no-<name>`. */
   | (Described & { readonly kind: 'unless' })
-  /** Both are above 0. */
+  /** A positive integer or number. */
   | (Valued<number> & { readonly kind: 'whole' | 'number' })
   | (Valued<string> & { readonly kind: 'text' })
   | (Valued<string> & { readonly kind: 'choice'; readonly of: readonly string[] })
-  /** Some names of a list; all if it is not given. */
+  /** A subset of `of`. Defaults to all. */
   | (Described & { readonly kind: 'names'; readonly of: readonly string[] })
-  /** Parts of the names of `of`, or of cases `<name>/...`; empty if it is not given: see `isNamed`. */
+  /** Substrings of the names in `of`, or cases `<name>/...`. Defaults to empty; see `matchesFilter`. */
   | (Described & { readonly kind: 'parts'; readonly of: readonly string[] });
 
 type OptionTable = Readonly<Record<string, BenchOption>>;
@@ -48,32 +50,32 @@ type ValuesOf<T> = { readonly [Name in keyof T]: ValueOf<T[Name]> };
 
 /** Every benchmark has these. */
 const COMMON = {
-  smoke: { kind: 'flag', help: 'a tiny run that shows that everything works; its figures mean nothing' },
+  smoke: { kind: 'flag', help: 'a tiny run to check that the benchmark works; its results are meaningless' },
   ports: { kind: 'text', value: '<from-to>', help: 'ports for servers (default: any free ones)' },
   json: { kind: 'text', value: '<file>', help: 'write all samples' },
   markdown: { kind: 'text', value: '<file>', help: 'write the tables' },
   results: { kind: 'flag', help: 'put the tables into bench/RESULTS.md' },
-  note: { kind: 'text', value: '<text>', help: 'a line for the tables: what else the machine did' },
+  note: { kind: 'text', value: '<text>', help: 'add a note to the report, for example about background load' },
 } as const satisfies OptionTable;
 
 export type CommonOptions = ValuesOf<typeof COMMON>;
 
 export interface Purpose {
-  /** As npm has it: `bench:http`. */
+  /** The npm script name, such as `bench:http`. */
   readonly name: string;
-  /** What is measured, and beside what. */
+  /** Describes what is measured and the baselines. */
   readonly about: string;
 }
 
 export interface CommandLine<Options> extends Purpose {
-  /** Throws a CommanderError; one with exit code 0 when it has shown the help. */
+  /** Throws a CommanderError on bad arguments, and one with exit code 0 after printing the help. */
   read(args: readonly string[]): Options;
 }
 
 export type OptionsOf<C> = C extends CommandLine<infer Options> ? Options : never;
 
 export function commandLine<const T extends OptionTable>(
-  { name, about, example }: Purpose & { /** Arguments that somebody may want. */ readonly example: string },
+  { name, about, example }: Purpose & { /** Example arguments for the help. */ readonly example: string },
   own: T,
 ): CommandLine<ValuesOf<T> & CommonOptions> {
   const table: OptionTable = { ...own, ...COMMON };
@@ -92,7 +94,7 @@ export function commandLine<const T extends OptionTable>(
     const given = command.parse([...args], { from: 'user' }).opts<Record<string, string | boolean | undefined>>();
     const smoke = given.smoke === true;
     if (smoke && given.results === true) {
-      throw new InvalidArgumentError("--results is for full runs: a smoke run's figures mean nothing");
+      throw new InvalidArgumentError("--results is for full runs: a smoke run's results are meaningless");
     }
     if (typeof given.ports === 'string' && !usePorts(given.ports)) {
       throw new InvalidArgumentError(`--ports must be a range such as 21000-21999, not '${given.ports}'`);
@@ -103,7 +105,7 @@ export function commandLine<const T extends OptionTable>(
   return { name, about, read };
 }
 
-/** Whether a case is asked for by `parts` of names: all are if there is none. A number in them is a whole one. */
+/** Whether any of `parts` selects a case; an empty list selects all. `p1` does not match `p16`. */
 export function isNamed(parts: readonly string[], name: string): boolean {
   return parts.length === 0 || parts.some((part) => holds(name, part) || part.startsWith(`${name}/`));
 }
@@ -113,7 +115,7 @@ function holds(name: string, part: string): boolean {
   return behind.some((rest) => !/\d$/.test(part) || !/^\d/.test(rest));
 }
 
-/** `failOvers` is `--fail-overs`, as commander has it, too. */
+/** Converts `failOvers` to `fail-overs`, the inverse of commander's mapping. */
 function dashed(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

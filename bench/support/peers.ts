@@ -1,8 +1,8 @@
-/** Programs that are compared with, where they are installed. */
+/** Detects which baseline programs ("peers") are installed. */
 import { execFileSync } from 'node:child_process';
 import { say } from './run.js';
 
-/** The packages of Debian and its likes. */
+/** Debian package names, for the installation hint. */
 const PACKAGES = {
   'redis-server': 'redis-server',
   'redis-benchmark': 'redis-tools',
@@ -15,7 +15,7 @@ export type Program = keyof typeof PACKAGES;
 export interface Peers {
   /** By program. */
   readonly versions: Readonly<Partial<Record<Program, string>>>;
-  /** A line for each that is not installed, which has been said, too. */
+  /** One message per missing program, already printed to stderr. */
   readonly absent: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export function findPeers(programs: readonly Program[]): Peers {
   const found = programs.map((program) => ({ program, version: versionOf(program) }));
   const absent = found
     .filter(({ version }) => version === undefined)
-    .map(({ program }) => `${missing(program)}: nothing is compared with it`);
+    .map(({ program }) => `${missing(program)}: skipping it`);
   for (const line of absent) say(`${line}\n`);
   return {
     versions: Object.fromEntries(found.flatMap(({ program, version }) => (version ? [[program, version]] : []))),
@@ -31,7 +31,7 @@ export function findPeers(programs: readonly Program[]): Peers {
   };
 }
 
-/** The version of a program without which there is nothing to measure. Throws when it is not installed. */
+/** Returns the version of a required program. Throws if it is not installed. */
 export function needProgram(program: Program): string {
   const version = versionOf(program);
   if (version === undefined) throw new Error(missing(program));
@@ -42,7 +42,7 @@ function missing(program: Program): string {
   return `${program} is not installed (apt-get install ${PACKAGES[program]})`;
 }
 
-/** What a program prints with `--version`; undefined when it is not installed. */
+/** Returns the version from `--version`, or undefined if the program is not installed. */
 function versionOf(program: Program): string | undefined {
   try {
     const text = execFileSync(program, ['--version'], { encoding: 'utf8', timeout: 5000 });

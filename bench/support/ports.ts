@@ -3,10 +3,10 @@ import { connect, createServer } from 'node:net';
 
 let first = 0;
 let last = 0;
-/** Ports come up again only when all others of the range had their turn: one that was just given back may linger. */
+/** Ports are assigned round-robin, because one that was just closed may linger. */
 let next = 0;
 
-/** Takes ports from a range, `from-to`, instead of any that is free; false: it is no such range. */
+/** Restricts ports to the range `from-to`. Returns false if the range is invalid. */
 export function usePorts(range: string): boolean {
   const [from, to] = (/^(\d+)-(\d+)$/.exec(range) ?? []).slice(1).map(Number);
   if (from === undefined || to === undefined || from === 0 || to < from || to > 65_535) return false;
@@ -16,7 +16,7 @@ export function usePorts(range: string): boolean {
   return true;
 }
 
-/** A port on the loopback address that nobody listens on just now. */
+/** Returns a loopback port that is currently free. */
 export async function freePort(): Promise<number> {
   if (last === 0) return (await tryPort(0)) as number;
   for (let tries = last - first; tries >= 0; tries--) {
@@ -39,7 +39,7 @@ function tryPort(port: number): Promise<number | undefined> {
   });
 }
 
-/** Whether somebody accepts connections there. */
+/** Whether a loopback port accepts connections. */
 export function canConnect(port: number): Promise<boolean> {
   const socket = connect({ port, host: '127.0.0.1' });
   return new Promise((resolve) => {

@@ -1,8 +1,8 @@
-/** What the operating system knows of a process: CPU time and resident memory. */
+/** Reads a process's CPU time and resident memory from the OS. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Clock ticks a second in /proc/<pid>/stat: 100 on every Linux. */
+/** Clock ticks per second in /proc/<pid>/stat (USER_HZ). */
 const TICKS = 100;
 const IS_LINUX = process.platform === 'linux';
 
@@ -24,7 +24,7 @@ export function endedChildrenCpuSeconds(): number | undefined {
   }
 }
 
-/** The scheduler's own account, in nanoseconds; a thread that ends takes its share with it, and servers' threads stay. */
+/** Sums the scheduler's nanosecond counters into seconds. Misses exited threads, but server threads are long-lived. */
 function cpuOfThreads(pid: number): number | undefined {
   let sum = 0;
   try {
@@ -37,7 +37,7 @@ function cpuOfThreads(pid: number): number | undefined {
   return sum > 0 ? sum / 1e9 : undefined;
 }
 
-/** utime + stime, or cutime + cstime: `field` is the first one's place behind the name, which may hold anything. */
+/** utime + stime, or cutime + cstime. `field` counts from after the process name, which may contain spaces. */
 function cpuOfStat(pid: number, field: number): number {
   const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');

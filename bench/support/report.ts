@@ -1,4 +1,4 @@
-/** What a benchmark has to say: as text for the terminal, Markdown and JSON, and where they go. */
+/** Writes a benchmark's report to the terminal, Markdown, JSON and bench/RESULTS.md. */
 import { writeFileSync } from 'node:fs';
 import { BOUNDED_NOTE, type Column, comparisonTables, RATIO_NOTE } from './comparison.js';
 import type { Figure, Figures } from './figures.js';
@@ -14,16 +14,16 @@ export interface Report {
   readonly setup: string;
   readonly peers?: Peers;
   readonly figures?: Figures;
-  /** Whose figures are compared. */
+  /** The servers to compare. */
   readonly columns?: readonly Column[];
   readonly notes?: readonly string[];
-  /** What is not a comparison of figures; stands behind those. */
+  /** Additional tables, shown after the comparisons. */
   readonly tables?: readonly HeadedTable[];
-  /** For `--json`, beside the figures. */
+  /** Additional top-level fields for `--json`. */
   readonly more?: object;
 }
 
-/** What is written with `--json`. */
+/** The `--json` output. */
 export interface Written<Options = CommonOptions> {
   readonly version: 1;
   readonly benchmark: string;
@@ -52,7 +52,7 @@ export function publish({ name, about }: Purpose, report: Report, options: Commo
   const head = [
     about,
     `${startedAt.slice(0, 10)}${commit === undefined ? '' : `, commit ${commit}`}; ${machineLine(machine)}`,
-    `${report.setup}; ${wallSeconds} s in all`,
+    `${report.setup}; ${wallSeconds} s in total`,
   ];
   const tables = [...comparisonTables(figures, report.columns ?? []), ...(report.tables ?? [])];
   const lines = [...notes, ...failures.map((failure) => `FAILED: ${failure}`)];
@@ -95,7 +95,7 @@ function writtenOf(
       ...(all.some(({ bounded }) => bounded.length > 0) ? [BOUNDED_NOTE] : []),
       ...notes,
       ...(options.note === undefined ? [] : [options.note]),
-      ...(options.smoke ? ['A smoke run: the figures mean nothing.'] : []),
+      ...(options.smoke ? ['A smoke run: the results are meaningless.'] : []),
     ],
     failures: figures?.failures ?? [],
     figures: all,

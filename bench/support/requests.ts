@@ -1,4 +1,4 @@
-/** Requests as bytes, made once; only the digits of the keys change. */
+/** Pre-encoded RESP requests in which only the key digits change. */
 
 /** Keys are `prefix` and 12 digits: 16 bytes with the prefixes `key:` and `due:`. */
 export interface Keys {
@@ -20,7 +20,7 @@ export function valueText(bytes: number): string {
   return 'x'.repeat(bytes);
 }
 
-/** A pipeline of equal requests, each with a key of its own. */
+/** A pipeline of requests that differ only in their keys. */
 export class Pipeline {
   readonly bytes: Buffer;
   readonly depth: number;
@@ -62,7 +62,7 @@ export function bulkReplyBytes(bytes: number): number {
   return `$${bytes}\r\n`.length + bytes + 2;
 }
 
-/** Uniform numbers below a limit (xorshift32). */
+/** A seeded generator of uniform random integers (xorshift32). */
 export class Chance {
   #state: number;
 

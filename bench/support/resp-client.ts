@@ -1,10 +1,10 @@
-/** A client for the few commands with which a benchmark looks at a server. Not for load. */
+/** A simple RESP client for controlling and inspecting a server, not for generating load. */
 import { connect, type Socket } from 'node:net';
 import Parser from 'redis-parser';
 
 export type Reply = string | number | null | Error | Reply[];
 
-/** A server that has not answered by then hangs. */
+/** Detects a hung server. */
 const REPLY_LIMIT_MS = 60_000;
 
 interface Waiting {
@@ -75,7 +75,7 @@ export class RespClient {
   }
 }
 
-/** Opens a connection for as long as `use` takes. */
+/** Opens a connection for the duration of `use`. */
 export async function withClient<T>(port: number, use: (client: RespClient) => Promise<T>): Promise<T> {
   const client = await RespClient.connect(port);
   try {

@@ -1,4 +1,4 @@
-/** `bench/RESULTS.md`: the last full run of each benchmark, a section each. */
+/** Updates `bench/RESULTS.md`, which has one section for each benchmark's last full run. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -6,12 +6,11 @@ import { fileURLToPath } from 'node:url';
 const FILE = new URL('../RESULTS.md', import.meta.url);
 const HEAD = `# Results
 
-The last full run of the benchmarks that compare. Each section is written by its benchmark, with \`--results\`; the figures
-hold for the machine, the commit and the parameters that stand above them. What counts is how they relate: all programs
-of a table have run side by side, in turns.
+The last full run of each benchmark, written by its \`--results\` option. Each section states its machine, commit and
+parameters. Rely on the ratios rather than the absolute values: the programs in a table were measured in the same run.
 `;
 
-/** Writes a section: in place of the one of this name, or behind the others. */
+/** Replaces or appends the named section. Returns the file's path. */
 export function writeResults(name: string, body: string): string {
   let text = HEAD;
   try {
@@ -23,7 +22,7 @@ export function writeResults(name: string, body: string): string {
   return fileURLToPath(FILE);
 }
 
-/** A section goes from its heading to the next one of its level. */
+/** A section extends from its `##` heading to the next one. */
 export function withSection(text: string, name: string, body: string): string {
   const parts = text.split(/^(?=## )/m);
   const section = `## ${name}\n\n${body.trim()}\n`;
@@ -33,7 +32,7 @@ export function withSection(text: string, name: string, body: string): string {
   return `${parts.map((part) => part.trim()).join('\n\n')}\n`;
 }
 
-/** The commit that is measured; undefined outside of a repository. */
+/** The measured commit; undefined outside a repository. Earlier updates of the results file do not count as changes. */
 export function commitText(): string | undefined {
   const git = (...args: string[]) =>
     execFileSync('git', args, {
@@ -43,7 +42,7 @@ export function commitText(): string | undefined {
     }).trim();
   try {
     const commit = git('rev-parse', '--short=10', 'HEAD');
-    return git('status', '--porcelain') === '' ? commit : `${commit} with changes`;
+    const changes = git('status', '--porcelain', '--', ':/', ':!RESULTS.md'); return changes === '' ? commit : `${commit} with changes`;
   } catch {
     return undefined;
   }

@@ -1,18 +1,18 @@
-/** Measurements in turns, so that what else the machine does meets all servers alike. */
+/** Interleaves measurements, so that background noise affects all servers equally. */
 import type { Figures } from './figures.js';
 import { say } from './run.js';
 import type { Sample } from './statistics.js';
 
-/** In the order of a round: each begins with another one. */
+/** Rotates `items` so that each round starts with a different one. */
 export function inTurn<T>(items: readonly T[], round: number): T[] {
   const first = round % items.length;
   return [...items.slice(first), ...items.slice(0, first)];
 }
 
-/** What a load has made of a server. */
+/** The result of one workload on one server. */
 export interface Taken {
   readonly perSecond: number;
-  /** CPU time of the server, in microseconds a request. */
+  /** Server CPU microseconds per request. */
   readonly cpuUs: Sample;
 }
 
@@ -23,7 +23,7 @@ interface Loads<Case, Server> {
   readonly measure: (server: Server, one: Case) => Promise<Taken>;
 }
 
-/** Puts each load on each server, round by round: throughput, and what a request costs the server. */
+/** Runs every case on every server in each round, and records throughput and CPU time per request. */
 export async function measureLoads<Case extends { readonly name: string }, Server extends { readonly name: string }>(
   figures: Figures,
   { rounds, cases, servers, measure }: Loads<Case, Server>,
@@ -37,7 +37,7 @@ export async function measureLoads<Case extends { readonly name: string }, Serve
           const add = (quantity: string, group: string, unit: 'per second' | 'us', value: Sample) =>
             figures.add({ id: `${one.name}/${quantity}`, group, label: one.name, unit }, server.name, round, value);
           add('per-second', 'Throughput', 'per second', perSecond);
-          add('cpu', 'CPU time of the server per request', 'us', cpuUs);
+          add('cpu', 'Server CPU time per request', 'us', cpuUs);
         });
       }
       say('.');

@@ -1,8 +1,8 @@
-/** Runs a benchmark as a program. Exit codes: 0, 1 something could not be measured, 2 its options make no sense. */
+/** Runs a benchmark as a program. Exits with 1 if a measurement failed, and with 2 on a usage error. */
 import { CommanderError } from 'commander';
 import type { CommandLine } from './options.js';
 
-/** What is thrown is said in one line, without a stack trace: most often a server has not started. */
+/** Prints errors without a stack trace, since the usual cause is a server that failed to start. */
 export async function runBenchmark<Options>(
   { name, read }: CommandLine<Options>,
   measure: (options: Options) => Promise<void>,
@@ -18,7 +18,7 @@ export async function runBenchmark<Options>(
   try {
     await measure(options);
   } catch (error) {
-    // Servers that are still there would keep it from ending.
+    // Exit explicitly: running servers would keep the process alive.
     process.exit(sayFailure(name, error as Error));
   }
 }
@@ -36,12 +36,12 @@ function sayFailure(name: string, error: Error): number {
   return 2;
 }
 
-/** Tells how far it is: not on standard output, which is for results. */
+/** Writes to stderr, because stdout is for results. */
 export function say(text: string): void {
   process.stderr.write(text);
 }
 
-/** Does one measurement; what goes wrong in it is noted in `failures`, and the benchmark goes on. */
+/** Runs one measurement. An error is recorded in `failures` and does not stop the benchmark. */
 export async function attempt(failures: string[], what: string, measure: () => Promise<void>): Promise<void> {
   try {
     await measure();

@@ -1,4 +1,4 @@
-/** Starts servers as processes of their own, on the loopback address, and waits until they accept connections. */
+/** Spawns servers on loopback and waits until they accept connections. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,18 +9,18 @@ import { canConnect, freePort } from './ports.js';
 
 const READY = 'Ready to accept connections';
 const POLL_MS = 20;
-/** Only what hangs runs into it: the machine may be busy. */
+/** Generous, because the machine may be busy. It only catches hangs. */
 const START_LIMIT_MS = 120_000;
-/** Lines of a server's output that are kept for error messages. */
+/** Characters of a server's output that are kept for error messages. */
 const TAIL_LENGTH = 2000;
 
 export interface RunningServer {
   readonly name: string;
   readonly pid: number;
   readonly port: number;
-  /** From the start of the process until it said that it accepts connections. */
+  /** Time from spawn to ready. */
   readonly readyMs: number;
-  /** The end of what it has printed. */
+  /** The tail of its stdout and stderr. */
   output(): string;
   stop(): Promise<void>;
 }
@@ -28,36 +28,36 @@ export interface RunningServer {
 export interface ServerCommand {
   readonly name: string;
   readonly file: string;
-  /** `{port}` and `{dir}` stand for a free port and for a directory of the server's own; `{port2}` for another port. */
+  /** `{port}` and `{port2}` are replaced by free ports, and `{dir}` by a temporary directory. */
   readonly args: readonly string[];
-  /** How it shows that it is ready: by what it prints, if not by Redis's own words, or only by accepting a connection. */
+  /** The readiness check: a text in its output (by default Redis's ready line), or a successful connection. */
   readonly ready?: { readonly text: string } | 'connect';
 }
 
-/** redis-server, with nothing that writes to disk. */
+/** redis-server with persistence off. */
 export function redisCommand(options: readonly string[] = []): ServerCommand {
   const quiet = ['--save', '', '--appendonly', 'no', '--bind', '127.0.0.1', '--dir', '{dir}'];
   return { name: 'redis', file: 'redis-server', args: ['--port', '{port}', ...quiet, ...options] };
 }
 
-/** The program as it was built. */
+/** The built entry point. */
 export const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
-/** ringshard, with Node options before it. In it, as in redis-server, the last of several options of a name counts. */
+/** `options` override the defaults here: as in redis-server, the last occurrence of an option wins. */
 export function ringshardCommand(name: string, options: readonly string[], nodeOptions: readonly string[] = []) {
   const args = [...nodeOptions, MAIN, '--port', '{port}', '--bind', '127.0.0.1', '--memcached-port', '0', ...options];
   return { name, file: process.execPath, args } satisfies ServerCommand;
 }
 
-/** memcached, with room for `mebibytes` and for values of up to 2 MiB. */
+/** memcached with a memory limit of `mebibytes` and values of up to 2 MiB. */
 export function memcachedCommand(mebibytes: number): ServerCommand {
-  // It refuses to run as root without being told whom to run as.
+  // memcached refuses to run as root without `-u`.
   const user = process.getuid?.() === 0 ? ['-u', 'nobody'] : [];
   const args = ['-p', '{port}', '-U', '0', '-l', '127.0.0.1', '-m', String(mebibytes), '-I', '2m', ...user];
   return { name: 'memcached', file: 'memcached', args, ready: 'connect' };
 }
 
-/** An etcd, which syncs every write to disk. `peers` are the addresses of all nodes by name; if it is not given, it is alone. */
+/** etcd, which syncs every write. `peers` maps all node names to peer URLs; omit it for a single node. */
 export function etcdCommand(name = 'etcd', peers: Readonly<Record<string, string>> = {}): ServerCommand {
   const client = 'http://127.0.0.1:{port}';
   const peer = peers[name] ?? 'http://127.0.0.1:{port2}';
@@ -104,13 +104,13 @@ export async function startServer(command: ServerCommand): Promise<RunningServer
   };
 }
 
-/** Starts a server, which ends when `use` has. */
+/** Runs a server for the duration of `use`. */
 export async function withServer<T>(command: ServerCommand, use: (server: RunningServer) => Promise<T>): Promise<T> {
   const server = await startServer(command);
   return use(server).finally(() => server.stop());
 }
 
-/** The same with several, which are started one after the other. */
+/** Like `withServer` for several servers, which are started sequentially. */
 export async function withServers<T>(
   commands: readonly ServerCommand[],
   use: (servers: readonly RunningServer[]) => Promise<T>,
@@ -124,7 +124,7 @@ export async function withServers<T>(
   }
 }
 
-/** Without settings of the user's own server. */
+/** Drops variables that would change the server's configuration. */
 function environment(): NodeJS.ProcessEnv {
   return Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !name.startsWith('RINGSHARD_') && name !== 'NODE_OPTIONS'),

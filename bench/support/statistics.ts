@@ -1,6 +1,6 @@
 /** Medians, spreads and ratios of samples that were taken round by round. */
 
-/** A figure of one round; undefined where it could not be taken. */
+/** One round's value; undefined if it could not be measured. */
 export type Sample = number | undefined;
 
 export interface Spread {
@@ -18,7 +18,7 @@ export function spreadOf(samples: readonly Sample[]): Spread | undefined {
   return { median, min: sorted[0] as number, max: sorted.at(-1) as number };
 }
 
-/** Each round's sample over the same round's sample of the peer. */
+/** Divides each sample by the baseline's sample from the same round. */
 export function ratios(samples: readonly Sample[], peer: readonly Sample[]): Sample[] {
   return samples.map((sample, round) => {
     const base = peer[round];

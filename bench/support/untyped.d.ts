@@ -1,4 +1,4 @@
-/** The part that is used here of packages without types. */
+/** Minimal declarations for packages that ship no types. */
 declare module 'redis-parser' {
   export default class Parser {
     constructor(options: {

@@ -1,21 +1,21 @@
 /**
- * Numbers below a limit of which the smaller ones are the more popular, as keys of a cache are: number k comes up in
- * proportion to 1 / (k + 1) ^ skew. After Hörmann and Derflinger, "Rejection-inversion to generate variates from
- * monotone discrete distributions" (1996): exact for every skew above 0, and without a table.
+ * A Zipf sampler: draws k in [0, count) with probability proportional to 1 / (k + 1) ^ skew. Follows Hörmann and
+ * Derflinger, "Rejection-inversion to generate variates from monotone discrete distributions" (1996), which is exact
+ * for every positive skew and needs no table.
  */
 import type { Chance } from './requests.js';
 
-/** Fine enough to draw a uniform number between 0 and 1. */
+/** Resolution of a uniform number in [0, 1). */
 const STEPS = 2 ** 32;
 
 export class Zipf {
   readonly #chance: Chance;
   readonly #count: number;
   readonly #skew: number;
-  /** The area under the popularity's curve, at both ends. */
+  /** Lower and upper bounds of the integral that is sampled. */
   readonly #first: number;
   readonly #last: number;
-  /** Points that lie this close to their number are taken without a further look. */
+  /** A point this close to its rank is accepted without the full rejection test. */
   readonly #close: number;
 
   constructor(chance: Chance, count: number, skew: number) {

@@ -1,4 +1,4 @@
-/** `npm run bench:tls`: GET and SET over TLS beside redis-server, with redis-benchmark as the generator. See `--help`. */
+/** `npm run bench:tls`: GET and SET over TLS from redis-benchmark, compared with redis-server. See `--help`. */
 import { rmSync } from 'node:fs';
 import { makeAuthority, writeFiles } from '../../test/support/certificates.js';
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
@@ -20,12 +20,12 @@ interface Load {
   readonly pipeline: number;
 }
 
-/** SET comes first: it makes the keys. */
+/** SET runs first, to create the keys. */
 const LOADS: readonly Load[] = [16, 1].flatMap((pipeline) =>
   (['SET', 'GET'] as const).map((command) => ({ name: `${command}, pipeline ${pipeline}`, command, pipeline })),
 );
 
-/** Options of both servers, and the file with the authority's certificate. */
+/** Returns the TLS options for both servers and the path of the CA certificate. */
 async function makeCertificates(): Promise<{ options: readonly string[]; tlsAuthority: string }> {
   const authority = await makeAuthority();
   const { cert, key } = await authority.issue('localhost');
@@ -74,7 +74,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')} each (a fifth of them without a pipeline) over TLS by redis-benchmark; ${CONNECTIONS} connections, ${countText(keys, 'key')}, values of ${VALUE_BYTES} B`,
+      setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')} each (a fifth as many at pipeline 1) over TLS by redis-benchmark; ${CONNECTIONS} connections, ${countText(keys, 'key')}, values of ${VALUE_BYTES} B`,
       peers,
       figures,
       columns: [

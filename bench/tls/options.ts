@@ -5,18 +5,18 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:tls',
     about:
-      'GET and SET over TLS, beside redis-server: throughput and CPU time. redis-benchmark makes the load, and has to be installed.',
+      'Throughput and CPU time of GET and SET over TLS, compared with redis-server. Requires redis-benchmark.',
     example: '--rounds 3 --requests 400000',
   },
   {
     rounds: { kind: 'whole', help: 'rounds over both servers', usual: 5, smoke: 1 },
     requests: {
       kind: 'whole',
-      help: 'requests of one measurement; a fifth of them without a pipeline',
+      help: 'requests per measurement; a fifth as many at pipeline 1',
       usual: 800_000,
       smoke: 3200,
     },
-    keys: { kind: 'whole', help: 'keys of 16 bytes', usual: 100_000, smoke: 1000 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys', usual: 100_000, smoke: 1000 },
   },
 );
 

@@ -1,12 +1,12 @@
 /**
- * Makes a CommonJS module of a file that esbuild has written as an ES module: Jest has only these, and both `require` and `import`
- * take them. esbuild itself would do that only for a bundle of one file, which each start would have to read.
+ * Converts esbuild's ES module output to CommonJS, which Jest needs and both `require` and `import` can load. esbuild
+ * emits CommonJS only without code splitting, and every start would then have to read the whole bundle.
  */
 import { init, parse } from 'es-module-lexer';
 
 await init;
 
-/** What stands in the source for the text of a thread. It is read when the thread is first started. */
+/** A placeholder for a worker's source. It becomes a `require` that runs when the worker first starts. */
 export function threadFile(name) {
   return `THREAD_TEXT(${JSON.stringify(`./${name}`)})`;
 }
@@ -26,13 +26,13 @@ export function toCommonJs(source) {
   const end = exports.length === 0 ? source.length : source.lastIndexOf('export {');
   const names = exports.map(({ n, ln }) => `  ${n}: ${ln}`);
   pieces.push(source.slice(from, end), `module.exports = {\n${names.join(',\n')}\n};\n`);
-  // Node looks for names that can be imported in this form.
+  // Node detects a CommonJS module's named exports by this pattern.
   const named = exports.map(({ n }) => n).filter((name) => name !== 'default');
   if (named.length > 0) pieces.push(`0 && (module.exports = { ${named.join(', ')} });\n`);
   return `"use strict";\n${pieces.join('').replaceAll('THREAD_TEXT(', 'require(')}`;
 }
 
-/** `beginning`: from `import` to the quotation mark. */
+/** `beginning` is the statement from `import` through the opening quote. */
 function statementOf(beginning, name) {
   const bound = beginning.replace(/^import\s*/, '').replace(/\s*from\s*['"]$/, '');
   if (/^['"]?$/.test(bound)) return loadOf(name);

@@ -1,14 +1,13 @@
 /**
- * What modules read from beside themselves, and the threads that they start, become a part of the bundle: so the program also runs
- * where somebody has bundled it into one of theirs, far from these files. Expects the forms that are named here, with the path
- * written out.
+ * An esbuild plugin that inlines the files that modules read and the workers that they start, so that ringshard still
+ * runs inside a user's own bundle. It recognizes only the patterns below, with literal paths.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const NAMESPACE = 'inline';
-/** Tests alone ask for it. */
+/** Used only by tests. */
 const NOT_SHIPPED = 'engine-checked.wasm';
 
 const PLACE = String.raw`new URL\('([^']+)', import\.meta\.url\)`;
@@ -17,10 +16,10 @@ const FORMS = [
   [new RegExp(String.raw`readFileSync\(${PLACE}\)`, 'g'), 'bytes', (bytes) => bytes],
   [/readFileSync\(require\.resolve\('([^']+)'\), 'utf8'\)/g, 'text', (text) => text],
 ];
-/** A thread of our own, or one of Piscina's (libraries.mjs). */
+/** Matches a plain Worker or a Piscina task URL (see libraries.mjs). */
 const THREAD = new RegExp(String.raw`new Worker\(${PLACE}(?:, (\{[^{}]*\}))?\)|${PLACE}\.href`, 'g');
 
-/** `textOf` is given the path of a thread's module, and returns an expression for its text. */
+/** `textOf` maps a worker's module path to an expression that yields its source. */
 export function inlineFiles(textOf) {
   return {
     name: 'inline-files',
@@ -58,7 +57,7 @@ function inline(source, path, textOf) {
     });
   }
   result = result.replace(/^const require = createRequire\(import\.meta\.url\);$/m, '');
-  if (result.includes('import.meta')) throw new Error(`${path}: 'import.meta' in a form that the bundle can't have`);
+  if (result.includes('import.meta')) throw new Error(`${path}: 'import.meta' in a form that cannot be bundled`);
   return `${imports.join('')}${result}`;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Changes that libraries need to be in a bundle.
+ * An esbuild plugin that patches dependencies for bundling.
  *
- * Piscina starts its threads from a file beside its own, and these load their tasks from files. In the bundle a pool's `filename` is
- * the text of its threads, which have their task in them. zod brings its messages in fifty languages.
+ * Piscina normally loads its worker and tasks from files. In the bundle, a pool's `filename` is the worker's source
+ * with the task included. zod's fifty locales are reduced to English.
  */
 import { readFileSync } from 'node:fs';
 

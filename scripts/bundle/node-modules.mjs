@@ -1,6 +1,6 @@
 /**
- * Node's own modules are asked for by a way that no bundler looks at, and no test framework replaces. Packages of native code that a
- * library would use if they were there are not there.
+ * An esbuild plugin that loads Node's built-in modules with `process.getBuiltinModule`, which bundlers ignore and test
+ * frameworks do not mock. Optional native add-ons are replaced by stubs that throw.
  */
 import { isBuiltin } from 'node:module';
 

@@ -1,7 +1,7 @@
-/** The licence texts of all packages that have a part in the bundle. */
+/** Collects the licence texts of all bundled packages. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Packages that have their licence text in another one of the same project. */
+/** Packages whose licence file is in another package of the same project. */
 const TEXTS = {
   '@assemblyscript/loader': 'assemblyscript',
   '@hono/zod-openapi': 'hono',
@@ -9,7 +9,7 @@ const TEXTS = {
 };
 const LICENCE = /^(licen[cs]e|copying|notice)/i;
 
-/** `metafiles`: what esbuild says of its bundles. */
+/** `metafiles` are esbuild's metafiles for all bundles. */
 export function noticesOf(metafiles) {
   const folders = new Set();
   for (const { outputs } of metafiles) {
@@ -21,7 +21,7 @@ export function noticesOf(metafiles) {
     }
   }
   const notices = [...folders].map(noticeOf).sort((a, b) => (a < b ? -1 : 1));
-  return `ringshard has in it what these packages are made of.\n\n${[...new Set(notices)].join('\n')}`;
+  return `ringshard includes code from the following packages.\n\n${[...new Set(notices)].join('\n')}`;
 }
 
 function noticeOf(folder) {

@@ -1,6 +1,5 @@
 /**
- * What the bundle takes for the globals of these names: tests replace those by clocks that stand still, and a server in such a test has
- * to go on.
+ * Replaces the timer globals in the bundle, so that an embedded server keeps running when a test installs fake timers.
  */
 
 export { nextTick as ownNextTick } from 'node:process';
@@ -10,7 +9,7 @@ export function queueMicrotask(task) {
   void Promise.resolve().then(task);
 }
 
-// Not written as it is used, which the bundle replaces.
+// Destructured because the bundler would rewrite a literal `Date.now` to `ownDateNow`.
 const { now } = Date;
 
 export function ownDateNow() {

@@ -1,6 +1,6 @@
-/** The arguments of a Worker whose program is a text. */
+/** Builds the Worker arguments for running a source string. */
 
-/** Node ignores `--import` in threads that are a text, but not in those that have an address, which start a little later. */
+/** Node ignores `--import` in `eval` workers. It honours it in data: URL workers, which start slightly slower. */
 const isPreloaded = [...process.execArgv, process.env.NODE_OPTIONS].some((words) => words?.includes('--import'));
 
 export function threadOf(text, options) {

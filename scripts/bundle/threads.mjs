@@ -1,4 +1,4 @@
-/** Makes the text of a thread: it is run as it is, and needs no file. */
+/** Bundles a worker into a self-contained source string. */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
@@ -7,10 +7,10 @@ import { nodeModules } from './node-modules.mjs';
 
 const PISCINA_WORKER = join(dirname(createRequire(import.meta.url).resolve('piscina')), 'worker.js');
 
-/** Modules that export a task are for Piscina; others are threads by themselves. */
+/** These modules export a Piscina task. All others are plain workers. */
 const TASKS = /[\\/](shard|load[\\/]worker)[\\/]worker\.js$/;
 
-/** Resolves to its text, and esbuild's list of what is in it. */
+/** Resolves to the worker's source and esbuild's metafile. */
 export async function threadText(module, options) {
   const entry = JSON.stringify(module);
   const contents = TASKS.test(module)

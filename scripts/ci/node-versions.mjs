@@ -1,9 +1,9 @@
-/** The versions of Node.js that the program is tried with, and where `npm run nodes` puts them. */
+/** The Node.js versions to test with, and where `npm run nodes` installs them. */
 import { fileURLToPath } from 'node:url';
 
 export const MAJORS = [20, 22, 24, 26];
 
-/** Node.js as npm has it, for this machine. */
+/** The npm package with this platform's Node.js binary. */
 export const PACKAGE = `node-${process.platform}-${process.arch}`;
 
 /** Outside of `node_modules`, which a clean installation removes. */

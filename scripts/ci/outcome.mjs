@@ -1,8 +1,8 @@
-/** What runs of the tests amount to. Pure; the reports are those of reporter.mjs. */
+/** Pure functions that combine the reports of reporter.mjs into the CI result. */
 
-/** Reads what a run has written, as far as it came, and whether it ended with exit code 0. */
+/** Parses a possibly incomplete report. `succeeded` says whether the run exited with code 0. */
 export function readReport(text, succeeded) {
-  // A line that was being written as the run was killed has no end.
+  // Drop the unterminated last line that a killed run may leave.
   const lines = text
     .split('\n')
     .slice(0, -1)
@@ -14,7 +14,7 @@ export function readReport(text, succeeded) {
 
 const isLoaded = (result) => result.tests.length > 0;
 
-/** Names of what failed in a file. */
+/** Names of a file's failures. */
 function failuresOf({ file, state, tests, outside }) {
   const failed = tests.filter((test) => test.state === 'failed').map(({ name }) => name);
   const names = [...failed, ...outside];
@@ -32,14 +32,14 @@ function otherFailures({ results, expected, errors, isWhole, succeeded }) {
   return succeeded || isExplained ? others : ['vitest says that it failed, and not why'];
 }
 
-/** Files that may be flaky. Who does not load never will, and a run that was killed has no time left. */
+/** Returns the files to rerun. A load failure is not flaky, and a killed run has no time left. */
 export function filesToRepeat({ results, isWhole }) {
   if (!isWhole) return [];
   const failed = [...results.values()].filter((result) => isLoaded(result) && failuresOf(result).length > 0);
   return failed.map(({ file }) => file);
 }
 
-/** The total of the first run and of those in which single files ran again: a file's last result counts. */
+/** Combines the first run with the reruns. Each file's last result counts. */
 export function judge(first, again) {
   const results = new Map(first.results);
   for (const run of again) for (const [file, result] of run.results) results.set(file, result);

@@ -1,13 +1,13 @@
 /**
- * Writes what vitest finds out into the file that CI_REPORT names, a line of JSON each time something is known (read by
- * outcome.mjs): so there is a report although the run was killed.
+ * A vitest reporter that appends one JSON line per event to the file CI_REPORT, so that even a killed run leaves a
+ * report. outcome.mjs reads it.
  */
 import { appendFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
 const write = (line) => appendFileSync(process.env.CI_REPORT, `${JSON.stringify(line)}\n`);
 
-/** What failed outside of tests: hooks, or the loading of the file. */
+/** Names the failures in hooks or in loading the file. */
 function failedOutside(module) {
   const suites = [...module.children.allSuites()].filter((suite) => suite.errors().length > 0);
   const names = suites.map((suite) => `${suite.fullName} (outside of its tests)`);

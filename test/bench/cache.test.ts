@@ -1,4 +1,4 @@
-/** bench:cache: its parts against what is known of them, and the whole in its tiny form. */
+/** Unit tests of bench:cache's policies and traces, and a smoke run. */
 import { describe, expect, it } from 'vitest';
 import { type ExactCache, ExactFifo, ExactLru, replayExact } from '../../bench/cache/exact.js';
 import type { Written } from '../../bench/cache/main.js';
@@ -9,7 +9,7 @@ import { LIMIT_MS, runBench } from './run-bench.js';
 
 const SCALE = { items: 1000, warmup: 4, counted: 4, seed: 3 };
 
-/** Slow and plain: the keys from the next to go to the last. */
+/** A simple model: an array of keys in eviction order. */
 class NaiveCache implements ExactCache {
   readonly #keys: number[] = [];
   readonly #items: number;
@@ -38,7 +38,7 @@ describe('exact policies', () => {
   it.each([
     ['LRU', (items: number, keys: number) => new ExactLru(items, keys), true],
     ['FIFO', (items: number, keys: number) => new ExactFifo(items, keys), false],
-  ] as const)('%s does what a naive one does', (_name, make, movesUp) => {
+  ] as const)('%s matches a naive implementation', (_name, make, movesUp) => {
     const chance = new Chance(1);
     for (const items of [1, 2, 7, 50]) {
       const cache = make(items, 100);
@@ -50,7 +50,7 @@ describe('exact policies', () => {
     }
   });
 
-  it('hit nothing in a loop that is longer than the cache, and all in a shorter one', () => {
+  it('always miss on a loop longer than the cache, and always hit on one that fits', () => {
     const trace = traceOf('loop of 1.1');
     expect(replayExact(trace, new ExactLru(1000, trace.keyCount))).toEqual({ gets: 4000, hits: 0 });
     expect(replayExact(trace, new ExactFifo(1000, trace.keyCount))).toEqual({ gets: 4000, hits: 0 });
@@ -62,7 +62,7 @@ describe('S3-FIFO as published', () => {
   /** Ten items: one in the small queue, nine in the main one. */
   const ask = (cache: ExactS3Fifo, keys: readonly number[]) => keys.map((key) => cache.ask(key));
 
-  it('lets go of what was asked for once, and keeps what was asked for three times', () => {
+  it('evicts keys accessed once and keeps keys accessed three times', () => {
     const cache = new ExactS3Fifo(10, 100);
     expect(ask(cache, [0, 0, 0])).toEqual([false, true, true]);
     ask(cache, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
@@ -70,7 +70,7 @@ describe('S3-FIFO as published', () => {
     expect(ask(cache, [0, 1])).toEqual([true, false]);
   });
 
-  it('takes what comes back soon into the main queue, past any scan', () => {
+  it('readmits a recently evicted key to the main queue, where it survives a scan', () => {
     const cache = new ExactS3Fifo(10, 100);
     ask(cache, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
     expect(cache.ask(0)).toBe(false);
@@ -78,7 +78,7 @@ describe('S3-FIFO as published', () => {
     expect(ask(cache, [0, 20])).toEqual([true, false]);
   });
 
-  it('never holds more than its items', () => {
+  it('never exceeds its capacity', () => {
     const chance = new Chance(2);
     const cache = new ExactS3Fifo(10, 40);
     for (let i = 0; i < 2000; i++) cache.ask(Math.min(chance.below(40), chance.below(40)));
@@ -99,7 +99,7 @@ describe('traces', () => {
     expect(makeTraces({ ...SCALE, seed: 4 }, ['Zipf 0.8'])[0]?.keys).not.toEqual(traceOf('Zipf 0.8').keys);
   });
 
-  it('have the shape that their names say', () => {
+  it('have the access patterns that they are named for', () => {
     expect([...traceOf('loop of 2').keys.subarray(1998, 2002)]).toEqual([1998, 1999, 0, 1]);
     const scanned = traceOf('steady scan').keys.filter((key) => key >= 10_000);
     expect(scanned.length / (4096 + 4000)).toBeCloseTo(0.2, 1);
@@ -124,7 +124,7 @@ describe('bench:cache', () => {
       const { hits = Number.NaN, gets = 1 } = json.comparisons[0]?.sameItems.find((one) => one.policy === policy) ?? {};
       return hits / gets;
     };
-    // The engine does what its policy says, but for what differs from run to run: the hash, hence what lies where.
+    // The tolerance allows for the random hash seed, which changes key placement between runs.
     expect(Math.abs(ratioOf('ringshard') - ratioOf('exact S3-FIFO'))).toBeLessThan(0.04);
     const redis = hasRedis ? ['redis LRU', 'redis LFU'] : [];
     for (const { trace, sameMemory, sameItems } of json.comparisons) {
@@ -145,7 +145,7 @@ describe('bench:cache', () => {
         expect(result.hits, what).toBeGreaterThanOrEqual(0);
         expect(result.hits, what).toBeLessThanOrEqual(result.gets);
         expect(result.items, what).toBeGreaterThan(0);
-        // Each miss brought one item in, and no more can have gone than came and were there.
+        // Each miss inserts one item, so evictions cannot exceed the misses plus the items already cached.
         if (result.evicted !== undefined) {
           expect(result.evicted, what).toBeLessThanOrEqual(result.gets - result.hits + 2 * result.items);
         }

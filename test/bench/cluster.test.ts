@@ -1,4 +1,4 @@
-/** bench:cluster in its tiny form, without what may not be installed. */
+/** Smoke test of bench:cluster, without etcd and Redis. */
 import { expect, it } from 'vitest';
 import { bytesField, message } from '../../bench/cluster/protobuf.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
@@ -6,7 +6,7 @@ import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 it('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis']);
   expect(json.failures).toEqual([]);
-  // In so short a time a busy machine may answer nothing.
+  // A busy machine may complete no request in such a short run.
   for (const id of ['set-p16', 'set-p1', 'get-p16', 'get-p1']) {
     expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThanOrEqual(0);
   }

@@ -1,4 +1,4 @@
-/** bench:embed in its tiny form. */
+/** Smoke test of bench:embed. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 

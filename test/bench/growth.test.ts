@@ -1,4 +1,4 @@
-/** bench:growth in its tiny form. */
+/** Smoke test of bench:growth. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 

@@ -1,4 +1,4 @@
-/** bench:http in its tiny form. */
+/** Smoke test of bench:http. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench } from './run-bench.js';
 

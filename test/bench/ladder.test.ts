@@ -1,4 +1,4 @@
-/** bench:ladder in its tiny form. */
+/** Smoke test of bench:ladder. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench } from './run-bench.js';
 

@@ -1,4 +1,4 @@
-/** bench:load in its tiny form: what it writes is complete. Not how fast anything is, but that a stall is seen. */
+/** Smoke test of bench:load. Checks that the output is complete and a stall is detected, not speed. */
 import { describe, expect, it } from 'vitest';
 import { OURS, THEIRS } from '../../bench/load/speed.js';
 import { calculatedMs, type StallOutcome } from '../../bench/load/stall.js';
@@ -20,20 +20,20 @@ describe('bench:load', () => {
   });
 });
 
-/** A busy machine adds to latencies and takes nothing away: what the calculation says is the least. */
+/** A busy machine only adds latency, so the calculated values are lower bounds. */
 function checkStall(stall: StallOutcome | undefined): void {
   if (stall === undefined) throw new Error('there is no stall');
   const { open, closed, rate, everyMs, stalls } = stall;
-  // Of few requests, a percentile is that of the neighbour; a stall may lie across the end.
+  // Loose bounds: percentiles of few requests are coarse, and the run may end during a stall.
   expect(open.p95 / 1000).toBeGreaterThan(calculatedMs(stall, 90) / 2);
   expect(open.max / 1000).toBeGreaterThan(stall.forMs / 2);
-  // What was due last may have found no connection until the end.
+  // The last requests may still be waiting for a connection when the run ends.
   expect(open.count).toBeLessThanOrEqual((rate * everyMs * stalls) / 1000);
   expect(open.count).toBeGreaterThan((rate * everyMs * stalls) / 2000);
   expect(closed.count).toBeGreaterThan(0);
 }
 
-describe('what a stall does to requests that come at any time', () => {
+describe('open-loop latency of a stalling server', () => {
   it('is calculated', () => {
     const stall = { everyMs: 1000, forMs: 100 };
     expect([50, 90, 95, 99, 99.9, 100].map((percentile) => calculatedMs(stall, percentile))).toEqual([

@@ -1,8 +1,8 @@
-/** bench:log in its tiny form. */
+/** Smoke test of bench:log. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
-it('bench:log measures the log beside plain writes', { timeout: LIMIT_MS }, async () => {
+it('bench:log measures the log and plain writes', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('log', ['--smoke']);
   expect(json.figures).toHaveLength(18);
   for (const { id, samples } of json.figures) {

@@ -1,4 +1,4 @@
-/** bench:memcached in its tiny form, with memcached where there is one. */
+/** Smoke test of bench:memcached, with memcached if it is installed. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench } from './run-bench.js';
 

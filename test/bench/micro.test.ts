@@ -1,4 +1,4 @@
-/** bench:micro in its tiny form. */
+/** Smoke test of bench:micro. */
 import { expect, it } from 'vitest';
 import type { Result } from '../../bench/micro/suite.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
@@ -7,7 +7,7 @@ interface Written {
   readonly suites: readonly { readonly group: string; readonly name: string; readonly results: readonly Result[] }[];
 }
 
-it('bench:micro measures every group with its rivals', { timeout: LIMIT_MS }, async () => {
+it('bench:micro measures every group with its alternatives', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench<Written>('micro', ['--smoke']);
   expect(new Set(json.suites.map(({ group }) => group))).toEqual(
     new Set(['rings', 'framing', 'keyspace', 'allocator', 'hashing', 'histogram']),

@@ -14,7 +14,7 @@ async function commandLineOf(name: string): Promise<CommandLine<CommonOptions>> 
   return (module as { COMMAND_LINE: CommandLine<CommonOptions> }).COMMAND_LINE;
 }
 
-/** What a benchmark with these arguments says, and its exit code; it is not to begin. */
+/** Returns the output and exit code for `args`, and asserts that no measurement starts. */
 async function run(line: CommandLine<CommonOptions>, ...args: string[]) {
   let [stdout, stderr] = ['', ''];
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
@@ -38,7 +38,7 @@ async function run(line: CommandLine<CommonOptions>, ...args: string[]) {
 afterEach(() => vi.restoreAllMocks());
 
 describe.each(NAMES)('%s', (name) => {
-  it('explains itself', async () => {
+  it('prints help with a valid example', async () => {
     const line = await commandLineOf(name);
     expect(line.name).toBe(name);
     const { stdout, stderr, exitCode } = await run(line, '--help');
@@ -49,7 +49,7 @@ describe.each(NAMES)('%s', (name) => {
     expect(() => line.read(example.split(' ')), example).not.toThrow();
   });
 
-  it('refuses what makes no sense, in one line', async () => {
+  it('rejects invalid arguments with a one-line error', async () => {
     const line = await commandLineOf(name);
     for (const args of [['--nonsense'], ['--smoke', '--results'], ['--ports', '9-1'], ['more']]) {
       const { stdout, stderr, exitCode } = await run(line, ...args);
@@ -74,7 +74,7 @@ describe('options of a benchmark', () => {
     },
   );
 
-  it('have defaults, others in the tiny form, and what is given goes before both', () => {
+  it('take explicit values over smoke defaults over normal defaults', () => {
     const usual = { rounds: 5, requests: undefined, seconds: 0.5, how: 'well', redis: true, checkAll: false };
     expect(line.read([])).toMatchObject({ ...usual, servers: ['redis', 'etcd'], only: [], smoke: false });
     expect(line.read(['--smoke'])).toMatchObject({ ...usual, rounds: 1, smoke: true });
@@ -108,7 +108,7 @@ describe('options of a benchmark', () => {
     expect(() => line.read([option, value])).toThrow(message);
   });
 
-  it('name cases by any part of their names', () => {
+  it('select cases by substring', () => {
     expect(isNamed([], 'mix/get-100')).toBe(true);
     expect(isNamed(['get', 'open'], 'mix/get-100')).toBe(true);
     expect(isNamed(['set'], 'mix/get-100')).toBe(false);

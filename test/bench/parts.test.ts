@@ -1,4 +1,4 @@
-/** What the benchmarks reckon with. */
+/** Unit tests of the benchmarks' statistics, parsers and Zipf sampler. */
 import { describe, expect, it } from 'vitest';
 import { parseReport } from '../../bench/server/redis-benchmark.js';
 import { GetReplies } from '../../bench/support/get-replies.js';
@@ -34,19 +34,19 @@ describe('statistics', () => {
 });
 
 describe("redis-benchmark's report", () => {
-  it('is read', () => {
+  it('is parsed', () => {
     const { requests, requestsPerSecond, latency } = parseReport(REPORT);
     expect({ requests, requestsPerSecond }).toEqual({ requests: 100_000, requestsPerSecond: 199_600.8 });
     expect(latency).toEqual({ p50: 143, p99: 303, p999: 519, max: 799 });
   });
 
-  it('is not guessed at', () => {
+  it('is rejected if it has no latency distribution', () => {
     expect(() => parseReport('Could not connect to Redis')).toThrow(/no distribution/);
   });
 });
 
 describe('replies to GETs', () => {
-  it('are told apart however they are cut', () => {
+  it('are classified as hits or misses at any chunk size', () => {
     const bytes = Buffer.from('$3\r\nabc\r\n$-1\r\n$-1\r\n$3\r\nxyz\r\n');
     for (let size = 1; size <= bytes.length; size++) {
       const seen: boolean[] = [];
@@ -59,14 +59,14 @@ describe('replies to GETs', () => {
     }
   });
 
-  it('are not what errors are', () => {
+  it('do not include error replies', () => {
     const replies = new GetReplies(3, () => {});
     expect(replies.take(Buffer.from('-ERR no\r\n'), 9)).toBe(false);
   });
 });
 
 describe('skewed keys', () => {
-  it('come up in proportion to their rank', () => {
+  it('are drawn in inverse proportion to their rank', () => {
     const count = 1000;
     const zipf = new Zipf(new Chance(3), count, 0.99);
     const seen = new Array<number>(count).fill(0);
@@ -80,7 +80,7 @@ describe('skewed keys', () => {
     expect((seen[0] ?? 0) / (seen[1] ?? 0)).toBeCloseTo(2 ** 0.99, 0);
   });
 
-  it.each([0.5, 0.8, 1, 1.2, 2])('fit the law at a skew of %d', (skew) => {
+  it.each([0.5, 0.8, 1, 1.2, 2])('fit the Zipf distribution at a skew of %d', (skew) => {
     const count = 50;
     const draws = 100_000;
     const zipf = new Zipf(new Chance(5), count, skew);

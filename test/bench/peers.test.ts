@@ -1,4 +1,4 @@
-/** bench:peers in its tiny form: it runs to its end, and what it writes is complete. Not how fast anything is. */
+/** Smoke test of bench:peers. Checks that the output is complete, not speed. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,11 +13,11 @@ const PROGRAMS: Readonly<Record<string, string>> = { redis: 'redis-server', memc
 
 interface Ran {
   readonly json: Written;
-  /** Those that were measured. */
+  /** The servers that were measured. */
   readonly servers: readonly string[];
 }
 
-/** The tiny form, of what is installed; what is not is named. */
+/** Runs a smoke test of the installed servers, and checks that missing ones are reported. */
 async function runSmoke(names: readonly string[], args: readonly string[]): Promise<Ran> {
   const { stdout, json } = await runBench('peers', ['--smoke', '--servers', [...names, OURS].join(','), ...args]);
   expect(json.failures).toEqual([]);
@@ -36,7 +36,7 @@ describe('bench:peers', () => {
       const html = join(directory, 'page.html');
       const { json, servers } = await runSmoke(['redis', 'memcached'], ['--only', 'mix,open,memory', '--html', html]);
       checkFigures(json, ['mix/get-90/1024/p16/per-second', 'mix/get-90/1024/p16/p999', 'open/p999'], servers);
-      // A small server may have room for so few items already.
+      // So few items may fit in memory that is already resident, so the growth need not be positive.
       for (const name of servers) expect(sampled(json, 'memory/64')[name], name).toBeTypeOf('number');
       const page = readFileSync(html, 'utf8');
       expect(page).toContain('Resident bytes per item');
@@ -58,7 +58,7 @@ describe('bench:peers', () => {
     checkFigures(json, ['etcd/put/per-second', 'etcd/range/p99'], servers.filter(isEtcd));
   });
 
-  it('has every mix once, and each part of the question', () => {
+  it('has unique mixes that cover every ratio, depth and size', () => {
     const names = MIXES.map(mixName);
     expect(new Set(names).size).toBe(names.length);
     const values = (name: 'gets' | 'valueBytes' | 'pipeline') => [...new Set(MIXES.map((mix) => mix[name]))].sort();
@@ -76,8 +76,8 @@ function checkFigures(json: Written, ids: readonly string[], servers: readonly s
   }
 }
 
-describe('the file of results', () => {
-  it('has a section of each benchmark, whose place is taken by the next run', () => {
+describe('the results file', () => {
+  it('has one section per benchmark, which the next run replaces', () => {
     const first = withSection('# Results\n\nWords.\n', 'bench:a', 'one\n\n### table');
     expect(first).toBe('# Results\n\nWords.\n\n## bench:a\n\none\n\n### table\n');
     const both = withSection(first, 'bench:b', 'two');

@@ -1,4 +1,4 @@
-/** bench:profile in its tiny form. */
+/** Smoke test of bench:profile. */
 import { describe, expect, it } from 'vitest';
 import type { ThreadProfile } from '../../bench/profile/cpu-profile.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
@@ -9,7 +9,7 @@ interface Written {
 }
 
 describe('bench:profile', () => {
-  it.each(['get', 'keys'])('says where the threads spend their time: %s', { timeout: LIMIT_MS }, async (workload) => {
+  it.each(['get', 'keys'])('reports where the threads spend their time: %s', { timeout: LIMIT_MS }, async (workload) => {
     const { stdout, json } = await runBench<Written>('profile', [
       '--smoke',
       '--workload',

@@ -1,10 +1,10 @@
-/** bench:pubsub in its tiny form. */
+/** Smoke test of bench:pubsub. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
 it('bench:pubsub delivers every message to every subscriber', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('pubsub', ['--smoke', '--relay']);
-  // What had not arrived would be a failure.
+  // A lost message would be listed as a failure.
   expect(json.failures).toEqual([]);
   const rates = json.figures.filter(({ unit }) => unit === 'per second');
   expect(rates).toHaveLength(5);

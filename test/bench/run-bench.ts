@@ -1,4 +1,4 @@
-/** Runs a benchmark as `npm run bench:<name>` does, and gives back what it wrote. */
+/** Runs a benchmark as `npm run bench:<name>` does, and returns its output. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,11 +14,11 @@ interface Ran<T> {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** What it wrote with `--json`. */
+  /** The `--json` output. */
   readonly json: Written & T;
 }
 
-/** The first sample of a figure, by server. */
+/** The first sample of a metric, by server. */
 export function sampled({ figures }: Written, id: string): Record<string, number | undefined> {
   const { samples = {} } = figures.find((figure) => figure.id === id) ?? {};
   return Object.fromEntries(Object.entries(samples).map(([server, [value]]) => [server, value]));

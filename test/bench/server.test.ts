@@ -1,4 +1,4 @@
-/** bench:server in its tiny form: it runs to its end, and what it writes is complete. Not how fast anything is. */
+/** Smoke test of bench:server. Checks that the output is complete, not speed. */
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../bench/server/report.js';
 import { TARGETS } from '../../bench/server/targets.js';

@@ -1,4 +1,4 @@
-/** bench:snapshot in its tiny form. */
+/** Smoke test of bench:snapshot. */
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 

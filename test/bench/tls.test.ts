@@ -1,4 +1,4 @@
-/** bench:tls in its tiny form, where there is a redis-benchmark that was built with TLS. */
+/** Smoke test of bench:tls. Needs a redis-benchmark built with TLS. */
 import { expect, it } from 'vitest';
 import { hasRedisCli } from '../support/tls.js';
 import { LIMIT_MS, runBench } from './run-bench.js';

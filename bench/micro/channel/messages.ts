@@ -1,10 +1,10 @@
-/** What the far thread is told when it starts. */
+/** The `workerData` of the worker thread, for each kind of channel. */
 import type { MessagePort } from 'node:worker_threads';
 
 interface Common {
-  /** Bytes of a record. */
+  /** Record size in bytes. */
   readonly size: number;
-  /** Send back what comes, instead of only taking it. */
+  /** Whether the worker sends each record back. */
   readonly echo: boolean;
 }
 
@@ -12,11 +12,11 @@ interface Common {
 export interface RingTask extends Common {
   readonly kind: 'ring';
   readonly memory: SharedArrayBuffer;
-  /** Never sleep. */
+  /** Busy-wait instead of sleeping. */
   readonly spin: boolean;
 }
 
-/** ringbuf.js; the doorbells, which it has none of, are ours. */
+/** ringbuf.js has no wake-up mechanism, so it uses our doorbells. */
 export interface RingbufTask extends Common {
   readonly kind: 'ringbuf';
   readonly there: SharedArrayBuffer;
@@ -28,7 +28,7 @@ export interface RingbufTask extends Common {
 export interface PortTask extends Common {
   readonly kind: 'port';
   readonly port: MessagePort;
-  /** Without `echo`: one answer for so many messages. */
+  /** Without `echo`: the number of messages per acknowledgement. */
   readonly answerEvery: number;
 }
 

@@ -1,7 +1,7 @@
-/** One memory for two of our rings, one each way, and a doorbell for each side. */
+/** Shared memory with one ring per direction and one doorbell per side. */
 import { Doorbell, RingConsumer, type RingMemory, RingProducer } from '../../support/built.js';
 
-/** As far apart as caches like words that different threads write. */
+/** Spacing in bytes that prevents false sharing. */
 const LINE = 128;
 export const RING_BYTES = 1024 * 1024;
 const THERE = 8 * LINE;
@@ -9,7 +9,7 @@ const BACK = THERE + RING_BYTES;
 const THERE_BELL = 4 * LINE;
 const BACK_BELL = 5 * LINE;
 
-/** One side of it. */
+/** One thread's ends of the rings. */
 export interface Side {
   readonly bytes: Uint8Array;
   readonly words: Int32Array;

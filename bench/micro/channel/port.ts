@@ -1,4 +1,4 @@
-/** Records as messages of a MessagePort, which copies them. */
+/** A channel over a MessagePort, which copies each record. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { PortTask } from './messages.js';
 import { startThread } from './thread.js';
@@ -10,7 +10,7 @@ export class PortChannel {
   readonly close: () => Promise<void>;
   #answered: () => void = () => {};
 
-  /** Without echo the far thread answers once for every `answerEvery` records. */
+  /** Without `echo`, the worker acknowledges every `answerEvery` records. */
   static async open(size: number, options: { readonly echo: boolean; readonly answerEvery?: number }) {
     const { port1, port2 } = new MessageChannel();
     const { echo, answerEvery = 1 } = options;
@@ -29,7 +29,7 @@ export class PortChannel {
     port.on('message', () => this.#answered());
   }
 
-  /** Sends as many records as are answered together, or one to be echoed; resolves when the answer is there. */
+  /** Sends `answerEvery` records and resolves on the acknowledgement or echo. */
   send(): Promise<void> {
     return new Promise((resolve) => {
       this.#answered = resolve;
@@ -38,7 +38,7 @@ export class PortChannel {
   }
 }
 
-/** The far thread. */
+/** The worker's side. */
 export function servePort({ port, echo, answerEvery }: PortTask): void {
   let count = 0;
   port.on('message', (record: Uint8Array) => {

@@ -1,4 +1,4 @@
-/** Records through our rings. A record has a header of 8 bytes, whose first word is its size. */
+/** A channel over our rings. Each record has an 8-byte header whose first word is its size. */
 import { RING_PAD, recordSize } from '../../support/built.js';
 import type { RingTask } from './messages.js';
 import { farSide, nearSide, newPairMemory, type Side } from './pair.js';
@@ -7,7 +7,7 @@ import { startThread } from './thread.js';
 const HEADER = 8;
 const WAIT_MS = 1000;
 
-/** What both threads call for each record that has come. */
+/** Called for each received record. */
 type OnRecord = (side: Side, at: number, size: number) => void;
 
 export class RingChannel {
@@ -30,7 +30,7 @@ export class RingChannel {
     this.close = close;
   }
 
-  /** Sends `count` records, and makes them visible `together` at a time. Returns when the far thread has taken all. */
+  /** Sends `count` records, publishing `together` at a time. Returns when the worker has consumed them all. */
   send(count: number, together: number): void {
     for (let i = 0; i < count; i++) {
       while (!put(this.#side, this.#record, this.#taken)) this.#publish();
@@ -40,7 +40,7 @@ export class RingChannel {
     while (!this.#side.out.isDrained());
   }
 
-  /** Sends one, and blocks until it has come back, asleep or not. */
+  /** Sends one record and blocks, spinning or sleeping, until the echo arrives. */
   thereAndBack(spin: boolean): void {
     this.#sendOne();
     while (this.#back === 0) {
@@ -49,7 +49,7 @@ export class RingChannel {
     }
   }
 
-  /** Sends one; it is back when the event loop has been woken for it. */
+  /** Sends one record and waits for the echo in the event loop. */
   async thereAndBackLater(): Promise<void> {
     this.#sendOne();
     const { ownBell } = this.#side;
@@ -84,7 +84,7 @@ function put({ out, bytes, words }: Side, record: Uint8Array, taken: number): bo
   return true;
 }
 
-/** Takes all that is there; false when there was nothing. */
+/** Consumes all available records. Returns false if there were none. */
 function drain(side: Side, onRecord: OnRecord): boolean {
   const { words } = side;
   let any = false;
@@ -108,7 +108,7 @@ function sleep(side: Side): void {
   else side.ownBell.wait(WAIT_MS);
 }
 
-/** The far thread. */
+/** The worker's side. */
 export function serveRing({ memory, size, echo, spin }: RingTask): void {
   const side = farSide(memory);
   const record = new Uint8Array(size);
@@ -119,7 +119,7 @@ export function serveRing({ memory, size, echo, spin }: RingTask): void {
         put(side, record, taken);
       }
     : (_, at) => {
-        // It reads a record where it lies.
+        // Read the record in place.
         sum = (sum + (side.words[(at + HEADER) >> 2] as number)) | 0;
       };
   for (;;) {

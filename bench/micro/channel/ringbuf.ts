@@ -1,4 +1,4 @@
-/** Records through ringbuf.js. All are of one size, which so needs not be sent; the doorbells are ours. */
+/** A channel over ringbuf.js with our doorbells. Records have a fixed size, so they need no header. */
 import { RingBuffer } from 'ringbuf.js';
 import { Doorbell } from '../../support/built.js';
 import type { RingbufTask } from './messages.js';
@@ -36,7 +36,7 @@ export class RingbufChannel {
     this.close = close;
   }
 
-  /** Sends `count` records; returns when the far thread has taken all. */
+  /** Sends `count` records. Returns when the worker has consumed them all. */
   send(count: number): void {
     const { out, otherBell } = this.#side;
     for (let i = 0; i < count; i++) {
@@ -47,7 +47,7 @@ export class RingbufChannel {
     while (!out.empty());
   }
 
-  /** Sends one, and blocks until it has come back, asleep or not. */
+  /** Sends one record and blocks, spinning or sleeping, until the echo arrives. */
   thereAndBack(spin: boolean): void {
     this.#side.out.push(this.#record);
     this.#side.otherBell.ring();
@@ -74,7 +74,7 @@ function sleep(side: Side, size: number): void {
   else side.ownBell.wait(WAIT_MS);
 }
 
-/** The far thread. */
+/** The worker's side. */
 export function serveRingbuf({ there, back, bells, size, echo, spin }: RingbufTask): void {
   const side = sideOf(back, there, bells, BACK_BELL);
   const record = new Uint8Array(size);

@@ -1,4 +1,4 @@
-/** Starts the far thread, and ends it. */
+/** Starts and stops the worker thread at the far end of a channel. */
 import { Worker } from 'node:worker_threads';
 import type { Task } from './messages.js';
 
@@ -10,7 +10,7 @@ export interface FarThread {
 export async function startThread(task: Task): Promise<FarThread> {
   const worker = new Worker(new URL('./worker.mjs', import.meta.url), {
     workerData: task,
-    // worker.mjs sees to TypeScript.
+    // worker.mjs registers the TypeScript loader itself.
     execArgv: [],
     ...(task.kind === 'port' && { transferList: [task.port] }),
   });

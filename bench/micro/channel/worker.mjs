@@ -1,4 +1,4 @@
-/** Starts worker.ts in a thread, which does not inherit how TypeScript is loaded from the one that starts it. */
+/** Registers the TypeScript loader, which threads do not inherit, and runs worker.ts. */
 import { register } from 'tsx/esm/api';
 
 register();

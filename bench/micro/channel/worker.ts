@@ -1,4 +1,4 @@
-/** The far thread: takes records, and sends them back if it is to. It goes on until it is terminated. */
+/** The worker thread: consumes or echoes records until it is terminated. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Task } from './messages.js';
 import { servePort } from './port.js';

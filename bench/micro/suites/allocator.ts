@@ -1,6 +1,6 @@
 /**
- * Blocks of memory, taken and given back in random order while many are held: the engine's allocator, called from
- * JavaScript for each block, beside what JavaScript would use. Inside the engine there is no such call to pay for.
+ * Allocates and frees blocks in random order while many are live, with the engine's allocator and with JavaScript
+ * alternatives. Ours pays for a JavaScript-to-Wasm call per operation, which it does not inside the engine.
  */
 import { EnginePair } from '../../support/engine-pair.js';
 import { Chance } from '../../support/requests.js';
@@ -11,23 +11,23 @@ const SIZES = [
   { name: '1 KiB', least: 1024, most: 1024 },
   { name: '16 bytes to 4 KiB', least: 16, most: 4096 },
 ];
-/** Blocks that are held at any time. */
+/** Number of live blocks. */
 const HELD = 16_384;
 const SMOKE_HELD = 256;
-/** Blocks of one run, so that it is longer than the clock is coarse. */
+/** Blocks per run: enough to exceed the clock's resolution. */
 const COUNT = 64;
-/** So many exchanges are drawn, and then come again. */
+/** Length of the pregenerated random sequence, which repeats. */
 const DRAWN = 65_536;
 const SEED = 7;
 
 interface Load {
   readonly held: number;
-  /** Which of the blocks goes, and how large the one is that comes for it. */
+  /** For each step, the block to free and the size of its replacement. */
   readonly places: Uint32Array;
   readonly sizes: Uint32Array;
 }
 
-/** One way to have blocks. `B` is what a block is known by. */
+/** `B` is the block handle. */
 interface Allocator<B> {
   take(size: number): B;
   give(block: B): void;
@@ -37,10 +37,10 @@ export function allocatorSuites({ smoke }: Settings): (() => Suite)[] {
   return SIZES.slice(0, smoke ? 1 : undefined).map(({ name, least, most }) => () => {
     const load = drawLoad(smoke ? SMOKE_HELD : HELD, least, most);
     return {
-      name: `Blocks of ${name}: one goes, one comes; ${load.held.toLocaleString('en-US')} are held`,
+      name: `Free and allocate blocks of ${name}, with ${load.held.toLocaleString('en-US')} live`,
       item: 'block',
       cases: [
-        () => exchange('ours, a call for each', load, engineAllocator()),
+        () => exchange('ours, one Wasm call per operation', load, engineAllocator()),
         () => exchange('free lists of powers of two in JavaScript', load, new FreeLists()),
         () => exchange('Buffer.allocUnsafe, freed by the garbage collector', load, buffers),
         () => exchange('Buffer.allocUnsafeSlow, the same', load, slowBuffers),
@@ -90,7 +90,7 @@ function engineAllocator(): Allocator<number> {
 const buffers: Allocator<Buffer> = { take: (size) => Buffer.allocUnsafe(size), give: () => {} };
 const slowBuffers: Allocator<Buffer> = { take: (size) => Buffer.allocUnsafeSlow(size), give: () => {} };
 
-/** The plain way: a size is rounded up to a power of two, which has a list of its own. A word before a block says which. */
+/** A simple allocator with one free list per power of two. The word before a block holds its size class. */
 class FreeLists implements Allocator<number> {
   readonly #words = new Uint32Array(64 * 1024 * 1024);
   readonly #free: number[][] = Array.from({ length: 32 }, () => []);

@@ -1,4 +1,4 @@
-/** From the bytes of requests to frames, beside what redis-parser makes of them. Ours hashes the keys and routes too. */
+/** RESP framing, compared with redis-parser. Ours also hashes and routes the keys. */
 import Parser from 'redis-parser';
 import { EnginePair } from '../../support/engine-pair.js';
 import { Pipeline, valueText } from '../../support/requests.js';

@@ -1,10 +1,10 @@
-/** The hash of a key: the engine's keyed one, called from JavaScript for each key, beside an unkeyed one in JavaScript. */
+/** The engine's keyed hash, called from JavaScript per key, compared with an unkeyed JavaScript hash. */
 import { EnginePair } from '../../support/engine-pair.js';
 import type { Case, Settings, Suite } from '../suite.js';
 
 const SIZES = [16, 64, 1024];
 const SMOKE_SIZES = [16];
-/** Keys one behind the other, so that one run is longer than the clock is coarse. */
+/** Keys per run: enough to exceed the clock's resolution. */
 const COUNT = 64;
 
 export function hashingSuites({ smoke }: Settings): (() => Suite)[] {

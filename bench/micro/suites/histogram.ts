@@ -1,29 +1,28 @@
-/** Latencies into a histogram, one at a time: what a load generator does for every reply. */
+/** Records latencies in a histogram, as a load generator does for every reply. */
 import { createHistogram } from 'node:perf_hooks';
 import { build, initWebAssemblySync } from 'hdr-histogram-js';
 import { compileLoadEngine, LoadEngine } from '../../support/built.js';
 import { Chance } from '../../support/requests.js';
 import type { Case, Settings, Suite } from '../suite.js';
 
-/** Values of one run. */
+/** Values per run. */
 const COUNT = 1024;
 const SEED = 9;
-/** What all of them can tell apart: 1 us to a minute, in three digits. */
+/** Common range and precision: 1 us to one minute, three significant digits. */
 const LOWEST_US = 1;
 const HIGHEST_US = 60_000_000;
 const DIGITS = 3;
 const STEPS = 2 ** 32;
 
-/** A histogram that latencies are put into. */
 interface Recorder {
   readonly name: string;
   record(us: number): void;
-  /** Values that it holds. */
+  /** Number of recorded values. */
   count(): number;
   destroy?(): void;
 }
 
-/** The first is what the others are compared with. */
+/** The first is the baseline. */
 const RECORDERS: readonly (() => Recorder)[] = [
   ours,
   () => hdr('hdr-histogram-js, WebAssembly', true),
@@ -34,7 +33,7 @@ const RECORDERS: readonly (() => Recorder)[] = [
 export function histogramSuites(_settings: Settings): (() => Suite)[] {
   return [
     () => ({
-      name: `Latencies into a histogram of ${DIGITS} digits`,
+      name: `Recording latencies with ${DIGITS} significant digits`,
       item: 'value',
       cases: RECORDERS.map((make) => () => caseOf(make())),
     }),
@@ -59,7 +58,7 @@ function caseOf(recorder: Recorder): Case {
   };
 }
 
-/** Most a little below 200 us, some far above: exp of a sum of uniform numbers, which is nearly normal. */
+/** Roughly log-normal latencies with a median of 150 us. A sum of 12 uniform numbers approximates a normal one. */
 function latencies(): number[] {
   const chance = new Chance(SEED);
   const uniform = () => chance.below(STEPS) / STEPS;
@@ -69,13 +68,13 @@ function latencies(): number[] {
   });
 }
 
-/** As in a load test, but with a call from JavaScript for each value, which the load engine does not need. */
+/** Pays for a JavaScript-to-Wasm call per value, which a real load test does not. */
 function ours(): Recorder {
   const { exports, words } = new LoadEngine(compileLoadEngine(), () => {});
   exports.initRecorder(1);
   const room = exports.allocate(exports.cellCount() * 8) >>> 0;
   return {
-    name: "the load engine's",
+    name: 'ours (load engine)',
     record: (us) => exports.record(0, 0, us),
     count: () => {
       const pairs = exports.drainHistogram(0, 0, room);

@@ -1,17 +1,17 @@
-/** GET and SET of random keys: the engine with frames, beside a Map, which is what JavaScript would do. */
+/** GET and SET of random keys: the engine executing frames, compared with a Map. */
 import { EnginePair } from '../../support/engine-pair.js';
 import { Chance, type Keys, keyOf, Pipeline, valueText } from '../../support/requests.js';
 import type { Case, Settings, Suite } from '../suite.js';
 
 const DEPTH = 64;
 const VALUE_BYTES = 64;
-/** Batches that are prepared: enough that caches do not hold their keys. */
+/** Prepared batches: enough that their keys do not fit in the CPU caches. */
 const BATCHES = 2048;
 const SMOKE_BATCHES = 8;
 
 interface Load {
   readonly keys: Keys;
-  /** Numbers of keys, `DEPTH` for each batch. */
+  /** Key numbers, `DEPTH` per batch. */
   readonly drawn: readonly number[];
   readonly batches: number;
 }
@@ -59,7 +59,7 @@ function engineCase(command: 'GET' | 'SET', { keys, drawn, batches }: Load): Cas
   };
 }
 
-/** Keys as strings that are there already, or as bytes of a request, which have to become strings first. */
+/** `from` selects ready-made string keys, or request bytes that must be decoded first. */
 function mapCase(command: 'GET' | 'SET', { keys, drawn, batches }: Load, from: 'strings' | 'bytes'): Case {
   const value = Buffer.alloc(VALUE_BYTES, 'x');
   const map = new Map<string, Buffer>();
@@ -75,7 +75,7 @@ function mapCase(command: 'GET' | 'SET', { keys, drawn, batches }: Load, from: '
     else found += (map.get(key) as Buffer).length;
   };
   return {
-    name: from === 'strings' ? 'Map, keys that are strings already' : 'Map, keys from bytes',
+    name: from === 'strings' ? 'Map, string keys' : 'Map, keys from bytes',
     items: DEPTH,
     run: () => {
       const start = (n++ % batches) * DEPTH;

@@ -1,4 +1,4 @@
-/** How long a record takes to another thread and back. */
+/** Round-trip latency of a record between two threads. */
 import { PortChannel } from '../channel/port.js';
 import { RingChannel } from '../channel/ring.js';
 import { RingbufChannel } from '../channel/ringbuf.js';
@@ -6,7 +6,7 @@ import type { Case, Settings, Suite } from '../suite.js';
 
 const SIZE = 64;
 
-/** Threads that spin have to have a core each; a smoke run leaves them out. */
+/** Smoke runs skip the spinning cases, which need one core per thread. */
 export function latencySuite({ smoke }: Settings): Suite {
   const spinning = [
     () => ours('ours, both threads spinning', true),

@@ -1,4 +1,4 @@
-/** How many records a second go from one thread to another. */
+/** Throughput of records from one thread to another. */
 import { PortChannel } from '../channel/port.js';
 import { RingChannel } from '../channel/ring.js';
 import { RingbufChannel } from '../channel/ringbuf.js';
@@ -6,10 +6,10 @@ import type { Case, Settings, Suite } from '../suite.js';
 
 const SIZES = [16, 64, 256, 1024, 4096];
 const SMOKE_SIZES = [64];
-/** Records of one run: far more than both threads need to wake up. */
+/** Records per run: enough to make thread wake-up time negligible. */
 const COUNT = 4096;
 const SMOKE_COUNT = 64;
-/** As many as one turn of the acceptor may bring. */
+/** A plausible batch size for one turn of the acceptor. */
 const TOGETHER = 64;
 
 export function throughputSuites({ smoke }: Settings): (() => Suite)[] {

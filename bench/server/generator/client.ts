@@ -1,24 +1,23 @@
-/** Our own load generator, seen from the benchmark: a process that does one job at a time. */
+/** Controls bench:server's load generator, a child process that runs one job at a time. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { adopt, endChild } from '../../support/children.js';
 import type { FromGenerator, Job, Outcome, ToGenerator } from './messages.js';
 
-/** A job that is late by so much hangs. */
 const PATIENCE_MS = 60_000;
 
 export class Generator {
   #child: ChildProcess | undefined;
 
-  /** Does a job that ends by itself. */
+  /** Runs a job that ends by itself. */
   run(job: Job, limitMs = PATIENCE_MS): Promise<Outcome> {
     return this.#begin(job, limitMs);
   }
 
-  /** Begins a job that has to be stopped. */
+  /** Starts a job that runs until stopped. */
   start(job: Job, limitMs = PATIENCE_MS): { reset(): void; stop(): Promise<Outcome> } {
     const outcome = this.#begin(job, limitMs);
-    // It may fail before it is stopped.
+    // Avoid an unhandled rejection if the job fails before `stop`.
     outcome.catch(() => {});
     return {
       reset: () => this.#send({ type: 'reset' }),
@@ -57,7 +56,7 @@ export class Generator {
       };
       const onExit = () => fail('the generator has died');
       const timer = setTimeout(
-        () => fail(`no end of ${job.kind} within ${limitMs / 1000} s: replies are missing`),
+        () => fail(`${job.kind} did not finish within ${limitMs / 1000} s: replies are missing`),
         limitMs,
       );
       child.on('message', onMessage);

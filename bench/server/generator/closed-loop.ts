@@ -1,4 +1,4 @@
-/** Load as fast as the server takes it: each connection has one pipeline of requests on its way at any time. */
+/** Closed-loop load: each connection always has one pipeline in flight. */
 
 import { bulkReplyBytes, Chance, Pipeline, valueText } from '../../support/requests.js';
 import { type Lane, openLanes } from './lane.js';

@@ -1,4 +1,4 @@
-/** The slow command: `KEYS *` in a loop, each reply looked at: its count, its length and its elements. */
+/** Runs `KEYS *` in a loop, and checks each reply's header, length and element count. */
 import { connect } from 'node:net';
 import { encodeRequest } from '../../support/requests.js';
 import type { KeysLoop, Outcome } from './messages.js';
@@ -63,7 +63,7 @@ export function runKeysLoop(job: KeysLoop): Run {
   };
 }
 
-/** No key has one, so each begins an element. */
+/** Keys contain no `$`, so each one starts an element. */
 function countDollars(bytes: Buffer): number {
   let count = 0;
   for (let i = 0; i < bytes.length; i++) if (bytes[i] === DOLLAR) count++;

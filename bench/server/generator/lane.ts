@@ -1,14 +1,14 @@
-/** A connection of the generator: sends bytes and counts the bytes of the replies, whose length is known. */
+/** A generator connection. Reply lengths are known in advance, so it counts bytes instead of parsing. */
 import { connect, type Socket } from 'node:net';
 
-/** Bytes that one read takes at the most; all connections share them. */
+/** Read buffer shared by all connections. */
 const READ = Buffer.allocUnsafe(256 * 1024);
 
 export interface LaneOptions {
   readonly port: number;
-  /** What every reply begins with: anything else is an error. */
+  /** The expected first byte of a reply. */
   readonly mark: '$' | '+' | ':' | '*';
-  /** All of the replies that were awaited have come. */
+  /** Called when all outstanding replies have arrived. */
   readonly onAnswered: (lane: Lane) => void;
   readonly onError: (error: Error) => void;
 }
@@ -17,11 +17,11 @@ export class Lane {
   readonly #socket: Socket;
   readonly #mark: number;
   readonly #options: LaneOptions;
-  /** Bytes of replies that are still to come, and that were awaited. */
+  /** Remaining and total reply bytes of the current pipeline. */
   #left = 0;
   #awaited = 0;
   #closing = false;
-  /** When what is awaited was sent, or should have been, in milliseconds. */
+  /** Actual or intended send time of the current pipeline, in milliseconds. */
   since = 0;
 
   static async open(options: LaneOptions): Promise<Lane> {
@@ -52,7 +52,7 @@ export class Lane {
     return this.#left !== 0;
   }
 
-  /** Sends requests whose replies have `replyBytes` bytes in all. `bytes` may be changed when they have come. */
+  /** Sends requests whose replies total `replyBytes`. Do not modify `bytes` until they have arrived. */
   send(bytes: Uint8Array, replyBytes: number): void {
     this.#left = replyBytes;
     this.#awaited = replyBytes;
@@ -63,7 +63,7 @@ export class Lane {
     if (this.#left === this.#awaited && READ[0] !== this.#mark) {
       this.#fail(length, 'a wrong reply');
     } else if (length > this.#left) {
-      this.#fail(length, `${length - this.#left} bytes more than awaited`);
+      this.#fail(length, `${length - this.#left} bytes more than expected`);
     } else {
       this.#left -= length;
       if (this.#left === 0) this.#options.onAnswered(this);
@@ -82,7 +82,7 @@ export class Lane {
   }
 }
 
-/** How many connections are opened at a time: fewer than a server lets wait. */
+/** Concurrent connection attempts, kept below the server's listen backlog. */
 const AT_ONCE = 32;
 
 export async function openLanes(count: number, options: LaneOptions): Promise<Lane[]> {

@@ -1,4 +1,4 @@
-/** The load generator's process: does one job at a time for the process that has started it. */
+/** Entry point of the load generator process. Runs one job at a time for its parent (client.ts). */
 import { runClosedLoop } from './closed-loop.js';
 import { runFill } from './fill.js';
 import { runKeysLoop } from './keys-loop.js';
@@ -34,6 +34,6 @@ process.on('message', (message: ToGenerator) => {
     );
   }
 });
-// Ctrl-C reaches the whole group; the parent decides.
+// Ctrl-C signals the whole process group. Leave shutdown to the parent.
 process.on('SIGINT', () => {});
 process.on('disconnect', () => process.exit(0));

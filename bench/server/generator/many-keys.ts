@@ -1,4 +1,4 @@
-/** One command over many keys, again and again, each reply looked at: how it begins and its length. */
+/** Runs one multi-key command in a loop, and checks each reply's type and length. */
 import { bulkReplyBytes, encodeRequest, keyOf, valueText } from '../../support/requests.js';
 import { Lane, type LaneOptions } from './lane.js';
 import type { ManyKeys, Outcome } from './messages.js';
@@ -24,7 +24,7 @@ export function runManyKeys(job: ManyKeys): Run {
     reject(error);
   };
   const run = async () => {
-    // What was deleted is set again, which is not measured.
+    // An untimed MSET restores the keys after each DEL.
     const calls = (job.command === 'DEL' ? (['DEL', 'MSET'] as const) : [job.command]).map((one) => callOf(job, one));
     const send = (place: number) => {
       const { bytes, replyBytes } = calls[place] as Call;

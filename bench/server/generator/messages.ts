@@ -1,11 +1,11 @@
-/** What the benchmark asks of its load generator, a process of its own, and what that answers. */
+/** IPC messages between the benchmark and its load generator process. */
 import type { Keys } from '../../support/requests.js';
 
 /** Closed loop: every connection sends a pipeline of requests when the one before has been answered in full. */
 export interface ClosedLoop {
   readonly kind: 'closed-loop';
   readonly port: number;
-  /** Of the server, whose CPU time is read at both ends of the measurement. */
+  /** The server's pid, for reading its CPU time before and after the measurement. */
   readonly pid: number;
   readonly command: 'GET' | 'SET';
   readonly keys: Keys;
@@ -13,7 +13,7 @@ export interface ClosedLoop {
   readonly connections: number;
   readonly pipeline: number;
   readonly seconds: number;
-  /** Ends after so many requests instead. */
+  /** If set, the job ends after this many requests instead of `seconds`. */
   readonly requests?: number | undefined;
   readonly warmupSeconds: number;
 }
@@ -26,7 +26,7 @@ export interface PacedGets {
   readonly keys: Keys;
   readonly valueBytes: number;
   readonly connections: number;
-  /** Requests a second of each connection. */
+  /** Requests per second per connection. */
   readonly rate: number;
 }
 
@@ -39,14 +39,14 @@ export interface Fill {
   readonly options: readonly string[];
 }
 
-/** `KEYS *` again and again, until `stop` comes. Every reply must have `count` elements of 16 bytes. */
+/** Repeats `KEYS *` until stopped. Every reply must have `count` elements of 16 bytes. */
 export interface KeysLoop {
   readonly kind: 'keys-loop';
   readonly port: number;
   readonly count: number;
 }
 
-/** One command over all of these keys, which are there, again and again, until `stop` comes; they are there then, too. */
+/** Repeats one command over all `keys` until stopped. The keys must exist, and still do afterwards. */
 export interface ManyKeys {
   readonly kind: 'many-keys';
   readonly port: number;
@@ -55,7 +55,7 @@ export interface ManyKeys {
   readonly valueBytes: number;
 }
 
-/** GETs of keys of skewed popularity, each of those that were missed followed by a SET. */
+/** Zipf-distributed GETs, with a SET after each miss. */
 export interface ReadThrough {
   readonly kind: 'read-through';
   readonly port: number;
@@ -64,9 +64,9 @@ export interface ReadThrough {
   readonly valueBytes: number;
   readonly connections: number;
   readonly pipeline: number;
-  /** Exponent of the popularity. */
+  /** Zipf exponent. */
   readonly skew: number;
-  /** GETs that are counted, and before them those that are not. */
+  /** Number of measured GETs, which follow `warmupRequests` unmeasured ones. */
   readonly requests: number;
   readonly warmupRequests: number;
 }
@@ -75,7 +75,7 @@ export type Job = ClosedLoop | PacedGets | Fill | KeysLoop | ManyKeys | ReadThro
 
 export type ToGenerator =
   | { readonly type: 'start'; readonly job: Job }
-  /** Forgets what was measured so far. */
+  /** Discards the measurements so far. */
   | { readonly type: 'reset' }
   | { readonly type: 'stop' };
 
@@ -91,9 +91,9 @@ export interface Latency {
   readonly max: number;
 }
 
-/** Which fields there are depends on the job. */
+/** The optional fields depend on the kind of job. */
 export interface Outcome {
-  /** Requests that were answered, correctly, in the time measured. */
+  /** Requests answered correctly during the measurement. */
   readonly requests: number;
   readonly seconds: number;
   readonly hits?: number;
@@ -102,10 +102,10 @@ export interface Outcome {
   readonly own: OwnFigures;
 }
 
-/** The generator itself: it must not be taken for the server. */
+/** The generator's own load, which shows whether it distorted the result. */
 interface OwnFigures {
   readonly cpuSeconds: number;
-  /** How late its event loop came to what was due, in milliseconds. */
+  /** Event loop delay. */
   readonly stallP99Ms: number;
   readonly stallMaxMs: number;
 }

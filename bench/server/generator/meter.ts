@@ -21,7 +21,7 @@ export class RunMeter {
     this.begin();
   }
 
-  /** Forgets what was measured, and begins. */
+  /** Restarts the measurement. */
   begin(): void {
     this.#latency.reset();
     this.#stalls.reset();
@@ -31,7 +31,7 @@ export class RunMeter {
     this.#began = performance.now();
   }
 
-  /** `requests` were answered together, after `ms`. */
+  /** Records a pipeline of `requests` with a latency of `ms`. */
   note(requests: number, ms: number): void {
     this.#requests += requests;
     this.#latency.record(Math.max(1, Math.round(ms * 1e6)));

@@ -1,8 +1,7 @@
 /**
- * GETs at fixed times, to see how long a client waits while the server is busy with something else. A request that was
- * due while the connection still waited for a reply counts from when it was due; so a server that stands still can't
- * hide behind the requests it kept from being sent. What the generator's own timer was late is not put down to the
- * server; it shows in the stalls.
+ * Sends GETs on a fixed schedule to measure latency while the server is busy. To avoid coordinated omission, a request
+ * that falls due while its connection awaits a reply is timed from its due time. Lateness of the generator's own timer
+ * is not charged to the server; it is reported as stalls.
  */
 
 import { bulkReplyBytes, Chance, Pipeline } from '../../support/requests.js';
@@ -69,7 +68,7 @@ class Pacer {
     this.#request.setKey(0, this.#chance.below(this.#job.keys.count));
     this.#due.set(lane, (this.#due.get(lane) as number) + this.#interval);
     lane.since = since;
-    // All connections share the bytes: they are copied, for the case that they can't be written at once.
+    // Copy the shared buffer, since the write may be queued.
     lane.send(Buffer.from(this.#request.bytes), this.#replyBytes);
   }
 
@@ -80,7 +79,7 @@ class Pacer {
     if (now >= due) this.#send(lane, due);
   }
 
-  /** Requests that are on their way count from when they were due all the same. */
+  /** Requests in flight keep their original start time. */
   reset(): void {
     this.#meter.begin();
   }
@@ -88,7 +87,7 @@ class Pacer {
   stop(): Outcome {
     clearInterval(this.#timer);
     const now = performance.now();
-    // Who has not been answered yet has waited so long at least.
+    // Record the wait so far of unanswered requests, as a lower bound.
     for (const lane of this.#lanes) {
       if (lane.busy) this.#meter.note(0, now - lane.since);
       lane.close();

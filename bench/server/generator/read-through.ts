@@ -1,4 +1,4 @@
-/** A cache as it is used: GETs of keys that differ in popularity, and a SET of each that was missed. */
+/** A typical cache workload: Zipf-distributed GETs, with a SET after each miss. */
 import { LookAside } from '../../support/look-aside.js';
 import { Chance } from '../../support/requests.js';
 import { Zipf } from '../../support/zipf.js';

@@ -1,12 +1,12 @@
-/** A job that goes on. */
+/** The handle of a running generator job. */
 import type { Outcome } from './messages.js';
 
 export interface Run {
   /** Settled when the job has ended. */
   readonly outcome: Promise<Outcome>;
-  /** Forgets what was measured so far. */
+  /** Discards the measurements so far. */
   reset(): void;
-  /** Ends the job, for those that do not end by themselves. */
+  /** Stops a job that does not end by itself. */
   stop(): void;
 }
 
