@@ -1,7 +1,10 @@
 /**
- * Drives the core: takes what the acceptor proposes, what peers say and what time brings, and does what the core asks for.
- * Works in rounds: all that has come since the last one becomes one append, one sync, one message for each peer. Disk,
- * network and shards go on side by side; nobody here waits for any of them.
+ * Drives the Raft core: feeds it proposals, peer messages and ticks, and carries out the work it returns. All input
+ * since the last round becomes one append, one sync and one message per peer. Disk, network and shards run
+ * concurrently.
+ *
+ * A write goes from propose() to propose/own-writes.ts. The core returns it as an entry to store (log/disk-log.ts) and
+ * replicate (peers/peers.ts), and again, once committed, for apply/applier.ts.
  */
 import type { SteadyClock } from '../base/steady-clock.js';
 import type { FromConsensus } from '../message/consensus.js';
@@ -29,27 +32,27 @@ import { Reads } from './read/reads.js';
 import { TickClock } from './tick-clock.js';
 import type { Transport } from './transport.js';
 
-/** So often within `stalenessMs` a node asks how old its data is. */
+/** Freshness checks per `stalenessMs`. */
 const FRESH_QUESTIONS = 4;
-/** Without an answer for so long, the leader is asked again. */
+/** A read index request is retried after this many ticks. */
 const ANSWER_TICKS = 5;
-/** What is committed when a node is removed is applied by then; it hears of nothing more. */
+/** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
 export interface DriverSettings extends OwnWritesSettings {
   readonly tickMs: number;
-  /** After so many milliseconds a client is told that the outcome of its write is unknown. */
+  /** After this time a pending write is answered with an error. */
   readonly writeTimeoutMs: number;
-  /** Ticks of a whole lease. */
+  /** Length of a full lease. */
   readonly leaseTicks: number;
-  /** What followers have may be older by so much for clients that have said READONLY. */
+  /** Maximum age of the data that a follower serves to READONLY clients. */
   readonly stalenessMs: number;
-  /** Of this node's own proposals; more are not taken from the acceptor until some are applied. */
+  /** Limit on this node's unapplied proposals. At the limit the proposal ring is not drained. */
   readonly maxPendingBytes: number;
-  /** An idle leader lets time go on in the log as often as this, in milliseconds, so that keys expire. */
+  /** An idle leader appends a LOG_TICK entry at this interval, so that keys expire. */
   readonly idleTickMs: number;
   readonly firstRequest: number;
-  /** There is no cluster: nobody wants to hear who leads. */
+  /** There is no cluster, so leader changes are not logged. */
   readonly isAlone: boolean;
   readonly snapshots: SnapshotSettings;
 }
@@ -57,26 +60,25 @@ export interface DriverSettings extends OwnWritesSettings {
 export interface DriverParts {
   readonly raft: RaftNode;
   readonly log: DiskLog;
-  /** Where snapshots of the state are kept. */
   readonly images: Disk;
   readonly checksum: () => Checksum;
   readonly lane: LaneMemory;
   readonly shards: readonly ShardCommits[];
   readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;
-  /** Milliseconds of a clock that never goes back, the one that the lane counts leases by. */
+  /** The monotonic clock in milliseconds. The lane measures leases by the same clock. */
   readonly monotonic: () => number;
-  /** Milliseconds since 1970. */
+  /** The wall clock in Unix milliseconds. */
   readonly now: () => number;
-  /** The log's time, by which keys expire here: the leader makes it, and others hear of it. */
+  /** The log's time, by which keys expire. The leader sets it, and followers take it from entries. */
   readonly clock: SteadyClock;
-  /** The first entry of the log, if this node leads and there is none. */
+  /** Creates the genesis entry, for the leader of a log that has none. */
   readonly genesis: () => Uint8Array;
-  /** There is something to do: a round should begin. */
+  /** Schedules a round. */
   readonly wake: () => void;
   /** This node does not belong to the cluster any more: it must not campaign. */
   readonly isRemoved: () => boolean;
-  /** It may have forgotten its log: for its core no time passes, and no message comes (cluster/blank.ts). */
+  /** This node may have lost its log, so its core gets no ticks or messages (cluster/blank.ts). */
   readonly isBlank: () => boolean;
 }
 
@@ -91,11 +93,11 @@ export class Driver {
   readonly snapshots: Compaction;
   readonly #outage: Outage;
   readonly #clock: TickClock;
-  /** Time of the latest entry that the clock has heard of. */
+  /** The latest entry time passed to the log's clock. */
   #appliedMs = 0;
-  /** Since the last round. */
+  /** A tick has occurred since the last round. */
   #hasTicked = false;
-  /** A round is under way: what comes of the log's answers is seen in it. */
+  /** A round is running, so an append that completes synchronously need not schedule another. */
   #isWorking = false;
   readonly #leadership: Leadership;
   readonly #freshness: Freshness;
@@ -159,10 +161,10 @@ export class Driver {
     });
   }
 
-  /** The log can't be written, until it has come back by itself. */
+  /** Starts an outage, which lasts until the log can be written again. */
   logFailed(failure: LogError): void {
     this.#outage.begin(failure);
-    // Somebody else may lead very soon.
+    // Withdraw the lease now: another node may take over at any moment.
     this.#tellLane(this.#parts.monotonic());
     this.#parts.wake();
   }
@@ -177,7 +179,7 @@ export class Driver {
     return this.#own.pending;
   }
 
-  /** It has all that it has ever acknowledged. */
+  /** Whether this node has applied everything it ever acknowledged. */
   get isRecovered(): boolean {
     return this.#isRecovered;
   }
@@ -192,21 +194,21 @@ export class Driver {
     this.pending.add(data, this.#parts.monotonic());
   }
 
-  /** Another node has passed entries to this one. */
+  /** Appends entries that a follower has forwarded. */
   takeForwarded(from: NodeId, data: readonly Uint8Array[]): void {
     if (this.#proposer.hasGenesis && this.#append(data)) this.#parts.raft.hurryCommit(from);
   }
 
   step(message: Message): void {
     const { raft, monotonic } = this.#parts;
-    // Late ticks come first: what this node promises to a leader that it hears now is not shorter for them.
+    // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
     this.#tick(monotonic());
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
     if (message.type === 'snapshot') this.snapshots.receive(message);
     else raft.step(message);
   }
 
-  /** A round: does all that can be done now. */
+  /** Runs one round. */
   work(): void {
     this.#isWorking = true;
     this.#work();
@@ -218,7 +220,7 @@ export class Driver {
     const now = monotonic();
     this.#tick(now);
     if (this.#outage.isOn) this.#refuseForOutage();
-    // A leader's clients read what was written a moment ago, and so do those who ask for the newest data.
+    // Only an idle follower may delay waking the shards. Reads on a leader and pending reads need the latest writes.
     this.applier.mayWait = this.isRecovered && raft.role !== 'leader' && this.reads.isEmpty && !this.#hasTicked;
     this.#hasTicked = false;
     this.reads.ask(now);
@@ -230,13 +232,13 @@ export class Driver {
     this.#serveCore();
     log.release(raft.passedOn);
     this.snapshots.work(now);
-    // While the shards are given other data nobody may look at it.
+    // No reads while the shards are loading a snapshot.
     if (!this.applier.isHeld) this.reads.settle(this.applier.index);
     this.#tellLane(now);
     if (!this.isRecovered) this.#maybeRecover();
   }
 
-  /** Milliseconds after which there is something to do although nothing has come. */
+  /** Milliseconds until the next round is due if no input arrives. */
   untilNext(): number {
     if (this.applier.isWaiting) return 1;
     return Math.min(this.snapshots.untilNext, this.#clock.untilNext(this.#parts.monotonic()));
@@ -246,7 +248,7 @@ export class Driver {
     const { due, stoodStill } = this.#clock.take(now);
     const { raft, isRemoved, isBlank } = this.#parts;
     if (stoodStill) raft.distrustClock();
-    // Without its log it must not campaign either: it can't even vote for itself.
+    // A node that cannot write its log must not campaign either: it could not persist its own vote.
     const isQuiet = isBlank() || isRemoved() || (this.#outage.isOn && raft.role !== 'leader');
     if (!isQuiet) for (let i = 0; i < due; i++) raft.tick();
     if (due === 0) return;
@@ -259,7 +261,7 @@ export class Driver {
     if (!this.#outage.isOn) this.#proposer.tick();
   }
 
-  /** What has been applied tells the time, to a leader only that of its own log as it was before. */
+  /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
   #tellTime(): void {
     const { raft, clock } = this.#parts;
     const { timeMs, aheadMs } = this.applier;
@@ -269,7 +271,7 @@ export class Driver {
     else clock.followOther(timeMs, aheadMs);
   }
 
-  /** Lets the core say what is to be done, until there is nothing more. */
+  /** Carries out the core's work until none is left. */
   #serveCore(): void {
     const { raft } = this.#parts;
     for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) this.#serve(ready);
@@ -285,8 +287,8 @@ export class Driver {
       this.applier.step();
     }
     if (messages.length !== 0) {
-      // They may tell other nodes what is committed: these acknowledge it, and it must be seen here from then on. Or they tell
-      // one to lead: then nothing may be read here without asking.
+      // Update the lane before sending. A follower that learns of a commit may acknowledge the write, so local reads
+      // must see it from then on. And a leadership transfer ends the lease.
       this.#tellBehind();
       if (raft.leaseTicksLeft === 0) lane.setLease(0, 0);
       transport.send(messages);
@@ -308,7 +310,7 @@ export class Driver {
     if (this.#outage.isOn) return;
     const began = monotonic();
     log.append(append, (failure) => {
-      // The log itself tells of it, once.
+      // The log reports the failure once, through onFailure.
       if (failure !== undefined) return;
       this.syncs++;
       this.lastSyncMs = monotonic() - began;
@@ -318,25 +320,25 @@ export class Driver {
     });
   }
 
-  /** Proposes this node's entries, or passes them to whoever leads. */
+  /** Appends this node's entries, or forwards them to the leader. */
   #pass(leader: NodeId, data: readonly Uint8Array[]): boolean {
     const { raft, transport } = this.#parts;
     return raft.role === 'leader' ? this.#append(data) : transport.forward(leader, data);
   }
 
-  /** Puts entries into the log as the leader; false if they are not taken. */
+  /** Appends entries as the leader. Returns false if they are refused. */
   #append(data: readonly Uint8Array[]): boolean {
     return !this.#outage.isOn && this.#proposer.propose(data);
   }
 
-  /** What nobody has been passed will not be: its clients are told at once, and so are those who ask for the newest data. */
+  /** Fails unsent writes at once and, in a cluster, pending linearizable reads too. */
   #refuseForOutage(): void {
     this.#own.dropUnsent("MISCONF this node can't write its log");
     if (!this.#outage.isAlone)
       this.reads.refuse("CLUSTERDOWN this node can't write its log and gets nothing new: ask another one");
   }
 
-  /** In the words of an error. */
+  /** The start of the error reply for writes that never reached a leader. */
   #whyNotPassed(): string {
     if (!this.isRecovered) return 'LOADING this node does not have all data yet';
     if (this.#parts.isRemoved()) return 'CLUSTERDOWN this node was removed from the cluster';
@@ -345,7 +347,7 @@ export class Driver {
     return `TRYAGAIN the leader takes nothing at the moment (${this.#proposer.refusal})`;
   }
 
-  /** What the acceptor may answer by itself. */
+  /** Publishes the lease and freshness that let the acceptor serve reads without asking this thread. */
   #tellLane(now: number): void {
     const { raft, lane } = this.#parts;
     const { leaseTicks, stalenessMs, tickMs } = this.#settings;
@@ -353,7 +355,7 @@ export class Driver {
     const left = this.isRecovered ? raft.leaseTicksLeft : 0;
     lane.setLease(now, left === 0 ? 0 : this.#clock.leaseEnd(left, leaseTicks) - now);
     this.#freshness.applied(this.applier.index);
-    // What has come since the last tick the shards may not have looked at.
+    // The shards may not have been woken for entries since the last tick (Applier.mayWait).
     const unseenMs = left === 0 ? tickMs : 0;
     lane.setFresh(now, this.isRecovered ? this.#freshness.since - unseenMs + stalenessMs - now : 0);
   }
@@ -363,7 +365,7 @@ export class Driver {
     if (question !== undefined) this.#parts.raft.readIndex(question);
   }
 
-  /** When all is applied that the leader has told of, this node takes part. */
+  /** The node is recovered once the shards have applied everything up to its first read index. */
   #maybeRecover(): void {
     const { shards, post } = this.#parts;
     const { index, isBehind } = this.applier;
@@ -375,7 +377,7 @@ export class Driver {
     post({ type: 'recovered', index });
   }
 
-  /** The state is to become that of another node, which had run more than the log has here. */
+  /** Starts loading a snapshot from the leader. The node must then recover again. */
   #install(snapshot: SnapshotMeta): void {
     this.#isRecovered = false;
     this.#freshness.restart();

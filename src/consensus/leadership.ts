@@ -1,15 +1,14 @@
-/** Who leads, as this node sees it. Each change is counted, and named in the log unless there are too many. */
+/** Tracks the leader as this node sees it. Counts changes and writes them to the server log, rate-limited. */
 import type { FromConsensus } from '../message/consensus.js';
 import type { NodeId } from '../raft/entry.js';
 
-/** Lines that the log gets in a minute: a cluster whose leader changes all the time has other worries. */
+/** Limit on server log lines per minute. */
 const LINES_MAX = 10;
 const MINUTE_MS = 60_000;
 
-/** What the core says. */
 interface Seen {
   readonly term: number;
-  /** '': nobody, as far as this node knows. */
+  /** '' if unknown. */
   readonly leader: NodeId | '';
 }
 
@@ -18,12 +17,12 @@ export class Leadership {
   readonly #post: (message: FromConsensus) => void;
   readonly #monotonic: () => number;
   #minute = Number.NEGATIVE_INFINITY;
-  /** What would have been told in this minute. */
+  /** Lines in the current minute, including suppressed ones. */
   #lines = 0;
   #seen: Seen = { term: 0, leader: '' };
-  /** The latest term of which this node knew who leads; 0: none. */
+  /** The latest term with a known leader; 0 if none. */
   #ledTerm = 0;
-  /** Changes of the leader that this node has seen; the first one it found is none. */
+  /** Leader changes seen, not counting the first leader. */
   elections = 0;
 
   constructor(id: NodeId, post: (message: FromConsensus) => void, monotonic: () => number) {
@@ -36,7 +35,7 @@ export class Leadership {
     return this.#seen.leader;
   }
 
-  /** Whether something has changed since the last time. */
+  /** Returns whether the term or the leader has changed since the last call. */
   review({ term, leader }: Seen): boolean {
     const { term: lastTerm, leader: last } = this.#seen;
     if (this.#lines > LINES_MAX) this.#catchUp();
@@ -67,7 +66,7 @@ export class Leadership {
     if (++this.#lines <= LINES_MAX) this.#post({ type: 'log', level: 'notice', message, fields: { term } });
   }
 
-  /** Says, when the minute is over, what has become of changes that were not told. */
+  /** When the minute is over, logs the current leader and the number of suppressed lines. */
   #catchUp(): void {
     if (this.#monotonic() - this.#minute < MINUTE_MS) return;
     const { term, leader } = this.#seen;

@@ -1,10 +1,10 @@
 /**
- * The time in which the log can't be written: the disk is full, or fails. Nothing is acknowledged then. The core is left as one
- * whose disk hangs: what it promises waits for a sync and is never sent, what it hears keeps it informed. It does not lead,
- * unless it is the only one that could: then all that was ever acknowledged is in its memory, and it answers reads.
+ * Handles a full or failing log disk. Nothing is acknowledged meanwhile. To the core the disk appears to hang: it still
+ * receives messages, but its acknowledgements wait for a sync that never completes. A leader steps down unless it is
+ * the only voter; that one has all acknowledged data in memory and keeps serving reads.
  *
- * Again and again the log tries to go back to what is certain on the disk (log/go-back.ts). Once there is room the core
- * begins anew with that, as after a crash, while the shards keep what they have.
+ * The log periodically tries to roll back to its synced state (log/roll-back.ts). When that succeeds the core restarts
+ * as after a crash, while the shards keep their data.
  */
 import type { FromConsensus } from '../message/consensus.js';
 import type { NodeId } from '../raft/entry.js';
@@ -12,9 +12,9 @@ import type { RaftNode } from '../raft/node.js';
 import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 
-/** Between two tries, in milliseconds. */
+/** Minimum pause between attempts. */
 const PAUSE_MS = 500;
-/** One that has taken long, because it has filled a segment and failed, is followed by a pause so many times as long. */
+/** The pause is also at least this multiple of the last attempt, which may have filled most of a segment. */
 const PAUSE_TIMES = 4;
 
 export interface OutageParts {
@@ -23,7 +23,7 @@ export interface OutageParts {
   readonly log: DiskLog;
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
-  /** The log is written again, and the core has begun anew. */
+  /** Called when the log is writable again and the core has restarted. */
   readonly over: () => void;
 }
 
@@ -42,7 +42,7 @@ export class Outage {
     return this.#isOn;
   }
 
-  /** There is nobody else who could have acknowledged anything. */
+  /** This node is the only voter, so no other node can have committed anything. */
   get isAlone(): boolean {
     const { id, raft } = this.#parts;
     const { voters, outgoing } = raft.status.membership;
@@ -58,7 +58,7 @@ export class Outage {
     const text = 'the log can not be written: writes are refused until it can';
     post({ type: 'log', level: 'warning', message: text, fields: { reason: message } });
     if (this.isAlone) return;
-    // Who has all that there is need not wait for an election.
+    // Hand over to an up-to-date voter, to save an election timeout.
     const { role, peers, membership } = raft.status;
     const others = peers.filter(({ id }) => id !== this.#parts.id && membership.voters.includes(id));
     const best = others.sort((a, b) => b.match - a.match)[0];
@@ -66,7 +66,7 @@ export class Outage {
     raft.resign();
   }
 
-  /** Tries again if it is time. */
+  /** Tries to resume the log if an attempt is due. */
   review(now: number): void {
     if (!this.#isOn || this.#isTrying || now < this.#tryAt) return;
     this.#isTrying = true;
@@ -81,7 +81,7 @@ export class Outage {
 
   #end(): void {
     const { raft, log, monotonic, post, over } = this.#parts;
-    // With appendfsync everysec or no, what was answered may never have come to the disk.
+    // With appendfsync everysec or no, acknowledged writes may never have reached the disk.
     if (!raft.restart(log.hardState)) {
       const reason =
         'the disk has lost acknowledged writes that were not synced yet: the data is to be read again from the log';

@@ -1,6 +1,6 @@
 /**
- * Memory for data of entries, which is kept for long: none of the pool of buffers, and no Buffer, whose slice() would not copy. It is
- * to be filled: anything may be in it.
+ * Allocates uninitialised memory for entry data. It is not from the Buffer pool, because entries are long-lived, and it
+ * is not a Buffer, because Buffer.slice() does not copy.
  */
 export function ownBytes(length: number): Uint8Array {
   return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);

@@ -1,20 +1,20 @@
 /**
- * When the thread works: once for all that has come in a turn of the event loop, when another thread rings, and when time
- * has come. Rounds never lie within each other.
+ * Schedules the consensus thread's rounds: one for all input of an event loop iteration, one when the doorbell rings,
+ * and one when a timer is due. Rounds never nest.
  */
 import type { Doorbell } from '../ring/doorbell.js';
 
-/** A timer that fires this much too early is left alone, in milliseconds. */
+/** A running timer is replaced only if the new deadline is earlier by more than this. */
 const EARLY_MS = 0.5;
 
 export interface RoundsOptions {
   readonly bell: Doorbell;
   readonly work: () => void;
-  /** Another thread has brought something meanwhile. */
+  /** Whether another thread has queued more work. */
   readonly hasMore: () => boolean;
-  /** Milliseconds until there is something to do in any case. */
+  /** Milliseconds until the next round is due if no input arrives. */
   readonly untilNext: () => number;
-  /** Milliseconds of a clock that never goes back. */
+  /** The monotonic clock in milliseconds. */
   readonly monotonic: () => number;
 }
 
@@ -23,7 +23,7 @@ export class Rounds {
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
   #timerAt = 0;
-  /** Somebody waits for the bell: never more than one, and never fewer while nothing is done. */
+  /** A waitAsync on the doorbell is pending. There is at most one, and always one while the thread is idle. */
   #isListening = false;
   #isStopped = false;
 
@@ -31,7 +31,7 @@ export class Rounds {
     this.#options = options;
   }
 
-  /** There is something to do: a round follows when this turn of the event loop has seen all that has come. */
+  /** Schedules a round after the I/O of the current event loop iteration. */
   soon(): void {
     this.#immediate ??= setImmediate(this.#round);
   }
@@ -52,12 +52,12 @@ export class Rounds {
     const { bell, work, hasMore } = this.#options;
     clearImmediate(this.#immediate);
     this.#immediate = undefined;
-    // Nobody need ring while it is at work.
+    // Producers need not ring during a round.
     bell.cancel();
     work();
     bell.announce();
     if (hasMore()) {
-      // Not at once: sockets and timers must have their turn, however much there is to do.
+      // Yield to the event loop, so that sockets and timers are not starved.
       bell.cancel();
       this.soon();
     } else if (!this.#isListening) {

@@ -1,4 +1,4 @@
-/** What the consensus thread is given when it starts. */
+/** The consensus thread's settings and worker data. */
 import type { ClientAddress } from '../message/client-address.js';
 import type { NodeTls } from '../message/consensus.js';
 import type { HashKey } from '../wasm/engine.js';
@@ -6,46 +6,45 @@ import type { SnapshotSettings } from './compaction/parts.js';
 
 export interface ConsensusSettings {
   readonly id: string;
-  /** Nodes of another name are not let in; also what the log belongs to. */
+  /** Peers and log files with another cluster name are refused. */
   readonly clusterName: string;
   /** Directory of the log. */
   readonly directory: string;
   readonly segmentBytes: number;
   readonly cacheBytes: number;
-  /** Directory of snapshots of the state. */
   readonly snapshotDirectory: string;
   readonly snapshots: Omit<SnapshotSettings, 'id'>;
-  /** There is a file that this node has saved without a log: one that nobody has written to yet begins with it. */
+  /** A file saved without a log exists. A log without writes starts from it. */
   readonly hasSaved: boolean;
-  /** It was written after the log. */
+  /** That file is newer than the log. */
   readonly isSavedNewer: boolean;
   /**
-   * The server runs without a log, and this one is to begin with what the shards have (log/successor.ts): they go on hashing keys
-   * with that key, and it is as late as that.
+   * Set when the log is switched on at run time and starts from the shards' data (log/successor.ts). The log takes over
+   * their hash key and current time.
    */
   readonly successor: { readonly hashKey: HashKey; readonly timeMs: number } | undefined;
   readonly fsync: 'always' | 'everysec' | 'no';
-  /** Nodes that begin the cluster, this one among them: id and host:port. Empty: a node on its own. */
+  /** The initial cluster, including this node, with host:port addresses. Empty for a standalone node. */
   readonly peers: readonly { readonly id: string; readonly address: string }[];
-  /** Undefined: nodes talk to each other without TLS. */
+  /** Undefined: peer connections use plain TCP. */
   readonly tls: NodeTls | undefined;
-  /** The cluster is there already and this node is to be added to it: it does not begin one. */
+  /** This node waits to be added to an existing cluster instead of bootstrapping one. */
   readonly join: boolean;
-  /** Where clients find this node, as far as that is known before it listens. */
+  /** This node's client address, as far as it is known before listening. */
   readonly clientAddress: ClientAddress;
   readonly tickMs: number;
   readonly writeTimeoutMs: number;
   readonly maxPendingBytes: number;
   readonly stalenessMs: number;
   readonly shards: number;
-  /** Idle shards need not be woken for what the log brings: the acceptor runs it. */
+  /** The acceptor runs committed batches on idle shards, so those need not be woken. */
   readonly acceptorRuns: boolean;
   readonly databases: number;
-  /** How many commands shards know: entries name them by their numbers, which never change (commands/numbers.ts). */
+  /** The number of shard commands. Entries refer to commands by fixed numbers (commands/numbers.ts). */
   readonly commands: number;
 }
 
-/** What crosses to the thread as it starts. */
+/** The thread's workerData. */
 export interface ConsensusTask {
   readonly settings: ConsensusSettings;
   readonly module: WebAssembly.Module;

@@ -1,4 +1,4 @@
-/** What the consensus thread tells of itself: INFO, CLUSTER, the dashboard and readiness are made from it. */
+/** Builds the status report on which INFO, CLUSTER, the dashboard and the readiness check are based. */
 import type { ConsensusStatus } from '../message/consensus.js';
 import type { RaftStatus } from '../raft/status.js';
 import type { Driver } from './driver.js';

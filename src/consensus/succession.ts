@@ -1,6 +1,6 @@
 /**
- * How a server begins to keep a log while it runs. What it does is in the log from its first entry on; once there is a snapshot of
- * what it had before, the log is whole and takes the place of what lay in its directory (log/successor.ts).
+ * Completes a log that was switched on at run time. The log has every change since then. Once a snapshot covers the
+ * earlier data, it replaces the old files in its directory (log/successor.ts).
  */
 
 import type { Compaction } from './compaction/compaction.js';
@@ -18,7 +18,7 @@ export interface SuccessionParts {
 
 export class Succession {
   readonly #parts: SuccessionParts;
-  /** Gets undefined when all is done, else why it can't be. Undefined: it was told. */
+  /** The pending callback, if any. It gets undefined on success, or the error. */
   #done: ((error: string | undefined) => void) | undefined;
 
   constructor(parts: SuccessionParts) {
@@ -49,7 +49,7 @@ export class Succession {
     }
   }
 
-  /** With an error: there will be no snapshot, or the log can't be written. */
+  /** Reports the outcome, at most once. `error`: the snapshot or the log has failed. */
   end(error?: string): void {
     this.#done?.(error);
     this.#done = undefined;

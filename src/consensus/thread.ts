@@ -1,15 +1,15 @@
-/** The consensus thread as the main thread sees it. */
+/** The main thread's handle on the consensus thread (worker.ts). */
 
 import { Worker } from 'node:worker_threads';
 import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import type { ConsensusTask } from './settings.js';
 
-/** A thread that has not ended after this time is ended by force. */
+/** A thread that has not stopped within this time is terminated. */
 const STOP_MS = 5000;
 
 export interface ConsensusEvents {
   readonly message: (message: FromConsensus) => void;
-  /** It has ended although nobody told it to. */
+  /** The thread has thrown or exited unexpectedly. */
   readonly failed: (error: Error) => void;
 }
 
@@ -34,12 +34,12 @@ export class Consensus {
     this.#worker.postMessage(message);
   }
 
-  /** From now on it does not keep the process alive. */
+  /** Stops the thread from keeping the process alive. */
   unref(): void {
     this.#worker.unref();
   }
 
-  /** Syncs the log and ends. `goesOn`: the server does so without it. */
+  /** Syncs the log and stops the thread. `goesOn`: the server keeps running without the log. */
   async stop(goesOn: boolean): Promise<void> {
     if (!this.#stopping) {
       this.#stopping = true;

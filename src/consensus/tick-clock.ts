@@ -1,22 +1,20 @@
 /**
- * Real time as ticks, and back: ticks come at even intervals of a clock that never goes back, those that are late are
- * made up for, and after a standstill nobody's lease is to be trusted.
+ * Converts between monotonic time and Raft ticks. Makes up for late ticks, and reports longer stalls, after which
+ * leases cannot be trusted.
  */
-/** Ticks made up for at once; a thread that has stood still for longer starts anew. */
+/** The most ticks delivered at once. A longer delay is a stall and restarts the schedule. */
 const LATE_MAX = 2;
-/** Moments of ticks that are remembered: more than any lease is long. */
+/** How many tick times are kept: more than the length of any lease. */
 const KEPT = 1024;
 
 export interface Ticks {
-  /** How many are due. */
   readonly due: number;
-  /** The thread has stood still. */
   readonly stoodStill: boolean;
 }
 
 export class TickClock {
   readonly #tickMs: number;
-  /** Moments of the latest ticks, by number modulo KEPT. */
+  /** Times of the latest ticks, by tick number modulo KEPT. */
   readonly #at = new Float64Array(KEPT);
   #count = 0;
   #next: number;
@@ -26,7 +24,7 @@ export class TickClock {
     this.#next = nowMs + tickMs;
   }
 
-  /** How many ticks are due at a moment. */
+  /** Consumes the ticks that are due. */
   take(nowMs: number): Ticks {
     let due = 0;
     while (this.#next <= nowMs && due < LATE_MAX) {
@@ -40,14 +38,14 @@ export class TickClock {
     return { due, stoodStill };
   }
 
-  /** Milliseconds until the next one. */
+  /** Milliseconds until the next tick. */
   untilNext(nowMs: number): number {
     return Math.max(0, this.#next - nowMs);
   }
 
   /**
-   * The end of a lease of `whole` ticks that has `left` of them, this one included: as many ticks after the moment at
-   * which it really began, for a late tick is no longer one.
+   * When a lease of `whole` ticks ends if `left` remain, including the current one. Measured from the real time of its
+   * first tick, so that late ticks do not extend it.
    */
   leaseEnd(left: number, whole: number): number {
     const began = this.#count + left - whole;

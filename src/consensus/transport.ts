@@ -1,4 +1,4 @@
-/** What the driver asks of the way to other nodes. Anything may be lost; nothing waits. */
+/** The driver's interface to other nodes, implemented by peers/peers.ts. Any message may be lost; no call blocks. */
 
 import { type ClientAddress, NOWHERE } from '../message/client-address.js';
 import type { NodeId } from '../raft/entry.js';
@@ -6,37 +6,37 @@ import type { Message } from '../raft/message.js';
 import type { ControlValue } from './peers/control.js';
 
 export interface TransportEvents {
-  /** A message of the core from another node. */
+  /** A Raft message has arrived. */
   readonly message: (message: Message) => void;
-  /** Another node passes data of entries on that it wants in the log. */
+  /** A follower has forwarded proposals. */
   readonly forwarded: (from: NodeId, data: readonly Uint8Array[]) => void;
-  /** Something that nodes seldom say to each other; the bytes belong to it. */
+  /** A control frame has arrived. */
   readonly control: (from: NodeId, value: ControlValue, payload: Uint8Array) => void;
-  /** There is a connection to a node again, or none any more. */
+  /** The outgoing connection to a node has opened or closed. */
   readonly connected: (id: NodeId, isConnected: boolean) => void;
   /** Data for that node was dropped. */
   readonly unreachable: (id: NodeId) => void;
 }
 
 export interface Transport {
-  /** Messages of the core, to whom they say. */
+  /** Sends each Raft message to its `to` node. */
   send(messages: readonly Message[]): void;
-  /** Passes data of entries to the leader. False: there is no connection to it, nothing was sent. */
+  /** Forwards proposals to the leader. Returns false if the connection is down or its queue is full. */
   forward(to: NodeId, data: readonly Uint8Array[]): boolean;
-  /** False: nothing was sent. */
+  /** Returns false if nothing was sent. */
   control(to: NodeId, value: ControlValue, payload?: Uint8Array): boolean;
-  /** To all other nodes that can be reached; to how many. */
+  /** Sends to all connected members. Returns how many it was sent to. */
   broadcast(value: ControlValue, payload?: Uint8Array): number;
-  /** Whom to be connected to from now on. */
+  /** Sets the nodes to stay connected to. */
   setPeers(peers: readonly { readonly id: NodeId; readonly address: string }[]): void;
   isConnected(id: NodeId): boolean;
   clientAddress(id: NodeId): ClientAddress;
-  /** host:port for nodes; '' not known. */
+  /** host:port; '' if unknown. */
   peerAddress(id: NodeId): string;
   close(): void;
 }
 
-/** A node on its own. */
+/** The transport of a standalone node. */
 export const ALONE: Transport = {
   send: () => {},
   forward: () => false,

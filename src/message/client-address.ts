@@ -1,21 +1,20 @@
-/** Where clients find a node of the cluster, as that node tells the others. */
+/** The address at which clients reach a cluster node, as the node advertises it to its peers. */
 
 export interface HostPort {
   readonly host: string;
   readonly port: number;
 }
 
-/** '' and 0: there is none, or it is not known. */
+/** '' and 0 mean absent or unknown. */
 export interface ClientAddress extends HostPort {
-  /** The port for those who come over TLS. */
   readonly tlsPort: number;
-  /** A name beside `host`, for those who check it against a certificate. */
+  /** A name in addition to `host`, for clients that check it against a certificate. */
   readonly hostname: string;
 }
 
 export const NOWHERE: ClientAddress = { host: '', port: 0, tlsPort: 0, hostname: '' };
 
-/** `host:port` or `[host]:port`, taken apart; '' and 0 for what is neither. */
+/** Parses `host:port` or `[host]:port`; returns '' and 0 for anything else. */
 export function hostPortOf(address: string): HostPort {
   const colon = address.lastIndexOf(':');
   if (colon < 0) return { host: '', port: 0 };

@@ -1,6 +1,6 @@
 /**
- * What crosses a commit ring, from the consensus thread to a shard: for each entry of the log a mark, and behind it the
- * batches that the shard has to run (engine/layout/batch.ts, engine/command/logged.ts).
+ * The format of a commit ring (consensus thread to shard): for each log entry a mark, followed by the batches that the
+ * shard must run (engine/layout/batch.ts, engine/command/logged.ts).
  */
 import {
   BATCH_AHEAD,
@@ -18,16 +18,16 @@ import {
 export const MARK_SIZE = BATCH_HEADER;
 /** A version's low bits are the batch's place and the frame's index. */
 const VERSION_SHIFT = 2 ** 28;
-/** Batches of one entry have 12 bits for their place. */
+/** A batch's place within its entry has 12 bits. */
 export const PLACES_MAX = 4096;
 
 /** No connection has this number. */
 const NOBODY = 0;
 
-/** The entry that what follows in a commit ring belongs to. */
+/** Identifies the log entry that the following batches belong to. */
 export interface Mark {
   readonly index: number;
-  /** What time it is, and how far that is ahead of the system's. */
+  /** The entry's time, and how far it is ahead of the leader's wall clock. */
   readonly timeMs: number;
   readonly aheadMs: number;
 }
@@ -43,8 +43,9 @@ export function writeMark(view: DataView, at: number, { index, timeMs, aheadMs }
 }
 
 /**
- * Makes the batches from `start` to `end` nobody's: they are not from here. Nobody is sent replies, and the number of a
- * connection elsewhere is not taken for that of one here, which would not be told of changes that count as its own.
+ * Detaches the batches from `start` to `end` from their connections, so that they produce no replies. The connection
+ * number is cleared too: a local connection with the same number would miss notifications of what it takes for its own
+ * changes.
  */
 export function silence(bytes: Uint8Array, start: number, end: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -4,7 +4,7 @@
 
 import type { ClientAddress } from './client-address.js';
 
-/** What node:tls makes its connections with; text and numbers only. */
+/** Options for node:tls; strings and numbers only. */
 export type NodeTls = Readonly<Record<string, unknown>>;
 
 /** Data of an entry that is too long for the proposal ring. Posted before its PROPOSAL_LARGE. */
@@ -14,47 +14,47 @@ interface LargeProposal {
   readonly data: Uint8Array;
 }
 
-/** The main thread has done what the entry of that index demands (LocalNext, GenesisNext): the log may go on. */
+/** The main thread has applied the entry at `index` (LocalNext, GenesisNext), so the applier may continue. */
 interface LocalDone {
   readonly type: 'local-done';
   readonly index: number;
 }
 
-/** What an operator asks for; answered with AdminResult. */
+/** An operator's request. Answered with AdminResult. */
 export type AdminAction =
   | { readonly action: 'transfer'; readonly target: string }
   | { readonly action: 'add'; readonly id: string; readonly address: string; readonly asVoter: boolean }
   | { readonly action: 'promote'; readonly id: string }
   | { readonly action: 'remove'; readonly id: string }
-  /** Nodes only: that one has no data, and is to get all of it before it votes again. */
+  /** Sent only by nodes: node `id` has no data and must catch up before it votes again. */
   | { readonly action: 'readmit'; readonly id: string }
-  /** This node goes on without a majority. `gone`: nodes whose data will never come back. */
+  /** Forces this node to continue without a quorum. `gone` lists the nodes whose data is lost for good. */
   | { readonly action: 'recover'; readonly gone: readonly string[] };
 
 export type AdminRequest = AdminAction & { readonly type: 'admin'; readonly number: number };
 
-/** A snapshot of this node's state is to be taken now; answered with AdminResult when it is there. */
+/** Takes a snapshot now. Answered with AdminResult when it is complete. */
 interface SnapshotRequest {
   readonly type: 'snapshot';
   readonly number: number;
 }
 
 /**
- * The log has what the server does since it runs; with a snapshot of what it had before it is whole, and takes the place of what lay in
- * its directory. Answered with AdminResult when that is done, or can't be.
+ * Completes a log that was switched on at run time: takes a snapshot, which covers the earlier data, then replaces the
+ * old files in the log's directory. Answered with AdminResult.
  */
 interface SucceedRequest {
   readonly type: 'succeed';
   readonly number: number;
 }
 
-/** A shard is about to have another memory: nothing may be put into its old one. Answered with ShardHeld. */
+/** A shard is about to move to a new memory: stop writing to the old one. Answered with ShardHeld. */
 interface HoldShard {
   readonly type: 'hold-shard';
   readonly shard: number;
 }
 
-/** It has that one now. */
+/** The shard has moved to `memory`. */
 interface ShardMoved {
   readonly type: 'shard-moved';
   readonly shard: number;
@@ -62,26 +62,26 @@ interface ShardMoved {
   readonly memory: object;
 }
 
-/** When snapshots are due was set anew (consensus/compaction/parts.ts). */
+/** New thresholds for automatic snapshots (consensus/compaction/parts.ts). */
 interface SnapshotLimits {
   readonly type: 'snapshot-limits';
   readonly minBytes: number;
   readonly percentage: number;
 }
 
-/** WAIT and WAITAOF: says when so many nodes have all that this node has proposed until now, durably. */
+/** WAIT and WAITAOF. Answered once `replicas` nodes have stored all of this node's proposals so far, or on timeout. */
 export interface WaitRequest {
   readonly type: 'wait';
   readonly number: number;
-  /** Other nodes, this one apart. */
+  /** Not counting this node. */
   readonly replicas: number;
   readonly timeoutMs: number;
 }
 
-/** Whether it is for a shard channel, the channel's bytes as latin1, and the message's length. */
+/** Describes one published message. `channel` holds the name's bytes as latin1. */
 export type PublishedHead = readonly [isShard: boolean, channel: string, length: number];
 
-/** What clients here have published, for those of other nodes: the messages lie one behind the other. */
+/** Messages published here, to be broadcast to the other nodes. `bytes` is their concatenation. */
 interface PublishRequest {
   readonly type: 'publish';
   readonly heads: readonly PublishedHead[];
@@ -89,8 +89,8 @@ interface PublishRequest {
 }
 
 /**
- * An answer to SnapshotWanted, or a wish of the main thread's own, whose number is below 0: all shards are to be given these batches,
- * one each, at the same place of the log. Answered with CutMade.
+ * Gives each shard its batch at the same position in the log. Either answers SnapshotWanted or, with a negative
+ * `number`, comes from the main thread's own initiative. Answered with CutMade.
  */
 export interface CutWanted {
   readonly type: 'cut';
@@ -98,45 +98,45 @@ export interface CutWanted {
   readonly batches: readonly Uint8Array[];
 }
 
-/** The digest of a node whose clients do not find all keys that it has: it equals nobody's, not even itself. */
+/** The digest of a node that stores keys which lookups do not find. It matches no digest, not even itself. */
 export const UNFOUND_KEYS = 'keys not found';
 
-/** A snapshot was written, and is on the disk; or it was not. */
+/** The result of SnapshotWanted. On success the file has been synced. */
 export interface SnapshotDone {
   readonly type: 'snapshot-done';
   readonly number: number;
   /** 16 hexadecimal digits, the same for the same data; UNFOUND_KEYS; '' after an error. */
   readonly digest: string;
-  /** '' if there was none. */
+  /** '' on success. */
   readonly error: string;
 }
 
-/** The shards have what a snapshot has, or nothing. */
+/** The result of LoadWanted. After an error the shards are empty. */
 export interface SnapshotLoaded {
   readonly type: 'snapshot-loaded';
   readonly number: number;
-  /** As the snapshot tells it (shared-state.ts); '' after an error. */
+  /** The shared state stored in the snapshot (shared-state.ts); '' after an error. */
   readonly state: string;
-  /** '' if there was none. */
+  /** '' on success. */
   readonly error: string;
-  /** The error is only that it is not `sure` or `single`, as it was to be. */
+  /** The only problem is that the snapshot does not meet the requested SnapshotGrade. */
   readonly isDoubtful: boolean;
 }
 
 /** An answer to FirstSnapshotWanted. */
 interface FirstSnapshotDone {
   readonly type: 'first-snapshot-done';
-  /** '' if there was none. */
+  /** '' on success. */
   readonly error: string;
 }
 
-/** Certificates were exchanged: connections between nodes that are made from now on have the new ones. */
+/** New certificates for future peer connections. */
 interface NewTls {
   readonly type: 'tls';
   readonly tls: NodeTls;
 }
 
-/** Clients find this node there from now on. */
+/** This node's client address has changed. */
 interface NewClientAddress {
   readonly type: 'clients';
   readonly address: ClientAddress;
@@ -144,7 +144,7 @@ interface NewClientAddress {
 
 interface StopRequest {
   readonly type: 'stop';
-  /** The server goes on without the log. */
+  /** The server keeps running without the log. */
   readonly goesOn: boolean;
 }
 
@@ -167,85 +167,85 @@ export type ToConsensus =
   | FirstSnapshotDone
   | StopRequest;
 
-/** An entry will not be in the log, or nobody can say whether it will be: its clients are told so. */
+/** A proposal has failed or its outcome is unknown. Its clients get `error`. */
 export interface Refused {
   readonly type: 'refused';
   readonly data: Uint8Array;
-  /** As a client is told: code and text. */
+  /** The error reply: code and text. */
   readonly error: string;
 }
 
-/** A LOG_LOCAL entry is next. The shards have been given all that comes before it, and may still have to run it. */
+/** A LOG_LOCAL entry is next. All earlier entries are in the commit rings, but may not have run yet. */
 export interface LocalNext {
   readonly type: 'local';
   readonly index: number;
   readonly data: Uint8Array;
-  /** Its clients are here. */
+  /** A client of this node is waiting for the reply. */
   readonly isOwn: boolean;
 }
 
-/** A snapshot of all shards is to be written to a file; '': only its digest is wanted. CutWanted is the first answer. */
+/** Writes a snapshot to `path`, or only computes its digest if `path` is ''. Answered first with CutWanted. */
 export interface SnapshotWanted {
   readonly type: 'snapshot-wanted';
   readonly number: number;
   readonly path: string;
 }
 
-/** What the server has saved without a log is to become the snapshot that its log begins with. Nobody is served yet. */
+/** Converts the file saved without a log into the log's first snapshot. Sent before clients are served. */
 export interface FirstSnapshotWanted {
   readonly type: 'first-snapshot';
   readonly path: string;
-  /** For the snapshot's head (shared-state.ts). */
+  /** For the snapshot's header (shared-state.ts). */
   readonly state: string;
 }
 
-/** The shards have been given their batches: the snapshot is of this moment, and its file is to say so (shared-state.ts). */
+/** The cut's batches have been passed to the shards. `state` goes into the snapshot's header (shared-state.ts). */
 export interface CutMade {
   readonly type: 'cut-made';
   readonly number: number;
-  /** '': there will be no cut, and no snapshot. */
+  /** '' if the cut was refused, which cancels the snapshot. */
   readonly state: string;
 }
 
 /**
- * How good a snapshot must be to be used. Up to version 0.1.0 servers could lose sight of keys when they began with the whole log: clients
- * missed these keys, and made others of the same name.
+ * The minimum quality of a usable snapshot. Up to version 0.1.0, replaying the whole log could make keys
+ * unreachable: clients did not find them and created duplicates.
  *
- *   sure     it was taken by a server that looks each key up for it
- *   single   it has no key twice
+ *   sure     the server looked up every key while it took the snapshot
+ *   single   the snapshot has no duplicate keys
  */
 export type SnapshotGrade = 'sure' | 'single' | 'any';
 
-/** The shards are to have what this snapshot has, and nothing else. '': nothing at all. */
+/** Replaces the shards' data with the snapshot at `path`. '' empties the shards. */
 export interface LoadWanted {
   readonly type: 'load';
   readonly number: number;
   readonly path: string;
   readonly grade: SnapshotGrade;
-  /** Of the file, in a second; 0: as fast as it can be read. */
+  /** Rate limit for reading the file; 0: unlimited. */
   readonly bytesPerSecond: number;
 }
 
-/** Reads up to that number may be answered, each shard once its commit ring is done up to that position. */
+/** Reads up to `number` may run once each shard has processed its commit ring up to its entry in `positions`. */
 export interface ReadsAllowed {
   readonly type: 'reads';
   readonly number: number;
   readonly positions: readonly number[];
 }
 
-/** They can't be: nobody who knows could be asked. */
+/** Reads up to `number` fail because no read index could be obtained. */
 interface ReadsRefused {
   readonly type: 'reads-refused';
   readonly number: number;
   readonly error: string;
 }
 
-/** What has become of an operator's wish; neither of both: it is done. */
+/** The outcome of an AdminAction. With neither `error` nor `later`, it has completed. */
 export interface AdminOutcome {
   readonly error?: string | undefined;
-  /** It is in the log and will be done without anybody's help: what it waits for. */
+  /** The action is in the log and will complete by itself. The text says what it waits for. */
   readonly later?: string | undefined;
-  /** To a node that was taken back: the leader's term. */
+  /** The leader's term, in the answer to `readmit`. */
   readonly term?: number | undefined;
 }
 
@@ -257,23 +257,23 @@ interface AdminResult extends AdminOutcome {
 export interface WaitResult {
   readonly type: 'wait-result';
   readonly number: number;
-  /** Other nodes that have it, and whether this one has. */
+  /** How many other nodes have the writes, and whether this node has them. */
   readonly replicas: number;
   readonly isLocal: boolean;
 }
 
-/** The cluster's first entry: every node works with what it says. */
+/** The contents of the log's first entry: parameters that all nodes share. */
 export interface Genesis {
   /** 40 hexadecimal digits. */
   readonly clusterId: string;
   readonly hashKey: readonly [bigint, bigint];
   readonly shards: number;
   readonly databases: number;
-  /** How many commands shards knew when it began. */
+  /** The number of shard commands when the log was created. */
   readonly commands: number;
 }
 
-/** The log waits at this entry until LocalDone says that all engines hash keys as it demands. */
+/** The applier waits at this entry until LocalDone confirms that all engines use its hash key. */
 interface GenesisNext {
   readonly type: 'genesis';
   readonly index: number;
@@ -294,12 +294,12 @@ export interface PeerStatus {
   readonly clientAddress: ClientAddress;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
-  /** What the leader knows of its log; 0 elsewhere. */
+  /** Known only on the leader; 0 elsewhere. */
   readonly matchIndex: number;
   readonly lagEntries: number;
-  /** It becomes a voter by itself, when it has caught up. */
+  /** A learner that is promoted automatically once it has caught up. */
   readonly isNominee: boolean;
-  /** It lacks more than the log has, and gets a snapshot of the leader's, which tells this; undefined elsewhere. */
+  /** Progress of a snapshot transfer to this peer, known only on the leader. The field name is public JSON. */
   readonly image: SnapshotProgress | undefined;
 }
 
@@ -309,26 +309,25 @@ export interface SnapshotProgress {
   readonly size: number;
 }
 
-/** Snapshots of the state, and what is done with them. */
 export interface SnapshotStatus {
-  /** Entries that the newest one has in it; 0: there is none. */
+  /** The last entry that the newest snapshot covers; 0 if there is no snapshot. */
   readonly index: number;
-  /** Of all that are kept. */
+  /** Total size of the stored snapshots. */
   readonly bytes: number;
   readonly isTaking: boolean;
-  /** This node has no data to serve with yet: it is being read from a snapshot, or comes from another node. */
+  /** This node cannot serve yet: it is loading a snapshot or waiting for one from a peer. */
   readonly isLoading: boolean;
-  /** Bytes of another node's snapshot that have come, while one is being received. */
+  /** Bytes received so far of an incoming snapshot. */
   readonly received: number;
-  /** Bytes of snapshots that others were sent, since the start. */
+  /** Snapshot bytes sent to peers since startup. */
   readonly sentBytes: number;
-  /** When the last one was finished, in milliseconds since 1970; 0: not since the start. */
+  /** When the last snapshot completed, in Unix milliseconds; 0 if none has since startup. */
   readonly takenMs: number;
-  /** Why there is none of the last attempt; '' if there is. */
+  /** Why the last attempt failed; '' if it succeeded. */
   readonly error: string;
-  /** Up to where this node's data has been found to be that of another node, 0: not compared yet. */
+  /** The latest index at which this node's digest matched a peer's; 0 if none yet. */
   readonly agreedIndex: number;
-  /** How often it was found to differ, and what was found last: '' nothing. */
+  /** The number of digest mismatches, and a description of the last one or ''. */
   readonly mismatches: number;
   readonly mismatch: string;
 }
@@ -350,7 +349,7 @@ export interface ConsensusStatus {
   readonly lastSyncMs: number;
   /** '' while the log can be written. */
   readonly logError: string;
-  /** What is missing for there to be a leader; '' while there is one, or might soon be. */
+  /** Why no leader can be elected; '' if there is a leader or an election can succeed. */
   readonly missing: string;
   readonly snapshots: SnapshotStatus;
   /** Proposed here and not yet applied. */
@@ -360,25 +359,25 @@ export interface ConsensusStatus {
   readonly peers: readonly PeerStatus[];
 }
 
-/** Other nodes can connect, if there are to be any. */
+/** The peer port is open, or this node has no peers. */
 interface Listening {
   readonly type: 'listening';
 }
 
-/** All that was committed when the node started has been applied: it may serve. */
+/** Everything that was committed at startup has been applied, so the node may serve clients. */
 interface Recovered {
   readonly type: 'recovered';
   readonly index: number;
 }
 
-/** What clients of another node have published. */
+/** Messages published on another node. */
 export interface Published {
   readonly type: 'published';
   readonly heads: readonly PublishedHead[];
   readonly bytes: Uint8Array;
 }
 
-/** It can't go on: the process ends with this reason. */
+/** An unrecoverable error: the process exits with this reason. */
 interface Fatal {
   readonly type: 'fatal';
   readonly reason: string;

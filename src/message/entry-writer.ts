@@ -1,4 +1,4 @@
-/** Builds the data of a LOG_BATCHES entry (log-entry.ts): batches, by shard. The head is somebody else's. */
+/** Builds a LOG_BATCHES entry (log-entry.ts): batches grouped by shard. The consensus thread fills in the header. */
 import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE } from '../engine/layout/batch.js';
 import { PLACES_MAX } from './commit.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_BATCHES, SECTION_BYTES, SECTION_HEADER, SECTION_SHARD } from './log-entry.js';
@@ -6,14 +6,14 @@ import { ENTRY_HEADER, ENTRY_KIND, LOG_BATCHES, SECTION_BYTES, SECTION_HEADER, S
 export class EntryWriter {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
-  /** Where its section begins, and its shard; -1: none is open. */
+  /** Offset and shard of the open section; the shard is -1 before the first section. */
   #section = 0;
   #shard = -1;
   #place = 0;
   /** Bytes written. */
   length = ENTRY_HEADER;
 
-  /** `bytes` has room for all that will be added. */
+  /** `bytes` must be large enough for everything that will be added: see bound(). */
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -21,7 +21,7 @@ export class EntryWriter {
     bytes[ENTRY_KIND] = LOG_BATCHES;
   }
 
-  /** The most that batches of so many bytes for so many shards can take. */
+  /** The maximum size of an entry with `bytes` of batches for `shards` shards. */
   static bound(bytes: number, shards: number): number {
     return ENTRY_HEADER + bytes + shards * SECTION_HEADER;
   }
@@ -30,12 +30,12 @@ export class EntryWriter {
     return this.length === ENTRY_HEADER;
   }
 
-  /** No more batches fit into the shard's section: their places are used up. */
+  /** Whether the shard's section has reached the maximum number of batches. */
   isFull(shard: number): boolean {
     return shard === this.#shard && this.#place === PLACES_MAX;
   }
 
-  /** Adds the batch at byte offset `start` of a memory. Batches of one shard must come one after the other. */
+  /** Adds the batch at byte offset `start` of `from`. Batches for the same shard must be added consecutively. */
   add(shard: number, from: Uint8Array, start: number, size: number): void {
     if (shard !== this.#shard) this.#begin(shard);
     const at = this.length;

@@ -1,6 +1,6 @@
 /**
- * Batches and frames as TypeScript sees them (layout: engine/layout/batch.ts): reads the frames that the framer hands
- * to the acceptor, writes batches for requests that the acceptor makes itself, and goes over batches that lie one behind the other.
+ * TypeScript access to batches and frames (layout: engine/layout/batch.ts). Reads the frames that the framer hands to
+ * the acceptor, writes batches for the acceptor's own requests, and iterates over consecutive batches.
  */
 import {
   ARG_EXTERNAL,
@@ -30,7 +30,7 @@ export interface Request {
   readonly args: readonly Uint8Array[];
 }
 
-/** Whether all arguments of the frame at byte offset `at` of the acceptor's memory lie within it. */
+/** Whether the frame at byte offset `at` stores all its arguments inline. */
 export function isWhole(bytes: Uint8Array, at: number): boolean {
   return (new DataView(bytes.buffer, bytes.byteOffset).getUint32(at + FRAME_JOIN, true) & FRAME_EXTERNALS) === 0;
 }
@@ -110,7 +110,7 @@ export function writeBatch(
   return bytes;
 }
 
-/** A batch of the frame at byte offset `at` of a memory, whose arguments all lie within it; its header is still to be written. */
+/** Copies the frame at `at`, whose arguments must be inline, into a new batch. The caller writes the header. */
 export function batchOfFrame(bytes: Uint8Array, at: number): Uint8Array {
   const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(at + FRAME_SIZE, true);
   const batch = new Uint8Array(BATCH_HEADER + size);
@@ -118,12 +118,12 @@ export function batchOfFrame(bytes: Uint8Array, at: number): Uint8Array {
   return batch;
 }
 
-/** What `wrapBatch` needs before the argument. */
+/** Space that `wrapBatch` needs before the argument. */
 export const WRAP_BYTES: number = BATCH_HEADER + FRAME_HEADER + 4;
 
 /**
- * Makes a batch of one frame around its only argument, which lies at `at` and is a multiple of 8 long, and has WRAP_BYTES
- * before it. Returns the batch where it lies: who has much to send need not copy it.
+ * Builds a one-frame batch in place around its only argument, to avoid a copy. The argument starts at `at`, its length
+ * is a multiple of 8, and WRAP_BYTES must be free before it. Returns a view of the batch.
  */
 export function wrapBatch(
   bytes: Uint8Array,
@@ -132,7 +132,7 @@ export function wrapBatch(
   header: BatchHeader,
   command: number,
 ): Uint8Array {
-  // The frame ends at a multiple of 8 from its beginning.
+  // Pad the frame to a multiple of 8 bytes.
   const size = WRAP_BYTES + length + 4;
   const view = new DataView(bytes.buffer, bytes.byteOffset + at - WRAP_BYTES, size);
   bytes.fill(0, at - WRAP_BYTES, at);
@@ -144,9 +144,9 @@ export function wrapBatch(
   return new Uint8Array(bytes.buffer, view.byteOffset, size);
 }
 
-/** A batch whose frame of `frameBytes` bytes lies at `address` in memory number `memory` (shard/loader.ts). */
+/** A batch that refers to a frame stored at `address` in memory number `memory` (shard/loader.ts). */
 export function writeRemoteBatch(header: BatchHeader, memory: number, address: number, frameBytes: number): Uint8Array {
-  // As long as a frame without arguments, which takes its place when it can't be loaded.
+  // Leave space for a frame without arguments, which replaces the real one if loading fails.
   const bytes = new Uint8Array(BATCH_HEADER + FRAME_HEADER);
   const view = new DataView(bytes.buffer);
   writeBatchHeader(view, { ...header, flags: header.flags | BATCH_REMOTE }, bytes.byteLength);

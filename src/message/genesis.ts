@@ -1,9 +1,9 @@
 /**
- * The first entry of a log (log-entry.ts, LOG_GENESIS): what all replicas must have in common so that the entries behind
- * it mean the same everywhere.
+ * The first entry of a log (log-entry.ts, LOG_GENESIS): the parameters that replicas must share for later entries
+ * to have the same effect everywhere.
  *
- *   payload   40 bytes id of the cluster | u64, u64 key that keys are hashed with | u32 shards | u32 databases
- *             u32 how many commands there were (commands/numbers.ts)
+ *   payload   40 bytes cluster id | u64, u64 hash key | u32 shards | u32 databases
+ *             u32 number of commands (commands/numbers.ts)
  */
 import type { Genesis } from './consensus.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_GENESIS } from './log-entry.js';
@@ -16,7 +16,7 @@ const DATABASES = SHARDS + 4;
 const COMMANDS = DATABASES + 4;
 const SIZE = COMMANDS + 4;
 
-/** The entry's data; its head is still to be filled in. */
+/** Returns the entry's data. The caller fills in the header. */
 export function writeGenesis({ clusterId, hashKey, shards, databases, commands }: Genesis): Uint8Array {
   const data = new Uint8Array(SIZE);
   const view = new DataView(data.buffer);

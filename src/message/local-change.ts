@@ -1,9 +1,9 @@
 /**
- * A change that needs several shards one after the other (RENAME over two shards, FLUSHALL, compare-and-set), as an entry
- * of the log (log-entry.ts, LOG_LOCAL). Every node's acceptor makes it when all its shards stand before the entry.
+ * The log entry (log-entry.ts, LOG_LOCAL) for a change that takes steps on several shards: cross-shard RENAME,
+ * FLUSHALL, compare-and-set. Every node's acceptor runs it once its shards have finished all earlier entries.
  *
- *   payload   u32 number, the origin's | u8 database | u8 protocol | 2 spare
- *             frame (engine/layout/batch.ts) without a command's number: its first argument is the name
+ *   payload   u32 number, assigned by the origin | u8 database | u8 protocol | 2 spare
+ *             frame (engine/layout/batch.ts) with no command number: its first argument is the command's name
  */
 import { FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
 import { frameSize, readFrame, writeFrame } from './frames.js';
@@ -15,22 +15,22 @@ const PROTOCOL = ENTRY_HEADER + 5;
 const FRAME = ENTRY_HEADER + 8;
 
 export interface LocalChange {
-  /** By which the node that proposed it knows whom to answer. */
+  /** Lets the origin find the request to reply to. */
   readonly number: number;
   readonly database: number;
   readonly protocol: number;
-  /** Its name: the numbers of commands that no shard runs differ between versions. */
+  /** A name, because the numbers of acceptor commands differ between versions. */
   readonly command: string;
   readonly args: readonly Uint8Array[];
 }
 
-/** Arguments as they lie in a frame, behind its header: an object for each of a million would take longer than all else. */
+/** Arguments left in frame encoding. With a million of them, an object for each would dominate the cost. */
 export interface FramedArguments {
   readonly count: number;
   readonly bytes: Uint8Array;
 }
 
-/** The entry's data; its head is still to be filled in. */
+/** Returns the entry's data. The header is filled in later. */
 export function writeLocalChange({ number, database, protocol, command, args }: LocalChange): Uint8Array {
   const words = [Uint8Array.from(command, (character) => character.charCodeAt(0)), ...args];
   const data = new Uint8Array(FRAME + frameSize(words));
@@ -43,7 +43,7 @@ export function writeLocalChange({ number, database, protocol, command, args }: 
   return data;
 }
 
-/** The same for a request whose arguments lie in a frame, all of them whole. */
+/** Like writeLocalChange, for arguments that are already stored inline in a frame. */
 export function writeFramedChange(change: Omit<LocalChange, 'args'>, { count, bytes }: FramedArguments): Uint8Array {
   const head = writeLocalChange({ ...change, args: [] });
   const end = endOfName(head);
@@ -56,7 +56,7 @@ export function writeFramedChange(change: Omit<LocalChange, 'args'>, { count, by
   return data;
 }
 
-/** Offset of the first argument behind the name. */
+/** Offset of the first argument after the name. */
 function endOfName(data: Uint8Array): number {
   const at = FRAME + FRAME_HEADER;
   const length = new DataView(data.buffer, data.byteOffset).getUint32(at, true);
@@ -69,7 +69,7 @@ export function framedArguments(data: Uint8Array): FramedArguments {
   return { count, bytes: data.subarray(endOfName(data)) };
 }
 
-/** Its arguments are read when somebody asks for them. */
+/** Decodes the arguments lazily. */
 export function readLocalChange(data: Uint8Array): LocalChange {
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
   const nameAt = FRAME + FRAME_HEADER;

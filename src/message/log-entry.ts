@@ -1,31 +1,31 @@
 /**
- * What an entry of the log holds, as TypeScript sees it. The consensus core never looks at it.
+ * The format of a log entry's data. It is opaque to the Raft core.
  *
  *   entry     u8 kind (LOG_...) | u8 length of the origin's id
- *             u16 how many commands its writer knows (commands/numbers.ts): whoever knows fewer can't run it
- *             f32 milliseconds by which the time is ahead of the system's; 0 in what earlier versions wrote
- *             f64 time, milliseconds since 1970: the leader's clock; never falls from one entry to the next
- *             f64 sequence: how many the origin has proposed since its boot, this one included
- *             u64 boot: drawn anew whenever the origin starts
- *             40 bytes id of the node that proposed it, padded with 0
+ *             u16 number of commands its writer knows (commands/numbers.ts); a node that knows fewer cannot run it
+ *             f32 milliseconds by which the time is ahead of the wall clock; 0 in entries from earlier versions
+ *             f64 time in Unix milliseconds, from the leader's clock; never decreases along the log
+ *             f64 sequence: counts the origin's proposals since its boot, from 1
+ *             u64 boot: increases each time the origin starts
+ *             40 bytes id of the origin (the proposing node), padded with 0
  *             payload
  *
- *   LOG_BATCHES   sections: u32 shard | u32 bytes | batches (engine/layout/batch.ts), each with BATCH_LOGGED and its place
+ *   LOG_BATCHES   sections: u32 shard | u32 bytes | batches (engine/layout/batch.ts) with BATCH_LOGGED and a place
  *   LOG_LOCAL     a change that needs several shards: see local-change.ts
- *   LOG_TICK      nothing: time goes on
- *   LOG_GENESIS   the first of a cluster: see genesis.ts
- *   LOG_COMPARE   u8 0: get ready to make a digest of the state; 1: make it, of what is there behind this entry
+ *   LOG_TICK      no payload: only advances the time
+ *   LOG_GENESIS   a cluster's first entry: see genesis.ts
+ *   LOG_COMPARE   u8 0: prepare for a digest of the state; 1: compute the digest as of this entry
  *
- * Batches name connections and exchanges of the origin; on every other node they are run in silence. An origin's entries
- * take effect in the order of their sequence and each once: one that comes again, or too early, is passed over, and the
- * origin, which has not had its answer, proposes it again (dissertation, section 6.3).
+ * Batches refer to the origin's connections and exchanges; other nodes run them without replies. An origin's entries
+ * take effect exactly once and in sequence order. A duplicate or out-of-order entry is skipped, and the origin
+ * retries every entry that it has not seen applied (Raft dissertation, section 6.3).
  */
 export const LOG_BATCHES = 1;
 export const LOG_LOCAL = 2;
 export const LOG_TICK = 3;
 export const LOG_GENESIS = 4;
 export const LOG_COMPARE = 5;
-/** First byte of its payload: now. */
+/** First payload byte of a LOG_COMPARE entry: compute the digest now. */
 export const COMPARE_MAKE = 1;
 
 export const ENTRY_KIND = 0;
@@ -47,7 +47,7 @@ export interface EntryHead {
   readonly kind: number;
   readonly commands: number;
   readonly timeMs: number;
-  /** Milliseconds by which `timeMs` is ahead of the leader's system's time. */
+  /** How far `timeMs` is ahead of the leader's wall clock. */
   readonly aheadMs: number;
   readonly sequence: number;
   readonly boot: bigint;
@@ -58,7 +58,7 @@ function viewOf(data: Uint8Array): DataView {
   return new DataView(data.buffer, data.byteOffset, data.byteLength);
 }
 
-/** Writes the head at the beginning of `data`; the time is the leader's to fill in. */
+/** Writes the header at the start of `data`. The leader sets the time later, with stampEntry(). */
 export function writeEntryHead(data: Uint8Array, head: Omit<EntryHead, 'aheadMs'>): void {
   const view = viewOf(data);
   data.fill(0, 0, ENTRY_HEADER);
@@ -85,14 +85,14 @@ export function readEntryHead(data: Uint8Array): EntryHead {
   };
 }
 
-/** The leader's clock at the time when the entry joins the log, and how far that is ahead of its system's. */
+/** Sets the leader's time of appending, and how far that time is ahead of its wall clock. */
 export function stampEntry(data: Uint8Array, timeMs: number, aheadMs: number): void {
   const view = viewOf(data);
   view.setFloat32(ENTRY_AHEAD, aheadMs, true);
   view.setFloat64(ENTRY_TIME, timeMs, true);
 }
 
-/** What one shard is to run of an entry of kind LOG_BATCHES. */
+/** One shard's part of a LOG_BATCHES entry. */
 export interface Section {
   readonly shard: number;
   /** Byte offsets in the entry's data. */

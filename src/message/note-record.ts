@@ -1,4 +1,4 @@
-/** Records in a shard's reply ring that answer nobody: notes for the acceptor. Their exchange says what they are about. */
+/** Reply records that carry notes for the acceptor instead of replies. The exchange field gives the kind of note. */
 import {
   REPLY_CONNECTION,
   REPLY_EXCHANGE,
@@ -8,7 +8,7 @@ import {
   REPLY_SIZE,
 } from '../engine/layout/reply.js';
 
-/** Begins a record of `size` bytes at byte offset `to`; the bytes of its payload are still to be told. */
+/** Writes the header of a record of `size` bytes at byte offset `to`. The caller sets the payload length. */
 export function beginNoteRecord(bytes: Uint8Array, to: number, size: number, exchange: number): DataView {
   const view = new DataView(bytes.buffer, bytes.byteOffset + to, size);
   bytes.fill(0, to, to + REPLY_HEADER);

@@ -1,6 +1,6 @@
 /**
- * Notes on keys, which a shard sends to the acceptor as reply records of the exchange KEY_NOTES of nobody, as many in a
- * record as there are.
+ * Notes on key events. A shard sends them to the acceptor in reply records with connection 0 and exchange KEY_NOTES,
+ * many notes to a record.
  *
  *   record   header | notes
  *   note     u32 event | u32 connection | u32 bytes of the key | u8 database, 3 spare | the key, padded to 4
@@ -10,17 +10,17 @@ import { beginNoteRecord } from './note-record.js';
 
 export const KEY_NOTES = 0xfffffffe;
 const NOTE_HEADER = 16;
-/** A longer key does not travel: of it is only told that something has become of it. */
+/** Longer keys are left out: the note then reports only the event. */
 export const KEY_MAX = 64 * 1024;
 
-/** What has become of a key. */
+/** An event on a key. */
 export interface KeyNote {
   /** NOTE_... (engine/layout/note.ts) */
   readonly event: number;
   readonly database: number;
-  /** Whose command it was; 0: nobody's. */
+  /** The connection whose command caused the event; 0 if none. */
   readonly connection: number;
-  /** Its bytes; undefined when it is too long. */
+  /** Undefined if the key is longer than KEY_MAX. */
   readonly key: Uint8Array | undefined;
 }
 
@@ -28,7 +28,7 @@ function sizeOf({ key }: KeyNote): number {
   return NOTE_HEADER + (((key?.byteLength ?? 0) + 3) & ~3);
 }
 
-/** How many of the notes go into a record of at most `most` bytes, and how long that is. */
+/** How many of the notes fit into a record of at most `most` bytes, and the size of that record. */
 export function fitNotes(notes: readonly KeyNote[], most: number): { readonly count: number; readonly size: number } {
   let size = REPLY_HEADER;
   let count = 0;

@@ -1,12 +1,12 @@
 /**
- * What crosses the proposal ring, from the acceptor to the consensus thread.
+ * The format of the proposal ring (acceptor to consensus thread).
  *
  *   record   u32 size, with header, a multiple of 8 | u32 kind (PROPOSAL_...) | u32 bytes of the body | u32 number
  *            body
  *
- *   PROPOSAL_ENTRY   an entry's data (log-entry.ts), to be filled in but for kind and payload
- *   PROPOSAL_LARGE   nothing: the data is the message `large` of that number (consensus-messages.ts), posted before
- *   PROPOSAL_READ    nothing: the acceptor wants to know when reads of that number may be answered
+ *   PROPOSAL_ENTRY   an entry's data (log-entry.ts) with only its kind and payload filled in
+ *   PROPOSAL_LARGE   no body: the data was posted earlier, as the `large` message of that number (to-consensus.ts)
+ *   PROPOSAL_READ    no body: asks when the reads of that number may run
  */
 export const PROPOSAL_SIZE = 0;
 export const PROPOSAL_KIND = 4;

@@ -1,13 +1,13 @@
 /**
- * What all replicas have in common beside their keys, as a snapshot of them tells it: one field at the head of the file (RDB's
- * AUX), which holds JSON. With it a node can go on with the entry behind the snapshot as if it had run all before.
+ * The replicated state other than keys, stored as JSON in an RDB AUX field at the start of a snapshot. It lets a node
+ * continue with the entry after the snapshot as if it had applied all earlier ones.
  */
 import type { Membership } from '../raft/entry.js';
 import type { Genesis } from './consensus.js';
 
-/** Name of the field. */
+/** Name of the AUX field. */
 export const STATE_FIELD = 'ringshard-log';
-/** Another one, without a meaning to its value: each key was looked up when the snapshot was taken (SnapshotGrade). */
+/** An AUX field whose presence means that every key was looked up when the snapshot was taken (SnapshotGrade). */
 export const SURE_FIELD = 'ringshard-sure';
 
 /** Which proposals of a node have taken effect (consensus/apply/origins.ts). */
@@ -17,11 +17,11 @@ export interface OriginState {
 }
 
 export interface SharedState {
-  /** The snapshot is what the shards had when they had run all entries up to this one. */
+  /** The last entry that the snapshot covers. */
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;
-  /** The log's time there, in milliseconds since 1970. */
+  /** The log's time at that entry, in Unix milliseconds. */
   readonly timeMs: number;
   readonly genesis: Genesis;
   readonly origins: ReadonlyMap<string, OriginState>;
@@ -35,7 +35,7 @@ export function writeSharedState({ origins, genesis, ...rest }: SharedState): st
   });
 }
 
-/** Throws an Error with one line for what is none. */
+/** Throws a one-line Error if `text` is invalid. */
 export function readSharedState(text: string): SharedState {
   try {
     const { index, term, membership, timeMs, genesis, origins } = JSON.parse(text);

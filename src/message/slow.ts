@@ -1,5 +1,5 @@
 /**
- * Notes on slow commands, which a shard sends to the acceptor as reply records of the exchange SLOW_NOTES of nobody.
+ * Notes on slow commands. A shard sends them to the acceptor in reply records with exchange SLOW_NOTES.
  *
  *   record   header | f64 milliseconds since 1970 | f64 microseconds | u32 connection | u32 spare | the frame's beginning
  */
@@ -12,7 +12,7 @@ export const SLOW_FRAME_MAX = 8 * 1024;
 const NOTE_HEADER = 24;
 
 export interface SlowNote {
-  /** When it ended. */
+  /** When the command ended, in Unix milliseconds. */
   readonly at: number;
   readonly micros: number;
   readonly connection: number;

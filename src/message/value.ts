@@ -1,6 +1,6 @@
 /**
- * Replies as values, for commands that TypeScript answers. What RESP2 can't say is said the way Redis does: a map as
- * a flat array, a double as a string, a boolean as 0 or 1 (wire format: acceptor/connection/resp.ts).
+ * Replies as values, for commands that TypeScript answers. Types that RESP2 lacks are downgraded as in Redis: a map to
+ * a flat array, a double to a string, a boolean to 0 or 1 (wire format: acceptor/connection/resp.ts).
  */
 
 /** A status such as OK: a simple string, without CR or LF. */
@@ -19,7 +19,7 @@ export class Failure {
   }
 }
 
-/** Text for a person: a verbatim string in RESP3. */
+/** Human-readable text: a verbatim string in RESP3. */
 export class Verbatim {
   readonly text: string;
   constructor(text: string) {

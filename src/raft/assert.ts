@@ -1,4 +1,4 @@
-/** A bug in the core or in its driver, or a disk that has lost what it had promised to keep. */
+/** A violated invariant: a bug in the core or its driver, or a disk that has lost synced data. */
 export class RaftAssertion extends Error {}
 
 export function assert(holds: boolean, claim: string): asserts holds {

@@ -1,4 +1,4 @@
-/** Membership changes, as the leader makes them (chapter 4). */
+/** The leader's side of membership changes (chapter 4). */
 import {
   REFUSED_BAD_CHANGE,
   REFUSED_CHANGE_PENDING,
@@ -32,7 +32,7 @@ export function proposeChange(core: Core, changes: readonly MembershipChange[], 
   return appendMembership(core, next);
 }
 
-/** Ends a joint configuration that does not end by itself. Returns the index of the entry, or a refusal. */
+/** Leaves a joint configuration that has no autoLeave. Returns the index of the entry, or a refusal. */
 export function proposeLeave(core: Core): number {
   const { leadership, history } = core;
   if (leadership === undefined) return REFUSED_NOT_LEADER;
@@ -41,7 +41,7 @@ export function proposeLeave(core: Core): number {
   return isSettled(core) ? appendMembership(core, leaveJoint(history.latest)) : REFUSED_CHANGE_PENDING;
 }
 
-/** The membership is committed, and so is something of this term: nobody else's change can still come to light. */
+/** The membership and an entry of this term are committed, so no earlier leader's change can still surface. */
 function isSettled(core: Core): boolean {
   return core.history.latestIndex <= core.log.committed && core.hasCommittedInTerm;
 }
@@ -72,12 +72,12 @@ function keepsUp({ tick, options }: Core, { peers }: Leadership, node: NodeId): 
   return peers.all.get(node)?.keepsUp(tick, options.electionTicks) === true;
 }
 
-/** The voters that are lost may have been in later terms than anybody here knows of. */
+/** Terms that takeOver() skips, because the lost voters may have reached terms that this node never saw. */
 const TERMS_LEFT_OUT = 1000;
 
 /**
- * Not Raft: a majority is gone for good, and an operator knows what that means. The membership with this node as the only voter
- * becomes an entry of a term that nobody else has ever been in; with that the node can be elected, in the term behind it.
+ * Disaster recovery, outside Raft: an operator has declared the quorum lost for good. Appends a membership with this
+ * node as the only voter, in a term that no other node has reached. The node can then win the following term.
  */
 export function takeOver(core: Core): boolean {
   const { id, history, leader, log } = core;
@@ -98,8 +98,8 @@ export function takeOver(core: Core): boolean {
 }
 
 /**
- * A leader that is no voter any more leads until that is committed (section 4.2.2), and asks the node that has most to
- * take over, so that nobody need wait for an election timeout.
+ * A leader that is no longer a voter keeps leading until that change is committed (section 4.2.2). It then hands over
+ * to the most up-to-date voter, which saves an election timeout.
  */
 export function maybeStepDown(core: Core, leadership: Leadership): void {
   if (isVoter(core.history.latest, core.id) || !isSettled(core)) return;

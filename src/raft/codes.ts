@@ -1,14 +1,13 @@
-/** Why the core refuses something: negative, so that they can stand where an index would. */
+/** Refusal codes. They are negative so that a function can return one in place of an index. */
 
-/** Another node leads, or none. */
 export const REFUSED_NOT_LEADER = -1;
 /** Leadership is being handed to another node. */
 export const REFUSED_TRANSFERRING = -2;
-/** Too much is not applied yet. */
+/** Too many proposed bytes are waiting to be applied. */
 export const REFUSED_TOO_MUCH = -3;
 /** A membership change is under way, or the leader has committed nothing in its term yet. */
 export const REFUSED_CHANGE_PENDING = -4;
-/** The change makes no sense: an unknown node, one that is there already, no voter left. */
+/** The change is invalid: an unknown node, an existing node, or no voter left. */
 export const REFUSED_BAD_CHANGE = -5;
 /** The learner is too far behind to become a voter. */
 export const REFUSED_NOT_CAUGHT_UP = -6;

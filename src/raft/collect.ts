@@ -1,4 +1,4 @@
-/** What has gathered since the last ready(): one batch for the network, the disk and the state machine. */
+/** Collects the work that has built up since the last ready() into one batch for network, disk and state machine. */
 import { maybeLeaveJoint, maybePromote, maybeStepDown } from './change.js';
 import type { Core } from './core.js';
 import type { HardState } from './entry.js';
@@ -12,7 +12,7 @@ const NOTHING: readonly never[] = [];
 export class Collector {
   readonly #core: Core;
   #sequence = 0;
-  /** As it was last given to the disk. */
+  /** The hard state last handed to the disk. */
   #written: HardState;
 
   constructor(core: Core, written: HardState) {
@@ -20,7 +20,7 @@ export class Collector {
     this.#written = written;
   }
 
-  /** Undefined: nothing is to be done. */
+  /** Returns undefined if there is no work. */
   collect(): Ready | undefined {
     const core = this.#core;
     lead(core);
@@ -30,7 +30,7 @@ export class Collector {
     if (append === undefined && apply === undefined && messages.length + reads.length + chunks.length === 0) {
       return undefined;
     }
-    // What is empty stays in place: most batches have no reads and no chunks.
+    // Reuse empty arrays: most batches have no reads and no chunks.
     if (messages.length > 0) core.messages = [];
     if (reads.length > 0) core.reads = [];
     if (chunks.length > 0) core.chunks = [];
@@ -50,7 +50,7 @@ export class Collector {
     const isWrite = isVoteNew || chunk !== undefined || log.unstable.hasUnhanded;
     if (!isWrite && core.durable.length === 0) return undefined;
     if (!isWrite && !log.unstable.isSyncing) {
-      // All that these messages claim is on the disk already.
+      // Everything that these messages acknowledge is already durable.
       for (const message of takeDurable(core)) core.messages.push(message);
       return undefined;
     }
@@ -63,7 +63,7 @@ export class Collector {
     return { sequence, chunk, snapshot, entries, hardState, mustSync, messages: takeDurable(core) };
   }
 
-  /** The commit index alone is no reason to write. */
+  /** A change of the commit index alone does not justify a write. */
   #takeHardState(isWorthIt: boolean): HardState | undefined {
     const { term, votedFor, log } = this.#core;
     const commit = log.committed;
@@ -81,7 +81,7 @@ function takeDurable(core: Core): readonly Message[] {
   return messages;
 }
 
-/** What a leader does once per batch, for all that has happened since the last one. */
+/** The leader's once-per-batch work. */
 function lead(core: Core): void {
   const { leadership } = core;
   if (leadership === undefined) return;
@@ -89,7 +89,7 @@ function lead(core: Core): void {
   maybePromote(core, leadership);
   sendAppends(core, leadership);
   sendHeartbeats(core, leadership);
-  // A group of one answers its reads itself.
+  // A single-node group confirms its own reads.
   maybeAnswerReads(core, leadership);
   maybeStepDown(core, leadership);
 }

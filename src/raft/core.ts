@@ -1,6 +1,6 @@
 /**
- * The state of one node, which the files beside this one work on: election, replication, following, snapshots, reads,
- * transfer, changes. RaftNode (node.ts) is what the rest of the program sees.
+ * The state of one Raft node, on which the other files in this folder operate. The rest of the program uses RaftNode
+ * (node.ts).
  */
 import type { Entry, NodeId } from './entry.js';
 import { RaftLog } from './log.js';
@@ -17,7 +17,7 @@ import { Window } from './window.js';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** What only a leader has; made anew for each term in which it leads. */
+/** Leader-only state, created for each term in which this node leads. */
 export interface Leadership {
   readonly peers: Peers;
   readonly own: Progress | undefined;
@@ -30,11 +30,11 @@ export interface Leadership {
   /** Ticks since the last heartbeats. */
   heartbeatElapsed: number;
   isHeartbeatDue: boolean;
-  /** A learner lacks something that it may not be sent yet (Core.learnerBytes). */
+  /** Entries for a learner are being held back by the rate limit (Core.learnerBytes). */
   isLearnerHeld: boolean;
   /** Only answers to heartbeats sent at this tick or later count for the lease. */
   leaseFloor: number;
-  /** Somebody was told to take over, and may do so at any time: no lease can be trusted in this term any more. */
+  /** A timeout-now was sent and may take effect at any time, so there is no lease for the rest of this term. */
   hasHandedOver: boolean;
   /** To whom leadership is being transferred, and since which tick; proposals are refused meanwhile. */
   transfer: { readonly target: NodeId; readonly tick: number; isSent: boolean } | undefined;
@@ -57,34 +57,34 @@ export class Core {
   term: number;
   votedFor: NodeId | '';
   role: Role = 'follower';
-  /** Who leads in this term; '' not known. */
+  /** The leader of this term; '' if unknown. */
   leader: NodeId | '' = '';
   /** Defined exactly when role is leader. */
   leadership: Leadership | undefined = undefined;
-  /** Answers of this campaign, the node's own among them once it is durable. */
+  /** Votes in the current campaign. The node's own vote is added once it is durable. */
   votes: Map<NodeId, boolean> = new Map();
-  /** The node votes for itself with the next hard state that is written (number: with this append). */
+  /** The node's own vote. 'due': goes into the next hard state. A number: the sequence of the append that holds it. */
   selfVote: 'none' | 'due' | number = 'none';
   /** Ticks that this node has seen. */
   tick = 0;
-  /** Since this node heard of a leader, granted a vote or began to campaign. */
+  /** Ticks since this node heard from a leader, granted a vote or began a campaign. */
   electionElapsed = 0;
-  /** Drawn from electionTicks to twice as many (section 3.4). */
+  /** Random, between electionTicks and twice that (section 3.4). */
   electionTimeout = 0;
   /**
-   * Since it heard from a leader. While this is below electionTicks it helps nobody else to lead (section 4.2.3): that is
-   * what a lease relies on. A node that starts may have promised it before, so it counts from its start.
+   * Ticks since this node heard from a leader. Below electionTicks it supports no other candidate (section 4.2.3);
+   * leases rely on that. Starts at 0 because the node may have made this promise before a restart.
    */
   leaderElapsed = 0;
   readonly asked = new FollowerReads();
   receiving: Receiving | undefined = undefined;
-  /** False: the state machine has not got its data yet, and nobody could be served here. */
+  /** False while the state machine has no data and so could not serve clients. */
   mayLead = true;
-  /** Data of entries that learners may be sent now; below 0 after a message that was sent ahead of its time. */
+  /** Byte budget for entries sent to learners. Negative after a message that overdrew it. */
   learnerBytes = Number.POSITIVE_INFINITY;
 
   messages: Message[] = [];
-  /** Must not be sent before what is in memory now is durable. */
+  /** Messages to send only once the current in-memory state is durable. */
   durable: Message[] = [];
   reads: ReadState[] = [];
   chunks: ChunkRequest[] = [];
@@ -97,7 +97,7 @@ export class Core {
     this.id = id;
     this.log = new RaftLog(log, hardState.commit, applied);
     this.history = new MembershipHistory(log);
-    // Entries may have been written without the hard state that came with them: nobody was told of either.
+    // A crash may have kept entries but lost the hard state of the same batch. Neither was acknowledged.
     const { lastTerm } = this.log;
     this.term = Math.max(hardState.term, lastTerm);
     this.votedFor = lastTerm > hardState.term ? '' : hardState.votedFor;
@@ -105,8 +105,8 @@ export class Core {
   }
 
   /**
-   * Whether it may campaign: as a voter, also if it is none any more by a change that is not committed yet. The others may
-   * have less of the log, and then nobody else could be elected (section 4.2.2).
+   * Whether this node may campaign. A voter still may while its removal is uncommitted: the others may have shorter
+   * logs, and then no other node could win (section 4.2.2).
    */
   get isPromotable(): boolean {
     const { history, id, log } = this;
@@ -114,7 +114,7 @@ export class Core {
     return this.mayLead && isNeeded && log.unstable.snapshot === undefined;
   }
 
-  /** The leader knows what is committed once that is an entry of its own term (section 6.4, step 1). */
+  /** A leader knows the true commit index only after committing an entry of its own term (section 6.4, step 1). */
   get hasCommittedInTerm(): boolean {
     return this.log.term(this.log.committed) === this.term;
   }
@@ -124,7 +124,7 @@ export class Core {
     this.electionTimeout = electionTicks + Math.floor(random() * electionTicks);
   }
 
-  /** To be called after every append to the log, with what was appended. */
+  /** Must be called after every append to the log. */
   noteAppended(entries: readonly Entry[]): void {
     if (this.history.note(entries)) this.followMembership();
   }

@@ -1,4 +1,4 @@
-/** Elections: campaigns, and the votes of others (sections 3.4, 3.6.1, 4.2.3, 9.6). */
+/** Elections: campaigning and voting (sections 3.4, 3.6.1, 4.2.3, 9.6). */
 import type { Core } from './core.js';
 import type { NodeId } from './entry.js';
 import { votersOf } from './membership.js';
@@ -6,7 +6,7 @@ import type { Message, PreVote, PreVoteReply, Vote, VoteReply } from './message.
 import { type Outcome, tallyJoint } from './quorum.js';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './role.js';
 
-/** A node that could not win disturbs nobody: it asks first. */
+/** Starts with a pre-vote, so that a node that cannot win does not disrupt the group. */
 export function campaign(core: Core): void {
   if (!core.isPromotable || core.role === 'leader') return;
   becomePreCandidate(core);
@@ -16,8 +16,8 @@ export function campaign(core: Core): void {
 }
 
 /**
- * The requests wait for the disk as the node's own vote does. Otherwise it could lose both in a crash, campaign in the
- * same term with a shorter log, and be elected by answers to its earlier requests.
+ * Vote requests are sent only once the node's own vote is durable. Otherwise it could lose that state in a crash,
+ * campaign again in the same term with a shorter log, and be elected by replies to its earlier requests.
  */
 export function campaignForReal(core: Core, isTransfer: boolean): void {
   becomeCandidate(core);
@@ -32,7 +32,7 @@ function sendToVoters(core: Core, outbox: Message[], request: Request): void {
   for (const to of votersOf(core.history.latest)) if (to !== from) outbox.push({ ...request, from, to });
 }
 
-/** The node's own vote counts when it is on its disk. */
+/** The node's own vote counts once it is durable. */
 export function maybeCountSelfVote(core: Core, sequence: number): void {
   if (typeof core.selfVote !== 'number' || sequence < core.selfVote) return;
   core.selfVote = 'none';
@@ -48,19 +48,19 @@ function countVote(core: Core, voter: NodeId, granted: boolean): void {
   else becomeLeader(core);
 }
 
-/** Whether this node has promised a leader not to help anybody else for now (sections 4.2.3, 6.4.1). */
+/** Whether this node is still bound by its promise to support no other candidate (sections 4.2.3, 6.4.1). */
 export function isLeaderProtected(core: Core): boolean {
   return core.role === 'leader' || core.leaderElapsed < core.options.electionTicks;
 }
 
-/** Its term is later than this node's or the same. */
+/** Requires message.term >= core.term. */
 export function handlePreVote(core: Core, message: PreVote): void {
   const granted = message.term > core.term && isUpToDate(core, message);
   const term = granted ? message.term : core.term;
   core.messages.push({ type: 'pre-vote-reply', from: core.id, to: message.from, term, granted });
 }
 
-/** It is of this node's term. */
+/** Requires message.term === core.term. */
 export function handleVote(core: Core, message: Vote): void {
   const { id: from, term } = core;
   const isFree = core.leader === '' || core.votedFor === message.from;
@@ -77,13 +77,13 @@ function isUpToDate(core: Core, { lastTerm, lastIndex }: PreVote | Vote): boolea
   return core.rules.isUpToDate(lastTerm, lastIndex, core.log.lastTerm, core.log.lastIndex);
 }
 
-/** A granted one is of the term that the campaign would begin, a refused one of this node's term. */
+/** A grant carries the term that the campaign would start. A refusal carries this node's term. */
 export function handlePreVoteReply(core: Core, { from, term, granted }: PreVoteReply): void {
   if (core.role !== 'pre-candidate' || term !== (granted ? core.term + 1 : core.term)) return;
   countVote(core, from, granted);
 }
 
-/** It is of this node's term. */
+/** The reply must be of the current term. */
 export function handleVoteReply(core: Core, { from, granted }: VoteReply): void {
   if (core.role === 'candidate') countVote(core, from, granted);
 }

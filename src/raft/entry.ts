@@ -1,44 +1,44 @@
-/** What the log consists of, and what a node must not forget (dissertation, figure 3.1). */
+/** Log entries and a node's persistent state (dissertation, figure 3.1). */
 
 /** 1 to 40 characters of A-Z a-z 0-9 . _ : - */
 export type NodeId = string;
 
-/** What a leader appends when its term begins (section 3.6.2, 6.4): no data. */
+/** The no-op that a leader appends at the start of its term (sections 3.6.2, 6.4). */
 export const ENTRY_EMPTY = 0;
-/** Commands of clients; the core never looks at their bytes. */
+/** Client commands, opaque to the core. */
 export const ENTRY_COMMANDS = 1;
-/** A membership (membership-codec.ts), which holds from the moment it is in a node's log (section 4.1). */
+/** A membership (membership-codec.ts). It takes effect as soon as it is in a node's log (section 4.1). */
 export const ENTRY_MEMBERSHIP = 2;
 
 export type EntryKind = typeof ENTRY_EMPTY | typeof ENTRY_COMMANDS | typeof ENTRY_MEMBERSHIP;
 
 export interface Entry {
-  /** 1 is the first; they have no gaps. */
+  /** Consecutive, from 1. */
   readonly index: number;
-  /** The term of the leader that made it; never falls from one entry to the next. */
+  /** The term of the leader that created the entry. Never decreases along the log. */
   readonly term: number;
   readonly kind: EntryKind;
-  /** Not copied anywhere: it must not change as long as the entry may be asked for. */
+  /** Never copied, so it must not change while the entry is in use. */
   readonly data: Uint8Array;
 }
 
-/** A node answers no vote request and no append before this and the entries are durable. */
+/** Must be durable, along with the entries, before the node grants a vote or acknowledges an append. */
 export interface HardState {
-  /** The latest term the node has seen; never falls. */
+  /** The latest term the node has seen. Never decreases. */
   readonly term: number;
-  /** Whom it has voted for in that term; '' nobody. */
+  /** The node's vote in that term; '' if none. */
   readonly votedFor: NodeId | '';
-  /** What it knew to be committed. May be old: it is a hint for the start, nothing depends on it. */
+  /** The commit index. May be stale: it is only a hint for startup. */
   readonly commit: number;
 }
 
-/** Who takes part (chapter 4). Each list is sorted and has no id twice. */
+/** The members of the group (chapter 4). Each list is sorted and has no duplicates. */
 export interface Membership {
-  /** In a joint configuration: those of the new one. */
+  /** In a joint configuration, the new voters. */
   readonly voters: readonly NodeId[];
   /** The voters of the old configuration while both must agree (section 4.3); empty otherwise. */
   readonly outgoing: readonly NodeId[];
-  /** Receive everything, count for nothing; disjoint from both lists of voters. */
+  /** Receive the log but count toward no quorum. Disjoint from both lists of voters. */
   readonly learners: readonly NodeId[];
   /** Voters of the old configuration that become learners when the joint one ends. */
   readonly learnersNext: readonly NodeId[];
@@ -46,11 +46,11 @@ export interface Membership {
   readonly autoLeave: boolean;
   /** Learners that the leader makes voters as soon as they have caught up (section 4.2.1). */
   readonly nominees?: readonly NodeId[];
-  /** Where nodes are that were added: it travels with what says that they are there. The core never looks at it. */
+  /** Addresses of added nodes, replicated with the membership that adds them. Opaque to the core. */
   readonly addresses?: Readonly<Record<NodeId, string>>;
 }
 
-/** What a snapshot stands for: all entries up to `index`, which had this term. */
+/** A snapshot covers all entries up to `index`. `term` is the term of that entry. */
 export interface SnapshotMeta {
   readonly index: number;
   readonly term: number;

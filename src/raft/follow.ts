@@ -1,11 +1,11 @@
-/** What a follower does with what its leader sends (section 3.5). Messages are of this node's term. */
+/** A follower's handling of appends and heartbeats (section 3.5). All messages here are of the current term. */
 import { assert } from './assert.js';
 import type { Core } from './core.js';
 import type { NodeId } from './entry.js';
 import type { Append, AppendReply, Heartbeat } from './message.js';
 import { becomeFollower } from './role.js';
 
-/** Whoever sends such a message leads in this term. */
+/** Accepts the sender of an append, heartbeat or snapshot as the leader of this term. */
 export function followLeader(core: Core, leader: NodeId): void {
   assert(core.role !== 'leader', `${leader} and ${core.id} both lead in term ${core.term}`);
   assert(core.leader === '' || core.leader === leader, `${leader} and ${core.leader} both lead in term ${core.term}`);
@@ -17,7 +17,7 @@ export function followLeader(core: Core, leader: NodeId): void {
 export function handleAppend(core: Core, message: Append): void {
   const { log } = core;
   const { prevIndex, prevTerm, entries } = message;
-  // What is committed agrees by itself; the leader may not know yet how far this node is.
+  // Committed entries always match. The leader may not yet know how far this node has got.
   if (prevIndex < log.committed) {
     acceptAppend(core, message.from, log.committed);
     return;
@@ -38,7 +38,7 @@ export function handleAppend(core: Core, message: Append): void {
   acceptAppend(core, message.from, last);
 }
 
-/** It says that all up to `index` is on this node's disk, so it waits until that is so. */
+/** Acknowledges entries up to `index`. The reply is sent once they are durable. */
 export function acceptAppend(core: Core, to: NodeId, index: number): void {
   const { id: from, term } = core;
   const reply: AppendReply = { type: 'append-reply', from, to, term, accepted: true, index, hintIndex: 0, hintTerm: 0 };
@@ -46,8 +46,8 @@ export function acceptAppend(core: Core, to: NodeId, index: number): void {
 }
 
 /**
- * Tells the leader where to try next, a whole term at a time: entries of later terms than prevTerm can't be in the
- * leader's log at or before prevIndex (section 3.5, end, refined).
+ * Gives the leader a hint that skips whole terms: the leader's log has no term above prevTerm at or before prevIndex (a
+ * refinement of the end of section 3.5).
  */
 function refuseAppend({ id: from, term, log, messages }: Core, { from: to, prevIndex, prevTerm }: Append): void {
   const hintIndex = log.findByTerm(prevIndex, prevTerm);

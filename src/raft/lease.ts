@@ -1,8 +1,8 @@
-/** A leader's contact with a majority: its lease (section 6.4.1), and giving up without it (section 6.2). */
+/** A leader's contact with a quorum: the lease (section 6.4.1) and check-quorum (section 6.2). */
 import type { Core, Leadership } from './core.js';
 import type { Progress } from './progress.js';
 
-/** The tick at which heartbeats were sent that a majority has answered. The leader always hears itself. */
+/** The tick at which the latest heartbeat acknowledged by a quorum was sent. The leader counts itself. */
 function heardByMajority(core: Core, { peers, own }: Leadership): number {
   if (own !== undefined) own.heardTick = core.tick;
   return peers.reached(heardTickOf);
@@ -11,8 +11,8 @@ function heardByMajority(core: Core, { peers, own }: Leadership): number {
 const heardTickOf = (peer: Progress): number => peer.heardTick;
 
 /**
- * For how many ticks more, this one included, nobody else can be elected, whatever happens. 0: can't tell. Counted from
- * when the heartbeats were sent; followers count their promise from when they came.
+ * The number of ticks, including this one, during which no other node can be elected; 0 without a lease. The leader
+ * counts from when it sent the heartbeats, and followers count their promise from when they received them.
  */
 export function leaseTicksLeft(core: Core): number {
   const { leadership, rules, options } = core;
@@ -22,7 +22,7 @@ export function leaseTicksLeft(core: Core): number {
   return Math.max(0, rules.leaseEnd(heard, options.electionTicks, options.leaseMarginTicks) - core.tick);
 }
 
-/** Whether a majority was heard within an election timeout, or the term is younger than that. */
+/** Whether a quorum has replied within an election timeout, or this leadership is younger than that. */
 export function hasQuorumContact(core: Core, leadership: Leadership): boolean {
   const heard = Math.max(heardByMajority(core, leadership), leadership.sinceTick);
   return core.tick - heard < core.options.electionTicks;

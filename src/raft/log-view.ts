@@ -1,11 +1,11 @@
 /**
- * What the core asks of the log on disk: a synchronous look at what is stable. Entries that were handed to the disk and
- * not yet answered may or may not show here; the core never looks at those.
+ * The core's synchronous, read-only view of the log on disk. Entries whose append has not completed may or may not be
+ * visible; the core never reads those from here.
  */
 import type { Entry, SnapshotMeta } from './entry.js';
 
 export interface LogView {
-  /** Index of the first entry that is there; lastIndex + 1 if there is none. */
+  /** Index of the first stored entry; lastIndex + 1 if there is none. */
   readonly firstIndex: number;
   /** Index of the last entry; that of the snapshot if there is none. */
   readonly lastIndex: number;
@@ -17,8 +17,8 @@ export interface LogView {
   /** The term of entry `index`, from firstIndex - 1 to lastIndex; -1 outside of that. */
   term(index: number): number;
   /**
-   * The entries from `from` to `to` (inclusive), as many as have at most `maxBytes` of data together, but at least one. Both
-   * lie between firstIndex and lastIndex.
+   * Returns entries `from` to `to` inclusive, limited to `maxBytes` of data but at least one. Both indexes must be
+   * between firstIndex and lastIndex.
    */
   entries(from: number, to: number, maxBytes: number): Entry[];
 }

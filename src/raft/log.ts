@@ -1,6 +1,6 @@
 /**
- * A node's log: what is on the disk (LogView), followed by what is not there yet (Unstable), and how far it is committed
- * and applied.
+ * A node's log: the durable part (LogView), followed by the part that is not yet durable (Unstable), with the commit
+ * and applied indexes.
  *
  *   snapshot ... applied <= applying <= committed <= last        applying <= stable <= last
  */
@@ -14,14 +14,14 @@ import { Window } from './window.js';
 export class RaftLog {
   readonly view: LogView;
   readonly unstable: Unstable;
-  /** Known to be on the disks of a majority; never falls. */
+  /** The highest index known to be durable on a quorum. Never decreases. */
   committed: number;
-  /** Answered by the state machine. */
+  /** The highest index that the state machine has confirmed. */
   applied: number;
-  /** Handed to the state machine. */
+  /** The highest index handed to the state machine. */
   #applying: number;
   readonly #underway = new Window();
-  /** Is on the disk, and the state machine does not know it yet. */
+  /** A received snapshot that is durable but not yet handed to the state machine. */
   #restored: SnapshotMeta | undefined = undefined;
 
   constructor(view: LogView, commit: number, applied: number) {
@@ -32,7 +32,6 @@ export class RaftLog {
     this.committed = Math.min(Math.max(commit, applied), view.lastIndex);
   }
 
-  /** Of the last entry that the state machine was handed. */
   get applying(): number {
     return this.#applying;
   }
@@ -50,12 +49,12 @@ export class RaftLog {
     return snapshot === undefined ? this.view.firstIndex : snapshot.index + 1;
   }
 
-  /** All up to here is on this node's disk. */
+  /** The highest index that is durable on this node. */
   get stable(): number {
     return this.unstable.snapshot === undefined ? this.unstable.offset - 1 : 0;
   }
 
-  /** -1: not here, or not any more. */
+  /** Returns -1 if the index is past the end or has been compacted. */
   term(index: number): number {
     const { offset, last, snapshot } = this.unstable;
     if (index > last || index < 0) return -1;
@@ -68,7 +67,7 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Both inclusive and in the log; as many as have at most `maxBytes` of data, but at least one. */
+  /** Returns entries `from` to `to` inclusive, which must exist, limited to `maxBytes` of data but at least one. */
   entries(from: number, to: number, maxBytes: number): Entry[] {
     if (from > to) return [];
     const { offset } = this.unstable;
@@ -82,7 +81,7 @@ export class RaftLog {
     return entries;
   }
 
-  /** The last of the unstable entries that fit. */
+  /** Index of the last unstable entry that fits into `maxBytes`. */
   #fit(from: number, to: number, maxBytes: number): number {
     let bytes = this.unstable.at(from).data.byteLength;
     let last = from;
@@ -94,12 +93,12 @@ export class RaftLog {
     return last;
   }
 
-  /** Index of the first of these that the log does not have as it is; undefined if it has all. */
+  /** Index of the first of `entries` that is absent or conflicts; undefined if the log has them all. */
   firstMissing(entries: readonly Entry[]): number | undefined {
     return entries.find((entry) => !this.matches(entry.index, entry.term))?.index;
   }
 
-  /** They follow the last entry, or overwrite from the first one's index on. */
+  /** Appends `entries`, replacing any existing entries from the first one's index on. */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) return;
@@ -108,11 +107,11 @@ export class RaftLog {
     this.unstable.append(entries);
   }
 
-  /** The largest index up to `index` whose term is at most `term`: up to there the logs may agree. */
+  /** The largest index up to `index` whose term is at most `term`: the last point where the logs can match. */
   findByTerm(index: number, term: number): number {
     let low = this.firstIndex - 1;
     let high = Math.min(index, this.lastIndex);
-    // Terms never fall along the log. What lies before it is taken to agree.
+    // Terms never decrease along the log. Compacted entries are assumed to match.
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       if (this.term(middle) <= term) low = middle;
@@ -121,7 +120,7 @@ export class RaftLog {
     return Math.max(Math.min(low, index), 0);
   }
 
-  /** Returns whether that is news. */
+  /** Returns whether the commit index advanced. */
   commitTo(index: number): boolean {
     if (index <= this.committed) return false;
     assert(index <= this.lastIndex, `entry ${index} is committed elsewhere, this log ends at ${this.lastIndex}`);
@@ -129,7 +128,7 @@ export class RaftLog {
     return true;
   }
 
-  /** The snapshot takes the place of everything. */
+  /** Replaces the whole log with the snapshot. */
   restore(snapshot: SnapshotMeta): void {
     this.unstable.restore(snapshot);
     this.committed = snapshot.index;
@@ -139,7 +138,7 @@ export class RaftLog {
     this.#restored = this.unstable.stabilise(sequence) ?? this.#restored;
   }
 
-  /** What the state machine may do next; undefined when there is nothing, or when it has enough to do. */
+  /** The next batch for the state machine; undefined if there is none or `maxBytes` are already outstanding. */
   takeApply(maxBytes: number): StorageApply | undefined {
     const snapshot = this.#restored;
     if (snapshot !== undefined) {
@@ -159,7 +158,7 @@ export class RaftLog {
     return this.entries(this.#applying + 1, to, maxBytes);
   }
 
-  /** The state machine has got a state that holds all up to `index`, which was committed then: only what follows is handed to it. */
+  /** The state machine has loaded committed state up to `index`. Only later entries are handed to it. */
   skipTo(index: number): void {
     this.commitTo(index);
     this.#applying = Math.max(this.#applying, index);

@@ -1,4 +1,4 @@
-/** A membership as an entry's data: JSON, so that a dump of the log can be read. Ids are ASCII, so a byte is a character. */
+/** Encodes a membership as JSON, which keeps log dumps readable. Ids are ASCII, so each character is one byte. */
 import type { Membership, NodeId } from './entry.js';
 import { isNodeId } from './options.js';
 
@@ -8,7 +8,7 @@ export function encodeMembership(membership: Membership): Uint8Array {
   return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
-/** Throws a RangeError with one line for bytes that are none. */
+/** Throws a one-line RangeError on invalid input. */
 export function decodeMembership(bytes: Uint8Array): Membership {
   let text = '';
   for (const byte of bytes) text += String.fromCharCode(byte);
@@ -33,7 +33,7 @@ function parse(text: string): Readonly<Record<string, unknown>> {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   } catch {
-    // Falls through to the same error as any other bytes that are no membership.
+    // Falls through to the common error.
   }
   throw invalid(text);
 }

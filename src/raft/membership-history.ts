@@ -1,12 +1,12 @@
 /**
- * The memberships that are in the log, by index. The latest one holds, committed or not (section 4.1); when the end of the log
- * is overwritten, the one before it holds again.
+ * The memberships in the log, by index. The latest is in force, committed or not (section 4.1). If its entry is
+ * overwritten, the previous one is in force again.
  */
 import { ENTRY_MEMBERSHIP, type Entry, type Membership, type SnapshotMeta } from './entry.js';
 import type { LogView } from './log-view.js';
 import { decodeMembership } from './membership-codec.js';
 
-/** How much of the log is looked through at a time. */
+/** Bytes read at a time when scanning the log. */
 const SCAN_BYTES = 1 << 20;
 
 interface Version {
@@ -32,7 +32,7 @@ export class MembershipHistory {
     return this.#last.membership;
   }
 
-  /** Index of the entry that holds the latest one. */
+  /** Index of the entry with the latest membership. */
   get latestIndex(): number {
     return this.#last.index;
   }
@@ -41,7 +41,7 @@ export class MembershipHistory {
     return this.#versions[this.#versions.length - 1] as Version;
   }
 
-  /** These have been appended to the log. Returns whether the latest membership is another now. */
+  /** Records the memberships among newly appended entries. Returns whether there were any. */
   note(entries: readonly Entry[]): boolean {
     let isChanged = false;
     for (const { index, kind, data } of entries) {
@@ -52,7 +52,7 @@ export class MembershipHistory {
     return isChanged;
   }
 
-  /** The entries from `first` on are gone. */
+  /** Drops the memberships from index `first` on. */
   truncate(first: number): void {
     while (this.#versions.length > 1 && this.#last.index >= first) this.#versions.pop();
   }
@@ -61,13 +61,13 @@ export class MembershipHistory {
     this.#versions = [{ index, membership }];
   }
 
-  /** What held at this index, which is not before the log's snapshot. */
+  /** The membership in force at `index`, which must not precede the log's snapshot. */
   at(index: number): Membership {
     const version = this.#versions.findLast((candidate) => candidate.index <= index);
     return (version ?? (this.#versions[0] as Version)).membership;
   }
 
-  /** Nobody will ask for what held before this index. */
+  /** Drops the memberships that were already superseded at `index`. */
   forget(index: number): void {
     const keep = this.#versions.findLastIndex((version) => version.index <= index);
     if (keep > 0) this.#versions.splice(0, keep);

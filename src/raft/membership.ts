@@ -1,17 +1,17 @@
 /**
- * Changes of the membership (chapter 4). A new node is a learner first; who may vote changes through a joint
- * configuration, in which majorities of the old and of the new voters must agree (section 4.3).
+ * Computes membership changes (chapter 4). A new node starts as a learner. The set of voters changes through a joint
+ * configuration, which needs a quorum of both the old and the new voters (section 4.3).
  */
 import type { Membership, NodeId } from './entry.js';
 
 /**
- * add: a new node, as a learner. promote: a learner becomes a voter. nominate: it does so by itself, when it has caught up.
- * demote: a voter becomes a learner. remove: either.
+ * `add` adds a learner. `promote` makes a learner a voter. `nominate` has it promoted once it has caught up. `demote`
+ * makes a voter a learner. `remove` removes either.
  */
 export interface MembershipChange {
   readonly type: 'add' | 'promote' | 'nominate' | 'demote' | 'remove';
   readonly node: NodeId;
-  /** add: where it is. */
+  /** The node's address, for `add`. */
   readonly address?: string;
 }
 
@@ -29,7 +29,7 @@ export function isJoint({ outgoing }: Membership): boolean {
   return outgoing.length > 0;
 }
 
-/** Everybody who votes in either configuration, once. */
+/** The voters of both configurations, without duplicates. */
 export function votersOf({ voters, outgoing }: Membership): readonly NodeId[] {
   return outgoing.length === 0 ? voters : [...new Set([...voters, ...outgoing])];
 }
@@ -41,8 +41,8 @@ interface Draft {
 }
 
 /**
- * The membership to log for these changes: joint if they touch the voters. Undefined if one of them makes no sense, or
- * if no voter would be left. `membership` is not joint.
+ * Returns the membership after `changes`, joint if they affect the voters. Returns undefined if a change is invalid or
+ * no voter would remain. `membership` must not be joint.
  */
 export function changeMembership(
   membership: Membership,
@@ -94,14 +94,14 @@ function change({ voters, learners, nominees }: Draft, type: MembershipChange['t
   }
 }
 
-/** What follows a joint configuration. */
+/** The membership that follows a joint configuration. */
 export function leaveJoint({ voters, learners, learnersNext, nominees = [], addresses = {} }: Membership): Membership {
   const all = sorted([...learners, ...learnersNext]);
   const next = { voters, outgoing: [], learners: all, learnersNext: [], autoLeave: false };
   return withRest(next, nominees, addresses);
 }
 
-/** With what is said of its members beside what they are, where there is anything. */
+/** Adds the optional fields, unless they would be empty. */
 function withRest(
   membership: Membership,
   nominees: readonly NodeId[],

@@ -1,6 +1,6 @@
 /**
- * What nodes say to each other. Any message may be lost, late, out of order or twice; the driver frames them and knows
- * nothing of what they mean.
+ * Raft messages. Any of them may be lost, delayed, reordered or duplicated. The transport frames them without
+ * interpreting them.
  */
 import type { Entry, NodeId, SnapshotMeta } from './entry.js';
 
@@ -11,7 +11,7 @@ interface Envelope {
   readonly term: number;
 }
 
-/** Would you vote for me? Changes nobody's term (section 9.6). */
+/** Asks whether the receiver would grant a vote. Changes no node's term (section 9.6). */
 export interface PreVote extends Envelope {
   readonly type: 'pre-vote';
   readonly lastIndex: number;
@@ -27,7 +27,7 @@ export interface Vote extends Envelope {
   readonly type: 'vote';
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The leader has asked for this election (section 3.10): its lease protects it no longer. */
+  /** The leader requested this election (section 3.10), so voters ignore its lease. */
   readonly isTransfer: boolean;
 }
 
@@ -48,7 +48,7 @@ export interface Append extends Envelope {
 export interface AppendReply extends Envelope {
   readonly type: 'append-reply';
   readonly accepted: boolean;
-  /** Accepted: the sender's log is as the leader's up to here, durably. Refused: the prevIndex that did not match. */
+  /** Accepted: the sender's log durably matches the leader's up to here. Refused: the prevIndex that did not match. */
   readonly index: number;
   /** Refused: the largest index at which the logs may agree, and its term in the sender's log. */
   readonly hintIndex: number;
@@ -59,9 +59,9 @@ export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
   /** Never more than the receiver is known to have. */
   readonly commit: number;
-  /** The leader's tick when it was sent: what its lease is counted from. */
+  /** The leader's tick at sending. The lease is counted from it. */
   readonly tick: number;
-  /** Answers to this also answer the reads up to this round (section 6.4). */
+  /** A reply also confirms the reads up to this round (section 6.4). */
   readonly round: number;
 }
 
@@ -71,11 +71,11 @@ export interface HeartbeatReply extends Envelope {
   readonly round: number;
 }
 
-/** A piece of a snapshot (section 5.3), made by the driver from a ChunkRequest (ready.ts). */
+/** A chunk of a snapshot (section 5.3), built by the driver from a ChunkRequest (ready.ts). */
 export interface SnapshotChunk extends Envelope {
   readonly type: 'snapshot';
   readonly meta: SnapshotMeta;
-  /** Where in the snapshot `data` belongs, in bytes. */
+  /** Byte offset of `data` in the snapshot. */
   readonly offset: number;
   readonly data: Uint8Array;
   readonly isLast: boolean;
@@ -83,9 +83,9 @@ export interface SnapshotChunk extends Envelope {
 
 export interface SnapshotReply extends Envelope {
   readonly type: 'snapshot-reply';
-  /** Which snapshot. */
+  /** Identifies the snapshot. */
   readonly index: number;
-  /** How many bytes of it the sender has, from its beginning: where to go on. */
+  /** Bytes received so far, and so the offset of the next chunk. */
   readonly received: number;
 }
 
@@ -94,13 +94,13 @@ interface TimeoutNow extends Envelope {
   readonly type: 'timeout-now';
 }
 
-/** A follower passes on the wish that `target` become leader. */
+/** A request to transfer leadership to `target`, forwarded by a follower. */
 interface Transfer extends Envelope {
   readonly type: 'transfer';
   readonly target: NodeId;
 }
 
-/** A follower asks up to where it must have applied before it may answer a read (section 6.4). */
+/** A follower asks for the index that it must apply before it serves a read (section 6.4). */
 export interface ReadIndex extends Envelope {
   readonly type: 'read-index';
   readonly request: number;
@@ -109,7 +109,7 @@ export interface ReadIndex extends Envelope {
 export interface ReadIndexReply extends Envelope {
   readonly type: 'read-index-reply';
   readonly request: number;
-  /** -1: the one that was asked can't tell. */
+  /** -1 if the node that was asked cannot provide a read index. */
   readonly index: number;
 }
 

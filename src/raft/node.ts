@@ -1,10 +1,12 @@
 /**
- * One node of one Raft group, as a pure function of what it is told: no clock, no chance, no network, no disk. Whoever
- * drives it calls tick() at even intervals, step() for each message, advance() for each answer of the disk and the state
- * machine, and after any of these ready() for what is to be done (ready.ts). Many can live side by side.
+ * One Raft node as a deterministic state machine, with no clock, randomness, network, disk or global state. The driver
+ * calls tick() at regular intervals, step() for each message and advance() for each completed append or apply. After
+ * any of these it calls ready() for the resulting work (ready.ts).
  *
- * A node whose log could not be written must not go on: it begins anew when the log has been read again (restart()).
- * Nothing it had in memory was promised to anybody.
+ * After a failed log write the node must not continue: call restart() once the log has been reloaded. State that was
+ * only in memory was never acknowledged.
+ *
+ * Section numbers in this folder refer to Ongaro's Raft dissertation (docs/raft.md).
  */
 import { proposeChange, proposeLeave, takeOver } from './change.js';
 import { Collector } from './collect.js';
@@ -36,8 +38,8 @@ export class RaftNode {
   }
 
   /**
-   * After the log could not be written and has gone back to what is certain: begins as a node that was just started, whose
-   * state machine has all that it was handed. False if the log has less than that: nothing has changed then.
+   * Restarts the node after a failed log has been rolled back to its synced state. The state machine keeps what it was
+   * handed. Returns false, and changes nothing, if the log no longer covers that index.
    */
   restart(hardState: HardState): boolean {
     const { log, options: before } = this.#core;
@@ -55,7 +57,7 @@ export class RaftNode {
     tick(this.#core);
   }
 
-  /** The clock has jumped, or this thread has stood still for longer than a tick: leases begin anew. */
+  /** Call when the clock has jumped or the thread has stalled for more than a tick. Leases start over. */
   distrustClock(): void {
     distrustClock(this.#core);
   }
@@ -64,7 +66,7 @@ export class RaftNode {
     if (message.to === this.#core.id) step(this.#core, message);
   }
 
-  /** Undefined: nothing is to be done until something else happens. */
+  /** Returns undefined if there is no work until the next input. */
   ready(): Ready | undefined {
     return this.#collector.collect();
   }
@@ -85,15 +87,17 @@ export class RaftNode {
   }
 
   /**
-   * An entry for each of `data`, which there is at least one of. Returns the index of the first, or why they were refused
-   * (codes.ts). They are committed if what is applied at their indices has this node's present term; if it has another
-   * one, they are lost.
+   * Appends an entry for each element of `data`, which must not be empty. Returns the first index, or a refusal
+   * (codes.ts). A proposal was committed if the entry applied at its index has the current term; otherwise it was lost.
    */
   propose(data: readonly Uint8Array[]): number {
     return propose(this.#core, data);
   }
 
-  /** Returns the entry's index, or why it was refused (codes.ts). It is done when that is applied, or when it is left. */
+  /**
+   * Returns the entry's index, or a refusal (codes.ts). The change is complete once that entry is applied or, if it is
+   * joint, once the joint configuration has been left.
+   */
   changeMembership(changes: readonly MembershipChange[], autoLeave = true): number {
     return proposeChange(this.#core, changes, autoLeave);
   }
@@ -104,8 +108,8 @@ export class RaftNode {
   }
 
   /**
-   * Asks up to where a state must have applied to answer a read that begins now. `request` comes back in `reads`; it must
-   * never have been used before by this node, not before a restart either: answers may be late.
+   * Requests the read index for a read that starts now. The result arrives in Ready.reads. `request` must be unique for
+   * this node, even across restarts, because replies can be late.
    */
   readIndex(request: number): void {
     readIndex(this.#core, request);
@@ -117,8 +121,8 @@ export class RaftNode {
   }
 
   /**
-   * A node waits for what has been proposed until now: it is told at once when that is committed. Others hear of it with the
-   * next entries, or the next heartbeat.
+   * Notifies `node` as soon as the entries proposed so far are committed, because it is waiting for them. Other nodes
+   * find out with the next append or heartbeat.
    */
   hurryCommit(node: NodeId): void {
     const peer = this.#core.leadership?.peers.all.get(node);
@@ -134,26 +138,26 @@ export class RaftNode {
     return true;
   }
 
-  /** Campaigns without waiting, unless it has promised a leader not to. A group of one has nobody to wait for. */
+  /** Campaigns at once, unless bound by a promise to a leader. A single-node group always may. */
   campaign(): void {
     const { voters, outgoing } = this.#core.history.latest;
     const isAlone = voters.length === 1 && outgoing.length === 0;
     if (isAlone || !isLeaderProtected(this.#core)) campaign(this.#core);
   }
 
-  /** Stops leading, in the same term. */
+  /** Steps down without changing the term. */
   resign(): void {
     if (this.#core.role === 'leader') becomeFollower(this.#core, this.#core.term, '');
   }
 
-  /** A node whose state machine lacks its data votes and follows, and does not campaign. */
+  /** Set to false while the state machine has no data. The node then votes and follows but does not campaign. */
   set mayLead(may: boolean) {
     this.#core.mayLead = may;
   }
 
   /**
-   * Data of entries that learners may be sent from now on. A new node may lack much of the log, and whoever sends it in one go
-   * has no time for others. Without a limit until it is set; it goes down by what is sent, and may fall below 0.
+   * Byte budget for entries sent to learners. A new node may lack much of the log, and sending it all at once would
+   * starve other work. Unlimited until set. Sending reduces the budget, possibly below 0.
    */
   set learnerBytes(bytes: number) {
     this.#core.learnerBytes = bytes;
@@ -168,24 +172,24 @@ export class RaftNode {
     return this.#core.leadership?.isLearnerHeld === true;
   }
 
-  /** The state machine was given a state that holds all up to this entry, which the log has or begins behind. */
+  /** The state machine has loaded state up to `index`, which must be between firstIndex - 1 and lastIndex. */
   skipTo(index: number): void {
     this.#core.log.skipTo(index);
   }
 
-  /** Bytes of the snapshot to which this piece belongs that have been stepped so far: only the piece behind them is taken. */
+  /** Bytes accepted so far of this chunk's snapshot. Only a chunk at that offset is accepted next. */
   receivedOf({ from, meta }: SnapshotChunk): number {
     const { receiving } = this.#core;
     const isSame = receiving?.from === from && receiving.index === meta.index && receiving.term === meta.term;
     return isSame ? receiving.bytes : 0;
   }
 
-  /** What was received of a snapshot is of no use: it has to come again from its beginning. */
+  /** Discards a partly received snapshot, so that its transfer starts over. */
   dropSnapshot(): void {
     this.#core.receiving = undefined;
   }
 
-  /** The connection to a node has broken: what was under way to it is lost. */
+  /** The connection to `node` has broken and messages in flight are lost. */
   reportUnreachable(node: NodeId): void {
     const peer = this.#core.leadership?.peers.all.get(node);
     if (peer === undefined) return;
@@ -193,33 +197,34 @@ export class RaftNode {
     peer.isDoubtful = true;
   }
 
-  /** A node has lost its log: nothing counts as stored there any more. */
+  /** Resets the progress of a node that has lost its log. */
   forget(node: NodeId): void {
     const { leadership, id } = this.#core;
     if (node !== id && leadership?.peers.all.delete(node) === true) this.#core.followMembership();
   }
 
   /**
-   * An operator has decided that what the other voters had is gone for good: this one leads with what it has, and the others
-   * vote again when they have caught up. False if somebody leads, or if it does not vote.
+   * Disaster recovery: makes this node leader with the log it has, after an operator has declared the other voters'
+   * data lost. They vote again once they have caught up. Returns false if there is a leader, this node is not a voter,
+   * or it is installing a snapshot.
    */
   takeOver(): boolean {
     return takeOver(this.#core);
   }
 
-  /** What a snapshot of the state stands for that was made when `index` was the last applied entry. */
+  /** The metadata for a snapshot whose last applied entry is `index`. */
   snapshotMeta(index: number): SnapshotMeta {
     const { log, history } = this.#core;
     history.forget(log.view.snapshot.index);
     return { index, term: log.term(index), membership: history.at(index) };
   }
 
-  /** What this node takes for committed is all that was when its term began, at least. A new leader does not know it at once. */
+  /** Whether the commit index covers everything committed before this term. False at first on a new leader. */
   get hasCommittedInTerm(): boolean {
     return this.#core.hasCommittedInTerm;
   }
 
-  /** These four are asked for again and again; the rest of the status is put together when somebody wants it. */
+  /** term, role, leader and commit have their own getters because they are read often and `status` allocates. */
   get term(): number {
     return this.#core.term;
   }
@@ -228,7 +233,7 @@ export class RaftNode {
     return this.#core.role;
   }
 
-  /** '' not known. */
+  /** '' if unknown. */
   get leader(): NodeId | '' {
     return this.#core.leader;
   }
@@ -237,7 +242,7 @@ export class RaftNode {
     return this.#core.log.committed;
   }
 
-  /** Entries up to here were handed to the state machine, and all other nodes are known to have them. */
+  /** The highest index that was handed to the state machine and, on a leader, that all peers are known to have. */
   get passedOn(): number {
     const { log, leadership, id } = this.#core;
     return leadership === undefined ? log.applying : Math.min(log.applying, leadership.peers.leastMatch(id));

@@ -1,4 +1,4 @@
-/** What a node is told when it is made. */
+/** The options of a RaftNode, with defaults and validation. */
 import type { HardState, NodeId } from './entry.js';
 import type { LogView } from './log-view.js';
 import type { Rules } from './rules.js';
@@ -6,36 +6,36 @@ import type { Rules } from './rules.js';
 export interface RaftOptions {
   readonly id: NodeId;
   readonly log: LogView;
-  /** As the log has it; a new node's is { term: 0, votedFor: '', commit: 0 }. */
+  /** As stored in the log; { term: 0, votedFor: '', commit: 0 } for a new node. */
   readonly hardState: HardState;
-  /** Up to where the state machine is: what follows is handed to it, so the log must have that. */
+  /** The state machine's applied index. The log must have all later entries. */
   readonly applied: number;
-  /** 0 <= n < 1. Chance comes from nowhere else. */
+  /** Returns 0 <= n < 1. The only source of randomness. */
   readonly random: () => number;
-  /** Ticks without a leader after which a node may campaign; the real timeout is drawn from here to twice as many. */
+  /** The minimum election timeout. The actual timeout is random, up to twice this. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /**
-   * How much earlier than its followers' promise ends a leader gives up its lease. At least 1 for the tick in which a
-   * follower may hear of it, and what clocks may drift apart in electionTicks.
+   * How much earlier the lease ends than the followers' promise. Must cover 1 tick, because a heartbeat can arrive
+   * anywhere within a follower's tick, plus the clock drift over electionTicks.
    */
   readonly leaseMarginTicks: number;
-  /** Data in one append message; a larger entry travels alone. */
+  /** Limit on entry data in one append message. A larger entry is sent alone. */
   readonly maxMessageBytes: number;
-  /** Appends to one peer that it has not answered. */
+  /** Limits on unacknowledged appends per peer. */
   readonly maxInflightMessages: number;
   readonly maxInflightBytes: number;
-  /** Of proposals that are not applied yet; more are refused. One proposal may be larger if there is no other. */
+  /** Limit on proposals that are not yet applied. A single proposal may exceed it. */
   readonly maxUncommittedBytes: number;
-  /** Data of entries that are handed to the state machine and not applied yet. */
+  /** Limit on entry data handed to the state machine and not yet applied. */
   readonly maxApplyBytes: number;
-  /** Reads that wait for a majority, or for the leader's answer. */
+  /** Limit on reads that wait for a quorum or for the leader's reply. */
   readonly maxPendingReads: number;
-  /** Other rules than Raft's, for the tests that must notice it. */
+  /** Overrides the safety rules, for tests that check that a violation is detected. */
   readonly rules?: Rules;
 }
 
-/** What suits ticks of 25 to 100 ms. */
+/** Suitable for ticks of 25 to 100 ms. */
 export const RAFT_DEFAULTS = {
   electionTicks: 10,
   heartbeatTicks: 2,
@@ -48,7 +48,7 @@ export const RAFT_DEFAULTS = {
   maxPendingReads: 4096,
 } as const;
 
-/** Throws a RangeError with one line about the first option that can't be. */
+/** Throws a one-line RangeError for the first invalid option. */
 export function checkOptions(options: RaftOptions): void {
   const { electionTicks, heartbeatTicks, leaseMarginTicks } = options;
   if (!isNodeId(options.id)) throw new RangeError(`'${options.id}' is no node id: ${NODE_ID_EXPECTED}`);

@@ -14,7 +14,7 @@ export class Peers {
     this.#majority = majority;
   }
 
-  /** What is known of nodes that stay is kept. New ones begin at `next`. */
+  /** Adopts a new membership. Remaining nodes keep their progress, and new ones start at `next`. */
   follow(membership: Membership, next: number, tick: number): void {
     const { voters, outgoing, learners } = membership;
     const ids = new Set([...voters, ...outgoing, ...learners]);
@@ -32,7 +32,7 @@ export class Peers {
     return this.#outgoing.length === 0 ? incoming : Math.min(incoming, this.#reachedBy(this.#outgoing, select));
   }
 
-  /** What all have but this one has, whether it votes or not. Infinity if it is alone. */
+  /** The lowest match index among voters and learners other than `except`; Infinity if there are none. */
   leastMatch(except: NodeId): number {
     let least = Number.POSITIVE_INFINITY;
     for (const { id, match } of this.all.values()) if (id !== except) least = Math.min(least, match);

@@ -1,58 +1,57 @@
-/** What a leader knows of one node (section 10.2.1: pipelining). */
+/** The leader's replication state for one node (section 10.2.1: pipelining). */
 import type { NodeId, SnapshotMeta } from './entry.js';
 import { Window } from './window.js';
 
 /**
- * probe: where the logs agree is not known; one append at a time.
- * replicate: the next ones are sent without waiting for answers, as far as the window allows.
- * snapshot: what it needs is not in the log any more; nothing but the snapshot is sent.
+ * probe: the match point is unknown; one append at a time.
+ * replicate: appends are pipelined, up to the window.
+ * snapshot: the entries that the node needs have been compacted; only the snapshot is sent.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
-/** Data that may be under way to a node that was just found; twice as much after each answer. */
+/** The initial window in state replicate. It doubles each time `match` advances. */
 const FIRST_BYTES = 1 << 20;
 
-/** Has never been heard. */
+/** The tick of an event that has not happened. */
 export const NEVER = Number.NEGATIVE_INFINITY;
 
 export class Progress {
   readonly id: NodeId;
-  /** Nothing is committed sooner for what it has. */
   isLearner = false;
   state: ProgressState = 'probe';
-  /** Its log is the leader's up to here, durably. */
+  /** The node's log durably matches the leader's up to this index. */
   match = 0;
   /**
-   * The connection has broken since. If the node's power was gone, and its disk is synced later than it answers (docs/log.md),
-   * it may have less now.
+   * The connection has broken since `match` was confirmed. A node that acknowledges before it syncs (docs/log.md) may
+   * have lost entries in a power failure.
    */
   isDoubtful = false;
-  /** The first entry to send; more than match. In state replicate: those from match + 1 to here are under way. */
+  /** The next index to send, above `match`. In state replicate, the entries in between are in flight. */
   next: number;
-  /** State probe: the append is out, and neither its answer nor a later heartbeat's has come. */
+  /** State probe: an append is in flight, and neither it nor a later heartbeat has been answered. */
   isProbing = false;
-  /** State replicate: appends under way. */
+  /** State replicate: appends in flight. */
   readonly window = new Window();
   /**
-   * State replicate: data that may be under way. One that lacks much is not sent all that a connection can hold in one go: whoever
-   * reads and sends that has no time for others.
+   * State replicate: limit on bytes in flight. It starts small because reading and sending a full window to a lagging
+   * node at once would starve other work.
    */
   windowBytes = FIRST_BYTES;
   /** An append is due even without entries, to find out what was lost. */
   isAppendDue = false;
-  /** The largest commit index it was sent; a hint, it may have been lost. */
+  /** The highest commit index sent. Only a hint: the message may have been lost. */
   sentCommit = 0;
-  /** It wants to know at once of commits up to here. */
+  /** Commits up to this index are reported to the node immediately. */
   awaitsCommit = 0;
-  /** The leader's tick at which the latest heartbeat that it answered was sent. */
+  /** The tick at which the latest acknowledged heartbeat was sent. */
   heardTick = NEVER;
-  /** The latest round of reads that it has answered. */
+  /** The latest acknowledged read round. */
   heardRound = 0;
-  /** State snapshot: which one, how much of it has arrived, and the tick of the last request; NEVER: none is out. */
+  /** State snapshot: the snapshot, the bytes acknowledged, and the tick of the outstanding chunk request or NEVER. */
   snapshot: SnapshotMeta | undefined = undefined;
   received = 0;
   chunkTick = NEVER;
-  /** Rounds of catching up (section 4.2.1): the end of the log when the current one began, and the tick of that. */
+  /** Catch-up rounds (section 4.2.1): the last index and the tick when the current round began. */
   roundEnd: number;
   roundTick: number;
   /** The last whole round took less than an election timeout. */
@@ -89,7 +88,7 @@ export class Progress {
     this.window.clear();
   }
 
-  /** Its log is the leader's up to `index`. Returns whether that is news. */
+  /** Records a match up to `index`. Returns whether `match` advanced. */
   accept(index: number): boolean {
     this.next = Math.max(this.next, index + 1);
     this.isProbing = false;
@@ -101,7 +100,7 @@ export class Progress {
     return true;
   }
 
-  /** It had no match at `index`; `hint` is the next one to try. Returns false for an answer that is out of date. */
+  /** Records a mismatch at `index`; `hint` is the index to try next. Returns false for a stale reply. */
   refuse(index: number, hint: number): boolean {
     if (this.state === 'replicate') {
       if (index <= this.match) return false;
@@ -115,12 +114,12 @@ export class Progress {
     return true;
   }
 
-  /** As a voter it would not hold anything up. One that was away has begun a round then, and not ended it. */
+  /** Whether the node would not delay commits as a voter. An absent node fails because its round never ends. */
   keepsUp(tick: number, electionTicks: number): boolean {
     return this.isCaughtUp && tick - this.roundTick <= electionTicks;
   }
 
-  /** A round of catching up ends when what was the log's end at its beginning has arrived. */
+  /** Ends the catch-up round if the node has reached `roundEnd`, and starts the next. */
   noteRound(tick: number, lastIndex: number, electionTicks: number): void {
     if (this.match < this.roundEnd) return;
     this.isCaughtUp = this.match === lastIndex || tick - this.roundTick <= electionTicks;

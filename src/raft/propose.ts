@@ -1,9 +1,9 @@
-/** What a leader appends to its own log (section 3.5). */
+/** Appends proposals to the leader's own log (section 3.5). replicate.ts sends them to the followers. */
 import { REFUSED_NOT_LEADER, REFUSED_TOO_MUCH, REFUSED_TRANSFERRING } from './codes.js';
 import type { Core } from './core.js';
 import { ENTRY_COMMANDS, type Entry, type EntryKind } from './entry.js';
 
-/** An entry for each. Returns the index of the first one. */
+/** Appends an entry for each element of `data`. Returns the first index. */
 export function appendOwn(core: Core, kind: EntryKind, data: readonly Uint8Array[]): number {
   const { log, term } = core;
   const first = log.lastIndex + 1;
@@ -16,7 +16,7 @@ export function appendOwn(core: Core, kind: EntryKind, data: readonly Uint8Array
   return first;
 }
 
-/** An entry for each; there is at least one. Returns the index of the first, or a refusal: then none was taken. */
+/** Appends all of `data`, which must not be empty, or none of it. Returns the first index, or a refusal. */
 export function propose(core: Core, data: readonly Uint8Array[]): number {
   const { leadership, options } = core;
   if (leadership === undefined) return REFUSED_NOT_LEADER;

@@ -1,13 +1,13 @@
-/** Majorities, of one group of voters or of both groups of a joint configuration (section 4.3). */
+/** Quorum arithmetic for simple and joint configurations (section 4.3). */
 import type { Membership, NodeId } from './entry.js';
 
 export type Majority = (voters: number) => number;
 
 export type Outcome = 'won' | 'lost' | 'open';
 
-/** The largest value that a majority of them has reached. Sorts `values`; there is at least one. */
+/** The largest value that a majority has reached. Sorts `values`, which must not be empty. */
 export function reachedByMajority(values: number[], majority: Majority): number {
-  // A handful of numbers: insertion is quicker than a sort with a comparator, and allocates nothing.
+  // For a handful of numbers, insertion sort is faster than sort() with a comparator, and allocates nothing.
   for (let i = 1; i < values.length; i++) {
     const value = values[i] as number;
     let k = i - 1;
@@ -30,7 +30,7 @@ export function tally(voters: readonly NodeId[], votes: ReadonlyMap<NodeId, bool
   return voters.length - refused < needed ? 'lost' : 'open';
 }
 
-/** Both groups must agree; one that is lost decides. */
+/** Winning needs both groups. Losing either group loses the election. */
 export function tallyJoint(
   { voters, outgoing }: Membership,
   votes: ReadonlyMap<NodeId, boolean>,

@@ -5,7 +5,7 @@ import { leaseTicksLeft } from './lease.js';
 import type { ReadIndex, ReadIndexReply } from './message.js';
 import type { Progress } from './progress.js';
 
-/** The answer comes with some later ready(), in `reads`. */
+/** The result arrives in a later Ready.reads. */
 export function readIndex(core: Core, request: number): void {
   const { leadership, asked, options, leader, id: from, term } = core;
   if (leadership !== undefined) {
@@ -41,7 +41,7 @@ function leadRead(core: Core, leadership: Leadership, request: number, from: Nod
 function answerRead(core: Core, request: number, to: NodeId, index: number): void {
   const { id: from, term } = core;
   const peer = core.leadership?.peers.all.get(to);
-  // It can't answer before it has applied that.
+  // The follower cannot serve the read until it learns that this index is committed.
   if (peer !== undefined) peer.awaitsCommit = Math.max(peer.awaitsCommit, index);
   if (to === from) core.reads.push({ request, index });
   else core.messages.push({ type: 'read-index-reply', from, to, term, request, index });
@@ -51,7 +51,7 @@ export function refuseRead(core: Core, { request, from }: { readonly request: nu
   answerRead(core, request, from, -1);
 }
 
-/** Answers of a majority to a round of heartbeats show that nobody else led when its reads were asked. */
+/** A quorum of replies to a heartbeat round proves that there was no other leader when its reads were requested. */
 export function maybeAnswerReads(core: Core, { peers, own, reads }: Leadership): void {
   if (reads.count === 0) return;
   if (own !== undefined) own.heardRound = reads.round;

@@ -1,14 +1,14 @@
 /**
- * Reads that wait until it is sure that they are answered from the present (section 6.4). All that come before the next
- * heartbeats share their round: a majority's answers to it confirm them together.
+ * Pending read index requests (section 6.4). All that arrive before the next heartbeat share its round, and one quorum
+ * of replies confirms them together.
  */
 import type { NodeId } from './entry.js';
 
 export interface PendingRead {
   readonly request: number;
-  /** Who asked: this node itself, or a follower. */
+  /** The requester: this node or a follower. */
   readonly from: NodeId;
-  /** The commit index when it was asked. */
+  /** The commit index at the time of the request. */
   readonly index: number;
   /** Confirmed by answers to heartbeats of this round or later. */
   readonly round: number;
@@ -18,7 +18,7 @@ export class LeaderReads {
   /** The latest round that has been sent. */
   round = 0;
   #confirmable: PendingRead[] = [];
-  /** Came before the leader had committed anything in its term: it does not know yet what is committed. */
+  /** Requests from before the leader's first commit in its term, when it did not yet know the commit index. */
   #early: { readonly request: number; readonly from: NodeId }[] = [];
 
   get count(): number {
@@ -33,7 +33,7 @@ export class LeaderReads {
     this.#early.push({ request, from });
   }
 
-  /** The leader has committed something in its term. */
+  /** Call once the leader has committed an entry of its term. */
   releaseEarly(index: number): void {
     for (const { request, from } of this.#early.splice(0)) this.add(request, from, index);
   }
@@ -44,20 +44,20 @@ export class LeaderReads {
     return last !== undefined && last.round > this.round;
   }
 
-  /** A majority has answered this round. Returns the reads that are confirmed by that. */
+  /** Removes and returns the reads confirmed by a quorum of replies to `round`. */
   confirm(round: number): PendingRead[] {
     let count = 0;
     while (count < this.#confirmable.length && (this.#confirmable[count] as PendingRead).round <= round) count++;
     return count === 0 ? [] : this.#confirmable.splice(0, count);
   }
 
-  /** Leadership is over: returns all that waited, unconfirmed. */
+  /** Removes and returns all pending reads, when leadership ends. */
   clear(): { readonly request: number; readonly from: NodeId }[] {
     return [...this.#confirmable.splice(0), ...this.#early.splice(0)];
   }
 }
 
-/** A follower's reads that it has asked its leader about. Answers may be lost, so they expire. */
+/** A follower's read index requests to its leader. They expire because replies can be lost. */
 export class FollowerReads {
   readonly #expiries: Map<number, number> = new Map();
 
@@ -69,12 +69,12 @@ export class FollowerReads {
     this.#expiries.set(request, expiry);
   }
 
-  /** Returns false for an answer to a read that nobody waits for any more. */
+  /** Returns false if the request is no longer pending. */
   answer(request: number): boolean {
     return this.#expiries.delete(request);
   }
 
-  /** Returns what has expired at this tick. Requests expire in the order in which they came. */
+  /** Removes and returns the expired requests. They expire in arrival order. */
   expire(tick: number): number[] {
     const expired: number[] = [];
     for (const [request, expiry] of this.#expiries) {

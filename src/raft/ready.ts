@@ -1,22 +1,22 @@
 /**
- * What the core wants done, and how it is told that it was done.
+ * The work that the core hands to its driver, and how the driver reports completion.
  *
- *   ready()   -> messages      to peers, at once: they wait for no disk
+ *   ready()   -> messages      to peers, at once, without waiting for the disk
  *             -> append        to the log: write, sync, then send append.messages, then advance({ type: 'appended' })
  *             -> apply         to the state machine, which answers advance({ type: 'applied' })
- *             -> chunks        pieces of snapshots that peers need
+ *             -> chunks        snapshot chunks that peers need
  *             -> reads         answers to readIndex()
  *
- * Appends may be under way while others follow; they are done and answered in their order. So are applies. The two
- * kinds, and the network, don't wait for each other.
+ * Several appends may be in flight, and they must complete in order. The same holds for applies. Appends, applies
+ * and the network do not wait for each other.
  */
 import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.js';
 import type { Message } from './message.js';
 
-/** A piece of a snapshot that has come from the leader. */
+/** A snapshot chunk received from the leader. */
 export interface ReceivedChunk {
   readonly meta: SnapshotMeta;
-  /** 0 begins anew and drops what was received of another snapshot; else it goes on where the last one ended. */
+  /** 0 starts a new snapshot and discards any partial one. Otherwise the end of the previous chunk. */
   readonly offset: number;
   readonly data: Uint8Array;
 }
@@ -25,13 +25,13 @@ export interface ReceivedChunk {
 export interface StorageAppend {
   /** Grows by one with each append. */
   readonly sequence: number;
-  /** To be written to the snapshot that is being received. It is not one before `snapshot` says so. */
+  /** Goes into the incoming snapshot, which is not valid until `snapshot` is set. */
   readonly chunk: ReceivedChunk | undefined;
-  /** All chunks of it are there: it takes the place of the whole log. */
+  /** A completely received snapshot, which replaces the whole log. */
   readonly snapshot: SnapshotMeta | undefined;
-  /** Without gaps. Whatever the log has from the first one's index on goes. */
+  /** Consecutive. They replace any stored entries from the first one's index on. */
   readonly entries: readonly Entry[];
-  /** Undefined: as it was. */
+  /** Undefined if unchanged. */
   readonly hardState: HardState | undefined;
   /** False: nothing in here needs a sync before the messages are sent and the append is answered. */
   readonly mustSync: boolean;
@@ -45,11 +45,11 @@ interface StorageAppended {
   readonly sequence: number;
 }
 
-/** One batch for the state machine. What it holds is committed, durable here, and never changes. */
+/** One batch for the state machine. Its contents are committed, durable on this node, and immutable. */
 export interface StorageApply {
-  /** The state becomes that of this snapshot, which the log has by now; then follow the entries. */
+  /** Load this snapshot, which is already stored, before applying the entries. */
   readonly snapshot: SnapshotMeta | undefined;
-  /** Without gaps, each index once. Empty entries and memberships are among them: they only move the applied index. */
+  /** Consecutive, each delivered once. Includes no-ops and memberships, which only advance the applied index. */
   readonly entries: readonly Entry[];
 }
 
@@ -72,7 +72,7 @@ export interface ChunkRequest {
 /** The answer to a readIndex(). */
 export interface ReadState {
   readonly request: number;
-  /** A state that has applied up to here may answer the read. -1: not known here and now, ask again. */
+  /** The read may be served once this index is applied. -1: unavailable, retry. */
   readonly index: number;
 }
 

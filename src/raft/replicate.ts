@@ -1,4 +1,4 @@
-/** How a leader brings its log to the others (sections 3.5, 3.6.2, 10.2.1). */
+/** The leader's side of log replication (sections 3.5, 3.6.2, 10.2.1). The follower's side is follow.ts. */
 import type { Core, Leadership } from './core.js';
 import { bytesOf } from './log.js';
 import type { AppendReply, HeartbeatReply } from './message.js';
@@ -6,10 +6,10 @@ import type { Progress } from './progress.js';
 import { maybeAnswerReads } from './read.js';
 import { maybeRequestChunk } from './snapshot.js';
 
-/** Data of entries in one message to a learner: reading and sending it takes no longer than a round should. */
+/** Limit on entry data in a message to a learner, so that reading and sending it does not prolong a driver round. */
 const LEARNER_MESSAGE_BYTES = 256 * 1024;
 
-/** Sends each node what it may be sent now. Called once per batch of whatever has happened. */
+/** Sends each peer as much as flow control allows. Called once per batch. */
 export function sendAppends(core: Core, leadership: Leadership): void {
   leadership.isLearnerHeld = false;
   for (const peer of leadership.peers.all.values()) {
@@ -28,7 +28,7 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
   const windowBytes = Math.min(peer.windowBytes, options.maxInflightBytes);
   const isFull = window.count >= options.maxInflightMessages || window.bytes >= windowBytes;
   const couldSend = peer.next <= log.lastIndex && !(isFull && !isProbe);
-  // Clients of a learner that is up to date may wait for what comes next.
+  // Bypass the rate limit for an up-to-date learner whose clients are waiting for these entries.
   const isHurried = peer.isCaughtUp && peer.awaitsCommit >= peer.next;
   const isHeld = peer.isLearner && core.learnerBytes <= 0 && !isHurried;
   if (couldSend && isHeld) leadership.isLearnerHeld = true;
@@ -80,13 +80,13 @@ function retryAppend({ log }: Core, peer: Progress, { index, hintIndex, hintTerm
   peer.refuse(index, hint);
 }
 
-/** The log's part up to here is on this node's own disk, which is written while the others are sent the same. */
+/** Updates the leader's own match index. Its disk write runs in parallel with replication. */
 export function noteOwnMatch(core: Core, leadership: Leadership): void {
   const { log, rules } = core;
   if (leadership.own?.accept(rules.ownMatch(log.stable, log.lastIndex))) maybeCommit(core, leadership);
 }
 
-/** Commits what a majority has, if that is of this term; earlier terms' entries never by counting (section 3.6.2). */
+/** Commits the index that a quorum has reached, but only if that entry is of the current term (section 3.6.2). */
 function maybeCommit(core: Core, { peers, reads }: Leadership): void {
   const { log, rules, term } = core;
   const index = peers.reached(matchOf);
@@ -111,7 +111,7 @@ export function sendHeartbeats(core: Core, leadership: Leadership): void {
   }
 }
 
-/** Whatever was sent before it and not answered is probably lost. */
+/** Appends that were sent before the heartbeat and are still unanswered were probably lost. */
 export function handleHeartbeatReply(core: Core, leadership: Leadership, message: HeartbeatReply): void {
   const peer = leadership.peers.all.get(message.from);
   if (peer === undefined) return;

@@ -1,4 +1,4 @@
-/** The roles a node can have, and what changes with them (figure 3.3). */
+/** Role transitions (figure 3.3). */
 import { assert } from './assert.js';
 import { type Core, newLeadership } from './core.js';
 import { ENTRY_EMPTY, type NodeId } from './entry.js';
@@ -26,11 +26,11 @@ function leaveLeadership(core: Core): void {
   for (const read of pending) refuseRead(core, read);
   core.electionElapsed = 0;
   core.drawTimeout();
-  // It made no promise to anybody but itself.
+  // A former leader is bound by no promise to another leader.
   core.leaderElapsed = core.options.electionTicks;
 }
 
-/** Asks whether others would vote for it; nothing that must be kept changes (section 9.6). */
+/** Starts a pre-vote, which changes no persistent state (section 9.6). */
 export function becomePreCandidate(core: Core): void {
   beginCampaign(core);
   core.role = 'pre-candidate';
@@ -53,7 +53,7 @@ function beginCampaign(core: Core): void {
   core.drawTimeout();
 }
 
-/** Its first act is an entry of its term: with that, all that it has from earlier ones can be committed (section 3.6.2). */
+/** Appends a no-op first: committing it also commits all entries of earlier terms (section 3.6.2). */
 export function becomeLeader(core: Core): void {
   assert(core.role === 'candidate', 'only a candidate becomes leader');
   core.role = 'leader';

@@ -1,13 +1,13 @@
-/** Snapshots in pieces, for nodes whose next entry the leader does not have any more (section 5.3). */
+/** Chunked snapshot transfer to nodes whose next entry the leader has compacted (section 5.3). */
 import type { Core, Leadership } from './core.js';
 import { acceptAppend } from './follow.js';
 import type { SnapshotChunk, SnapshotReply } from './message.js';
 import { NEVER, type Progress } from './progress.js';
 
-/** One piece is out at a time. It is asked for again when no answer has come for an election timeout. */
+/** One chunk is in flight at a time. It is resent after an election timeout without a reply. */
 export function maybeRequestChunk(core: Core, peer: Progress): void {
   const { log, tick, options, term } = core;
-  // A newer snapshot has taken the place of the one that was being sent, which can't be read any more.
+  // Start over if a newer snapshot has replaced the one being sent.
   if (peer.snapshot?.index !== log.view.snapshot.index) peer.becomeSnapshot(log.view.snapshot);
   if (peer.snapshot === undefined || tick - peer.chunkTick < options.electionTicks) return;
   peer.chunkTick = tick;
@@ -21,7 +21,7 @@ export function handleSnapshotReply({ peers }: Leadership, { from, index, receiv
   peer.chunkTick = NEVER;
 }
 
-/** A follower's side. The chunk is of this node's term. */
+/** The follower's side. The chunk must be of the current term. */
 export function handleSnapshotChunk(core: Core, message: SnapshotChunk): void {
   const { log } = core;
   const { meta, from: to, offset, data } = message;
@@ -30,14 +30,14 @@ export function handleSnapshotChunk(core: Core, message: SnapshotChunk): void {
     return;
   }
   if (log.matches(meta.index, meta.term)) {
-    // All of it is in the log already.
+    // The log already has everything that the snapshot covers.
     log.commitTo(meta.index);
     acceptAppend(core, to, meta.index);
     return;
   }
   const receiving = receivingOf(core, message);
   const isNext = offset === receiving.bytes;
-  // One piece a batch is written; another one comes again.
+  // Only one chunk is written per batch. The leader will resend this one.
   if (isNext && core.chunk !== undefined) return;
   if (isNext) {
     receiving.bytes += data.byteLength;
@@ -52,7 +52,7 @@ export function handleSnapshotChunk(core: Core, message: SnapshotChunk): void {
   core.durable.push(reply);
 }
 
-/** What is being received, or nothing yet of what this chunk belongs to. */
+/** The transfer that this chunk belongs to. Starts a new one if necessary. */
 function receivingOf(core: Core, { from, meta: { index, term } }: SnapshotChunk): NonNullable<Core['receiving']> {
   const { receiving } = core;
   if (receiving?.from === from && receiving.index === index && receiving.term === term) return receiving;

@@ -1,4 +1,4 @@
-/** What a node tells of itself, for INFO and for whoever decides about the membership. */
+/** A node's status, for INFO and for membership decisions. */
 import type { Core, Role } from './core.js';
 import type { Membership, NodeId } from './entry.js';
 import { leaseTicksLeft } from './lease.js';
@@ -7,16 +7,16 @@ import type { ProgressState } from './progress.js';
 interface PeerStatus {
   readonly id: NodeId;
   readonly state: ProgressState;
-  /** It has the log up to here, durably. */
+  /** The highest index known to be durable on the peer. */
   readonly match: number;
   readonly next: number;
-  /** Entries of the leader's log that it is not known to have. */
+  /** The leader's last index minus `match`. */
   readonly lag: number;
   readonly inflightMessages: number;
   readonly inflightBytes: number;
-  /** As a voter it would not hold anything up (section 4.2.1). */
+  /** The peer would not delay commits as a voter (section 4.2.1). */
   readonly isCaughtUp: boolean;
-  /** Since the latest heartbeat that it has answered was sent; undefined: never in this term. */
+  /** Ticks since the latest acknowledged heartbeat was sent; undefined if there is none in this term. */
   readonly silentTicks: number | undefined;
 }
 
@@ -24,17 +24,17 @@ export interface RaftStatus {
   readonly id: NodeId;
   readonly term: number;
   readonly role: Role;
-  /** '' not known. */
+  /** '' if unknown. */
   readonly leader: NodeId | '';
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** On this node's disk. */
+  /** The highest index that is durable on this node. */
   readonly stable: number;
   readonly commit: number;
   readonly applied: number;
   readonly membership: Membership;
-  /** Of the entry that the membership is in; 0: it began with it. */
+  /** Index of the membership's entry; 0 for the initial membership. */
   readonly membershipIndex: number;
   readonly isMembershipCommitted: boolean;
   readonly leaseTicksLeft: number;

@@ -1,4 +1,4 @@
-/** Where a message goes: terms first (section 3.3), then what it says. */
+/** Handles an incoming message: compares terms (section 3.3), then dispatches by type. */
 import type { Core } from './core.js';
 import {
   campaignForReal,
@@ -84,12 +84,12 @@ function stepLeader(core: Core, message: ToLeader): void {
   }
 }
 
-/** Returns false if the message is not to be looked at. */
+/** Returns false if the message must be ignored. */
 function admitLaterTerm(core: Core, message: Message): boolean {
   const { type, term, from } = message;
   const isRequest = type === 'pre-vote' || type === 'vote';
   if (isRequest && isLeaderProtected(core) && !(type === 'vote' && message.isTransfer)) return false;
-  // Neither a question nor a promise for a term that may never begin makes it begin.
+  // Pre-votes and their grants name a term that may never start, so they do not advance this node's term.
   if (type === 'pre-vote' || (type === 'pre-vote-reply' && message.granted)) return true;
   const isFromLeader = type === 'append' || type === 'heartbeat' || type === 'snapshot';
   becomeFollower(core, term, isFromLeader ? from : '');
@@ -97,8 +97,8 @@ function admitLaterTerm(core: Core, message: Message): boolean {
 }
 
 /**
- * A leader or candidate of an earlier term must learn that there is a later one. A node that is in a later term than its
- * leader could never be reached otherwise: it takes no entries from it, and while others follow that leader nobody votes for it.
+ * Reports the current term to a stale leader or candidate. Otherwise a node whose term is ahead of its leader's would
+ * be stuck: it rejects that leader's entries, and wins no votes while the others follow that leader.
  */
 function answerLate(core: Core, { type, from: to }: Message): void {
   const { id: from, term } = core;

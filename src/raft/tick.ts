@@ -1,4 +1,4 @@
-/** What the passing of time does (sections 3.4, 6.2). */
+/** Timers: election timeouts, heartbeats and check-quorum (sections 3.4, 6.2). */
 import type { Core, Leadership } from './core.js';
 import { campaign } from './election.js';
 import { hasQuorumContact } from './lease.js';
@@ -30,8 +30,8 @@ function tickLeader(core: Core, leadership: Leadership): void {
 }
 
 /**
- * Time can't be trusted: the clock has jumped, or the thread has stood still. A leader's lease begins anew with the next
- * tick's heartbeats; another node keeps its promise to its leader for a whole election timeout from now on.
+ * Handles a clock jump or a stalled thread. A leader's lease starts over with the next tick's heartbeats. Any other
+ * node renews its promise to the leader for a full election timeout.
  */
 export function distrustClock(core: Core): void {
   core.leaderElapsed = 0;

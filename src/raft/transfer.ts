@@ -3,7 +3,7 @@ import type { Core, Leadership } from './core.js';
 import type { NodeId } from './entry.js';
 import type { Progress } from './progress.js';
 
-/** Returns false if this node does not lead, or if `target` is itself or no voter. */
+/** Returns false if this node is not the leader, or if `target` is this node or not a voter. */
 export function beginTransfer(core: Core, target: NodeId): boolean {
   const { leadership } = core;
   if (leadership === undefined || target === core.id || !core.history.latest.voters.includes(target)) return false;
@@ -13,7 +13,7 @@ export function beginTransfer(core: Core, target: NodeId): boolean {
   return true;
 }
 
-/** The target is told when it has the whole log; proposals are refused until then, so it gets there. */
+/** Sends timeout-now once the target has the whole log. Proposals are refused meanwhile so that it can catch up. */
 export function maybeHandOver(core: Core, leadership: Leadership): void {
   const { transfer, peers } = leadership;
   if (transfer === undefined || transfer.isSent) return;
@@ -28,7 +28,7 @@ export function handOver(core: Core, leadership: Leadership, { id: to }: Progres
   core.messages.push({ type: 'timeout-now', from: core.id, to, term: core.term });
 }
 
-/** A target that does not take over within an election timeout is dead or cut off: this node goes on. */
+/** Aborts a transfer after an election timeout: the target is presumably down or partitioned. */
 export function maybeGiveUpTransfer(core: Core, leadership: Leadership): void {
   const { transfer } = leadership;
   if (transfer === undefined || core.tick - transfer.tick < core.options.electionTicks) return;

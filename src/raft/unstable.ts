@@ -1,22 +1,22 @@
 /**
- * The end of the log that is not known to be on the disk: entries, and perhaps a snapshot before them.
+ * The tail of the log that is not yet known to be durable: entries, possibly preceded by a snapshot.
  *
- *   on disk, answered │ handed to the disk, in batches │ not handed yet
+ *   durable           │ handed to the disk, in batches │ not handed yet
  *                     offset                           #handed            last
  */
 import type { Entry, SnapshotMeta } from './entry.js';
 
 interface InFlight {
   readonly sequence: number;
-  /** The last entry that this batch and those before it make stable; falls when a later one overwrites them. */
+  /** The last index that is stable once this batch completes. Lowered if its entries are overwritten. */
   last: number;
   readonly snapshot: SnapshotMeta | undefined;
 }
 
 export class Unstable {
-  /** Index of the first entry in here, whether there is one or not. What is before it can be read from the disk. */
+  /** The first unstable index, even if there is no such entry yet. Earlier entries are read from the disk. */
   offset: number;
-  /** Has come and is not on the disk; then the disk's log is of no use. */
+  /** A received snapshot that is not yet durable. While it is set, the log on disk is obsolete. */
   snapshot: SnapshotMeta | undefined = undefined;
   #entries: Entry[] = [];
   /** Index of the first entry that no batch holds yet. */
@@ -38,7 +38,7 @@ export class Unstable {
     return this.#inFlight.length > 0;
   }
 
-  /** From offset to last. */
+  /** `index` must be between offset and last. */
   at(index: number): Entry {
     return this.#entries[index - this.offset] as Entry;
   }
@@ -48,7 +48,7 @@ export class Unstable {
     return this.#entries.slice(from - this.offset, to - this.offset + 1);
   }
 
-  /** The first one follows the last entry, or overwrites from its index on. */
+  /** Appends `entries`, replacing any existing entries from the first one's index on. */
   append(entries: readonly Entry[]): void {
     const first = (entries[0] as Entry).index;
     if (first <= this.last || first < this.offset) this.#truncate(first);
@@ -66,7 +66,7 @@ export class Unstable {
     for (const batch of this.#inFlight) batch.last = Math.min(batch.last, first - 1);
   }
 
-  /** All is gone but what the snapshot stands for. */
+  /** Replaces all entries with the snapshot. */
   restore(snapshot: SnapshotMeta): void {
     for (const batch of this.#inFlight) batch.last = 0;
     this.snapshot = snapshot;
@@ -80,7 +80,7 @@ export class Unstable {
     return this.#handed <= this.last || !this.#isSnapshotHanded;
   }
 
-  /** What no batch holds yet becomes the batch with this number. */
+  /** Puts everything not yet handed to the disk into the batch `sequence`. */
   hand(sequence: number): { readonly entries: Entry[]; readonly snapshot: SnapshotMeta | undefined } {
     const entries = this.#handed <= this.last ? this.slice(this.#handed, this.last) : [];
     const snapshot = this.#isSnapshotHanded ? undefined : this.snapshot;
@@ -90,7 +90,7 @@ export class Unstable {
     return { entries, snapshot };
   }
 
-  /** The batches up to this one are on the disk: they are forgotten here. Returns a snapshot that was among them. */
+  /** Drops the batches up to `sequence`, which are now durable. Returns the snapshot if one of them held it. */
   stabilise(sequence: number): SnapshotMeta | undefined {
     let done: SnapshotMeta | undefined;
     let last = 0;

@@ -1,6 +1,6 @@
-/** What is under way, oldest first: how many, and how many bytes. Each has the index of its last entry. */
+/** A queue of in-flight batches with their count and total bytes. Each is identified by its last index. */
 export class Window {
-  /** Pairs of last index and bytes; those before #begin are done with. */
+  /** Pairs of last index and bytes. Those before #begin have been released. */
   #items: number[] = [];
   #begin = 0;
   #bytes = 0;
@@ -13,19 +13,19 @@ export class Window {
     return this.#bytes;
   }
 
-  /** `last` never falls from one to the next. */
+  /** `last` must not decrease between calls. */
   add(last: number, bytes: number): void {
     this.#items.push(last, bytes);
     this.#bytes += bytes;
   }
 
-  /** All that end at `index` or before it are done. */
+  /** Releases the batches that end at or before `index`. */
   release(index: number): void {
     while (this.#begin < this.#items.length && (this.#items[this.#begin] as number) <= index) {
       this.#bytes -= this.#items[this.#begin + 1] as number;
       this.#begin += 2;
     }
-    // Moved down only when at least half is free, so that an item is moved a bounded number of times.
+    // Compact only when at least half is free, for constant amortised cost.
     if (this.#begin * 2 >= this.#items.length) {
       this.#items.splice(0, this.#begin);
       this.#begin = 0;

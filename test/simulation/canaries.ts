@@ -1,4 +1,4 @@
-/** What can be broken on purpose: each of these loses data or shows old data, and some seed must notice. */
+/** Deliberately injected bugs. Each loses data or serves stale reads, and some seed must detect it. */
 import { RULES, type Rules } from '../../src/raft/rules.js';
 import type { Plan } from './options.js';
 
@@ -16,27 +16,27 @@ export type CanaryName =
   | 'snapshot-lacks-a-piece'
   | 'empty-disk-votes';
 
-/** What is different from a node that works. */
+/** How a node deviates from correct behaviour. */
 export interface Breach {
   readonly rules?: Partial<Rules>;
-  /** Answers that promise something are sent before it is on the disk. */
+  /** Votes and acknowledgements are sent before the sync. */
   readonly isHasty?: boolean;
-  /** A crash takes back what the disk has confirmed: the latest entries. */
+  /** A crash loses the latest entries even though they were synced. */
   readonly losesSynced?: boolean;
-  /** Whoever believes to be the leader reads at once. */
+  /** A node that believes it is the leader serves reads without a lease. */
   readonly readsAnyway?: boolean;
-  /** The lease is counted in ticks, and nobody looks whether ticks were missed. */
+  /** Missed ticks do not invalidate the lease. */
   readonly trustsClock?: boolean;
-  /** A snapshot's data is older than it says. */
+  /** A snapshot's data is older than its index. */
   readonly savesEarly?: boolean;
-  /** Whoever is asked for a snapshot's second piece sends the third for it. */
+  /** A snapshot's third chunk is sent in place of its second. */
   readonly skipsPiece?: boolean;
-  /** Who has lost its disk goes on at once. */
+  /** A node that has lost its disk rejoins without readmission. */
   readonly forgetsLoss?: boolean;
 }
 
 export interface Canary extends Breach {
-  /** The faults, and the group, that bring it to light soonest. */
+  /** The fault plan and group size that expose the bug soonest. */
   readonly plan: Plan;
   readonly voters: 3 | 5;
 }

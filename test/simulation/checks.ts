@@ -1,14 +1,14 @@
-/** The five safety properties of Raft (figure 3.2), looked at from outside after each step of each node. */
+/** Checks Raft's five safety properties (figure 3.2) from outside, after each step of each node. */
 import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js';
 import type { StorageAppend } from '../../src/raft/ready.js';
 import type { RaftStatus } from '../../src/raft/status.js';
 import { must } from './failure.js';
 import type { LogSnapshot } from './snapshot.js';
 
-/** Terms below this many: index and term in one number. */
+/** An upper bound on terms, for packing an index and a term into one number. */
 const TERMS = 2 ** 20;
 
-/** The terms of a node's log, in memory and on disk, as far as it was told to write it. */
+/** The terms of a node's log, reconstructed from the appends it has issued. */
 interface Shadow {
   first: number;
   terms: number[];
@@ -21,7 +21,7 @@ interface Seen {
 
 interface Committed {
   readonly entryTerm: number;
-  /** The term of the node that knew it first: leaders of later terms must have it. */
+  /** The term of the first node to see the commit. Leaders of later terms must have the entry. */
   readonly term: number;
 }
 
@@ -31,7 +31,7 @@ export class SafetyChecks {
   readonly #entries: Map<number, Seen> = new Map();
   readonly #committed: Committed[] = [];
   readonly #applied: Entry[] = [];
-  /** By a command's bytes, which are never the same twice: when some node first applied it. */
+  /** When each command was first applied, keyed by its bytes, which are unique. */
   readonly appliedAt: Map<string, number> = new Map();
   readonly #terms: Map<NodeId, number> = new Map();
   readonly #commits: Map<NodeId, number> = new Map();
@@ -46,11 +46,11 @@ export class SafetyChecks {
     for (let index = first; index <= image.lastIndex; index++) terms.push(image.term(index));
     this.#shadows.set(id, { first, terms });
     this.#commits.set(id, image.snapshot.index);
-    // It may have been in a later term that nobody heard of.
+    // A crash may lose a term that was never persisted.
     this.#terms.set(id, image.hardState.term);
   }
 
-  /** Leader append-only, and log matching: an entry's index and term tell its data and the term before it. */
+  /** Leader append-only, and log matching: an entry's index and term determine its data and the previous term. */
   onAppend({ id, role }: RaftStatus, { snapshot, entries }: StorageAppend): void {
     const shadow = this.#shadows.get(id) as Shadow;
     if (snapshot !== undefined) {
@@ -102,7 +102,7 @@ export class SafetyChecks {
     }
   }
 
-  /** Undefined: it is behind a snapshot. */
+  /** Undefined if the entry has been compacted. */
   #termAt(id: NodeId, index: number): number | undefined {
     const { first, terms } = this.#shadows.get(id) as Shadow;
     return index < first ? undefined : (terms[index - first] ?? -1);

@@ -1,4 +1,4 @@
-/** Clients: each asks for one thing after the other, of whatever node, and writes down what it was told and when. */
+/** Simulated clients. Each issues one operation at a time to some node, and records the result and its timing. */
 
 import { NEVER, type Operation } from '../support/linearizable/history.js';
 import type { RegisterInput, RegisterOutput } from '../support/linearizable/models.js';
@@ -8,7 +8,7 @@ import { encodeCommand } from './machine.js';
 
 const CLIENTS = 6;
 const KEYS = ['a', 'b', 'c'];
-/** Milliseconds after which a client gives an answer up. */
+/** A client's timeout in milliseconds. */
 const PATIENCE = 300;
 const PAUSE = 20;
 
@@ -16,10 +16,10 @@ export type Recorded = Operation<RegisterInput, RegisterOutput>;
 
 export class Clients {
   readonly history: Recorded[] = [];
-  /** The commands of those with an unknown outcome, in their order. */
+  /** The commands whose outcome is unknown, in order. */
   readonly #unknown: string[] = [];
   readonly #cluster: Cluster;
-  /** As many are recorded; those that were refused are not. */
+  /** How many operations to record. Refused ones do not count. */
   readonly #operations: number;
   #busy = CLIENTS;
   #values = 0;
@@ -36,8 +36,9 @@ export class Clients {
   }
 
   /**
-   * The history, when all nodes agree at the end: what was never applied has not happened, and what was took effect
-   * before that. Clients could not tell, but the checker has far less to try, and takes nothing for right that is not.
+   * Returns the history with unknown outcomes resolved, after the nodes have converged. A write that was never applied
+   * is dropped, and any other must have taken effect by its first apply. Clients could not know this, but it shrinks
+   * the checker's search and hides no violation.
    */
   settle(appliedAt: ReadonlyMap<string, number>): Recorded[] {
     const settled: Recorded[] = [];
@@ -63,13 +64,13 @@ export class Clients {
     });
   }
 
-  /** Most know who leads; some ask anybody, and so also one that led. */
+  /** Usually the leader. Otherwise any node, which may be a deposed leader. */
   #pickHost(): Host {
     const { random, leader, hosts } = this.#cluster;
     return leader !== undefined && random.chance(0.6) ? leader : random.pick(hosts);
   }
 
-  /** `onAnswer` at most once, or `onSilence` after a while: whichever comes first. */
+  /** Calls either `onAnswer` or, after the timeout, `onSilence`, exactly once. */
   #once<T>(onAnswer: (answer: T) => void, onSilence: () => void): (answer: T) => void {
     let isOver = false;
     this.#cluster.timeline.after(PATIENCE, () => {
@@ -113,7 +114,7 @@ export class Clients {
         unknown();
         return;
       }
-      // What was lost or refused has certainly not happened.
+      // A lost or refused write has certainly not happened.
       if (typeof outcome === 'object') {
         const { output } = outcome;
         this.history.push({ client, key, input, calledAt, returnedAt: timeline.now, output });

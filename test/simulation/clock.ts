@@ -2,7 +2,7 @@
 import type { Timeline } from './timeline.js';
 
 export const TICK_MS = 10;
-/** As fast or as slow as this, against the time of the simulation; leaseMarginTicks covers twice as much. */
+/** Maximum drift relative to simulation time. leaseMarginTicks covers twice as much. */
 export const DRIFT_MAX = 0.05;
 
 export class Clock {
@@ -29,7 +29,7 @@ export class Clock {
     this.#setTo += ms;
   }
 
-  /** How long it really is until the clock shows this time, or a moment more: never so little that rounding makes it nothing. */
+  /** Simulation time until this clock reads `time`. Never so small that rounding could make it zero. */
   until(time: number): number {
     return Math.max(0.01, (time - this.now) / this.#rate);
   }

@@ -11,7 +11,7 @@ import type { SimulationOptions } from './options.js';
 import { LogSnapshot } from './snapshot.js';
 import { Timeline } from './timeline.js';
 
-/** Machines beside the voters of the beginning, which may join. */
+/** Machines that may join the initial voters. */
 const SPARES = 2;
 
 export class Cluster {
@@ -20,7 +20,7 @@ export class Cluster {
   readonly checks = new SafetyChecks();
   readonly network: Network;
   readonly hosts: readonly Host[];
-  /** Voters of the beginning. */
+  /** The number of initial voters. */
   readonly size: number;
   /** Disks that were lost. */
   losses = 0;

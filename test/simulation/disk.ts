@@ -1,6 +1,6 @@
 /**
- * A disk that does one append after the other, some of them slowly. A crash keeps what was synced, and of the rest any number
- * of records from the beginning: whatever order a real disk writes in, its log is cut where the first record is torn.
+ * A disk that performs appends in order, with random latency. A crash keeps the synced data and a random prefix of the
+ * unsynced records: in whatever order a real disk writes, recovery truncates the log at the first torn record.
  */
 import type { SnapshotMeta } from '../../src/raft/entry.js';
 import type { StorageAppend } from '../../src/raft/ready.js';
@@ -10,10 +10,10 @@ import type { Timeline } from './timeline.js';
 
 export class Disk {
   image: LogSnapshot;
-  /** Milliseconds that a sync takes at the most. */
+  /** Maximum sync latency in milliseconds. */
   slowness = 2;
   #pending: { readonly append: StorageAppend; readonly snapshot: Uint8Array | undefined }[] = [];
-  /** Grows with each crash: what was under way before is not done any more. */
+  /** Incremented on each crash, which cancels the appends in flight. */
   #life = 0;
   #busyUntil = 0;
   /** The snapshot that is being received. */

@@ -1,6 +1,6 @@
 import { replayCommand, type SimulationOptions } from './options.js';
 
-/** Some property does not hold. The message ends with the command that shows it again. */
+/** A violated property. The message ends with the command that reproduces the failure. */
 export class SimulationFailure extends Error {
   constructor(options: SimulationOptions, time: number, reason: string, trace: readonly string[]) {
     const lines = [`seed ${options.seed}, at ${time.toFixed(1)} ms: ${reason}`, ...trace, replayCommand(options)];

@@ -1,4 +1,6 @@
-/** One machine: a RaftNode between a disk, a clock, the network and a state machine. What the consensus thread is in a server. */
+/**
+ * One simulated machine: drives a RaftNode with a disk, clock, network and state machine, like the consensus thread.
+ */
 import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js';
 import type { Message, SnapshotChunk } from '../../src/raft/message.js';
 import { RaftNode } from '../../src/raft/node.js';
@@ -15,7 +17,7 @@ import { Newcomer, type Note } from './newcomer.js';
 import type { LogSnapshot } from './snapshot.js';
 import type { Timeline } from './timeline.js';
 
-/** A clock that is behind by more than this is not believed. */
+/** A tick that is late by more than this many ticks counts as a stall. */
 const DISTRUST_TICKS = 2;
 const CHUNK_BYTES = 12;
 /** Entries between a node's snapshots. */
@@ -27,16 +29,16 @@ export interface World {
   readonly random: Random;
   readonly checks: SafetyChecks;
   readonly canary: Breach;
-  /** Data in one append: little enough for one entry only, or for some. */
+  /** Limit on data per append: enough for either one entry or a few. */
   readonly maxMessageBytes: number;
-  /** Disks are lost: nodes are careful about it. */
+  /** Disks can be lost, so nodes run the readmission protocol. */
   readonly hasLosses: boolean;
   send(message: Message | Note): void;
 }
 
 type Action = (node: RaftNode) => void;
 
-/** Called once; undefined: this node can't tell what became of it. 'lost': it did certainly not happen. */
+/** Called once. Undefined: the outcome is unknown. 'lost': the write certainly did not happen. */
 export type OnOutcome = (outcome: { readonly output: RegisterOutput } | 'lost' | undefined) => void;
 
 export class Host {
@@ -51,13 +53,13 @@ export class Host {
   #newcomer: Newcomer | undefined = undefined;
   #life = 0;
   #nextTick = 0;
-  /** What happens while the process is stopped; undefined: it runs. */
+  /** Events queued while the process is stalled; undefined while it runs. */
   #backlog: { readonly own: Action[]; readonly foreign: Action[] } | undefined = undefined;
   #applyBusyUntil = 0;
   #snapshotAt = 0;
   /** The state before the last change. */
   #before: Uint8Array = new Uint8Array(0);
-  /** Snapshots that came from others, and pieces that were sent and that were sent again. */
+  /** Snapshots installed, chunks sent, and chunks resent. */
   readonly counts = { installs: 0, pieces: 0, repeats: 0 };
   #lastPiece = '';
   #writes: Map<number, { readonly term: number; readonly onOutcome: OnOutcome }[]> = new Map();
@@ -118,18 +120,18 @@ export class Host {
     for (const { onOutcome } of writes) onOutcome(undefined);
   }
 
-  /** It crashes, and will be started with an empty disk. */
+  /** Crashes the node and wipes its disk. */
   lose(): void {
     this.crash();
     this.disk.image = this.#emptyLog();
   }
 
-  /** It takes no part yet. */
+  /** The node is waiting for bootstrap or readmission. */
   get isBlank(): boolean {
     return this.#newcomer?.isBlank === true && !this.#world.canary.forgetsLoss;
   }
 
-  /** Something has come over the network. */
+  /** Delivers a packet. */
   take(packet: Message | Note, isLost: () => boolean): void {
     this.run((node) => {
       if (isLost()) return;
@@ -138,12 +140,12 @@ export class Host {
     });
   }
 
-  /** As SIGSTOP does: time goes on, and nothing else does. */
+  /** Stalls the process as SIGSTOP does. Its clock keeps running. */
   stall(): void {
     if (this.node !== undefined) this.#backlog ??= { own: [], foreign: [] };
   }
 
-  /** What has come by several connections is read in any order; disk and state machine answer in theirs. */
+  /** Replays queued events: those of disk and state machine in order, all others in random order. */
   resume(): void {
     const { own, foreign } = this.#backlog ?? { own: [], foreign: [] };
     const { random } = this.#world;
@@ -155,7 +157,7 @@ export class Host {
     }
   }
 
-  /** Whatever happens on this machine goes through here: the clock is looked at first, and what follows is done. */
+  /** Runs any event on this machine: first overdue ticks, then the action, then the resulting work. */
   run(action: Action, isForeign = true): void {
     if (this.node === undefined) return;
     if (this.#backlog !== undefined) {
@@ -281,7 +283,7 @@ export class Host {
     this.#world.send(chunk);
   }
 
-  /** A refusal (codes.ts), or the index: then the outcome comes. */
+  /** Calls `onRefused` if the proposal is refused, and otherwise `onOutcome` later. */
   write(data: Uint8Array, onOutcome: OnOutcome, onRefused: () => void): void {
     this.run((node) => {
       const index = node.propose([data]);
@@ -295,7 +297,7 @@ export class Host {
     });
   }
 
-  /** `onValue` gets the value, or undefined: ask again. */
+  /** `onValue` gets the value, or undefined if the read failed. */
   read(key: string, request: number, onValue: (value: string | null | undefined) => void): void {
     this.run((node) => {
       const { role, commit } = node.status;

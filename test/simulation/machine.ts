@@ -43,7 +43,7 @@ export class Machine {
     return this.#values.get(key) ?? null;
   }
 
-  /** Equal exactly if the states are. */
+  /** A canonical encoding: equal states give equal bytes. */
   save(): Uint8Array {
     return Buffer.from(JSON.stringify([...this.#values].sort()));
   }

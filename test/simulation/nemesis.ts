@@ -1,4 +1,4 @@
-/** What goes wrong: faults at random times, some of which pass by themselves. */
+/** Injects faults at random times. Some of them heal by themselves. */
 import type { Membership, NodeId } from '../../src/raft/entry.js';
 import type { MembershipChange } from '../../src/raft/membership.js';
 import { DRIFT_MAX, TICK_MS } from './clock.js';
@@ -7,7 +7,7 @@ import type { Host } from './host.js';
 import { FAIR } from './network.js';
 import type { Plan } from './options.js';
 
-/** Milliseconds between faults, at the most. */
+/** Maximum milliseconds between faults. */
 const PAUSE = 100;
 
 export class Nemesis {
@@ -21,7 +21,7 @@ export class Nemesis {
     this.#next();
   }
 
-  /** Nothing goes wrong any more, and what is down comes up. */
+  /** Ends all faults and restarts crashed nodes. */
   stop(): void {
     this.#isOver = true;
     const { network, hosts } = this.#cluster;
@@ -43,7 +43,7 @@ export class Nemesis {
     });
   }
 
-  /** Some of them are there more than once: they are more frequent. */
+  /** A fault that is listed several times is picked more often. */
   readonly #faults: readonly (() => void)[] = [
     () => this.#crash(this.#any),
     () => this.#crash(this.#cluster.leader),
@@ -69,7 +69,7 @@ export class Nemesis {
     () => this.#changeMembership(),
   ];
 
-  /** Few leaders live long enough to bring their log to a majority. */
+  /** Few leaders survive long enough to replicate to a quorum. */
   readonly #assaults: readonly (() => void)[] = [
     () => this.#strand(this.#cluster.leader),
     () => this.#strand(this.#cluster.leader),
@@ -78,7 +78,7 @@ export class Nemesis {
     () => this.#crash(this.#any),
   ];
 
-  /** Leaders stand still while others are elected, and wake up as if nothing had been. */
+  /** Leaders stall while others are elected, and resume unaware of it. */
   readonly #naps: readonly (() => void)[] = [
     () => this.#stallAlone(this.#cluster.leader),
     () => this.#stall(this.#cluster.leader),
@@ -87,7 +87,7 @@ export class Nemesis {
     () => this.#changeWeather(),
   ];
 
-  /** Disks are lost, one at a time, while all else goes wrong that can. */
+  /** Disks are lost, one at a time, amid other faults. */
   readonly #losses: readonly (() => void)[] = [
     () => this.#lose(),
     () => this.#lose(),
@@ -117,7 +117,7 @@ export class Nemesis {
     });
   }
 
-  /** No entry is on fewer disks than a majority while this happens: the last one that was lost is a voter's again. */
+  /** Wipes a voter's disk, but only once the previous victim votes again, so committed entries are on a quorum. */
   #lose(): void {
     const { hosts, leader, random, voters, network } = this.#cluster;
     const status = leader?.node?.status;
@@ -162,7 +162,10 @@ export class Nemesis {
     );
   }
 
-  /** It reaches one other node only, or none, and goes down: what it wrote is on a minority, as in figure 3.7, perhaps not even its own disk. */
+  /**
+   * Lets a node reach at most one peer, then crashes it. Its last entries are on a minority, as in figure 3.7, and
+   * perhaps not even on its own disk.
+   */
   #strand(host: Host | undefined): void {
     const { random, ids, network, timeline, voters } = this.#cluster;
     if (host === undefined) return;
@@ -198,7 +201,7 @@ export class Nemesis {
     this.#any.disk.slowness = random.chance(0.2) ? 150 : random.between(1, 20);
   }
 
-  /** Slower and slower until the machine goes down: whatever waits for the disk is lost. */
+  /** Slows the disk and then crashes the node, with appends still in flight. */
   #failDisk(host: Host | undefined): void {
     if (host === undefined) return;
     host.disk.slowness = 400;
@@ -215,7 +218,7 @@ export class Nemesis {
     timeline.after(random.between(5, 500), () => host.resume());
   }
 
-  /** It is cut off from the others as well, for a while longer: only clients reach it when it wakes up. */
+  /** Stalls and partitions a node. The partition lasts longer, so at first only clients reach it when it resumes. */
   #stallAlone(host: Host | undefined): void {
     const { timeline, random, network } = this.#cluster;
     this.#isolate(host);
@@ -226,7 +229,7 @@ export class Nemesis {
     });
   }
 
-  /** A jump is more than a node takes for a late tick; smaller ones don't happen to a monotonic clock. */
+  /** Jumps are large enough to count as a stall. A monotonic clock makes no smaller ones. */
   #changeClock(): void {
     const { random } = this.#cluster;
     const { clock } = this.#any;

@@ -1,4 +1,4 @@
-/** A network that loses, doubles, delays and reorders, and whose connections can be cut in one direction or both. */
+/** A network that drops, duplicates, delays and reorders messages. Links can be cut in one direction or both. */
 import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { Random } from '../support/random.js';
@@ -9,14 +9,14 @@ export interface Weather {
   /** Probabilities for each message. */
   loss: number;
   duplication: number;
-  /** Of a message that is much slower than others, and so comes behind later ones. */
+  /** Probability of a long delay, which reorders messages. */
   detour: number;
-  /** Milliseconds; usual and for a detour. */
+  /** Maximum milliseconds for a normal delivery and for a detour. */
   delay: number;
   detourDelay: number;
 }
 
-/** Of the core, or beside it. */
+/** A Raft message or a control frame. */
 export type Packet = Message | Note;
 
 export const FAIR: Readonly<Weather> = { loss: 0, duplication: 0, detour: 0, delay: 2, detourDelay: 0 };
@@ -47,14 +47,14 @@ export class Network {
     const { detour, delay, detourDelay } = this.weather;
     const most = this.#random.chance(detour) ? detourDelay : delay;
     const breaks = this.#breaksOf(message);
-    // Who stands still reads it later, unless the connection has ended by then.
+    // A stalled node reads the message later, unless the connection has broken by then.
     const isLost = (): boolean => breaks !== this.#breaksOf(message);
     this.#timeline.after(0.1 + this.#random.below(1000) * 0.001 * most, () => {
       if (!this.isCut(message.from, message.to) && !isLost()) this.#deliver(message, isLost);
     });
   }
 
-  /** What is under way to and from a node is lost: no process gets what another one was sent, nor is taken for that. */
+  /** Drops all messages in flight to and from a node, because connections do not outlive their process. */
   disconnect(id: NodeId): void {
     this.#breaks.set(id, (this.#breaks.get(id) ?? 0) + 1);
   }
@@ -72,7 +72,7 @@ export class Network {
     this.#cut.add(`${from}>${to}`);
   }
 
-  /** No message passes from one side to the other, nor back. */
+  /** Partitions the two sides in both directions. */
   split(left: readonly NodeId[], right: readonly NodeId[]): void {
     for (const a of left) {
       for (const b of right) {

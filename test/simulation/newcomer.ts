@@ -1,4 +1,4 @@
-/** What a server's node does beside its core so that it may come back with an empty disk, put together as in cluster/duties.ts. */
+/** The server's readmission of nodes with empty disks, wired as in src/consensus/cluster/duties.ts. */
 import { AdminJobs, readAction } from '../../src/consensus/cluster/admin.js';
 import { Blank } from '../../src/consensus/cluster/blank.js';
 import { type CallBody, Calls } from '../../src/consensus/cluster/calls.js';
@@ -9,10 +9,10 @@ import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { RaftNode } from '../../src/raft/node.js';
 
-/** Ticks are shorter than a server's by so much, and so is all else. */
+/** Simulated ticks are this many times shorter than a server's, so timeouts are scaled too. */
 const HASTE = 5;
 
-/** What nodes say to each other beside the core's messages. */
+/** A control frame. */
 export interface Note {
   readonly type: 'note';
   readonly from: NodeId;
@@ -68,7 +68,7 @@ export class Newcomer {
     return this.#blank.isOn;
   }
 
-  /** Whether the core may have it. */
+  /** Returns whether to pass the message to the core. */
   heard(message: Message): boolean {
     this.#survey.heard(message);
     if (this.#blank.isOn) this.#blank.heard(message);

@@ -1,4 +1,4 @@
-/** A whole run: clients and faults, then a time of peace in which everything must come together again. */
+/** One run: clients and faults, then a fault-free period in which the cluster must converge. */
 import { checkLinearizable } from '../support/linearizable/check.js';
 import { register } from '../support/linearizable/models.js';
 import { Clients } from './clients.js';
@@ -8,22 +8,22 @@ import type { Host } from './host.js';
 import { Nemesis } from './nemesis.js';
 import type { SimulationOptions } from './options.js';
 
-/** Milliseconds of virtual time: of faults at the most, and of peace until all agree at the latest. */
+/** Limits in virtual milliseconds, for the fault period and for convergence. */
 const FAULTS_MAX = 60_000;
 const PEACE_MAX = 10_000;
-/** Configurations of the checker: one key mostly takes some thousand, and once in a thousand runs millions. */
+/** Limit on the checker's search. A key usually takes a few thousand states, but millions once in a thousand runs. */
 const CHECK_MAX = 300_000;
 
 export interface Outcome {
   /** Operations whose outcome is known. */
   readonly operations: number;
   readonly unknown: number;
-  /** 1: the checker gave up before it knew whether what clients were told fits together. */
+  /** 1 if the linearizability checker hit its limit. */
   readonly undecided: number;
   readonly entries: number;
   /** Milliseconds. */
   readonly virtualTime: number;
-  /** Snapshots that took the place of a node's log, pieces of such that were sent, and those that were sent again. */
+  /** Snapshots installed, chunks sent, and chunks resent. */
   readonly installs: number;
   readonly pieces: number;
   readonly repeats: number;
@@ -31,7 +31,7 @@ export interface Outcome {
   readonly losses: number;
 }
 
-/** Throws a SimulationFailure when anything is not as it must be. */
+/** Throws a SimulationFailure if a property is violated. */
 export function play(options: SimulationOptions): Outcome {
   const cluster = new Cluster(options);
   const { timeline } = cluster;
@@ -65,7 +65,7 @@ function sum({ hosts }: Cluster, of: (counts: Host['counts']) => number): number
   return hosts.reduce((total, { counts }) => total + of(counts), 0);
 }
 
-/** Without faults there is a leader before long, and all that vote have the same state; nothing committed is missing. */
+/** Checks that a leader emerges, all voters reach the same state, and no committed entry is missing. */
 function converge(cluster: Cluster): void {
   const { timeline, checks } = cluster;
   const end = timeline.now + PEACE_MAX;
@@ -85,7 +85,7 @@ function isAgreed(cluster: Cluster): boolean {
   if (leader === undefined || status === undefined) return false;
   const { commit, lastIndex, membership } = status;
   if (commit !== lastIndex || (membership.outgoing.length > 0 && membership.autoLeave)) return false;
-  // Unless somebody has yet to end a joint configuration by hand, nothing keeps nominees from voting.
+  // Nominees must get promoted, unless a joint configuration is waiting for a manual leave.
   if (membership.nominees !== undefined && membership.outgoing.length === 0) return false;
   if (!voters.every(({ machine }) => machine.applied === commit)) return false;
   const state = leader.machine.save();

@@ -10,7 +10,7 @@ const OPERATIONS = 150;
 const CANARY_SEEDS = 500;
 const CANARY_OPERATIONS = 150;
 
-it(`keeps every promise from ${SEEDS} seeds`, () => {
+it(`is safe and linearizable for ${SEEDS} seeds`, () => {
   const sum = { installs: 0, pieces: 0, repeats: 0, undecided: 0, losses: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { installs, pieces, repeats, undecided, losses } = play(optionsOf(seed, OPERATIONS));
@@ -20,7 +20,7 @@ it(`keeps every promise from ${SEEDS} seeds`, () => {
     sum.undecided += undecided;
     sum.losses += losses;
   }
-  // Logs were cut behind nodes that were away, which got snapshots in pieces, some of which were lost.
+  // The runs must have exercised chunked snapshot transfers, including lost chunks.
   expect(sum.installs).toBeGreaterThan(SEEDS / 4);
   expect(sum.pieces).toBeGreaterThan(2 * sum.installs);
   expect(sum.repeats).toBeGreaterThan(0);
@@ -29,17 +29,17 @@ it(`keeps every promise from ${SEEDS} seeds`, () => {
   expect(sum.losses).toBeGreaterThan(SEEDS / 10);
 }, 300_000);
 
-it('keeps every promise from a seed that nobody has chosen', () => {
+it('is safe and linearizable for a random seed', () => {
   const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32));
   console.log(`simulation: seed ${seed}`);
   play(optionsOf(seed, 1000));
 }, 300_000);
 
-it('does the same again from the same seed', () => {
+it('is deterministic for a given seed', () => {
   expect(play(optionsOf(7, OPERATIONS))).toEqual(play(optionsOf(7, OPERATIONS)));
 });
 
-describe('what is broken on purpose is noticed', () => {
+describe('detects the injected bug', () => {
   it.each(Object.keys(CANARIES) as CanaryName[])(
     '%s',
     (canary) => {

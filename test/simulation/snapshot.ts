@@ -1,4 +1,4 @@
-/** What a log holds, as a disk would show it after a restart. Appends are applied record by record, so they can be torn. */
+/** An in-memory model of a log's durable contents. Appends are applied record by record, so they can be torn. */
 import { assert } from '../../src/raft/assert.js';
 import type { Entry, HardState, SnapshotMeta } from '../../src/raft/entry.js';
 import type { LogView } from '../../src/raft/log-view.js';
@@ -49,7 +49,7 @@ export class LogSnapshot implements LogView {
     return entries;
   }
 
-  /** The first `records` of an append; all of them without a number. A record is a snapshot, an entry or a hard state. */
+  /** Writes the first `records` of an append. A record is a snapshot, an entry or a hard state. */
   write({ snapshot, entries, hardState }: StorageAppend, data: Uint8Array | undefined, records = Infinity): void {
     let left = records;
     if (snapshot !== undefined && data !== undefined && left-- > 0) this.install(snapshot, data);
@@ -63,7 +63,7 @@ export class LogSnapshot implements LogView {
     this.#entries.push(entry);
   }
 
-  /** The last entries are gone, though they were there. */
+  /** Drops the last `count` entries, as a faulty disk would. */
   lose(count: number): void {
     this.#entries.splice(-count);
   }
@@ -75,7 +75,7 @@ export class LogSnapshot implements LogView {
     this.#base = { index: snapshot.index, term: snapshot.term };
   }
 
-  /** A snapshot of this node's own state, after which entries before it go, but for the last `keep` ones. */
+  /** Stores a local snapshot and removes the entries that it covers, except the last `keep`. */
   compact(snapshot: SnapshotMeta, data: Uint8Array, keep: number): void {
     this.snapshot = snapshot;
     this.snapshotData = data;

@@ -1,4 +1,4 @@
-/** Virtual time: what is to happen, and when. Two things of the same time happen in the order in which they were planned. */
+/** An event queue in virtual time. Simultaneous events run in the order in which they were scheduled. */
 interface Planned {
   readonly at: number;
   readonly order: number;
@@ -26,7 +26,7 @@ export class Timeline {
     heap[hole] = planned;
   }
 
-  /** Makes the next thing happen. Returns false when nothing is planned. */
+  /** Runs the next event. Returns false if there is none. */
   step(): boolean {
     const next = this.#take();
     if (next === undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * The state machine's door: takes committed entries in order and hands each to the shards, or, where several shards must
- * act one after the other, to the acceptor. Goes on without waiting for the shards, as far as their rings take it.
+ * Applies committed entries in order. Batches go to the shards' commit rings (next: shard-commits.ts), and local
+ * changes go to the acceptor. The applier does not wait for the shards unless too much is queued for one of them.
  */
 
 import type { Mark } from '../../message/commit.js';
@@ -21,8 +21,8 @@ import type { Origins } from './origins.js';
 import type { ShardCommits } from './shard-commits.js';
 
 /**
- * Bytes that may wait for a shard outside its ring before no more entries are taken: the rooms of the consensus thread,
- * from which shards fetch long values, must not run out while a log with many of them is read.
+ * Applying pauses when this many bytes are queued for a shard outside its ring. Otherwise, replaying a log with many
+ * large values could exhaust the memory from which shards fetch them.
  */
 const WAITING_MAX = 16 * 1024 * 1024;
 
@@ -33,14 +33,14 @@ export interface ApplierOptions {
   readonly commands: number;
   /** Whether an entry was proposed by this run of this node. */
   readonly isOwn: (head: EntryHead) => boolean;
-  /** One of this node's entries takes effect; whether its clients still wait for it. */
+  /** Called when one of this node's entries takes effect. Returns whether its clients are still waiting. */
   readonly ownApplied: (head: EntryHead) => boolean;
   readonly local: (next: LocalNext) => void;
-  /** The log begins: localDone() tells when all engines hash keys as it says. */
+  /** Called for the genesis entry. Call localDone() once all engines use its hash key. */
   readonly genesis: (index: number, genesis: Genesis) => void;
-  /** An entry of kind LOG_COMPARE has come; what it concerns is the state behind it. */
+  /** Called right after a LOG_COMPARE entry has been applied. */
   readonly compare: (data: Uint8Array) => void;
-  /** All up to that index has been handed on. */
+  /** All entries up to `index` have been dispatched. */
   readonly applied: (index: number) => void;
 }
 
@@ -48,30 +48,30 @@ export class Applier {
   readonly #options: ApplierOptions;
   readonly #queue: Entry[] = [];
   #head = 0;
-  /** Index of the entry that the main thread must act on before any other is handed on; 0: none. */
+  /** Index of the entry that is waiting for the main thread and blocks all later ones; 0 if none. */
   #localIndex = 0;
   #isLocalBegun = false;
-  /** Somebody here waits for what was handed on last. */
+  /** A local client or the acceptor is waiting for an entry of the current step. */
   #isAwaited = false;
-  /** Nobody reads here what others write: shards are woken for it with the next tick. */
+  /** Set on an idle follower: other nodes' writes wake the shards only once per tick. */
   mayWait = false;
   #isHeld = false;
-  /** The latest entry's time: it never falls. */
+  /** The latest entry's time. Never decreases. */
   timeMs = 0;
-  /** How far that was ahead of the system's clock, on the node that led. */
+  /** How far that time was ahead of the leader's wall clock. */
   aheadMs = 0;
-  /** All entries up to here have been handed on. */
+  /** All entries up to this index have been dispatched. */
   index = 0;
-  /** Data of the entries that have been handed on, since the start. */
+  /** Entry bytes dispatched since startup. */
   bytes = 0;
-  /** Data of entries that may be handed on now; below 0 after one that went ahead of its time. */
+  /** Entry bytes that may be dispatched now. Negative after an entry that overdrew the budget. */
   budget = Number.POSITIVE_INFINITY;
 
   constructor(options: ApplierOptions) {
     this.#options = options;
   }
 
-  /** Nothing is handed on until restored(): the shards are to be given the data of a snapshot. */
+  /** Pauses applying until restored(), so that the shards can load a snapshot. */
   hold(): void {
     this.#isHeld = true;
   }
@@ -80,19 +80,19 @@ export class Applier {
     return this.#isHeld;
   }
 
-  /** The shards have run all that they were given, and no change is being made. */
+  /** The shards have finished their batches and no local change is in progress. */
   get isQuiet(): boolean {
     return this.#localIndex === 0 && this.#options.shards.every((shard) => shard.isDone);
   }
 
-  /** The shards have what they had behind the entry of that index; entries up to there are passed over. */
+  /** Resumes after the shards have loaded the state as of `index`. Entries up to it are skipped. */
   restored(index: number, timeMs: number): void {
     this.#isHeld = false;
     this.index = index;
     this.timeMs = Math.max(this.timeMs, timeMs);
   }
 
-  /** Puts a batch for each shard behind the entries that have been handed on; false: not now, in the middle of a change. */
+  /** Queues one batch per shard after the entries dispatched so far. Returns false if held or in a local change. */
   cut(batches: readonly Uint8Array[]): boolean {
     if (this.#localIndex !== 0 || this.#isHeld) return false;
     for (const [i, shard] of this.#options.shards.entries()) {
@@ -104,14 +104,14 @@ export class Applier {
     return true;
   }
 
-  /** It waits for the shards, and should be stepped soon. */
+  /** Work is queued, so step() should be called again soon. */
   get isWaiting(): boolean {
     if (this.#isHeld) return this.#localIndex !== 0 && !this.#isLocalBegun;
     if (this.#localIndex !== 0) return !this.#isLocalBegun;
     return this.#head < this.#queue.length || this.#options.shards.some((shard) => shard.hasBacklog);
   }
 
-  /** Some of what it was given is not in the shards' rings yet. */
+  /** Some committed entries have not reached the commit rings yet. */
   get isBehind(): boolean {
     return this.#isHeld || this.isWaiting || this.#localIndex !== 0;
   }
@@ -120,7 +120,7 @@ export class Applier {
     for (const entry of entries) this.#queue.push(entry);
   }
 
-  /** Hands on what can be. */
+  /** Dispatches as many entries as possible. */
   step(): void {
     const before = this.index;
     while (this.#head < this.#queue.length && this.#mayGoOn()) {
@@ -183,7 +183,7 @@ export class Applier {
       this.#markAll(index);
       this.#localIndex = index;
       this.#isLocalBegun = false;
-      // A message takes the whole buffer along, and in that lies much more of the log.
+      // Copy, because postMessage would clone the whole underlying buffer, which holds much more of the log.
       this.#local = { type: 'local', index, data: data.slice(), isOwn };
       return;
     }
@@ -210,14 +210,14 @@ export class Applier {
     return { index, timeMs: this.timeMs, aheadMs: this.aheadMs };
   }
 
-  /** The acceptor waits for the shards: it may have to run them. */
+  /** Only waits for the backlogs to drain. The acceptor waits for the shards itself, as it may have to run them. */
   #maybeBeginLocal(): void {
     if (this.#options.shards.some((shard) => shard.hasBacklog)) return;
     this.#isLocalBegun = true;
     this.#options.local(this.#local as LocalNext);
   }
 
-  /** The main thread has done what the entry of that index demands. */
+  /** The main thread has applied the entry at `index`. */
   localDone(index: number): void {
     if (index !== this.#localIndex || !this.#isLocalBegun) return;
     this.#localIndex = 0;

@@ -1,7 +1,6 @@
 /**
- * Sees to it that what a node proposes takes effect once and in order, however often it is in the log (dissertation,
- * section 6.3, with nodes for sessions): of each node the boot and the sequence that came last. Part of the state that
- * replicas share.
+ * Makes each node's proposals take effect exactly once and in order, even if the log has duplicates (dissertation,
+ * section 6.3, with nodes as sessions). Tracks each origin's latest boot and sequence, as part of the replicated state.
  */
 import type { EntryHead } from '../../message/log-entry.js';
 import type { OriginState } from '../../message/shared-state.js';
@@ -9,17 +8,16 @@ import type { OriginState } from '../../message/shared-state.js';
 export class Origins {
   #last = new Map<string, OriginState>();
 
-  /** As it is now, for a snapshot. */
+  /** A copy, for a snapshot. */
   get state(): ReadonlyMap<string, OriginState> {
     return new Map(this.#last);
   }
 
-  /** As a snapshot has it. */
   restore(state: ReadonlyMap<string, OriginState>): void {
     this.#last = new Map(state);
   }
 
-  /** Whether an entry takes effect; if so, it counts as come. */
+  /** Returns whether the entry is its origin's next one, and records it if so. */
   accept({ origin, boot, sequence }: EntryHead): boolean {
     const last = this.#last.get(origin);
     const isNewBoot = last === undefined || boot > last.boot;
@@ -28,13 +26,13 @@ export class Origins {
     return true;
   }
 
-  /** The sequence of a boot of a node that has taken effect last, 0 for none. */
+  /** The last sequence applied for this boot of `origin`; 0 if none. */
   sequenceOf(origin: string, boot: bigint): number {
     const last = this.#last.get(origin);
     return last?.boot === boot ? last.sequence : 0;
   }
 
-  /** A boot that comes after all of that node that are known. */
+  /** A boot number above all known ones of `origin`. */
   nextBoot(origin: string, nowMs: number): bigint {
     const now = BigInt(Math.floor(nowMs));
     const last = this.#last.get(origin)?.boot ?? 0n;

@@ -1,6 +1,9 @@
 /**
- * What the log brings to one shard: puts it into the shard's commit ring, and behind what the ring has no room for. A
- * batch that is too large for the ring lies in the consensus thread's own memory, from where the shard fetches it.
+ * The producer's end of one shard's commit ring, with a backlog for when the ring is full. A batch too large for the
+ * ring is stored in this thread's memory, from where the shard fetches it.
+ *
+ * Next: the shard's thread, or acceptor/shards/committed.ts if the shard is idle, runs the batches in the engine
+ * (engine/command/logged.ts).
  */
 import { BATCH_FLAGS, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { MARK_SIZE, type Mark, silence, writeMark } from '../../message/commit.js';
@@ -13,17 +16,17 @@ import type { Engine } from '../../wasm/engine.js';
 /** Longer batches are fetched by the shard. */
 const IN_RING_MAX = 1024 * 1024;
 
-/** A shard is woken for so many bytes, whoever waits: it must not fall far behind. */
+/** Above this many unfinished bytes the shard is woken even if no client is waiting, so that it keeps up. */
 const UNSEEN_MAX = 64 * 1024;
 
-/** Room in this thread's memory that is free again when the shard has come to a position. */
+/** A block of this thread's memory that is freed once the shard has passed `position`. */
 interface Lent {
   readonly position: number;
   readonly room: number;
   readonly roomBytes: number;
 }
 
-/** What waits for place in the ring, and the room in memory that it speaks of; 0: none. */
+/** A record in the backlog, and the address of the block that it refers to (0 if none). */
 interface Waiting {
   readonly bytes: Uint8Array;
   readonly room: number;
@@ -40,18 +43,18 @@ export class ShardCommits {
   #bell!: Doorbell;
   readonly #runner: Doorbell | undefined;
   #done!: Flag;
-  /** Nothing is put into the ring: the shard is about to have another memory. */
+  /** The ring must not be written: the shard is moving to a new memory. */
   #isHeld = false;
   readonly #backlog: Waiting[] = [];
   #backlogBytes = 0;
   readonly #lent: Lent[] = [];
   #roomBytes = 0;
-  /** The shard was shown something and not woken. */
+  /** Records have been published without waking the shard. */
   #isNews = false;
 
   /**
-   * `rooms` is the engine over this thread's own memory, which is number `memoryNumber` for the shards. `runner` is the bell of a
-   * thread that runs what is short while the shard is idle.
+   * `allocator` is the engine over this thread's memory, which shards know as `memoryNumber`. `runner` is the doorbell
+   * of the thread that runs short batches while the shard is idle.
    */
   constructor(shard: number, memory: WebAssembly.Memory, rooms: Engine, memoryNumber: number, runner?: Doorbell) {
     this.shard = shard;
@@ -61,13 +64,13 @@ export class ShardCommits {
     this.use(memory);
   }
 
-  /** What comes waits here until use() is called. */
+  /** Diverts everything to the backlog until use() is called. */
   hold(): void {
     this.publish();
     this.#isHeld = true;
   }
 
-  /** The shard has this memory, and in it all that it had before. */
+  /** Attaches to the shard's memory. After a move, the new memory has the contents of the old one. */
   use(memory: WebAssembly.Memory): void {
     const words = new Int32Array(memory.buffer);
     this.#ring = new RingProducer(commitRing(words));
@@ -78,7 +81,7 @@ export class ShardCommits {
     this.#isHeld = false;
   }
 
-  /** Position behind all that was put into the ring. */
+  /** The ring's write position. */
   get position(): number {
     return this.#ring.position;
   }
@@ -92,12 +95,11 @@ export class ShardCommits {
     return this.#backlog.length !== 0;
   }
 
-  /** Bytes that wait for place in the ring, or to be fetched by the shard. */
+  /** Bytes in the backlog, plus large batches that the shard has not finished. */
   get waitingBytes(): number {
     return this.#backlogBytes + this.#roomBytes;
   }
 
-  /** Whether something may go into the ring now. */
   get #mayPut(): boolean {
     return !this.#isHeld && this.#backlog.length === 0;
   }
@@ -107,7 +109,7 @@ export class ShardCommits {
     return this.#backlog.length === 0 && this.#isPast(this.#ring.position);
   }
 
-  /** An entry begins. */
+  /** Starts an entry. */
   mark(mark: Mark): void {
     const at = this.#mayPut ? this.#ring.claim(MARK_SIZE) : -1;
     if (at >= 0) {
@@ -120,7 +122,7 @@ export class ShardCommits {
     this.#wait({ bytes, room: 0, roomBytes: 0 });
   }
 
-  /** Batches of the entry, from byte offset `start` of its data to `end`. Silent: nobody here is sent replies. */
+  /** Queues the batches between byte offsets `start` and `end` of an entry. Silent batches produce no replies. */
   push(data: Uint8Array, start: number, end: number, isSilent: boolean): void {
     if (end - start > IN_RING_MAX) {
       this.#pushEach(data, start, end, isSilent);
@@ -148,7 +150,7 @@ export class ShardCommits {
     }
   }
 
-  /** The shard fetches the batch's only frame. */
+  /** Copies a large batch's only frame into this thread's memory and queues a reference to it. */
   #pushRemote(data: Uint8Array, at: number, size: number, isSilent: boolean): void {
     const bytes = size - BATCH_HEADER;
     const room = this.#rooms.exports.takeRoom(bytes) >>> 0;
@@ -182,7 +184,7 @@ export class ShardCommits {
     this.#backlogBytes += waiting.bytes.byteLength;
   }
 
-  /** Shows the shard what it was given, as far as the ring has room, and wakes it, unless nobody waits for it. */
+  /** Publishes as much as fits into the ring. Wakes the shard if `isAwaited` or if it is falling behind. */
   publish(isAwaited = true): void {
     if (this.#isHeld) return;
     while (this.#backlog.length !== 0 && this.#put(this.#backlog[0] as Waiting)) {
@@ -191,7 +193,7 @@ export class ShardCommits {
     this.#isNews = this.#ring.publish() || this.#isNews;
     const isLong = this.hasBacklog || this.#unseenBytes > UNSEEN_MAX;
     if (this.#isNews && (isAwaited || isLong)) {
-      // Who is awake looks by himself.
+      // A shard that is awake polls the ring itself.
       if (isLong || this.#runner === undefined) this.#bell.ring();
       else if (this.#bell.hasSleeper) this.#runner.ring();
       this.#isNews = false;

@@ -1,6 +1,6 @@
 /**
- * What operators ask of a cluster: done by the leader, step by step, and answered when it is done. Other nodes pass it on
- * to the leader.
+ * Runs operators' requests (membership changes, leadership transfer) on the leader and answers them on completion.
+ * Other nodes forward such requests to the leader (duties.ts).
  */
 import type { AdminAction, AdminOutcome } from '../../message/consensus.js';
 import { REFUSALS, REFUSED_BAD_CHANGE, REFUSED_CHANGE_PENDING, REFUSED_NOT_LEADER } from '../../raft/codes.js';
@@ -13,10 +13,10 @@ import { parseAddress } from '../peers/address.js';
 
 const CHANGE_MS = 60_000;
 const TRANSFER_MS = 15_000;
-/** Whoever wants a node to vote is answered after this time, though it has not got all that there is. */
+/** A request for a new voter is answered after this time even if the node is still catching up. */
 const CATCH_UP_MS = 5000;
 
-/** Errors are as clients are told them. */
+/** Errors are formatted as client error replies. */
 export type AdminAnswer = (outcome: AdminOutcome) => void;
 
 interface Job {
@@ -24,13 +24,13 @@ interface Job {
   readonly since: number;
   readonly until: number;
   answer: AdminAnswer;
-  /** Of the entry with the change; 0: not proposed yet. */
+  /** Index of the change's entry; 0 until it is proposed. */
   index: number;
 }
 
 const DONE: AdminOutcome = {};
 
-/** Undefined: what has come is no action that a leader knows. */
+/** Validates an action received from a peer. Returns undefined if it is unknown or malformed. */
 export function readAction(value: Readonly<Record<string, unknown>>): AdminAction | undefined {
   const { action, id, target, address, asVoter } = value;
   if (action === 'transfer' && typeof target === 'string') return { action, target };
@@ -53,7 +53,7 @@ export class AdminJobs {
     this.#addressOf = addressOf;
   }
 
-  /** This node leads. */
+  /** Starts an action. Answers with an error unless this node is the leader. */
   begin(action: AdminAction, now: number, answer: AdminAnswer): void {
     const { status } = this.#raft;
     const error = problemWith(action, status, this.#addressOf);
@@ -64,7 +64,7 @@ export class AdminJobs {
     if (action.action === 'transfer') this.#raft.transferLeadership(action.target);
     if (action.action === 'readmit') {
       this.#raft.forget(action.id);
-      // It has heard nothing, and asks again.
+      // A retry from a node that got no answer joins the running job.
       const under = this.#jobs.find((job) => job.action.action === 'readmit' && job.action.id === action.id);
       if (under !== undefined) {
         under.answer = answer;
@@ -72,13 +72,13 @@ export class AdminJobs {
       }
     }
     const until = now + (action.action === 'transfer' ? TRANSFER_MS : CHANGE_MS);
-    // Who is a nominee already need not be made one. But who has lost its data is safe only behind an entry that is newer than that.
+    // An existing nominee needs no new entry. Readmission always does: only an entry newer than the loss is safe.
     const index = action.action !== 'readmit' && isThere(action, status) ? status.membershipIndex : 0;
     this.#jobs.push({ action, since: now, until, answer, index });
     this.work(now);
   }
 
-  /** Goes on with what has been begun. */
+  /** Advances the running jobs. */
   work(now: number): void {
     if (this.#jobs.length === 0) return;
     const all = this.#jobs;
@@ -92,7 +92,7 @@ export class AdminJobs {
     }
   }
 
-  /** Undefined: it is still to be waited for. */
+  /** Returns undefined while the transfer is in progress. */
   #transfer(target: string): AdminOutcome | undefined {
     const { leader, role, transferTarget } = this.#raft.status;
     if (leader === target) return DONE;
@@ -121,7 +121,7 @@ export class AdminJobs {
   }
 }
 
-/** Nobody votes who would hold the others up: the leader promotes nominees when they have caught up (raft/change.ts). */
+/** New voters start as nominees, so that they cannot delay commits while they catch up (raft/change.ts). */
 function changesOf(action: AdminAction, { membership }: RaftStatus): MembershipChange[] {
   switch (action.action) {
     case 'add': {
@@ -144,7 +144,7 @@ function changesOf(action: AdminAction, { membership }: RaftStatus): MembershipC
   }
 }
 
-/** Whether the membership is as it should be by now: another leader may have put another one into the log. */
+/** Whether the membership reflects the action. Another leader may have overwritten its entry. */
 function isThere(action: AdminAction, { membership }: RaftStatus): boolean {
   switch (action.action) {
     case 'add':
@@ -161,7 +161,7 @@ function isThere(action: AdminAction, { membership }: RaftStatus): boolean {
   }
 }
 
-/** The node that is to vote and does not yet. */
+/** The node that the action is to make a voter, if it is still a nominee. */
 function nomineeOf(action: AdminAction, { membership }: RaftStatus): string | undefined {
   const isWanted = action.action === 'promote' || (action.action === 'add' && action.asVoter);
   return isWanted && membership.nominees?.includes(action.id) === true ? action.id : undefined;

@@ -1,13 +1,13 @@
 /**
- * A node whose log is empty and that remembers no term: a new one, or one that has lost its disk. In the second case it has forgotten
- * what it acknowledged and whom it voted for, and could help to elect somebody who lacks acknowledged writes. So it takes no
- * part in Raft (no vote, no acknowledgement, no campaign) until one of these is certain:
+ * A blank node has an empty log and no term: it is new or has lost its disk. In the second case it has forgotten its
+ * acknowledgements and votes, and could help elect a leader that lacks acknowledged writes. So it stays out of Raft
+ * (no votes, acknowledgements or campaigns) until one of these holds:
  *
- * - Nothing can be lost: all other voters have been without a log since this node was started. They begin a cluster together.
- * - It was taken back: the leader has put a membership into the log that has it as a learner, and that is committed without
- *   its help (admin.ts). Who might be elected by its forgotten promises lacks that entry, and gets no majority any more.
+ * - Bootstrap: every other voter has been seen without a log since this node started, so nothing can be lost.
+ * - Readmission: the leader has committed, without this node, a membership that makes it a learner (admin.ts).
+ *   A candidate that relies on the forgotten promises lacks that entry and can no longer win.
  *
- * Nothing of this is on its disk: a crash in between changes nothing.
+ * None of this state is persisted: after a crash the node is blank again.
  */
 import type { LogLine } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
@@ -16,14 +16,14 @@ import type { RaftNode } from '../../raft/node.js';
 import type { Calls } from './calls.js';
 import type { Survey } from './survey.js';
 
-/** What a leader answers who does not know an action. */
+/** A leader's answer to an action that it does not know. */
 export const UNKNOWN_ACTION = 'ERR this node does not know what is asked';
 
-/** For voters that say nothing: they may have data, and be on their way. Then a majority without data begins a cluster. */
+/** How long to wait for silent voters, which may have data. After that, a majority of blank nodes bootstraps. */
 const LATE_MS = 10_000;
-/** A node that begins alone: another one that knows it would have connected by then (peers/backoff.ts). */
+/** How long a sole voter waits. A peer that knows it would have connected by then (peers/backoff.ts). */
 const ALONE_MS = 1500;
-/** Between two questions to a leader, and until one is taken for lost: the leader goes on with what it has begun. */
+/** The pause between readmission requests, and their timeout. The leader's job outlives a timed-out request. */
 const AGAIN_MS = 200;
 const ANSWER_MS = 1000;
 
@@ -35,9 +35,9 @@ export interface BlankParts {
   readonly isConnected: (node: NodeId) => boolean;
   readonly monotonic: () => number;
   readonly log: (line: Omit<LogLine, 'type'>) => void;
-  /** Something else shows that it had data: it never begins a cluster. */
+  /** There is evidence (a snapshot) that this node once had data, so it never bootstraps. */
   readonly hadData: boolean;
-  /** It was taken back: what it had is of no use any more. */
+  /** Called on readmission: any old data is obsolete. */
   readonly returned: () => void;
 }
 
@@ -45,9 +45,9 @@ export class Blank {
   readonly #parts: BlankParts;
   readonly #since: number;
   #isOn: boolean;
-  /** Who has sent what only leaders send. */
+  /** The latest sender of an append, heartbeat or snapshot. */
   #leader: NodeId | '' = '';
-  /** Somebody has led since this node was started, and so there is data. */
+  /** A leader has been seen since startup, so the cluster has data. */
   #isClusterThere = false;
   #hasReturned = false;
   #askAt = 0;
@@ -61,31 +61,31 @@ export class Blank {
     this.#isOn = term === 0 && lastIndex === 0;
   }
 
-  /** It takes no part yet: its core must get neither ticks nor messages. */
+  /** While true, the core must get neither ticks nor messages. */
   get isOn(): boolean {
     return this.#isOn;
   }
 
-  /** A leader that had not heard of the loss yet takes for known here what is gone. */
+  /** Detects a heartbeat from a leader that still believes this node has the lost entries. */
   isOutdated(message: Message): boolean {
     return this.#hasReturned && message.type === 'heartbeat' && message.commit > this.#parts.raft.status.lastIndex;
   }
 
-  /** A message of the core has come that is not handed on. */
+  /** Observes a Raft message that is withheld from the core. */
   heard({ type, from }: Message): void {
     if (type !== 'append' && type !== 'heartbeat' && type !== 'snapshot') return;
     this.#leader = from;
     this.#isClusterThere = true;
   }
 
-  /** To be called again and again. */
+  /** Call periodically. */
   work(): void {
     if (!this.#isOn) return;
     const { survey, monotonic } = this.#parts;
     const now = monotonic();
     if (this.#mayBegin(now)) {
       this.#isOn = false;
-      // A group of one has nobody to wait for.
+      // Lets a single-node group skip the election timeout.
       this.#parts.raft.campaign();
       return;
     }
@@ -122,7 +122,7 @@ export class Blank {
     });
   }
 
-  /** From now on it refuses whoever led before that leader: it may have promised so. */
+  /** Adopts the leader's term, to reject earlier leaders as this node may have promised before the loss. */
   #return(from: NodeId, term: number): void {
     const { id: to, raft, returned } = this.#parts;
     this.#isOn = false;
@@ -132,7 +132,7 @@ export class Blank {
     this.#tell('this node has no data: it gets all from the others, and votes when it has caught up', from);
   }
 
-  /** Such a leader counts it as before. There is one at least: the node has not helped to elect somebody without data. */
+  /** An older leader cannot readmit, and counts this node as before. At least it was elected without this node. */
   #followEarlierVersion(leader: NodeId): void {
     this.#isOn = false;
     this.#parts.returned();

@@ -1,15 +1,15 @@
-/** Questions that nodes ask each other over control frames, and answers. Both may be lost: then there is none in time. */
+/** Request/response calls between nodes, over control frames. A call times out if either frame is lost. */
 import type { NodeId } from '../../raft/entry.js';
 import type { ControlValue } from '../peers/control.js';
 import type { Transport } from '../transport.js';
 
-/** What is asked and answered: as it came, so whoever takes it checks it. */
+/** The body of a request or response. The receiver must validate it. */
 export type CallBody = Readonly<Record<string, unknown>>;
 
 interface Call {
   readonly to: NodeId;
   readonly until: number;
-  /** Undefined: no answer has come. */
+  /** Gets undefined if the request timed out or could not be sent. */
   readonly done: (answer: CallBody | undefined) => void;
 }
 
@@ -22,7 +22,7 @@ export class Calls {
   readonly #calls = new Map<number, Call>();
   #number: number;
 
-  /** Answers to questions of an earlier run must not be taken for those of this one: `firstNumber` is drawn by chance. */
+  /** `firstNumber` should be random, so that late responses to an earlier run match no call of this one. */
   constructor(
     transport: Transport,
     firstNumber: number,
@@ -33,14 +33,14 @@ export class Calls {
     this.#asked = asked;
   }
 
-  /** `until`: when to give up, by the clock that review() is told. */
+  /** `until` is the deadline, on the clock passed to review(). */
   ask(to: NodeId, body: CallBody, until: number, done: (answer: CallBody | undefined) => void): void {
     const number = this.#number++;
     if (this.#transport.control(to, { kind: ASK, number, body })) this.#calls.set(number, { to, until, done });
     else done(undefined);
   }
 
-  /** Whether it was a question or an answer. */
+  /** Handles a control frame. Returns false if it is neither a request nor a response. */
   take(from: NodeId, { kind, number, body }: ControlValue): boolean {
     if (kind !== ASK && kind !== ANSWER) return false;
     if (typeof number !== 'number' || typeof body !== 'object' || body === null) return true;
@@ -55,7 +55,7 @@ export class Calls {
     return true;
   }
 
-  /** Gives up what was not answered in time. */
+  /** Fails the calls that have timed out. */
   review(now: number): void {
     for (const [number, call] of this.#calls) if (now >= call.until) this.#end(number, call, undefined);
   }

@@ -1,4 +1,4 @@
-/** What a node does for its cluster beside the log: operators' wishes, WAIT, who is connected to whom. */
+/** A node's cluster work other than replication: admin requests, WAIT, readmission and the set of peers. */
 import type { AdminOutcome, AdminRequest, FromConsensus, LogLine, WaitRequest } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
@@ -14,11 +14,11 @@ import { type Known, problemWithRecovery, whatIsMissing } from './missing.js';
 import { type KnownLog, Survey } from './survey.js';
 import { Waits } from './waits.js';
 
-/** Longer than the leader takes for anything. */
+/** Timeout of a forwarded admin request. Longer than all of the leader's own timeouts. */
 const ADMIN_MS = 70_000;
-/** The membership is looked at no more often than this, in milliseconds: there are thousands of rounds a second. */
+/** Minimum interval between membership checks. There are thousands of rounds per second. */
 const LOOK_MS = 10;
-/** Without a leader for so long, a node says what is missing; and again when it is something else, or after the second one. */
+/** After this long without a leader the node logs why. It repeats that on a change, or after WARN_AGAIN_MS. */
 const PATIENCE_MS = 5000;
 const TELL_AGAIN_MS = 60_000;
 
@@ -31,15 +31,15 @@ export interface DutiesParts {
   readonly raft: RaftNode;
   readonly transport: Transport;
   readonly pending: Pending;
-  /** All up to there has been handed to the shards. */
+  /** The highest index dispatched to the shards. */
   readonly applied: () => number;
   readonly addresses: ReadonlyMap<NodeId, string>;
   readonly monotonic: () => number;
   readonly post: (message: FromConsensus) => void;
   readonly firstNumber: number;
-  /** The newest snapshot of the state, which this node may still have when its log is gone; undefined: there is none. */
+  /** The newest snapshot, if any. It may have survived the loss of the log. */
   readonly image?: { readonly index: number; readonly term: number } | undefined;
-  /** The others give this node all that it needs: snapshots that it has are of no use. */
+  /** Called on readmission: the local snapshots are obsolete. */
   readonly returned?: () => void;
 }
 
@@ -51,7 +51,6 @@ export class Duties {
   readonly #members: Members;
   readonly #survey: Survey;
   readonly #blank: Blank;
-  /** What there must be for somebody to lead, if nobody does. */
   #missing = '';
   #toldAt = 0;
   #lookedAt = Number.NEGATIVE_INFINITY;
@@ -76,7 +75,7 @@ export class Duties {
     });
   }
 
-  /** What there is here, for nodes that know of no leader. */
+  /** How much data this node has, as reported in the survey. */
   get #own(): KnownLog {
     const { raft, image } = this.#parts;
     const { lastIndex: index, lastTerm: term } = raft.status;
@@ -91,7 +90,7 @@ export class Duties {
     return this.#blank.isOn;
   }
 
-  /** Why there is no leader; '' while there is one, or may be soon. */
+  /** Why no leader can be elected; '' if there is a leader or an election can succeed. */
   get missing(): string {
     return this.#missing;
   }
@@ -101,7 +100,7 @@ export class Duties {
     return this.#members.isRemoved;
   }
 
-  /** To be called in each round, behind the core. */
+  /** Call in every round, after the driver. */
   work(): void {
     const now = this.#parts.monotonic();
     if (now - this.#lookedAt >= LOOK_MS) {
@@ -116,7 +115,7 @@ export class Duties {
     this.#calls.review(now);
   }
 
-  /** A message of the core has come; whether the core may have it. */
+  /** Observes an incoming Raft message. Returns whether to pass it to the core. */
   heard(message: Message): boolean {
     this.#survey.heard(message);
     if (this.#blank.isOn) {
@@ -127,10 +126,10 @@ export class Duties {
     return !this.#blank.isOutdated(message);
   }
 
-  /** Says what is missing when nobody has led for long. */
+  /** Logs why there has been no leader for a long time. */
   #review(now: number): void {
     const before = this.#missing;
-    // Somebody leads whom a node that is yet to be taken in does not follow: blank.ts tells of that.
+    // Stay quiet if the peers have a leader: blank.ts reports on a node that awaits readmission.
     const { leaderlessMs } = this.#survey;
     const isQuiet = leaderlessMs < PATIENCE_MS || this.isRemoved || this.#survey.leader !== '';
     this.#missing = isQuiet ? '' : whatIsMissing(this.#known, leaderlessMs >= TELL_AGAIN_MS);
@@ -145,7 +144,7 @@ export class Duties {
     return { id, status: raft.status, own: this.#own, logOf: (node) => this.#survey.logOf(node) };
   }
 
-  /** An operator knows that the others' data is gone for good. */
+  /** Takes over without a quorum, after an operator has declared the other nodes' data lost. */
   #recover(gone: readonly NodeId[]): AdminOutcome {
     const { raft, post } = this.#parts;
     const error = problemWithRecovery(this.#known, gone);
@@ -156,7 +155,7 @@ export class Duties {
     return {};
   }
 
-  /** Something has come over a control frame; whether it was for here. */
+  /** Returns whether the control frame was handled. */
   take(from: NodeId, value: ControlValue): boolean {
     return this.#members.take(from, value) || this.#calls.take(from, value);
   }
@@ -194,7 +193,7 @@ export class Duties {
   }
 }
 
-/** What another node says that it is. */
+/** Validates an outcome received from the leader. */
 function readOutcome({ error, later }: CallBody): AdminOutcome {
   if (typeof error === 'string') return { error };
   return typeof later === 'string' ? { later } : {};

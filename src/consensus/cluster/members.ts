@@ -1,6 +1,6 @@
 /**
- * Keeps the way to other nodes as the membership says, and tells nodes that are not in it any more: whoever is removed
- * gets no entries, so nothing else would tell it.
+ * Keeps the transport's peers in step with the membership. Also notifies removed nodes, which receive no more entries
+ * and would not find out otherwise.
  */
 import type { LogLine } from '../../message/consensus.js';
 import type { Membership, NodeId } from '../../raft/entry.js';
@@ -14,7 +14,7 @@ const REMOVED = 'removed';
 
 export interface MembersParts {
   readonly id: NodeId;
-  /** As operators have said at the start, which goes before what the log says. */
+  /** Configured addresses. They override those in the log. */
   readonly addresses: ReadonlyMap<NodeId, string>;
   readonly transport: Transport;
   readonly status: () => RaftStatus;
@@ -36,7 +36,7 @@ export class Members {
     return this.#isRemoved;
   }
 
-  /** Follows the membership, committed or not: so the core does. */
+  /** Follows the latest membership, committed or not, as the core does. */
   work({ membership, membershipIndex, isMembershipCommitted }: RaftStatus): void {
     const { id } = this.#parts;
     if (isMember(membership, id)) this.#wasMember = true;
@@ -60,7 +60,7 @@ export class Members {
     transport.setPeers(peers.filter(({ address }) => address !== ''));
   }
 
-  /** Something of the core has come. */
+  /** Observes an incoming Raft message. A non-member that campaigns is sent a removal notice. */
   heard({ type, from }: Message): void {
     if (type === 'append' || type === 'heartbeat' || type === 'snapshot') {
       this.#isRemoved = false;
@@ -72,7 +72,7 @@ export class Members {
     this.#parts.transport.control(from, { kind: REMOVED, index });
   }
 
-  /** Whether it was for here. A node that is behind knows less of the membership than this one: it is not believed. */
+  /** Handles a removal notice, unless the sender's membership is no newer than ours. Returns false for other frames. */
   take(from: NodeId, { kind, index }: ControlValue): boolean {
     if (kind !== REMOVED) return false;
     const { membershipIndex } = this.#parts.status();

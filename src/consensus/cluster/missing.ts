@@ -1,6 +1,6 @@
 /**
- * Why nobody leads, in words for operators, and whether one of them may have this node go on without the others: only when those
- * that have data are no majority any more.
+ * Explains to operators why there is no leader, and decides whether `cluster recover` is allowed: only when the nodes
+ * that have data no longer form a quorum.
  */
 import type { NodeId } from '../../raft/entry.js';
 import { isMember, votersOf } from '../../raft/membership.js';
@@ -10,13 +10,12 @@ import type { KnownLog } from './survey.js';
 export interface Known {
   readonly id: NodeId;
   readonly status: RaftStatus;
-  /** What this node has. */
   readonly own: KnownLog;
-  /** What others have; undefined: they say nothing. */
+  /** Returns undefined for a node that does not respond. */
   readonly logOf: (node: NodeId) => KnownLog | undefined;
 }
 
-/** Which voters say nothing, and which have lost their votes with their disks; this node is in neither list. */
+/** The other voters that do not respond (`silent`) or have lost their disks (`blank`). */
 function absent({ id, status, logOf }: Known): { readonly silent: NodeId[]; readonly blank: NodeId[]; all: NodeId[] } {
   const all = [...votersOf(status.membership)];
   const others = all.filter((voter) => voter !== id);
@@ -28,8 +27,8 @@ function absent({ id, status, logOf }: Known): { readonly silent: NodeId[]; read
 }
 
 /**
- * What this node waits for while nobody leads; '' if enough are there to elect somebody. `isLong`: those that can't be reached may
- * never come back.
+ * Describes what prevents an election; '' if a quorum is available. `isLong`: the outage has lasted so long that
+ * unreachable nodes may never return.
  */
 export function whatIsMissing(known: Known, isLong: boolean): string {
   const { all, silent, blank } = absent(known);
@@ -49,7 +48,7 @@ export function whatIsMissing(known: Known, isLong: boolean): string {
   return parts.join('; ');
 }
 
-/** Why this node may not go on alone, as an error; undefined: it may. `gone`: who will never come back with data, says the operator. */
+/** Returns an error if this node may not take over. `gone` lists the nodes whose data the operator declares lost. */
 export function problemWithRecovery(known: Known, gone: readonly NodeId[]): string | undefined {
   const { id, status, own, logOf } = known;
   const { leader, membership } = status;

@@ -1,6 +1,6 @@
 /**
- * What nodes that follow nobody know of each other's logs: each asks all others again and again. Nodes that have lost their disks
- * find out by it whether there is any data, and those that have data why nobody can be elected.
+ * A node without a leader polls the other voters for the state of their logs. Blank nodes learn from this whether the
+ * cluster has any data, and other nodes learn why no leader can be elected.
  */
 import type { NodeId } from '../../raft/entry.js';
 import { votersOf } from '../../raft/membership.js';
@@ -9,16 +9,16 @@ import type { RaftStatus } from '../../raft/status.js';
 import type { CallBody, Calls } from './calls.js';
 
 const ASK_MS = 100;
-/** What was heard is of use for so long. */
+/** How long an answer stays valid. */
 const FRESH_MS = 3000;
-/** Elections take a moment: nobody is asked before a node that has data has been without a leader for so long. */
+/** A node with data starts polling only after this long without a leader, to allow for a normal election. */
 const CALM_MS = 2000;
 
-/** What a node has: its log's last entry, or what else it has data up to; index 0: nothing. */
+/** A node's last entry, or its newest snapshot if the log is gone. Index 0 means no data. */
 export interface KnownLog {
   readonly index: number;
   readonly term: number;
-  /** It does not vote (blank.ts). */
+  /** The node does not vote (blank.ts). */
   readonly isBlank: boolean;
 }
 
@@ -38,7 +38,7 @@ export interface SurveyParts {
 export class Survey {
   readonly #parts: SurveyParts;
   readonly #answers = new Map<NodeId, Answer>();
-  /** Had no log at some moment since this node was started. */
+  /** Nodes seen with an empty log at any time since this node started. */
   readonly #wereEmpty = new Set<NodeId>();
   #askAt = 0;
   #leaderlessSince: number | undefined;
@@ -47,7 +47,7 @@ export class Survey {
     this.#parts = parts;
   }
 
-  /** To be called again and again with who leads, as far as this node knows. */
+  /** Call periodically with the current leader, or ''. */
   work(leader: NodeId | ''): void {
     const { id, ask, status, own, monotonic } = this.#parts;
     const now = monotonic();
@@ -69,7 +69,7 @@ export class Survey {
     return this.#leaderlessSince === undefined ? 0 : this.#parts.monotonic() - this.#leaderlessSince;
   }
 
-  /** Another node asks; whether it was a question of this kind. */
+  /** Answers a peer's poll. Returns false for other requests. */
   asked(from: NodeId, body: CallBody, answer: (body: CallBody) => void): boolean {
     if (body.what !== 'log') return false;
     this.#note(from, body);
@@ -78,7 +78,7 @@ export class Survey {
     return true;
   }
 
-  /** Nodes of earlier versions don't answer, but tell the same when they campaign. */
+  /** Older versions do not answer polls, but their vote requests carry the same information. */
   heard(message: Message): void {
     if (message.type !== 'pre-vote' && message.type !== 'vote') return;
     this.#note(message.from, { index: message.lastIndex, term: message.lastTerm });
@@ -97,7 +97,7 @@ export class Survey {
     if (index === 0) this.#wereEmpty.add(from);
   }
 
-  /** Undefined: nothing was heard of it lately. */
+  /** Returns undefined without a recent answer. */
   logOf(node: NodeId): KnownLog | undefined {
     return this.#fresh.find(([id]) => id === node)?.[1];
   }
@@ -106,12 +106,12 @@ export class Survey {
     return this.#wereEmpty.has(node);
   }
 
-  /** Any node has entries, be it one of the membership or not. */
+  /** Whether any node, member or not, has reported entries. */
   get isAnyLogThere(): boolean {
     return [...this.#answers.values()].some(({ index }) => index > 0);
   }
 
-  /** Whom others follow; '' nobody. */
+  /** The leader that the peers report; '' if none. */
   get leader(): NodeId | '' {
     return this.#fresh.find(([, { leader }]) => leader !== '')?.[1].leader ?? '';
   }

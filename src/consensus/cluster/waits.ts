@@ -1,6 +1,6 @@
 /**
- * WAIT: how many other nodes have, on their disks, what was proposed here until now. Only the leader knows; a follower asks
- * it, once all of its own proposals are applied and it knows with that up to where the log must have come.
+ * WAIT: counts the other nodes that have stored this node's proposals so far. Only the leader knows that. A follower
+ * first waits until its proposals are applied, which gives it an index, and then asks the leader about that index.
  */
 import type { WaitRequest } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
@@ -8,27 +8,27 @@ import type { RaftStatus } from '../../raft/status.js';
 import type { Pending } from '../propose/pending.js';
 import type { CallBody, Calls } from './calls.js';
 
-/** The leader keeps a question so long until it has a better answer, in milliseconds. */
+/** How long the leader may hold a request while it waits for more replicas (long polling). */
 const HOLD_MS = 1000;
-/** And a follower waits so much longer for the answer. */
+/** How much longer than that a follower waits for the response. */
 const GRACE_MS = 1000;
-/** Without an answer it asks again after this. */
+/** Retry interval after a failed request. */
 const AGAIN_MS = 50;
 
 interface Wait {
   readonly replicas: number;
   readonly until: number;
-  /** Whose copy does not count: who asks has one. */
+  /** The requesting node, whose own copy is not counted. */
   readonly asker: NodeId;
-  /** Of the last proposal that is meant; 0: only the index counts. */
+  /** The last proposal to wait for; 0 if only `index` matters. */
   readonly sequence: number;
   readonly done: (replicas: number) => void;
-  /** What must be there; -1: not known yet. */
+  /** The index that replicas must have; -1 until it is known. */
   index: number;
-  /** So many are known to have it. */
+  /** The number of replicas known to have it. */
   found: number;
   isAsking: boolean;
-  /** The leader was asked once: from now on it may take its time. */
+  /** The leader has answered once, so further requests may be held. */
   wasAsked: boolean;
   askAt: number;
 }
@@ -50,7 +50,7 @@ export class Waits {
     this.#parts = parts;
   }
 
-  /** A client of this node waits for what this node has proposed until now. A timeout of 0: for ever. */
+  /** Starts a wait for a local client. A timeout of 0 means none. */
   add({ replicas, timeoutMs }: Pick<WaitRequest, 'replicas' | 'timeoutMs'>, done: (replicas: number) => void): void {
     const { id, pending, monotonic } = this.#parts;
     const until = timeoutMs === 0 ? Number.POSITIVE_INFINITY : monotonic() + timeoutMs;
@@ -58,7 +58,7 @@ export class Waits {
     this.work();
   }
 
-  /** Another node asks about an index; whether it was a question of this kind. */
+  /** Starts a wait for a follower. Returns false for other requests. */
   asked(from: NodeId, body: CallBody, answer: (body: CallBody) => void): boolean {
     const { what, index, replicas, holdMs } = body;
     if (what !== 'replicas') return false;
@@ -69,7 +69,7 @@ export class Waits {
     return true;
   }
 
-  /** Answers what can be answered. */
+  /** Completes the waits that are satisfied or have timed out. */
   work(): void {
     if (this.#waits.length === 0) return;
     const now = this.#parts.monotonic();

@@ -1,51 +1,51 @@
 /**
- * How fast a node makes use of a snapshot that another one has sent it: as fast as it can, since nobody is served here yet. But if that
- * one runs on the same machine, its clients would feel it: then half as fast as it was sent, which takes about as much time of
- * the processors as receiving it did.
+ * Throttles catching up after a received snapshot. Normally there is no limit, because this node serves no clients
+ * yet. If the sender shares this machine its clients would suffer, so the rate is then half that of the transfer,
+ * which uses about as much CPU as receiving did.
  *
- *   snapshot received ─► loaded ─► the log behind it, at the same pace, and then faster and faster since the log goes on
+ *   snapshot received ─► loaded ─► later entries applied at the same rate, then ever faster as the log keeps growing
  */
 import type { Applier } from '../apply/applier.js';
 
-/** The pace at which the log is run doubles in this time, in milliseconds. */
+/** The apply rate doubles in this time. */
 const DOUBLE_MS = 10_000;
-/** What was not used is not saved up for longer than this, in milliseconds. */
+/** Unused budget accumulates for at most this long. */
 const SAVED_MS = 5;
-/** However slowly it was sent: the connection may have been gone in between. In bytes a millisecond. */
+/** Minimum rate in bytes per millisecond. A transfer may look slow only because it was interrupted. */
 const LEAST_PACE = 4 * 1024;
 
 export interface CatchingUpOptions {
   readonly applier: Pick<Applier, 'budget'>;
-  /** This node has all that it needs to serve. */
+  /** Whether this node has caught up. */
   readonly isOver: () => boolean;
 }
 
 export class CatchingUp {
   readonly #options: CatchingUpOptions;
-  /** When the first piece of a snapshot came, if from this machine; when the log could be run behind it. */
+  /** When the first chunk arrived (only if from this machine), and when loading finished. */
   #begunAt: number | undefined;
   #restoredAt: number | undefined;
   #at = 0;
-  /** Bytes in a millisecond; 0: as fast as it can. */
+  /** Bytes per millisecond; 0: unlimited. */
   #pace = 0;
 
   constructor(options: CatchingUpOptions) {
     this.#options = options;
   }
 
-  /** The first piece of a snapshot has come. */
+  /** Call when the first chunk of a snapshot arrives. */
   begin(now: number, isFromHere: boolean): void {
     this.#begunAt = isFromHere ? now : undefined;
   }
 
-  /** All of it has; returns how fast it should be loaded, in bytes a second, or 0. */
+  /** Call when the snapshot is complete. Returns the rate limit for loading it, in bytes per second, or 0. */
   received(now: number, bytes: number): number {
     const begunAt = this.#begunAt;
     this.#pace = begunAt === undefined ? 0 : Math.max(LEAST_PACE, bytes / Math.max(1, now - begunAt) / 2);
     return this.#pace * 1000;
   }
 
-  /** The shards have got their data, from whatever snapshot. */
+  /** Call when the shards have loaded any snapshot. */
   restored(now: number): void {
     if (this.#pace === 0) return;
     this.#restoredAt = now;

@@ -1,7 +1,7 @@
 /**
- * Snapshots of the state instead of a log without end (docs/snapshots.md). The driver knows this file; beside it stand when they are
- * taken (taking.ts), how the shards get one (restoring.ts), how they travel (sender.ts, receiver.ts, rescue.ts), and whether
- * all nodes have the same data (comparing.ts). What the main thread does for all of these: jobs.ts.
+ * Log compaction (docs/snapshots.md): the driver's entry point to this folder. Snapshots are taken in taking.ts, loaded
+ * in restoring.ts and transferred in sender.ts, receiver.ts and rescue.ts. comparing.ts checks that replicas agree.
+ * jobs.ts requests the main thread's part of all this.
  */
 import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
 import type { NodeId, SnapshotMeta } from '../../raft/entry.js';
@@ -22,7 +22,7 @@ import { Sender } from './sender.js';
 import { INCOMING, SnapshotStore, type StoredSnapshot } from './snapshot-store.js';
 import { type TakenAnswer, Taking } from './taking.js';
 
-/** How often the shards are looked at that are to be given other data, and what has come for them. */
+/** Polling interval while a restore waits for the shards or for a snapshot. */
 const WAIT_MS = 5;
 
 export class Compaction {
@@ -87,66 +87,62 @@ export class Compaction {
     });
   }
 
-  /** Undefined: there is none. */
   get newest(): StoredSnapshot | undefined {
     return this.#store.images[0];
   }
 
-  /** Others have all that is in the snapshots here, and give it to this node. */
+  /** Deletes all local snapshots. The leader will send the data again. */
   forget(): void {
     this.#store.retain(() => false);
   }
 
-  /** Somebody wants a snapshot now. */
+  /** Takes a snapshot on request. */
   take(done: TakenAnswer): void {
     if (this.#restoring.isOn) done('LOADING this node has no data yet');
     else this.#taking.take(done);
   }
 
-  /** From now on. */
   limit(limits: SnapshotLimits): void {
     this.#taking.limits = limits;
   }
 
-  /** An entry of kind LOG_COMPARE has been handed on. */
+  /** Call when a LOG_COMPARE entry has been applied. */
   compare(data: Uint8Array): void {
     this.#comparing.entry(data);
   }
 
-  /** A piece of a snapshot has come. */
   receive(chunk: SnapshotChunk): void {
     const { raft, transport, monotonic } = this.#parts;
-    // The core answers what it does not need, or what comes from another term.
+    // Do not store a chunk that is obsolete or from another term; the core only replies to it.
     if (chunk.term !== raft.term || chunk.meta.index <= raft.commit) this.#receiver.ask(chunk);
     else this.#receiver.take(chunk);
     if (chunk.offset === 0) this.#catchingUp.begin(monotonic(), isOnThisMachine(transport.peerAddress(chunk.from)));
   }
 
-  /** Others need pieces. */
   send(requests: readonly ChunkRequest[]): void {
     this.#sender.ask(requests, this.#parts.monotonic());
   }
 
-  /** How much of a snapshot a node has been sent that is being given one. */
+  /** Progress of the snapshot transfer to `node`. */
   sentTo(node: NodeId): SnapshotProgress {
     return this.#sender.progressOf(node);
   }
 
-  /** A snapshot has taken the place of the log: it is to become the state. */
+  /** Starts loading a received snapshot that has replaced the log. */
   install({ index }: SnapshotMeta): void {
     const given = this.#store.images.filter((image) => image.index === index);
     const bytesPerSecond = this.#catchingUp.received(this.#parts.monotonic(), given[0]?.bytes ?? 0);
     this.#restoring.begin(given, bytesPerSecond);
   }
 
-  /** Another node has something to say or to ask; whether it was about snapshots. */
+  /** Returns whether the control frame was handled. */
   control(from: NodeId, value: ControlValue, data: Uint8Array): boolean {
     const now = this.#parts.monotonic();
     const wanted = readWanted(value);
     if (wanted === undefined) {
       return this.#restoring.rescue.take(from, value, data, now) || this.#comparing.take(from, value);
     }
-    // What lies here may be of no use either, as long as it has not been loaded.
+    // Offer nothing during a restore: the local snapshots may be damaged too.
     if (this.#restoring.isOn) return true;
     const image = wanted.index === 0 ? this.#store.images[0] : this.#store.at(wanted.index);
     if (image !== undefined && image.index >= wanted.least) {
@@ -158,10 +154,10 @@ export class Compaction {
     return true;
   }
 
-  /** Does what can be done now. */
+  /** Call in every round. */
   work(now: number): void {
     const { raft } = this.#parts;
-    // Snapshots and the log share what nodes that are behind may be sent.
+    // Snapshot chunks and entries for learners share one byte budget.
     if (raft.isLearnerHeld) this.#sender.noteFollowing(now);
     this.#learners.allow(now, this.#sender.work(now, this.#learners.left));
     this.#catchingUp.work(now);

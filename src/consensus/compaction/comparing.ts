@@ -1,4 +1,4 @@
-/** Compares the data of all nodes (comparison.ts): who asks for it when, and how they tell each other. */
+/** The I/O of replica comparison (comparison.ts): proposes LOG_COMPARE entries and exchanges digests with peers. */
 import { COMPARE_MAKE, ENTRY_HEADER, LOG_COMPARE, writeEntryHead } from '../../message/log-entry.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { ControlValue } from '../peers/control.js';
@@ -6,7 +6,7 @@ import { Comparison } from './comparison.js';
 import type { Jobs } from './jobs.js';
 import { type CompactionParts, warn } from './parts.js';
 
-/** Kind of the control frames by which nodes tell each other digests of their states. */
+/** Kind of the control frames that carry digests. */
 const DIGEST = 'digest';
 
 export class Comparing {
@@ -23,7 +23,7 @@ export class Comparing {
     });
   }
 
-  /** The leader puts an entry into the log if it is time. */
+  /** On the leader, proposes a LOG_COMPARE entry when one is due. */
   work(now: number): void {
     const { raft, propose } = this.#parts;
     const due = this.comparison.due(now, raft.role === 'leader' && this.#jobs.genesis !== undefined);
@@ -34,7 +34,7 @@ export class Comparing {
     propose(data);
   }
 
-  /** Such an entry has been handed on. Who is busy with a snapshot takes no part. */
+  /** Handles an applied LOG_COMPARE entry. A node that is busy with a snapshot skips the comparison. */
   entry(data: Uint8Array): void {
     if (data[ENTRY_HEADER] === COMPARE_MAKE) {
       this.#jobs.digestHere();
@@ -47,7 +47,7 @@ export class Comparing {
     }
   }
 
-  /** Another node tells its digest; whether it was that. */
+  /** Handles a peer's digest. Returns false for other control frames. */
   take(from: NodeId, { kind, index, digest }: ControlValue): boolean {
     if (kind !== DIGEST) return false;
     if (typeof index === 'number' && typeof digest === 'string')

@@ -1,17 +1,17 @@
 /**
- * Whether all replicas have the same data. The leader puts a question into the log, behind which every node makes a digest of its
- * state; all tell all what came out. The same index must give the same digest, for ever: if not, somebody's data is wrong.
+ * Checks that all replicas have the same data. The leader appends an entry at which every node computes and broadcasts
+ * a digest of its state. Different digests for the same index mean that a replica has diverged.
  */
 import { UNFOUND_KEYS } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
 
-/** Results of so many comparisons are remembered, for nodes that are late. */
+/** How many digests are kept, for peers that report late. */
 const REMEMBERED = 8;
-/** Between the entry that tells the nodes to get ready and the one behind which they make it, in milliseconds. */
+/** Delay between the 'prepare' entry and the 'make' entry. */
 const PREPARE_MS = 1000;
 
 interface Mismatch {
-  /** The entry of the log behind which they differ. */
+  /** The log index at which the digests differ. */
   readonly index: number;
   readonly node: NodeId;
   readonly digest: string;
@@ -25,29 +25,29 @@ export class Comparison {
   #nextAt = 0;
   #isPrepared = false;
   readonly #alarm: (mismatch: Mismatch) => void;
-  /** The last entry behind which this node was found to be the same as another; 0: none yet. */
+  /** The latest index at which this node matched a peer; 0 if none yet. */
   agreedIndex = 0;
   mismatches = 0;
-  /** The last one, for people; '' if there was none. */
+  /** A description of the last mismatch, or ''. */
   lastText = '';
 
-  /** `intervalMs`: between two comparisons; 0: none. */
+  /** An `intervalMs` of 0 disables comparisons. */
   constructor(intervalMs: number, alarm: (mismatch: Mismatch) => void) {
     this.#intervalMs = intervalMs;
     this.#alarm = alarm;
   }
 
-  /** This node's state behind an entry. */
+  /** Records this node's digest at `index`. */
   noteOwn(index: number, digest: string): void {
     this.#own.set(index, digest);
     const [oldest] = this.#own.keys();
     if (this.#own.size > REMEMBERED && oldest !== undefined) this.#own.delete(oldest);
-    // Also where there is no other node.
+    // Unreachable keys count as a mismatch even without peers.
     if (digest === UNFOUND_KEYS) this.#note(`index=${index},own=${digest}`);
     for (const other of this.#others) if (other.index === index) this.#compare(other.node, index, other.digest);
   }
 
-  /** By a clock that never goes back; whether the leader should put a question into the log, and which (LOG_COMPARE). */
+  /** Which LOG_COMPARE entry the leader should append now, if any. `now` is monotonic time. */
   due(now: number, isLeader: boolean): 'prepare' | 'make' | undefined {
     if (this.#intervalMs === 0 || !isLeader) {
       this.#nextAt = now + this.#intervalMs;

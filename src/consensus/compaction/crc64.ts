@@ -1,6 +1,6 @@
 /**
- * The checksum at the end of Redis's files: CRC-64 with Jones's polynomial, of all that comes before it. Eight bytes are taken
- * at a time, each with a table of its own, as the engine does it (engine/snapshot/rdb/crc64.ts).
+ * The checksum that ends an RDB file: CRC-64/Jones of all preceding bytes. Uses slicing-by-8, like the engine
+ * (engine/snapshot/rdb/crc64.ts).
  */
 import type { Checksum } from './receiver.js';
 
@@ -8,7 +8,7 @@ const POLYNOMIAL = 0x95ac9329ac4bc9b5n;
 const CRC_BYTES = 8;
 const TABLE = 256;
 
-/** Both halves of what a byte makes of the checksum, if as many bytes follow it as the table's number says. */
+/** Low and high halves of the lookup tables. Table n is for a byte that is followed by n more. */
 const LOW = new Uint32Array(CRC_BYTES * TABLE);
 const HIGH = new Uint32Array(CRC_BYTES * TABLE);
 
@@ -45,13 +45,13 @@ export class Crc64 implements Checksum {
     this.#tail = bytes.slice(end);
   }
 
-  /** The first `end` of them. */
+  /** Adds the first `end` bytes to the checksum. */
   #take(bytes: Uint8Array, end: number): void {
     let low = this.#low;
     let high = this.#high;
     let i = 0;
     for (; i + CRC_BYTES <= end; i += CRC_BYTES) {
-      // Little-endian, wherever it runs.
+      // Little-endian on every platform.
       low ^=
         (bytes[i] as number) |
         ((bytes[i + 1] as number) << 8) |
@@ -103,7 +103,7 @@ export class Crc64 implements Checksum {
     return Buffer.from(this.#tail).readBigUInt64LE() === this.value;
   }
 
-  /** Of all but the last eight bytes. */
+  /** The checksum of all but the last eight bytes. */
   get value(): bigint {
     return (BigInt(this.#high >>> 0) << 32n) | BigInt(this.#low >>> 0);
   }

@@ -1,12 +1,12 @@
 /**
- * A log that begins with data which a server had before it kept one: what it saved last becomes the snapshot that the log begins
- * behind. So it is with a log that was ended while the server went on and saved.
+ * Starts a log from data that the server saved without one: the saved file becomes the log's first snapshot. The same
+ * happens if the log was switched off and the server saved afterwards.
  *
- *   1. the main thread has the shards read that file, and writes the snapshot under the name FIRST
- *   2. the log is told that it begins behind the snapshot, and syncs that
- *   3. the snapshot gets its name
+ *   1. the main thread loads the saved file and writes the snapshot under the name FIRST
+ *   2. the log records and syncs that it starts after the snapshot
+ *   3. the snapshot is renamed to its final name
  *
- * A crash before the second step leaves the log as it was, so the next start does all of it again; after it only the name is missing.
+ * A crash before step 2 leaves the log unchanged, so the next start repeats all steps. After it, only step 3 remains.
  */
 
 import { readGenesis } from '../../message/genesis.js';
@@ -18,26 +18,26 @@ import type { DiskLog } from '../log/disk-log.js';
 import { SnapshotStore } from './snapshot-store.js';
 
 export const FIRST = 'first.rdb';
-/** `ended-<index>`: the server went on without the log behind that entry. It says nothing once the log has gone on. */
+/** Marker file `ended-<index>`: the log was switched off after that entry. Meaningless once the log has grown. */
 const ENDED = 'ended-';
-/** Of the log, at once. */
+/** Bytes read at a time when scanning the log. */
 const READ_BYTES = 1024 ** 2;
 
 export interface FirstSnapshotParts {
   readonly log: DiskLog;
   readonly images: Disk;
-  /** Who begins the log: this node alone. */
+  /** The initial membership: only this node. */
   readonly membership: Membership;
-  /** The first entry of a log, which the snapshot stands for. */
+  /** Creates the genesis entry, whose contents go into the snapshot. */
   readonly genesis: () => Uint8Array;
   readonly now: () => number;
-  /** What the server has saved is newer than the log. */
+  /** The saved file is newer than the log. */
   readonly isNewer: boolean;
-  /** Writes the snapshot to that file, with `state` at its head; '' when it is on the disk, else why it is not. */
+  /** Writes the snapshot to `path` with `state` in its header. `done` gets '' once it is synced, or an error. */
   readonly write: (path: string, state: string, done: (error: string) => void) => void;
 }
 
-/** `done` gets '' when the log can be used: it has begun with the data now, or long ago, or with other data. */
+/** Starts the log from the saved file, unless the log's own data takes precedence. `done` gets '' or an error. */
 export function beginWithSaved(parts: FirstSnapshotParts, done: (error: string) => void): void {
   const { log, images, membership, genesis, now, isNewer, write } = parts;
   const store = new SnapshotStore(images);
@@ -63,7 +63,7 @@ export function beginWithSaved(parts: FirstSnapshotParts, done: (error: string) 
   });
 }
 
-/** To be called before anybody looks at the snapshots: finishes what a crash has interrupted, or removes what is left of it. */
+/** Completes or cleans up a first snapshot that a crash interrupted. Call before reading the snapshots. */
 export function finishFirstSnapshot(log: DiskLog, images: Disk): void {
   const left = images.list().filter((name) => name.startsWith(FIRST));
   if (left.length === 0) return;
@@ -74,18 +74,18 @@ export function finishFirstSnapshot(log: DiskLog, images: Disk): void {
   for (const name of images.list()) if (name.startsWith(FIRST)) images.remove(name);
 }
 
-/** The server goes on without the log, whose last entry that is. */
+/** Records that the log was switched off after entry `index`. */
 export function noteEnd(images: Disk, index: number): void {
   images.create(`${ENDED}${index}`).close();
   images.syncDirectory();
 }
 
-/** The log goes on: to be called before anything is added to it. */
+/** Removes the `ended-` markers. Call before appending to the log. */
 export function forgetEnds(images: Disk): void {
   for (const name of images.list()) if (name.startsWith(ENDED)) images.remove(name);
 }
 
-/** Whether no client has ever written, and no other node was added: it says that the log has begun, and that time went on. */
+/** Whether the log has only housekeeping entries, such as genesis and ticks: no writes or membership changes. */
 function isUnwritten(log: DiskLog): boolean {
   if (log.firstIndex !== 1) return false;
   for (let next = 1; next <= log.lastIndex; ) {

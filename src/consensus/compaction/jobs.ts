@@ -1,18 +1,18 @@
 /**
- * What the main thread does for this one (log-snapshots.ts), one thing at a time, and the moments in the log at which snapshots begin:
+ * Requests snapshot work from the main thread, one job at a time, and places each snapshot's cut in the log:
  *
- *   snapshot(), digest()  ─► 'snapshot' ─► it gets ready ─► 'cut' ─► batches into all commit rings ─► 'cut-made' ─► 'snapshot-done'
- *   load()             ─► 'load' ─► 'snapshot-loaded'
+ *   snapshot(), digest() ─► 'snapshot-wanted' ─► 'cut' ─► batches into commit rings ─► 'cut-made' ─► 'snapshot-done'
+ *   load()               ─► 'load' ─► 'snapshot-loaded'
  */
 import type { CutWanted, LoadWanted, SnapshotDone, SnapshotLoaded } from '../../message/consensus.js';
 import { type SharedState, writeSharedState } from '../../message/shared-state.js';
 import type { SnapshotMeta } from '../../raft/entry.js';
 import type { CompactionParts } from './parts.js';
 
-/** A digest for which no entry of the log comes after it was prepared is given up after this time, in milliseconds. */
+/** A prepared digest is cancelled if its 'make' entry does not arrive within this time. */
 const DIGEST_MS = 10_000;
 
-/** Undefined `meta`: there was no moment for it. */
+/** `meta` is undefined if no cut was made. */
 type Taken = (meta: SnapshotMeta | undefined, digest: string, error: string) => void;
 type Loaded = (loaded: Omit<SnapshotLoaded, 'type' | 'number'>) => void;
 
@@ -22,11 +22,11 @@ interface Job {
   readonly since: number;
   readonly taken?: Taken;
   readonly loaded?: Loaded;
-  /** What the shards are to be given, once the main thread is ready. */
+  /** The cut's batches, once the main thread has sent them. */
   batches: readonly Uint8Array[] | undefined;
-  /** Once the batches were given. */
+  /** Set once the cut has been made. */
   meta: SnapshotMeta | undefined;
-  /** There will be no moment for it: the main thread is told when it asks. */
+  /** No cut will be made. The main thread is notified when it asks for one. */
   isRefused: boolean;
 }
 
@@ -36,9 +36,9 @@ export class Jobs {
   readonly #parts: CompactionParts;
   #job: Job | undefined;
   #number = 0;
-  /** Wanted by the main thread itself: somebody saves the data to a file of his own. */
+  /** Cuts that the main thread has requested for its own saves. */
   readonly #cuts: Cut[] = [];
-  /** The log's first entry; without it there is nothing to take a snapshot of. */
+  /** Undefined until the genesis entry is applied. No snapshot can be taken before that. */
   genesis: SharedState['genesis'] | undefined;
 
   constructor(parts: CompactionParts) {
@@ -58,7 +58,7 @@ export class Jobs {
     this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path });
   }
 
-  /** Gets ready for one, which digestHere() then makes. */
+  /** Prepares a digest. digestHere() starts it. */
   digest(taken: Taken): void {
     this.#begin({ kind: 'digest', taken });
     this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path: '' });
@@ -74,7 +74,7 @@ export class Jobs {
     this.#job = { ...job, number: ++this.#number, since, batches: undefined, meta: undefined, isRefused: false };
   }
 
-  /** Of what is there behind the entry that was handed on last, if all is ready for it. */
+  /** Makes the cut for a prepared digest at the last applied entry, or cancels the digest if it is not ready. */
   digestHere(): void {
     const job = this.#job;
     if (job?.kind !== 'digest' || job.meta !== undefined) return;
@@ -82,7 +82,7 @@ export class Jobs {
     if (job.meta === undefined) this.#refuse(job);
   }
 
-  /** Gives shards what they are to be given now. `isLoading`: they have no data, and there is nothing to take a snapshot of. */
+  /** Makes the pending cuts. Refuses them while `isLoading`, because the shards have no data. */
   work(now: number, isLoading: boolean): void {
     this.#makeCuts(isLoading);
     const job = this.#job;
@@ -104,7 +104,7 @@ export class Jobs {
     if (job.batches !== undefined && !job.isRefused) job.meta = this.#cut(job.number, job.batches);
   }
 
-  /** Gives the shards their batches behind what they were given last; undefined: not now. */
+  /** Makes a cut after the last applied entry. Returns undefined if that is not possible now. */
   #cut(number: number, batches: readonly Uint8Array[]): SnapshotMeta | undefined {
     const { applier, origins, raft, post } = this.#parts;
     if (this.genesis === undefined || !applier.cut(batches)) return undefined;

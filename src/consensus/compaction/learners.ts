@@ -1,7 +1,7 @@
 /**
- * When learners are sent what is new in the log: a hundred times a second, and not in every round, of which there are thousands. Nothing
- * is committed sooner for what they have, and each message costs both sides as much as many entries. What clients of a learner
- * wait for is sent at once.
+ * Batches replication to learners: 100 times per second rather than in each of thousands of rounds. Learners do not
+ * speed up commits, and a message costs both sides as much as many entries. Entries that a learner's clients wait for
+ * are still sent at once.
  */
 import type { RaftNode } from '../../raft/node.js';
 
@@ -9,7 +9,7 @@ const PAUSE_MS = 10;
 
 export class Learners {
   readonly #raft: Pick<RaftNode, 'learnerBytes' | 'isLearnerHeld'>;
-  /** What they may be sent (pace.ts), and how much of it the core was told of. */
+  /** The byte budget (pace.ts), and the part of it granted to the core. */
   #left = 0;
   #told = 0;
   #nextAt = 0;
@@ -19,12 +19,12 @@ export class Learners {
     raft.learnerBytes = 0;
   }
 
-  /** Bytes that are left of what they might be sent. */
+  /** The remaining byte budget. */
   get left(): number {
     return this.#left - (this.#told - this.#raft.learnerBytes);
   }
 
-  /** To be called once in a round: what is allowed holds for the next one. */
+  /** Sets the budget for the next round. Call once per round. */
   allow(now: number, left: number): void {
     const isDue = now >= this.#nextAt;
     if (isDue) this.#nextAt = now + PAUSE_MS;

@@ -1,21 +1,21 @@
 /**
- * How fast a node that is behind is given what it lacks, so that clients don't notice: as an option says, but at least twice as
- * fast as the log grows, since it would never have all of it otherwise; and several times as fast while nobody writes.
+ * A token bucket that limits catch-up traffic so that clients are not slowed down. The rate is the configured one, but
+ * at least twice the log's growth, or a lagging node might never catch up. It is several times higher without writes.
  */
 
-/** The log's growth is looked at this often, in milliseconds. */
+/** Interval at which the log's growth is sampled. */
 const LOOK_MS = 1000;
-/** What was not used is not saved up for longer than this, in milliseconds: that would be a burst. */
+/** Unused budget accumulates for at most this long, to limit bursts. */
 const SAVED_MS = 20;
-/** The log grows by less than this when nobody writes, in bytes a second: time goes on in it. */
+/** Growth below this many bytes per second counts as idle: even an idle log gets tick entries. */
 const IDLE_GROWTH = 1024;
 const IDLE_TIMES = 8;
 
 export interface PaceOptions {
   readonly bytesPerSecond: number;
-  /** May always go at once. */
+  /** The bucket holds at least one chunk. */
   readonly pieceBytes: number;
-  /** Bytes by which the log has grown since some moment. */
+  /** A running total of the log's growth, in bytes. */
   readonly grown: () => number;
 }
 
@@ -24,7 +24,7 @@ export class Pace {
   #earnedAt = 0;
   #lookedAt = 0;
   #grown = 0;
-  /** Bytes in a second. */
+  /** Bytes per second. */
   rate: number;
 
   constructor(options: PaceOptions) {
@@ -32,7 +32,7 @@ export class Pace {
     this.rate = options.bytesPerSecond;
   }
 
-  /** What may go now, if it was `left` when this was last asked for; below 0 after something that went ahead of its time. */
+  /** Returns the budget `left` plus what has accrued since the last call. Negative while overdrawn. */
   earn(now: number, left: number): number {
     if (now - this.#lookedAt >= LOOK_MS) this.#look(now);
     const earned = ((now - this.#earnedAt) * this.rate) / 1000;
@@ -40,7 +40,7 @@ export class Pace {
     return Math.min(Math.max(this.#options.pieceBytes, (SAVED_MS * this.rate) / 1000), left + earned);
   }
 
-  /** Milliseconds until more may go. */
+  /** Milliseconds until the budget `left` is no longer overdrawn. */
   until(left: number): number {
     return Math.max(1, Math.ceil((-left * 1000) / this.rate));
   }

@@ -1,4 +1,4 @@
-/** What snapshots of the state have to do with, and what they are told. */
+/** Settings and dependencies shared by the files of this folder. */
 import type { FromConsensus, LogLine } from '../../message/consensus.js';
 import type { SharedState } from '../../message/shared-state.js';
 import type { RaftNode } from '../../raft/node.js';
@@ -9,7 +9,10 @@ import type { DiskLog } from '../log/disk-log.js';
 import type { Transport } from '../transport.js';
 import type { Checksum } from './receiver.js';
 
-/** A snapshot is due when the log behind the last one has so many bytes, and so many percent of that one's size; 0: never. */
+/**
+ * A snapshot is due when the log since the last one has reached both `minBytes` and `percentage` of that snapshot's
+ * size. A percentage of 0 disables automatic snapshots.
+ */
 export interface SnapshotLimits {
   readonly minBytes: number;
   readonly percentage: number;
@@ -17,12 +20,12 @@ export interface SnapshotLimits {
 
 export interface SnapshotSettings extends SnapshotLimits {
   readonly id: string;
-  /** Of the log, for nodes that are behind, though a snapshot has it all. */
+  /** Log bytes to keep for lagging nodes even if a snapshot covers them. */
   readonly keepBytes: number;
-  /** How snapshots travel to nodes that need one: in pieces of this size, and no faster than this. */
+  /** Chunk size and rate limit of snapshot transfers. */
   readonly pieceBytes: number;
   readonly sendBytesPerSecond: number;
-  /** Between two comparisons of all nodes' data, in milliseconds; 0: none. */
+  /** Interval between replica comparisons; 0 disables them. */
   readonly compareMs: number;
 }
 
@@ -37,13 +40,13 @@ export interface CompactionParts {
   readonly monotonic: () => number;
   readonly now: () => number;
   readonly checksum: () => Checksum;
-  /** This node has all that it has acknowledged: there is time for a snapshot. */
+  /** Whether this node has caught up. No snapshot is taken before that. */
   readonly isRecovered: () => boolean;
-  /** The shards have what a snapshot has: entries behind it follow. */
+  /** Called when the shards have loaded a snapshot. */
   readonly restored: (state: SharedState) => void;
   /** Puts an entry into the log, as the leader. */
   readonly propose: (data: Uint8Array) => void;
-  /** There is something to do. */
+  /** Schedules a round. */
   readonly wake: () => void;
 }
 

@@ -1,35 +1,32 @@
 /**
- * Writes a snapshot that comes from the leader in pieces. The core is told of a piece when it is in the file, and of the last one
- * when the checksum has been found right and all is on the disk: then the snapshot takes the place of the log. A lost piece comes
- * again, and nothing that was received before has to.
+ * Writes an incoming snapshot to disk, chunk by chunk. Each chunk goes to the core after it is written. The last one
+ * goes only after the checksum is verified and the file synced, because the snapshot then replaces the log. After a
+ * lost chunk the transfer resumes where it stopped.
  */
 import type { SnapshotChunk } from '../../raft/message.js';
 import type { DiskFile } from '../log/disk.js';
 import type { SnapshotStore } from './snapshot-store.js';
 
-/**
- * Forced to the disk whenever so much has come: one sync of everything at the end would keep the log waiting, here and with others
- * on the same disk.
- */
+/** Sync after this many bytes. One large sync at the end would stall every log on the same disk. */
 const SYNC_BYTES = 4 * 1024 ** 2;
 
 /** The checksum with which a snapshot ends. */
 export interface Checksum {
   add(bytes: Uint8Array): void;
-  /** Whether the last bytes that were added are that of all before. */
+  /** Whether the last bytes added are the checksum of all earlier ones. */
   isRight(): boolean;
 }
 
 export interface ReceiverOptions {
   readonly store: SnapshotStore;
-  /** The file's, until it is complete. */
+  /** The file's name until it is complete. */
   readonly name: string;
   readonly checksum: () => Checksum;
-  /** How much of its snapshot the core has been told of. */
+  /** How many bytes of this chunk's snapshot the core has accepted. */
   readonly known: (chunk: SnapshotChunk) => number;
-  /** To the core. */
+  /** Passes a chunk to the core. */
   readonly step: (chunk: SnapshotChunk) => void;
-  /** What was received is of no use: the core must begin anew. */
+  /** The received data is unusable, so the transfer must start over. */
   readonly failed: (chunk: SnapshotChunk, error: string) => void;
 }
 
@@ -54,13 +51,13 @@ export class Receiver {
     this.#options = options;
   }
 
-  /** How much of a snapshot is there; 0 when none is being received. */
+  /** Bytes received; 0 if no transfer is in progress. */
   get progress(): number {
     return this.#incoming?.bytes ?? 0;
   }
 
   take(chunk: SnapshotChunk): void {
-    // It is asked for again when this one has been written.
+    // A write is in progress. The chunk will be requested again.
     if (this.#isBusy) return;
     const { from, meta, offset, data, isLast } = chunk;
     if (offset !== this.#options.known(chunk)) {
@@ -82,7 +79,7 @@ export class Receiver {
     }
   }
 
-  /** Lets the core answer a piece that is not taken: it says from where its sender should go on. */
+  /** Rejects a chunk. The core replies with the offset from which the sender should continue. */
   ask(chunk: SnapshotChunk): void {
     this.#options.step({ ...chunk, offset: -1, data: NO_DATA, isLast: false });
   }

@@ -1,6 +1,6 @@
 /**
- * For a node that has its log but no snapshot that it could begin with: all were damaged. It votes and follows as ever, since its log
- * is whole, but has no data; so it asks the others for a snapshot, piece by piece, until its log can go on from there.
+ * Fetches a snapshot from a peer when all local snapshots are damaged. The node's log is intact, so it votes and
+ * follows as usual, but it has no data until it gets a snapshot that its log continues from.
  */
 import type { NodeId } from '../../raft/entry.js';
 import type { SnapshotChunk } from '../../raft/message.js';
@@ -11,11 +11,11 @@ import type { SnapshotStore, StoredSnapshot } from './snapshot-store.js';
 
 const WANTED = 'image-wanted';
 const PIECE = 'image-piece';
-/** Under this name the snapshot is written. */
+/** The file's name until it is complete. */
 const FILE = 'incoming.rescue';
-/** Without an answer for so long another node is asked, in milliseconds. */
+/** Timeout of a chunk request. */
 const PATIENCE_MS = 1000;
-/** In a chunk for such a node. No leader has it. */
+/** The term that marks a rescue chunk. No leader has term 0. */
 export const NO_TERM = 0;
 
 const NOBODY = { voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
@@ -25,11 +25,11 @@ export interface RescueParts {
   readonly store: SnapshotStore;
   readonly transport: Transport;
   readonly checksum: () => Checksum;
-  /** Whom to ask, the best first. */
+  /** The peers to ask, best first. */
   readonly others: () => readonly NodeId[];
-  /** A snapshot must have so much of the log in it, at least. */
+  /** The lowest acceptable snapshot index. */
   readonly least: () => number;
-  /** There is still no data. The leader may have sent a snapshot in place of the log meanwhile, and all has gone on from there. */
+  /** Whether a snapshot is still needed. The leader may have installed one through Raft meanwhile. */
   readonly isWanted: () => boolean;
   readonly failed: (from: NodeId, error: string) => void;
   readonly done: (image: StoredSnapshot) => void;
@@ -39,9 +39,9 @@ export class Rescue {
   readonly #parts: RescueParts;
   readonly #receiver: Receiver;
   #from: NodeId = '';
-  /** Whose turn it is, in the list of others. */
+  /** Position in the list of peers. */
   #turn = 0;
-  /** Questions since a piece has come. */
+  /** Attempts since the last chunk arrived. */
   #questions = 0;
   #index = 0;
   #bytes = 0;
@@ -75,12 +75,12 @@ export class Rescue {
     });
   }
 
-  /** To be called again and again as long as there is no data. */
+  /** Call periodically while a snapshot is needed. */
   work(now: number): void {
     if (now - this.#askedAt < PATIENCE_MS) return;
     const others = this.#parts.others();
     if (others.length === 0) return;
-    // Who has sent something is asked once more to go on. Then it is the next one's turn, with a snapshot of its own.
+    // A peer that has sent chunks gets one retry. Then start over with the next peer and its own snapshot.
     if (this.#questions++ !== 0) {
       this.#turn++;
       this.#bytes = 0;
@@ -97,7 +97,7 @@ export class Rescue {
     this.#parts.transport.control(this.#from, { kind: WANTED, index, offset: this.#bytes, least: this.#parts.least() });
   }
 
-  /** A piece has come; whether it was that. `now`: by the clock of work(). */
+  /** Handles a chunk. Returns false for other control frames. `now` is on the same clock as in work(). */
   take(from: NodeId, value: ControlValue, data: Uint8Array, now: number): boolean {
     const { kind, index, term, offset, isLast } = value;
     if (kind !== PIECE) return false;
@@ -122,7 +122,7 @@ export class Rescue {
   }
 }
 
-/** What another node wants of this one; undefined: something else has come. */
+/** Parses a peer's chunk request. Returns undefined for other control frames. */
 export function readWanted({
   kind,
   index,
@@ -134,12 +134,12 @@ export function readWanted({
   return { index, offset, least };
 }
 
-/** Tells a node that its snapshot of that entry is of no use: it should take another one. */
+/** Asks a chunk's sender to take a newer snapshot, because this one is unusable. */
 export function wantNewer(transport: Transport, { from, meta: { index } }: SnapshotChunk): void {
   transport.control(from, { kind: WANTED, index: 0, offset: 0, least: index + 1 });
 }
 
-/** Sends a piece to a node that has asked for it in this way. */
+/** Answers a rescue request with a chunk. */
 export function sendPiece(
   transport: Transport,
   { to, meta: { index, term }, offset, isLast, data }: SnapshotChunk,

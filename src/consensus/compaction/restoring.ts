@@ -1,6 +1,6 @@
 /**
- * Gives the shards what a snapshot has: at the start the newest that is whole, later on one that has come from the leader because
- * this node was too far behind. Until then nothing of the log is handed on, and this node leads nobody.
+ * Loads a snapshot into the shards: at startup the newest intact one, later one that the leader has sent because this
+ * node fell too far behind. Meanwhile the node applies no entries and does not campaign.
  */
 import type { SnapshotLoaded } from '../../message/consensus.js';
 import { readSharedState, type SharedState } from '../../message/shared-state.js';
@@ -14,7 +14,7 @@ export interface RestoringParts extends CompactionParts {
   readonly id: NodeId;
   readonly store: SnapshotStore;
   readonly jobs: Jobs;
-  /** A snapshot was found to be of no use: there should be another one soon. */
+  /** A snapshot was unusable, so a new one should be taken soon. */
   readonly damaged: () => void;
   /** The shards have their data. */
   readonly done: () => void;
@@ -23,15 +23,15 @@ export interface RestoringParts extends CompactionParts {
 export class Restoring {
   readonly #parts: RestoringParts;
   readonly rescue: Rescue;
-  /** Snapshots that the shards could be given, best first; undefined: they have their data. */
+  /** Snapshots to try, best first. Undefined when no restore is in progress. */
   #candidates: StoredSnapshot[] | undefined;
-  /** Could not be loaded. They stay where they are until something stands in for them. */
+  /** Snapshots that failed to load. Their files stay until a restore has succeeded. */
   #useless: StoredSnapshot[] = [];
-  /** Could be loaded, but there may be something better: see SnapshotGrade. */
+  /** Snapshots that missed the requested SnapshotGrade, kept as a last resort. */
   #doubtful: StoredSnapshot[] = [];
-  /** There is nothing better. */
+  /** No alternative is left, so any grade is accepted. */
   #takesAny = false;
-  /** There is none, and that was told. */
+  /** No usable snapshot exists, and that has been logged. */
   #isLost = false;
   #isRefused = false;
   /** As in LoadWanted. */
@@ -52,18 +52,18 @@ export class Restoring {
       },
     });
     const isAlone = this.#others().length === 0;
-    // One that was killed while another node gave it its first data remembers a term.
+    // A node killed while it received its first snapshot also has an empty log, but it has a term.
     const isLogGone = log.lastIndex === 0 && (isAlone || log.hardState.term === 0);
     if (isLogGone && store.images.length !== 0) {
       const problem = 'there are images of the data, but the log is gone: put it back, or move them away to begin anew';
       if (isAlone) this.#refuse(problem);
-      // Others may have all of it (cluster/blank.ts). The snapshots stay until that is certain.
+      // Peers may have all the data (cluster/blank.ts). Keep the snapshots until that is certain.
       else warn(parts, problem, { directory: parts.disk.path });
       return;
     }
-    // What does not fit to the log is older than it, or has come from another node just before a crash, and will again.
+    // A snapshot that does not match the log is too old, or arrived just before a crash and will be sent again.
     const fitting = store.images.filter(({ index, term }) => log.term(index) === term);
-    // If there is none, a node on its own can't go on: people may want to see why.
+    // If a single node is about to fail for lack of a snapshot, keep the files for diagnosis.
     if (fitting.length !== 0 || log.firstIndex === 1 || !isAlone) store.retain((image) => fitting.includes(image));
     if (fitting.length !== 0 || log.firstIndex > 1) this.begin(fitting);
   }
@@ -83,7 +83,7 @@ export class Restoring {
     raft.mayLead = false;
   }
 
-  /** This node can't go on, and nothing is written or removed from now on. */
+  /** Reports a fatal error. No file is written or removed afterwards. */
   #refuse(problem: string): void {
     const { disk, post } = this.#parts;
     this.begin([]);
@@ -104,9 +104,9 @@ export class Restoring {
       this.#needRescue(now);
       return;
     }
-    // One from another node may be ahead of the log here, which others go on to make longer.
+    // A peer's snapshot may be ahead of the local log: wait for replication to reach it.
     if (image !== undefined && log.term(image.index) !== image.term) return;
-    // Without a snapshot the whole log is there.
+    // Without a snapshot, empty the shards and replay the whole log.
     const path = image === undefined ? '' : store.pathOf(image.name);
     const grade = isLogWhole ? 'sure' : this.#takesAny ? 'any' : 'single';
     jobs.load({ path, grade, bytesPerSecond: this.#bytesPerSecond }, (loaded) => this.#loaded(image, loaded));
@@ -117,7 +117,7 @@ export class Restoring {
     { state: text, error, isDoubtful }: Omit<SnapshotLoaded, 'type' | 'number'>,
   ): void {
     const { store, damaged } = this.#parts;
-    // Another one has come meanwhile that takes the place of the whole log: the shards are given that next.
+    // A snapshot from the leader has replaced the log meanwhile. It is loaded next.
     if (this.#candidates?.[0] !== image) return;
     this.#candidates?.shift();
     try {
@@ -140,7 +140,7 @@ export class Restoring {
       return;
     }
     const replaced = [...this.#useless.splice(0), ...this.#doubtful.splice(0)];
-    // Of those that are put aside the last stays: that is the newest.
+    // Only the last file put aside is kept, so do the newest last.
     for (const useless of replaced.sort((a, b) => a.index - b.index)) store.putAside(useless);
   }
 
@@ -149,7 +149,7 @@ export class Restoring {
     this.#candidates = undefined;
     this.#isLost = false;
     raft.mayLead = true;
-    // A group of one has nobody to wait for.
+    // Lets a single-node group skip the election timeout.
     if (this.#others().length === 0) raft.campaign();
     if (state !== undefined) {
       origins.restore(state.origins);
@@ -162,7 +162,7 @@ export class Restoring {
     wake();
   }
 
-  /** The log does not go back to the beginning, and there is no snapshot to begin with. */
+  /** The log has been compacted and there is no usable snapshot. */
   #needRescue(now: number): void {
     if (this.#others().length === 0) {
       this.#refuse('there is no image of the data that could be used, and the log begins behind it');
@@ -176,7 +176,7 @@ export class Restoring {
     this.rescue.work(now);
   }
 
-  /** Who may have a snapshot for this node, the leader first. */
+  /** The other voters, leader first. */
   #others(): NodeId[] {
     const { id, raft } = this.#parts;
     const { leader, membership } = raft.status;

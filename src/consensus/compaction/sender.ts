@@ -1,6 +1,6 @@
 /**
- * Sends snapshots to nodes that lack more than the log has: a piece when the last one has arrived (raft/snapshot.ts), and no more
- * bytes in a second than it may, so that the leader's clients don't notice.
+ * Sends snapshots to nodes that need compacted entries: one chunk at a time (raft/snapshot.ts), rate-limited so that
+ * the leader's clients are not slowed down.
  */
 import type { SnapshotProgress } from '../../message/consensus.js';
 import type { NodeId, SnapshotMeta } from '../../raft/entry.js';
@@ -10,7 +10,7 @@ import type { DiskFile } from '../log/disk.js';
 import type { Pace } from './pace.js';
 import type { SnapshotStore } from './snapshot-store.js';
 
-/** Without a question for so long a transfer is taken for ended or given up. */
+/** A transfer counts as over after this long without a request. */
 const QUIET_MS = 5000;
 
 export interface SenderOptions {
@@ -19,19 +19,19 @@ export interface SenderOptions {
   readonly pieceBytes: number;
   readonly pace: Pace;
   readonly send: (chunk: SnapshotChunk) => void;
-  /** A snapshot that is asked for is not there, or can't be read. */
+  /** A requested snapshot is missing or unreadable. */
   readonly missing: (meta: SnapshotMeta, error: string) => void;
 }
 
 export class Sender {
   readonly #options: SenderOptions;
-  /** The latest question of each node. */
+  /** The pending request for each node. */
   readonly #asked = new Map<NodeId, ChunkRequest>();
   #open: { readonly index: number; readonly file: DiskFile; readonly size: number } | undefined;
   #lastAsked = Number.NEGATIVE_INFINITY;
-  /** What each node was sent last, and whether that was for the first time. */
+  /** The last chunk sent to each node. `isNew` is false for a retransmission. */
   readonly #sent = new Map<NodeId, { readonly offset: number; readonly room: Buffer; readonly isNew: boolean }>();
-  /** Since the start. */
+  /** Total since startup. */
   sentBytes = 0;
 
   constructor(options: SenderOptions) {
@@ -43,17 +43,17 @@ export class Sender {
     if (requests.length !== 0) this.#lastAsked = now;
   }
 
-  /** Somebody is being sent the log behind a snapshot. */
+  /** Records that a learner is still catching up on the log. */
   noteFollowing(now: number): void {
     this.#lastAsked = now;
   }
 
-  /** Somebody is being sent a snapshot, or what comes behind it. */
+  /** Whether a node is being sent a snapshot or the entries after it. */
   isActive(now: number): boolean {
     return now - this.#lastAsked < QUIET_MS;
   }
 
-  /** `left`: bytes that may be sent (pace.ts). Returns what is left then. */
+  /** Sends chunks within the byte budget `left` (pace.ts). Returns the remaining budget. */
   work(now: number, left: number): number {
     if (this.#open !== undefined && !this.isActive(now)) this.#close();
     let bytes = this.#options.pace.earn(now, left);
@@ -65,17 +65,16 @@ export class Sender {
     return bytes;
   }
 
-  /** What a node has been sent of the snapshot that it asks for. */
   progressOf(to: NodeId): SnapshotProgress {
     return { sent: this.#sent.get(to)?.offset ?? 0, size: this.#open?.size ?? 0 };
   }
 
-  /** Somebody waits for a piece. */
+  /** Whether a chunk request is pending. */
   get isAsked(): boolean {
     return this.#asked.size !== 0;
   }
 
-  /** Returns how many bytes it was. */
+  /** Returns the number of bytes sent. */
   #send({ to, term, meta, offset }: ChunkRequest): number {
     const { id: from, pieceBytes, send, missing } = this.#options;
     try {
@@ -92,8 +91,8 @@ export class Sender {
   }
 
   /**
-   * Who asks for the next piece has the last one, whose memory is free then; unless that was sent twice, and one of them may still be
-   * under way. New memory for each would have this thread's garbage collected several times in a second, and clients wait for that.
+   * Reuses the previous chunk's buffer once the node asks for the next chunk, unless a retransmission may still be in
+   * flight. A new buffer per chunk would cause several garbage collections a second, which delay clients.
    */
   #roomFor(to: NodeId, offset: number): Buffer {
     const last = this.#sent.get(to);

@@ -1,28 +1,27 @@
 /**
- * Snapshots of the state, one file each, in a directory of their own. A file's name says which entry it stands behind; it has that
- * name only once it is complete and on the disk. Two are kept: if the newest turns out to be damaged, the one before and the log
- * still have everything.
+ * The snapshot directory, with one file per snapshot. A file is named after the last entry it covers, and only once it
+ * is complete and synced. Two snapshots are kept: if the newest is damaged, the older one and the log have everything.
  */
 import type { Disk, DiskFile } from '../log/disk.js';
 
 export interface StoredSnapshot {
-  /** Of the last entry that it has in it. */
+  /** The last entry that the snapshot covers. */
   readonly index: number;
   readonly term: number;
   readonly name: string;
   readonly bytes: number;
 }
 
-/** Files under these names are being written; what is left of them after a crash is of no use. */
+/** Names of files being written. Leftovers are removed at startup. */
 export const TAKEN = 'taken.rdb';
 export const INCOMING = 'incoming.rdb';
 const UNFINISHED = /^(taken|incoming)\./;
-/** What could not be used is kept under this name, for whoever wants to know why; the next one takes its place. */
+/** The most recent unusable snapshot is kept under this name, for diagnosis. */
 const DAMAGED = 'damaged.rdb';
 
 const NAME = /^(\d{16})-(\d+)\.rdb$/;
 
-/** The name of the newest snapshot among those of a directory's files. */
+/** The newest snapshot in a directory listing. */
 export function newestSnapshot(files: readonly string[]): string | undefined {
   return files
     .filter((name) => NAME.test(name))
@@ -66,12 +65,12 @@ export class SnapshotStore {
     return this.#disk.open(name);
   }
 
-  /** For a piece-wise copy of another node's snapshot. */
+  /** Creates the file for an incoming snapshot. */
   create(name: string): DiskFile {
     return this.#disk.create(name);
   }
 
-  /** A file that is complete and synced becomes a snapshot. */
+  /** Gives a complete, synced file its final name and registers it. */
   keep(name: string, index: number, term: number): StoredSnapshot {
     const image = { index, term, name: `${String(index).padStart(16, '0')}-${term}.rdb`, bytes: this.#size(name) };
     this.#disk.rename(name, image.name);
@@ -81,14 +80,14 @@ export class SnapshotStore {
     return image;
   }
 
-  /** It can't be used: it counts for nothing any more, unless another one has its name by now. */
+  /** Renames an unusable snapshot to DAMAGED, unless another has replaced it meanwhile. */
   putAside(image: StoredSnapshot): void {
     if (!this.#images.includes(image)) return;
     this.#images = this.#images.filter((one) => one !== image);
     this.#disk.rename(image.name, DAMAGED);
   }
 
-  /** Removes all but these. */
+  /** Deletes the snapshots for which `isKept` is false. */
   retain(isKept: (image: StoredSnapshot) => boolean): void {
     const gone = this.#images.filter((image) => !isKept(image));
     this.#images = this.#images.filter(isKept);

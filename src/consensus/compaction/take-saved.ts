@@ -1,4 +1,4 @@
-/** Has a log that nobody has written to yet begin with what the server has saved without one: the main thread reads that file. */
+/** Runs first-snapshot.ts at startup, with the main thread converting the saved file. */
 import type { MessagePort } from 'node:worker_threads';
 import type { FromConsensus, ToConsensus } from '../../message/consensus.js';
 import { beginWithSaved, type FirstSnapshotParts } from './first-snapshot.js';
@@ -8,7 +8,7 @@ export interface TakeSavedParts extends Omit<FirstSnapshotParts, 'write' | 'now'
   readonly port: MessagePort;
 }
 
-/** `begin` gets what the main thread has said meanwhile; `giveUp` why the log can't begin, '' when the server is to stop. */
+/** On success `begin` gets the messages that arrived meanwhile. Otherwise `giveUp` gets the error, or '' on a stop. */
 export function takeSaved(
   { port, ...parts }: TakeSavedParts,
   begin: (early: readonly ToConsensus[]) => void,

@@ -1,16 +1,16 @@
-/** When a snapshot of the state is taken, and what becomes of the log then. */
+/** Decides when to take a snapshot, and compacts the log afterwards. */
 import type { SnapshotMeta } from '../../raft/entry.js';
 import type { Jobs } from './jobs.js';
 import { type CompactionParts, note, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
 import { type SnapshotStore, TAKEN } from './snapshot-store.js';
 
-/** After a failure the next snapshot is begun no sooner than this, in milliseconds, or so many times what the attempt took. */
+/** After a failure, wait RETRY_MS or RETRY_TIMES the duration of the attempt, whichever is longer. */
 const RETRY_MS = 10_000;
 const RETRY_TIMES = 10;
-/** While others are being sent a snapshot no new one takes its place, unless the log gets so many times as long as it should. */
+/** The threshold is multiplied by this during a transfer, which a new snapshot would restart. */
 const PATIENCE = 4;
 
-/** Undefined: it is there. Else an error as clients are told it. */
+/** Gets undefined on success, or a client error reply. */
 export type TakenAnswer = (error: string | undefined) => void;
 
 export class Taking {
@@ -25,9 +25,9 @@ export class Taking {
   #retryAt = Number.NEGATIVE_INFINITY;
   #waiting: TakenAnswer[] = [];
   limits: SnapshotLimits;
-  /** However short the log is. */
+  /** Take a snapshot regardless of the log's size. */
   isWanted = false;
-  /** When the last one was finished, in milliseconds since 1970; and why there is none of the last attempt. */
+  /** When the last snapshot completed, in Unix milliseconds, and the error of the last attempt. */
   takenMs = 0;
   error = '';
 
@@ -39,24 +39,24 @@ export class Taking {
     this.#jobs = jobs;
   }
 
-  /** Somebody wants one now. */
+  /** Takes a snapshot as soon as possible. */
   take(done: TakenAnswer): void {
     this.#waiting.push(done);
     this.isWanted = true;
     this.#retryAt = Number.NEGATIVE_INFINITY;
   }
 
-  /** The state is as a snapshot has it: the log behind that one counts from here. */
+  /** A snapshot has been loaded: measure the log's growth from here. */
   restored(): void {
     this.#bytesBefore = this.#parts.applier.bytes;
   }
 
-  /** `isSending`: other nodes are being sent the last one. */
+  /** `isSending`: the latest snapshot is being transferred to a peer. */
   work(now: number, isSending: boolean): void {
     if (!this.#jobs.isFree || !this.#isDue(now, isSending)) return;
     this.#begunAt = now;
     if (this.#store.at(this.#parts.applier.index) !== undefined) {
-      // Nothing has been written since.
+      // Nothing has been applied since the last snapshot.
       this.#ended('');
       return;
     }
@@ -71,7 +71,7 @@ export class Taking {
     });
   }
 
-  /** It will be about as large as the last one. To try in vain would take the room that the log has left. */
+  /** Assumes the size of the last snapshot. A doomed attempt would use up the disk space that the log needs. */
   #hasRoom(): boolean {
     try {
       return this.#parts.disk.freeBytes() >= (this.#store.images[0]?.bytes ?? 0);
@@ -91,10 +91,10 @@ export class Taking {
     return applier.bytes - this.#bytesBefore >= least * (isSending ? PATIENCE : 1);
   }
 
-  /** The snapshot is complete: the log is told, and both are made shorter. */
+  /** Registers a completed snapshot, records it in the log, and compacts. */
   #keep(meta: SnapshotMeta): void {
     const { log } = this.#parts;
-    // Another node's may have come meanwhile.
+    // A snapshot from the leader may have superseded it meanwhile.
     if (log.term(meta.index) !== meta.term || meta.index < log.snapshot.index) {
       this.#ended('');
       return;
@@ -106,7 +106,7 @@ export class Taking {
       return;
     }
     this.#bytesBefore = this.#bytesAtCut;
-    // Until the log has answered, no other one is begun.
+    // Do not start another snapshot while the log records this one.
     this.isWanted = false;
     log.mark(meta, (failure) => {
       if (failure === undefined) this.#shorten(meta);

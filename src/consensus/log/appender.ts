@@ -1,11 +1,11 @@
 /**
- * Appends are written and synced in their order, several at a time:
+ * Writes and syncs appends in order, with group commit:
  *
  *   enqueue() ─► waiting ─► one write ─► handed ─► one datasync ─► done(), in the order of enqueue()
  *
- * While a write is under way others gather in `waiting` and become the next one; while a sync is under way the next write is
- * made. So there is one write and one sync at a time, each for all that has come meanwhile. A segment is begun only when
- * the one before is synced to its end.
+ * Appends that arrive during a write collect in `waiting` and form the next write, which may overlap a sync. So at
+ * most one write and one sync are in flight. A new segment is started only after the previous one has been synced
+ * to its end.
  */
 import type { SnapshotMeta } from '../../raft/entry.js';
 import { BatchWriter, batchBytes, type LogAppend } from './batch.js';
@@ -17,37 +17,37 @@ import type { Segment } from './recover.js';
 import { Spare } from './spare.js';
 import type { Store } from './store.js';
 
-/** What is written and synced within this thread, if the disk is quick. */
+/** Writes and syncs up to this size run synchronously if the disk is fast (in-place.ts). */
 const BRIEF_BYTES = 256 * 1024;
 
-/** Memory for writes that is kept and used again. */
+/** Maximum size of the reusable write buffer. */
 const ROOM_BYTES_MAX = 1024 * 1024;
 
 export type AppendDone = (failure: LogError | undefined) => void;
 
 export interface AppenderSettings {
   readonly clusterId: string;
-  /** A new segment is begun when one would get larger. A batch that is larger than that has a segment for itself. */
+  /** Maximum segment size. A larger batch gets a segment of its own. */
   readonly segmentBytes: number;
   /**
-   * `always`: an append is answered when it is synced, if it says that it must be. `later`: when it is written; but a
-   * change of term or vote, or a snapshot in place of the log, is synced all the same.
+   * `always`: an append with `mustSync` completes when it is synced. `later`: it completes when it is written, unless
+   * it changes the term or vote or replaces the log with a snapshot.
    */
   readonly sync: 'always' | 'later';
-  /** A write or a sync has failed. Called once, until the log has been taken up again. */
+  /** Called when a write or sync fails, and not again until the log has resumed. */
   readonly onFailure: (failure: LogError) => void;
 }
 
 interface Waiting {
   readonly append: LogAppend;
   readonly bytes: number;
-  /** Synced whatever the settings say. */
+  /** Sync regardless of the `sync` setting. */
   readonly force: boolean;
   readonly done: AppendDone;
 }
 
 interface Handed {
-  /** Offset behind its last byte. */
+  /** End offset in the segment. */
   readonly end: number;
   readonly needsSync: boolean;
   readonly snapshot: SnapshotMeta | undefined;
@@ -61,7 +61,7 @@ export class Appender {
   readonly #spare: Spare;
   #waiting: Waiting[] = [];
   #handed: Handed[] = [];
-  /** Offsets in the last segment; what is behind its beginning is empty as long as `#freshEnd` is its end. */
+  /** Offsets in the last segment. A new segment has no appends while it still ends at `#freshEnd`. */
   #writtenEnd = 0;
   #syncedEnd = 0;
   #freshEnd = 0;
@@ -69,14 +69,14 @@ export class Appender {
   #room = Buffer.alloc(0);
   #isSyncing = false;
   #isTurning = false;
-  /** Calls of the disk that have not ended, those from before a failure too. */
+  /** Disk calls in flight, including those from before a failure. */
   #outstanding = 0;
-  /** Grows with each failure: calls from before it are known by that. */
+  /** Incremented on each failure, to recognise callbacks from before it. */
   #life = 0;
   #failure: LogError | undefined;
   #closing: (() => void) | undefined;
 
-  /** What the store has must be on the disk. */
+  /** The store's contents must already be synced. */
   constructor(disk: Disk, store: Store, settings: AppenderSettings) {
     this.#disk = disk;
     this.#store = store;
@@ -98,7 +98,7 @@ export class Appender {
     this.#pump();
   }
 
-  /** From now on nothing is taken. Those who wait are told in their order. */
+  /** Fails all pending appends, in order, and rejects new ones. */
   fail(error: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = failureOf(this.#disk, error);
@@ -113,16 +113,13 @@ export class Appender {
     for (const { done } of told) done(this.#failure);
   }
 
-  /**
-   * Cuts what is not certain to be on the disk, sees whether there is room to go on, and reads the log again. Without
-   * success the log stays failed.
-   */
+  /** Discards unsynced data, checks for disk space and reloads the log. On an error the log stays failed. */
   tryResume(done: AppendDone): void {
     if (this.#failure === undefined || this.#failure.code === 'closed' || this.#outstanding > 0) {
       done(this.#failure);
       return;
     }
-    // Seen beforehand: to fill a segment in vain would take all the room that others have left.
+    // Check first: a doomed attempt to preallocate a segment would fill the disk for its other users.
     if (!this.#spare.isReady && !this.#hasRoom()) {
       done(this.#failure);
       return;
@@ -131,7 +128,7 @@ export class Appender {
     this.#outstanding++;
     goBack(this.#disk, this.#store, this.#spare, this.#syncedEnd, (error) => {
       this.#outstanding--;
-      // It may have been closed meanwhile.
+      // The log may have been closed meanwhile.
       if (life === this.#life) {
         this.#failure = error === undefined ? undefined : failureOf(this.#disk, error);
         if (error === undefined) this.#begin();
@@ -149,7 +146,7 @@ export class Appender {
     }
   }
 
-  /** Takes nothing any more; `done` when nothing is under way. */
+  /** Rejects further appends. Calls `done` when no disk call is in flight. */
   close(done: () => void): void {
     if (this.#failure?.code !== 'closed') {
       this.#failure = undefined;
@@ -159,7 +156,7 @@ export class Appender {
     this.#closeIfIdle();
   }
 
-  /** What the store has is synced. */
+  /** Resets the offsets to the store's end, which must be synced. */
   #begin(): void {
     this.#writtenEnd = this.#store.current?.end ?? 0;
     this.#syncedEnd = this.#writtenEnd;
@@ -186,7 +183,7 @@ export class Appender {
     else this.#write(current, batch);
   }
 
-  /** Takes those from the queue that the segment has room for. */
+  /** Dequeues the appends that fit into the segment. */
   #fitting(current: Segment): Waiting[] {
     let end = current.end;
     let count = 0;
@@ -215,7 +212,7 @@ export class Appender {
     const written = () => {
       this.#isWriting = false;
       this.#writtenEnd = current.end;
-      // Ahead of time. If it fails now it is tried again when it is needed.
+      // Preallocate the next segment. A failure here is retried when the segment is needed.
       if (current.end > this.#settings.segmentBytes / 2 && !this.#spare.wasTried) this.#spare.prepare(() => {});
       this.#acknowledge();
       this.#sync();
@@ -229,7 +226,7 @@ export class Appender {
     }
   }
 
-  /** No write is under way, nor was one when the log failed: so its bytes are free. */
+  /** The buffer is safe to reuse: no write is in flight, not even one from before a failure. */
   #roomFor(bytes: number): Buffer {
     if (bytes > ROOM_BYTES_MAX) return Buffer.allocUnsafeSlow(bytes);
     if (bytes > this.#room.length) this.#room = Buffer.allocUnsafeSlow(Math.max(bytes, 2 * this.#room.length));
@@ -245,13 +242,13 @@ export class Appender {
     );
   }
 
-  /** Syncs what is written, if somebody waits for it. */
+  /** Starts a sync if an append or a segment rotation is waiting for one. */
   #sync(): void {
     const { current } = this.#store;
     if (this.#isSyncing || current === undefined || this.#syncedEnd === this.#writtenEnd) return;
     if (!this.#isTurning && !this.#handed.some(({ needsSync }) => needsSync)) return;
     const end = this.#writtenEnd;
-    // A sync each second has a lot to do.
+    // With `later`, syncs are rare and large, so they never run synchronously.
     const isBrief = this.#settings.sync === 'always' && end - this.#syncedEnd <= BRIEF_BYTES;
     this.#isSyncing = true;
     this.#call(
@@ -277,7 +274,7 @@ export class Appender {
     }
   }
 
-  /** Goes over to the next segment, as soon as this one is synced. */
+  /** Rotates to the next segment once the current one is synced. */
   #turn(): void {
     this.#isTurning = true;
     if (this.#isSyncing) return;
@@ -312,7 +309,7 @@ export class Appender {
     );
   }
 
-  /** One call of the disk. What ends after a failure only counts as ended. */
+  /** Makes a disk call. Its result is ignored if the log has failed in the meantime. */
   #call(start: (done: Done) => void, then: () => void): void {
     const life = this.#life;
     this.#outstanding++;

@@ -1,6 +1,6 @@
 /**
- * Turns what is to be appended into bytes for one write. Entries are copied: 100 us for a MiB, next to nothing beside the sync, and
- * checksums and the write itself are one piece. The cache keeps the entries as they came, so the bytes of a write can be used again.
+ * Encodes appends into one buffer, for a single write. Copying the entries costs about 100 us per MiB, which is small
+ * next to the sync. The cache keeps the original entries, so the buffer can be reused.
  */
 import type { HardState, SnapshotMeta } from '../../raft/entry.js';
 import type { StorageAppend } from '../../raft/ready.js';
@@ -8,20 +8,17 @@ import { type Contents, membershipBytes, type Standing, TAKES_PLACE } from './co
 import type { EntryCache } from './entry-cache.js';
 import { ENTRY, HARD_STATE, recordBytes, SNAPSHOT, TRUNCATION, writeRecord } from './record.js';
 
-/**
- * As the core asks for it. The hard state is written first, so that what is left of a batch in a crash has no entry of a
- * term that the node does not know.
- */
+/** The hard state is written first, so that a torn batch never leaves entries of a term the node does not know. */
 export type LogAppend = Pick<StorageAppend, 'snapshot' | 'entries' | 'hardState' | 'mustSync'> & {
-  /** A snapshot of our own that is complete: entries up to it may be removed. */
+  /** Records a completed local snapshot. Entries up to it may then be removed. */
   readonly mark?: SnapshotMeta;
 };
 
 const NO_DATA = new Uint8Array(0);
-/** A membership has a handful of names. */
+/** A sanity limit: a membership has only a handful of ids. */
 const MEMBERSHIP_BYTES_MAX = 64 * 1024;
 
-/** At most so many bytes. */
+/** An upper bound on the encoded size. */
 export function batchBytes({ entries, hardState, snapshot, mark }: LogAppend): number {
   let bytes = entries.length === 0 ? 0 : recordBytes(0);
   for (const { data } of entries) bytes += recordBytes(data.length);
@@ -31,7 +28,7 @@ export function batchBytes({ entries, hardState, snapshot, mark }: LogAppend): n
   return bytes;
 }
 
-/** Where the bytes of a batch come to lie. */
+/** Where a batch will be written. */
 export interface Target {
   readonly segment: number;
   readonly salt: number;
@@ -40,7 +37,7 @@ export interface Target {
   readonly synced: number;
 }
 
-/** Writes records one behind the other into a buffer, and tells index and cache of them. */
+/** Writes consecutive records into a buffer and updates the index and the cache. */
 export class BatchWriter {
   readonly #bytes: Buffer;
   readonly #target: Target;
@@ -65,7 +62,7 @@ export class BatchWriter {
       index.reset(snapshot.index, snapshot.term);
       cache.clear();
     }
-    // One that has taken the place of the log meanwhile goes before it.
+    // Skip the mark if a newer snapshot has replaced the log meanwhile.
     if (mark !== undefined && mark.index >= contents.snapshot.index) {
       this.snapshot(mark, 0);
       contents.snapshot = mark;
@@ -86,7 +83,7 @@ export class BatchWriter {
     if (hardState !== undefined) contents.hardState = hardState;
   }
 
-  /** The beginning of a segment. */
+  /** Writes the records that start a segment. */
   standing({ hardState, snapshot }: Standing): void {
     this.hardState(hardState);
     this.snapshot(snapshot, 0);
@@ -108,7 +105,7 @@ export class BatchWriter {
   }
 }
 
-/** At most so many bytes, for a segment's beginning. */
+/** An upper bound on the size of the records that start a segment. */
 export function standingBytes({ hardState, snapshot }: Standing): number {
   return batchBytes({ entries: [], hardState, snapshot, mustSync: true });
 }

@@ -1,12 +1,14 @@
-/** What a log says, told record by record: the same when it is written and when it is read again. */
+/**
+ * The log's logical state: entry index, hard state and snapshot. Appending and replaying records build the same state.
+ */
 import type { Entry, HardState, Membership, SnapshotMeta } from '../../raft/entry.js';
 import { EntryIndex } from './entry-index.js';
 import { dataOf, ENTRY, HARD_STATE, type RecordHead, SNAPSHOT, TRUNCATION } from './record.js';
 
-/** The `kind` of a SNAPSHOT that takes the place of the whole log. */
+/** The `kind` of a SNAPSHOT record that replaces the whole log. */
 export const TAKES_PLACE = 1;
 
-/** What each segment begins with, so that older ones can be removed. */
+/** The state repeated at the start of each segment, so that older segments can be removed. */
 export interface Standing {
   readonly hardState: HardState;
   readonly snapshot: SnapshotMeta;
@@ -22,7 +24,7 @@ export class Contents {
     this.snapshot = snapshot;
   }
 
-  /** Takes in a whole record. Returns what is wrong with it where it can't follow those before. */
+  /** Replays an intact record. Returns a description of the problem if it contradicts earlier records. */
   read(bytes: Buffer, at: number, head: RecordHead, segment: number): string | undefined {
     const { index } = this;
     switch (head.type) {
@@ -46,7 +48,7 @@ export class Contents {
     }
   }
 
-  /** What a part of the last batch leaves behind may know of commits that its entries did not get to. */
+  /** Clamps the commit index: a torn batch may have kept its hard state but lost its entries. */
   get standing(): Standing {
     const { hardState, snapshot, index } = this;
     const commit = Math.max(snapshot.index, Math.min(hardState.commit, index.lastIndex));

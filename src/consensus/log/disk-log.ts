@@ -1,9 +1,9 @@
 /**
- * The log on disk: what a node must not forget. Everything is done through a Disk, and there is no clock in here: for
- * `everysec` somebody calls flush() each second.
+ * The durable Raft log (docs/log.md). Appends go on to appender.ts. All I/O goes through a Disk, and there are no
+ * timers: for `everysec` the caller runs flush() every second.
  *
- * What the view shows may be ahead of what is synced: who asks must not look at what was not answered. After a failure
- * nothing is taken until tryResume() has brought the log back to what is certain.
+ * The view may be ahead of what is synced, so callers must not rely on an append before it completes. After a failure,
+ * appends are rejected until tryResume() has rolled the log back to its synced state.
  */
 import type { Entry, HardState, SnapshotMeta } from '../../raft/entry.js';
 import type { LogView } from '../../raft/log-view.js';
@@ -17,15 +17,15 @@ import { Store } from './store.js';
 import { writeZeros } from './write-zeros.js';
 
 export interface LogSettings extends Identity, AppenderSettings {
-  /** Data of entries that is kept in memory. */
+  /** Limit on entry data cached in memory. */
   readonly cacheBytes: number;
 }
 
 const NOTHING: LogAppend = { snapshot: undefined, entries: [], hardState: undefined, mustSync: true };
 
 /**
- * Reads the log in `disk`, or begins one. What it has when it is handed out is synced: the last run may have written it
- * and not come to sync it. An error is a LogError; the disk is the caller's to close then.
+ * Opens or creates the log in `disk`. Syncs it first, because the previous run may have left unsynced writes. After a
+ * failure the caller must close the disk.
  */
 export function openLog(
   disk: Disk,
@@ -53,12 +53,12 @@ export function openLog(
 }
 
 /**
- * Syncs what was read. It is written once more: after a sync that failed the system may take for clean what it has in
- * memory only, and would not write it again by itself. What was cut becomes zeros.
+ * Rewrites and syncs the log's tail, and zeroes any torn write. The rewrite is needed because after a failed sync the
+ * kernel may mark pages clean that never reached the disk.
  */
 function makeCertain(store: Store, done: Done): void {
   const { current, tail, dirtyEnd } = store;
-  // It keeps the whole segment's bytes alive.
+  // The tail is a view that would keep the whole segment in memory.
   store.tail = undefined;
   if (current === undefined || tail === undefined) {
     done(undefined);
@@ -103,12 +103,12 @@ export class DiskLog implements LogView {
     return this.#store.contents.standing.hardState;
   }
 
-  /** Why nothing is taken; undefined while all is well. */
+  /** Why appends are rejected; undefined while the log is healthy. */
   get failure(): LogError | undefined {
     return this.#appender.failure;
   }
 
-  /** Of all segments, without the zeros behind the last record. */
+  /** Total size of the segments, without preallocated space. */
   get sizeBytes(): number {
     return this.#store.bytes;
   }
@@ -127,29 +127,29 @@ export class DiskLog implements LogView {
   }
 
   /**
-   * Whatever the log has from the first entry's index on goes. Data of entries must not change any more: it is kept. All are
-   * called in the order of the appends, with a failure if it is not certain to be on the disk.
+   * Replaces any stored entries from the first new index on. Entry data is retained and must not change. Callbacks run
+   * in append order, with a failure if the append may not have reached the disk.
    */
   append(append: LogAppend, done: AppendDone): void {
     this.#appender.enqueue(append, false, done);
   }
 
-  /** Entries up to `index` need not be kept in memory: who asks for them all the same gets them from the disk. */
+  /** Drops entries up to `index` from the cache. They can still be read from disk. */
   release(index: number): void {
     this.#store.cache.release(index);
   }
 
-  /** A snapshot of our own is complete. Entries up to it may be removed after `done`. */
+  /** Records a completed local snapshot. Entries up to it may be removed after `done`. */
   mark(snapshot: SnapshotMeta, done: AppendDone): void {
     this.#appender.enqueue({ ...NOTHING, mark: snapshot }, true, done);
   }
 
-  /** Answered when all that came before is synced, whatever the settings say. */
+  /** Completes when all earlier appends are synced, regardless of the `sync` setting. */
   flush(done: AppendDone): void {
     this.#appender.enqueue(NOTHING, true, done);
   }
 
-  /** Removes whole segments that have no entry behind `index`, nor behind the snapshot; so many bytes stay in any case. */
+  /** Removes the segments with no entry after `index` or after the snapshot, but keeps at least `keepBytes`. */
   compact(index: number, keepBytes = 0): void {
     if (this.failure !== undefined) return;
     try {
@@ -160,15 +160,15 @@ export class DiskLog implements LogView {
   }
 
   /**
-   * After a failure: goes back to what is certain to be on the disk, if there is room to go on. What was answered when it was only
-   * written is gone then, as after a power failure; who uses the log begins anew with what it has. Otherwise it stays
-   * failed, and this can be tried again.
+   * After a failure, rolls back to the synced state if there is disk space to continue. Appends that completed without
+   * a sync are lost, as in a power failure, so the caller must restart from the log's contents. On an error the log
+   * stays failed and the call can be retried.
    */
   tryResume(done: AppendDone): void {
     this.#appender.tryResume(done);
   }
 
-  /** Syncs what was appended, and lets go of files and directory. Nothing is taken any more. */
+  /** Syncs the log, closes its files and unlocks the directory. */
   close(done: AppendDone): void {
     const release = (failure: LogError | undefined) => {
       this.#appender.close(() => {

@@ -1,7 +1,6 @@
 /**
- * What the log asks of a disk: one directory of files. Two implementations: node-disk.ts, and one for tests that loses
- * what was not synced when it crashes. What is done per batch ends later, through `done`; what is rare (start, a new segment)
- * happens in the call and throws.
+ * The log's storage interface: one directory of files. Implemented by node-disk.ts, and by a test disk that loses
+ * unsynced data in a crash. Per-batch operations complete through `done`; rare ones are synchronous and throw.
  */
 
 export type Done = (error: Error | undefined) => void;
@@ -9,34 +8,34 @@ export type Done = (error: Error | undefined) => void;
 export interface DiskFile {
   /** Bytes. */
   size(): number;
-  /** Fewer bytes than asked for where the file ends. `room`: where they may be put, if it is large enough. */
+  /** Returns fewer bytes at the end of the file. Reads into `buffer` if that is large enough. */
   read(at: number, length: number, room?: Buffer): Buffer;
   /**
-   * All of it or an error; then nobody knows which part of it was written. `bytes` must not change until `done`. What is
-   * brief may be done within the call, `done` too.
+   * Writes all of `bytes`, or fails with an unknown part written. `bytes` must not change until `done`. With `isBrief`
+   * the write and `done` may run synchronously.
    */
   write(bytes: Uint8Array, at: number, done: Done, isBrief?: boolean): void;
-  /** On the disk afterwards: what was written by writes that had ended when it was called. */
+  /** Makes durable all writes that had completed before the call. */
   datasync(done: Done, isBrief?: boolean): void;
   close(): void;
 }
 
 export interface Disk {
-  /** For messages. */
+  /** For error messages. */
   readonly path: string;
-  /** For others who write or read a file of it. */
+  /** A file's full path, for code that opens it directly. */
   pathOf(name: string): string;
   list(): string[];
   open(name: string): DiskFile;
-  /** Empty, in place of a file of the same name if there is one. */
+  /** Creates an empty file, replacing any of the same name. */
   create(name: string): DiskFile;
-  /** In place of a file of that name if there is one. */
+  /** Replaces `to` if it exists. */
   rename(from: string, to: string): void;
   remove(name: string): void;
-  /** How much more can be written, as far as the system knows. */
+  /** Free space as the file system reports it. */
   freeBytes(): number;
-  /** Names as they are now survive a crash. */
+  /** Makes creations, renames and removals durable. */
   syncDirectory(): void;
-  /** Others may use the directory. */
+  /** Unlocks the directory. */
   close(): void;
 }

@@ -1,13 +1,13 @@
 /**
- * The newest entries, in memory: without gaps up to the log's last one, bounded in bytes, and no longer than somebody needs
- * them. Memory that is kept for long costs more than its bytes: the garbage collector looks at all there is again and again.
+ * Caches a contiguous run of entries at the end of the log, up to a byte limit. Entries are released as early as
+ * possible, because the garbage collector traces long-lived objects again and again.
  */
 import type { Entry } from '../../raft/entry.js';
 
 export class EntryCache {
   readonly #bytesMax: number;
   #entries: Entry[] = [];
-  /** Before this place nothing is left. */
+  /** Slots before this one have been evicted. */
   #start = 0;
   #bytes = 0;
 
@@ -15,7 +15,7 @@ export class EntryCache {
     this.#bytesMax = bytesMax;
   }
 
-  /** Infinity if there is none. */
+  /** Infinity if the cache is empty. */
   get firstIndex(): number {
     return this.#entries[this.#start]?.index ?? Number.POSITIVE_INFINITY;
   }
@@ -28,7 +28,7 @@ export class EntryCache {
     this.#shift();
   }
 
-  /** Nobody will soon ask for entries up to `index`. */
+  /** Evicts entries up to `index`. */
   release(index: number): void {
     while (this.firstIndex <= index) this.#drop();
     this.#shift();
@@ -39,14 +39,14 @@ export class EntryCache {
     this.#start++;
   }
 
-  /** What is gone at the beginning is let go of when it is no less than what is left. */
+  /** Compacts the array once at least half of it has been evicted. */
   #shift(): void {
     if (this.#start === 0 || 2 * this.#start < this.#entries.length) return;
     this.#entries.splice(0, this.#start);
     this.#start = 0;
   }
 
-  /** One between firstIndex and the log's last. */
+  /** `index` must be between firstIndex and the log's last index. */
   get(index: number): Entry {
     return this.#entries[this.#start + index - this.firstIndex] as Entry;
   }

@@ -1,7 +1,7 @@
 /**
- * Where each entry lies, and its term. Entries that were overwritten are still in the segments; here they are gone.
+ * Maps each index to its entry's location and term. Overwritten entries remain in the segments, but not in here.
  *
- *   extents:  [segment 4, entries 80..95, their offsets] [segment 5, entries 96..]     in the order of index and place
+ *   extents:  [segment 4, entries 80..95, their offsets] [segment 5, entries 96..]     ordered by index and location
  *   terms:    [from 79: term 3] [from 90: term 5]                                      a run for each term
  */
 
@@ -24,10 +24,10 @@ interface TermRun {
 export class EntryIndex {
   #lastIndex: number;
   #extents: Extent[] = [];
-  /** The first is of the entry before the first one, which is not there any more. */
+  /** The first run starts at firstIndex - 1, whose entry is no longer stored. */
   #terms: TermRun[];
 
-  /** Empty, behind an entry of this index and term. */
+  /** Creates an empty index that continues after the given entry. */
   constructor(index: number, term: number) {
     this.#lastIndex = index;
     this.#terms = [{ from: index, term }];
@@ -53,7 +53,6 @@ export class EntryIndex {
     return (this.#terms[low] as TermRun).term;
   }
 
-  /** Adds the entry behind the last one. */
   append(term: number, segment: number, offset: number): void {
     const index = ++this.#lastIndex;
     if (this.#terms.at(-1)?.term !== term) this.#terms.push({ from: index, term });
@@ -65,7 +64,7 @@ export class EntryIndex {
     extent.offsets.push(offset);
   }
 
-  /** Entry `from` and those behind it go. May be before the first one: a log whose beginning was removed is read so. */
+  /** Removes entries from `from` on. `from` can precede firstIndex when a compacted log is replayed. */
   truncate(from: number, termBefore: number): void {
     if (from <= this.firstIndex) {
       this.reset(from - 1, termBefore);
@@ -84,25 +83,25 @@ export class EntryIndex {
     this.#terms = [{ from: index, term }];
   }
 
-  /** Where a present entry begins. */
+  /** The location of an entry, which must exist. */
   place(index: number): Place {
     const { segment, first, offsets } = this.#extent(index);
     return { segment, offset: offsets.at(index - first) };
   }
 
-  /** The last entry in the same piece of the same segment. */
+  /** The last index in the same extent as `index`. */
   lastTogether(index: number): number {
     const { first, offsets } = this.#extent(index);
     return first + offsets.length - 1;
   }
 
-  /** The last entry that lies in a segment up to this one; firstIndex - 1 if there is none. */
+  /** The last index stored in `segment` or an earlier one; firstIndex - 1 if there is none. */
   lastIn(segment: number): number {
     const behind = this.#extents.find((extent) => extent.segment > segment);
     return behind === undefined ? this.#lastIndex : behind.first - 1;
   }
 
-  /** Segments up to this one are removed. */
+  /** Forgets `segment` and all earlier ones. */
   dropThrough(segment: number): void {
     const last = this.lastIn(segment);
     const term = this.term(last);
@@ -117,7 +116,7 @@ export class EntryIndex {
   }
 }
 
-/** A list of 32-bit numbers that grows. */
+/** A growable array of 32-bit offsets. */
 class Offsets {
   length = 0;
   #words = new Uint32Array(16);

@@ -1,10 +1,10 @@
-/** After a failure: the store becomes what is on the disk for certain, if there is room to go on. */
+/** After a failure, rolls the store back to its synced state, provided there is disk space to continue. */
 import type { Disk, Done } from './disk.js';
 import type { Spare } from './spare.js';
 import type { Store } from './store.js';
 import { writeZeros } from './write-zeros.js';
 
-/** `syncedEnd`: of the last segment. What is behind it may be there or not, and is cut. */
+/** Data after `syncedEnd` in the last segment may or may not be on disk, so it is zeroed. */
 export function goBack(disk: Disk, store: Store, spare: Spare, syncedEnd: number, done: Done): void {
   const { current, dirtyEnd } = store;
   const seeWhetherThereIsRoom: Done = (error) => {

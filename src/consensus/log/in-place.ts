@@ -1,18 +1,18 @@
 /**
- * Whether short calls of the disk are made within this thread. That saves two wake-ups a call, which take as long as a
- * quick disk's sync; but nothing else is done meanwhile, so a disk that was slow is left to other threads for some time.
+ * Decides whether short disk calls run synchronously. That saves two wake-ups per call, which cost as much as a sync on
+ * a fast disk. But it blocks this thread, so after a slow call the thread pool is used for a while.
  */
 import type { Done } from './disk.js';
 
-/** Longer than this, in milliseconds, and it was slow. A heartbeat is sent every hundred. */
+/** A call that takes longer is slow. For scale, heartbeats are 100 ms apart. */
 const SLOW_MS = 4;
-/** So many calls go to other threads then. */
+/** How many calls go to the thread pool after a slow one. */
 const CALLS_AWAY = 200;
 
 export class InPlace {
   #away = 0;
 
-  /** To be asked once for each call. */
+  /** Read exactly once per disk call: it counts down. */
   get isQuick(): boolean {
     if (this.#away === 0) return true;
     this.#away--;

@@ -1,9 +1,9 @@
-/** Why there is no log, or no more of it. The message is one line and names file and offset where there are such. */
+/** Errors from opening or using the log. The message is one line, with file and offset where they apply. */
 
 /**
- * `damaged`: what was synced has changed. `foreign`: not a log, or another cluster's. `missing`: a segment is gone.
- * `locked`: another process has it. `unusable`: the directory can't be read or written. `failed`: a write or sync failed
- * while it was running. `closed`: nothing is taken any more.
+ * `damaged`: synced data is corrupt. `foreign`: not a log, or another cluster's. `missing`: a segment is gone.
+ * `locked`: in use by another process. `unusable`: the directory cannot be read or written. `failed`: a write or sync
+ * failed at run time. `closed`: the log has been closed.
  */
 export type LogErrorCode = 'damaged' | 'foreign' | 'missing' | 'locked' | 'unusable' | 'failed' | 'closed';
 
@@ -17,7 +17,7 @@ export class LogError extends Error {
   }
 }
 
-/** What the system says: ENOSPC, EIO and the like, with its words. */
+/** The message of a system error such as ENOSPC or EIO. */
 export function systemMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

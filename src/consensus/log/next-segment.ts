@@ -1,4 +1,4 @@
-/** The next segment: those before it must be synced. Its file gets its name when its beginning is on the disk. */
+/** Starts a new segment. Earlier ones must be synced. The file gets its final name once its start is durable. */
 import { BatchWriter, standingBytes } from './batch.js';
 import type { Disk, Done } from './disk.js';
 import { SPARE_NAME } from './recover.js';
@@ -7,15 +7,15 @@ import type { Spare } from './spare.js';
 import type { Store } from './store.js';
 
 interface NextSegment {
-  /** Behind its beginning. */
+  /** Offset after the initial records. */
   readonly end: number;
-  /** Its beginning: header, hard state and snapshot, so that a log can begin here. */
+  /** Writes and syncs the header, hard state and snapshot record, so that the log can start at this segment. */
   write(done: Done): void;
-  /** Afterwards it is the store's last one. */
+  /** Renames the file and makes it the store's last segment. */
   putInPlace(disk: Disk): void;
 }
 
-/** In the file that is prepared. */
+/** Uses the spare file, which must be ready. */
 export function nextSegment(store: Store, spare: Spare, clusterId: string): NextSegment {
   const { contents, current } = store;
   const { index, standing } = contents;
@@ -33,7 +33,7 @@ export function nextSegment(store: Store, spare: Spare, clusterId: string): Next
   const writer = new BatchWriter(bytes.subarray(start), { segment: sequence, salt, start, synced: 0 });
   writer.standing(standing);
   const end = start + writer.length;
-  // Where it fails nobody else has the file yet.
+  // Close the file on failure: the store does not own it yet.
   const closing =
     (done: Done): Done =>
     (error) => {

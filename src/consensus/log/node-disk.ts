@@ -22,7 +22,7 @@ import type { Disk, DiskFile, Done } from './disk.js';
 import { InPlace } from './in-place.js';
 import { LogError, systemMessage } from './log-error.js';
 
-/** What the names of its files begin with. */
+/** Prefix of the directory lock's files. */
 const LOCK_NAME = 'lock';
 
 export class NodeDisk implements Disk {
@@ -30,10 +30,10 @@ export class NodeDisk implements Disk {
   readonly #lock: Hold;
   readonly #writes = new InPlace();
   readonly #syncs = new InPlace();
-  /** Open files that have no name any more. */
+  /** Descriptors of unlinked files that are still to be closed. */
   readonly #removed: number[] = [];
 
-  /** Makes the directory if there is none, and keeps others from using it. Rejects with a LogError. */
+  /** Creates the directory if necessary and locks it. Rejects with a LogError. */
   static async open(path: string, options?: LockOptions): Promise<NodeDisk> {
     try {
       makeDirectory(path);
@@ -76,8 +76,9 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * The system takes 0.4 s to free a gigabyte, when nobody has the file open any more: that is left to another thread, one file at a
-   * time since the log needs such threads, too. Names of open files stay on Windows.
+   * Freeing a file takes about 0.4 s per gigabyte and happens on its last close. So the file is unlinked while open and
+   * closed on the thread pool, one at a time because the log needs the pool too. Not on Windows, where an open file
+   * keeps its name.
    */
   remove(name: string): void {
     this.#lock.guard();
@@ -98,7 +99,7 @@ export class NodeDisk implements Disk {
 
   freeBytes(): number {
     const { blocks, bavail, bsize } = statfsSync(this.path);
-    // Some file systems tell nothing.
+    // Some file systems report no size.
     return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
   }
 
@@ -131,7 +132,7 @@ class NodeFile implements DiskFile {
   }
 
   read(at: number, length: number, room?: Buffer): Buffer {
-    // A long log is read in one go: the lock's signs of life must not stay away meanwhile.
+    // Reading a long log blocks the event loop, so refresh the lock's heartbeat here.
     this.#lock.guard();
     const size = Math.max(0, Math.min(length, this.size() - at));
     const bytes = room !== undefined && room.length >= size ? room.subarray(0, size) : Buffer.allocUnsafe(size);
@@ -176,7 +177,7 @@ class NodeFile implements DiskFile {
     close(this.#fd);
   }
 
-  /** Nothing is written, and nothing acknowledged, once another process has the directory. */
+  /** Fails the call if another process has taken the directory lock, so that nothing is written or acknowledged. */
   #isOurs(done: Done): boolean {
     try {
       this.#lock.guard();

@@ -1,4 +1,4 @@
-/** Entries that are no longer in memory, from their segment. What is read is checked: a disk may forget what it had. */
+/** Reads uncached entries from their segment, and verifies checksums because data on disk can decay. */
 import type { Entry } from '../../raft/entry.js';
 import { readEntry } from './contents.js';
 import type { EntryIndex } from './entry-index.js';
@@ -6,10 +6,10 @@ import { LogError } from './log-error.js';
 import { ENTRY, HEAD_BYTES, hasBody, readHead } from './record.js';
 import type { Segment } from './recover.js';
 
-/** Read at once where entries are small. */
+/** Bytes per read, unless one entry is larger. */
 const PIECE_BYTES = 256 * 1024;
 
-/** Some entries from `from` on, up to `to` at the most and not less than one: those that lie together. */
+/** Returns at least one of the entries `from` to `to`: as many as one read covers. */
 export function readEntries(segment: Segment, index: EntryIndex, from: number, to: number, path: string): Entry[] {
   const { offset } = index.place(from);
   const last = Math.min(to, index.lastTogether(from));

@@ -1,6 +1,6 @@
 /**
- * A record: what segments consist of behind their header. Little endian; begins and ends at multiples of 8 bytes, so that
- * a scan that has lost its way has few places to look at.
+ * The records that follow a segment's header. Little endian, and aligned to 8 bytes so that a scan past a damaged
+ * record has few offsets to try.
  *
  *    0         4         8         12        16            22           28    29   30    31
  *   ┌─────────┬─────────┬─────────┬─────────┬─────────────┬────────────┬─────┬─────┬─────┬──────┐
@@ -9,22 +9,22 @@
  *   │ data: `length` bytes   │ 0 to 7 bytes: 0 │ END (4)   │
  *   └────────────────────────┴─────────────────┴───────────┘
  *
- * - headCrc: CRC32 of bytes 4 to 31, bodyCrc: of all behind them; both begin with the segment's salt, so that no record of
- *   another segment is taken for one of this.
- * - synced: everything before this offset of the segment was on the disk when the record was written. So what is
- *   damaged before it was damaged afterwards, and is no torn write.
- * - `type` and END are never 0 at their last byte: in a file of zeros a record that was cut anywhere shows it there.
+ * - headCrc: CRC32 of bytes 4 to 31. bodyCrc: CRC32 of the rest. Both are seeded with the segment's salt, so that a
+ *   record from another segment is never accepted.
+ * - synced: the segment was durable up to this offset when the record was written. A bad record before that offset
+ *   is therefore corruption, not a torn write.
+ * - The last bytes of the header (`type`) and of END are never 0, so a cut-off record shows in a zero-filled file.
  *
  *   type        index             term                kind              data
  *   ENTRY       its index         its term            kind of entry     its data
- *   HARD_STATE  commit            term                0                 whom it has voted for
- *   TRUNCATION  the first to go   of the one before   0                 none
- *   SNAPSHOT    the last in it    of that one         1: takes the      membership, as JSON
- *                                                     log's place
+ *   HARD_STATE  commit            term                0                 votedFor
+ *   TRUNCATION  first removed     of the one before   0                 none
+ *   SNAPSHOT    last covered      of that entry       1: replaces the   membership, as JSON
+ *                                                     whole log
  */
 import { crc32 } from 'node:zlib';
 
-/** Types have two bits each, so that one flipped bit makes none of them another, nor 0. */
+/** Each type has two bits set, so that a single bit flip yields neither another type nor 0. */
 export const ENTRY = 0x11;
 export const HARD_STATE = 0x22;
 export const TRUNCATION = 0x44;
@@ -35,7 +35,7 @@ const CHECKSUM_BYTES = 8;
 const END = 0xa5c3965a;
 const END_BYTES = 4;
 const ALIGNMENT = 8;
-/** What a disk writes as a whole. */
+/** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512;
 
 export interface RecordFields {
@@ -48,16 +48,16 @@ export interface RecordFields {
 
 export interface RecordHead extends RecordFields {
   readonly length: number;
-  /** Offset behind the record. */
+  /** Offset after the record. */
   readonly end: number;
 }
 
-/** Of a whole record with so much data. */
+/** The size of a record with `length` bytes of data. */
 export function recordBytes(length: number): number {
   return Math.ceil((HEAD_BYTES + length + END_BYTES) / ALIGNMENT) * ALIGNMENT;
 }
 
-/** Returns the offset behind it. */
+/** Returns the offset after the record. */
 export function writeRecord(into: Buffer, at: number, fields: RecordFields, data: Uint8Array, salt: number): number {
   const end = at + recordBytes(data.length);
   const body = at + HEAD_BYTES;
@@ -74,12 +74,12 @@ export function writeRecord(into: Buffer, at: number, fields: RecordFields, data
   return end;
 }
 
-/** Undefined where no head of a record is. */
+/** Returns undefined if there is no valid record header at `at`. */
 export function readHead(bytes: Buffer, at: number, salt: number): RecordHead | undefined {
   if (at + HEAD_BYTES > bytes.length) return undefined;
   const tail = bytes.readUInt32LE(at + 28);
   const type = tail >>> 24;
-  // Most of what is no head is sorted out here, without a checksum.
+  // Rejects most garbage without computing a checksum.
   if ((tail & 0x00ffff00) !== 0 || (type !== ENTRY && type !== HARD_STATE && type !== TRUNCATION && type !== SNAPSHOT))
     return undefined;
   if (crc32(bytes.subarray(at + 4, at + HEAD_BYTES), salt) !== bytes.readUInt32LE(at)) return undefined;
@@ -101,14 +101,14 @@ export function hasBody(bytes: Buffer, at: number, head: RecordHead, salt: numbe
   );
 }
 
-/** Its data, as a view. */
+/** A view of the record's data. */
 export function dataOf(bytes: Buffer, at: number, head: RecordHead): Buffer {
   return bytes.subarray(at + HEAD_BYTES, at + HEAD_BYTES + head.length);
 }
 
 /**
- * Whether what is no whole record here can be a write that was cut: by the end of the file, by the end of what was written,
- * or because one of its sectors did not get to the disk and still holds the zeros from before.
+ * Whether the invalid record at `at` can be a torn write: it runs past the end of the file, ends in a zero, or has a
+ * sector that still holds the preallocated zeros.
  */
 export function looksTorn(bytes: Buffer, at: number, salt: number): boolean {
   const end = readHead(bytes, at, salt)?.end ?? at + HEAD_BYTES;
@@ -128,7 +128,7 @@ function isZero(bytes: Buffer, from: number, to: number): boolean {
   return true;
 }
 
-/** The next place where a record may begin. */
+/** The next offset at which a record can start. */
 export function nextPlace(at: number): number {
   return at + ALIGNMENT;
 }

@@ -1,12 +1,12 @@
 /**
- * Reads a log again at the start, and decides what can be trusted (docs/log.md has the rules for operators).
+ * Replays the log at startup and decides what can be trusted (docs/log.md has the rules for operators).
  *
- * - Names: anything but segments and the one in preparation is foreign; a gap in the sequence is a missing segment.
- * - All segments but the last were synced before the next one got its name: there every record must be whole, up to the
- *   place that the next segment's header tells.
- * - The last one ends at its first record that is not whole. If a later record says that this place had been synced, or if
- *   it does not look like a write that was cut, it is damage. Else it is the torn end of the last batches, which nobody was
- *   told of, and is cut: what is not zero behind it must be made zero before anything is written.
+ * - Any file other than segments and the spare is foreign. A gap in the sequence is a missing segment.
+ * - Every segment but the last was synced before the next was named, so all its records must be intact up to the
+ *   offset given in the next segment's header.
+ * - The last segment ends at its first invalid record. That is corruption if a later record says that the offset had
+ *   been synced, or if it does not look like a torn write. Otherwise it is the torn tail of the last unsynced batches,
+ *   which must be zeroed before anything is appended.
  */
 import type { SnapshotMeta } from '../../raft/entry.js';
 import { Contents } from './contents.js';
@@ -21,14 +21,14 @@ import {
   sequenceOf,
 } from './segment-header.js';
 
-/** The segment in preparation: has no name of its own yet, and nothing that counts. */
+/** The preallocated next segment (spare.ts). Its contents are ignored. */
 export const SPARE_NAME = 'next.tmp';
 
 export interface Segment {
   readonly sequence: number;
   readonly file: DiskFile;
   readonly salt: number;
-  /** Behind its last record. */
+  /** Offset after the last record. */
   end: number;
 }
 
@@ -36,9 +36,9 @@ export interface Recovered {
   readonly contents: Contents;
   /** Oldest first; empty for a new log. */
   readonly segments: Segment[];
-  /** In the last segment everything from its end up to here must be made zero. Its end if there is nothing to do. */
+  /** The last segment must be zeroed from its end to this offset. Equal to its end if it is clean. */
   readonly dirtyEnd: number;
-  /** The part of the last segment that no record says to have been synced. Undefined for a new log. */
+  /** The part of the last segment that is not known to be synced. Undefined for a new log. */
   readonly tail: Tail | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface Tail {
   readonly bytes: Buffer;
 }
 
-/** What a log is, beside its files. */
+/** Identifies a log and gives its initial state. */
 export interface Identity {
   readonly clusterId: string;
   /** What a new log begins with: index 0, term 0, and the first membership. */
@@ -112,7 +112,7 @@ function sequencesIn(disk: Disk): number[] {
   return sequences;
 }
 
-/** Whether the header is that of this file, of this cluster, and follows the segment before. */
+/** Throws unless the header matches this file, this cluster and the previous segment. */
 function check(
   header: SegmentHeader,
   segment: Segment,
@@ -135,7 +135,7 @@ function check(
     );
 }
 
-/** Takes in what is whole, leaves the segment's end behind it, and returns up to where it was synced for certain. */
+/** Replays the intact records and sets `segment.end`. Returns the highest offset known to be synced. */
 function readRecords(bytes: Buffer, segment: Segment, contents: Contents, path: string): number {
   let synced = SEGMENT_HEADER_BYTES;
   for (;;) {
@@ -149,7 +149,7 @@ function readRecords(bytes: Buffer, segment: Segment, contents: Contents, path: 
   }
 }
 
-/** Returns up to where there is something that must go. */
+/** Returns the end of the torn tail. Throws if the bytes after the last record indicate corruption. */
 function cut(bytes: Buffer, { end, salt }: Segment, path: string): number {
   let dirtyEnd = bytes.length;
   while (dirtyEnd > end && bytes[dirtyEnd - 1] === 0) dirtyEnd--;

@@ -1,5 +1,5 @@
 /**
- * The first 128 bytes of a segment; little endian. A file has its name only after its header is on the disk.
+ * The first 128 bytes of a segment; little endian. A file gets its segment name only once its header is durable.
  *
  *    0            8          12        16            24             32              40
  *   ┌────────────┬──────────┬─────────┬─────────────┬──────────────┬───────────────┬─────────────┐
@@ -8,11 +8,11 @@
  *   │ 48: length of the cluster id (8)   │ 56: cluster id, then zeros up to 128                  │
  *   └────────────────────────────────────┴───────────────────────────────────────────────────────┘
  *
- * - CRC32: of all the 128 bytes, with itself as 0. It is also the salt of the records' checksums.
- * - sequence: 1 for the first segment of a log, one more for each other.
- * - firstIndex: that of the next entry when the segment began; termBefore: the term of the one before.
- * - previousEnd: where the records of the segment before end, 0 for the first: so a segment that lost its last records is
- *   known to have.
+ * - CRC32: of all 128 bytes, with this field as 0. It is also the salt of the records' checksums.
+ * - sequence: numbers the segments of a log, from 1.
+ * - firstIndex: the next entry's index when the segment was started. termBefore: the previous entry's term.
+ * - previousEnd: where the previous segment's records end, or 0 for the first segment. It reveals a segment that has
+ *   lost its last records.
  */
 import { crc32 } from 'node:zlib';
 import { LogError } from './log-error.js';
@@ -46,7 +46,7 @@ export function writeSegmentHeader(into: Buffer, header: SegmentHeader): number 
   return salt;
 }
 
-/** `where` is the file's path, for messages. Throws a LogError that says what is wrong with it. */
+/** Throws a LogError if the header is invalid. `where` is the file's path, for the message. */
 export function readSegmentHeader(bytes: Buffer, where: string): SegmentHeader & { readonly salt: number } {
   if (bytes.length < SEGMENT_HEADER_BYTES)
     throw new LogError('damaged', `${where}: ${bytes.length} bytes are less than the header of a log segment`);
@@ -73,7 +73,7 @@ export function segmentName(sequence: number): string {
   return `${String(sequence).padStart(12, '0')}.log`;
 }
 
-/** Undefined where it is no segment's name. */
+/** Returns undefined if `name` is not a segment name. */
 export function sequenceOf(name: string): number | undefined {
   const digits = NAME.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);

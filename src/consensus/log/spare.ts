@@ -1,7 +1,7 @@
 /**
- * The next segment, made while the current one fills. It is written full of zeros, because a sync of bytes whose place on the disk is
- * known needs no change of the file's description: 170 us instead of 320 us for 4 KiB on the machine where this was written.
- * Old segments are not taken again: their bytes would have to become zeros too, for a torn write to be known as such.
+ * Preallocates the next segment while the current one fills. The file is filled with zeros, because syncing allocated
+ * blocks needs no metadata update (measured for 4 KiB: 170 us instead of 320 us). Old segments are not recycled: they
+ * would have to be zeroed too, for torn writes to be recognisable.
  */
 import type { Disk, DiskFile, Done } from './disk.js';
 import { SPARE_NAME } from './recover.js';
@@ -15,7 +15,7 @@ export class Spare {
   #isReady = false;
   #wasTried = false;
   #isGivenUp = false;
-  /** Who waits for it; undefined when nothing is under way. */
+  /** Callbacks of the running preparation; undefined if there is none. */
   #waiting: Done[] | undefined;
 
   constructor(disk: Disk, bytes: number) {
@@ -23,12 +23,12 @@ export class Spare {
     this.#bytes = bytes;
   }
 
-  /** Since the last one was taken. */
+  /** Whether prepare() has been tried since the last take(). */
   get wasTried(): boolean {
     return this.#wasTried;
   }
 
-  /** After an error nothing is there, and it can be tried again. */
+  /** An error removes the partial file, and the call can be retried. */
   prepare(done: Done): void {
     if (this.#isReady) {
       done(undefined);
@@ -49,7 +49,7 @@ export class Spare {
     this.#fill(this.#file, 0);
   }
 
-  /** The prepared file becomes the caller's. */
+  /** Passes ownership of the prepared file to the caller. */
   take(): DiskFile {
     const file = this.#file;
     if (file === undefined || !this.#isReady) throw new Error('no segment is prepared');
@@ -59,7 +59,7 @@ export class Spare {
     return file;
   }
 
-  /** It is there: a segment can be begun whatever room there is. */
+  /** If true, a segment can be started even on a full disk. */
   get isReady(): boolean {
     return this.#isReady;
   }
@@ -68,19 +68,19 @@ export class Spare {
     return this.#waiting !== undefined;
   }
 
-  /** It will not be needed: what is being prepared ends soon, as a failure. */
+  /** Makes a running preparation fail after its current chunk. */
   giveUp(): void {
     this.#isGivenUp = true;
   }
 
-  /** Only while it is not busy. */
+  /** Must not be called while isBusy. */
   close(): void {
     this.#file?.close();
     this.#file = undefined;
     this.#isReady = false;
   }
 
-  /** Each piece is synced: one sync of all of them kept those of the log waiting for 50 to 70 ms, here and on the same disk. */
+  /** Syncs each chunk. One sync of the whole file would stall every log on the disk for 50 to 70 ms. */
   #fill(file: DiskFile, from: number): void {
     const piece = PIECE.subarray(0, Math.min(PIECE.length, this.#bytes - from));
     file.write(piece, from, (error) => {
@@ -112,7 +112,7 @@ export class Spare {
     try {
       this.#disk.remove(SPARE_NAME);
     } catch {
-      // It takes up room, no more; the next try writes over it.
+      // The leftover only wastes space, and the next attempt overwrites it.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What the log has: the newest entries in memory, the others in their segments. */
+/** The log's open segments, index and cache. Reads recent entries from memory and older ones from disk. */
 import type { Entry } from '../../raft/entry.js';
 import type { Contents } from './contents.js';
 import type { Disk } from './disk.js';
@@ -12,11 +12,11 @@ export class Store {
   contents: Contents;
   /** Oldest first. Records are appended to the last one. */
   segments: Segment[];
-  /** In the last segment there may be something else than zeros up to here. */
+  /** The last segment may have non-zero bytes up to this offset. */
   dirtyEnd: number;
-  /** The end of the snapshot that the disk has for certain: nothing behind it may be removed. */
+  /** Index of the latest durably recorded snapshot. Later entries must not be removed. */
   syncedSnapshot: number;
-  /** What was read at the start and may never have been synced. */
+  /** Data read at startup that may never have been synced. */
   tail: Tail | undefined;
   readonly #disk: Disk;
   readonly #identity: Identity;
@@ -37,7 +37,7 @@ export class Store {
     return this.segments.at(-1);
   }
 
-  /** Reads the disk, and forgets what it had. If that can't be read all stays as it was. */
+  /** Reloads the store from disk. If that throws, the store is unchanged. */
   readAgain(): void {
     const { contents, segments, dirtyEnd } = recover(this.#disk, this.#identity);
     this.close();
@@ -48,7 +48,7 @@ export class Store {
     this.syncedSnapshot = contents.snapshot.index;
   }
 
-  /** As LogView has it. */
+  /** See LogView.entries. */
   entries(from: number, to: number, maxBytes: number): Entry[] {
     const { firstIndex, lastIndex } = this.contents.index;
     if (from < firstIndex || to > lastIndex || from > to)
@@ -71,7 +71,7 @@ export class Store {
     return this.segments.reduce((sum, { end }) => sum + end, 0);
   }
 
-  /** Removes the segments at the beginning that have no entry behind `index`, nor behind the snapshot; keeps so many bytes. */
+  /** See DiskLog.compact. */
   compact(index: number, keepBytes: number): void {
     const through = Math.min(index, this.syncedSnapshot);
     for (;;) {

@@ -1,22 +1,22 @@
 /**
- * A log that is to take the place of another one while the server runs. Until it is whole, its files lie beside those of the other
- * one, under names of their own, and so do its snapshots. A start that finds them removes them, and goes on with what was there before,
- * unless there is one of these files, which are empty:
+ * Replaces an old log with one started at run time, atomically across crashes. Until the new log is complete, its
+ * files and snapshots carry a prefix and sit beside the old ones. Startup removes prefixed files and uses the old log,
+ * unless it finds one of these empty marker files:
  *
- *   whole    it is whole: what was there before is removed
- *   moving   that is gone: its files get their names
+ *   whole    the new log is complete: remove the old files
+ *   moving   the old files are gone: strip the prefix from the new ones
  */
 import type { Disk, DiskFile } from './disk.js';
 
 const PREFIX = 'new-';
 const WHOLE = 'whole';
 const MOVING = 'moving';
-/** What a log and its snapshots are made of. */
+/** The files that belong to a log and its snapshots. */
 const FILES = /\.(log|tmp|rdb)$|^(begun-with|ended-\d+)$/;
 
 /** The directory as the new log sees it. */
 export class SuccessorDisk implements Disk {
-  /** The directory as it is. */
+  /** The underlying directory. */
   readonly directory: Disk;
   #prefix = PREFIX;
 
@@ -61,19 +61,19 @@ export class SuccessorDisk implements Disk {
     this.directory.syncDirectory();
   }
 
-  /** Its files have their names. */
+  /** Call once the prefix has been stripped from the files. */
   settle(): void {
     this.#prefix = '';
   }
 
-  /** What has not come to its place by now is of no use to anybody. */
+  /** Removes the new log's files if it has not replaced the old log. */
   close(): void {
     if (this.#prefix !== '') for (const name of this.list()) this.remove(name);
     this.directory.close();
   }
 }
 
-/** The new log takes the other one's place. All that its files have must be on the disk. */
+/** Replaces the old log with the new one, whose files must be synced. */
 export function succeed(log: SuccessorDisk, images: SuccessorDisk): void {
   images.syncDirectory();
   log.syncDirectory();
@@ -83,7 +83,7 @@ export function succeed(log: SuccessorDisk, images: SuccessorDisk): void {
   for (const disk of [log, images]) disk.settle();
 }
 
-/** To be called before anybody looks at the files: finishes what a crash has interrupted, or removes what is left of it. */
+/** Completes or cleans up a replacement that a crash interrupted. Call before reading the files. */
 export function finishSuccession(log: Disk, images: Disk): void {
   const disks = [images, log];
   if (log.list().includes(WHOLE)) {

@@ -1,9 +1,9 @@
-/** Makes a part of a file as if it had never been written, and syncs it. */
+/** Zeroes a range of a file and syncs it. */
 import type { DiskFile, Done } from './disk.js';
 
 const ZEROS = Buffer.alloc(1024 ** 2);
 
-/** What is behind the end of the file is zero anyway. */
+/** Does not extend the file. */
 export function writeZeros(file: DiskFile, from: number, to: number, done: Done): void {
   const length = Math.min(ZEROS.length, Math.min(to, file.size()) - from);
   if (length <= 0) {

@@ -1,11 +1,11 @@
-/** host:port as operators write it: a name, an IPv4 address, or an IPv6 address in brackets. */
+/** Peer addresses: host:port, where host is a name, an IPv4 address, or an IPv6 address in brackets. */
 
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
-/** Undefined for what is none. */
+/** Returns undefined if `text` is invalid. */
 export function parseAddress(text: string): Address | undefined {
   const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];

@@ -1,4 +1,4 @@
-/** How long to wait before the next attempt: twice as long each time, and never the same for all nodes. */
+/** Exponential backoff with jitter, for reconnecting to peers. */
 
 const FIRST_MS = 50;
 /** A node that has come back is found within this time. */
@@ -13,7 +13,7 @@ export class Backoff {
     this.#random = random;
   }
 
-  /** Milliseconds to wait: between half of what it is this time, and all of it. */
+  /** Milliseconds to wait: a random 50 to 100% of the current delay. */
   next(): number {
     const whole = Math.min(FIRST_MS * 2 ** this.#attempts, MOST_MS);
     if (whole < MOST_MS) this.#attempts++;

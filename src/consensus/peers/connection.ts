@@ -1,6 +1,6 @@
 /**
- * One connection between nodes, whoever began it: frames in, frames out, and signs of life both ways, by which each side
- * notices within some seconds that the other is gone although nothing says so.
+ * One peer connection, incoming or outgoing. Reads and writes frames, and sends keep-alive frames so that each side
+ * detects a silently dead peer within seconds.
  */
 import type { Socket } from 'node:net';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
@@ -8,20 +8,20 @@ import { FrameBatch } from './frame-batch.js';
 import { FrameReader } from './frame-reader.js';
 
 /**
- * Ticks without a byte, or without a greeting, after which the other side is taken for gone. A thread that has stood still
- * sees one tick.
+ * The connection is closed after this many ticks without data or without a handshake. A stall of this thread counts as
+ * one tick.
  */
 const SILENT_TICKS = 6;
 const KEEP_ALIVE_MS = 10_000;
-/** So long the last thing that was written may take. */
+/** How long a graceful close may take to flush. */
 const LAST_WORD_MS = 1000;
 
-/** malformed: because of what the other side has sent; version: it speaks another one; ended: anything else. */
+/** Why a connection closed: invalid input, another protocol version, or any other reason. */
 export type Ending = 'malformed' | 'version' | 'ended';
 
 export interface ConnectionEvents {
   readonly frame: (type: number, body: Uint8Array) => void;
-  /** It is over; called once. */
+  /** Called once. */
   readonly closed: (reason: string, ending: Ending) => void;
 }
 
@@ -48,19 +48,19 @@ export class PeerConnection {
     socket.on('close', () => this.close('it has broken'));
   }
 
-  /** Bytes that the system has not taken yet. */
+  /** Bytes not yet accepted by the kernel. */
   get queuedBytes(): number {
     return this.#socket.writableLength;
   }
 
-  /** The other side has said who it is: from now on it may say anything, and must not fall silent. */
+  /** Marks the handshake as complete: all frame types are accepted, and any data resets the timeout. */
   trust(): void {
     this.#isKnown = true;
     this.#silentTicks = 0;
     this.#reader.isGreeted = true;
   }
 
-  /** All frames of a batch, in one write as far as the system takes it. */
+  /** Sends a batch, in one system call if possible. */
   write(batch: FrameBatch): void {
     if (this.#isClosed) return;
     const socket = this.#socket;
@@ -71,7 +71,7 @@ export class PeerConnection {
     socket.uncork();
   }
 
-  /** To be called at even intervals. */
+  /** Call at regular intervals. */
   tick(): void {
     if (this.#isClosed) return;
     if (++this.#silentTicks > SILENT_TICKS) {
@@ -85,7 +85,7 @@ export class PeerConnection {
     this.write(batch);
   }
 
-  /** What has been written before still goes out if the other side reads on. */
+  /** Closes gracefully, flushing queued data. */
   end(reason: string): void {
     if (!this.#isClosed) this.#finish(reason, 'ended', false);
   }
@@ -106,7 +106,7 @@ export class PeerConnection {
         this.#finish(error.message, 'malformed', true);
         return;
       }
-      // So the other side knows, too.
+      // Send our preamble so that the peer sees the mismatch too.
       this.write(new FrameBatch());
       this.#finish(error.message, 'version', false);
     }
@@ -119,7 +119,7 @@ export class PeerConnection {
       socket.destroy();
     } else {
       socket.end();
-      // Whoever doesn't take it has had its chance.
+      // Do not wait forever for a peer that has stopped reading.
       setTimeout(() => socket.destroy(), LAST_WORD_MS).unref();
     }
     this.#events.closed(reason, ending);

@@ -1,12 +1,9 @@
-/**
- * What nodes seldom say to each other beside the core's messages: u32 bytes of the text, JSON, then bytes that belong to
- * it and may be none at all.
- */
+/** Control frames, for messages outside Raft: u32 length of the JSON, the JSON, then an optional binary payload. */
 import { Cursor } from './cursor.js';
 import { CONTROL, Malformed } from './frame.js';
 import type { FrameBatch } from './frame-batch.js';
 
-/** An object of whoever uses it; `kind` says whose. What has come is checked by whom it is for. */
+/** `kind` selects the handler, which must validate the other fields. */
 export type ControlValue = Readonly<Record<string, unknown>> & { readonly kind: string };
 
 export function writeControl(batch: FrameBatch, value: ControlValue, payload: Uint8Array): void {
@@ -31,7 +28,7 @@ function parse(text: Uint8Array): ControlValue {
       return value as ControlValue;
     }
   } catch {
-    // Falls through to the same error as any other text that is none.
+    // Falls through to the common error.
   }
   throw new Malformed('a control frame holds no object with a kind');
 }

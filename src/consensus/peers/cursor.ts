@@ -1,4 +1,4 @@
-/** Reads a body; throws Malformed where it is shorter, longer, or not what it should be. */
+/** Reads the fields of a frame body. Throws Malformed if the body is too short, too long or invalid. */
 import { Malformed } from './frame.js';
 
 export class Cursor {
@@ -29,7 +29,7 @@ export class Cursor {
     return this.#view.getUint32(this.#take(4), true);
   }
 
-  /** A whole number of at least `min`. */
+  /** An f64 that must be a safe integer of at least `min`. */
   whole(min = 0): number {
     const value = this.#view.getFloat64(this.#take(8), true);
     if (!Number.isSafeInteger(value) || value < min) throw new Malformed(`${value} is no number to count with`);

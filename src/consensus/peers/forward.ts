@@ -1,4 +1,4 @@
-/** Data of entries that a follower passes to the leader: u32 count, count times u32 bytes, then the data of all. */
+/** Frames in which a follower forwards proposals to the leader: u32 count, a u32 length for each, then their data. */
 import { ENTRY_HEADER } from '../../message/log-entry.js';
 import { Cursor } from './cursor.js';
 import { FORWARD, Malformed } from './frame.js';

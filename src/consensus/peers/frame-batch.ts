@@ -1,34 +1,34 @@
 /**
- * Writes frames that go out together. Numbers and short data lie in memory of the batch; long data is not copied but
- * stands between, so it must not change until the socket has taken it.
+ * Builds frames that are sent together. Numbers and short data are copied into the batch's buffers. Long data is only
+ * referenced, so it must not change until the socket has written it.
  */
 import { crc32 } from 'node:zlib';
 import { FRAME_HEAD, FRAME_TYPE } from './frame.js';
 
-/** A write of its own costs as much as copying so many bytes. */
+/** A separate write costs about as much as copying this many bytes. */
 export const COPY_MAX = 8192;
 const ROOM_BYTES = 4096;
 
 export class FrameBatch {
-  /** What is to be written, in order. */
+  /** The buffers to write, in order. */
   readonly pieces: Uint8Array[] = [];
   #room: Buffer;
   #start = 0;
   #at = 0;
   #head = 0;
   #headRoom: Buffer;
-  /** First piece of the frame, and how many bytes came before it. */
+  /** The current frame's first chunk, and the number of bytes before it. */
   #firstPiece = 0;
   #before = 0;
   #bytes = 0;
 
-  /** `roomBytes`: what will probably be copied. */
+  /** `capacity` is the expected number of copied bytes. */
   constructor(roomBytes = ROOM_BYTES) {
     this.#room = Buffer.allocUnsafe(Math.max(roomBytes, FRAME_HEAD));
     this.#headRoom = this.#room;
   }
 
-  /** Of all frames that are complete. */
+  /** Total size of the completed frames. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -65,7 +65,7 @@ export class FrameBatch {
     this.#at = this.#room.writeUInt32LE(value, this.#at);
   }
 
-  /** Any number that the core counts with: they are whole, and may be larger than 48 bits. */
+  /** For the core's integers, which may exceed 48 bits. */
   f64(value: number): void {
     this.#need(8);
     this.#at = this.#room.writeDoubleLE(value, this.#at);

@@ -1,6 +1,6 @@
 /**
- * Takes what a socket reads, however it is cut, and hands out whole frames. A body that may hold data of entries is copied
- * once, into memory of its own, which entries then share for as long as the log keeps them.
+ * Reassembles frames from a socket's byte stream. Each body is copied once into its own buffer, which its entries then
+ * share for as long as the log caches them.
  */
 import { crc32 } from 'node:zlib';
 import { ownBytes } from '../own-bytes.js';
@@ -19,21 +19,21 @@ import { bodyMax } from './message-types.js';
 
 export class FrameReader {
   readonly #onFrame: (type: number, body: Uint8Array) => void;
-  /** Until it is known who sends, nothing but greetings is taken. */
+  /** Until this is set, only handshake and keep-alive frames are accepted. */
   isGreeted = false;
   #hasPreamble = false;
-  /** A preamble or a head of which only a part is there. */
+  /** Collects the preamble or a frame header. */
   readonly #head = Buffer.alloc(FRAME_HEAD);
   #headBytes = 0;
   #body: Uint8Array | undefined;
   #bodyBytes = 0;
 
-  /** `body` is the receiver's to keep; it is no Buffer, whose slice() would not copy. */
+  /** The callback may keep `body`. It is a plain Uint8Array, so slice() copies. */
   constructor(onFrame: (type: number, body: Uint8Array) => void) {
     this.#onFrame = onFrame;
   }
 
-  /** Throws Malformed or OtherVersion: nothing more can be read then. */
+  /** Throws Malformed or OtherVersion, after which the reader is unusable. */
   take(chunk: Uint8Array): void {
     for (let at = 0; at < chunk.byteLength; ) {
       if (this.#body !== undefined) at = this.#takeBody(this.#body, chunk, at);
@@ -87,7 +87,7 @@ export class FrameReader {
     this.#onFrame(type, body);
   }
 
-  /** Fills the head up to `size`; returns where the chunk goes on. */
+  /** Fills the header up to `size` bytes. Returns the next offset in `chunk`. */
   #fill(chunk: Uint8Array, at: number, size: number): number {
     const end = Math.min(chunk.byteLength, at + size - this.#headBytes);
     this.#head.set(chunk.subarray(at, end), this.#headBytes);

@@ -1,5 +1,5 @@
 /**
- * What goes over a connection between nodes. Each side begins with a preamble, then frames follow; little endian.
+ * The wire format between nodes. Each side sends a preamble and then frames; little endian.
  *
  *    0                 6         8
  *   ┌─────────────────┬─────────┐
@@ -10,40 +10,40 @@
  *   │ length  │ crc     │ type │ 0 0 0 │ body: `length`  │   frame
  *   └─────────┴─────────┴──────┴───────┴─────────────────┘
  *
- * crc: CRC32 from the type on to the end of the body. What followers write to their disks has come this way, and their own
- * checksums are made from it: TCP's 16 bits, which every box on the way may make anew, are too few for that.
+ * crc: CRC32 from the type to the end of the body. Followers compute their disk checksums from the received bytes, and
+ * TCP's 16-bit checksum, which any middlebox may recompute, is too weak to protect those.
  */
 export const VERSION = 1;
 export const MAGIC = 'RSPEER';
 export const PREAMBLE_BYTES = MAGIC.length + 2;
 
 export const FRAME_HEAD = 12;
-/** Where the checksum's part of a head begins. */
+/** Offset of the type, where the checksummed part starts. */
 export const FRAME_TYPE = 8;
 
-/** Who is there: JSON (hello.ts). The first frame of each side. */
+/** The handshake, as JSON (hello.ts). The first frame in each direction. */
 export const HELLO = 1;
-/** In place of the receiver's HELLO: why it refuses, as text. */
+/** Sent instead of the answering HELLO: the reason for refusing, as text. */
 export const REFUSAL = 2;
-/** Nothing but a sign of life. */
+/** A keep-alive, with no body. */
 export const ALIVE = 3;
-/** Entries that a follower passes to the leader. */
+/** Proposals that a follower forwards to the leader. */
 export const FORWARD = 4;
-/** What is seldom: JSON, and bytes that belong to it (control.ts). */
+/** JSON with an optional binary payload (control.ts). */
 export const CONTROL = 5;
-/** Messages of the core have types from here on (message-types.ts). */
+/** The first frame type for Raft messages (message-types.ts). */
 export const MESSAGE_BASE = 16;
 
-/** Bodies of everything that holds data of clients: one value is 512 MB at the most, an entry may have several. */
+/** Size limit for bodies with client data. A value has up to 512 MB, and an entry may hold several. */
 export const LARGE_MAX = 2 ** 30 + 2 ** 20;
 export const HELLO_MAX = 4096;
-/** Everything else: no more than some numbers and a name. */
+/** Size limit for all other bodies, which hold a few numbers and an id. */
 export const SMALL_MAX = 256;
 
-/** What has come is nothing that a node sends: the connection can't be used any more. */
+/** Invalid input from a peer. The connection must be closed. */
 export class Malformed extends Error {}
 
-/** The other side speaks another version of all of this. */
+/** The peer speaks another protocol version. */
 export class OtherVersion extends Error {
   readonly version: number;
 

@@ -1,6 +1,6 @@
 /**
- * The handshake: whoever connects says who it is and whom it expects; the other side checks that and says the same, which
- * the first checks in turn. So a wrong address, a wrong cluster or a wrong version is found on both sides, by name.
+ * The handshake. The dialling node sends its own id and the id it expects; the other node checks them and answers in
+ * kind. So both sides detect, and can name, a wrong address, cluster or version.
  */
 import { type ClientAddress, hostPortOf, hostPortText } from '../../message/client-address.js';
 import type { NodeId } from '../../raft/entry.js';
@@ -12,22 +12,22 @@ import type { FrameBatch } from './frame-batch.js';
 export interface Hello {
   readonly cluster: string;
   readonly from: NodeId;
-  /** Whom the sender believes to talk to. */
+  /** The node that the sender expects to reach. */
   readonly to: NodeId;
   /** host:port where the sender listens for nodes. */
   readonly address: string;
   /** Where it listens for clients. */
   readonly client: ClientAddress;
   /**
-   * The sender counts the receiver among those that it talks to. False: it has only connected to answer one that talks to
-   * it, which is no reason to connect to it in turn.
+   * The receiver is in the sender's peer list. If false, the sender has dialled only in order to reply, and the
+   * receiver need not dial back.
    */
   readonly isOwnWish: boolean;
-  /** How many commands its shards know: who knows fewer could not run what the other puts into the log. */
+  /** The number of shard commands. A node that knows fewer could not apply the other's entries. */
   readonly commands: number;
 }
 
-/** As the option cluster-name. */
+/** The same syntax as the cluster-name option. */
 const CLUSTER = /^[\w.-]{1,40}$/;
 
 export type OwnHello = Omit<Hello, 'to' | 'isOwnWish'>;
@@ -75,10 +75,7 @@ function checked(address: unknown): string {
   return address;
 }
 
-/**
- * The members of a JSON object that say where clients are served. Earlier releases know `client` alone, host:port, and
- * pass over the others.
- */
+/** The JSON fields of a client address. Earlier releases read only `client` (host:port) and ignore the others. */
 export function writeClientAddress({ tlsPort, hostname, ...plain }: ClientAddress): Readonly<Record<string, unknown>> {
   return { client: plain.host === '' ? '' : hostPortText(plain), clientTlsPort: tlsPort, clientHostname: hostname };
 }
@@ -95,7 +92,7 @@ function isWord(value: unknown): value is string {
   return typeof value === 'string' && /^[\x21-\x7e]*$/.test(value);
 }
 
-/** Why a node with this hello is not talked to; undefined if it is. `expected` is whom this node has connected to. */
+/** Returns the reason to refuse this hello, if any. `expected` is the node that was dialled. */
 export function problemWith(hello: Hello, own: OwnHello, expected?: NodeId): string | undefined {
   const { cluster, from, to, commands } = hello;
   if (cluster !== own.cluster)
@@ -115,7 +112,7 @@ export function writeRefusal(batch: FrameBatch, reason: string): void {
 }
 
 export function readRefusal(body: Uint8Array): string {
-  // Control characters of somebody else don't belong into this node's log.
+  // Keep a peer's control characters out of the server log.
   return Buffer.from(body)
     .toString()
     .replace(/\p{Cc}/gu, '?');

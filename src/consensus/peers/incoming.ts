@@ -1,4 +1,4 @@
-/** The connections over which other nodes talk to this one: at most one of each, the newest. */
+/** Incoming peer connections. Only the newest from each node is kept. */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../../raft/entry.js';
 import { PeerConnection } from './connection.js';
@@ -7,15 +7,15 @@ import { FrameBatch } from './frame-batch.js';
 import { type Hello, problemWith, readHello, writeHello, writeRefusal } from './hello.js';
 import type { Counters, PeersOptions } from './options.js';
 
-/** Connections that have not said yet who they are; more are closed at once. */
+/** Limit on connections still in the handshake. Further ones are closed at once. */
 const STRANGERS_MAX = 64;
-/** The same refusal is told again after so many ticks. */
+/** The same refusal is logged again after this many ticks. */
 const TELL_AGAIN_TICKS = 120;
 
 export interface IncomingEvents {
   readonly hello: (hello: Hello) => void;
   readonly frame: (from: NodeId, type: number, body: Uint8Array) => void;
-  /** There is no connection from it any more. */
+  /** The node's incoming connection has closed. */
   readonly gone: (id: NodeId) => void;
 }
 
@@ -35,7 +35,7 @@ export class IncomingConnections {
     this.#events = events;
   }
 
-  /** What a node has said that is connected because it wants to talk to this one. */
+  /** The hello of a connected node that has this node in its peer list. */
   wishOf(id: NodeId): Hello | undefined {
     const hello = this.#hellos.get(id);
     return hello?.isOwnWish === true ? hello : undefined;
@@ -85,7 +85,7 @@ export class IncomingConnections {
     this.#nodes.set(hello.from, connection);
     this.#hellos.set(hello.from, hello);
     if (older !== undefined) {
-      // It may be half open: the other side knows better. Or there are two of that id, somewhere else.
+      // The old connection may be half-open, or two nodes may share this id.
       this.#tell('notice', 'a node has connected again', { node: hello.from, address: remote });
       older.close('the node has connected again');
     }
@@ -106,7 +106,7 @@ export class IncomingConnections {
     this.#tell('warning', 'a node is not let in', fields);
   }
 
-  /** Whoever is refused comes again every second: it is told once in a while. */
+  /** Suppresses repeated lines, because a refused node retries every second. */
   #tell(level: 'verbose' | 'notice' | 'warning', message: string, fields: Readonly<Record<string, string>>): void {
     const line = JSON.stringify(fields);
     if (this.#told.has(line)) return;

@@ -1,4 +1,4 @@
-/** Numbers of the core's messages, as types of frames. They never change their meaning within a version. */
+/** The frame types of Raft messages. The numbers are fixed within a protocol version. */
 import type { Message } from '../../raft/message.js';
 import { ALIVE, CONTROL, FORWARD, HELLO, HELLO_MAX, LARGE_MAX, MESSAGE_BASE, REFUSAL, SMALL_MAX } from './frame.js';
 
@@ -28,7 +28,7 @@ export function frameTypeOf(type: Message['type']): number {
   return NUMBERS.get(type) as number;
 }
 
-/** How long a body may be; -1 for a type that there is none of. */
+/** The maximum body size of a frame type; -1 for an unknown type. */
 export function bodyMax(type: number): number {
   switch (type) {
     case HELLO:

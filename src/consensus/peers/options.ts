@@ -1,4 +1,4 @@
-/** What the way to other nodes is given, and how much may be under way on it. */
+/** Options, queue limits and counters of the peer transport. */
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../raft/entry.js';
 import type { OwnHello } from './hello.js';
@@ -11,31 +11,31 @@ export interface Peer {
 
 export interface PeersOptions {
   own: OwnHello;
-  /** Both sides must have a certificate of this authority, which may be exchanged. Undefined: plain TCP. */
+  /** Mutual TLS: both sides need a certificate from this CA. Replaceable at run time. Undefined: plain TCP. */
   tls?: SecureContextOptions;
   /** 0 <= n < 1. */
   readonly random: () => number;
-  /** Between signs of life; six of them without any, and a connection is given up. */
+  /** Keep-alive interval. A connection is closed after six silent intervals. */
   readonly aliveMs?: number;
-  /** What may wait for one node; data behind that is dropped, and comes again. */
+  /** Send queue limit per node. Data beyond it is dropped, and resent later. */
   readonly queueBytes?: number;
-  /** A line for the log. */
+  /** Writes to the server log. */
   readonly log: (level: 'verbose' | 'notice' | 'warning', message: string, fields: Fields) => void;
 }
 
 type Fields = Readonly<Record<string, string | number>>;
 
 export const ALIVE_MS = 500;
-/** More than the core has under way to one node (maxInflightBytes) and a follower's batch behind it. */
+/** More than the core's maxInflightBytes plus a forwarded batch. */
 export const QUEUE_BYTES = 32 * 1024 * 1024;
-/** Room for what is not data, heartbeats and votes above all, when data has filled the queue. */
+/** Extra queue space for heartbeats, votes and other small messages when data has filled the queue. */
 export const RESERVE_BYTES = 1024 * 1024;
 
-/** Since the start. */
+/** Totals since startup. */
 export interface Counters {
-  /** Connections ended because of what came over them. */
+  /** Connections closed because of invalid input. */
   malformed: number;
-  /** Nodes not let in. */
+  /** Refused handshakes. */
   refused: number;
   /** Messages that were not sent: no connection, or a full queue. */
   dropped: number;

@@ -1,6 +1,6 @@
 /**
- * The connection over which this node talks to one other: made again whenever it has ended, later and later while that
- * fails. What is sent while there is none is lost; the core sends again what matters.
+ * The outgoing connection to one peer, which reconnects with backoff. Messages sent while it is down are dropped; the
+ * core resends what matters.
  */
 import type { ClientAddress } from '../../message/client-address.js';
 import type { NodeId } from '../../raft/entry.js';
@@ -22,7 +22,7 @@ export interface Destination {
 }
 
 export interface OutgoingEvents {
-  /** Can be sent to from now on, or not any more. `said`: where it has been told that clients find this node. */
+  /** The connection has opened or closed. `advertised` is the client address sent in the handshake. */
   readonly connected: (isConnected: boolean, said: ClientAddress) => void;
   readonly hello: (hello: Hello) => void;
 }
@@ -38,7 +38,7 @@ export class Outgoing {
   #isOpen = false;
   #isEnded = false;
   #said: ClientAddress;
-  /** What was last told in the log. */
+  /** The last reason written to the server log. */
   #told = '';
 
   constructor(destination: Destination, options: PeersOptions, counters: Counters, events: OutgoingEvents) {
@@ -55,7 +55,7 @@ export class Outgoing {
     return this.#isOpen;
   }
 
-  /** Whether so many bytes may wait behind `before` others. However large it is, data is sent when nothing else waits. */
+  /** Whether `bytes` fit into the send queue after `before` more bytes. An empty queue accepts any size. */
   hasRoom(bytes: number, isData: boolean, before = 0): boolean {
     if (!this.#isOpen) return false;
     const queued = before + (this.#connection?.queuedBytes ?? 0);
@@ -67,7 +67,7 @@ export class Outgoing {
     this.#connection?.write(batch);
   }
 
-  /** The other node is there: no reason to wait any longer. */
+  /** Skips the backoff because the peer is known to be up. */
   hurry(): void {
     if (this.#timer === undefined) return;
     clearTimeout(this.#timer);
@@ -141,7 +141,7 @@ export class Outgoing {
       if (wasOpen) this.#events.connected(false, this.#said);
       return;
     }
-    // Once is enough: it is tried again every second.
+    // Log each reason once: the connection is retried every second.
     if (reason !== this.#told) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
       this.#options.log('warning', message, { ...this.#fields, reason });

@@ -1,7 +1,7 @@
 /**
- * The way between nodes. Each node makes a connection to every other and sends over that one; what others send comes over
- * those that they have made. So nobody need agree on who connects, each direction breaks and is mended by itself, and
- * being connected means exactly that something can be sent.
+ * The TCP transport between nodes (docs/peers.md). Each node dials every other and sends only on the connections it
+ * dialled. So nodes need not agree on who dials, each direction fails and recovers independently, and "connected" means
+ * "can send". Received messages go to consensus/peer-messages.ts.
  */
 import type { Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
@@ -23,7 +23,7 @@ import { exchange, serve } from './sockets.js';
 import { sizesOf, writeMessage } from './write-message.js';
 
 const NO_BYTES = new Uint8Array(0);
-/** Kind of the control frame in which a node says that clients find it somewhere else from now on. */
+/** Kind of the control frame that announces a new client address. */
 const CLIENTS = 'clients';
 
 export class Peers implements Transport {
@@ -50,7 +50,7 @@ export class Peers implements Transport {
     this.#timer = setInterval(() => this.#tick(), options.aliveMs ?? ALIVE_MS);
   }
 
-  /** Listens on this node's own address; `done` is told why it can't. */
+  /** Listens on this node's peer address. */
   listen(done: (error?: Error) => void): void {
     const { host, port } = parseAddress(this.#options.own.address) as Address;
     this.#server.once('error', done);
@@ -63,19 +63,19 @@ export class Peers implements Transport {
     });
   }
 
-  /** Certificates were exchanged. */
+  /** Uses new certificates for future connections. */
   useTls(tls: SecureContextOptions): void {
     this.#options.tls = tls;
     exchange(this.#server, tls);
   }
 
-  /** Clients find this node here from now on. */
+  /** Advertises a new client address. */
   serveClientsAt(client: ClientAddress): void {
     this.#options.own = { ...this.#options.own, client };
     this.broadcast({ kind: CLIENTS, ...writeClientAddress(client) });
   }
 
-  /** Whom to be connected to. Others are only talked to as long as they talk to this node. */
+  /** Sets the nodes to stay connected to. Any other node is dialled only while it is connected to this one. */
   setPeers(peers: readonly Peer[]): void {
     const others = peers.filter(({ id }) => id !== this.#options.own.from);
     this.#members = new Map(others.map(({ id, address }) => [id, address]));
@@ -110,7 +110,7 @@ export class Peers implements Transport {
     return true;
   }
 
-  /** To all nodes that there is a connection to; to how many. */
+  /** Sends to all connected members. Returns how many it was sent to. */
   broadcast(value: ControlValue, payload: Uint8Array = NO_BYTES): number {
     return [...this.#members.keys()].filter((id) => this.control(id, value, payload)).length;
   }
@@ -187,7 +187,7 @@ export class Peers implements Transport {
     this.#outgoing.get(hello.from)?.hurry();
   }
 
-  /** Connects to a node, to another address of it, or not to it any more. */
+  /** Opens, replaces or closes the outgoing connection to a node, as needed. */
   #review(id: NodeId): void {
     if (this.#isClosed) return;
     const member = this.#members.get(id);
@@ -202,7 +202,7 @@ export class Peers implements Transport {
     const events = {
       connected: (isConnected: boolean, saidAddress: ClientAddress) => {
         const { client } = this.#options.own;
-        // It was set anew after the greeting.
+        // The address may have changed since the hello was sent.
         if (isConnected && saidAddress !== client) this.control(id, { kind: CLIENTS, ...writeClientAddress(client) });
         this.#events.connected(id, isConnected);
       },

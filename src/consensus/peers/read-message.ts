@@ -1,4 +1,4 @@
-/** The way back of write-message.ts. Throws Malformed for what no node writes. */
+/** Decodes Raft messages (format: write-message.ts). Throws Malformed on invalid input. */
 
 import { ENTRY_HEADER } from '../../message/log-entry.js';
 import type { Entry, EntryKind, Membership, NodeId } from '../../raft/entry.js';
@@ -11,7 +11,7 @@ import { Malformed, MESSAGE_BASE } from './frame.js';
 import { MESSAGE_TYPES } from './message-types.js';
 import { ENTRY_BYTES } from './write-message.js';
 
-/** What a reader of an index may be told: -1 says that there is none. */
+/** The minimum of fields in which -1 means "none". */
 const NONE = -1;
 
 interface Envelope {
@@ -20,7 +20,7 @@ interface Envelope {
   readonly term: number;
 }
 
-/** Data of entries are views of `body`. */
+/** The entries' data are views of `body`. */
 export function readMessage(frameType: number, body: Uint8Array, from: NodeId, to: NodeId): Message {
   const cursor = new Cursor(body);
   const message = readRest(frameType, cursor, { from, to, term: cursor.whole() });
@@ -84,7 +84,7 @@ function readAppend(cursor: Cursor, envelope: Envelope): Message {
   return { ...envelope, type: 'append', prevIndex, prevTerm, entries, commit };
 }
 
-/** What the core or the state machine would fail on must not get as far as there. */
+/** Rejects entries that would make the core or the applier throw. */
 function checkedKind(kind: number, data: Uint8Array): EntryKind {
   switch (kind) {
     case ENTRY_EMPTY:

@@ -1,7 +1,8 @@
+/** Detects peers that run on this machine. */
 import { networkInterfaces } from 'node:os';
 import { parseAddress } from './address.js';
 
-/** Whether an address, host:port, is one of this machine's. A name may be anybody's: only `localhost` is known. */
+/** `address` is host:port. Names are not resolved: only `localhost` is recognised. */
 export function isOnThisMachine(address: string): boolean {
   const host = parseAddress(address)?.host;
   if (host === undefined) return false;

@@ -1,4 +1,4 @@
-/** Sockets between nodes: plain, or TLS on which both sides show a certificate of the same authority. */
+/** Peer sockets: plain TCP, or mutual TLS with certificates from one CA. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import {
   createServer as createTlsServer,
@@ -12,7 +12,7 @@ const HANDSHAKE_MS = 5000;
 
 export function dial({ host, port }: Address, tls: SecureContextOptions | undefined, connected: () => void): Socket {
   if (tls === undefined) return connect({ host, port }, connected);
-  // The certificate says that it is one of ours; which one it is, the handshake of the nodes tells.
+  // The certificate proves that the peer belongs to the cluster. The hello says which node it is.
   return tlsConnect({ ...tls, host, port, rejectUnauthorized: true, checkServerIdentity: () => undefined }, connected);
 }
 
@@ -22,7 +22,7 @@ export function serve(tls: SecureContextOptions | undefined, accepted: (socket: 
   return createTlsServer(options, accepted);
 }
 
-/** For connections that come from now on. */
+/** Affects only future connections. */
 export function exchange(server: Server | TlsServer, tls: SecureContextOptions): void {
   if ('setSecureContext' in server) server.setSecureContext(tls);
 }

@@ -1,5 +1,5 @@
 /**
- * The core's messages as bodies of frames. Who sends and who gets them is known from the handshake. Numbers are f64,
+ * Encodes Raft messages as frame bodies. Sender and receiver are known from the handshake. Numbers are f64 and
  * flags u8.
  *
  *   all                begin with the term
@@ -18,12 +18,12 @@ import type { Append, Message, SnapshotChunk } from '../../raft/message.js';
 import { COPY_MAX, type FrameBatch } from './frame-batch.js';
 import { frameTypeOf } from './message-types.js';
 
-/** Of an entry in the table of an append. */
+/** Size of one row in an append's entry table. */
 export const ENTRY_BYTES = 13;
-/** More than the numbers of any message take. */
+/** An upper bound on the fixed fields of any message. */
 const NUMBERS_BYTES = 96;
 
-/** Bytes on the wire, and of those the ones that are copied, roughly. */
+/** Estimates of a message's size on the wire and of the part that is copied. */
 export interface Sizes {
   readonly all: number;
   readonly copied: number;
@@ -44,7 +44,6 @@ export function sizesOf(message: Message): Sizes {
   return { all, copied };
 }
 
-/** Writes the frame of a message. */
 export function writeMessage(batch: FrameBatch, message: Message): void {
   batch.begin(frameTypeOf(message.type));
   batch.f64(message.term);

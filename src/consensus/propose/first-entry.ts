@@ -1,10 +1,10 @@
-/** What a new log begins with: who votes, and what all nodes must have in common (message/genesis.ts). */
+/** The initial state of a new log: its voters and its genesis entry (message/genesis.ts). */
 import { randomBytes } from 'node:crypto';
 import { writeGenesis } from '../../message/genesis.js';
 import { writeEntryHead } from '../../message/log-entry.js';
 import type { ConsensusSettings } from '../settings.js';
 
-/** Who begins the cluster. A node that is to be added is not among them, and does nothing before it is. */
+/** The initial voters. A joining node is not among them, and stays passive until it is added. */
 export function firstVoters({ id: own, peers, join }: ConsensusSettings): string[] {
   if (peers.length === 0) return [own];
   const ids = peers.map(({ id }) => id).sort();

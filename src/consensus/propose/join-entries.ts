@@ -1,6 +1,6 @@
 /**
- * Makes one entry of what the acceptor has proposed in several turns: an entry costs the log, each peer and each shard as
- * much as some twenty commands do, and while a sync is under way clients come one by one.
+ * Merges proposals from several acceptor turns into one entry. An entry costs the log, each peer and each shard about
+ * as much as twenty commands, and during a sync clients trickle in one by one.
  */
 import { BATCH_HEADER } from '../../engine/layout/batch.js';
 import { PLACES_MAX } from '../../message/commit.js';
@@ -9,12 +9,12 @@ import { eachBatch } from '../../message/frames.js';
 import { readSections } from '../../message/log-entry.js';
 import { ownBytes } from '../own-bytes.js';
 
-/** So many bytes can't hold more batches than one entry has places for. */
+/** An entry of this size cannot exceed PLACES_MAX batches. */
 export const JOINED_MAX: number = PLACES_MAX * BATCH_HEADER;
 
 /**
- * `entries` are data of kind LOG_BATCHES, at most JOINED_MAX bytes in all. Batches of one shard stay in their order; what is for
- * different shards never had one.
+ * `entries` must be of kind LOG_BATCHES and total at most JOINED_MAX bytes. Each shard's batches keep their order;
+ * there is no order between shards.
  */
 export function joinEntries(entries: readonly Uint8Array[]): Uint8Array {
   const bytes = entries.reduce((sum, { byteLength }) => sum + byteLength, 0);

@@ -1,15 +1,15 @@
 /**
- * What this node's clients have written, on its way into the log: it is passed to whoever leads, again if it may have been lost,
- * and clients that have waited too long are told what is known.
+ * Gets this node's writes into the log: passes them to the leader, retries those that may have been lost, and times out
+ * waiting clients. Next: proposer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
 import type { FromConsensus } from '../../message/consensus.js';
 import { ENTRY_KIND, writeEntryHead } from '../../message/log-entry.js';
 import type { NodeId } from '../../raft/entry.js';
 import { Pending, type PendingEntry } from './pending.js';
 
-/** Data that is passed to the leader, or proposed, at once. */
+/** Limit on the data passed to the leader in one batch. */
 const PASS_BYTES = 4 * 1024 * 1024;
-/** What has been passed to a leader and not applied for so long is passed again, in milliseconds. */
+/** Forwarded entries are resent after this long without progress. */
 const PASS_AGAIN_MS = 2000;
 
 export interface OwnWritesSettings {
@@ -20,7 +20,7 @@ export interface OwnWritesSettings {
 
 export interface OwnWritesParts {
   readonly post: (message: FromConsensus) => void;
-  /** Hands entries to a node that leads, which may be this one; false: it takes none now. */
+  /** Hands entries to the leader, which may be this node. Returns false if that is not possible now. */
   readonly pass: (leader: NodeId, data: readonly Uint8Array[]) => boolean;
 }
 
@@ -28,7 +28,7 @@ export class OwnWrites {
   readonly #settings: OwnWritesSettings;
   readonly #parts: OwnWritesParts;
   readonly pending = new Pending();
-  /** Tells the entries of this run of the node from those of earlier ones; 0: there are none yet. */
+  /** Distinguishes this run's entries from those of earlier runs; 0 until the node has recovered. */
   boot = 0n;
   #passedAt = 0;
 
@@ -37,12 +37,12 @@ export class OwnWrites {
     this.#parts = parts;
   }
 
-  /** To be called in every round in which somebody leads. */
+  /** Call in every round in which there is a leader. */
   pass(now: number, leader: NodeId): void {
     const { pending } = this;
     if (pending.count === 0) return;
     if (now - this.#passedAt >= PASS_AGAIN_MS && leader !== this.#settings.id) pending.passAgain();
-    // What comes behind something that was lost is no sign that it arrived.
+    // The retry timer runs for the oldest entry. Sending newer ones must not reset it.
     if (!pending.isPassed) this.#passedAt = now;
     for (;;) {
       const batch = pending.toPass(PASS_BYTES);
@@ -55,7 +55,7 @@ export class OwnWrites {
   }
 
   #fillIn(entry: PendingEntry): void {
-    // An entry that is proposed again is another one: the log, or a connection, may still have the first.
+    // Copy on retry: the log or a socket may still reference the original.
     if (entry.isSent) entry.data = entry.data.slice();
     const { sequence, data } = entry;
     const kind = data[ENTRY_KIND] as number;
@@ -70,13 +70,13 @@ export class OwnWrites {
     return entry !== undefined && !entry.isGivenUp;
   }
 
-  /** What nobody has been passed will not be, and its clients are told so. `reason` begins the error. */
+  /** Fails the writes that were never sent. The error reply starts with `reason`. */
   dropUnsent(reason: string): void {
     const error = `${reason}: the write was not done`;
     this.pending.dropUnsent(({ data }) => this.#refuse(data, error));
   }
 
-  /** Tells clients that have waited since before a moment; `reason` is why writes are not passed on. */
+  /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
   giveUp(before: number, reason: () => string): void {
     const { oldest } = this.pending;
     if (oldest === undefined || oldest.since >= before) return;
@@ -91,7 +91,7 @@ export class OwnWrites {
     });
   }
 
-  /** The state has become that of a snapshot, which has these entries up to a sequence in it: their answers are lost. */
+  /** A loaded snapshot covers this node's entries up to sequence `done`, so their replies are lost. */
   restored(done: number): void {
     const { pending } = this;
     for (let entry = pending.oldest; entry !== undefined && entry.sequence <= done; entry = pending.oldest) {

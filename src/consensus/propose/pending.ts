@@ -1,16 +1,16 @@
 /**
- * What this node has proposed and not yet seen applied. It is proposed again when the leader has changed or seems to have
- * lost it, until it is applied: only its clients give up, after some time, and are told that the outcome is unknown.
+ * This node's proposals that are not yet applied. Once sent, an entry is retried after each leader change or apparent
+ * loss until it is applied, even if its clients have timed out with "outcome unknown".
  */
 export interface PendingEntry {
   readonly sequence: number;
-  /** What was passed to somebody must not change any more. */
+  /** Must not be modified once it has been sent. */
   data: Uint8Array;
-  /** When it came, by a clock that never goes back, in milliseconds. */
+  /** Arrival time on the monotonic clock, in milliseconds. */
   readonly since: number;
-  /** It may be in somebody's log. */
+  /** The entry may be in some node's log. */
   isSent: boolean;
-  /** Its clients have been told that nobody knows. */
+  /** Its clients have been answered with UNKNOWNOUTCOME. */
   isGivenUp: boolean;
 }
 
@@ -30,7 +30,7 @@ export class Pending {
     return this.#entries[this.#head];
   }
 
-  /** Of what came last; 0: nothing has. */
+  /** The latest sequence assigned; 0 if none. */
   get newest(): number {
     return this.#sequence;
   }
@@ -45,7 +45,7 @@ export class Pending {
     return this.count !== 0 && (this.oldest as PendingEntry).sequence <= this.#passed;
   }
 
-  /** Takes data in; returns its sequence. */
+  /** Queues `data` under the next sequence. */
   add(data: Uint8Array, since: number): PendingEntry {
     const entry = { sequence: ++this.#sequence, data, since, isSent: false, isGivenUp: false };
     this.#entries.push(entry);
@@ -53,7 +53,7 @@ export class Pending {
     return entry;
   }
 
-  /** What has not been passed to the present leader, oldest first, in pieces of at most so many bytes. */
+  /** The oldest entries not yet passed to the current leader, limited to `maxBytes` but at least one. */
   toPass(maxBytes: number): PendingEntry[] {
     const batch: PendingEntry[] = [];
     let bytes = 0;
@@ -76,12 +76,12 @@ export class Pending {
     this.#passed = batch.at(-1)?.sequence ?? this.#passed;
   }
 
-  /** There is another leader, or it may have lost something: all of it is passed again. */
+  /** Marks all entries for resending, after a leader change or a possible loss. */
   passAgain(): void {
     this.#passed = (this.oldest?.sequence ?? this.#sequence + 1) - 1;
   }
 
-  /** The entry of that sequence, which is the oldest, has been applied. */
+  /** Removes and returns the oldest entry if it has this sequence. */
   take(sequence: number): PendingEntry | undefined {
     const entry = this.oldest;
     if (entry === undefined || entry.sequence !== sequence) return undefined;
@@ -95,7 +95,7 @@ export class Pending {
     return entry;
   }
 
-  /** Removes the newest entries that nobody has been passed; they have no sequence that others rely on. */
+  /** Removes the entries that were never sent. No log has seen their sequences, so those are reused. */
   dropUnsent(drop: (entry: PendingEntry) => void): void {
     while (this.count !== 0) {
       const entry = this.#entries.at(-1) as PendingEntry;
@@ -107,7 +107,7 @@ export class Pending {
     }
   }
 
-  /** Calls `visit` with those that came before a moment. */
+  /** Visits the entries that arrived before `moment`. */
   eachBefore(moment: number, visit: (entry: PendingEntry) => void): void {
     for (let i = this.#head; i < this.#entries.length; i++) {
       const entry = this.#entries[i] as PendingEntry;

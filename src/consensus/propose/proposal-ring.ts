@@ -1,4 +1,6 @@
-/** The consensus thread's end of the proposal ring. */
+/**
+ * The consensus thread's end of the proposal ring, where writes arrive from the acceptor. Next: consensus/driver.ts.
+ */
 import { ENTRY_KIND, LOG_BATCHES } from '../../message/log-entry.js';
 import {
   PROPOSAL_BYTES,
@@ -17,10 +19,10 @@ import { ownBytes } from '../own-bytes.js';
 import { JOINED_MAX, joinEntries } from './join-entries.js';
 
 export interface ProposalEvents {
-  /** The data of an entry, the caller's own; its head is still to be filled in. */
+  /** The callback owns `data`, whose header is not yet filled in. */
   readonly entry: (data: Uint8Array) => void;
   readonly read: (number: number) => void;
-  /** The large data of that number, which has been posted before. */
+  /** Returns the data of a large proposal, which was posted earlier as a message. */
   readonly large: (number: number) => Uint8Array;
 }
 
@@ -30,7 +32,7 @@ export class ProposalRing {
   readonly #view: DataView;
   readonly #acceptorBell: Doorbell;
   readonly #events: ProposalEvents;
-  /** Entries, still in the ring, that will become one. */
+  /** Views of the entries in the ring that will be merged into one. */
   #gathered: Uint8Array[] = [];
   #gatheredBytes = 0;
 
@@ -46,7 +48,7 @@ export class ProposalRing {
     return this.#ring.hasMore();
   }
 
-  /** Takes what there is, as long as `wants` says so; whether there was anything. */
+  /** Consumes records while `wants` returns true. Returns whether there were any. */
   drain(wants: () => boolean): boolean {
     let any = false;
     for (let at = this.#ring.next(); at >= 0 && wants(); at = this.#ring.next()) {

@@ -1,6 +1,6 @@
 /**
- * What a leader puts into the log. Its time is in each entry and never goes back: the leader begins the log, and lets time go
- * on in it even if nobody writes, so that keys expire.
+ * On the leader, stamps entries with a time that never decreases and proposes them (next: raft/propose.ts). Also
+ * proposes the genesis entry, and tick entries when idle so that keys expire.
  */
 import type { SteadyClock } from '../../base/steady-clock.js';
 import { ENTRY_HEADER, LOG_TICK, stampEntry, writeEntryHead } from '../../message/log-entry.js';
@@ -11,35 +11,35 @@ import type { Applier } from '../apply/applier.js';
 export interface ProposerParts {
   readonly raft: RaftNode;
   readonly applier: Applier;
-  /** What time the log has. */
+  /** The log's time. */
   readonly clock: SteadyClock;
-  /** The first entry of the log, if this node leads and there is none. */
+  /** Creates the genesis entry. */
   readonly genesis: () => Uint8Array;
 }
 
 export class Proposer {
   readonly #parts: ProposerParts;
   readonly #idleTickMs: number;
-  /** The log's first entry has been applied here, or is behind the snapshot that the state comes from. */
+  /** The genesis entry has been applied, or is covered by the loaded snapshot. */
   hasGenesis = false;
   #isGenesisProposed = false;
   /** Time of the newest entry that this node has put into the log. */
   #stampedMs = 0;
-  /** Why the core has not taken what was proposed last (raft/codes.ts); 0: it has. */
+  /** The refusal code of the last proposal (raft/codes.ts); 0 if it was accepted. */
   #refusal = 0;
 
-  /** An idle leader proposes an entry as often as `idleTickMs`, in milliseconds. */
+  /** An idle leader proposes a tick entry every `idleTickMs`. */
   constructor(idleTickMs: number, parts: ProposerParts) {
     this.#idleTickMs = idleTickMs;
     this.#parts = parts;
   }
 
-  /** Why nothing is taken, in the words of an error. */
+  /** Why the last proposal was refused, for error replies. */
   get refusal(): string | undefined {
     return REFUSALS[this.#refusal];
   }
 
-  /** False if the core refuses the entries. Their data gets the leader's time, and must not change any more if they are taken. */
+  /** Stamps `data` in place and proposes it. Returns false on a refusal; otherwise `data` must no longer change. */
   propose(data: readonly Uint8Array[]): boolean {
     const { raft } = this.#parts;
     const timeMs = this.#time();
@@ -50,7 +50,7 @@ export class Proposer {
     return true;
   }
 
-  /** To be called with each tick: proposes the first entry, or one that only tells the time, if it is due. */
+  /** Call on every tick. Proposes the genesis entry or a tick entry if one is due. */
   tick(): void {
     const { raft, applier } = this.#parts;
     if (raft.role !== 'leader') this.#isGenesisProposed = false;
@@ -58,7 +58,7 @@ export class Proposer {
     else if (this.#time() - Math.max(this.#stampedMs, applier.timeMs) >= this.#idleTickMs) this.#tellTime();
   }
 
-  /** Where the system's clock is behind the log, because it was ahead before, time goes on in the log all the same. */
+  /** The time for a new entry. It keeps advancing even if the wall clock is behind the log. */
   #time(): number {
     const { clock, applier } = this.#parts;
     const latest = Math.max(this.#stampedMs, applier.timeMs);
@@ -67,7 +67,7 @@ export class Proposer {
     return Math.max(clock.now(), latest);
   }
 
-  /** What was proposed may have been lost with the end of the log. */
+  /** Call after a log rollback, which may have lost the proposed genesis entry. */
   restart(): void {
     this.#isGenesisProposed = false;
   }
@@ -75,7 +75,7 @@ export class Proposer {
   #maybeBegin(): void {
     const { raft, genesis, applier } = this.#parts;
     if (this.#isGenesisProposed || applier.index < raft.commit) return;
-    // Before it has committed something itself, one of an earlier leader may still be on its way.
+    // Until the first commit in this term, an earlier leader's genesis entry may still be committed.
     if (!raft.hasCommittedInTerm) return;
     this.#isGenesisProposed = this.propose([genesis()]);
   }

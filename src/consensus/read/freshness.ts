@@ -1,37 +1,37 @@
 /**
- * How old the data of this node can be. It asks the leader again and again what is committed (section 6.4): once all that is
- * applied, its data is no older than the question, whatever the network has held back and however long a thread has stood still.
+ * Bounds the staleness of this node's data by periodically requesting a read index (dissertation, section 6.4). Once
+ * that index is applied, the data is no older than the request, regardless of network delays and stalled threads.
  *
- * A node that has just started, or was given other data, serves nobody before that is so for the first time: only then does it
- * have all that it has ever acknowledged.
+ * After startup or a snapshot install, the node serves no clients until the first such request completes. Only then
+ * does it have everything it ever acknowledged.
  */
 import type { ReadState } from '../../raft/ready.js';
 
 const NONE = -1;
 
 export interface FreshnessOptions {
-  /** Questions begin so many milliseconds apart, and one without an answer is asked again after as many. */
+  /** The interval between requests, and the timeout after which an unanswered one is retried. */
   readonly everyMs: number;
   readonly patienceMs: number;
-  /** Numbers of questions, never used again. */
+  /** Returns a unique request number. */
   readonly nextRequest: () => number;
 }
 
 export class Freshness {
   readonly #options: FreshnessOptions;
-  /** All that was committed at this moment has been handed to the shards; -Infinity: it is not known of any. */
+  /** Everything committed by this time has been dispatched to the shards; -Infinity if unknown. */
   since = Number.NEGATIVE_INFINITY;
-  /** The latest question, if that is still to be said of the moment when it was asked. */
+  /** The request in progress. */
   #asked: number | undefined;
   #askedAt = Number.NEGATIVE_INFINITY;
-  /** What was committed when the leader answered it. */
+  /** Its read index, once known. */
   #index = NONE;
 
   constructor(options: FreshnessOptions) {
     this.#options = options;
   }
 
-  /** The number of a question that the leader should be asked now, if one is due. Time in milliseconds. */
+  /** Returns the number of a new request if one is due. `now` is in milliseconds. */
   question(now: number): number | undefined {
     const { everyMs, patienceMs, nextRequest } = this.#options;
     const pauseMs = this.#asked === undefined ? everyMs : patienceMs;
@@ -41,7 +41,7 @@ export class Freshness {
     return this.#asked;
   }
 
-  /** The core's answer, if it is one to the latest question. -1 is none: it is asked again some time later. */
+  /** Takes the result of the latest request and ignores others. After -1 the request is retried on timeout. */
   answer({ request, index }: ReadState): void {
     if (request === this.#asked) this.#index = index;
   }
@@ -54,7 +54,7 @@ export class Freshness {
     this.#index = NONE;
   }
 
-  /** The data is replaced by other data: nothing is known of it. */
+  /** Call when the shards' data is replaced. */
   restart(): void {
     this.since = Number.NEGATIVE_INFINITY;
     this.#asked = undefined;

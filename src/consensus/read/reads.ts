@@ -1,31 +1,31 @@
 /**
- * Reads that the acceptor asks about (acceptor/replicated/parked-reads.ts): all that come in one round of work share one
- * question to the leader.
+ * Obtains a read index for the acceptor's parked reads, and reports back when they may run (next:
+ * acceptor/replicated/parked-reads.ts). All reads of a round share one request to the leader.
  */
 import type { FromConsensus } from '../../message/consensus.js';
 import type { ReadState } from '../../raft/ready.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
 
 interface Question {
-  /** All up to this number are meant. */
+  /** Covers all reads up to this number. */
   readonly number: number;
   readonly since: number;
   request: number;
   askedAt: number;
-  /** What must have been applied; -1: not known yet. */
+  /** The read index; -1 until it is known. */
   index: number;
 }
 
 export interface ReadsOptions {
   readonly shards: readonly ShardCommits[];
-  /** Asks the core. */
+  /** Requests a read index from the core. */
   readonly ask: (request: number) => void;
-  /** Numbers of questions, never used again, also not by a later run. */
+  /** Returns a request number that is unique, even across restarts. */
   readonly nextRequest: () => number;
-  /** No answer within so many milliseconds: it is asked again. */
+  /** An unanswered request is retried after this time. */
   readonly patienceMs: number;
   readonly post: (message: FromConsensus) => void;
-  /** After so many milliseconds without an answer a read is refused. */
+  /** A read fails after this time. */
   readonly timeoutMs: number;
 }
 
@@ -42,12 +42,12 @@ export class Reads {
     return this.#questions.length === 0 && this.#newest === 0;
   }
 
-  /** The acceptor wants to know about reads up to that number. */
+  /** Registers the reads up to `number`. */
   add(number: number): void {
     this.#newest = number;
   }
 
-  /** Asks about what has come. */
+  /** Sends one request for the reads registered since the last call. */
   ask(now: number): void {
     if (this.#newest === 0) return;
     const question = { number: this.#newest, since: now, request: 0, askedAt: 0, index: -1 };
@@ -62,13 +62,13 @@ export class Reads {
     this.#options.ask(question.request);
   }
 
-  /** The core's answer. -1 is none: it is asked again some time later. */
+  /** Takes the core's result. After -1 the request is retried on timeout. */
   answer({ request, index }: ReadState): void {
     const question = this.#questions.find((one) => one.request === request);
     if (question !== undefined && index >= 0) question.index = index;
   }
 
-  /** Tells the acceptor what may be answered when `applied` has been handed to the shards. */
+  /** Releases the reads whose read index is at most `applied`. */
   settle(applied: number): void {
     let number = 0;
     while (this.#questions.length !== 0) {
@@ -82,7 +82,7 @@ export class Reads {
     }
   }
 
-  /** Refuses all that wait. */
+  /** Fails all pending reads. */
   refuse(error: string): void {
     const number = this.#newest === 0 ? (this.#questions.at(-1)?.number ?? 0) : this.#newest;
     if (number === 0) return;
@@ -91,7 +91,7 @@ export class Reads {
     this.#options.post({ type: 'reads-refused', number, error });
   }
 
-  /** Asks again what had no answer, and gives up what has waited too long. */
+  /** Fails the reads that have timed out and retries unanswered requests. */
   review(now: number): void {
     while (this.#questions.length !== 0 && now - (this.#questions[0] as Question).since >= this.#options.timeoutMs) {
       const { number } = this.#questions.shift() as Question;

@@ -21,7 +21,7 @@ const RUNS: Readonly<Record<string, Run>> = {
   'one-entry-a-message'(group) {
     group.maxMessageBytes = 1;
   },
-  /** break count-old-terms: before the nodes are made */
+  /** break count-old-terms: must come before `nodes` */
   break(group) {
     group.rules = { ...RULES, mayCount: () => true };
   },
@@ -29,7 +29,7 @@ const RUNS: Readonly<Record<string, Run>> = {
   tick(group, [ids = '', times = '1']) {
     for (let i = 0; i < Number(times); i++) for (const id of idsOf(group, ids)) group.node(id).tick();
   },
-  /** forget a,b: their promise to a leader runs out, and they don't campaign yet */
+  /** forget a,b: ticks until their promise to the leader expires */
   forget(group, [ids = '']) {
     for (const id of idsOf(group, ids)) for (let i = 0; i < ELECTION_TICKS; i++) group.node(id).tick();
   },
@@ -65,7 +65,7 @@ const RUNS: Readonly<Record<string, Run>> = {
   'distrust-clock'(group, [id = '']) {
     group.node(id).distrustClock();
   },
-  /** deliver [from>to ...]: what was sent, once; what is sent by that stays */
+  /** deliver [from>to ...]: delivers the messages in flight, but not the replies to them */
   deliver(group, words) {
     for (const message of take(group, words)) group.members.get(message.to)?.node?.step(message);
   },
@@ -73,7 +73,7 @@ const RUNS: Readonly<Record<string, Run>> = {
     const count = take(group, words).length;
     group.lines.push(`${count} dropped`);
   },
-  /** run [a,b]: delivers among these until nothing is left; what concerns others is dropped */
+  /** run [a,b]: delivers messages among these nodes until none are left, and drops all others */
   run(group, [ids]) {
     const among = idsOf(group, ids ?? 'all');
     for (let round = 0; group.sent.length > 0; round++) {
@@ -86,7 +86,7 @@ const RUNS: Readonly<Record<string, Run>> = {
       group.settle();
     }
   },
-  /** slow a: its disk waits for sync a */
+  /** slow a: a's appends complete only on `sync a` */
   slow(group, [id = '']) {
     group.member(id).isSlow = true;
   },
@@ -100,7 +100,7 @@ const RUNS: Readonly<Record<string, Run>> = {
   start(group, [id = '']) {
     group.start(id);
   },
-  /** compact a 0: a snapshot of what it has applied; that many entries before it are kept */
+  /** compact a 0: takes a snapshot at a's applied index and keeps that many entries before it */
   compact(group, [id = '', keep = '0']) {
     const { image, state } = group.member(id);
     const node = group.node(id);
@@ -133,7 +133,7 @@ const RUNS: Readonly<Record<string, Run>> = {
   },
 };
 
-/** These settle nothing, so that scripts can look at what is on its way. */
+/** Commands that are not followed by settle(), so that scripts can inspect intermediate states. */
 const LOOKS = new Set(['status', 'peers', 'membership', 'state', 'logs', 'lease', 'drop', 'break', 'slow']);
 
 export function runCommand(group: Group, command: string, words: readonly string[]): string {
@@ -154,7 +154,7 @@ function idsOf(group: Group, words: string): readonly NodeId[] {
   return words === 'all' ? [...group.members.keys()] : words.split(',');
 }
 
-/** Removes from what was sent: all, or what goes along one of `from>to`. */
+/** Removes and returns the messages in flight on the given `from>to` links, or on all links. */
 function take(group: Group, ways: readonly string[]): Group['sent'] {
   const isMeant = ({ from, to }: Group['sent'][number]): boolean => ways.length === 0 || ways.includes(`${from}>${to}`);
   const taken = group.sent.filter(isMeant);

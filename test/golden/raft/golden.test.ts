@@ -1,4 +1,4 @@
-/** Plays the scripts beside this file. UPDATE_GOLDEN=1 writes what they print into them. */
+/** Runs the scripts in this folder. UPDATE_GOLDEN=1 rewrites their expected output. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runCommand } from './commands.js';

@@ -1,4 +1,4 @@
-/** A group of nodes whose every step a script decides: what is delivered, what reaches a disk, when time passes. */
+/** A Raft group in which a script controls message delivery, disk syncs and time. */
 import type { Entry, NodeId } from '../../../src/raft/entry.js';
 import { NO_MEMBERS } from '../../../src/raft/membership.js';
 import type { Message } from '../../../src/raft/message.js';
@@ -15,11 +15,11 @@ export const ELECTION_TICKS = 10;
 interface Member {
   readonly image: LogSnapshot;
   node: RaftNode | undefined;
-  /** Handed to the disk, and not there yet. */
+  /** Appends handed to the disk and not yet synced. */
   unsynced: StorageAppend[];
   /** A slow disk syncs only when it is told to. */
   isSlow: boolean;
-  /** Applied commands, one after the other. */
+  /** The applied commands, concatenated. */
   state: string;
   received: Uint8Array[];
 }
@@ -28,7 +28,7 @@ export class Group {
   readonly members: Map<NodeId, Member> = new Map();
   /** Sent and not delivered. */
   sent: Message[] = [];
-  /** What a command prints. */
+  /** Output of the current command. */
   lines: string[] = [];
   rules: Rules = RULES;
   maxMessageBytes: number = RAFT_DEFAULTS.maxMessageBytes;
@@ -48,7 +48,7 @@ export class Group {
     const { image } = member;
     member.state = Buffer.from(image.snapshotData).toString();
     const { maxMessageBytes, rules } = this;
-    // Without chance: a node's timeout is as long as its place in the group says.
+    // No randomness: a node's position in the group determines its election timeout.
     const place = [...this.members.keys()].indexOf(id);
     member.node = new RaftNode({
       ...RAFT_DEFAULTS,
@@ -63,7 +63,7 @@ export class Group {
     });
   }
 
-  /** Nothing of what was not synced is kept. */
+  /** Loses all unsynced appends. */
   crash(id: NodeId): void {
     const member = this.member(id);
     member.node = undefined;
@@ -87,7 +87,7 @@ export class Group {
     return ++this.#requests;
   }
 
-  /** Until no node wants anything any more but messages delivered. */
+  /** Carries out all pending work except message delivery. */
   settle(): void {
     for (let isBusy = true; isBusy; ) {
       isBusy = false;
@@ -130,7 +130,7 @@ export class Group {
     this.sent.push(message);
   }
 
-  /** All that the disk was given reaches it. Returns whether that was anything. */
+  /** Completes the node's pending appends. Returns whether there were any. */
   sync(id: NodeId): boolean {
     const member = this.member(id);
     const appends = member.unsynced.splice(0);

@@ -1,5 +1,5 @@
 /**
- * Golden scripts: commands to a group of nodes, and under each the whole output.
+ * The format of golden scripts: commands to a group of nodes, each followed by its complete output.
  *
  *   # a comment
  *   command argument key=value

@@ -1,4 +1,4 @@
-/** How golden scripts show messages, entries and what a node wants done. */
+/** Formats messages, entries, appends and status for golden scripts. */
 import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry, type Membership } from '../../../src/raft/entry.js';
 import { decodeMembership } from '../../../src/raft/membership-codec.js';
 import type { Message } from '../../../src/raft/message.js';

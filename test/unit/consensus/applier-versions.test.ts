@@ -1,11 +1,11 @@
-/** Logs of other versions: older ones are read, and newer ones refused before anything of theirs is run. */
+/** Entries from older versions are applied. Those from newer versions are refused before they run. */
 import { describe, expect, it } from 'vitest';
 import { Applier } from '../../../src/consensus/apply/applier.js';
 import { Origins } from '../../../src/consensus/apply/origins.js';
 import { ENTRY_HEADER, LOG_LOCAL, writeEntryHead } from '../../../src/message/log-entry.js';
 import { ENTRY_COMMANDS, type Entry } from '../../../src/raft/entry.js';
 
-/** As many as this version is taken to know. */
+/** The number of commands that the version under test knows. */
 const COMMANDS = 100;
 
 function applier(made: number[]): Applier {
@@ -29,7 +29,7 @@ function entry(index: number, commands: number): Entry {
 }
 
 describe('a log that another version has written', () => {
-  it('is run if that knew fewer commands', () => {
+  it('is applied if that version had fewer commands', () => {
     const made: number[] = [];
     const one = applier(made);
     one.add([entry(1, COMMANDS - 20)]);
@@ -37,7 +37,7 @@ describe('a log that another version has written', () => {
     expect(made).toEqual([1]);
   });
 
-  it('is refused if that knew more', () => {
+  it('is refused if that version had more commands', () => {
     const made: number[] = [];
     const one = applier(made);
     one.add([entry(1, COMMANDS + 1)]);

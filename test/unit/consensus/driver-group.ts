@@ -1,7 +1,7 @@
 /**
- * Drivers on simulated disks and clocks, joined by a network that loses and repeats: nodes are cut off, killed and started
- * again. Each proposal has a number; what each node makes of the log is kept and compared. The numbers are also what snapshots
- * of the state hold, which are taken all the time: so logs are short, and nodes that were away need other nodes' snapshots.
+ * A group of drivers with simulated disks and clocks, on a network that drops and duplicates messages. Nodes are
+ * partitioned, killed and restarted. A node's state is the list of proposal numbers it has applied, and the lists are
+ * compared after each step. Frequent snapshots keep logs short, so returning nodes need a snapshot transfer.
  */
 import { SteadyClock } from '../../../src/base/steady-clock.js';
 import { Duties } from '../../../src/consensus/cluster/duties.js';
@@ -25,35 +25,35 @@ const STEP_MS = 10;
 const TICK_MS = 50;
 const LOSS = 0.03;
 const REPEAT = 0.05;
-/** That a call of a disk takes another step. */
+/** Probability that a disk call is delayed by another step. */
 const SLOW = 0.5;
 const DELAY_MAX_MS = 60;
-/** What it may take to give shards the data of a snapshot. */
+/** Maximum time to load a snapshot. */
 const LOAD_MAX_MS = 1500;
 const STALENESS_MS = 1000;
-/** Without its ring. */
+/** Size of the lane's memory without its ring. */
 const LANE_BYTES = 4096;
-/** Commits are looked at when a step ends, and what may be answered until then was decided before. */
+/** The staleness bound in steps, with slack because commits are sampled only at the end of a step. */
 const FRESH_STEPS = STALENESS_MS / STEP_MS + 2;
 
 export interface GroupOptions {
   readonly seed: number;
   readonly nodes: number;
-  /** Changes a driver before it is used: canaries. */
+  /** Injects a bug into each driver, for canaries. */
   readonly change?: (driver: Driver) => void;
-  /** Log that makes a snapshot due; none is taken without. */
+  /** Log bytes that trigger a snapshot. Without it no snapshots are taken. */
   readonly snapshotBytes?: number;
-  /** Snapshots that are damaged while a node is down: the newest; or all of the first node, which gets one from another. */
+  /** Which snapshots a crash damages: the node's newest, or all of the first node's, which then needs a rescue. */
   readonly damages?: 'newest' | 'all';
 }
 
-/** A proposal as its node knows it. */
+/** A proposal, and its outcome as its origin reported it. */
 interface Proposal {
   readonly by: string;
   outcome: 'open' | 'done' | 'not done' | 'unknown';
 }
 
-/** What the acceptor of a node may answer by itself, by the simulation's clock. */
+/** Records the lease and freshness deadlines in simulation time. */
 class Lane extends LaneMemory {
   leaseUntil = 0;
   freshUntil = 0;
@@ -77,16 +77,15 @@ interface Node {
   raft: RaftNode | undefined;
   /** Numbers of proposals in the order in which they took effect, since it was started. */
   made: number[];
-  /** Nothing goes to it or comes from it. */
+  /** The node is partitioned in both directions. */
   isCutOff: boolean;
-  /** Until then its consensus thread stands still. */
+  /** The consensus thread is stalled until this time. */
   sleepsUntil: number;
-  /** Until then the network keeps what is sent to it. */
+  /** Messages to this node are delayed until this time. */
   isHeldUntil: number;
   run: number;
-  /** Whether it has seen the entry with which the log begins. */
   hasGenesis: boolean;
-  /** It has served since it was started. */
+  /** The node has recovered at least once since it started. */
   hasRecovered: boolean;
 }
 
@@ -110,12 +109,12 @@ export class DriverGroup {
   readonly proposals: Proposal[] = [];
   #packets: Packet[] = [];
   #calls: (() => void)[] = [];
-  /** Of main threads. */
+  /** Pending answers from the simulated main threads. */
   #answers: { readonly at: number; readonly run: () => void }[] = [];
   #now = 1_000_000;
-  /** The most that was known to be committed, at the end of each step. */
+  /** The highest commit index of any node, at the end of each step. */
   readonly #committed: number[] = [0];
-  /** What the run has been through. */
+  /** Counts of the events that the run has exercised. */
   readonly seen = {
     starts: 0,
     outages: 0,
@@ -255,7 +254,7 @@ export class DriverGroup {
       if (message.error === '') this.seen.images++;
       jobs.snapshotDone(message);
     } else if (message.type === 'snapshot-loaded') {
-      // What it did not begin with came from another node.
+      // A snapshot loaded after recovery must have come from a peer.
       if (message.error === '') this.seen[node.hasRecovered ? 'installs' : 'restores']++;
       jobs.snapshotLoaded(message);
     }
@@ -295,7 +294,7 @@ export class DriverGroup {
     };
   }
 
-  /** Others may acknowledge what they are told is committed, or lead, before this node does anything else. */
+  /** Lease reads must be safe when a message is sent: its receiver may acknowledge a commit or take over at once. */
   #checkReads({ id, lane, driver }: Node, message: Message): void {
     if (driver === undefined || lane.leaseUntil <= this.#now || lane.behind.get() !== 0) return;
     if (message.type === 'timeout-now') throw new Error(`${id} has another one lead, and goes on answering reads`);
@@ -303,7 +302,7 @@ export class DriverGroup {
       throw new Error(`${id} tells that ${message.commit} is committed, and answers reads without it`);
   }
 
-  /** Nobody answers with data that is too old, and one at the most without asking. */
+  /** Checks that at most one node has a lease, and that none serves data beyond the staleness bound. */
   #checkAge(): void {
     const leaders = this.#nodes.filter(({ driver, lane }) => driver !== undefined && lane.leaseUntil > this.#now);
     if (leaders.length > 1) throw new Error(`${leaders.map(({ id }) => id)} answer reads without asking`);
@@ -349,12 +348,12 @@ export class DriverGroup {
     }
   }
 
-  /** The node's main thread has done what the log waits for. */
+  /** Simulates the main thread finishing a local change or the genesis entry. */
   #localDone({ driver, run, id }: Node, index: number): void {
     this.#calls.push(() => this.#node(id).run === run && driver?.applier.localDone(index));
   }
 
-  /** Some milliseconds of everybody's life. */
+  /** Advances the simulation by STEP_MS. */
   step(): void {
     this.#now += STEP_MS;
     const isAwake = ({ sleepsUntil }: Node) => sleepsUntil <= this.#now;
@@ -367,7 +366,7 @@ export class DriverGroup {
       if (this.#node(from).isCutOff || target.isCutOff || driver === undefined || duties === undefined) continue;
       deliver({ driver, duties });
     }
-    // Disks are quick at times and slow at others, a leader's too: then its followers have more than itself.
+    // Disk latency is random, so followers can be ahead of their leader's disk.
     for (const call of this.#calls.splice(0)) {
       if (this.#random.chance(SLOW)) this.#calls.push(call);
       else call();
@@ -388,7 +387,7 @@ export class DriverGroup {
     return this.#nodes.find((node) => node.id === id) as Node;
   }
 
-  /** Some node proposes something. */
+  /** Proposes an entry on a random node. */
   propose(): void {
     const { id, driver } = this.#random.pick(this.#nodes);
     if (driver === undefined || !driver.wantsProposals) return;
@@ -399,28 +398,28 @@ export class DriverGroup {
     driver.propose(data);
   }
 
-  /** The thread of a node gets no time for a while, mostly for less than the two ticks that are made up for. */
+  /** Stalls a random node briefly, usually for less than the two ticks that are made up for. */
   doze(): void {
     this.sleep(this.#random.pick(this.#ids), this.#random.below(3 * TICK_MS));
   }
 
-  /** What comes for the node waits until it goes on. */
+  /** Stalls a node. Its messages wait until it resumes. */
   sleep(id: string, ms: number): void {
     this.#node(id).sleepsUntil = this.#now + ms;
   }
 
-  /** The network keeps what is sent to a node, and brings it all at once. */
+  /** Delays all messages to a node, then delivers them at once. */
   hold(id: string, ms: number): void {
     this.#node(id).isHeldUntil = this.#now + ms;
   }
 
-  /** Cuts a node off, or lets it back. */
+  /** Toggles a node's partition. */
   cut(id = this.#random.pick(this.#ids)): void {
     const node = this.#node(id);
     node.isCutOff = !node.isCutOff && this.#nodes.length > 1;
   }
 
-  /** The disk of a node gets full, or fails; or does no longer. */
+  /** Toggles ENOSPC or EIO on a random node's disk. */
   spoil(): void {
     const node = this.#random.pick(this.#nodes);
     const disk = this.#options.snapshotBytes !== undefined && this.#random.chance(0.5) ? node.images : node.disk;
@@ -430,7 +429,7 @@ export class DriverGroup {
     disk.syncFault = isBroken || isFull ? undefined : 'EIO';
   }
 
-  /** A node loses its power, and is started again. */
+  /** Power-cycles a random node. */
   crash(): void {
     const node = this.#random.pick(this.#nodes);
     if (node.driver === undefined) return;
@@ -448,7 +447,7 @@ export class DriverGroup {
     }
   }
 
-  /** A node comes back without its log, and at times with its snapshots; not before the last one that did votes again. */
+  /** Restarts a node without its log, and sometimes without its snapshots. Only once the last victim votes again. */
   lose(): void {
     const leader = this.#nodes.find(({ raft, driver }) => driver !== undefined && raft?.role === 'leader')?.raft;
     if (leader?.hasCommittedInTerm !== true || !leader.status.isMembershipCommitted) return;
@@ -475,7 +474,7 @@ export class DriverGroup {
     if (damages === undefined || (damages === 'all' && node !== this.#nodes[0])) return disk;
     const { files } = disk;
     const names = [...files.keys()].filter((name) => /^\d/.test(name)).sort();
-    // Two are kept so that one may be damaged. Once one was put aside, nothing stands in for the other until the next is taken.
+    // Only one of two snapshots may be damaged. A lone snapshot has no fallback.
     if (damages === 'newest' && names.length < 2) return disk;
     for (const name of damages === 'all' ? names : names.slice(-1)) {
       const bytes = files.get(name) as Buffer;
@@ -486,7 +485,7 @@ export class DriverGroup {
     return new SimulatedDisk(this.#random, (_call, run) => this.#calls.push(run), files);
   }
 
-  /** Nothing is cut or lost any more: all comes to an end. */
+  /** Ends partitions and disk faults, runs `steps`, and checks convergence and every proposal's outcome. */
   settle(steps: number): void {
     for (const node of this.#nodes) {
       node.isCutOff = false;
@@ -510,7 +509,7 @@ export class DriverGroup {
     }
   }
 
-  /** All have made the same, as far as they have come, and what one node has proposed in its order. */
+  /** Checks that every node's state is a prefix of the longest, and that each origin's proposals are in order. */
   #compare(): void {
     const longest = this.#nodes.reduce((a, b) => (b.made.length > a.made.length ? b : a)).made;
     for (const { id, made } of this.#nodes) {

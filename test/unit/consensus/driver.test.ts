@@ -1,10 +1,10 @@
-/** Random lives of groups of drivers: what is proposed takes effect once, in order, on all; what is acknowledged is kept. */
+/** Randomised runs of driver groups: proposals apply once and in order on all nodes, and acknowledged ones survive. */
 import { describe, expect, it } from 'vitest';
 import { DriverGroup, type GroupOptions } from './driver-group.js';
 
 const SEEDS = 8;
 const STEPS = 1500;
-/** Of clusters that are just beginning. */
+/** Seeds for the short runs of new clusters. */
 const YOUNG_SEEDS = 40;
 /** The machine may be busy with other tests. */
 const LIMIT_MS = 120_000;
@@ -19,7 +19,7 @@ function live({ losesDisks = false, ...options }: LifeOptions): DriverGroup {
   try {
     for (let step = 0; step < STEPS; step++) {
       if (step % 3 === 0) group.propose();
-      // Who is cut off for long can't be taken back.
+      // A long partition would prevent readmission.
       if (step % 150 === 149 && !losesDisks) group.cut();
       if (step % 400 === 399) group.crash();
       if (step % 20 === 19) group.doze();
@@ -47,21 +47,21 @@ function lives(options: Omit<LifeOptions, 'seed'>): { done: number } & Omit<Driv
 }
 
 describe('a driver', () => {
-  it('keeps what it has acknowledged, alone', { timeout: LIMIT_MS }, () => {
+  it('keeps acknowledged writes on a single node', { timeout: LIMIT_MS }, () => {
     const { done, starts, outages } = lives({ nodes: 1 });
     expect(done).toBeGreaterThan(SEEDS * 100);
     expect(starts).toBeGreaterThan(SEEDS);
     expect(outages).toBeGreaterThan(SEEDS);
   });
 
-  it('lets each proposal take effect once and in order, among three', { timeout: LIMIT_MS }, () => {
+  it('applies each proposal once and in order on three nodes', { timeout: LIMIT_MS }, () => {
     const { done, starts, outages } = lives({ nodes: 3 });
     expect(done).toBeGreaterThan(SEEDS * 20);
     expect(starts).toBeGreaterThan(SEEDS * 3);
     expect(outages).toBeGreaterThan(SEEDS);
   });
 
-  it('begins one log, however soon its leaders die', { timeout: LIMIT_MS }, () => {
+  it('writes only one genesis entry, however early leaders crash', { timeout: LIMIT_MS }, () => {
     for (let seed = 1; seed <= YOUNG_SEEDS; seed++) {
       const group = new DriverGroup({ seed, nodes: 3 });
       try {
@@ -76,12 +76,12 @@ describe('a driver', () => {
     }
   });
 
-  it.each(['sleep', 'hold'] as const)('does not take for news what has waited: %s', { timeout: LIMIT_MS }, (fault) => {
+  it.each(['sleep', 'hold'] as const)('stays within the staleness bound: %s', { timeout: LIMIT_MS }, (fault) => {
     for (let seed = 1; seed <= YOUNG_SEEDS; seed++) {
       const group = new DriverGroup({ seed, nodes: 3 });
       try {
         for (let step = 0; step < 1500; step++) {
-          // The others have new data in the first half second, and none later.
+          // The others commit writes only during the first half second of the fault.
           if (step % 500 < 350 && step % 3 === 0) group.propose();
           if (step % 500 === 300) group[fault](`n${seed % 3}`, 4000);
           group.step();
@@ -92,14 +92,14 @@ describe('a driver', () => {
     }
   });
 
-  it('goes on from images of the state, which make the log short', { timeout: LIMIT_MS }, () => {
+  it('compacts the log and restarts from snapshots', { timeout: LIMIT_MS }, () => {
     const { done, images, restores } = lives({ nodes: 1, snapshotBytes: 2000 });
     expect(done).toBeGreaterThan(SEEDS * 100);
     expect(images).toBeGreaterThan(SEEDS * 3);
     expect(restores).toBeGreaterThan(SEEDS);
   });
 
-  it('gives nodes that were away for long an image, among three', { timeout: LIMIT_MS }, () => {
+  it('sends a snapshot to a node after a long partition', { timeout: LIMIT_MS }, () => {
     const { done, agreed } = lives({ nodes: 3, snapshotBytes: 700 });
     expect(done).toBeGreaterThan(SEEDS * 20);
     expect(agreed).toBeGreaterThan(0);
@@ -115,7 +115,7 @@ describe('a driver', () => {
     }
   });
 
-  it('does without an image that is damaged, alone and among three', { timeout: LIMIT_MS }, () => {
+  it('survives damaged snapshots, on one node and on three', { timeout: LIMIT_MS }, () => {
     const alone = lives({ nodes: 1, snapshotBytes: 2000, damages: 'newest' });
     expect(alone.damaged).toBeGreaterThan(SEEDS / 4);
     const { damaged, done } = lives({ nodes: 3, snapshotBytes: 1000, damages: 'all' });
@@ -123,22 +123,22 @@ describe('a driver', () => {
     expect(done).toBeGreaterThan(SEEDS * 20);
   });
 
-  it('takes nodes back that have lost their logs, and loses nothing', { timeout: LIMIT_MS }, () => {
+  it('readmits nodes that have lost their logs, without data loss', { timeout: LIMIT_MS }, () => {
     const whole = lives({ nodes: 3, losesDisks: true });
     expect(whole.losses).toBeGreaterThan(SEEDS);
     expect(whole.done).toBeGreaterThan(SEEDS * 20);
-    // Its snapshots may be there still; and it needs one of another node.
+    // With compaction, the node may still have old snapshots and needs one from a peer.
     const { losses, restores } = lives({ nodes: 3, losesDisks: true, snapshotBytes: 1000 });
     expect(losses).toBeGreaterThan(SEEDS);
     expect(restores).toBeGreaterThan(SEEDS / 2);
   });
 
-  it('a canary: an image without what had taken effect before is caught', { timeout: LIMIT_MS }, () => {
+  it('canary: detects a restore that drops the origins', { timeout: LIMIT_MS }, () => {
     const change: GroupOptions['change'] = ({ origins }) => void Object.assign(origins, { restore: () => {} });
     expect(() => lives({ nodes: 3, snapshotBytes: 1000, change })).toThrow(/seed/);
   });
 
-  it('a canary: one that accepts what comes again is caught', { timeout: LIMIT_MS }, () => {
+  it('canary: detects applying duplicates', { timeout: LIMIT_MS }, () => {
     const change: GroupOptions['change'] = ({ origins }) => void Object.assign(origins, { accept: () => true });
     expect(() => lives({ nodes: 3, change })).toThrow(/twice|was made after/);
   });

@@ -1,20 +1,20 @@
 /**
- * What the main thread and the shards are for the consensus thread when there are snapshots: data that can be written to a file of
- * a simulated disk, and read from it. Each call of the disk ends when the simulation says, or never.
+ * Stands in for the main thread and the shards in snapshot jobs: saves and loads a list of numbers on a simulated disk.
+ * The simulation decides when, and whether, each disk call completes.
  */
 
 import { Crc64 } from '../../../src/consensus/compaction/crc64.js';
 import type { Disk } from '../../../src/consensus/log/disk.js';
 import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
 
-/** Under which the file is written before it is complete. */
+/** The file's name until it is complete. */
 const UNFINISHED = 'taken.tmp';
 
 export interface FakeSnapshotsOptions {
   readonly disk: Disk;
   readonly read: () => readonly number[];
   readonly write: (data: number[]) => void;
-  /** To the consensus thread, some time later. */
+  /** Posts to the consensus thread, asynchronously. */
   readonly answer: (message: ToConsensus) => void;
 }
 
@@ -26,7 +26,7 @@ export class FakeSnapshots {
     this.#options = options;
   }
 
-  /** Whether it was for here. */
+  /** Returns whether the message was handled. */
   take(message: FromConsensus): boolean {
     const { answer, read } = this.#options;
     if (message.type === 'snapshot-wanted') {

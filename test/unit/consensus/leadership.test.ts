@@ -12,7 +12,7 @@ function begin(): { leadership: Leadership; lines: string[] } {
   return { leadership: new Leadership('a', post, () => now), lines };
 }
 
-it('names each change of the leader once, and counts those behind the first', () => {
+it('logs each leader change once, and counts those after the first leader', () => {
   const { leadership, lines } = begin();
   const seen = [
     { term: 1, leader: '' },
@@ -37,7 +37,7 @@ it('names each change of the leader once, and counts those behind the first', ()
   ]);
 });
 
-it('does not fill the log when elections repeat, and says in the end who leads', () => {
+it('rate-limits its lines during repeated elections, then logs the final leader', () => {
   const { leadership, lines } = begin();
   for (let term = 1; term <= 100; term++, now += 100) {
     leadership.review({ term, leader: '' });

@@ -7,7 +7,7 @@ const NEVER_MS = 1_000_000;
 let rounds: Rounds | undefined;
 afterEach(() => rounds?.stop());
 
-/** Counts its rounds; `left` is what another thread has brought. */
+/** Starts a scheduler and counts its rounds. `left` simulates work queued by another thread. */
 function started(untilNext: () => number = () => NEVER_MS) {
   const seen = { rounds: 0, left: 0 };
   const bell = new Doorbell(new Int32Array(new SharedArrayBuffer(8)), 4);
@@ -19,11 +19,10 @@ function started(untilNext: () => number = () => NEVER_MS) {
     monotonic: () => performance.now(),
   });
   rounds.soon();
-  // What rings from outside must not be what keeps the event loop alive.
   return { seen, bell, rounds };
 }
 
-it('makes one round for all that has come in a turn of the event loop', async () => {
+it('runs one round for all calls in an event loop iteration', async () => {
   const { seen, rounds } = started();
   for (let i = 0; i < 5; i++) rounds.soon();
   await sleep(1);
@@ -31,7 +30,7 @@ it('makes one round for all that has come in a turn of the event loop', async ()
   expect(seen.rounds).toBe(1);
 });
 
-it('hears the bell, again and again, also after rounds that it did not ring for', async () => {
+it('wakes on every ring of the doorbell, also after rounds with another cause', async () => {
   const { seen, bell, rounds } = started();
   await waitFor(() => seen.rounds === 1);
   for (let i = 0; i < 3; i++) {
@@ -43,7 +42,7 @@ it('hears the bell, again and again, also after rounds that it did not ring for'
   }
 });
 
-it('goes on without being rung for while there is more, and lets others have their turn', async () => {
+it('continues while there is more work, and yields to the event loop', async () => {
   const { seen } = started();
   seen.left = 3;
   let turns = 0;
@@ -56,12 +55,12 @@ it('goes on without being rung for while there is more, and lets others have the
   expect(turns).toBeGreaterThan(1);
 });
 
-it('makes a round when time has come', async () => {
+it('runs a round when the timer is due', async () => {
   const { seen } = started(() => 2);
   await waitFor(() => seen.rounds > 5);
 });
 
-it('makes none after it was stopped', async () => {
+it('runs no round after stop', async () => {
   const { seen, rounds, bell } = started(() => 1);
   await waitFor(() => seen.rounds > 0);
   rounds.stop();

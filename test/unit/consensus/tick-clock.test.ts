@@ -6,7 +6,7 @@ const TICK_MS = 50;
 const WHOLE = 7;
 
 describe('ticks', () => {
-  it('come at even intervals, however late somebody looks', () => {
+  it('keep their schedule when polled late', () => {
     const clock = new TickClock(TICK_MS, 1000);
     expect(clock.take(1049)).toEqual({ due: 0, stoodStill: false });
     expect(clock.untilNext(1049)).toBe(1);
@@ -21,7 +21,7 @@ describe('ticks', () => {
     expect(clock.untilNext(149)).toBe(1);
   });
 
-  it('begin anew after a standstill, which is told', () => {
+  it('report a stall and restart their schedule', () => {
     const clock = new TickClock(TICK_MS, 0);
     expect(clock.take(500)).toEqual({ due: 1, stoodStill: true });
     expect(clock.untilNext(500)).toBe(TICK_MS);
@@ -30,7 +30,7 @@ describe('ticks', () => {
 });
 
 describe('the end of a lease', () => {
-  it('is counted from the tick in which it began, at the moment at which that really came', () => {
+  it('is measured from the real time of its first tick', () => {
     const clock = new TickClock(TICK_MS, 0);
     clock.take(65);
     expect(clock.leaseEnd(WHOLE, WHOLE)).toBe(65 + WHOLE * TICK_MS);
@@ -39,7 +39,7 @@ describe('the end of a lease', () => {
     expect(clock.leaseEnd(WHOLE - 1, WHOLE)).toBe(65 + WHOLE * TICK_MS);
   });
 
-  it('is long ago when nobody knows when it began', () => {
+  it('is -Infinity if its start is unknown', () => {
     const clock = new TickClock(TICK_MS, 0);
     expect(clock.leaseEnd(WHOLE, WHOLE)).toBe(Number.NEGATIVE_INFINITY);
     clock.take(TICK_MS);

@@ -12,7 +12,7 @@ import {
 const words = (...all: string[]) => all.map((word) => Buffer.from(word));
 
 it.each([[words('key', 'value')], [words('a', '', 'longer key', 'x'.repeat(1000), 'b', 'c')], [words('k')]])(
-  'arguments in a frame make the same entry as one by one (%#)',
+  'framed and separate arguments encode the same change (%#)',
   (args) => {
     const change = { number: 7, database: 3, protocol: 2, command: 'mset' };
     const one = writeLocalChange({ ...change, args });

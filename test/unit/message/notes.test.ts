@@ -13,7 +13,7 @@ function someNotes(random: Random, count: number): KeyNote[] {
 }
 
 describe('records of notes', () => {
-  it('bring every note, in order, in as many records as it takes', () => {
+  it('round-trip all notes in order across several records', () => {
     const random = new Random(7);
     const notes = someNotes(random, 500);
     const memory = new Uint8Array(8192);

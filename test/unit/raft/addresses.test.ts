@@ -1,4 +1,4 @@
-/** Addresses of nodes travel with the membership, for as long as they are in it. */
+/** A membership carries the addresses of its added nodes. */
 import { describe, expect, it } from 'vitest';
 import type { Membership } from '../../../src/raft/entry.js';
 import { changeMembership, leaveJoint } from '../../../src/raft/membership.js';
@@ -8,7 +8,7 @@ const START: Membership = { voters: ['a', 'b'], outgoing: [], learners: [], lear
 const ADDED = changeMembership(START, [{ type: 'add', node: 'd', address: 'host:7000' }], true) as Membership;
 
 describe('addresses in a membership', () => {
-  it('come with the node, stay while it is promoted, and go with it', () => {
+  it('are added with the node, survive promotion, and are removed with it', () => {
     expect(ADDED.addresses).toEqual({ d: 'host:7000' });
     const promoting = changeMembership(ADDED, [{ type: 'promote', node: 'd' }], true) as Membership;
     const promoted = leaveJoint(promoting);
@@ -18,7 +18,7 @@ describe('addresses in a membership', () => {
     expect(leaveJoint(removing)).toEqual({ ...START, autoLeave: false });
   });
 
-  it('are written only where there are any', () => {
+  it('are encoded only if present', () => {
     expect(decodeMembership(encodeMembership(ADDED))).toEqual(ADDED);
     expect(decodeMembership(encodeMembership(START))).toEqual(START);
     expect(Buffer.from(encodeMembership(START)).toString()).not.toContain('addresses');

@@ -12,7 +12,7 @@ export function entriesOf(first: number, ...terms: readonly number[]): Entry[] {
   return terms.map((term, i) => entry(first + i, term));
 }
 
-/** A disk with these entries from 1 on. */
+/** A log with these entries, from index 1. */
 export function snapshotOf(entries: readonly Entry[]): LogSnapshot {
   const image = new LogSnapshot({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
   write(image, entries);

@@ -6,15 +6,15 @@ import { NO_MEMBERS } from '../../../src/raft/membership.js';
 import { Random } from '../../support/random.js';
 import { entriesOf, entry, placesOf, snapshotOf, write } from './entries.js';
 
-describe('a log of what is on the disk and what is not', () => {
-  it('reads over the border', () => {
+describe('a log with stable and unstable entries', () => {
+  it('reads across the boundary', () => {
     const log = new RaftLog(snapshotOf(entriesOf(1, 1, 1)), 0, 0);
     log.append(entriesOf(3, 2, 2));
     expect(placesOf(log.entries(1, 4, 100))).toEqual(['1/1', '1/2', '2/3', '2/4']);
     expect([log.term(0), log.term(2), log.term(3), log.term(5)]).toEqual([0, 1, 2, -1]);
   });
 
-  it('stops at the limit, also right at the border, but returns at least one entry', () => {
+  it('stops at the byte limit, even at the boundary, but returns at least one entry', () => {
     const log = new RaftLog(snapshotOf([entry(1, 1, 10), entry(2, 1, 10)]), 0, 0);
     log.append([entry(3, 1, 10), entry(4, 1, 10)]);
     const counts = [0, 10, 19, 20, 29, 30, 40].map((bytes) => log.entries(1, 4, bytes).length);
@@ -22,7 +22,7 @@ describe('a log of what is on the disk and what is not', () => {
     expect(log.entries(3, 4, 5)).toHaveLength(1);
   });
 
-  it('finds where logs may agree, as a walk back does', () => {
+  it('finds the same match point as a linear search', () => {
     const random = new Random(3);
     for (let round = 0; round < 200; round++) {
       let term = 1;
@@ -41,7 +41,7 @@ describe('a log of what is on the disk and what is not', () => {
     }
   });
 
-  it('refuses to overwrite what is committed, and gaps', () => {
+  it('rejects gaps and overwriting committed entries', () => {
     const log = new RaftLog(snapshotOf(entriesOf(1, 1, 1, 1)), 2, 0);
     expect(() => log.append(entriesOf(2, 2))).toThrow(RaftAssertion);
     expect(() => log.append(entriesOf(5, 2))).toThrow(RaftAssertion);
@@ -50,7 +50,7 @@ describe('a log of what is on the disk and what is not', () => {
     expect(log.lastTerm).toBe(2);
   });
 
-  it('hands the state machine what is committed and on the disk, as much as it may have at a time', () => {
+  it('applies only committed, durable entries, up to the byte limit', () => {
     const image = snapshotOf([]);
     const log = new RaftLog(image, 0, 0);
     const entries: Entry[] = [entry(1, 1, 10), entry(2, 1, 10), entry(3, 1, 10)];
@@ -67,7 +67,7 @@ describe('a log of what is on the disk and what is not', () => {
     expect(() => log.appliedTo(4)).toThrow(RaftAssertion);
   });
 
-  it('applies a snapshot when that is on the disk', () => {
+  it('applies a snapshot once it is durable', () => {
     const image = snapshotOf(entriesOf(1, 1));
     const log = new RaftLog(image, 1, 0);
     const snapshot = { index: 9, term: 4, membership: NO_MEMBERS };

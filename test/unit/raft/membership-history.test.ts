@@ -11,7 +11,7 @@ function membershipEntry(index: number, ...voters: readonly string[]): Entry {
   return { index, term: 1, kind: ENTRY_MEMBERSHIP, data: encodeMembership(withVoters(...voters)) };
 }
 
-it('finds the memberships that are in a log, and goes back when its end is overwritten', () => {
+it('finds the memberships in a log, and reverts on truncation', () => {
   const history = new MembershipHistory(snapshotOf([entry(1, 1), membershipEntry(2, 'a'), entry(3, 1)]));
   expect([history.latest, history.latestIndex]).toEqual([withVoters('a'), 2]);
   expect(history.note([entry(4, 1)])).toBe(false);
@@ -25,7 +25,7 @@ it('finds the memberships that are in a log, and goes back when its end is overw
   expect(history.latest).toEqual(NO_MEMBERS);
 });
 
-it('forgets what was before the log, but not what holds there', () => {
+it('forgets superseded memberships but keeps the one in force', () => {
   const history = new MembershipHistory(snapshotOf([membershipEntry(1, 'a'), entry(2, 1), membershipEntry(3, 'b')]));
   history.forget(2);
   expect(history.at(2)).toEqual(withVoters('a'));

@@ -43,7 +43,7 @@ describe('changes', () => {
     [['remove:x']],
     [['remove:a', 'remove:b', 'remove:c']],
     [[]],
-  ])('%j make no sense', (words) => {
+  ])('%j are invalid', (words) => {
     expect(change(...words)).toBeUndefined();
   });
 });
@@ -60,15 +60,15 @@ describe('nominees', () => {
     expect(changeMembership(nominated, [{ type: 'remove', node: 'e' }], true)).toEqual(THREE);
   });
 
-  it('come back from bytes, which must be names', () => {
+  it('round-trip, and must be valid ids', () => {
     expect(decodeMembership(encodeMembership(nominated))).toEqual(nominated);
     const text = Buffer.from(encodeMembership(nominated)).toString().replace('["e"]', '["a b"]');
     expect(() => decodeMembership(Buffer.from(text))).toThrow(RangeError);
   });
 });
 
-describe('as bytes', () => {
-  it('come back as they were', () => {
+describe('encoded memberships', () => {
+  it('round-trip', () => {
     const joint = change('promote:d', 'demote:b') as Membership;
     expect(decodeMembership(encodeMembership(joint))).toEqual(joint);
   });
@@ -79,7 +79,7 @@ describe('as bytes', () => {
     'null',
     '{"voters":["a"]}',
     '{"voters":["a b"],"outgoing":[],"learners":[],"learnersNext":[],"autoLeave":false}',
-  ])('that are none are refused with one line: %s', (text) => {
+  ])('are rejected with a one-line error if invalid: %s', (text) => {
     expect(() => decodeMembership(Buffer.from(text))).toThrow(/^an entry holds no membership: [^\n]*$/);
   });
 });

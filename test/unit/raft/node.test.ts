@@ -30,7 +30,7 @@ function nodeOf(voters: readonly string[], options: Partial<RaftOptions> = {}): 
   return { node, image };
 }
 
-/** Does all that the node wants, and returns the messages and applies. */
+/** Carries out all of the node's work, and returns the messages and applies. */
 function drive(
   { node, image }: ReturnType<typeof nodeOf>,
   applies = true,
@@ -78,8 +78,8 @@ function appendsTo(to: string, messages: readonly Message[]): Append[] {
 
 const bytes = (length: number) => new Uint8Array(length);
 
-describe('a group of one', () => {
-  it('leads when its vote is on the disk, and commits what is', () => {
+describe('a single-node group', () => {
+  it('leads once its vote is durable, and commits entries once they are', () => {
     const group = nodeOf(['a']);
     const { node, image } = group;
     node.campaign();
@@ -94,7 +94,7 @@ describe('a group of one', () => {
     expect([node.status.commit, node.status.applied, image.lastIndex]).toEqual([3, 3, 3]);
   });
 
-  it('reads without asking anybody', () => {
+  it('confirms reads by itself', () => {
     const group = nodeOf(['a']);
     group.node.campaign();
     drive(group);
@@ -102,7 +102,7 @@ describe('a group of one', () => {
     expect(group.node.ready()?.reads).toEqual([{ request: 7, index: 1 }]);
   });
 
-  it('goes on where it was after a restart', () => {
+  it('continues its log after a restart', () => {
     const { node, image } = nodeOf(['a']);
     node.campaign();
     drive({ node, image });
@@ -121,7 +121,7 @@ describe('proposals', () => {
     expect(nodeOf(['a', 'b', 'c']).node.propose([bytes(1)])).toBe(REFUSED_NOT_LEADER);
   });
 
-  it('are refused when too much is not applied, and taken again when it is', () => {
+  it('are refused while too many bytes are unapplied', () => {
     const group = leaderOfThree({ maxUncommittedBytes: 100 });
     const { node } = group;
     expect(node.propose([bytes(500)])).toBe(2);
@@ -148,7 +148,7 @@ describe('proposals', () => {
   });
 });
 
-describe('what is under way to a node', () => {
+describe('data in flight to a node', () => {
   it('is bounded in messages', () => {
     const group = leaderOfThree({ maxInflightMessages: 3, maxMessageBytes: 1 });
     group.node.propose(Array.from({ length: 10 }, () => bytes(1)));
@@ -163,7 +163,7 @@ describe('what is under way to a node', () => {
     expect(appendsTo('b', drive(group).sent)).toHaveLength(3);
   });
 
-  it('is found out to be lost by an append without entries, though the window is full', () => {
+  it('is probed with an empty append even if the window is full', () => {
     const group = leaderOfThree({ maxInflightMessages: 1, maxMessageBytes: 1 });
     group.node.propose([bytes(1), bytes(1)]);
     drive(group);
@@ -181,7 +181,7 @@ describe('what is under way to a node', () => {
     expect([again?.prevIndex, again?.entries.length]).toEqual([1, 1]);
   });
 
-  it('is sent again to a node that has lost what it had acknowledged, with its power', () => {
+  it('is sent again if the node has lost acknowledged entries in a power failure', () => {
     const group = leaderOfThree();
     const { node } = group;
     node.reportUnreachable('b');
@@ -200,7 +200,7 @@ describe('what is under way to a node', () => {
 describe('a node that lacks much of the log', () => {
   const PIECE = 256 * 1024;
 
-  it('is not sent all of it in one go', () => {
+  it('gets a window that starts small and doubles', () => {
     const group = leaderOfThree();
     const { node } = group;
     for (let i = 0; i < 40; i++) {
@@ -216,7 +216,7 @@ describe('a node that lacks much of the log', () => {
     expect(appendsTo('c', drive(group).sent).flatMap(({ entries }) => entries).length).toBe(8);
   });
 
-  it('is sent no more than it may as a learner, and the voters all that there is', () => {
+  it('is rate-limited as a learner, unlike the voters', () => {
     const group = leaderOfThree();
     const { node } = group;
     node.changeMembership([{ type: 'add', node: 'd' }]);
@@ -240,7 +240,7 @@ describe('a node that lacks much of the log', () => {
 });
 
 describe('the membership', () => {
-  it('takes a learner that is far behind for no voter', () => {
+  it('does not promote a lagging learner', () => {
     const group = leaderOfThree();
     const { node } = group;
     expect(node.changeMembership([{ type: 'add', node: 'no id' }])).toBe(REFUSED_BAD_CHANGE);
@@ -257,26 +257,26 @@ describe('the membership', () => {
 it.each([
   [0, ['pre-vote']],
   [1, []],
-])('campaigns when it was removed by an entry that is not committed, and not later (commit %i)', (commit, sent) => {
+])('campaigns only while its removal is uncommitted (commit %i)', (commit, sent) => {
   const group = nodeOf(['a', 'b', 'c']);
   const data = encodeMembership({ ...NO_MEMBERS, voters: ['b'] });
   const entries: Entry[] = [{ index: 1, term: 1, kind: ENTRY_MEMBERSHIP, data }];
   group.node.step({ type: 'append', from: 'c', to: 'a', term: 1, prevIndex: 0, prevTerm: 0, entries, commit });
   drive(group);
-  // b has less of the log: without a nobody could lead if c is gone.
+  // b's log is shorter, so with c down only a can win.
   for (let i = 0; i < 2 * RAFT_DEFAULTS.electionTicks; i++) group.node.tick();
   const asked = drive(group).sent;
   expect([...new Set(asked.map(({ type, to }) => `${type} ${to}`))]).toEqual(sent.map((type) => `${type} b`));
 });
 
-it('stops leading when it is told to', () => {
+it('steps down on resign', () => {
   const { node } = leaderOfThree();
   node.resign();
   expect([node.status.role, node.status.term]).toEqual(['follower', 1]);
   expect(node.propose([bytes(1)])).toBe(REFUSED_NOT_LEADER);
 });
 
-it('is in the term of its last entry, if the hard state that came with it was not written', () => {
+it('takes the term of its last entry if the hard state was lost', () => {
   const { node } = nodeOf(['a', 'b', 'c']);
   node.step({
     type: 'append',

@@ -5,7 +5,7 @@ import { Progress } from '../../../src/raft/progress.js';
 const SNAPSHOT = { index: 50, term: 2, membership: NO_MEMBERS };
 
 describe('the progress of a node', () => {
-  it('goes back after a refusal, at least one and never behind what it has', () => {
+  it('backs up by at least one entry after a refusal, but not past the match index', () => {
     const peer = new Progress('b', 10, 0);
     expect(peer.refuse(9, 20)).toBe(true);
     expect(peer.next).toBe(9);
@@ -16,7 +16,7 @@ describe('the progress of a node', () => {
     expect(peer.next).toBe(3);
   });
 
-  it('does not look at refusals of what it has not just tried', () => {
+  it('ignores stale refusals', () => {
     const peer = new Progress('b', 10, 0);
     expect(peer.refuse(5, 1)).toBe(false);
     expect(peer.next).toBe(10);
@@ -28,7 +28,7 @@ describe('the progress of a node', () => {
     expect([peer.state, peer.next]).toEqual(['probe', 10]);
   });
 
-  it('frees its window with each answer, and takes old answers for none', () => {
+  it('frees its window on each reply, and ignores stale replies', () => {
     const peer = new Progress('b', 1, 0);
     peer.becomeReplicate();
     peer.window.add(3, 30);
@@ -40,7 +40,7 @@ describe('the progress of a node', () => {
     expect([peer.match, peer.next]).toEqual([4, 6]);
   });
 
-  it('goes on behind its snapshot', () => {
+  it('continues after the snapshot index', () => {
     const peer = new Progress('b', 10, 0);
     peer.becomeSnapshot(SNAPSHOT);
     expect(peer.refuse(9, 1)).toBe(false);
@@ -61,7 +61,7 @@ describe('the progress of a node', () => {
     peer.accept(150);
     peer.noteRound(39, 170, 10);
     expect(peer.isCaughtUp).toBe(true);
-    // The next one has begun.
+    // The next round began at tick 39.
     expect([peer.keepsUp(49, 10), peer.keepsUp(50, 10)]).toEqual([true, false]);
   });
 });

@@ -15,7 +15,7 @@ it.each([
   expect(reachedByMajority([...values], majority)).toBe(reached);
 });
 
-it('agrees with counting who has reached each value', () => {
+it('agrees with a brute-force count', () => {
   const random = new Random(2);
   for (let round = 0; round < 500; round++) {
     const values = Array.from({ length: random.between(1, 9) }, () => random.below(20));

@@ -23,7 +23,7 @@ describe('a leader', () => {
     expect(reads.confirm(1)).toEqual([{ request: 1, from: 'a', index: 8, round: 1 }]);
   });
 
-  it('returns all that wait when it is over', () => {
+  it('returns all pending reads on stepping down', () => {
     const reads = new LeaderReads();
     reads.add(1, 'a', 5);
     reads.addEarly(2, 'b');

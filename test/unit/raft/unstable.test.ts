@@ -5,8 +5,8 @@ import { entriesOf, placesOf } from './entries.js';
 
 const SNAPSHOT = { index: 20, term: 3, membership: NO_MEMBERS };
 
-describe('what is not known to be on the disk', () => {
-  it('is handed over once, and forgotten when it is answered', () => {
+describe('the unstable tail', () => {
+  it('is handed to the disk once, and dropped when durable', () => {
     const unstable = new Unstable(5);
     unstable.append(entriesOf(5, 1, 1));
     expect(placesOf(unstable.hand(1).entries)).toEqual(['1/5', '1/6']);
@@ -19,7 +19,7 @@ describe('what is not known to be on the disk', () => {
     expect([unstable.offset, unstable.last, unstable.isSyncing]).toEqual([8, 7, false]);
   });
 
-  it('takes no answer for entries that were overwritten since', () => {
+  it('does not stabilise entries that have been overwritten since', () => {
     const unstable = new Unstable(5);
     unstable.append(entriesOf(5, 1, 1, 1));
     unstable.hand(1);
@@ -31,14 +31,14 @@ describe('what is not known to be on the disk', () => {
     expect(unstable.offset).toBe(7);
   });
 
-  it('overwrites what was on the disk already', () => {
+  it('can overwrite stable entries', () => {
     const unstable = new Unstable(5);
     unstable.append(entriesOf(3, 2, 2));
     expect([unstable.offset, unstable.last]).toEqual([3, 4]);
     expect(placesOf(unstable.hand(1).entries)).toEqual(['2/3', '2/4']);
   });
 
-  it('takes one answer for several batches', () => {
+  it('stabilises several batches at once', () => {
     const unstable = new Unstable(1);
     for (let i = 1; i <= 3; i++) {
       unstable.append(entriesOf(i, 1));
@@ -48,7 +48,7 @@ describe('what is not known to be on the disk', () => {
     expect([unstable.offset, unstable.isSyncing]).toEqual([3, true]);
   });
 
-  it('gives everything up for a snapshot, and knows when that is on the disk', () => {
+  it('is replaced by a snapshot, and reports when that is durable', () => {
     const unstable = new Unstable(5);
     unstable.append(entriesOf(5, 1));
     unstable.hand(1);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Window } from '../../../src/raft/window.js';
 import { Random } from '../../support/random.js';
 
-it('counts what is under way as a plain list does', () => {
+it('counts batches and bytes as a plain list does', () => {
   const random = new Random(1);
   const window = new Window();
   let model: { last: number; bytes: number }[] = [];

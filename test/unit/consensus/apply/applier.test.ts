@@ -20,7 +20,7 @@ import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry } from '../../../../src/raft/en
 const COMMANDS = 100;
 const BYTES = 16;
 
-/** What a shard was given, in words. */
+/** Records the calls to a shard as text. */
 class FakeShard {
   readonly seen: string[] = [];
   isDone = true;
@@ -91,13 +91,13 @@ describe('an applier', () => {
     expect(applied).toEqual([2]);
   });
 
-  it('passes over what comes again, or before what its node has proposed earlier', () => {
+  it('skips duplicate and out-of-order entries', () => {
     const entries = [1, 1, 3, 2].map((sequence, i) => entryOf(i + 1, LOG_BATCHES, 'b', sequence, [0]));
     expect(run(...entries)[0]?.filter((line) => line.startsWith('mark'))).toEqual(['mark 1 at 1001', 'mark 4 at 1004']);
     expect(applier.index).toBe(4);
   });
 
-  it('hands on no more than it may, and waits for that', () => {
+  it('stops when its byte budget is spent', () => {
     const entries = [1, 2, 3].map((index) => entryOf(index, LOG_BATCHES, 'b', index, [0]));
     applier.budget = 1 + (entries[0] as Entry).data.byteLength;
     run(...entries);
@@ -107,7 +107,7 @@ describe('an applier', () => {
     expect([applier.index, applier.isWaiting]).toEqual([3, false]);
   });
 
-  it('lets time go on everywhere, and takes entries without commands for nothing', () => {
+  it('passes tick entries to all shards and skips no-ops', () => {
     const empty: Entry = { index: 1, term: 1, kind: ENTRY_EMPTY, data: new Uint8Array(0) };
     expect(run(empty, entryOf(2, LOG_TICK, ''))).toEqual([
       ['mark 2 at 1002', 'ring'],
@@ -115,7 +115,7 @@ describe('an applier', () => {
     ]);
   });
 
-  it('stops at a change of several shards until they have been given all before it, and until it is made', () => {
+  it('starts a local change once the backlogs are empty, and waits for it to finish', () => {
     (shards[1] as FakeShard).hasBacklog = true;
     run(entryOf(1, LOG_LOCAL, 'b', 1), entryOf(2, LOG_BATCHES, 'b', 2, [0]));
     expect([locals, applied, applier.isWaiting, applier.isBehind]).toEqual([[], [], true, true]);
@@ -127,7 +127,7 @@ describe('an applier', () => {
     expect(shards[0]?.seen).toContain('mark 2 at 1002');
   });
 
-  it('gives the shards nothing before all engines have the hash key that the log begins with', () => {
+  it('waits at the genesis entry until all engines have its hash key', () => {
     const genesis = { clusterId: 'c'.repeat(40), hashKey: [1n, 2n], shards: 2, databases: 16, commands: 9 } as const;
     const data = writeGenesis(genesis);
     writeEntryHead(data, { kind: LOG_GENESIS, commands: COMMANDS, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
@@ -143,7 +143,7 @@ describe('an applier', () => {
     expect(shards[0]?.seen).toContain('mark 2 at 1002');
   });
 
-  it('passes over what an image has in it, and never over more', () => {
+  it('skips entries that a snapshot covers, and rejects gaps', () => {
     applier.hold();
     expect(run(entryOf(1, LOG_BATCHES, 'b', 1, [0]), entryOf(2, LOG_TICK, ''))[0]).toEqual(['ring']);
     applier.restored(1, 1001);
@@ -151,7 +151,7 @@ describe('an applier', () => {
     expect(() => run(entryOf(4, LOG_TICK, ''))).toThrow('entry 4 of the log comes behind entry 2');
   });
 
-  it('takes no more while a shard has too much to fetch', () => {
+  it('pauses while too much is queued for a shard', () => {
     const shard = shards[0] as FakeShard;
     shard.waitingBytes = 1024 ** 3;
     run(entryOf(1, LOG_BATCHES, 'b', 1, [0]));
@@ -161,7 +161,7 @@ describe('an applier', () => {
     expect(applier.index).toBe(1);
   });
 
-  it('does not wake shards for the writes of others if nobody reads here, but for its own', () => {
+  it('on an idle follower, wakes shards only for its own writes', () => {
     applier.mayWait = true;
     expect(run(entryOf(1, LOG_BATCHES, 'b', 1, [0]))[0]?.at(-1)).toBe('show');
     expect(run(entryOf(2, LOG_BATCHES, 'a', 1, [0]))[0]?.at(-1)).toBe('ring');

@@ -41,7 +41,7 @@ function batchOf(bytes: number): Uint8Array {
   return writeBatch(header, 1, [new Uint8Array(bytes).fill(1)], 0n);
 }
 
-/** Takes what the shard is shown; sizes of the batches, and the bytes of the last one. */
+/** Consumes the published batches. Returns their sizes and the bytes of the last one. */
 function take(): { sizes: number[]; last: Uint8Array } {
   const sizes: number[] = [];
   let last = new Uint8Array(0);
@@ -56,8 +56,8 @@ function take(): { sizes: number[]; last: Uint8Array } {
   return { sizes, last };
 }
 
-describe('what the log brings to a shard', () => {
-  it('waits while the shard gets another memory', () => {
+describe('committed batches for a shard', () => {
+  it('are held back while the shard moves to a new memory', () => {
     const batch = batchOf(8);
     commits.push(batch, 0, batch.byteLength, false);
     commits.hold();
@@ -76,7 +76,7 @@ describe('what the log brings to a shard', () => {
     expect([commits.hasBacklog, commits.isDone]).toEqual([false, true]);
   });
 
-  it('is shown as a whole, and done when the shard says so', () => {
+  it('become visible on publish, and are done once the shard confirms', () => {
     const batch = batchOf(10);
     commits.mark({ index: 1, timeMs: 1000, aheadMs: 0 });
     commits.push(batch, 0, batch.byteLength, false);
@@ -87,18 +87,18 @@ describe('what the log brings to a shard', () => {
     expect(commits.isDone).toBe(true);
   });
 
-  it("is nobody's when it comes from another node", () => {
+  it('are silenced if they come from another node', () => {
     const batch = batchOf(10);
     commits.push(batch, 0, batch.byteLength, true);
     commits.publish();
     const { last } = take();
     expect((last[BATCH_FLAGS] as number) & BATCH_SILENT).not.toBe(0);
     expect(new DataView(last.buffer).getUint32(BATCH_CONNECTION, true)).toBe(0);
-    // The log's own bytes stay: other nodes are sent them.
+    // The entry itself must stay unchanged, because it is also sent to peers.
     expect(batch).toEqual(batchOf(10));
   });
 
-  it('waits in order when the ring is full', () => {
+  it('queue in order when the ring is full', () => {
     const sizes: number[] = [];
     for (let i = 0; !commits.hasBacklog; i++) {
       const batch = batchOf(500_000 + 8 * i);
@@ -117,7 +117,7 @@ describe('what the log brings to a shard', () => {
     expect(commits.waitingBytes).toBe(0);
   });
 
-  it('is fetched by the shard when it is too large for the ring, and gives its room back', () => {
+  it('are passed by reference if too large for the ring, and freed afterwards', () => {
     const batch = batchOf(3_000_000);
     for (let i = 0; i < 3; i++) {
       commits.push(batch, 0, batch.byteLength, false);
@@ -130,14 +130,14 @@ describe('what the log brings to a shard', () => {
     }
   });
 
-  it('wakes the shard if somebody waits for it, else when there is a lot', () => {
+  it('wake the shard if they are awaited or large', () => {
     bell.announce();
     commits.mark({ index: 1, timeMs: 1000, aheadMs: 0 });
     commits.publish(false);
     expect(take().sizes).toEqual([MARK_SIZE]);
     expect(bell.ring()).toBe(true);
     bell.announce();
-    // It was shown without a ring: that is made up for.
+    // The wake-up skipped above happens now.
     commits.publish(true);
     expect(bell.ring()).toBe(false);
     bell.announce();

@@ -1,4 +1,4 @@
-/** When a node without a log may take part, whoever its peers are; and what is said when too many are without. */
+/** When a node without a log may join Raft, and the diagnosis when too many nodes have no data. */
 import { beforeEach, expect, it } from 'vitest';
 import { Blank, UNKNOWN_ACTION } from '../../../../src/consensus/cluster/blank.js';
 import type { CallBody } from '../../../../src/consensus/cluster/calls.js';
@@ -12,7 +12,7 @@ const NOTHING = { index: 0, term: 0, isBlank: true };
 
 let now: number;
 let connected: string[];
-/** What others answer by now. */
+/** The peers' current answers. */
 let answers: Record<string, CallBody>;
 let stepped: Message[];
 
@@ -43,7 +43,7 @@ function start(voters: readonly string[], hadData = false): { blank: Blank; live
   return { blank, live };
 }
 
-it('begins a cluster at once when all others have nothing', () => {
+it('bootstraps at once when all other voters are blank', () => {
   answers = { 'b log': NOTHING };
   const { live } = start(['a', 'b', 'c']);
   expect(live(1000)).toBe(false);
@@ -51,26 +51,26 @@ it('begins a cluster at once when all others have nothing', () => {
   expect(live(200)).toBe(true);
 });
 
-it('begins without a minority that says nothing for long, and not without more', () => {
+it('bootstraps after a delay if only a minority is silent', () => {
   answers = { 'b log': NOTHING };
   expect(start(['a', 'b', 'c']).live(9000)).toBe(false);
   expect(start(['a', 'b', 'c']).live(11_000)).toBe(true);
   expect(start(['a', 'b', 'c', 'd']).live(60_000)).toBe(false);
-  // It has been reached, and may only be slow.
+  // c is connected and may just be slow.
   connected = ['c'];
   expect(start(['a', 'b', 'c']).live(60_000)).toBe(false);
 });
 
-it('never begins one beside data', () => {
+it('never bootstraps if any node has data', () => {
   answers = { 'b log': NOTHING, 'c log': { index: 7, term: 2 } };
   expect(start(['a', 'b', 'c']).live(60_000)).toBe(false);
   answers = { 'b log': NOTHING, 'c log': NOTHING };
   expect(start(['a', 'b', 'c'], true).live(60_000)).toBe(false);
-  // It is to be added to one.
+  // A joining node.
   expect(start(['b', 'c']).live(60_000)).toBe(false);
 });
 
-it('begins alone unless somebody knows it', () => {
+it('bootstraps as the only voter unless a leader contacts it', () => {
   expect(start(['a']).live(1000)).toBe(false);
   expect(start(['a']).live(2000)).toBe(true);
   const { blank, live } = start(['a']);
@@ -78,7 +78,7 @@ it('begins alone unless somebody knows it', () => {
   expect(live(60_000)).toBe(false);
 });
 
-it('follows the leader that has taken it back, and nobody of an earlier term', () => {
+it('adopts the term of the leader that readmits it', () => {
   answers = { 'b log': { index: 7, term: 2, leader: 'c' }, 'c admin': { error: 'ERR leadership has changed' } };
   const { live } = start(['a', 'b', 'c']);
   expect(live(1000)).toBe(false);
@@ -87,7 +87,7 @@ it('follows the leader that has taken it back, and nobody of an earlier term', (
   expect(stepped).toEqual([{ type: 'heartbeat', from: 'c', to: 'a', term: 5, commit: 0, tick: 0, round: 0 }]);
 });
 
-it('takes part as ever under a leader of an earlier version', () => {
+it('joins without readmission under a leader of an earlier version', () => {
   answers = { 'c admin': { error: UNKNOWN_ACTION } };
   const { blank, live } = start(['a', 'b', 'c']);
   expect(live(1000)).toBe(false);
@@ -103,7 +103,7 @@ function known(logs: Readonly<Record<string, KnownLog>>, own: KnownLog = OWN): K
   return { id: 'a', status, own, logOf: (node) => logs[node] };
 }
 
-it('says who is missing', () => {
+it('reports which nodes are missing', () => {
   expect(whatIsMissing(known({ b: OWN }), true)).toBe('');
   expect(whatIsMissing(known({ b: NOTHING }), false)).toBe(
     "2 of 3 nodes are needed that have their data; without: b; can't be reached: c; " +
@@ -119,14 +119,14 @@ it('says who is missing', () => {
 });
 
 it.each([
-  ['nothing is to be missed', { b: NOTHING, c: NOTHING }, [], undefined],
-  ['who is silent was named', { b: NOTHING }, ['c'], undefined],
-  ['who is silent was not named', { b: NOTHING }, [], 'ERR node c can'],
-  ['who was named is there', { b: NOTHING, c: OWN }, ['c'], 'ERR node c is there, and has its data'],
+  ['all others are blank', { b: NOTHING, c: NOTHING }, [], undefined],
+  ['the silent node was named', { b: NOTHING }, ['c'], undefined],
+  ['the silent node was not named', { b: NOTHING }, [], 'ERR node c can'],
+  ['a named node has its data', { b: NOTHING, c: OWN }, ['c'], 'ERR node c is there, and has its data'],
   ['most have their data', { b: NOTHING, c: OWN }, [], 'ERR most nodes have their data'],
   ['there is no such node', { b: NOTHING }, ['c', 'x'], 'ERR there is no node x'],
-  ['an image is newer', { b: { ...NOTHING, index: 10, term: 3 }, c: NOTHING }, [], 'ERR node b has newer data'],
-])('lets an operator go on without a majority, or says why not: %s', (_, logs, gone, problem) => {
+  ['a snapshot is newer', { b: { ...NOTHING, index: 10, term: 3 }, c: NOTHING }, [], 'ERR node b has newer data'],
+])('allows or refuses recovery without a quorum: %s', (_, logs, gone, problem) => {
   const error = problemWithRecovery(known(logs), gone);
   expect(error === undefined ? undefined : error.slice(0, problem?.length)).toBe(problem);
 });

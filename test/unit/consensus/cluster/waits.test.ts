@@ -6,7 +6,7 @@ import { Pending } from '../../../../src/consensus/propose/pending.js';
 import { ALONE } from '../../../../src/consensus/transport.js';
 import type { RaftStatus } from '../../../../src/raft/status.js';
 
-/** A follower, b, whose questions to the leader, a, are kept. */
+/** Follower b, which records its requests to leader a. */
 class Follower {
   readonly pending = new Pending();
   readonly sent: ControlValue[] = [];
@@ -38,7 +38,7 @@ class Follower {
     return this.sent.map(({ body }) => body as CallBody);
   }
 
-  /** The leader answers the latest question. */
+  /** Answers the latest request as the leader. */
   answer(replicas: number): void {
     this.calls.take('a', { kind: 'answer', number: this.sent.at(-1)?.number, body: { replicas } });
     this.waits.work();
@@ -46,7 +46,7 @@ class Follower {
 }
 
 describe('WAIT on a follower', () => {
-  it('asks about where the log has come with all of its own proposals', () => {
+  it('asks about the index at which its earlier proposals are applied', () => {
     const node = new Follower();
     node.pending.add(new Uint8Array(1), 0);
     node.pending.add(new Uint8Array(1), 0);
@@ -64,7 +64,7 @@ describe('WAIT on a follower', () => {
     expect(node.found).toEqual([2]);
   });
 
-  it('lets the leader take its time once it has an answer, and gives up with what it has', () => {
+  it('long-polls after the first answer, and returns the known count on timeout', () => {
     const node = new Follower();
     node.applied = 5;
     node.wait(2, 400);
@@ -75,7 +75,7 @@ describe('WAIT on a follower', () => {
     expect(node.found).toEqual([1]);
   });
 
-  it('asks again when there is no answer, and another leader when there is one', () => {
+  it('retries an unanswered request', () => {
     const node = new Follower();
     node.wait(1, 0);
     node.waits.work();
@@ -88,7 +88,7 @@ describe('WAIT on a follower', () => {
     expect(node.found).toEqual([1]);
   });
 
-  it('takes no answer that is none, or from somebody else', () => {
+  it('ignores invalid answers and answers from other nodes', () => {
     const node = new Follower();
     node.wait(1, 0);
     node.calls.take('c', { kind: 'answer', number: 10, body: { replicas: 1 } });

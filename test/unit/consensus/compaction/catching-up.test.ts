@@ -3,7 +3,7 @@ import { CatchingUp } from '../../../../src/consensus/compaction/catching-up.js'
 
 const NO_LIMIT = Number.POSITIVE_INFINITY;
 
-/** For how many milliseconds a log is run that has `behind` bytes and grows by `growth` in a millisecond. */
+/** Milliseconds needed to catch up on `behind` bytes of a log that grows by `growth` per millisecond. */
 function run(behind: number, growth: number): number {
   const applier = { budget: NO_LIMIT };
   let left = behind;
@@ -23,17 +23,17 @@ function run(behind: number, growth: number): number {
   return now;
 }
 
-it('runs the log at an even pace', () => {
+it('applies the log at a limited rate', () => {
   expect(run(20_000_000, 0)).toBeGreaterThan(1500);
   expect(run(20_000_000, 0)).toBeLessThan(2000);
 });
 
-it('gets faster than any log', () => {
+it('speeds up until it overtakes a growing log', () => {
   expect(run(1_000_000_000, 500_000)).toBeLessThan(100_000);
 });
 
 it.each([false, true])(
-  'takes no care if nobody is served on this machine (an image from another one: %s)',
+  'is unlimited without a sender on this machine (snapshot from another machine: %s)',
   (isGiven) => {
     const applier = { budget: NO_LIMIT };
     const catchingUp = new CatchingUp({ applier, isOver: () => false });

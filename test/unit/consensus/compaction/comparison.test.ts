@@ -12,14 +12,14 @@ function compared(own: string, other?: string): { alarms: number; comparison: Co
   return { ...found, comparison };
 }
 
-it('agrees with nodes that have the same, and with no others', () => {
+it('accepts equal digests and reports different ones', () => {
   const { comparison, alarms } = compared('0123', '0123');
   expect([comparison.agreedIndex, comparison.mismatches, alarms]).toEqual([7, 0, 0]);
   const differing = compared('0123', '0124');
   expect([differing.comparison.agreedIndex, differing.comparison.mismatches, differing.alarms]).toEqual([0, 1, 1]);
 });
 
-it('takes a node with keys that clients do not find for different, even from one of the same kind, or on its own', () => {
+it('counts unreachable keys as a mismatch, even if both nodes have them or there is no peer', () => {
   const { comparison, alarms } = compared(UNFOUND_KEYS, UNFOUND_KEYS);
   expect([comparison.agreedIndex, comparison.mismatches, alarms]).toEqual([0, 2, 1]);
   const alone = compared(UNFOUND_KEYS).comparison;

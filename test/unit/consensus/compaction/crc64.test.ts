@@ -2,16 +2,16 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Crc64 } from '../../../../src/consensus/compaction/crc64.js';
 
-/** As Redis tells it in its crc64.c. */
+/** The check value from Redis's crc64.c. */
 const CHECK = 0xe9c6d914c4b8d9can;
 
-it('is that of Redis', () => {
+it('matches Redis', () => {
   const checksum = new Crc64();
   checksum.add(Buffer.concat([Buffer.from('123456789'), Buffer.alloc(8)]));
   expect(checksum.value).toBe(CHECK);
 });
 
-it('is the same however the bytes are cut, and right only with the checksum behind them', () => {
+it('is independent of chunking, and verifies only if the checksum comes last', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.array(fc.nat(30)), (bytes, cuts) => {
       const whole = new Crc64();

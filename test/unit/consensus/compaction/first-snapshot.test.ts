@@ -1,4 +1,4 @@
-/** A log that begins with what was saved before there was one, and a crash in the middle of that. */
+/** Starting a log from a file that was saved without one, including crashes midway. */
 import { expect, it } from 'vitest';
 import {
   beginWithSaved,
@@ -31,7 +31,7 @@ function begin(log: Log, images: Disk, write: Write, isNewer = false): Promise<s
   });
 }
 
-/** What the main thread does: the file is complete and on the disk when it answers. */
+/** Stands in for the main thread, which writes the snapshot file. */
 function save(images: Disk, state: string): void {
   images.create(FIRST).write(Buffer.from(state), 0, () => {});
   images.syncDirectory();
@@ -43,7 +43,7 @@ function entryOf(index: number, kind: number, origin: string): Entry {
   return { index, term: 1, kind: ENTRY_COMMANDS, data };
 }
 
-it('begins behind an image that says so', async () => {
+it('starts the log after a snapshot with matching metadata', async () => {
   const [disk, images] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   let head = '';
@@ -67,7 +67,7 @@ it('begins behind an image that says so', async () => {
   expect(images.list()).toEqual(['0000000000000001-1.rdb']);
 });
 
-it('does all of it again after a crash before the log knew of the image', async () => {
+it('starts over after a crash before the log recorded the snapshot', async () => {
   const [disk, images] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   void begin(log, images, (state) => save(images, state));
@@ -78,7 +78,7 @@ it('does all of it again after a crash before the log knew of the image', async 
   expect([again.lastIndex, snapshotsAfter.list()]).toEqual([0, []]);
 });
 
-it('gives the image its name after a crash behind that', async () => {
+it('finishes the rename after a crash once the log has recorded the snapshot', async () => {
   const [disk, images] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   let before: ReadonlyMap<string, Buffer> = new Map();
@@ -92,7 +92,7 @@ it('gives the image its name after a crash behind that', async () => {
   expect(left.list()).toEqual(['0000000000000001-1.rdb']);
 });
 
-it('leaves the log as it was when there is no image', async () => {
+it('leaves the log unchanged if the snapshot cannot be written', async () => {
   const [disk, images] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   expect(await begin(log, images, (_, done) => done('the file is damaged'))).toBe('the file is damaged');
@@ -100,10 +100,10 @@ it('leaves the log as it was when there is no image', async () => {
 });
 
 it.each([
-  ['nobody has written', [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_TICK, '')], true],
+  ['no client has written', [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_TICK, '')], true],
   ['a client has written', [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_BATCHES, 'single')], false],
   ['another node was added', [{ ...entryOf(1, LOG_TICK, ''), kind: ENTRY_MEMBERSHIP }], false],
-] as const)('takes the place of a log to which %s: %j', async (_, entries, isTaken) => {
+] as const)('replaces only an unwritten log, %s: %j', async (_, entries, isTaken) => {
   const [disk, images] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   await appended(log, { entries, hardState: { term: 1, votedFor: 'a', commit: 1 } });
@@ -119,8 +119,8 @@ it.each([
 it.each([
   ['a newer file', true, 0, true],
   ['an older file', false, 0, false],
-  ['a newer file, but the log has gone on', true, 1, false],
-] as const)('after a log was ended there is %s', async (_, isNewer, more, isTaken) => {
+  ['a newer file, but the log has grown since', true, 1, false],
+] as const)('chooses between a switched-off log and %s', async (_, isNewer, more, isTaken) => {
   const [disk, images] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   const entries = [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_BATCHES, 'single')];

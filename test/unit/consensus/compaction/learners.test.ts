@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Learners } from '../../../../src/consensus/compaction/learners.js';
 
-it('lets them be sent something now and then, and keeps count of it', () => {
+it('grants learners their budget at intervals and tracks its use', () => {
   const raft = { learnerBytes: Number.POSITIVE_INFINITY, isLearnerHeld: false };
   const learners = new Learners(raft);
   expect(learners.left).toBe(0);
@@ -11,7 +11,7 @@ it('lets them be sent something now and then, and keeps count of it', () => {
     allowed.push(raft.learnerBytes);
   }
   expect(allowed).toEqual([100, 0, 100, 0, 100, 0]);
-  // Somebody has waited for it.
+  // Awaited entries are sent between grants.
   raft.learnerBytes -= 30;
   expect(learners.left).toBe(70);
   learners.allow(1030, learners.left);

@@ -3,7 +3,7 @@ import { Pace } from '../../../../src/consensus/compaction/pace.js';
 
 const PIECE = 1000;
 
-/** Somebody writes, but little. */
+/** A slowly growing log. */
 function few(): () => number {
   let bytes = 0;
   return () => {
@@ -16,7 +16,7 @@ function paceOf(grown = few()): Pace {
   return new Pace({ bytesPerSecond: 10_000, pieceBytes: PIECE, grown });
 }
 
-/** Sends pieces as soon as it may, looking every `step` milliseconds; returns how many bytes that were. */
+/** Sends chunks as fast as allowed, polling every `step` milliseconds. Returns the bytes sent. */
 function send(pace: Pace, from: number, to: number, step: number): number {
   let sent = 0;
   let left = 0;
@@ -27,18 +27,18 @@ function send(pace: Pace, from: number, to: number, step: number): number {
   return sent;
 }
 
-describe('the pace of a node that is behind', () => {
-  it.each([1, 7, 50])('is that of the option, looked at every %i ms', (step) => {
+describe('the catch-up rate', () => {
+  it.each([1, 7, 50])('is the configured one when polled every %i ms', (step) => {
     expect(Math.abs(send(paceOf(), 0, 10_000, step) - 100_000)).toBeLessThanOrEqual(2 * PIECE);
   });
 
-  it('makes up for no pause', () => {
+  it('allows no burst after a pause', () => {
     const pace = paceOf();
     send(pace, 0, 1000, 10);
     expect(pace.earn(1900, 0)).toBe(PIECE);
   });
 
-  it('tells when more may go', () => {
+  it('gives the time until the next send', () => {
     const pace = paceOf();
     pace.earn(1000, 0);
     const until = pace.until(-500);
@@ -46,7 +46,7 @@ describe('the pace of a node that is behind', () => {
     expect(pace.earn(1000 + until, -500)).toBe(0);
   });
 
-  it('is twice that of the log, if that is more', () => {
+  it('is at least twice the growth of the log', () => {
     let bytes = 0;
     const pace = paceOf(() => bytes);
     for (let now = 0; now <= 5000; now += 10) {
@@ -56,7 +56,7 @@ describe('the pace of a node that is behind', () => {
     expect(Math.round(pace.rate / 1000)).toBe(100);
   });
 
-  it('is faster while nobody writes', () => {
+  it('is higher while there are no writes', () => {
     const pace = paceOf(() => 0);
     pace.earn(1000, 0);
     expect(pace.rate).toBe(80_000);

@@ -1,4 +1,4 @@
-/** A node without data gets a snapshot from another one, whatever the others have, and only as long as it has none. */
+/** A node without a usable snapshot fetches one from a peer, for as long as it needs one. */
 import { beforeEach, expect, it } from 'vitest';
 import { Crc64 } from '../../../../src/consensus/compaction/crc64.js';
 import { Rescue } from '../../../../src/consensus/compaction/rescue.js';
@@ -52,7 +52,7 @@ function snapshotOf(data: Buffer): Buffer {
   return all;
 }
 
-/** The node that was asked last sends what it was asked for. */
+/** Answers the latest chunk request. */
 async function answer(bytes: Buffer, index: number): Promise<void> {
   const { to, offset } = asked.at(-1) as (typeof asked)[number] & { readonly offset: number };
   const isLast = offset + PIECE >= bytes.length;
@@ -65,17 +65,17 @@ function wait(): void {
   rescue.work(now);
 }
 
-/** Whom it has asked last, for which snapshot, and from where. */
+/** Peer, snapshot index and offset of the latest request. */
 const last = () => asked.map(({ to, index, offset }) => [to, index, offset]).at(-1);
 
-it('gets one piece by piece', async () => {
+it('fetches a snapshot chunk by chunk', async () => {
   wait();
   while (done.length === 0) await answer(image, 12);
   expect(asked.map(({ offset }) => offset)).toEqual([0, 16, 32]);
   expect(done).toEqual([12]);
 });
 
-it('is content with the image of the leader that has come meanwhile', async () => {
+it('stops if the leader has installed a snapshot meanwhile', async () => {
   wait();
   await answer(image, 12);
   await answer(image, 12);
@@ -84,7 +84,7 @@ it('is content with the image of the leader that has come meanwhile', async () =
   expect([done, asked.length]).toEqual([[], 3]);
 });
 
-it('begins anew when the image is gone that it was being sent', async () => {
+it('starts over if the peer stops sending its snapshot', async () => {
   others = ['b'];
   wait();
   await answer(image, 12);
@@ -95,7 +95,7 @@ it('begins anew when the image is gone that it was being sent', async () => {
   expect(last()).toEqual(['b', 0, 0]);
 });
 
-it('asks another node when an image is damaged where it comes from, and tells that one', async () => {
+it('reports a damaged snapshot to its sender and asks another peer', async () => {
   const damaged = Buffer.from(image);
   damaged[20] = 0;
   wait();

@@ -1,4 +1,4 @@
-/** What a node makes of its snapshots at the start, above all when they are of no use: nothing is removed that people may need. */
+/** Choosing a snapshot at startup. If none is usable, no file that an operator may need is removed. */
 import { beforeEach, expect, it } from 'vitest';
 import type { Jobs } from '../../../../src/consensus/compaction/jobs.js';
 import { Restoring, type RestoringParts } from '../../../../src/consensus/compaction/restoring.js';
@@ -13,13 +13,13 @@ const NEWER = '0000000000000200-2.rdb';
 interface Log {
   readonly firstIndex: number;
   readonly lastIndex: number;
-  /** Of the hard state, and of all entries. */
+  /** The term of the hard state and of all entries. */
   readonly term: number;
 }
 
 let disk: ReturnType<typeof diskAtOnce>;
 let told: string[];
-/** Snapshots can be loaded, but have keys twice. */
+/** The snapshots can be loaded but have duplicate keys. */
 let isDoubtful: boolean;
 
 beforeEach(() => {
@@ -34,7 +34,7 @@ function stateOf(index: number): string {
   return writeSharedState({ index, term: 2, membership, timeMs: 0, genesis, origins: new Map() });
 }
 
-/** Of a node `a` whose snapshots can all not be loaded. */
+/** Starts node `a`. Its snapshots fail to load, unless `isDoubtful`. */
 function start(voters: readonly string[], { firstIndex, lastIndex, term }: Log): Restoring {
   const parts = {
     id: 'a',
@@ -80,7 +80,7 @@ function start(voters: readonly string[], { firstIndex, lastIndex, term }: Log):
 
 const files = () => disk.list().sort();
 
-it('leaves all images where they are if none can be loaded', () => {
+it('keeps all snapshots if none can be loaded', () => {
   const restoring = start(['a'], { firstIndex: 50, lastIndex: 300, term: 2 });
   for (let now = 0; now < 5; now++) restoring.work(now);
   expect(told).toEqual([
@@ -91,31 +91,31 @@ it('leaves all images where they are if none can be loaded', () => {
   expect(files()).toEqual([OLDER, NEWER]);
 });
 
-it('leaves them where they are if none fits to the log of a node on its own', () => {
+it('keeps the snapshots of a single node if none matches its log', () => {
   const restoring = start(['a'], { firstIndex: 50, lastIndex: 90, term: 2 });
   for (let now = 0; now < 5; now++) restoring.work(now);
   expect(told).toHaveLength(1);
   expect(files()).toEqual([OLDER, NEWER]);
 });
 
-// One of three may get all from the others (cluster/blank.ts).
-it.each([['a'], ['a', 'b', 'c']])('leaves images of a log that is gone where they are: %s', (...voters) => {
+// In a cluster, the node can get its data from the others (cluster/blank.ts).
+it.each([['a'], ['a', 'b', 'c']])('keeps the snapshots if the log is gone: %s', (...voters) => {
   const restoring = start(voters, { firstIndex: 1, lastIndex: 0, term: 0 });
   expect(told).toEqual([expect.stringContaining('there are images of the data, but the log is gone')]);
   expect([restoring.isOn, files()]).toEqual([voters.length === 1, [OLDER, NEWER]]);
 });
 
-it('removes what another node has sent just before a crash', () => {
+it('removes snapshots received just before a crash', () => {
   const restoring = start(['a', 'b', 'c'], { firstIndex: 1, lastIndex: 0, term: 2 });
   expect([told, restoring.isOn, files()]).toEqual([[], false, []]);
 });
 
 it.each([
-  // The log goes back to the beginning: no snapshot is needed that may be wrong.
+  // The log is complete, so no doubtful snapshot is needed.
   [1, ['sure NEWER', 'sure OLDER', 'sure ', 'restored'], ['damaged.rdb']],
-  // Else the newest is better than none.
+  // Otherwise the newest is better than none.
   [50, ['single NEWER', 'single OLDER', 'any NEWER', 'restored'], [OLDER, NEWER]],
-])('prefers whatever is better to images with keys twice, with a log from entry %i on', (firstIndex, steps, left) => {
+])('uses snapshots with duplicate keys only as a last resort (log from entry %i)', (firstIndex, steps, left) => {
   isDoubtful = true;
   const restoring = start(['a'], { firstIndex, lastIndex: 300, term: 2 });
   for (let now = 0; now < 6; now++) restoring.work(now);

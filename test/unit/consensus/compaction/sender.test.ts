@@ -7,7 +7,7 @@ import { NO_MEMBERS } from '../../../../src/raft/membership.js';
 const PIECE = 100;
 const META = { index: 5, term: 1, membership: NO_MEMBERS };
 
-/** Asks for the pieces at these offsets, one after the other, and returns the memory in which each was sent. */
+/** Requests the chunks at these offsets in turn. Returns the buffer in which each was sent. */
 function send(...offsets: readonly number[]): Buffer[] {
   const sent: Buffer[] = [];
   const file = {
@@ -33,19 +33,19 @@ function send(...offsets: readonly number[]): Buffer[] {
   return sent;
 }
 
-it('sends the next piece in the memory of the one that has arrived', () => {
+it('reuses the buffer of an acknowledged chunk', () => {
   const [first, second, third] = send(0, PIECE, 2 * PIECE);
   expect([second?.buffer, third?.buffer]).toEqual([first?.buffer, first?.buffer]);
   expect(third?.[0]).toBe(2);
 });
 
-it('leaves alone what may still be under way', () => {
+it('does not reuse a buffer that may still be in flight', () => {
   const [first, again, second, third] = send(0, 0, PIECE, 2 * PIECE);
   expect([first?.[0], again?.[0], second?.[0]]).toEqual([0, 0, 2]);
   expect(second?.buffer).toBe(third?.buffer);
 });
 
-it('waits until it may send', () => {
+it('respects the rate limit', () => {
   const sent: number[] = [];
   const pace = new Pace({ bytesPerSecond: 1000, pieceBytes: PIECE, grown: () => 0 });
   const file = { size: () => PIECE, read: () => Buffer.alloc(PIECE), close: () => {} };

@@ -8,7 +8,7 @@ import { SimulatedDisk } from '../../../support/simulated-disk/simulated-disk.js
 
 const NOTHING: LogAppend = { snapshot: undefined, entries: [], hardState: undefined, mustSync: true };
 
-/** A log whose calls of the disk end when the test says so. */
+/** A log whose disk calls the test completes one by one. */
 class Bench {
   readonly calls: { readonly call: string; readonly run: () => void }[] = [];
   readonly disk = new SimulatedDisk(new Random(1), (call, run) => this.calls.push({ call, run }));
@@ -58,7 +58,7 @@ class Bench {
   }
 }
 
-it('writes the next batch while the one before is synced, and what comes meanwhile as one', () => {
+it('overlaps a write with the previous sync, and batches appends that arrive meanwhile', () => {
   const bench = new Bench();
   bench.append('a', { entries: [entry(2, 'a')] });
   expect(bench.underway).toEqual(['write']);
@@ -76,7 +76,7 @@ it('writes the next batch while the one before is synced, and what comes meanwhi
   expect(bench.answers).toEqual(['a', 'b', 'c']);
 });
 
-it('answers what needs no sync behind what does', () => {
+it('completes appends in order even if a later one needs no sync', () => {
   const bench = new Bench();
   bench.append('a', { entries: [entry(2, 'a')] });
   bench.append('commit', { hardState: { term: 1, votedFor: '', commit: 1 }, mustSync: false });
@@ -92,7 +92,7 @@ it('answers what needs no sync behind what does', () => {
   expect(bench.underway).toEqual([]);
 });
 
-it('forgets an image of its own if another node has given it one in place of the log meanwhile', async () => {
+it('ignores a local snapshot if a received one has replaced the log meanwhile', async () => {
   const bench = new Bench();
   bench.append('a', { entries: [entry(2, 'a')] });
   bench.append('image', { snapshot: { ...INITIAL, index: 10, term: 2 } });
@@ -104,7 +104,7 @@ it('forgets an image of its own if another node has given it one in place of the
   expect([again.snapshot.index, again.firstIndex]).toEqual([10, 11]);
 });
 
-it('later: answers when it is written; but term, vote and flush wait for the disk', () => {
+it('later: completes after the write, but syncs for a vote or a flush', () => {
   const bench = new Bench({ sync: 'later' });
   bench.append('a', { entries: [entry(2, 'a')] });
   bench.run('write');
@@ -125,14 +125,14 @@ it('later: answers when it is written; but term, vote and flush wait for the dis
   expect(bench.answers).toContain('nothing to do');
 });
 
-it('later: a new term is synced though the vote stays', () => {
+it('later: syncs a new term even if the vote is unchanged', () => {
   const bench = new Bench({ sync: 'later' });
   bench.append('term', { hardState: { term: 2, votedFor: '', commit: 0 } });
   bench.run('write');
   expect(bench.answers).toEqual([]);
 });
 
-it.each(['ENOSPC', 'EIO'])('a write that fails with %s: nobody is told yes any more, and it is said once', (code) => {
+it.each(['ENOSPC', 'EIO'])('fails all appends after a write error (%s), and reports it once', (code) => {
   const bench = new Bench();
   bench.disk.writeFault = code;
   bench.append('a', { entries: [entry(2, 'a')] });
@@ -154,7 +154,7 @@ it.each(['ENOSPC', 'EIO'])('a write that fails with %s: nobody is told yes any m
   expect(bench.failures).toHaveLength(1);
 });
 
-it('a sync that fails takes back what was written behind the last one', () => {
+it('rolls back to the last successful sync after a failed one', () => {
   const bench = new Bench();
   bench.append('a', { entries: [entry(2, 'a')] });
   bench.run('write');
@@ -164,7 +164,7 @@ it('a sync that fails takes back what was written behind the last one', () => {
   bench.disk.syncFault = 'EIO';
   bench.append('c', { entries: [entry(4, 'c')] });
   bench.runAll();
-  // The sync of b was asked for before the disk failed, that of c behind it.
+  // b's sync was issued before the fault, and c's after it.
   expect(bench.answers).toEqual(['a', 'b', 'c: no']);
   bench.disk.syncFault = undefined;
   bench.log.tryResume(() => {});
@@ -172,7 +172,7 @@ it('a sync that fails takes back what was written behind the last one', () => {
   expect(textsOf(bench.log)).toEqual(['one', 'a', 'b']);
 });
 
-it('a full disk is a failure only when the next segment is needed, and over when there is room', () => {
+it('fails on a full disk only when it needs a new segment, and resumes when there is space', () => {
   const bench = new Bench();
   bench.disk.capacity = 20 * 1024;
   const text = 'x'.repeat(3000);
@@ -199,7 +199,7 @@ it('a full disk is a failure only when the next segment is needed, and over when
   expect(bench.log.segmentCount).toBe(2);
 });
 
-it('closed while it comes back, it stays closed, and lets go when the disk has answered', () => {
+it('stays closed if closed while resuming, and waits for disk calls in flight', () => {
   const bench = new Bench();
   bench.disk.writeFault = 'EIO';
   bench.append('a', { entries: [entry(2, 'a')] });
@@ -213,7 +213,7 @@ it('closed while it comes back, it stays closed, and lets go when the disk has a
   expect(bench.failures).toHaveLength(1);
 });
 
-it('a batch larger than a segment has one for itself', () => {
+it('gives an oversized batch a segment of its own', () => {
   const bench = new Bench();
   const text = 'y'.repeat(40 * 1024);
   bench.append('large', { entries: [entry(2, text)] });
@@ -224,7 +224,7 @@ it('a batch larger than a segment has one for itself', () => {
   expect(textsOf(bench.log)).toEqual(['one', text, 'small']);
 });
 
-it('entries that nobody needs any more are let go of in memory, and read from the disk', () => {
+it('evicts released entries from the cache and reads them from disk', () => {
   const bench = new Bench();
   const data = Buffer.from('before');
   bench.append('a', { entries: [{ index: 2, term: 1, kind: 1, data }] });
@@ -236,7 +236,7 @@ it('entries that nobody needs any more are let go of in memory, and read from th
   expect(textsOf(bench.log)).toEqual(['one', 'before', 'after']);
 });
 
-it('writes one batch after the other from the same memory', () => {
+it('reuses its write buffer without corrupting batches', () => {
   const bench = new Bench();
   const texts = Array.from({ length: 50 }, (_, i) => `${i}`.repeat(1 + (i % 7)));
   for (const [i, text] of texts.entries()) {

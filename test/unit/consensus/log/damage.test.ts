@@ -1,4 +1,4 @@
-/** Logs that were cut at each byte, or have a wrong bit anywhere: cut again where a crash may have, refused where not. */
+/** Logs cut off at every byte or with a flipped bit: truncated if a crash can explain it, and refused otherwise. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { recordBytes } from '../../../../src/consensus/log/record.js';
 import { SEGMENT_HEADER_BYTES } from '../../../../src/consensus/log/segment-header.js';
@@ -23,7 +23,7 @@ async function outcome(files: Map<string, Buffer>): Promise<string[] | string> {
   try {
     const log = await opened(diskAtOnce(files));
     const texts = textsOf(log);
-    // What was cut is gone for good: the log goes on in its place, and is read again.
+    // The recovered log must accept a new entry in place of the torn tail.
     const failure = await appended(log, { entries: [entry(texts.length + 1, 'more')] });
     if (failure !== undefined) return failure.message;
     return textsOf(log).slice(0, -1);
@@ -41,50 +41,50 @@ beforeAll(async () => {
   lastAt = end - recordBytes((TEXTS[2] as string).length);
 });
 
-it('is read as it was written', async () => {
+it('reads an intact log', async () => {
   expect(await outcome(whole)).toEqual(TEXTS);
 });
 
 describe('the last record', () => {
-  it('is cut when zeros follow any of its bytes', async () => {
+  it('is dropped if it is zeroed from any byte on', async () => {
     for (let at = lastAt; at < end; at++)
       expect(await outcome(withBytes((bytes) => bytes.fill(0, at))), `cut at ${at}`).toEqual(TEXTS.slice(0, 2));
   });
 
-  it('is cut when the file ends at any of its bytes', async () => {
+  it('is dropped if the file ends inside it', async () => {
     for (let at = lastAt; at < end; at++)
       expect(await outcome(withBytes((bytes) => bytes.subarray(0, at))), `cut at ${at}`).toEqual(TEXTS.slice(0, 2));
   });
 
-  it('is refused with a wrong bit in it, which no crash makes', async () => {
+  it('is refused with a flipped bit, which a crash cannot cause', async () => {
     for (let bit = 8 * lastAt; bit < 8 * end; bit++)
       expect(await outcome(flipped(bit)), `bit ${bit}`).toContain(`/simulated/${FIRST}: offset ${lastAt}: `);
   });
 });
 
-it('a long record is cut when one of its sectors is not there', async () => {
+it('drops a long last record with an unwritten sector', async () => {
   const files = withBytes((bytes) => bytes.fill(0, lastAt));
   expect(await outcome(files)).toHaveLength(2);
   const hole = withBytes((bytes) => bytes.fill(0, lastAt).fill(0, 512, 1024));
   expect(await outcome(hole)).toEqual(TEXTS.slice(0, 1));
 });
 
-it('a sector that was synced and is gone is refused', async () => {
+it('refuses a log that has lost a synced sector', async () => {
   expect(await outcome(withBytes((bytes) => bytes.fill(0, 512, 1024)))).toContain('is damaged');
 });
 
-it('a wrong bit anywhere before the last record is refused', async () => {
-  // Each byte, a bit of it: eight times as many say no more.
+it('refuses a flipped bit anywhere before the last record', async () => {
+  // One bit per byte is enough.
   for (let byte = 0; byte < lastAt; byte++)
     expect(await outcome(flipped(8 * byte + (byte % 8))), `byte ${byte}`).toMatch(/damaged|is no log segment/);
   expect(await outcome(flipped(8 * SEGMENT_HEADER_BYTES))).toContain(`offset ${SEGMENT_HEADER_BYTES}: `);
 });
 
-it('a wrong bit in the zeros behind the last record changes nothing', async () => {
+it('ignores a flipped bit in the zeros after the last record', async () => {
   for (let bit = 8 * end; bit < 8 * (end + 64); bit++) expect(await outcome(flipped(bit)), `bit ${bit}`).toEqual(TEXTS);
 });
 
-it('zeros are no records', async () => {
+it('does not read preallocated zeros as records', async () => {
   const log = await opened(diskAtOnce(whole));
   expect(log.lastIndex).toBe(3);
   expect((whole.get(FIRST) as Buffer).length).toBeGreaterThan(end);

@@ -1,4 +1,4 @@
-/** Directories that are no whole log of this cluster: each is refused with a line that names the file. */
+/** A directory that is not an intact log of this cluster is refused, with a message that names the file. */
 import { expect, it } from 'vitest';
 import type { LogErrorCode } from '../../../../src/consensus/log/log-error.js';
 import { appended, diskAtOnce, entry, INITIAL, opened, textsOf } from '../../../support/simulated-disk/at-once.js';
@@ -6,7 +6,7 @@ import { SimulatedDisk } from '../../../support/simulated-disk/simulated-disk.js
 
 const TERM_1 = { term: 1, votedFor: 'a', commit: 0 };
 
-/** Three segments and more. */
+/** The files of a log with at least three segments. */
 async function filled(): Promise<Map<string, Buffer>> {
   const disk = diskAtOnce();
   const log = await opened(disk);
@@ -47,7 +47,7 @@ it('a segment that is not the last has lost its end', async () => {
   expect(message).toMatch(/000000000001\.log: offset \d+: the record here is damaged/);
 });
 
-it('a file that is no part of a log', async () => {
+it('a foreign file', async () => {
   const files = (await filled()).set('dump.rdb', Buffer.from('REDIS'));
   const [code, message] = await refusal(files);
   expect([code, message]).toEqual([
@@ -70,11 +70,11 @@ it('another cluster', async () => {
   ]);
 });
 
-it('a version to come', async () => {
+it('a future format version', async () => {
   const files = await filled();
   const bytes = files.get('000000000001.log') as Buffer;
   bytes.writeUInt32LE(9, 8);
-  // Its checksum is right: it is no damage.
+  // Fix the checksum, so that the header does not count as damaged.
   const { crc32 } = await import('node:zlib');
   bytes.writeUInt32LE(0, 12);
   bytes.writeUInt32LE(crc32(bytes.subarray(0, 128)), 12);
@@ -93,7 +93,7 @@ it('a cluster id that is too long', async () => {
   expect((await refusal(new Map(), 'x'.repeat(73)))[1]).toBe('a cluster id has 72 bytes at the most');
 });
 
-it('what the system says when a directory can not be read', async () => {
+it('reports the system error for an unreadable directory', async () => {
   const disk = diskAtOnce();
   disk.list = () => {
     throw new Error('EACCES: permission denied, scandir');
@@ -103,7 +103,7 @@ it('what the system says when a directory can not be read', async () => {
   expect(error.message).toBe("/simulated: the log can't be opened: EACCES: permission denied, scandir");
 });
 
-it('a new log begins with what it is given, and is written by its first append', async () => {
+it('a new log has the initial state and no file until its first append', async () => {
   const disk = diskAtOnce();
   expect(disk).toBeInstanceOf(SimulatedDisk);
   const log = await opened(disk);

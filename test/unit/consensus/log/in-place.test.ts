@@ -5,7 +5,7 @@ function spend(ms: number): void {
   for (const until = performance.now() + ms; performance.now() < until; );
 }
 
-it('a quick disk is used within the thread, a slow one by others for some time', () => {
+it('runs calls synchronously, but not for a while after a slow one', () => {
   const disk = new InPlace();
   const ended: (Error | undefined)[] = [];
   expect(disk.isQuick).toBe(true);
@@ -19,7 +19,7 @@ it('a quick disk is used within the thread, a slow one by others for some time',
   expect(away).toBeGreaterThan(10);
 });
 
-it('a failure is told like any other', () => {
+it('passes a thrown error to the callback', () => {
   const disk = new InPlace();
   let failure: Error | undefined;
   const full = new Error('ENOSPC');

@@ -1,4 +1,4 @@
-/** Random lives of a log: what was answered is there after every crash, and what was overwritten does not return. */
+/** Randomised runs of a log: completed appends survive every crash, and overwritten entries never return. */
 import { expect, it } from 'vitest';
 import { live } from './log-life.js';
 
@@ -22,16 +22,16 @@ function lives(change: Parameters<typeof live>[2]): { crashes: number; resumed: 
   return sum;
 }
 
-it('keeps what it has answered, over crashes at any moment', { timeout: LIMIT_MS }, () => {
+it('keeps completed appends across crashes at any moment', { timeout: LIMIT_MS }, () => {
   const { crashes, segments } = lives({});
   expect(crashes).toBeGreaterThan(SEEDS);
   expect(segments).toBeGreaterThan(3);
 });
 
-it('keeps what it has answered, over failing writes and syncs', { timeout: LIMIT_MS }, () => {
+it('keeps completed appends across failing writes and syncs', { timeout: LIMIT_MS }, () => {
   expect(lives({ faults: true }).resumed).toBeGreaterThan(0);
 });
 
-it('a canary: a log that answers before the sync is caught', () => {
+it('canary: detects a log that completes appends before the sync', () => {
   expect(() => lives({ settings: { sync: 'later' } })).toThrow(/seed \d+: the log has/);
 });

@@ -1,4 +1,4 @@
-/** A log on a simulated disk lives a random life: appends, overwrites, snapshots, faults, crashes; and is compared with the model. */
+/** Runs random appends, overwrites, snapshots, faults and crashes on a log, and compares it with the model. */
 
 import type { LogAppend } from '../../../../src/consensus/log/batch.js';
 import { type DiskLog, type LogSettings, openLog } from '../../../../src/consensus/log/disk-log.js';
@@ -11,7 +11,7 @@ const MEMBERSHIP = { voters: ['a', 'b'], outgoing: [], learners: [], learnersNex
 const INITIAL: SnapshotMeta = { index: 0, term: 0, membership: MEMBERSHIP };
 
 export interface Change {
-  /** What the log is told, other than what the model is. */
+  /** Overrides for the log that the model does not know about. */
   readonly settings?: Partial<LogSettings>;
   readonly faults?: boolean;
 }
@@ -33,7 +33,7 @@ class Life {
   readonly #random: Random;
   readonly #change: Change;
   readonly #model = new LogModel(INITIAL);
-  /** Calls of the disk that have not ended. */
+  /** Disk calls in flight. */
   #calls: (() => void)[] = [];
   #disk: SimulatedDisk;
   #log: DiskLog;
@@ -91,14 +91,14 @@ class Life {
     });
   }
 
-  /** Mostly small; with zeros, as a torn write has. */
+  /** Mostly short, and sometimes all zeros to resemble a torn write. */
   #bytes(): Buffer {
     const random = this.#random;
     const bytes = random.bytes(random.chance(0.1) ? random.below(3000) : random.below(60));
     return random.chance(0.1) ? bytes.fill(0) : bytes;
   }
 
-  /** Of our own, or one in place of the log. */
+  /** Records a local snapshot, or one that replaces the log. */
   #snapshot(): void {
     if (this.#log.failure !== undefined) return;
     const random = this.#random;
@@ -134,7 +134,7 @@ class Life {
       this.#unanswered--;
       if (failure !== undefined) return;
       answered();
-      // What is answered may be committed, and then nobody overwrites it.
+      // Completed appends may become committed, and are then never overwritten.
       if (this.#random.chance(0.3) && this.#unanswered === 0) this.#committed = Math.max(this.#committed, last);
     });
   }

@@ -1,4 +1,4 @@
-/** What a log must be, as a list of all states that it goes through: one for each record that is written. */
+/** A reference model of the log: the list of its states, one for each record written. */
 import type { LogAppend } from '../../../../src/consensus/log/batch.js';
 import type { DiskLog } from '../../../../src/consensus/log/disk-log.js';
 import type { Entry, HardState, SnapshotMeta } from '../../../../src/raft/entry.js';
@@ -12,7 +12,7 @@ interface ModelState {
 }
 
 export class LogModel {
-  /** The last that is answered, and all after it. */
+  /** The state of the last completed append, and all later ones. */
   #states: ModelState[];
 
   constructor(initial: SnapshotMeta) {
@@ -28,7 +28,7 @@ export class LogModel {
     return this.last.base + this.last.entries.length;
   }
 
-  /** Returns what is to be called when the log has answered. */
+  /** Returns a function to call when the append completes. */
   append({ entries, hardState, snapshot, mark }: LogAppend): () => void {
     if (hardState !== undefined) this.#next({ hardState });
     if (snapshot !== undefined) this.#next({ snapshot, base: snapshot.index, entries: [] });
@@ -43,7 +43,7 @@ export class LogModel {
     };
   }
 
-  /** The log has been opened again: it must be in a state from the answered one on, which is the only one from now on. */
+  /** Checks that a reopened log is in one of the possible states, and continues from that one. */
   recovered(log: DiskLog): void {
     const found = this.#states.findLast((state) => isLike(log, state));
     if (found === undefined)
@@ -51,7 +51,7 @@ export class LogModel {
     this.#states = [found];
   }
 
-  /** Everything has been answered. */
+  /** Checks that the log is in the latest state. All appends must have completed. */
   equals(log: DiskLog): void {
     if (!isLike(log, this.last)) throw new Error(`the log has ${describe(log)}, not ${describeState(this.last)}`);
   }

@@ -1,4 +1,4 @@
-/** The log on real files: what it leaves there, and who may use them. */
+/** The log on a real file system. */
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,10 +32,10 @@ function close(log: DiskLog): Promise<Error | undefined> {
   return new Promise((resolve) => log.close(resolve));
 }
 
-it('is there again after it was closed, over several segments', async () => {
+it('reopens a log of several segments', async () => {
   const log = await open();
   const texts = Array.from({ length: 100 }, (_, i) => `${i} ${'x'.repeat(2000)}`);
-  // All at once: they become a few writes and syncs, and are answered in their order.
+  // Concurrent appends are batched and complete in order.
   const order: number[] = [];
   await Promise.all(texts.map((text, i) => appended(log, { entries: [entry(i + 1, text)] }).then(() => order.push(i))));
   expect(order).toEqual(texts.map((_, i) => i));
@@ -48,20 +48,20 @@ it('is there again after it was closed, over several segments', async () => {
   expect(readdirSync(directory).filter((name) => name.startsWith('lock'))).toEqual([]);
 });
 
-it('segments have their full size from the beginning', async () => {
+it('preallocates segments', async () => {
   const log = await open();
   await appended(log, { entries: [entry(1, 'small')] });
   expect(readFileSync(join(directory, '000000000001.log'))).toHaveLength(64 * 1024);
   await close(log);
 });
 
-it('takes nothing when it is closed', async () => {
+it('rejects appends after close', async () => {
   const log = await open();
   await close(log);
   expect(await appended(log, { entries: [entry(1, 'late')] })).toMatchObject({ code: 'closed' });
 });
 
-it('what is under way when it is closed is synced', async () => {
+it('syncs pending appends on close', async () => {
   const log = await open();
   const answer = appended(log, { entries: [entry(1, 'in time')] });
   await close(log);
@@ -71,7 +71,7 @@ it('what is under way when it is closed is synced', async () => {
   await close(again);
 });
 
-it('a path that is no directory is refused', async () => {
+it('refuses a path that is not a directory', async () => {
   const path = join(directory, 'file');
   writeFileSync(path, '');
   await expect(NodeDisk.open(path)).rejects.toThrow(`${path}: can't be used for the log: EEXIST`);

@@ -1,4 +1,4 @@
-/** Logs of earlier versions are read: what was added to memberships since then is not in them. */
+/** Logs of earlier versions, whose memberships lack the newer fields, are still readable. */
 import { expect, it } from 'vitest';
 import { RaftNode } from '../../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../../src/raft/options.js';

@@ -1,4 +1,4 @@
-/** Reading by index: from memory and from segments, behind overwrites, compaction and snapshots. */
+/** Reading by index, from the cache and from segments, after overwrites, compaction and snapshots. */
 import { expect, it } from 'vitest';
 import type { DiskLog } from '../../../../src/consensus/log/disk-log.js';
 import { EntryCache } from '../../../../src/consensus/log/entry-cache.js';
@@ -31,12 +31,12 @@ it.each([0, 2000, 1_000_000])('gives as many entries as fit, with %d bytes in me
   expect(() => log.entries(39, 41, 1)).toThrow('entries 39 to 41 of 1 to 40');
 });
 
-it('knows each term', async () => {
+it('returns the term of each entry', async () => {
   const log = await filled(0);
   expect([-1, 0, 1, 10, 11, 40, 41].map((index) => log.term(index))).toEqual([-1, 0, 1, 1, 2, 4, -1]);
 });
 
-it('an overwritten suffix is gone, over a restart too', async () => {
+it('drops an overwritten suffix, also after a restart', async () => {
   const disk = diskAtOnce();
   const log = await opened(disk);
   for (let i = 1; i <= 40; i++) await appended(log, { entries: [entry(i, `old ${i}`.padEnd(300))] });
@@ -48,7 +48,7 @@ it('an overwritten suffix is gone, over a restart too', async () => {
   }
 });
 
-it('compaction removes whole segments behind the snapshot, and no more', async () => {
+it('compaction removes only whole segments that the snapshot covers', async () => {
   const disk = diskAtOnce();
   const log = await opened(disk);
   for (let i = 1; i <= 40; i++) await appended(log, { entries: [entry(i, `${i}`.padEnd(300, '.'))] });
@@ -68,7 +68,7 @@ it('compaction removes whole segments behind the snapshot, and no more', async (
   }
 });
 
-it('a log whose beginning is gone is read when later segments overwrite entries from before', async () => {
+it('replays a truncation that reaches into compacted segments', async () => {
   const disk = diskAtOnce();
   const log = await opened(disk);
   for (let i = 1; i <= 12; i++) await appended(log, { entries: [entry(i, `${i}`.padEnd(900, '.'))] });
@@ -79,7 +79,7 @@ it('a log whose beginning is gone is read when later segments overwrite entries 
   expect(textsOf(await opened(diskAtOnce(disk.files)))).toEqual(textsOf(log));
 });
 
-it('a snapshot takes the place of the whole log', async () => {
+it('a received snapshot replaces the whole log', async () => {
   const disk = diskAtOnce();
   const log = await opened(disk);
   for (let i = 1; i <= 12; i++) await appended(log, { entries: [entry(i, `${i}`.padEnd(900, '.'))] });
@@ -98,7 +98,7 @@ it('a snapshot takes the place of the whole log', async () => {
   }
 });
 
-it('says which entry a disk has forgotten since', async () => {
+it('names an entry that was corrupted after it was written', async () => {
   const disk = diskAtOnce();
   const log = await opened(disk);
   for (let i = 1; i <= 3; i++) await appended(log, { entries: [entry(i, `${i}`.padEnd(300, '.'))] });
@@ -106,7 +106,7 @@ it('says which entry a disk has forgotten since', async () => {
   expect(() => log.entries(1, 3, 10_000)).toThrow(/000000000001\.log: offset \d+: entry 1 is damaged/);
 });
 
-it('the cache holds the newest entries within its bytes', () => {
+it('the cache keeps the newest entries within its byte limit', () => {
   const cache = new EntryCache(10);
   expect(cache.firstIndex).toBe(Number.POSITIVE_INFINITY);
   for (let i = 1; i <= 5000; i++) cache.push(entry(i, 'abcd'));

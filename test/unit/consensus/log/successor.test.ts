@@ -1,4 +1,4 @@
-/** A log that takes another one's place: whenever the power goes, one of them is there, whole. */
+/** Replacing one log with another is atomic across power failures. */
 import { expect, it } from 'vitest';
 import { finishSuccession, SuccessorDisk, succeed } from '../../../../src/consensus/log/successor.js';
 import { Random } from '../../../support/random.js';
@@ -9,7 +9,7 @@ const SNAPSHOTS = ['0000000000000007-1.rdb', 'begun-with'];
 
 class PowerFailure extends Error {}
 
-/** The power goes with the n-th change of names in either directory. */
+/** Simulates a power failure at the n-th directory operation on either disk. */
 function failAt(disks: readonly SimulatedDisk[], n: number): void {
   let left = n;
   for (const disk of disks) {
@@ -42,7 +42,7 @@ async function write(disk: SuccessorDisk, names: readonly string[]): Promise<voi
 const contentsOf = (disk: SimulatedDisk) => [...disk.files].map(([name, bytes]) => `${name} ${bytes}`).sort();
 const all = (names: readonly string[], content: string) => names.map((name) => `${name} ${content}`).sort();
 
-it('leaves one of both after a power failure at any moment', async () => {
+it('leaves either the old or the new log after a power failure at any moment', async () => {
   const outcomes = new Set<string>();
   let isOver = false;
   for (let moment = 0; !isOver; moment++) {
@@ -74,7 +74,7 @@ it('leaves one of both after a power failure at any moment', async () => {
   expect(outcomes).toEqual(new Set(['old', 'new']));
 });
 
-it('works with its own files only, and removes them if it is given up', async () => {
+it('sees only its own files, and removes them if it is abandoned', async () => {
   const disk = diskWith(new Random(1), NAMES);
   const successor = new SuccessorDisk(disk);
   expect(successor.list()).toEqual([]);

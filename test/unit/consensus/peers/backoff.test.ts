@@ -11,7 +11,7 @@ describe('back-off', () => {
     expect(longest.next()).toBe(50);
   });
 
-  it('waits at least half of that, by chance', () => {
+  it('jitters down to half of the delay', () => {
     const shortest = new Backoff(() => 0);
     expect(Array.from({ length: 6 }, () => shortest.next())).toEqual([25, 50, 100, 200, 400, 500]);
     expect(new Backoff(() => 0.5).next()).toBe(37.5);
@@ -25,7 +25,7 @@ describe('addresses of nodes', () => {
   });
 
   it.each(['', 'host', 'host:', ':7000', 'host:0', 'host:65536', '::1:7000', 'a b:1', '[::1:1', 'host:7000x'])(
-    'is none: %j',
+    'rejects %j',
     (text) => {
       expect(parseAddress(text)).toBeUndefined();
     },

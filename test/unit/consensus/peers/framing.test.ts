@@ -39,7 +39,7 @@ describe('frames', () => {
       reader.isGreeted = true;
       reader.take(stream.subarray(0, cut));
       reader.take(stream.subarray(cut));
-      // Two matchers for each of 9000 places would take seconds.
+      // Calling expect() at each of 9000 offsets would take seconds.
       const isSame = frames.length === 4 && bodyOf(frames[2]).equals(bodyOf(whole[2]));
       if (!isSame) expect.fail(`cut at ${cut}: ${frames.length} frames`);
     }
@@ -62,7 +62,7 @@ describe('frames', () => {
       } catch (error) {
         expect(error).toBeInstanceOf(Malformed);
       }
-      // A length that has grown waits for the rest.
+      // If the length has grown, the reader just waits for more bytes.
       expect(frames).toEqual([]);
     }
   });
@@ -70,14 +70,14 @@ describe('frames', () => {
   it.each([
     ['an unknown type', [0, 0, 0, 0, 0, 0, 0, 0, 99, 0, 0, 0]],
     ['a length that its type can not have', [1, 0x10, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0]],
-    ['more than the largest', [255, 255, 255, 255, 0, 0, 0, 0, CONTROL, 0, 0, 0]],
-  ])('are refused for %s as soon as the head is there', (_, head) => {
+    ['a length above the maximum', [255, 255, 255, 255, 0, 0, 0, 0, CONTROL, 0, 0, 0]],
+  ])('are refused for %s as soon as the header is complete', (_, head) => {
     expect(head.length).toBe(FRAME_HEAD);
     expect(HELLO_MAX).toBe(0x1000);
     expect(() => readFrames(Uint8Array.from(head))).toThrow(Malformed);
   });
 
-  it('are refused from strangers unless they greet', () => {
+  it('are refused before the handshake', () => {
     const reader = new FrameReader(() => {});
     reader.take(preamble());
     expect(() => reader.take(framesOf((batch) => writeControl(batch, { kind: 'x' }, new Uint8Array(0))))).toThrow(
@@ -91,7 +91,7 @@ describe('frames', () => {
     }
   });
 
-  it('tell of other versions', () => {
+  it('report a version mismatch', () => {
     const other = preamble();
     other[6] = 2;
     expect(() => new FrameReader(() => {}).take(other)).toThrow(OtherVersion);

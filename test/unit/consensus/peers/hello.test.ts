@@ -20,16 +20,16 @@ const HELLO: Hello = {
   commands: 77,
 };
 
-/** As releases write it that know of no port with TLS. */
+/** A hello from a release without the TLS port. */
 const OLD = { ...HELLO, client: '[fe80::1]:6379' };
 
 describe('the handshake', () => {
-  it('carries what nodes say of themselves', () => {
+  it('round-trips a hello', () => {
     const [frame] = readFrames(framesOf((batch) => writeHello(batch, HELLO)));
     expect(readHello(frame?.body as Uint8Array)).toEqual(HELLO);
   });
 
-  it('is understood by earlier releases, and theirs here', () => {
+  it('is compatible with earlier releases in both directions', () => {
     const [frame] = readFrames(framesOf((batch) => writeHello(batch, HELLO)));
     expect(JSON.parse(Buffer.from(frame?.body as Uint8Array).toString())).toMatchObject(OLD);
     expect(readHello(Buffer.from(JSON.stringify(OLD)))).toEqual({
@@ -38,7 +38,7 @@ describe('the handshake', () => {
     });
   });
 
-  it('lets in whom it should', () => {
+  it('accepts a matching hello', () => {
     expect(problemWith(HELLO, OWN)).toBeUndefined();
     expect(problemWith(HELLO, OWN, 'a')).toBeUndefined();
   });
@@ -60,13 +60,13 @@ describe('the handshake', () => {
     ['no id', JSON.stringify({ ...OLD, from: '' })],
     ['an id with a blank', JSON.stringify({ ...OLD, to: 'a b' })],
     ['no cluster', JSON.stringify({ ...OLD, cluster: undefined })],
-    ['a cluster that would break a line of the log', JSON.stringify({ ...OLD, cluster: 'a\nb' })],
+    ['a line break in the cluster name', JSON.stringify({ ...OLD, cluster: 'a\nb' })],
     ['no address', JSON.stringify({ ...OLD, address: 'host' })],
-    ['a strange address for clients', JSON.stringify({ ...OLD, client: 'a b' })],
-    ['a strange port for clients', JSON.stringify({ ...OLD, clientTlsPort: '6380' })],
-    ['no wish', JSON.stringify({ ...OLD, isOwnWish: 1 })],
+    ['an invalid client address', JSON.stringify({ ...OLD, client: 'a b' })],
+    ['an invalid client port', JSON.stringify({ ...OLD, clientTlsPort: '6380' })],
+    ['an invalid isOwnWish', JSON.stringify({ ...OLD, isOwnWish: 1 })],
     ['no commands', JSON.stringify({ ...OLD, commands: '77' })],
-  ])('takes no hello with %s', (_, text) => {
+  ])('rejects a hello with %s', (_, text) => {
     expect(() => readHello(Buffer.from(text))).toThrow(Malformed);
   });
 

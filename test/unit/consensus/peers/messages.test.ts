@@ -26,7 +26,7 @@ function appendOf(data: Uint8Array): Append {
 }
 
 describe('messages between nodes', () => {
-  it.each(MESSAGE_TYPES)('%s comes out as it went in', (type) => {
+  it.each(MESSAGE_TYPES)('%s round-trips', (type) => {
     fc.assert(
       fc.property(messageArbitraries[type], (message) => {
         // Vitest compares long data byte by byte, for seconds.
@@ -36,7 +36,7 @@ describe('messages between nodes', () => {
     );
   });
 
-  it('takes as much room as was said, and no more', () => {
+  it('stays within the estimated size', () => {
     fc.assert(
       fc.property(anyMessage, (message) => {
         const bytes = framesOf((batch) => writeMessage(batch, message)).byteLength;
@@ -48,7 +48,7 @@ describe('messages between nodes', () => {
     );
   });
 
-  it('sends long data as it lies in memory', () => {
+  it('sends long data without copying it', () => {
     const data = new Uint8Array(COPY_MAX + 1);
     const batch = new FrameBatch();
     writeMessage(batch, appendOf(data));
@@ -67,7 +67,7 @@ describe('messages between nodes', () => {
     expect(data[0]).toBe(9);
   });
 
-  it('refuses what is cut off, and what is too long', () => {
+  it('rejects truncated and overlong bodies', () => {
     fc.assert(
       fc.property(anyMessage, fc.nat(), (message, at) => {
         const [frame] = readFrames(framesOf((batch) => writeMessage(batch, message)));
@@ -84,7 +84,7 @@ describe('messages between nodes', () => {
     );
   });
 
-  it('throws nothing but Malformed, whatever has come', () => {
+  it('throws only Malformed on random input', () => {
     fc.assert(
       fc.property(fc.nat({ max: 20 }), fc.uint8Array({ maxLength: 300 }), (type, body) => {
         try {
@@ -102,23 +102,23 @@ describe('messages between nodes', () => {
     ['an entry of an earlier term than the one before', { ...appendOf(new Uint8Array(ENTRY_HEADER)), prevTerm: 3 }],
     ['an entry that is too short', appendOf(new Uint8Array(ENTRY_HEADER - 1))],
     ['a negative index', { ...appendOf(new Uint8Array(ENTRY_HEADER)), prevIndex: -1 }],
-    ['half an index', { ...appendOf(new Uint8Array(ENTRY_HEADER)), commit: 0.5 }],
+    ['a fractional index', { ...appendOf(new Uint8Array(ENTRY_HEADER)), commit: 0.5 }],
     [
       'no membership',
       { ...appendOf(new Uint8Array(0)), entries: [{ index: 5, term: 2, kind: 2, data: Buffer.from('{') }] },
     ],
-    ['a strange target', { type: 'transfer', from: 'a', to: 'b', term: 1, target: 'a b' }],
+    ['an invalid target', { type: 'transfer', from: 'a', to: 'b', term: 1, target: 'a b' }],
   ] as const)('refuses %s', (_, message) => {
     expect(() => roundTrip(message as Message)).toThrow(Malformed);
   });
 
-  it('has a number of its own for each type', () => {
+  it('has a distinct frame type for each message type', () => {
     expect(new Set(MESSAGE_TYPES.map(frameTypeOf)).size).toBe(MESSAGE_TYPES.length);
   });
 });
 
-describe('entries that are passed on', () => {
-  it('come out as they went in', () => {
+describe('forwarded entries', () => {
+  it('round-trip', () => {
     const long = new Uint8Array(COPY_MAX * 3).fill(3);
     const data = [new Uint8Array(ENTRY_HEADER).fill(1), long, new Uint8Array(ENTRY_HEADER + 1).fill(2)];
     const [frame] = readFrames(framesOf((batch) => writeForward(batch, data)));

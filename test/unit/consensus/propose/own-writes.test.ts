@@ -3,7 +3,7 @@ import { OwnWrites } from '../../../../src/consensus/propose/own-writes.js';
 import type { FromConsensus } from '../../../../src/message/consensus.js';
 import { ENTRY_HEADER, readEntryHead } from '../../../../src/message/log-entry.js';
 
-/** Writes of node a; a leader that may refuse. */
+/** Node a's writes, with a leader that can be made to refuse them. */
 class Node {
   readonly passed: { readonly leader: string; readonly sequences: readonly number[] }[] = [];
   readonly errors: string[] = [];
@@ -39,7 +39,7 @@ describe('writes of this node', () => {
     expect(node.passed.at(-1)).toEqual({ leader: 'c', sequences: [2] });
   });
 
-  it('are passed again when nothing has come of them for 2 s, unless this node leads', () => {
+  it('are resent after 2 s without progress, unless this node leads', () => {
     const node = new Node();
     node.add(1);
     for (const now of [0, 1999, 2000]) node.writes.pass(now, 'b');
@@ -49,7 +49,7 @@ describe('writes of this node', () => {
     expect(node.passed).toHaveLength(3);
   });
 
-  it('are known not to be done if nobody was passed them, and else nobody knows', () => {
+  it('time out as not done if never sent, and otherwise with an unknown outcome', () => {
     const node = new Node();
     node.add(1);
     node.writes.pass(0, 'b');
@@ -63,14 +63,14 @@ describe('writes of this node', () => {
       'ERR nobody leads: the write was not done',
       expect.stringMatching(/^UNKNOWNOUTCOME .*may be done, or still be done later$/),
     ]);
-    // It is passed on all the same until it is applied, and its clients hear nothing more.
+    // The entry stays pending until it is applied, but its clients get no second reply.
     node.writes.giveUp(4000, () => '');
     expect(node.errors).toHaveLength(2);
     expect(node.writes.applied(1, 5000)).toBe(false);
     expect(node.writes.pending.count).toBe(0);
   });
 
-  it('that an image has in it are done, with answers that nobody knows', () => {
+  it('get an unknown outcome if a loaded snapshot covers them', () => {
     const node = new Node();
     node.add(3);
     node.writes.restored(2);

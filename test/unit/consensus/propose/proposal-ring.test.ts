@@ -28,7 +28,7 @@ function setUp() {
   return { proposals: new Proposals(lane, () => {}), ring, taken };
 }
 
-/** As the acceptor does in one of its turns: batches of one shard lie together. */
+/** Proposes one turn's batches, grouped by shard as the acceptor does. */
 function propose(proposals: Proposals, batches: readonly Sent[], bytes = 20): void {
   const sorted = [...batches].sort((a, b) => a.shard - b.shard);
   proposals.writeEntry(EntryWriter.bound(batches.length * (bytes + 200), SHARDS), (writer) => {
@@ -40,7 +40,7 @@ function propose(proposals: Proposals, batches: readonly Sent[], bytes = 20): vo
   });
 }
 
-/** The batches of an entry, which must have places from 0 on within their shard. */
+/** Returns an entry's batches, and checks that each shard's places count up from 0. */
 function batchesOf(data: Uint8Array): Sent[] {
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
   return readSections(data).flatMap(({ shard, start, end }) => {
@@ -56,8 +56,8 @@ function batchesOf(data: Uint8Array): Sent[] {
 
 const ofShard = (batches: readonly Sent[], shard: number) => batches.filter((one) => one.shard === shard);
 
-describe('what the acceptor proposes in several turns', () => {
-  it('becomes one entry, with the batches of each shard in their order', () => {
+describe('proposals from several turns', () => {
+  it('merge into one entry, keeping the order within each shard', () => {
     const random = new Random(20261217);
     for (let round = 0; round < 50; round++) {
       const { proposals, ring, taken } = setUp();
@@ -76,14 +76,14 @@ describe('what the acceptor proposes in several turns', () => {
       const joined = batchesOf(taken[0] as Uint8Array);
       expect(joined).toHaveLength(sent.length);
       for (let shard = 0; shard < SHARDS; shard++) expect(ofShard(joined, shard)).toEqual(ofShard(sent, shard));
-      // Each shard is marked once.
+      // One section per shard.
       expect(new Set(readSections(taken[0] as Uint8Array).map((one) => one.shard)).size).toBe(
         readSections(taken[0] as Uint8Array).length,
       );
     }
   });
 
-  it('is not joined over questions about reads, nor with changes that need several shards', () => {
+  it('do not merge across read requests or local changes', () => {
     const { proposals, ring, taken } = setUp();
     const local = new Uint8Array(ENTRY_HEADER + 8);
     local[ENTRY_KIND] = LOG_LOCAL;
@@ -103,7 +103,7 @@ describe('what the acceptor proposes in several turns', () => {
     expect(batchesOf(taken[4] as Uint8Array)).toEqual([{ shard: 0, number: 4 }]);
   });
 
-  it('becomes several entries where one has no places for all', () => {
+  it('form several entries above the size limit', () => {
     const { proposals, ring, taken } = setUp();
     for (let number = 1; number <= 30; number++) propose(proposals, [{ shard: 0, number }], 20_000);
     proposals.publish();

@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 
 describe('freshness', () => {
-  it('is the moment of the question whose answer has been applied', () => {
+  it('is the time of the latest request whose read index is applied', () => {
     expect(freshness.question(1000)).toBe(1);
     freshness.applied(100);
     expect(freshness.since).toBe(NEVER);
@@ -24,7 +24,7 @@ describe('freshness', () => {
     expect(freshness.since).toBe(1000);
   });
 
-  it('is asked about at intervals, and not before the last answer has been applied', () => {
+  it('is requested at intervals, once the previous read index is applied', () => {
     freshness.question(1000);
     freshness.answer({ request: 1, index: 7 });
     expect(freshness.question(9000)).toBeUndefined();
@@ -33,7 +33,7 @@ describe('freshness', () => {
     expect(freshness.question(1000 + EVERY_MS)).toBe(2);
   });
 
-  it('is asked about again when nobody knew or no answer came; a late one does not count', () => {
+  it('is requested again after a timeout, and ignores a late answer', () => {
     freshness.question(1000);
     freshness.answer({ request: 1, index: -1 });
     expect(freshness.question(1000 + PATIENCE_MS - 1)).toBeUndefined();
@@ -43,7 +43,7 @@ describe('freshness', () => {
     expect(freshness.since).toBe(NEVER);
   });
 
-  it('is unknown of other data, and asked about at once', () => {
+  it('is reset and requested at once when the data is replaced', () => {
     freshness.question(1000);
     freshness.answer({ request: 1, index: 7 });
     freshness.applied(7);

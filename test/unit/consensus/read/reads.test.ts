@@ -26,7 +26,7 @@ beforeEach(() => {
 });
 
 describe('reads', () => {
-  it('that come in one round share a question, and are allowed when what they must see has been handed on', () => {
+  it('of one round share a request, and are released once the read index is applied', () => {
     reads.add(1);
     reads.add(3);
     reads.ask(0);
@@ -41,7 +41,7 @@ describe('reads', () => {
     expect(reads.isEmpty).toBe(true);
   });
 
-  it('wait for what has no place in a commit ring yet: the position would not tell of it', () => {
+  it('wait for a backlog, which the ring position would not cover', () => {
     reads.add(1);
     reads.ask(0);
     reads.answer({ request: FIRST, index: 1 });
@@ -53,7 +53,7 @@ describe('reads', () => {
     expect(told).toHaveLength(1);
   });
 
-  it('are allowed in their order, whatever is answered first', () => {
+  it('are released in order even if the answers are not', () => {
     for (const number of [1, 2]) {
       reads.add(number);
       reads.ask(0);
@@ -66,7 +66,7 @@ describe('reads', () => {
     expect(told).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
   });
 
-  it('are asked about again, with another number, when nobody knew or no answer came', () => {
+  it('are retried under a new request number', () => {
     reads.add(1);
     reads.ask(0);
     reads.answer({ request: FIRST, index: -1 });
@@ -74,13 +74,13 @@ describe('reads', () => {
     expect(asked).toEqual([FIRST]);
     reads.review(300);
     expect(asked).toEqual([FIRST, FIRST + 1]);
-    // Late, and of a question that was given up.
+    // A late answer to the superseded request.
     reads.answer({ request: FIRST, index: 1 });
     reads.settle(1);
     expect(told).toEqual([]);
   });
 
-  it('are refused after some time', () => {
+  it('time out', () => {
     reads.add(1);
     reads.ask(0);
     reads.review(TIMEOUT_MS - 1);
@@ -90,7 +90,7 @@ describe('reads', () => {
     expect(reads.isEmpty).toBe(true);
   });
 
-  it('are refused all at once, those that nobody was asked about too', () => {
+  it('can all be refused at once, including those not yet requested', () => {
     reads.refuse('ERR none');
     reads.add(1);
     reads.ask(0);
