@@ -1,2 +1,2 @@
-/** The layout files under engine/layout, and load/engine/layout.ts, are AssemblyScript too, which knows this type by itself. */
+/** AssemblyScript's built-in type, for the files that both compilers read: engine/layout and load/engine/layout.ts. */
 declare type u32 = number;

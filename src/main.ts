@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-/** The command line. Says what is wrong with the Node that runs it before anything else is loaded. */
+/** The entry point of `ringshard`. Checks the Node version before loading anything else, then runs cli/run.ts. */
 import './cli/check-node.js';
 
-// Without `await`, which an old Node can't parse here.
+// No top-level `await`: old Node versions cannot parse it.
 void import('./cli/run.js').then(({ run }) => run(process.argv.slice(2)));

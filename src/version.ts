@@ -1,3 +1,4 @@
+/** Version numbers. */
 import { readFileSync } from 'node:fs';
 
 const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as { version: string };
@@ -5,5 +6,5 @@ const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.
 /** Our own version, from the package. */
 export const VERSION = manifest.version;
 
-/** The version of Redis whose commands and replies are followed; clients decide by it what they may use. */
+/** The emulated Redis version. Clients use it for feature detection. */
 export const REDIS_VERSION = '7.2.5';

@@ -20,7 +20,7 @@ try {
 const { url = 'redis://127.0.0.1:6379', room = 'lobby' } = options.values;
 if (options.positionals.length !== 1) end(2, USAGE);
 
-/** Opened when we are in: what was typed before waits until then. */
+/** Created after joining the room, so that earlier input stays buffered until then. */
 let terminal;
 let hasEnded = false;
 
@@ -51,13 +51,13 @@ const visit = await Visit.begin(url, room, options.positionals[0], {
 );
 
 const COMMANDS = {
-  '/who': async () => `here: ${(await visit.look()).join(', ')}`,
+  '/who': async () => `here: ${(await visit.refreshPeople()).join(', ')}`,
   '/rooms': async () => `rooms: ${(await visit.rooms()).join(', ')}`,
   '/quit': () => terminal.close(),
   '/help': () => HELP,
 };
 
-async function take(line) {
+async function handleLine(line) {
   try {
     const command = COMMANDS[line.trim()];
     const answer = command === undefined ? line.trim() !== '' && (await visit.say(line)) : await command();
@@ -69,10 +69,10 @@ async function take(line) {
 }
 
 terminal = createInterface({ input: process.stdin, output: process.stdout, prompt: '> ' });
-/** Lines take effect one after the other, and the last one before we go. */
+/** Queue that handles input lines in order. It is drained before exit. */
 let work = Promise.resolve();
 terminal.on('line', (line) => {
-  work = work.then(() => take(line));
+  work = work.then(() => handleLine(line));
 });
 terminal.on('SIGINT', () => terminal.close());
 process.on('SIGTERM', () => terminal.close());

@@ -1,6 +1,6 @@
 /**
- * Being in a chat room over the Redis protocol: one connection for commands, one that listens to the room's channel.
- * Calls back with messages, each once, and with who has come and gone.
+ * A chat session over the Redis protocol: one connection for commands, and one subscribed to the room's channel.
+ * Reports each message once, and reports joins and leaves.
  */
 import { randomUUID } from 'node:crypto';
 import { createClient } from 'redis';
@@ -16,8 +16,8 @@ import {
   Seat,
 } from '../../dist/chat/index.js';
 
-/** How often it is looked who is here, beside when somebody says that they come or go. */
-const LOOK_MS = 5000;
+/** How often the member list is polled, in addition to a refresh on every join or leave event. */
+const POLL_MS = 5000;
 const CONNECT_MS = 5000;
 
 export class Visit {
@@ -64,33 +64,33 @@ export class Visit {
 
   async #enter(room, name) {
     this.#room = new Room(this.#call, room);
-    // Nothing may be missed between what was said before and what comes.
-    await this.#listener.subscribe(this.#room.channel, (text) => this.#take(text));
+    // Subscribe before reading the history, so that no message falls in between.
+    await this.#listener.subscribe(this.#room.channel, (text) => this.#onEvent(text));
     this.#seat = await Seat.take(this.#call, this.#room, name, randomUUID());
     for (const message of await this.#room.recent()) this.#show(message);
     this.people = await this.#room.people();
     this.#timers = [
-      setInterval(() => this.#try(this.look()), LOOK_MS),
+      setInterval(() => this.#try(this.refreshPeople()), POLL_MS),
       setInterval(() => this.#try(this.#renew()), RENEW_MS),
     ];
   }
 
-  #take(text) {
+  #onEvent(text) {
     const event = eventOf(text);
     if (event?.type === 'message') this.#show(event);
-    else if (event !== undefined) this.#try(this.look());
+    else if (event !== undefined) this.#try(this.refreshPeople());
   }
 
   #show(message) {
-    // Numbers begin anew when a server does.
+    // Message numbers may restart with the server, so include the time.
     const id = `${message.n} ${message.at}`;
     if (this.#shown.has(id)) return;
     this.#shown.add(id);
     this.#on.message(message);
   }
 
-  /** Who is here now. */
-  async look() {
+  /** Fetches the member list and reports any changes. */
+  async refreshPeople() {
     const people = await this.#room.people();
     const moves = movesBetween(this.people, people);
     this.people = people;

@@ -3,7 +3,7 @@ import { requestText } from '../../dist/commands/command-docs.js';
 import { PUBLIC_COMMANDS } from '../../dist/commands/table.js';
 import { cell, code } from './table-cell.mjs';
 
-/** In the order in which a reader looks for them. */
+/** Section titles, in page order. */
 const GROUPS = new Map([
   ['string', 'Strings'],
   ['bitmap', 'Bitmaps'],
@@ -22,13 +22,13 @@ function row(command) {
   return `| ${[...cells, cell(summary), spec.since].join(' | ')} |`;
 }
 
-/** COMMAND can stand alone; of other commands with subcommands only these can be used. */
+/** A container gets a row of its own only if it works without a subcommand, as COMMAND does. */
 function rows(command) {
   const subcommands = [...command.subcommands.values()];
   return (subcommands.length === 0 || command.arity === -1 ? [command, ...subcommands] : subcommands).map(row);
 }
 
-/** A command of a group that is not listed would silently be missing. */
+/** Fail rather than silently omit a command whose group has no section. */
 for (const { name, group } of PUBLIC_COMMANDS) {
   if (!GROUPS.has(group)) throw new Error(`no section for the group '${group}' of ${name}`);
 }

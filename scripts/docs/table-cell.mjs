@@ -1,4 +1,6 @@
-/** A pipe would end the cell, also within code. */
+/** Markdown table helpers. */
+
+/** Escapes pipes, which end a cell even inside a code span. */
 export function cell(text) {
   return text.replaceAll('|', '\\|');
 }

@@ -1,9 +1,12 @@
-/** Spans of time as people write them: `250ms`, `1.5s`, `90m`, `1h`, `7d`. */
+/** Parses durations such as `250ms`, `1.5s`, `90m`, `1h` and `7d`. */
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 export const DURATION_EXPECTED = 'a span of time such as 250ms, 10s, 5m, 1h or 7d';
 
-/** In milliseconds; undefined for what is none. A number without a unit counts `plain` milliseconds each. */
+/**
+ * Returns milliseconds, or undefined if invalid. `plain` is the unit of a bare number, in ms; omit it to require a
+ * unit.
+ */
 export function parseDuration(text: string, plain?: number): number | undefined {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text.trim());
   if (match === null) return undefined;

@@ -1,11 +1,11 @@
-/** Patterns as in KEYS and CONFIG GET: `*`, `?`, `[a-c]`, `[^a]`, and a backslash before a character that is meant. */
+/** Glob matching as in KEYS and CONFIG GET: `*`, `?`, `[a-c]`, `[^a]` and backslash escapes. */
 
-/** A pattern that needs more stars than this matches nothing: Redis's limit on how deep its matching goes. */
+/** A pattern that needs more stars than this matches nothing. This mirrors Redis's recursion limit. */
 const STARS_MAX = 1000;
 
 /**
- * Whether all of `text` matches. Takes time in proportion to the product of the lengths at worst: when a match fails,
- * only the last `*` has to be tried further on, as an earlier one could not reach anything that it can't.
+ * Whether all of `text` matches. O(pattern * text) at worst: a mismatch backtracks only to the last `*`, because an
+ * earlier one cannot reach any match that the last one misses.
  */
 export function matchesGlob(pattern: string, text: string): boolean {
   let at = 0;
@@ -36,7 +36,7 @@ export function matchesGlob(pattern: string, text: string): boolean {
   return at === pattern.length;
 }
 
-/** Where the pattern goes on after the element at `at` has matched the character; -1 when it has not. */
+/** Matches one character against the element at `at`. Returns the position after the element, or -1. */
 function matchOne(pattern: string, at: number, code: number): number {
   switch (pattern[at]) {
     case '?':
@@ -69,7 +69,7 @@ function matchClass(pattern: string, at: number, code: number): number {
   return found === negated ? -1 : Math.min(at + 1, pattern.length);
 }
 
-/** Whether a word is a pattern and not just a name: what CONFIG GET asks. */
+/** Whether a word contains wildcards. */
 export function isGlob(word: string): boolean {
   return /[[*?]/.test(word);
 }

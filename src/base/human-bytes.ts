@@ -1,6 +1,6 @@
+/** Formats byte counts as INFO does: `999B`, `1.50K`, `2.00G`. */
 const UNITS = ['K', 'M', 'G', 'T', 'P'] as const;
 
-/** Bytes for people, as INFO writes them: `999B`, `1.50K`, `2.00G`. */
 export function humanBytes(bytes: number): string {
   if (bytes < 1024) return `${bytes}B`;
   let count = bytes / 1024;

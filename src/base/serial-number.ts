@@ -1,9 +1,9 @@
-/** Numbers of 32 bits that go round: after the last comes the first. They are compared while fewer than 2^31 are in use. */
+/** 32-bit serial numbers that wrap around. Comparisons are valid while two numbers are less than 2^31 apart. */
 export function isAfter(number: number, other: number): boolean {
   return ((number - other) | 0) > 0;
 }
 
-/** The number behind another one. 0 is none. */
+/** The next number, skipping 0, which means "none". */
 export function numberAfter(number: number): number {
   return (number + 1) >>> 0 || 1;
 }

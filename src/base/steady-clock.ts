@@ -1,23 +1,26 @@
 /**
- * A time that goes on evenly, whatever becomes of the system's clock. It is the system's as long as that only goes on; where
- * that has been set back, it goes on at the pace of the monotonic clock, and it is known how far it is ahead.
+ * A Unix-time clock that ignores backward steps of the wall clock. It is the monotonic clock plus an offset. After the
+ * wall clock is set back, it keeps running and tracks how far ahead it is. On a follower it tracks the leader's time.
  */
 export interface SteadyClockParts {
-  /** Milliseconds of a clock that nobody sets, with fractions. */
+  /** The monotonic clock, in fractional milliseconds. */
   readonly monotonic: () => number;
-  /** Milliseconds since 1970. */
+  /** The wall clock, in Unix milliseconds. */
   readonly system: () => number;
-  /** Told, from `show` on, what makes this time of the monotonic clock, and how far it is ahead of the system's. */
+  /**
+   * Receives every change once publishing has started: the offset to the monotonic clock and the lead over the wall
+   * clock.
+   */
   readonly tell: (offset: number, ahead: number) => void;
 }
 
-/** The thread may lose its core between two looks at clocks: then they can't be compared. */
+/** A sample of the two clocks that takes longer than this is discarded: the thread was preempted. */
 const LOOK_MS = 1;
-/** A smaller difference counts as none: absolute times are translated by it, and should come out as they went in. */
+/** `ahead` ignores smaller changes. Clients' absolute times are shifted by it and should read back unchanged. */
 const SAME_MS = 10;
-/** Entries are on their way for a while: the quickest of so many milliseconds tells the leader's time. */
+/** Log entries arrive with a delay. The least delayed one in each window gives the leader's time. */
 const WINDOW_MS = 10_000;
-/** Time goes back by no less, so that what has expired does not come and go. */
+/** The smallest backward correction. Smaller ones are skipped so that expired keys do not flicker back. */
 const LATE_MS = 100;
 
 export class SteadyClock {
@@ -27,7 +30,7 @@ export class SteadyClock {
   #isShown = false;
   #toldOffset = Number.NaN;
   #toldAhead = 0;
-  /** The largest offset that others have told in this window, and when it ends. */
+  /** The largest offset derived from the leader's time in this window, and when the window ends. */
   #heard = Number.NEGATIVE_INFINITY;
   #windowEnd = Number.NEGATIVE_INFINITY;
 
@@ -35,21 +38,21 @@ export class SteadyClock {
     this.#parts = parts;
   }
 
-  /** Milliseconds since 1970; it must have been told any time before. */
+  /** Unix time in milliseconds. Valid only after the clock has been set once. */
   readonly now = (): number => Math.floor(this.#parts.monotonic() + this.#offset);
 
-  /** How far it is ahead of the system's clock: a number that 32 bits of floating point can hold. */
+  /** Milliseconds ahead of the wall clock; exactly representable as a float32. */
   get ahead(): number {
     return this.#ahead;
   }
 
-  /** It can be relied on: before, it may be the time of an old log that is being read. */
+  /** Starts publishing the time. Until then it may come from an old log that is being replayed. */
   show(): void {
     this.#isShown = true;
     this.#tell();
   }
 
-  /** Goes by the system's clock, as far as that does not go back. To be called often. */
+  /** Follows the wall clock, except backwards. Call this often. */
   followSystem(): void {
     const { monotonic, system } = this.#parts;
     const before = monotonic();
@@ -63,7 +66,7 @@ export class SteadyClock {
     this.#tell();
   }
 
-  /** It is that late at least. */
+  /** Advances the clock to at least `timeMs`. */
   reach(timeMs: number): void {
     const seen = timeMs - this.#parts.monotonic();
     if (seen <= this.#offset) return;
@@ -71,14 +74,14 @@ export class SteadyClock {
     this.#tell();
   }
 
-  /** Goes by somebody else's time, which has just been heard, whatever this system's clock says. */
+  /** Follows a time just received from another node, ignoring the local wall clock. */
   followOther(timeMs: number, ahead: number): void {
     const at = this.#parts.monotonic();
     this.#heard = Math.max(this.#heard, timeMs - at);
     this.#offset = Math.max(this.#offset, this.#heard);
     this.#ahead = ahead;
     if (at >= this.#windowEnd) {
-      // After a silence one entry, which may be an old one, says nothing.
+      // After a gap, a single and possibly stale entry is no reason to step back.
       const isWhole = at < this.#windowEnd + WINDOW_MS;
       if (isWhole && this.#offset - this.#heard > LATE_MS) this.#offset = this.#heard;
       this.#heard = Number.NEGATIVE_INFINITY;
@@ -87,7 +90,7 @@ export class SteadyClock {
     this.#tell();
   }
 
-  /** Many threads read it: it is written only when it changes. */
+  /** Publishes only changes, because many threads read the published values. */
   #tell(): void {
     if (!this.#isShown) return;
     if (this.#offset === this.#toldOffset && this.#ahead === this.#toldAhead) return;

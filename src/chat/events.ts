@@ -1,4 +1,4 @@
-/** What is published on a room's channel. Anybody may publish there, so what is read is checked as if it had been typed. */
+/** The events on a room's channel. Any client can publish there, so they are validated like user input. */
 import { nameOf, textOf } from './rules.js';
 
 /** One message; `n` counts up from 1 in each room, `at` is in milliseconds since 1970. */
@@ -10,7 +10,7 @@ export interface ChatMessage {
   readonly at: number;
 }
 
-/** Somebody has come or gone. */
+/** A join or a leave. */
 interface Move {
   readonly type: 'joined' | 'left';
   readonly name: string;
@@ -18,7 +18,7 @@ interface Move {
 
 export type ChatEvent = ChatMessage | Move;
 
-/** Undefined for what is no event, or breaks a rule. */
+/** Parses an event. Returns undefined if it is malformed or invalid. */
 export function eventOf(json: string): ChatEvent | undefined {
   try {
     const { type, n, name, text, at } = JSON.parse(json) as Record<string, unknown>;
@@ -26,7 +26,7 @@ export function eventOf(json: string): ChatEvent | undefined {
     if (type === 'joined' || type === 'left') return { type, name };
     if (type !== 'message' || typeof text !== 'string' || textOf(text) !== text) return undefined;
     const isNumbered = Number.isSafeInteger(n) && (n as number) > 0;
-    // The longest time that a Date can tell.
+    // The range of a Date.
     const isDated = Number.isSafeInteger(at) && Math.abs(at as number) <= 8.64e15;
     return isNumbered && isDated ? { type, n: n as number, name, text, at: at as number } : undefined;
   } catch {

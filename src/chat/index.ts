@@ -1,4 +1,4 @@
-/** A chat room over any client of a server: the page at /chat and examples/chat are made of it. */
+/** A chat room built on ordinary commands, independent of the client library. Used by /chat and examples/chat. */
 export { eventOf } from './events.js';
 export { movesBetween } from './people.js';
 export { RateLimit } from './rate.js';

@@ -1,4 +1,4 @@
-/** Who has come and who has gone, between two looks at who is here. */
+/** The difference between two member lists: who joined and who left. */
 export interface Moves {
   readonly come: readonly string[];
   readonly gone: readonly string[];

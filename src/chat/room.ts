@@ -1,28 +1,28 @@
 /**
- * A chat room made of ordinary keys and a channel, so that whoever can run commands can take part. Every step is one
- * atomic command, so any number may write at once:
+ * A chat room made of ordinary keys and a channel, so that any client can take part. Every step is one atomic
+ * command, so concurrent writers are safe:
  *
- *   chat:{room}                 channel    what is said, who comes and goes, as JSON
+ *   chat:{room}                 channel    messages, joins and leaves, as JSON
  *   chat:{room}:count           integer    number of the last message
- *   chat:{room}:message:<n>     JSON       a message; the one that is 50 older is deleted
- *   chat:{room}:name:<name>     token      whose the name is, as long as it is renewed
- *   chat:{room}:seat:<0..63>    token name somebody who is here, likewise
+ *   chat:{room}:message:<n>     JSON       a message; writing it deletes message n - 50
+ *   chat:{room}:name:<name>     token      the name's owner; expires unless renewed
+ *   chat:{room}:seat:<0..63>    token name a member; expires unless renewed
  *
- * The braces are part of the names: in a cluster they keep what belongs to a room together.
+ * The braces are literal: a hash tag that puts a room's keys in one cluster slot.
  */
 import { type ChatEvent, type ChatMessage, messageOf } from './events.js';
 import { textOf } from './rules.js';
 
-/** Runs a command: texts, integers, null, and arrays of these. */
+/** Runs a command. The reply is a string, an integer, null or an array of these. */
 export type Call = (words: readonly (string | number)[]) => Promise<unknown>;
 
-/** So many messages are kept, */
+/** The number of messages in the history. */
 const KEPT = 50;
-/** for so long after the last one. */
+/** The TTL of each message. */
 const KEPT_SECONDS = 30 * 24 * 3600;
-/** Numbers must not begin anew while there are messages. */
+/** The counter outlives the messages, so that numbering does not restart while any exist. */
 const COUNT_SECONDS = KEPT_SECONDS + 24 * 3600;
-/** Most people in a room. */
+/** The maximum number of members in a room. */
 export const SEATS = 64;
 
 /** The pattern of all rooms' channels. */
@@ -33,7 +33,7 @@ export class Room {
   readonly name: string;
   readonly channel: string;
 
-  /** `name` as `roomOf` gives it. */
+  /** `name` must come from `roomOf`. */
   constructor(call: Call, name: string) {
     this.#call = call;
     this.name = name;
@@ -56,7 +56,7 @@ export class Room {
     return `${this.channel}:count`;
   }
 
-  /** Says something: everybody gets it, and it is kept. Throws a `ChatError` for what can't be said. */
+  /** Stores and publishes a message. Throws a `ChatError` if the text is invalid. */
   async say(name: string, text: string): Promise<ChatMessage> {
     const said = textOf(text);
     const [n, , time] = (await Promise.all([
@@ -85,13 +85,13 @@ export class Room {
     return texts.flatMap((text) => messageOf(text ?? '') ?? []);
   }
 
-  /** What lies on the seats: `token name`, or null for a free one. */
+  /** Each seat's value: `token name`, or null if it is free. */
   async seats(): Promise<(string | null)[]> {
     const keys = Array.from({ length: SEATS }, (_, i) => this.seatKey(i));
     return (await this.#call(['MGET', ...keys])) as (string | null)[];
   }
 
-  /** The names of those who are here, in the order of the alphabet. */
+  /** The members' names, sorted. */
   async people(): Promise<string[]> {
     const seats = await this.seats();
     const names = seats.flatMap((seat) => (seat === null ? [] : [seat.slice(seat.indexOf(' ') + 1)]));
@@ -99,7 +99,7 @@ export class Room {
   }
 }
 
-/** Rooms that somebody is in, or listens to. */
+/** The rooms whose channel has a subscriber. */
 export async function roomsInUse(call: Call): Promise<string[]> {
   const channels = (await call(['PUBSUB', 'CHANNELS', ROOMS])) as string[];
   return channels.flatMap((channel) => /^chat:\{([a-z0-9][a-z0-9-]*)\}$/.exec(channel)?.[1] ?? []).sort();

@@ -1,35 +1,35 @@
-/** What rooms, names and messages may be. */
+/** Validation of room names, user names and messages. */
 export const NAME_MOST = 24;
 export const TEXT_MOST = 1000;
 export const ROOM_MOST = 32;
 
-/** Something that is told to whoever has asked. */
+/** An error whose message is shown to the user. */
 export class ChatError extends Error {
   override readonly name = 'ChatError';
 }
 
-/** The room of that name; throws a `ChatError` if there can be none. */
+/** Normalises a room name. Throws a `ChatError` if it is invalid. */
 export function roomOf(text: string): string {
   const room = text.trim().toLowerCase();
   if (/^[a-z0-9][a-z0-9-]*$/.test(room) && room.length <= ROOM_MOST) return room;
   throw new ChatError(`a room's name is made of a-z, 0-9 and -, at most ${ROOM_MOST} of them`);
 }
 
-/** A person's name; throws a `ChatError` if it can be none. */
+/** Normalises a user name. Throws a `ChatError` if it is invalid. */
 export function nameOf(text: string): string {
   const name = text.normalize('NFC').trim().replace(/\s+/g, ' ');
   if (/^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._-]*$/u.test(name) && lengthOf(name) <= NAME_MOST) return name;
   throw new ChatError(`a name is made of letters, digits, spaces and . _ -, at most ${NAME_MOST} of them`);
 }
 
-/** Names of the same identity are the same name. */
+/** The canonical form in which names are compared. */
 export function identityOf(name: string): string {
   return name.normalize('NFKC').toLowerCase();
 }
 
 /**
- * The text of a message; throws a `ChatError` if it can be none. Control characters, and those that turn the direction of
- * what follows, could change what others see beside the message: they become spaces.
+ * Sanitises a message, or throws a `ChatError` if it is invalid. Control characters and bidirectional overrides become
+ * spaces, because they could alter the text displayed around the message.
  */
 export function textOf(text: string): string {
   const clean = text.replace(/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu, ' ').trim();

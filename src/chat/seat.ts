@@ -1,10 +1,8 @@
-/**
- * Being in a room under a name that nobody else has there. It has to be renewed: whoever crashes is gone when it expires.
- */
+/** Membership of a room under a unique name. It is a lease, so a crashed client disappears when it expires. */
 import { type Call, type Room, SEATS } from './room.js';
 import { ChatError, identityOf } from './rules.js';
 
-/** How long somebody who says nothing more is still here, and how often it should be renewed. */
+/** The lease's duration, and how often to renew it. */
 const HERE_SECONDS = 30;
 export const RENEW_MS = 10_000;
 
@@ -26,8 +24,8 @@ export class Seat {
   }
 
   /**
-   * Takes a seat. `name` as `nameOf` gives it; `token` is a text without spaces that nobody else has. Throws a `ChatError`
-   * when the name is taken or the room is full.
+   * Joins the room. `name` must come from `nameOf`; `token` is a unique string without spaces. Throws a `ChatError` if
+   * the name is taken or the room is full.
    */
   static async take(call: Call, room: Room, name: string, token: string): Promise<Seat> {
     const seat = new Seat(call, room, name, token);
@@ -46,12 +44,12 @@ export class Seat {
     return (await this.#call(['SET', key, value, 'NX', 'EX', HERE_SECONDS])) !== null;
   }
 
-  /** Sits down on a free seat. Somebody else may be quicker: then on another one. */
+  /** Claims a free seat, retrying if another client gets it first. */
   async #sit(): Promise<void> {
     for (let tries = 0; tries < SEATS; tries++) {
       const seats = await this.#room.seats();
       const free = seats.flatMap((mark, seat) => (mark === null ? [seat] : []));
-      // Those who come at once should not all want the same one.
+      // Pick by hash, so that clients joining at the same time try different seats.
       const seat = free[sumOf(this.#token) % free.length];
       if (seat === undefined) break;
       this.#seatKey = this.#room.seatKey(seat);
@@ -61,23 +59,23 @@ export class Seat {
     throw new ChatError(`${this.#room.name} is full`);
   }
 
-  /** What the two keys hold; from now on they last as long as they can. */
+  /** Resets the TTL of the name key and the seat key, and returns their values. */
   #renewed(): Promise<unknown[]> {
     const keys = [this.#nameKey, this.#seatKey];
     return Promise.all(keys.map((key) => this.#call(['GETEX', key, 'EX', HERE_SECONDS])));
   }
 
-  /** Stays. False if it came too late, and the name is somebody else's now. */
+  /** Renews the lease. Returns false if it had expired and another client has taken the name. */
   async renew(): Promise<boolean> {
     const [owner, mark] = await this.#renewed();
-    // Whoever has left meanwhile takes nothing again.
+    // Do not reclaim the keys if `leave` was called meanwhile.
     if (this.#hasLeft) return true;
     if (owner !== this.#token && (owner !== null || !(await this.#claim(this.#nameKey, this.#token)))) return false;
     if (mark !== this.#mark) await this.#sit();
     return true;
   }
 
-  /** Goes. What is not this one's any more is left alone: it was renewed just now, so it can't expire in between. */
+  /** Deletes only the keys still owned. They are renewed first, so they cannot expire between check and delete. */
   async leave(): Promise<void> {
     this.#hasLeft = true;
     const [owner, mark] = await this.#renewed();

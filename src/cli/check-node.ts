@@ -1,12 +1,12 @@
 /**
- * Says in one line that Node is too old, instead of a syntax error from somewhere in the program. Import it before
- * anything else, and the rest only by `await import()`: static imports are all parsed before the first one runs. For the
- * same reason this file has nothing in it that Node 12 can't parse, and imports nothing.
+ * Exits with a clear message if Node is too old, instead of a syntax error. Import it first, and the rest only with
+ * `import()`: all static imports are parsed before any runs. For the same reason, this file imports nothing and must
+ * parse on Node 12.
  */
 const LEAST_MAJOR = 20;
 const LEAST_MINOR = 19;
 
-/** What to say of a version such as `18.1.0`; undefined when it will do. */
+/** The error message for a version such as `18.1.0`, or undefined if it is supported. */
 export function nodeComplaint(version: string): string | undefined {
   const parts = version.split('.');
   const major = Number(parts[0]);

@@ -1,6 +1,6 @@
-/** What is wrong with a command line, from what commander says of it. */
+/** Turns errors from the commander package into one-line messages. */
 
-/** Flags of redis-cli and of our server, and what does the same for the commands that talk to a server. */
+/** Flags of redis-cli and of the server, mapped to their equivalents in the client subcommands. */
 const HABITS: ReadonlyMap<string, string> = new Map([
   ...['-p', '--port', '--host', '-u', '--uri', '-s', '--server'].map(
     (flag) => [flag, '--url redis://host:port'] as const,
@@ -12,7 +12,7 @@ const HABITS: ReadonlyMap<string, string> = new Map([
   ['--tls-key-file', '--key'],
 ]);
 
-/** One line: commander's suggestion comes on a second one. */
+/** Joins commander's suggestion, which comes on a second line, or adds one of our own. */
 export function commanderText({ message }: Error): string {
   const [line = '', more = ''] = message.replace(/^error: /, '').split('\n');
   if (more.startsWith('(Did')) return `${line} ${more.replace('(Did', '(did')}`;

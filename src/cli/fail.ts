@@ -1,6 +1,6 @@
-/** How a command line that went wrong ends. */
+/** Exit codes and error output of the command line. */
 export const EXIT_RUNTIME = 1;
-/** It can't be understood, or the configuration can't be had. */
+/** Invalid arguments or configuration. */
 export const EXIT_USAGE = 2;
 
 export function fail(message: string, exitCode: number): void {

@@ -1,7 +1,7 @@
-/** What --help says of an option: made from the table. */
+/** Builds an option's --help text from the option table. */
 import { defaultOf, formatMemory, type NamedOption, thisMachine } from '../config/index.js';
 
-/** Asked for once: what it says of the container's limits is read from files, and there are hundreds of options. */
+/** Cached: detection reads cgroup files, and there are hundreds of options. */
 const MACHINE = thisMachine();
 
 /** `--port <port>` */
@@ -19,6 +19,6 @@ export function defaultText(option: NamedOption): string {
   if (option.defaultText !== undefined) return option.defaultText;
   const value = defaultOf(option, MACHINE, { shards: 1, maxmemory: 0 });
   if (option.type.kind === 'memory') return formatMemory(value as number);
-  // Of an option whose value takes several lines, the first one tells enough.
+  // For a multi-line value, show only the first line.
   return (option.type.kind === 'output-limits' ? option.type.lines(value)[0] : option.type.format(value)) || 'none';
 }

@@ -1,9 +1,9 @@
-/** What somebody means who types what ringshard does not know: a slip, or the habit of another program. */
+/** "Did you mean" hints for unknown flags and commands, which may be typos or come from another program. */
 import { findOption, suggestion } from '../config/index.js';
 import { nearest } from '../config/nearest.js';
 import { COMMANDS } from './command-arguments.js';
 
-/** Flags of redis-server, redis-cli, memcached and others, and what does the same here. */
+/** Flags of redis-server, redis-cli, memcached and others, mapped to their equivalents here. */
 const HABITS: Readonly<Record<string, string>> = {
   ...all('--port', '-p'),
   ...all('--bind', '-l', '--listen', '--host', '--hostname', '--address', '--ip', '--interface'),
@@ -47,7 +47,7 @@ const HABITS: Readonly<Record<string, string>> = {
   ...all('ringshard cluster', '--cluster'),
 };
 
-/** Words that other programs have for what the commands here do. */
+/** Other programs' command names, mapped to their equivalents here. */
 const COMMAND_HABITS: Readonly<Record<string, string>> = {
   ...all('serve', 'start', 'run', 'up', 'server', 'memcached'),
   ...all('load', 'bench', 'benchmark', 'redis-benchmark', 'memtier'),
@@ -60,7 +60,7 @@ function all(meant: string, ...typed: readonly string[]): Readonly<Record<string
   return Object.fromEntries(typed.map((word) => [word, meant]));
 }
 
-/** Of a flag that does not exist, as it was typed: ` (did you mean --port?)`, or nothing. */
+/** The hint for an unknown flag: ` (did you mean --port?)`, or ''. */
 export function meantFlag(flag: string): string {
   // memcached takes `-m64` too.
   const habit = habitOf(HABITS, flag) ?? habitOf(HABITS, flag.replace(/^(-[a-z])\d+$/i, '$1'));
@@ -70,7 +70,7 @@ export function meantFlag(flag: string): string {
   return name.length === 1 ? '' : suggestion(name, (near) => `--${near}`);
 }
 
-/** Of a word that is neither a command nor a file: ` (did you mean ringshard serve?)`, or nothing. */
+/** The hint for a word that is neither a command nor a file: ` (did you mean ringshard serve?)`, or ''. */
 export function meantCommand(word: string): string {
   const meant = habitOf(COMMAND_HABITS, word) ?? nearest(word, COMMANDS);
   return meant === undefined ? '' : question(`ringshard ${meant}`);

@@ -1,19 +1,19 @@
 /**
- * npm hands few signals on to what it runs, and its shell hands on none: both end, and the program would go on without anybody who
- * knows of it.
+ * Detects that the npm which started this process has exited. npm forwards few signals and its shell forwards none, so
+ * killing npm would otherwise leave this process running as an orphan.
  */
 import { readFileSync, readlinkSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
 const LOOK_EVERY_MS = 250;
-/** Between npm and this process is a shell, at the most. */
+/** At most one shell sits between npm and this process. */
 const MOST_STEPS = 2;
-/** A script whose shell waits for this program: `npx ringshard`, or one that somebody has written into a package.json. */
+/** Matches scripts that run this program in the foreground, from `npx ringshard` or a package.json. */
 const WAITS = /(?:^|&& *)(?:\w+=\S* +)*['"]?ringshard['"]?(?:\s[^&|;]*)?$/;
 
 /**
- * Calls back once npm is gone, or its shell, if one of them waits for this program. `servesOn`: not if a terminal was closed to which
- * this program does not listen. Then somebody has taken care (nohup) that it goes on, though npm does not.
+ * Calls `callback` when npm or its shell exits, if this program is their foreground command. With `survivesHangup`, an
+ * exit caused by SIGHUP is ignored unless stdin is a terminal: the user ran nohup to keep this program going.
  */
 export function onNpmGone(callback: () => void, servesOn = false): void {
   const { npm_package_name: name, npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
@@ -27,7 +27,7 @@ export function onNpmGone(callback: () => void, servesOn = false): void {
     });
   }
   const timer = setInterval(() => {
-    // The signal that ended npm may reach this process a little later.
+    // Wait one more poll: the signal that killed npm may reach this process a little later.
     const wasGone = isGone;
     isGone = !above.every((pid, i) => parentOf(above[i - 1]) === pid);
     if (!isGone) isHungUp = false;
@@ -38,7 +38,7 @@ export function onNpmGone(callback: () => void, servesOn = false): void {
   timer.unref();
 }
 
-/** The parent, and so on up to npm. The parent alone where the system does not say what runs. */
+/** The ancestors' PIDs up to npm, or only the parent's if npm cannot be identified. */
 function processesAbove(): number[] {
   const above: number[] = [];
   while (above.length < MOST_STEPS) {
@@ -58,11 +58,11 @@ function isNpm(pid: number): boolean {
   }
 }
 
-/** Of this process, if none is named. */
+/** The parent of `pid`, or of this process by default. */
 function parentOf(pid?: number): number | undefined {
   if (pid === undefined) return process.ppid;
   try {
-    // "77 (sh) S 76 ...", and a program's name may have anything in it.
+    // The format is "77 (sh) S 76 ...", and the name may contain any character.
     return Number(/.*\) \S (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, 'latin1'))?.[1]);
   } catch {
     return undefined;

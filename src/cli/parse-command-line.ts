@@ -1,4 +1,4 @@
-/** From `process.argv` and the environment to what the program is to do. Reads files only through `readFile`. */
+/** Turns arguments and environment into a server configuration or a help request. Reads config files via `readFile`. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
@@ -22,7 +22,7 @@ import { COMMANDS } from './command-arguments.js';
 import { meantCommand, meantFlag } from './meant.js';
 import { type GivenOption, splitServeArguments } from './serve-arguments.js';
 
-/** Also what a container's command line begins with that was written for the images of Redis and Valkey. */
+/** The aliases keep command lines written for the Redis and Valkey container images working. */
 const SERVE: readonly unknown[] = ['serve', 'redis-server', 'valkey-server'];
 
 export type CommandLine =
@@ -31,14 +31,14 @@ export type CommandLine =
       readonly config: Config;
       /** The config file's absolute path, if there is a file. */
       readonly file?: string;
-      /** For the log. */
+      /** For the server log. */
       readonly warnings: readonly string[];
     }
   | { readonly kind: 'error'; readonly message: string }
-  /** Help, the version, or what is wrong with the command: `explain` (program.ts) knows. */
+  /** Help, version or a usage error: pass `args` to `explain` (program.ts). */
   | { readonly kind: 'explain'; readonly args: readonly string[] };
 
-/** `args` are without Node and the script. An error's message is one line and says who speaks. */
+/** `args` excludes Node and the script. An error message is one line, prefixed with `ringshard:`. */
 export function parseCommandLine(
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>> = exactEnvironment(process.env),
@@ -77,7 +77,7 @@ interface ServeRequest {
   readonly options: readonly GivenOption[];
 }
 
-/** commander, which can explain itself, is not loaded to serve: it takes a tenth of the start. */
+/** Parses without commander, because loading it would take a tenth of the startup time. */
 function requestOf(args: readonly string[]): ServeRequest | { readonly args: readonly string[] } {
   const [first = '', ...rest] = args;
   const named = SERVE.includes(first);
@@ -90,7 +90,7 @@ function requestOf(args: readonly string[]): ServeRequest | { readonly args: rea
   if (flags.length === 0 && operands.length <= 1) return { file: operands[0], options };
   const hint = named || operands.length < 2 ? '' : meantCommand(operands[0] as string);
   if (hint !== '') throw new ConfigError('UNKNOWN_OPTION', `unknown command '${operands[0]}'${hint}`);
-  // `serve` is named so that a config file of a command's name is a file, and left out so that --help is about all.
+  // An explicit `serve` keeps a config file from being taken for a command. Without it, --help covers all commands.
   const command = named || operands.length > 0 ? ['serve'] : [];
   return { args: [...command, ...operands, ...flags] };
 }
@@ -99,7 +99,7 @@ function unknownFlag(flag: string): ConfigError {
   return new ConfigError('UNKNOWN_OPTION', `unknown option '${flag}'${meantFlag(flag)}`);
 }
 
-/** A mistyped command is taken for a file. */
+/** A missing config file may be a mistyped command, so add a hint to the error. */
 function readConfOrHint(file: string, readFile: ReadFile): ReturnType<typeof readConf> {
   try {
     return readConf(file, readFile);
@@ -110,7 +110,7 @@ function readConfOrHint(file: string, readFile: ReadFile): ReturnType<typeof rea
   }
 }
 
-/** Helm charts name their files by `--include`. What stands there counts as if it were written in that place, as in redis-server. */
+/** Expands `--include`, which Helm charts use, in place, as redis-server does. */
 function assignmentsOfFlags(options: readonly GivenOption[], readFile: ReadFile): readonly Assignment[] {
   const assignments: Assignment[] = [];
   for (const option of options) {
@@ -129,13 +129,13 @@ function isInclude({ name }: GivenOption): boolean {
 function assignmentOf({ name, words }: GivenOption): Assignment {
   const option = findOption(name);
   if (option === undefined) throw new Error(`--${name} is not in the table`);
-  // `--port 7000 -a secret`: as in redis-server, all words up to the next `--` are the option's.
+  // Catches `--port 7000 -a secret`: as in redis-server, all words up to the next `--` belong to the option.
   const flag = words.slice(1).find((word) => /^-[a-z]/i.test(word));
   if (flag !== undefined && !option.type.parse(words).ok) throw unknownFlag(flag);
   return { option, name, words, origin: { kind: 'flag' } };
 }
 
-/** The directory that they name, before anything else has been looked at. */
+/** The last `dir` assigned, unvalidated. It is needed to find files before the options are resolved. */
 function dirOf(assignments: readonly Assignment[]): string | undefined {
   return assignments.findLast(({ option }) => option.name === 'dir')?.words[0];
 }

@@ -1,13 +1,14 @@
+/** The PID file, which exists while the server runs. */
 import { unlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Config, placeToWrite, systemErrorText } from '../config/index.js';
 import type { Logger } from '../logger/index.js';
 
-/** The file that holds the process id while the server runs. A relative path also names one in the working directory. */
+/** A relative path is written both in `dir` and in the working directory. */
 export class PidFile {
   readonly #written: string[] = [];
 
-  /** What can't be written is no reason not to serve: stock configurations name places that only root may write to. */
+  /** Failure is only a warning: stock config files name paths that only root can write. */
   write(config: Config, log: Logger): void {
     const { pidfile } = config;
     if (pidfile === '') return;
@@ -26,7 +27,7 @@ export class PidFile {
       try {
         unlinkSync(place);
       } catch {
-        // Somebody else has removed it.
+        // Already removed.
       }
     }
   }

@@ -1,4 +1,4 @@
-/** The commands of `ringshard` for those who ask about them, or name them wrongly: commander knows what to say. */
+/** The commander definition of `ringshard`, used only for help, the version and usage errors. */
 import { Command, CommanderError, Option } from 'commander';
 import { namesOf, OPTION_GROUPS, OPTION_LIST } from '../config/index.js';
 import { commanderText } from './commander-text.js';
@@ -11,7 +11,7 @@ export type Explanation =
   | { readonly kind: 'version' }
   | { readonly kind: 'error'; readonly message: string };
 
-/** What to say to arguments with which nothing can be done. */
+/** The help, version or error for arguments that run nothing. */
 export function explain(args: readonly string[]): Explanation {
   const program = createProgram();
   let output = '';
@@ -37,7 +37,7 @@ function createProgram(): Command {
     .configureHelp({ helpWidth: HELP_COLUMNS });
   const serve = program.command('serve', { isDefault: true });
   addServe(serve);
-  // For the list of commands: its arguments do not come here.
+  // The following commands are declared only to be listed in the help; run.ts dispatches them.
   program
     .command('load')
     .argument('<url>')
@@ -45,7 +45,7 @@ function createProgram(): Command {
   program
     .command('cluster')
     .argument('<command>')
-    .description('Look at a cluster, and change who is in it. See: ringshard cluster --help.');
+    .description('Inspect a cluster and change its membership. See: ringshard cluster --help.');
   program
     .command('import')
     .argument('<source>')
@@ -57,14 +57,14 @@ function createProgram(): Command {
     .argument('<url>')
     .argument('<file>')
     .description('Write the keys of a running server to a dump.rdb. See: ringshard export --help.');
-  // Most who ask for help want that of the default command: it comes along.
+  // Append the default command's help, which is what most users want.
   program.addHelpText('after', () => `\n${serve.helpInformation()}`);
   return program;
 }
 
 function addServe(serve: Command): void {
   serve
-    .description('Start the server. Flags outweigh RINGSHARD_* variables, those outweigh the config file.')
+    .description('Start the server. Flags override RINGSHARD_* variables, which override the config file.')
     .usage('[config-file] [options]')
     .argument('[config-file]', "a file in redis.conf's syntax; - is standard input")
     .helpOption('-h, --help', 'show this')
@@ -74,7 +74,7 @@ function addServe(serve: Command): void {
   serve.action(() => {});
 }
 
-/** Every option of the table, and its former name, in the order in which --help shows the groups. */
+/** A flag for every option and alias, in the order of the --help groups. */
 function optionFlags(): Option[] {
   const shown = OPTION_GROUPS.flatMap((group) => OPTION_LIST.filter((option) => option.group === group));
   const hidden = OPTION_LIST.filter((option) => option.group === undefined);

@@ -1,6 +1,6 @@
 /**
- * Runs what the command line asks for. Exit codes: 0, 1 for what went wrong at run time, 2 for wrong usage; load has more.
- * The server and the load generator are each loaded only for those who ask for them.
+ * Dispatches the command line to the server (serve.ts) or a tool, loading only the code that is needed. Exit codes: 0
+ * success, 1 runtime error, 2 usage error; `load` and `cluster` have more.
  */
 import nodeModule from 'node:module';
 import { exactArguments } from '../config/exact-words.js';
@@ -9,7 +9,7 @@ import { argumentsOf } from './command-arguments.js';
 import { EXIT_USAGE, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 
-/** What the program does but serve. */
+/** The subcommands other than `serve`. */
 const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
   load: async (args) => (await import('../load/main.js')).runLoad(args),
   cluster: async (args) => (await import('./cluster/main.js')).runCluster(args),
@@ -17,7 +17,7 @@ const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number
   export: async (args) => (await import('./transfer/main.js')).runTransfer('export', args),
 };
 
-/** From Node.js 22 on: what it has compiled is kept among temporary files (or NODE_COMPILE_CACHE), and the next start is quicker. */
+/** Node.js 22+ can cache compiled code in the temporary directory (or NODE_COMPILE_CACHE) for a faster next start. */
 const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: () => unknown };
 
 export async function run(given: readonly string[]): Promise<void> {

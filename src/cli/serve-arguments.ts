@@ -1,14 +1,14 @@
 /**
- * Command lines as redis-server takes them: `[config-file] --name word word --name ...`. The first word after a name is
- * a value even if it begins with `--`; the others end at the next `--`. Also `--name=word`, and name and words in one
- * argument (`"--maxmemory 700mb"`).
+ * Splits a redis-server style command line: `[config-file] --name word word --name ...`. The first word after a name is
+ * a value even if it begins with `--`; further values end at the next `--`. Also accepts `--name=word`, and a name and
+ * its words in one argument (`"--maxmemory 700mb"`).
  */
 import { findOption, splitWords } from '../config/index.js';
 
 export interface ServeArguments {
-  /** Config files and whatever else stands there. */
+  /** Positional arguments, normally just the config file. */
   readonly operands: readonly string[];
-  /** `--help` and the like: what takes no value. */
+  /** Flags without a value, such as `--help`. */
   readonly flags: readonly string[];
   readonly options: readonly GivenOption[];
 }
@@ -20,12 +20,12 @@ export interface GivenOption {
 
 const FLAGS: ReadonlySet<string> = new Set(['-h', '--help', '-v', '--version']);
 
-/** Takes a command line apart without a look at what its names and words mean. */
+/** Does not validate names or values. */
 export function splitServeArguments(args: readonly string[]): ServeArguments {
   const operands: string[] = [];
   const flags: string[] = [];
   const options: { name: string; words: string[] }[] = [];
-  /** Gathers the words that follow; undefined where they would be operands. */
+  /** The current option's words. Undefined when the next word would be an operand. */
   let words: string[] | undefined;
   let wantsValue = false;
   for (const [i, arg] of args.entries()) {
@@ -50,7 +50,7 @@ function startOption(arg: string, next: string | undefined): { name: string; wor
   const equals = /^([\w-]+)=(.*)$/s.exec(text);
   if (equals !== null) return { name: equals[1] as string, words: [equals[2] as string], complete: true };
   const [name = '', ...words] = (/\s/.test(text) ? splitWords(text) : undefined) ?? [text];
-  // Who builds a command line from a list that turns out empty gets `--save` without a value.
+  // A script that expands an empty list produces `--save` without a value.
   if (name === 'save' && words.length === 0 && (next === undefined || next.startsWith('--'))) words.push('');
   return { name, words, complete: false };
 }

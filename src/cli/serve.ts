@@ -1,4 +1,4 @@
-/** Serves: what a command line that asks for the server comes down to. */
+/** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
 import { humanBytes } from '../base/human-bytes.js';
 import { type Config, formatMemory, LiveConfig, placeToWrite } from '../config/index.js';
 import { formatAddress } from '../consensus/peers/address.js';
@@ -39,7 +39,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     });
     signals.started(server);
     reloadOnSignal(server, log);
-    // Last: whoever waits for this line may send a signal at once.
+    // Log readiness last: a supervisor waiting for that line may send a signal at once.
     const [memcached] = server.listeners.memcachedAddresses;
     if (memcached !== undefined) log.notice(`memcached's protocols on port ${memcached.port}`);
     const [secure] = server.listeners.memcachedTlsAddresses;
@@ -51,7 +51,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
   }
 }
 
-/** The one message at the start: what runs where, with what limits, and how to reach it. */
+/** The startup line: version, addresses, limits, persistence and how to connect. */
 function readyText(config: Config, { listeners, httpAddresses, httpsAddresses }: Server): string {
   const { addresses, tlsAddresses } = listeners;
   const where = [...addresses.map(formatAddress), ...tlsAddresses.map((address) => `${formatAddress(address)} (TLS)`)];
@@ -66,12 +66,11 @@ function readyText(config: Config, { listeners, httpAddresses, httpsAddresses }:
   );
 }
 
-/** Where a browser finds the server. */
 function webText(name: 'HTTP' | 'HTTPS', [address]: readonly Address[]): string {
   return address === undefined ? '' : `, ${name} at ${name.toLowerCase()}://${formatAddress(address)}`;
 }
 
-/** An amount that is computed from the machine's memory is no round number. */
+/** Rounds sizes that are not whole megabytes, such as a default computed from the machine's memory. */
 function roughly(bytes: number): string {
   const exact = formatMemory(bytes);
   return /^\d+[mg]b$/.test(exact) ? exact : humanBytes(bytes);
@@ -85,10 +84,7 @@ function startFailure(error: unknown, config: Config): string {
   return `Could not start: ${message}`;
 }
 
-/**
- * Who rotates the log file, or exchanges certificates, sends SIGHUP afterwards. What can't be opened or used leaves the old
- * in use.
- */
+/** On SIGHUP, reopens the log file and reloads the certificates. On failure the old ones stay in use. */
 function reloadOnSignal(server: Server, log: Logger): void {
   process.on('SIGHUP', () => {
     try {
@@ -111,7 +107,7 @@ function leave(pidFile: PidFile, log: Logger, exitCode: number, signal?: NodeJS.
   pidFile.remove();
   log.close();
   if (signal !== undefined) {
-    // Threads that are being loaded don't bear process.exit(). Only the first process of a container gets past this.
+    // Re-raise the signal, because process.exit() is unsafe while threads are loading. Only PID 1 survives this.
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);
   }

@@ -1,6 +1,6 @@
 /**
- * SIGTERM and SIGINT. The first one ends the server in order (shutdown.ts). Further ones do not wait for clients; but they don't
- * interrupt the saving of data, unless somebody at a terminal insists.
+ * Handles SIGTERM and SIGINT. The first signal starts a graceful shutdown (shutdown.ts). A second one exits without
+ * waiting for clients, but only repeated SIGINTs interrupt a save.
  */
 import type { Config } from '../config/index.js';
 import type { Logger } from '../logger/index.js';
@@ -10,11 +10,11 @@ import { EXIT_RUNTIME } from './fail.js';
 export interface StopSignalsOptions {
   readonly config: () => Config;
   readonly log: Logger;
-  /** `signal`: what ends the process, if the system lets it. */
+  /** Exits the process, by re-raising `signal` if it is given and has an effect. */
   readonly leave: (exitCode: number, signal?: NodeJS.Signals) => void;
 }
 
-/** SIGINTs during the saving of data at which it is given up. */
+/** The number of SIGINTs during a save that abort it. */
 const INSISTING = 2;
 
 export class StopSignals {
@@ -28,7 +28,7 @@ export class StopSignals {
     process.on('SIGINT', (signal) => this.#take(signal));
   }
 
-  /** From now on there is a server that can be ended in order. */
+  /** Enables graceful shutdown. Until this is called, a signal exits at once. */
   started(server: Server): void {
     this.#server = server;
   }
@@ -53,13 +53,13 @@ export class StopSignals {
     }
   }
 
-  /** npm has ended: nobody is left who could do something about data that can't be saved. */
+  /** Called when npm has exited. The shutdown is forced, because no operator is left to react to a failed save. */
   abandoned(): void {
     if (this.#server === undefined) process.kill(process.pid, 'SIGTERM');
     else if (!this.#server.isStopping) this.stop('npm has ended', ['force']);
   }
 
-  /** Ends the server; `flags` are those of the options `shutdown-on-...`. */
+  /** Shuts down gracefully. `flags` are as in the `shutdown-on-...` options. */
   stop(why: string, flags: Config['shutdownOnSigterm']): void {
     const { log, leave } = this.#options;
     const server = this.#server as Server;

@@ -1,4 +1,4 @@
-/** How `cluster`, `import` and `export` reach servers with TLS: the options are those of `load`. */
+/** The TLS flags of `cluster`, `import` and `export`. They match those of `load`. */
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { textOfBytes } from '../config/index.js';
@@ -15,14 +15,14 @@ export interface TlsFlags {
 
 export function addTlsOptions(command: Command): Command {
   return command
-    .option('--cacert <file>', "TLS: who may have signed the server's certificate (PEM)")
-    .option('--cert <file>', 'TLS: a certificate of our own (PEM)')
-    .option('--key <file>', 'TLS: its key (PEM)')
-    .option('--sni <name>', 'TLS: whom the certificate is for, if not the host')
-    .option('--insecure', 'TLS: take any certificate');
+    .option('--cacert <file>', "TLS: CA certificates to verify the server with (PEM)")
+    .option('--cert <file>', 'TLS: client certificate (PEM)')
+    .option('--key <file>', 'TLS: client key (PEM)')
+    .option('--sni <name>', 'TLS: server name, if it differs from the host')
+    .option('--insecure', 'TLS: skip certificate verification');
 }
 
-/** Opens connections to servers, with TLS if they are secure. Throws a UsageError. */
+/** Creates a dialer, with TLS if `isSecure`. Throws a `UsageError` for invalid flags. */
 export function dialerOf({ cacert, cert, key, sni, insecure }: TlsFlags, isSecure: boolean): Dialer {
   const values = {
     ...(cacert === undefined ? {} : { caFile: cacert }),

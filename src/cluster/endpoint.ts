@@ -1,15 +1,15 @@
-/** What clients are told to find a node by: option `cluster-preferred-endpoint-type`. */
+/** Chooses the endpoint advertised for a node, according to `cluster-preferred-endpoint-type`. */
 import type { ClusterNode } from './topology.js';
 
 export type EndpointType = 'ip' | 'hostname' | 'unknown-endpoint';
 
-/** '': the client goes on with the host that it has asked. `?`: it can't be found by what is preferred. */
+/** '' tells the client to reuse its current host. `?` means that host names are preferred and the node has none. */
 export function endpointOf({ host, address }: Pick<ClusterNode, 'host' | 'address'>, type: EndpointType): string {
   if (type === 'unknown-endpoint') return '';
   return type === 'ip' ? host : address.hostname || '?';
 }
 
-/** What else it can be found by. */
+/** The node's endpoints other than the preferred one. */
 export function otherEndpointsOf(
   { host, address: { hostname } }: Pick<ClusterNode, 'host' | 'address'>,
   type: EndpointType,

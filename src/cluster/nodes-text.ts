@@ -1,8 +1,8 @@
-/** The lines of CLUSTER NODES, CLUSTER REPLICAS and CLUSTER INFO, in the words of Redis 7.2. */
+/** Formats CLUSTER NODES, CLUSTER REPLICAS and CLUSTER INFO as Redis 7.2 does. */
 import { SLOTS } from './slots.js';
 import type { ClusterNode, Topology } from './topology.js';
 
-/** `nowMs` stands for the time at which the nodes that are connected were heard of. */
+/** `nowMs` is reported as the last pong time of a connected peer. */
 export function nodeLine(node: ClusterNode, { master, term }: Topology, nowMs: number): string {
   const { id, host, port, address, busPort, isSelf, isConnected } = node;
   const isMaster = node === master;

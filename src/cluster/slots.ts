@@ -1,10 +1,7 @@
-/**
- * The slots of Redis Cluster: 16384 of them, and the one that a key belongs to. All of them are on every node here; they
- * are what cluster clients find their way by.
- */
+/** Redis Cluster hash slots. Every node here has all slots; they exist only because cluster clients route by them. */
 export const SLOTS = 16384;
 
-/** CRC-16/XMODEM: polynomial 0x1021, begins with 0, nothing reflected. */
+/** CRC-16/XMODEM: polynomial 0x1021, initial value 0, no reflection. */
 const TABLE = Uint16Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << 8;
   for (let bit = 0; bit < 8; bit++) crc = (crc & 0x8000) === 0 ? crc << 1 : (crc << 1) ^ 0x1021;
@@ -20,7 +17,7 @@ export function crc16(bytes: Uint8Array): number {
   return crc;
 }
 
-/** The slot of a key. Keys with the same text in their first braces, if there is any, share one. */
+/** The slot of a key. If the key has a non-empty hash tag (its first `{...}`), only the tag is hashed. */
 export function slotOf(key: Uint8Array): number {
   const open = key.indexOf(OPEN);
   const close = open < 0 ? -1 : key.indexOf(CLOSE, open + 1);

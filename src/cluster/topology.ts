@@ -1,34 +1,34 @@
 /**
- * The cluster as clients are shown it: one shard with all slots, whose master is the node that leads. Made from what the
- * consensus thread tells, without asking anybody.
+ * The cluster as shown to clients: one Redis Cluster shard that owns all slots, with the Raft leader as its master.
+ * Derived from the consensus thread's latest status, without any network request.
  */
 import { type ClientAddress, hostPortOf, NOWHERE } from '../message/client-address.js';
 import type { ConsensusStatus, PeerStatus, SnapshotProgress } from '../message/consensus.js';
 
 export interface ClusterNode {
-  /** What operators call it (option `node-id`). */
+  /** The node's `node-id` option. */
   readonly name: string;
-  /** 40 hexadecimal digits, which stand for the name. */
+  /** The Redis Cluster node id: 40 hexadecimal digits derived from the name. */
   readonly id: string;
-  /** Where the client that asks reaches it; '' and 0 when it can't, or that is not known. */
+  /** The address for the requesting client; '' and 0 if there is none or it is unknown. */
   readonly host: string;
   readonly port: number;
-  /** All ways to it. */
+  /** All of its client endpoints. */
   readonly address: ClientAddress;
-  /** Where its peers reach it. */
+  /** The port for peer connections. */
   readonly busPort: number;
   readonly isSelf: boolean;
   readonly isLeader: boolean;
-  /** False for this node itself when it has been removed, or not been added yet: what it has gets old. */
+  /** False only for this node, if it was removed or is not added yet. Its data is then going stale. */
   readonly isMember: boolean;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
-  /** How much of the log it has, as far as this node knows. */
+  /** Its last log index, as far as this node knows. */
   readonly offset: number;
-  /** Entries that it lacks; only the leader knows. */
+  /** How many entries it is behind. Known only on the leader. */
   readonly lag: number;
   readonly isNominee: boolean;
-  /** It is being given a snapshot of the data; only the leader knows. */
+  /** Progress of a snapshot being sent to it. Known only on the leader. */
   readonly image: SnapshotProgress | undefined;
 }
 
@@ -37,9 +37,9 @@ export interface Topology {
   readonly self: ClusterNode;
   readonly leader: ClusterNode | undefined;
   /**
-   * Whom clients are shown as the master of all slots: the leader, or this node while it knows none that clients can reach.
-   * There is always one: clients that were once told of slots without a master don't ask again, and what they send here
-   * meanwhile waits for the next leader. A node that was removed, or not added yet, hears of no leader: it names a voter.
+   * The advertised master of all slots: the leader, or this node if it knows no leader that clients can reach. There is
+   * always one, because clients that see slots without a master never ask again. Requests sent here meanwhile wait for
+   * the next leader. A non-member hears from no leader, so it names a connected voter.
    */
   readonly master: ClusterNode;
   readonly term: number;
@@ -48,16 +48,16 @@ export interface Topology {
 
 export interface TopologyParts {
   readonly status: ConsensusStatus;
-  /** Where this node takes clients, in case it has not been told what it is known by. */
+  /** This node's listening address: the fallback if it has no advertised one. */
   readonly own: ClientAddress;
   readonly idOf: (name: string) => string;
-  /** The port of a node, for the client that asks. */
+  /** Selects the port that suits the requesting client. */
   readonly portOf: PortOf;
 }
 
 export type PortOf = (address: ClientAddress) => number;
 
-/** Whoever has come over TLS needs a port with it, as others need one without. */
+/** TLS clients are given TLS ports, and other clients plaintext ports. */
 export const PORT_OF: Readonly<Record<'plain' | 'secure', PortOf>> = {
   plain: ({ port }) => port,
   secure: ({ tlsPort }) => tlsPort,
@@ -87,7 +87,7 @@ export function topologyOf({ status, own, idOf, portOf }: TopologyParts): Topolo
     };
   };
   const listed = status.peers.map(nodeOf);
-  // One that has been removed, or not been added yet, still knows itself.
+  // A node that was removed or is not added yet still lists itself.
   const self = listed.find(({ isSelf }) => isSelf) ?? nodeOf(absent(status.id));
   const nodes = self.isMember ? listed : [self, ...listed];
   const leader = nodes.find(({ isLeader }) => isLeader);
@@ -122,7 +122,7 @@ function absent(id: string): PeerStatus {
   };
 }
 
-/** All but the master that can be asked for data. */
+/** The nodes other than the master that can serve reads. */
 export function replicasOf({ nodes, master }: Topology): ClusterNode[] {
   return nodes.filter((node) => node !== master && node.isMember && node.isConnected && node.port !== 0);
 }

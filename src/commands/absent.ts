@@ -1,11 +1,11 @@
 /**
- * Commands of Redis, Valkey and Redis's modules that do not exist here. Whoever names one has made no mistake: rules of users and
- * old configurations are full of them, and programs are written for them.
+ * Commands of Redis, Valkey and Redis modules that ringshard does not implement. They are distinguished from typos
+ * because ACL rules, config files and applications legitimately use them.
  */
 
 /**
- * What they are about, in words that follow 'ringshard has no', and their names, with those subcommands whose command does exist
- * here.
+ * Command names by feature. Each key completes the sentence "ringshard has no ...". A subcommand is listed if its
+ * container does exist here.
  */
 export const ABSENT_COMMANDS = {
   hashes:
@@ -47,7 +47,7 @@ export const ABSENT_COMMANDS = {
   'such options of clients': 'client|capa client|import-source',
 } as const;
 
-/** What the commands of Redis's modules begin with (`JSON.SET`), the category that rules have for them, and what they are about. */
+/** Maps a module's command prefix (`json` for `JSON.SET`) to its ACL category and feature name. */
 const MODULES: ReadonlyMap<string, readonly [category: string, topic: string]> = new Map([
   ['json', ['json', 'JSON documents over this protocol']],
   ['ft', ['search', 'search indexes']],
@@ -63,7 +63,7 @@ const TOPICS: ReadonlyMap<string, string> = new Map(
   Object.entries(ABSENT_COMMANDS).flatMap(([topic, names]) => names.split(' ').map((name) => [name, topic] as const)),
 );
 
-/** What a command is about that exists elsewhere; undefined where nobody knows it. `name` may be `command|subcommand`. */
+/** The feature that an unimplemented command belongs to; undefined if unknown. `name` may be `command|subcommand`. */
 export function absentTopic(name: string): string | undefined {
   const wanted = name.toLowerCase();
   const [first = ''] = wanted.split('|');
@@ -72,7 +72,7 @@ export function absentTopic(name: string): string | undefined {
   return topic ?? TOPICS.get(wanted) ?? TOPICS.get(first);
 }
 
-/** Whether a category of rules is about what only Redis or one of its modules has. */
+/** Whether an ACL category exists only in Redis or its modules. */
 export function isAbsentCategory(name: string): boolean {
   return name === 'array' || [...MODULES.values()].some(([category]) => category === name);
 }

@@ -1,4 +1,4 @@
-/** ACL: users and what they may do. */
+/** ACL: users and their permissions. */
 import type { CommandFlag } from './spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
@@ -15,7 +15,7 @@ export const ACL = container('acl', 'server', '6.0.0', 'users and their rights',
     complexity: O1, syntax: '[category]', flags: ANYBODY,
   },
   {
-    name: 'deluser', arity: -3, since: '6.0.0', summary: 'Deletes users, and ends their connections.',
+    name: 'deluser', arity: -3, since: '6.0.0', summary: 'Deletes users and closes their connections.',
     complexity: 'O(1) for each user, and O(N), N being the number of connections', syntax: 'username...',
     flags: ADMIN, tips: ALL_NODES,
   },
@@ -24,7 +24,7 @@ export const ACL = container('acl', 'server', '6.0.0', 'users and their rights',
     complexity: RULES, syntax: 'username command [arg...]', flags: ADMIN,
   },
   {
-    name: 'genpass', arity: -2, since: '6.0.0', summary: 'Makes up a password that nobody can guess.', complexity: O1,
+    name: 'genpass', arity: -2, since: '6.0.0', summary: 'Generates a secure random password.', complexity: O1,
     syntax: '[bits:integer]', flags: ANYBODY,
   },
   {
@@ -36,11 +36,11 @@ export const ACL = container('acl', 'server', '6.0.0', 'users and their rights',
     name: 'list', arity: 2, since: '6.0.0', summary: 'Returns the rules of all users.', complexity: USERS, flags: ADMIN,
   },
   {
-    name: 'load', arity: 2, since: '6.0.0', summary: 'Reads all users from the ACL file anew.', complexity: USERS,
+    name: 'load', arity: 2, since: '6.0.0', summary: 'Reloads all users from the ACL file.', complexity: USERS,
     flags: ADMIN, tips: ALL_NODES,
   },
   {
-    name: 'log', arity: -2, since: '6.0.0', summary: 'Lists what was refused, newest first, or forgets it.',
+    name: 'log', arity: -2, since: '6.0.0', summary: 'Lists denied requests, newest first, or clears the list.',
     complexity: 'O(N), N being the number of entries', syntax: '[operation: count:integer | RESET]', flags: ADMIN,
   },
   {
@@ -48,7 +48,7 @@ export const ACL = container('acl', 'server', '6.0.0', 'users and their rights',
     flags: ADMIN, tips: ALL_NODES,
   },
   {
-    name: 'setuser', arity: -3, since: '6.0.0', summary: 'Makes a user, or changes what it may do.',
+    name: 'setuser', arity: -3, since: '6.0.0', summary: 'Creates a user or changes its rules.',
     complexity: RULES, syntax: 'username [rule...]', flags: ADMIN, tips: ALL_NODES,
   },
   {

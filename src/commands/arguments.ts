@@ -1,15 +1,15 @@
-/** A command's arguments as a tree, the way COMMAND DOCS tells them, and what can be computed from it. */
+/** A command's argument tree, as in COMMAND DOCS, and the word counts and usage text derived from it. */
 
 export const ARGUMENT_TYPES = ['string', 'integer', 'double', 'key', 'pattern', 'unix-time'] as const;
-/** A pure token is a word that says something by being there; `oneof` and `block` have arguments of their own. */
+/** A pure token is a keyword without a value. `oneof` and `block` have nested arguments. */
 export type ArgumentType = (typeof ARGUMENT_TYPES)[number] | 'pure-token' | 'oneof' | 'block';
 
 export interface Argument {
   readonly name: string;
   readonly type: ArgumentType;
-  /** The word before it, or which it is. */
+  /** The keyword before the value, or the pure token itself. */
   readonly token?: string;
-  /** What a person is shown instead of the name. */
+  /** Shown instead of the name in usage text. */
   readonly display?: string;
   /** Which of the command's key specifications it belongs to. */
   readonly keySpec?: number;
@@ -54,7 +54,7 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, n) => total + n, 0);
 }
 
-/** The arguments as people know them from manuals: `key [NX | XX] [EX seconds]`. */
+/** Usage text, such as `key [NX | XX] [EX seconds]`. */
 export function argumentsText(sequence: readonly Argument[]): string {
   return sequence.map(textOf).join(' ');
 }

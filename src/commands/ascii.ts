@@ -1,4 +1,4 @@
-/** Text to bytes and back without TextEncoder, which this folder's environment need not have. */
+/** Converts between strings and bytes without TextEncoder, because this folder uses no host APIs. */
 
 /** The bytes of a text; throws when it is not plain ASCII. */
 export function asciiBytes(text: string): Uint8Array {
@@ -11,7 +11,7 @@ export function asciiBytes(text: string): Uint8Array {
   return bytes;
 }
 
-/** One character for each byte. Names and options are ASCII, so it is good enough to compare with them. */
+/** Decodes one character per byte, which is enough for comparing with ASCII names and keywords. */
 export function latin1(word: string | Uint8Array): string {
   if (typeof word === 'string') return word;
   let text = '';

@@ -2,14 +2,14 @@
 import { keyAt, keysFrom, oneKey } from './key-spec.js';
 import type { CommandSpec } from './spec.js';
 
-const LENGTH = 'O(N), N being the number of bytes looked at';
+const LENGTH = 'O(N), N being the number of bytes examined';
 const FIELDS = 'O(1) for each operation';
 
 // biome-ignore format: a table
 export const BITS: readonly CommandSpec[] = [
   {
     name: 'setbit', arity: 4, group: 'bitmap', since: '2.2.0', place: 'shard',
-    summary: 'Sets a bit of the string at a key to 0 or 1 and returns what it was.', complexity: 'O(1)',
+    summary: 'Sets a bit of the string at a key to 0 or 1 and returns its old value.', complexity: 'O(1)',
     syntax: 'key offset:integer value:integer',
     flags: ['write', 'denyoom'], categories: ['bitmap'], keys: oneKey('RW', 'access', 'update'),
   },

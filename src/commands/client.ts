@@ -1,4 +1,4 @@
-/** CLIENT: this connection and the others. */
+/** CLIENT: inspects and controls connections. */
 import type { SubcommandSpec } from './spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
@@ -11,7 +11,7 @@ const CONNECTION = ['connection'] as const;
 // biome-ignore format: a table
 const SUBCOMMANDS: readonly SubcommandSpec[] = [
   {
-    name: 'caching', arity: 3, since: '6.0.0', summary: 'Says whether the keys of the next command are tracked.',
+    name: 'caching', arity: 3, since: '6.0.0', summary: 'Sets whether the keys of the next command are tracked.',
     complexity: O1, syntax: '(mode: YES | NO)', flags: PLAIN, categories: CONNECTION,
   },
   {
@@ -19,12 +19,12 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
     complexity: O1, flags: PLAIN, categories: CONNECTION,
   },
   {
-    name: 'getredir', arity: 2, since: '6.0.0', summary: 'Returns the client that notices about tracked keys go to.',
+    name: 'getredir', arity: 2, since: '6.0.0', summary: 'Returns the client that invalidation messages are redirected to.',
     complexity: O1, flags: PLAIN, categories: CONNECTION,
   },
   help('5.0.0', 'connection'),
   {
-    name: 'id', arity: 2, since: '5.0.0', summary: "Returns the connection's number.",
+    name: 'id', arity: 2, since: '5.0.0', summary: "Returns the connection's id.",
     complexity: O1, flags: PLAIN, categories: CONNECTION,
   },
   {
@@ -45,19 +45,19 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
     flags: ADMIN, categories: CONNECTION, tips: ['nondeterministic_output'],
   },
   {
-    name: 'no-evict', arity: 3, since: '7.0.0', summary: 'Spares the connection when connections use too much memory.',
+    name: 'no-evict', arity: 3, since: '7.0.0', summary: 'Sets whether the connection is exempt from client eviction.',
     complexity: O1, syntax: '(enabled: ON | OFF)', flags: ADMIN, categories: CONNECTION,
   },
   {
-    name: 'no-touch', arity: 3, since: '7.2.0', summary: 'Says whether commands count as use of their keys.',
+    name: 'no-touch', arity: 3, since: '7.2.0', summary: 'Sets whether commands update the LRU/LFU data of keys.',
     complexity: O1, syntax: '(enabled: ON | OFF)', flags: PLAIN, categories: CONNECTION,
   },
   {
-    name: 'pause', arity: -3, since: '3.0.0', summary: 'Makes all clients wait for some milliseconds.',
+    name: 'pause', arity: -3, since: '3.0.0', summary: 'Pauses all clients for a number of milliseconds.',
     complexity: O1, syntax: 'timeout:integer [mode: WRITE | ALL]', flags: ADMIN, categories: CONNECTION,
   },
   {
-    name: 'reply', arity: 3, since: '3.2.0', summary: 'Says whether commands are answered.',
+    name: 'reply', arity: 3, since: '3.2.0', summary: 'Sets whether commands are answered.',
     complexity: O1, syntax: '(action: ON | OFF | SKIP)', flags: PLAIN, categories: CONNECTION,
   },
   {
@@ -70,21 +70,21 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
     complexity: O1, syntax: 'connection-name', flags: PLAIN, categories: CONNECTION, tips: ALL_NODES,
   },
   {
-    name: 'tracking', arity: -3, since: '6.0.0', summary: 'Turns notices about changes of keys it has read on or off.',
+    name: 'tracking', arity: -3, since: '6.0.0', summary: 'Turns key tracking for client-side caching on or off.',
     complexity: O1,
     syntax: '(status: ON | OFF) [REDIRECT client-id:integer] [PREFIX... prefix] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]',
     flags: PLAIN, categories: CONNECTION,
   },
   {
-    name: 'trackinginfo', arity: 2, since: '6.2.0', summary: 'Tells how the connection tracks keys.',
+    name: 'trackinginfo', arity: 2, since: '6.2.0', summary: 'Returns the tracking settings of the connection.',
     complexity: O1, flags: PLAIN, categories: CONNECTION,
   },
   {
-    name: 'unblock', arity: -3, since: '5.0.0', summary: 'Ends the wait of a client in a blocking command.',
+    name: 'unblock', arity: -3, since: '5.0.0', summary: 'Unblocks a client that waits in a blocking command.',
     complexity: O1, syntax: 'client-id:integer [unblock-type: TIMEOUT | ERROR]', flags: ADMIN, categories: CONNECTION,
   },
   {
-    name: 'unpause', arity: 2, since: '6.2.0', summary: 'Lets clients go on that CLIENT PAUSE made wait.',
+    name: 'unpause', arity: 2, since: '6.2.0', summary: 'Resumes clients paused by CLIENT PAUSE.',
     complexity: 'O(N), N being the number of clients that wait', flags: ADMIN, categories: CONNECTION,
   },
 ];

@@ -1,4 +1,4 @@
-/** CLUSTER, and what clients of a cluster say on their connections; RAFT, which only this server has. */
+/** CLUSTER, the connection commands of cluster clients, and ringshard's own RAFT. */
 import type { CommandSpec, SubcommandSpec } from './spec.js';
 import { ADMIN, ANY_TIME, container, help } from './subcommands.js';
 
@@ -6,14 +6,14 @@ const O1 = 'O(1)';
 const NODES = 'O(N), N being the number of nodes';
 const KEYS = 'O(N), N being the number of keys in database 0';
 const CHANGING = ['nondeterministic_output'];
-/** The Redis version that has what this server is like: what it has beyond that appeared with it. */
+/** The `since` of ringshard's own commands: the Redis version that it emulates. */
 const OWN = '7.2.0';
 
 const NODE_ID = 'node-id';
 
-/** What a cluster of this kind has no use for: the answer says what to do instead. */
+/** A subcommand that does not apply to a Raft cluster. Its error reply names the alternative. */
 function refused(name: string, since: string, arity: number, syntax?: string): SubcommandSpec {
-  const summary = 'Refused: all nodes have all slots, and RAFT changes who is one.';
+  const summary = 'Refused: all nodes have all slots, and RAFT changes the membership.';
   return { name, arity, since, summary, complexity: O1, flags: ADMIN, ...(syntax === undefined ? {} : { syntax }) };
 }
 
@@ -23,7 +23,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   refused('addslotsrange', '7.0.0', -4, '(range: start-slot:integer end-slot:integer)...'),
   refused('bumpepoch', '3.0.0', 2),
   {
-    name: 'count-failure-reports', arity: 3, since: '3.0.0', summary: 'Counts who says that a node can not be reached.',
+    name: 'count-failure-reports', arity: 3, since: '3.0.0', summary: 'Counts the failure reports for a node.',
     complexity: NODES, syntax: NODE_ID, flags: ADMIN, tips: CHANGING,
   },
   {
@@ -33,7 +33,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   refused('delslots', '3.0.0', -3, 'slot:integer...'),
   refused('delslotsrange', '7.0.0', -4, '(range: start-slot:integer end-slot:integer)...'),
   {
-    name: 'failover', arity: -2, since: '3.0.0', summary: 'Has this node lead.', complexity: O1,
+    name: 'failover', arity: -2, since: '3.0.0', summary: 'Makes this node the leader.', complexity: O1,
     syntax: '[options: FORCE | TAKEOVER]', flags: ADMIN,
   },
   refused('flushslots', '3.0.0', 2),
@@ -44,7 +44,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   },
   help('5.0.0'),
   {
-    name: 'info', arity: 2, since: '3.0.0', summary: 'Tells about the state of the cluster.', complexity: O1,
+    name: 'info', arity: 2, since: '3.0.0', summary: 'Returns the state of the cluster.', complexity: O1,
     flags: ANY_TIME, tips: CHANGING,
   },
   {
@@ -64,7 +64,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
     complexity: O1, flags: ANY_TIME, tips: CHANGING,
   },
   {
-    name: 'nodes', arity: 2, since: '3.0.0', summary: 'Describes the nodes, a line each.', complexity: NODES,
+    name: 'nodes', arity: 2, since: '3.0.0', summary: 'Describes the nodes, one per line.', complexity: NODES,
     flags: ANY_TIME, tips: CHANGING,
   },
   {
@@ -78,7 +78,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   refused('setslot', '3.0.0', -4,
     'slot:integer (subcommand: IMPORTING importing<node-id> | MIGRATING migrating<node-id> | NODE node<node-id> | STABLE)'),
   {
-    name: 'shards', arity: 2, since: '7.0.0', summary: 'Describes the shard that there is, and its nodes.',
+    name: 'shards', arity: 2, since: '7.0.0', summary: 'Describes the single cluster shard and its nodes.',
     complexity: NODES, flags: ANY_TIME, tips: CHANGING,
   },
   {
@@ -86,7 +86,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
     syntax: NODE_ID, flags: ADMIN, tips: CHANGING,
   },
   {
-    name: 'slots', arity: 2, since: '3.0.0', summary: 'Tells which nodes have the slots.', complexity: NODES,
+    name: 'slots', arity: 2, since: '3.0.0', summary: 'Returns the mapping of slots to nodes.', complexity: NODES,
     flags: ANY_TIME, tips: CHANGING,
   },
 ];
@@ -104,22 +104,22 @@ const RAFT: readonly SubcommandSpec[] = [
   },
   {
     name: 'recover', arity: -2, since: OWN, complexity: O1,
-    summary: 'Has a node go on with its data when a majority has lost theirs for good: the nodes named, and those that are there without.',
+    summary: 'Continues from the data of this node after a majority (the named nodes and any running empty) has lost its data for good.',
     syntax: '[node...]', flags: ADMIN,
   },
   {
     name: 'remove', arity: 3, since: OWN, summary: 'Removes a node.', complexity: O1, syntax: 'node', flags: ADMIN,
   },
   {
-    name: 'snapshot', arity: 2, since: OWN, summary: "Takes an image of this node's data, with which the log gets short.",
-    complexity: 'O(N) where N is the number of keys, beside all else', flags: ADMIN,
+    name: 'snapshot', arity: 2, since: OWN, summary: "Takes a snapshot of this node's data to compact the log.",
+    complexity: 'O(N) where N is the number of keys, in the background', flags: ADMIN,
   },
   {
     name: 'status', arity: 2, since: OWN, summary: 'Describes the cluster, the log and the nodes as JSON.',
     complexity: NODES, flags: ADMIN, tips: CHANGING,
   },
   {
-    name: 'transfer', arity: 3, since: OWN, summary: 'Has another node lead.', complexity: O1,
+    name: 'transfer', arity: 3, since: OWN, summary: 'Transfers leadership to another node.', complexity: O1,
     syntax: 'node', flags: ADMIN,
   },
 ];
@@ -127,20 +127,20 @@ const RAFT: readonly SubcommandSpec[] = [
 // biome-ignore format: a table
 export const CLUSTER: readonly CommandSpec[] = [
   container('cluster', 'cluster', '3.0.0', 'the cluster', SUBCOMMANDS),
-  container('raft', 'cluster', OWN, 'who is a node of the cluster and which of them leads', RAFT),
+  container('raft', 'cluster', OWN, 'cluster membership and leadership', RAFT),
   {
     name: 'asking', arity: 1, group: 'cluster', since: '3.0.0',
-    summary: 'Says that the client follows an ASK redirection, of which there are none.', complexity: O1,
+    summary: 'Has no effect: this server never sends ASK redirections.', complexity: O1,
     flags: ['fast'], categories: ['connection'],
   },
   {
     name: 'readonly', arity: 1, group: 'cluster', since: '3.0.0',
-    summary: 'Has a node that does not lead answer reads from what it has.', complexity: O1,
+    summary: 'Lets a follower answer reads from its own, possibly stale, data.', complexity: O1,
     flags: ['loading', 'stale', 'fast'], categories: ['connection'],
   },
   {
     name: 'readwrite', arity: 1, group: 'cluster', since: '3.0.0',
-    summary: 'Ends what READONLY has begun.', complexity: O1,
+    summary: 'Turns READONLY off.', complexity: O1,
     flags: ['loading', 'stale', 'fast'], categories: ['connection'],
   },
 ];

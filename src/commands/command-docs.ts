@@ -5,18 +5,18 @@ import { statuses } from './command-info.js';
 import { parseSyntax } from './syntax.js';
 import { type Command, commandByFullName, PUBLIC_COMMANDS } from './table.js';
 
-/** The arguments of a command; none when its entry does not tell. */
+/** A command's argument tree; empty if its entry has no `syntax`. */
 export function argumentsOf(command: Command): readonly Argument[] {
   return parseSyntax(command.spec.syntax ?? '', command.keys.length);
 }
 
-/** COMMAND DOCS [name ...]: names and maps about them, one by one; what is no command is left out. */
+/** COMMAND DOCS [name ...]: yields each command's name and documentation. Unknown names are skipped. */
 export function* commandDocs(names: readonly string[]): Generator<readonly [name: string, docs: Value], void> {
   const commands = names.length === 0 ? PUBLIC_COMMANDS : [...new Set(names)].map(commandByFullName);
   for (const command of commands) if (command !== undefined) yield [command.name, document(command)];
 }
 
-/** The reply to HELP of a command with subcommands: a line for each one's syntax, and an indented one about it. */
+/** A container's HELP reply: each subcommand's syntax, followed by its indented summary. */
 export function commandHelp(command: Command): Value {
   const lines = [`${command.name.toUpperCase()} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`];
   for (const [name, subcommand] of command.subcommands) {
@@ -25,13 +25,12 @@ export function commandHelp(command: Command): Value {
   return [...lines, 'HELP', '    Print this help.'].map((line) => new Status(line));
 }
 
-/** The error for a second word that is no subcommand. */
 export function unknownSubcommand(command: Command, word: string): Failure {
   const name = command.name.toUpperCase();
   return new Failure(`ERR unknown subcommand '${word.slice(0, 128)}'. Try ${name} HELP.`);
 }
 
-/** How a person would write a request: the name in capitals and what may follow it. */
+/** A usage line: the name in capitals, then the arguments. */
 export function requestText(name: string, command: Command): string {
   return `${name.replace('|', ' ').toUpperCase()} ${argumentsText(argumentsOf(command))}`.trimEnd();
 }

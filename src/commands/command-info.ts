@@ -25,7 +25,7 @@ export function commandInfo(command: Command): Value {
   ];
 }
 
-/** COMMAND INFO [name ...], and COMMAND alone, one by one; null for what is no command. */
+/** COMMAND and COMMAND INFO [name ...]: yields one entry per command, or null for an unknown name. */
 export function* commandInfos(names: readonly string[]): Generator<Value, void> {
   const commands = names.length === 0 ? PUBLIC_COMMANDS : names.map(commandByFullName);
   for (const command of commands) yield command === undefined ? null : commandInfo(command);

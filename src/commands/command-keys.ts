@@ -1,4 +1,4 @@
-/** COMMAND GETKEYS and GETKEYSANDFLAGS: which words of a request are keys, and what becomes of them. */
+/** COMMAND GETKEYS and GETKEYSANDFLAGS: finds a request's keys and how they are accessed. */
 import { Failure, type Value } from '../message/value.js';
 import { latin1 } from './ascii.js';
 import { keyFlags } from './command-info.js';
@@ -7,7 +7,7 @@ import { type Command, commandByName, subcommandByName } from './table.js';
 
 export type Word = string | Uint8Array;
 
-/** The keys of the request `words`, which begins with a command's name; with their flags if wanted. */
+/** The reply for the request `words`, which starts with the command's name. */
 export function commandKeys(words: readonly Word[], withFlags: boolean): Value {
   const command = commandOf(words);
   if (command === undefined) return new Failure('ERR Invalid command specified');
@@ -22,14 +22,14 @@ export function commandKeys(words: readonly Word[], withFlags: boolean): Value {
   return keys.length === 0 ? new Failure('ERR Invalid arguments specified for command') : keys;
 }
 
-/** A key, where it stands, and what becomes of it. */
+/** A key, its position in the request, and its key specification. */
 export interface KeyAmong {
   readonly key: Word;
   readonly place: number;
   readonly spec: KeySpec;
 }
 
-/** The keys among the words of a request, of which the first is the command's name. */
+/** The keys of a request. `words` starts with the command's name. */
 export function keysAmong(command: Command, words: readonly Word[]): readonly KeyAmong[] {
   const found: KeyAmong[] = [];
   for (const spec of specsOf(command, words)) {
@@ -59,13 +59,13 @@ function specsOf(command: Command, words: readonly Word[]): readonly KeySpec[] {
 
 type Flags = readonly [KeyAccess, ...KeyUse[]];
 
-/** The commands whose arguments decide what becomes of the key. */
+/** Commands whose key flags depend on their arguments. */
 const VARIABLE: Readonly<Record<string, (words: readonly Word[]) => Flags>> = {
   set: (words) => (words.slice(3).some((word) => isWord(word, 'get')) ? ['RW', 'access', 'update'] : ['OW', 'update']),
   bitfield: (words) => (onlyReads(words) ? ['RO', 'access'] : ['RW', 'access', 'update']),
 };
 
-/** Whether a BITFIELD has only GET operations; a request that makes no sense counts as one that writes. */
+/** Whether a BITFIELD has only GET operations. A malformed request counts as a write. */
 function onlyReads(words: readonly Word[]): boolean {
   let i = 2;
   while (i < words.length) {

@@ -7,24 +7,24 @@ const O1 = 'O(1)';
 export const CONNECTION: readonly CommandSpec[] = [
   {
     name: 'ping', arity: -1, group: 'connection', since: '1.0.0', place: 'anywhere',
-    summary: 'Answers PONG, or with the message.', complexity: O1, syntax: '[message]',
+    summary: 'Returns PONG, or the given message.', complexity: O1, syntax: '[message]',
     flags: ['fast'], categories: ['connection'],
     tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   },
   {
     name: 'echo', arity: 2, group: 'connection', since: '1.0.0', place: 'anywhere',
-    summary: 'Answers with the message.', complexity: O1, syntax: 'message',
+    summary: 'Returns the given message.', complexity: O1, syntax: 'message',
     flags: ['loading', 'stale', 'fast'], categories: ['connection'],
   },
   {
     name: 'hello', arity: -1, group: 'connection', since: '6.0.0',
-    summary: 'Chooses the version of the protocol and tells about the server.', complexity: O1,
+    summary: 'Selects the protocol version and returns server information.', complexity: O1,
     syntax: '[arguments: protover:integer [AUTH (auth: username password)] [SETNAME clientname]]',
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'], categories: ['connection'],
   },
   {
     name: 'auth', arity: -2, group: 'connection', since: '1.0.0',
-    summary: 'Proves with a password that the connection may be used.',
+    summary: 'Authenticates the connection.',
     complexity: 'O(N), N being the number of passwords of the user', syntax: '[username] password',
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'], categories: ['connection'],
   },
@@ -35,13 +35,13 @@ export const CONNECTION: readonly CommandSpec[] = [
   },
   {
     name: 'quit', arity: -1, group: 'connection', since: '1.0.0',
-    summary: 'Ends the connection after the replies that are due.', complexity: O1,
+    summary: 'Closes the connection after sending pending replies.', complexity: O1,
     deprecated: { since: '7.2.0', replacedBy: 'just closing the connection' },
     flags: ['allow_busy', 'noscript', 'loading', 'stale', 'fast', 'no_auth'], categories: ['connection'],
   },
   {
     name: 'reset', arity: 1, group: 'connection', since: '6.2.0',
-    summary: 'Makes the connection as good as new.', complexity: O1,
+    summary: 'Resets the connection to its initial state.', complexity: O1,
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'], categories: ['connection'],
   },
   {
@@ -52,7 +52,7 @@ export const CONNECTION: readonly CommandSpec[] = [
   },
   {
     name: 'waitaof', arity: 4, group: 'generic', since: '7.2.0',
-    summary: 'Waits until writes are on the disks of this node and of replicas and returns on how many.', complexity: O1,
+    summary: 'Waits until writes are on disk locally and on replicas, and returns both counts.', complexity: O1,
     syntax: 'numlocal:integer numreplicas:integer timeout:integer', categories: ['connection'],
     tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   },

@@ -1,4 +1,4 @@
-/** SLOWLOG and LATENCY: what took long. HOTKEYS and BIGKEYS, which are our own: what is asked for most and takes most. */
+/** Diagnostic commands: SLOWLOG, LATENCY, and ringshard's own HOTKEYS and BIGKEYS. */
 import type { CommandSpec } from './spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
@@ -28,7 +28,7 @@ const SLOWLOG = container('slowlog', 'server', '2.2.12', 'the slow log', [
 // biome-ignore format: a table
 const LATENCY = container('latency', 'server', '2.8.13', 'latency', [
   {
-    name: 'doctor', arity: 2, since: '2.8.13', summary: 'Says in words what makes the server slow.', complexity: O1,
+    name: 'doctor', arity: 2, since: '2.8.13', summary: 'Returns a human-readable latency report.', complexity: O1,
     flags: ADMIN, tips: REPORT,
   },
   {
@@ -49,7 +49,7 @@ const LATENCY = container('latency', 'server', '2.8.13', 'latency', [
     flags: ADMIN, tips: REPORT,
   },
   {
-    name: 'reset', arity: -2, since: '2.8.13', summary: 'Forgets the latencies of events, of all when none is named.',
+    name: 'reset', arity: -2, since: '2.8.13', summary: 'Clears the latency data of the given events, or of all.',
     complexity: O1, syntax: '[event...]', flags: ADMIN,
     tips: ['request_policy:all_nodes', 'response_policy:agg_sum'],
   },
@@ -59,13 +59,13 @@ const LATENCY = container('latency', 'server', '2.8.13', 'latency', [
 const TOP_KEYS: readonly CommandSpec[] = [
   {
     name: 'hotkeys', arity: -1, since: '7.2.0', group: 'server',
-    summary: 'Returns the keys that are asked for most, with how often. Not a command of Redis.',
+    summary: 'Returns the most requested keys and how often they are requested. Not a Redis command.',
     complexity: 'O(N), N being the number of shards', syntax: '[COUNT count:integer]', flags: ADMIN, tips: REPORT,
   },
   {
     name: 'bigkeys', arity: -1, since: '7.2.0', group: 'server',
-    summary: 'Returns the keys that take the most memory. Not a command of Redis.',
-    complexity: 'O(1); goes over all keys in the background, and waits for that for a second', syntax: '[COUNT count:integer]',
+    summary: 'Returns the keys that take the most memory. Not a Redis command.',
+    complexity: 'O(1); scans all keys in the background and waits up to a second for the scan', syntax: '[COUNT count:integer]',
     flags: ADMIN, tips: REPORT,
   },
 ];

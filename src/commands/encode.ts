@@ -1,4 +1,4 @@
-/** The command table in the form in which the engine has it in memory (engine/layout/command.ts). */
+/** Encodes the command table in the engine's memory layout (engine/layout/command.ts). */
 import {
   COMMAND_ACCESS_FIRST,
   COMMAND_ACCESS_REST,
@@ -37,8 +37,8 @@ export interface EncodedCommand {
 }
 
 /**
- * The look-up or-s every byte of a client's word with 0x20. A name that begins with a byte without that bit is hence
- * one that no client can send, whatever bytes it sends.
+ * Prefix of names that clients must not reach. The lookup ORs each byte of a client's word with 0x20, so a byte without
+ * that bit never matches.
  */
 const UNREACHABLE = 0x01;
 
@@ -49,7 +49,7 @@ const SPLIT_FLAGS: Readonly<Record<Split, number>> = {
   array: COMMAND_SPLIT_ARRAY,
 };
 
-/** All commands that the engine must know: those that clients can name, and those that it runs. */
+/** Encodes the commands that the engine must know: those that clients can send, and those that it executes. */
 export function encodeTable(): readonly EncodedCommand[] {
   return COMMANDS.filter((command) => isReachable(command) || command.place !== 'acceptor').map(encode);
 }

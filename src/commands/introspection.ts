@@ -1,4 +1,4 @@
-/** COMMAND, OBJECT and MEMORY: what the server knows about its commands, its keys and its memory. */
+/** Introspection commands: COMMAND, OBJECT and MEMORY. */
 import { keyAt } from './key-spec.js';
 import type { CommandSpec, SubcommandSpec } from './spec.js';
 import { ANY_TIME, container, help } from './subcommands.js';
@@ -29,7 +29,7 @@ const COMMAND: CommandSpec = {
     },
     {
       name: 'getkeysandflags', arity: -4, since: '7.0.0',
-      summary: 'Returns the keys in a request and what becomes of them.',
+      summary: 'Returns the keys in a request and their access flags.',
       complexity: "O(N), N being the number of the request's arguments", syntax: 'command arg...',
       flags: ANY_TIME, categories: CONNECTION,
     },
@@ -48,7 +48,7 @@ const COMMAND: CommandSpec = {
   ],
 };
 
-/** A question about the value at a key: an engine command, see SubcommandSpec. */
+/** An OBJECT subcommand. It runs in the engine (see `SubcommandSpec.place`). */
 function ofObject(name: string, since: string, summary: string): SubcommandSpec {
   return {
     name,
@@ -65,7 +65,7 @@ function ofObject(name: string, since: string, summary: string): SubcommandSpec 
   };
 }
 
-const OBJECT = container('object', 'generic', '2.2.3', 'how keys and their values are kept', [
+const OBJECT = container('object', 'generic', '2.2.3', 'the internals of keys and values', [
   ofObject('encoding', '2.2.3', 'Returns how the value at a key is encoded.'),
   ofObject('freq', '4.0.0', 'Returns how often a key is used, on a logarithmic scale.'),
   help('6.2.0', 'keyspace'),
@@ -78,19 +78,19 @@ const REPORT = ['nondeterministic_output', 'request_policy:all_shards', 'respons
 // biome-ignore format: a table
 const MEMORY = container('memory', 'server', '4.0.0', 'memory', [
   {
-    name: 'doctor', arity: 2, since: '4.0.0', summary: 'Says what seems wrong with memory.', complexity: O1,
+    name: 'doctor', arity: 2, since: '4.0.0', summary: 'Reports memory problems.', complexity: O1,
     tips: REPORT,
   },
   help('4.0.0'),
   {
-    name: 'malloc-stats', arity: 2, since: '4.0.0', summary: 'Tells how the allocator is doing.', complexity: O1,
+    name: 'malloc-stats', arity: 2, since: '4.0.0', summary: 'Returns allocator statistics.', complexity: O1,
     tips: REPORT,
   },
   {
-    name: 'purge', arity: 2, since: '4.0.0', summary: 'Gives unused memory back.',
+    name: 'purge', arity: 2, since: '4.0.0', summary: 'Releases unused memory.',
     complexity: 'Depends on how much is unused', tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   },
-  { name: 'stats', arity: 2, since: '4.0.0', summary: 'Tells what memory is used for.', complexity: O1, tips: REPORT },
+  { name: 'stats', arity: 2, since: '4.0.0', summary: 'Returns memory usage details.', complexity: O1, tips: REPORT },
   {
     name: 'usage', arity: -3, since: '4.0.0', summary: 'Returns how many bytes a key and its value take.',
     complexity: 'O(N), N being the number of samples', syntax: 'key [SAMPLES count:integer]', place: 'shard',

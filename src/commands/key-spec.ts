@@ -1,19 +1,19 @@
 /**
- * Where a request's keys are and what becomes of them (the "key specifications" of COMMAND INFO). Every command here
- * has its keys at fixed places: a first one, and others at a fixed distance up to a last.
+ * Key specifications, as in COMMAND INFO: where a request's keys are and how they are accessed. Only fixed positions
+ * are supported: a first key, a last key and a step.
  */
 import { ACCESS_READ, ACCESS_WRITE } from '../engine/layout/rights.js';
 
 /**
- * What a command does to a key as a whole: read, change, overwrite, remove. `not_key`: it is none, but has a place in a
- * cluster like one (shard channels).
+ * Access to the key as a whole: read-only, read-write, overwrite or remove. `not_key`: not a key, but hashed to a slot
+ * like one (shard channels).
  */
 export type KeyAccess = 'RO' | 'RW' | 'OW' | 'RM' | 'not_key';
 
-/** What it does to the data in it; `variable_flags`: that depends on the other arguments (command-keys.ts). */
+/** Access to the key's data. `variable_flags`: it depends on the other arguments (command-keys.ts). */
 export type KeyUse = 'access' | 'update' | 'insert' | 'delete' | 'variable_flags';
 
-/** All of them, in the order in which Redis shows them. */
+/** All key flags, in Redis's order. */
 export const KEY_FLAGS: readonly (KeyAccess | KeyUse)[] = [
   'RO',
   'RW',
@@ -27,7 +27,7 @@ export const KEY_FLAGS: readonly (KeyAccess | KeyUse)[] = [
   'variable_flags',
 ];
 
-/** What a user must be allowed to do to the key (ACCESS_...); nothing in particular where its data is not touched. */
+/** The ACL permissions (ACCESS_...) needed on the key; 0 if its data is neither read nor written. */
 export function keyAccess(uses: readonly KeyUse[]): number {
   const reads = uses.includes('access');
   const writes = uses.includes('insert') || uses.includes('update') || uses.includes('delete');
@@ -39,7 +39,7 @@ export interface KeySpec {
   readonly uses: readonly KeyUse[];
   /** Position of the first key; the request's name has position 0. */
   readonly first: number;
-  /** How far the last key is from the first; negative: its position, counted from the end (-1 is the last word). */
+  /** Offset of the last key from the first. If negative, its position from the end (-1 is the last word). */
   readonly last: number;
   readonly step: number;
   readonly notes?: string;
@@ -60,12 +60,12 @@ export function keysFrom(first: number, access: KeyAccess, ...uses: KeyUse[]): K
   return { access, uses, first, last: -1, step: 1 };
 }
 
-/** Every other argument is a key, its value follows it. */
+/** The arguments are key-value pairs. */
 export function keysWithValues(access: KeyAccess, ...uses: KeyUse[]): readonly [KeySpec] {
   return [{ access, uses, first: 1, last: -1, step: 2 }];
 }
 
-/** First and last position, and step, that span all keys: how COMMAND told it before there were specifications. */
+/** The legacy (first, last, step) description of a command's keys, which predates key specifications. */
 export interface KeyRange {
   readonly first: number;
   /** Negative: counted from the end of the request. */
@@ -73,7 +73,7 @@ export interface KeyRange {
   readonly step: number;
 }
 
-/** The range of a command's specifications, which must follow one another; all zero when it has no keys. */
+/** Merges specifications, which must be adjacent, into one range. All zero if there are no keys. */
 export function keyRange(specs: readonly KeySpec[]): KeyRange {
   const [spec, ...rest] = specs;
   if (spec === undefined) return { first: 0, last: 0, step: 0 };

@@ -1,4 +1,4 @@
-/** Commands on keys whatever is stored there, and on databases. */
+/** Commands on keys of any type, and on databases. */
 import { keyAt, keysFrom, oneKey } from './key-spec.js';
 import type { CommandSpec } from './spec.js';
 
@@ -12,12 +12,12 @@ const CONDITION = '[condition: NX | XX | GT | LT]';
 const KEYSPACE: readonly CommandSpec[] = [
   {
     name: 'del', arity: -2, group: 'generic', since: '1.0.0', place: 'shard', split: 'sum', part: 'del',
-    summary: 'Deletes keys and returns how many there were.', complexity: KEYS, syntax: 'key...',
+    summary: 'Deletes keys and returns how many existed.', complexity: KEYS, syntax: 'key...',
     flags: ['write'], categories: ['keyspace'], tips: SUM, keys: [keysFrom(1, 'RM', 'delete')],
   },
   {
     name: 'unlink', arity: -2, group: 'generic', since: '4.0.0', place: 'shard', split: 'sum', part: 'unlink',
-    summary: 'Deletes keys and gives the memory of large values back bit by bit, later.', complexity: KEYS,
+    summary: 'Deletes keys and frees large values in the background.', complexity: KEYS,
     syntax: 'key...',
     flags: ['write', 'fast'], categories: ['keyspace'], tips: SUM, keys: [keysFrom(1, 'RM', 'delete')],
   },
@@ -28,12 +28,12 @@ const KEYSPACE: readonly CommandSpec[] = [
   },
   {
     name: 'type', arity: 2, group: 'generic', since: '1.0.0', place: 'shard',
-    summary: 'Returns the type of what is stored at a key.', complexity: O1, syntax: 'key',
+    summary: 'Returns the type of the value at a key.', complexity: O1, syntax: 'key',
     flags: ['readonly', 'fast'], categories: ['keyspace'], keys: oneKey('RO'),
   },
   {
     name: 'touch', arity: -2, group: 'generic', since: '3.2.1', place: 'shard', split: 'sum', part: 'touch',
-    summary: 'Makes keys count as just used and returns how many of them exist.', complexity: KEYS, syntax: 'key...',
+    summary: 'Updates the access time of keys and returns how many of them exist.', complexity: KEYS, syntax: 'key...',
     flags: ['readonly', 'fast'], categories: ['keyspace'], tips: SUM, keys: [keysFrom(1, 'RO')],
   },
   {
@@ -53,26 +53,26 @@ const KEYSPACE: readonly CommandSpec[] = [
   },
   {
     name: 'randomkey', arity: 1, group: 'generic', since: '1.0.0', place: 'shard',
-    summary: 'Returns some key of the database.', complexity: O1,
+    summary: 'Returns a random key of the database.', complexity: O1,
     flags: ['readonly'], categories: ['keyspace'],
     tips: ['request_policy:all_shards', 'response_policy:special', 'nondeterministic_output'],
   },
   {
     name: 'rename', arity: 3, group: 'generic', since: '1.0.0', place: 'shard',
-    summary: 'Gives a key another name and overwrites what was there.',
+    summary: 'Renames a key, overwriting the destination.',
     complexity: 'O(1), O(N) for a value of N bytes that moves to another shard', syntax: 'key newkey:key',
     flags: ['write'], categories: ['keyspace'], keys: [keyAt(1, 'RW', 'access', 'delete'), keyAt(2, 'OW', 'update')],
   },
   {
     name: 'renamenx', arity: 3, group: 'generic', since: '1.0.0', place: 'shard',
-    summary: 'Gives a key another name, unless that exists already.',
+    summary: 'Renames a key, unless the destination exists.',
     complexity: 'O(1), O(N) for a value of N bytes that moves to another shard', syntax: 'key newkey:key',
     flags: ['write', 'fast'], categories: ['keyspace'],
     keys: [keyAt(1, 'RW', 'access', 'delete'), keyAt(2, 'OW', 'insert')],
   },
   {
     name: 'copy', arity: -3, group: 'generic', since: '6.2.0', place: 'shard',
-    summary: 'Copies what is stored at a key to another key, also to one in another database.',
+    summary: 'Copies the value at a key to another key, optionally in another database.',
     complexity: 'O(N), N being the size of the value',
     syntax: 'source:key destination:key [DB destination-db:integer] [REPLACE]',
     flags: ['write', 'denyoom'], categories: ['keyspace'],
@@ -91,13 +91,13 @@ const KEYSPACE: readonly CommandSpec[] = [
   },
   {
     name: 'restore', arity: -4, group: 'generic', since: '2.6.0', place: 'shard',
-    summary: 'Makes a key of what DUMP has returned.', complexity: 'O(N), N being the size of the value',
+    summary: 'Creates a key from the output of DUMP.', complexity: 'O(N), N being the size of the value',
     syntax: 'key ttl:integer serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds:integer] [FREQ frequency:integer]',
     flags: ['write', 'denyoom'], categories: ['keyspace', 'dangerous'], keys: oneKey('OW', 'update'),
   },
 ];
 
-/** EXPIRE and its three relatives differ in the unit and in what the time is counted from. */
+/** EXPIRE and its three variants, which differ in unit and in relative or absolute time. */
 function expiry(name: string, since: string, time: string, summary: string): CommandSpec {
   return {
     name,
@@ -133,17 +133,17 @@ function remaining(name: string, since: string, summary: string, tips: readonly 
 
 // biome-ignore format: a table
 const EXPIRY: readonly CommandSpec[] = [
-  expiry('expire', '1.0.0', 'seconds:integer', 'Lets a key expire after some seconds.'),
-  expiry('pexpire', '2.6.0', 'milliseconds:integer', 'Lets a key expire after some milliseconds.'),
-  expiry('expireat', '1.2.0', 'unix-time-seconds:unix-time', 'Lets a key expire at a Unix time in seconds.'),
-  expiry('pexpireat', '2.6.0', 'unix-time-milliseconds:unix-time', 'Lets a key expire at a Unix time in milliseconds.'),
+  expiry('expire', '1.0.0', 'seconds:integer', 'Sets the time to live of a key in seconds.'),
+  expiry('pexpire', '2.6.0', 'milliseconds:integer', 'Sets the time to live of a key in milliseconds.'),
+  expiry('expireat', '1.2.0', 'unix-time-seconds:unix-time', 'Makes a key expire at a Unix time in seconds.'),
+  expiry('pexpireat', '2.6.0', 'unix-time-milliseconds:unix-time', 'Makes a key expire at a Unix time in milliseconds.'),
   remaining('ttl', '1.0.0', 'Returns in how many seconds a key expires.', ['nondeterministic_output']),
   remaining('pttl', '2.6.0', 'Returns in how many milliseconds a key expires.', ['nondeterministic_output']),
   remaining('expiretime', '7.0.0', 'Returns when a key expires, as a Unix time in seconds.', []),
   remaining('pexpiretime', '7.0.0', 'Returns when a key expires, as a Unix time in milliseconds.', []),
   {
     name: 'persist', arity: 2, group: 'generic', since: '2.2.0', place: 'shard',
-    summary: 'Makes a key last for ever again.', complexity: O1, syntax: 'key',
+    summary: 'Removes the expiration of a key.', complexity: O1, syntax: 'key',
     flags: ['write', 'fast'], categories: ['keyspace'], keys: oneKey('RW', 'update'),
   },
 ];
@@ -170,7 +170,7 @@ const DATABASES: readonly CommandSpec[] = [
   },
   {
     name: 'swapdb', arity: 3, group: 'server', since: '4.0.0', place: 'shard',
-    summary: 'Exchanges two databases: clients of one see the keys of the other from then on.', complexity: O1,
+    summary: 'Swaps two databases: clients of one see the keys of the other from then on.', complexity: O1,
     syntax: 'index1:integer index2:integer',
     flags: ['write', 'fast'], categories: ['keyspace', 'dangerous'],
   },

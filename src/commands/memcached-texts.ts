@@ -1,6 +1,6 @@
-/** Replies of memcached's text protocol, in its own words: clients and tests compare them. */
+/** Constant memcached replies. The wording is memcached's, because clients and tests compare it. */
 
-/** The version of memcached that is followed; clients decide by it what they may use. */
+/** The emulated memcached version. Clients use it for feature detection. */
 export const MEMCACHED_VERSION = '1.6.18';
 
 export const MEMCACHED_TEXTS = {
@@ -45,7 +45,7 @@ export const MEMCACHED_TEXTS = {
   MC_TOUCHED: 'TOUCHED\r\n',
   MC_VERSION: `VERSION ${MEMCACHED_VERSION}\r\n`,
 
-  // The binary protocol's, without line ends.
+  // Binary protocol messages, without line endings.
   MC_BINARY_VERSION: MEMCACHED_VERSION,
   MC_BINARY_NOT_FOUND: 'Not found',
   MC_BINARY_EXISTS: 'Data exists for key.',

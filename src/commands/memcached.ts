@@ -1,7 +1,7 @@
 /**
- * What the requests of memcached's protocols become (engine/layout/memcached.ts). Several of these protocols' commands
- * share one. Their arity is not looked at: the framer makes the frames. `needs` is the command of Redis that a user must
- * be allowed to run (docs/protocol.md).
+ * The internal commands that memcached requests are framed as (engine/layout/memcached.ts). Several memcached commands
+ * may share one. Arity is not checked, because the framer builds the frames. `needs` is the Redis command whose ACL
+ * permission applies (docs/protocol.md).
  */
 import type { InternalSpec } from './spec.js';
 
@@ -18,16 +18,16 @@ export const MEMCACHED: readonly InternalSpec[] = [
   { name: 'mc|get', ...READS },
   { name: 'mc|gat', ...TOUCHES },
   { name: 'mc|store', ...STORES },
-  /** A value that was too large: its key goes, if it was to be set. */
+  /** A store whose value was too large. For `set`, the existing key is deleted. */
   { name: 'mc|refused', ...REFUSED },
   { name: 'mc|delete', ...DELETES },
   { name: 'mc|delta', ...COUNTS },
   { name: 'mc|touch', ...RENEWS },
-  /** A constant text. */
+  /** Replies with a constant text. */
   { name: 'mc|text', arity: 2 },
 
   { name: 'mc|meta|get', ...READS },
-  /** A `mg` that may change what it finds. */
+  /** An `mg` that may modify the item. */
   { name: 'mc|meta|change', ...TOUCHES },
   { name: 'mc|meta|store', ...STORES },
   { name: 'mc|meta|delete', ...DELETES },
@@ -40,10 +40,10 @@ export const MEMCACHED: readonly InternalSpec[] = [
   { name: 'mc|binary|refused', ...REFUSED },
   { name: 'mc|binary|delete', ...DELETES },
   { name: 'mc|binary|delta', ...COUNTS },
-  /** A constant status. */
+  /** Replies with a constant status. */
   { name: 'mc|binary|status', arity: 2 },
 
-  /** For the acceptor: a line of the text protocol, name and password, a request of the binary protocol. */
+  /** Handled by the acceptor: a text protocol line, credentials, and a binary protocol request. */
   { name: 'mc|local', arity: -2 },
   { name: 'mc|auth', arity: -2 },
   { name: 'mc|binary|local', arity: -2 },

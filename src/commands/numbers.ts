@@ -1,6 +1,6 @@
 /**
- * The numbers of the commands that shards run, by their places in this list. Entries of the log name commands by them, so
- * they hold for ever: a new command goes to the end, and one that is gone leaves its place to a command that fails.
+ * The ids of engine commands, by position in this list. Log entries store these ids, so they must never change: append
+ * new commands, and replace a removed one with a command that fails.
  */
 export const NUMBERED: readonly string[] = `
 get set getex getdel getset setnx setex psetex mget mset msetnx append strlen getrange substr setrange incr

@@ -14,30 +14,30 @@ const PATTERNS = 'O(N), N being the number of patterns';
 const LISTENING: readonly CommandSpec[] = [
   {
     name: 'subscribe', arity: -2, group: 'pubsub', since: '2.0.0', flags: LISTEN,
-    summary: 'Has the messages of channels sent to this connection.', complexity: CHANNELS, syntax: 'channel...',
+    summary: 'Subscribes to channels.', complexity: CHANNELS, syntax: 'channel...',
   },
   {
     name: 'unsubscribe', arity: -1, group: 'pubsub', since: '2.0.0', flags: LISTEN,
-    summary: 'Stops the messages of channels, or of all channels.', complexity: CHANNELS, syntax: '[channel...]',
+    summary: 'Unsubscribes from the given channels, or from all.', complexity: CHANNELS, syntax: '[channel...]',
   },
   {
     name: 'psubscribe', arity: -2, group: 'pubsub', since: '2.0.0', flags: LISTEN,
-    summary: 'Has the messages of all channels sent whose names match patterns.', complexity: PATTERNS,
+    summary: 'Subscribes to channels that match patterns.', complexity: PATTERNS,
     syntax: 'pattern:pattern...',
   },
   {
     name: 'punsubscribe', arity: -1, group: 'pubsub', since: '2.0.0', flags: LISTEN,
-    summary: 'Stops the messages that patterns, or all patterns, bring.', complexity: PATTERNS,
+    summary: 'Unsubscribes from the given patterns, or from all.', complexity: PATTERNS,
     syntax: '[pattern:pattern...]',
   },
   {
     name: 'ssubscribe', arity: -2, group: 'pubsub', since: '7.0.0', flags: LISTEN,
-    summary: 'Has the messages of shard channels sent to this connection.', complexity: CHANNELS,
+    summary: 'Subscribes to shard channels.', complexity: CHANNELS,
     syntax: 'shardchannel...', keys: [keysFrom(1, 'not_key')],
   },
   {
     name: 'sunsubscribe', arity: -1, group: 'pubsub', since: '7.0.0', flags: LISTEN,
-    summary: 'Stops the messages of shard channels, or of all of them.', complexity: CHANNELS,
+    summary: 'Unsubscribes from the given shard channels, or from all.', complexity: CHANNELS,
     syntax: '[shardchannel...]', keys: [keysFrom(1, 'not_key')],
   },
 ];
@@ -66,7 +66,7 @@ const PUBSUB_COMMAND = container('pubsub', 'pubsub', '2.8.0', 'channels and thei
   },
   help('6.2.0'),
   {
-    name: 'numpat', arity: 2, since: '2.8.0', summary: 'Counts the patterns that somebody is subscribed to.',
+    name: 'numpat', arity: 2, since: '2.8.0', summary: 'Counts the patterns that have subscribers.',
     complexity: O1, flags: LOOK,
   },
   {

@@ -22,7 +22,7 @@ const CONFIG = container('config', 'server', '2.0.0', 'settings', [
     complexity: O1, flags: ADMIN, tips: ALL_NODES,
   },
   {
-    name: 'set', arity: -4, since: '2.0.0', summary: 'Changes settings, all of them or none.',
+    name: 'set', arity: -4, since: '2.0.0', summary: 'Changes settings atomically.',
     complexity: 'O(N), N being the number of settings', syntax: '(data: parameter value)...',
     flags: ADMIN, tips: ALL_NODES,
   },
@@ -32,33 +32,33 @@ const CONFIG = container('config', 'server', '2.0.0', 'settings', [
 const PLAIN: readonly CommandSpec[] = [
   {
     name: 'info', arity: -1, group: 'server', since: '1.0.0',
-    summary: 'Tells about the server: version, clients, memory, counters, keys.', complexity: O1,
+    summary: 'Returns server information: version, clients, memory, counters, keys.', complexity: O1,
     syntax: '[section...]', flags: ANY_TIME, categories: ['dangerous'],
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },
   {
     name: 'time', arity: 1, group: 'server', since: '2.6.0',
-    summary: 'Returns the Unix time in seconds, and the microseconds that have passed since.', complexity: O1,
+    summary: 'Returns the Unix time in seconds and microseconds.', complexity: O1,
     flags: ['loading', 'stale', 'fast'], tips: ['nondeterministic_output'],
   },
   {
     name: 'debug', arity: -2, group: 'server', since: '1.0.0', system: true,
-    summary: 'Groups the commands on the inside of the server, for tests.', complexity: 'Depends on the subcommand',
+    summary: 'Groups the commands for debugging and tests.', complexity: 'Depends on the subcommand',
     flags: ADMIN,
   },
   {
     name: 'save', arity: 1, group: 'server', since: '1.0.0',
-    summary: 'Saves all data to a file, and answers when it is there.', complexity: 'O(N), N being the number of keys',
+    summary: 'Saves all data to a file and replies when done.', complexity: 'O(N), N being the number of keys',
     flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
   },
   {
     name: 'bgsave', arity: -1, group: 'server', since: '1.0.0',
-    summary: 'Begins to save all data to a file.', complexity: O1, syntax: '[SCHEDULE]',
+    summary: 'Saves all data to a file in the background.', complexity: O1, syntax: '[SCHEDULE]',
     flags: ['admin', 'noscript', 'no_async_loading'],
   },
   {
     name: 'bgrewriteaof', arity: 1, group: 'server', since: '1.0.0',
-    summary: 'Begins to take an image of all data, with which the log gets short.', complexity: O1,
+    summary: 'Takes a snapshot in the background to compact the log.', complexity: O1,
     flags: ['admin', 'noscript', 'no_async_loading'],
   },
   {
@@ -68,38 +68,38 @@ const PLAIN: readonly CommandSpec[] = [
   },
   {
     name: 'role', arity: 1, group: 'server', since: '2.8.12',
-    summary: "Tells the server's part in replication.", complexity: O1,
+    summary: "Returns the server's replication role.", complexity: O1,
     flags: ['noscript', 'loading', 'stale', 'fast'], categories: ['admin', 'dangerous'],
   },
   {
     name: 'shutdown', arity: -1, group: 'server', since: '1.0.0',
-    summary: 'Saves what there is to save and ends the server.', complexity: 'O(N) to save N keys, else O(1)',
+    summary: 'Saves the data if required and stops the server.', complexity: 'O(N) to save N keys, else O(1)',
     syntax: '[save-selector: NOSAVE | SAVE] [NOW] [FORCE] [ABORT]',
     flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy'],
   },
   {
     name: 'lolwut', arity: -1, group: 'server', since: '5.0.0',
-    summary: 'Draws something and tells the version.', syntax: '[VERSION version:integer]',
+    summary: 'Returns a drawing and the version.', syntax: '[VERSION version:integer]',
     flags: ['readonly', 'fast'],
   },
 ];
 
-/** There are no modules; tools ask for the list all the same. */
+/** There are no modules, but tools still ask for the list. */
 // biome-ignore format: a table
 const MODULE = container('module', 'server', '4.0.0', 'modules', [
   help('5.0.0'),
   {
-    name: 'list', arity: 2, since: '4.0.0', summary: 'Lists the modules, of which there are none.',
+    name: 'list', arity: 2, since: '4.0.0', summary: 'Lists the modules; always empty.',
     complexity: 'O(N), N being the number of modules', flags: ['admin', 'noscript'],
     tips: ['nondeterministic_output_order'],
   },
 ]);
 
-/** There are no functions; what an empty library answers is enough for tools that tidy up before they begin. */
+/** There are no functions. Replying as if none were loaded satisfies tools that clean up before they start. */
 // biome-ignore format: a table
 const FUNCTION = container('function', 'scripting', '7.0.0', 'libraries of functions', [
   {
-    name: 'dump', arity: 2, since: '7.0.0', summary: 'Returns all libraries in one piece.',
+    name: 'dump', arity: 2, since: '7.0.0', summary: 'Returns all libraries, serialized.',
     complexity: 'O(N), N being the number of functions', flags: ['noscript'], categories: ['scripting'],
   },
   {
@@ -116,7 +116,7 @@ const FUNCTION = container('function', 'scripting', '7.0.0', 'libraries of funct
     tips: ['nondeterministic_output_order'],
   },
   {
-    name: 'stats', arity: 2, since: '7.0.0', summary: 'Tells about the function that runs, and the engines.',
+    name: 'stats', arity: 2, since: '7.0.0', summary: 'Describes the running function and the engines.',
     complexity: O1, flags: ['noscript', 'allow_busy'], categories: ['scripting'],
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },

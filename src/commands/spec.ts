@@ -1,6 +1,6 @@
 /**
- * What an entry of the command table says. An entry is data: engine ids, COMMAND replies and docs are made from it,
- * and nothing here knows how a command does its work.
+ * The types of command table entries. Entries are plain data, from which engine ids, COMMAND replies and the docs are
+ * generated. They contain no implementation.
  */
 import type { KeySpec, KeyUse } from './key-spec.js';
 
@@ -59,45 +59,45 @@ export type Category = (typeof CATEGORIES)[number];
 export type Group = 'generic' | 'string' | 'bitmap' | 'connection' | 'server' | 'scripting' | 'pubsub' | 'cluster';
 
 /**
- * Who answers a command: the engine on the shard that owns its key (a command without a key: shard 0, or every shard);
- * the engine on whichever shard is at hand; or TypeScript in the acceptor.
+ * Where a command runs. `shard`: in the engine, on the shard that owns its key (without a key, on shard 0 or on all).
+ * `anywhere`: in the engine, on any shard. `acceptor`: in TypeScript on the main thread.
  */
 export type Place = 'shard' | 'anywhere' | 'acceptor';
 
-/** How the replies become one when a command's keys lie on several shards. */
+/** How replies are merged when a command's keys span several shards. */
 export type Split = 'sum' | 'ok' | 'array';
 
-/** What a subcommand's entry says, and also a command's. A subcommand is of the same group as its command. */
+/** The fields common to commands and subcommands. A subcommand inherits its container's group. */
 export interface SubcommandSpec {
-  /** Lower case; of a subcommand the second word only. */
+  /** Lower case. For a subcommand, only the second word. */
   readonly name: string;
-  /** Words of a request, the name included; negative: at least so many. */
+  /** Number of words in a request, including the name; -n means at least n. */
   readonly arity: number;
   /** The Redis version in which it appeared. */
   readonly since: string;
   readonly summary: string;
   readonly complexity?: string;
-  /** What follows the name, in the notation of syntax.ts. Absent: nothing does, or it can't be said. */
+  /** The arguments, in the notation of syntax.ts. Omitted if there are none or the notation cannot express them. */
   readonly syntax?: string;
   readonly flags?: readonly CommandFlag[];
   /** ACL categories beyond those that follow from the flags (categories.ts). */
   readonly categories?: readonly Category[];
-  /** Hints for clients and proxies of a cluster, as Redis words them. */
+  /** Redis's command tips, for cluster clients and proxies. */
   readonly tips?: readonly string[];
   /** Positions count from the request's first word, also in a subcommand. */
   readonly keys?: readonly KeySpec[];
-  /** Absent: acceptor. A subcommand on a shard gets there as a frame without the container's name. */
+  /** Default: `acceptor`. A subcommand is sent to a shard as a frame without the container's name. */
   readonly place?: Place;
 }
 
 export interface CommandSpec extends SubcommandSpec {
   readonly group: Group;
   readonly split?: Split;
-  /** Name of the command that runs for one key when a request is taken apart; goes with `split`. */
+  /** The command that runs for each key when a request is split. Required with `split`. */
   readonly part?: string;
-  /** May take long whatever its arguments are: always goes through the ring. */
+  /** May be slow regardless of its arguments, so it always takes the ring lane. */
   readonly slow?: true;
-  /** Its first argument is a cursor, which names the shard. */
+  /** Its first argument is a cursor, which selects the shard. */
   readonly cursor?: true;
   readonly deprecated?: { readonly since: string; readonly replacedBy: string };
   /** Not meant for applications. */
@@ -105,23 +105,23 @@ export interface CommandSpec extends SubcommandSpec {
   readonly subcommands?: readonly SubcommandSpec[];
 }
 
-/** An engine command that no client can name; see internal.ts. */
+/** A command that clients cannot send; see internal.ts. */
 export interface InternalSpec {
   readonly name: string;
-  /** Arguments and one, as if a client had sent it; negative: at least so many. */
+  /** Number of words, counting the name as for client commands; -n means at least n. */
   readonly arity: number;
-  /** Positions of its first and its last key; a negative one is counted from the end. Absent: it has none. */
+  /** Positions of the first and last key, if it has keys. A negative position counts from the end. */
   readonly keys?: readonly [first: number, last: number];
   /** Changes data. */
   readonly write?: true;
-  /** Needs memory for what it stores: refused when there is none left. */
+  /** Refused when out of memory. */
   readonly denyOom?: true;
-  /** Absent: shard. */
+  /** Default: `shard`. */
   readonly place?: Place;
-  /** What it does to the data at its keys. */
+  /** How it accesses its keys' data. */
   readonly uses?: readonly KeyUse[];
-  /** The command that a user must be allowed to run; absent: clients' rights do not matter. */
+  /** The command whose ACL permission it requires. If omitted, there is no ACL check. */
   readonly needs?: string;
-  /** Name of the constant that the engine's source knows it by, where it can't be derived from `name` (table.ts). */
+  /** Overrides the name of its id constant in the engine, which is normally derived from `name` (table.ts). */
   readonly constant?: string;
 }

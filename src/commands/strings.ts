@@ -17,7 +17,7 @@ export const STRINGS: readonly CommandSpec[] = [
   },
   {
     name: 'set', arity: -3, group: 'string', since: '1.0.0', place: 'shard',
-    summary: 'Stores a string at a key, whatever was there before, and drops or sets its expiration.', complexity: O1,
+    summary: 'Stores a string at a key, replacing any value, and clears or sets its expiration.', complexity: O1,
     syntax: `key value [condition: NX | XX] [GET] [expiration: ${EXPIRATION} | KEEPTTL]`,
     flags: ['write', 'denyoom'], categories: ['string'],
     keys: [{ ...keyAt(1, 'RW', 'access', 'update', 'variable_flags'), notes: 'Reads the old value only with `GET`' }],
@@ -36,7 +36,7 @@ export const STRINGS: readonly CommandSpec[] = [
   },
   {
     name: 'getset', arity: 3, group: 'string', since: '1.0.0', place: 'shard',
-    summary: 'Stores a string at a key and returns the one that was there.', complexity: O1, syntax: 'key value',
+    summary: 'Stores a string at a key and returns the old one.', complexity: O1, syntax: 'key value',
     deprecated: { since: '6.2.0', replacedBy: '`SET` with `GET`' },
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },
@@ -48,13 +48,13 @@ export const STRINGS: readonly CommandSpec[] = [
   },
   {
     name: 'setex', arity: 4, group: 'string', since: '2.0.0', place: 'shard',
-    summary: 'Stores a string at a key that expires after some seconds.', complexity: O1,
+    summary: 'Stores a string at a key with a time to live in seconds.', complexity: O1,
     syntax: 'key seconds:integer value', deprecated: { since: '2.6.12', replacedBy: '`SET` with `EX`' },
     flags: ['write', 'denyoom'], categories: ['string'], keys: oneKey('OW', 'update'),
   },
   {
     name: 'psetex', arity: 4, group: 'string', since: '2.6.0', place: 'shard',
-    summary: 'Stores a string at a key that expires after some milliseconds.', complexity: O1,
+    summary: 'Stores a string at a key with a time to live in milliseconds.', complexity: O1,
     syntax: 'key milliseconds:integer value', deprecated: { since: '2.6.12', replacedBy: '`SET` with `PX`' },
     flags: ['write', 'denyoom'], categories: ['string'], keys: oneKey('OW', 'update'),
   },
@@ -67,7 +67,7 @@ export const STRINGS: readonly CommandSpec[] = [
   },
   {
     name: 'mset', arity: -3, group: 'string', since: '1.0.1', place: 'shard', split: 'ok', part: 'mset',
-    summary: 'Stores strings at several keys, all of them at once.',
+    summary: 'Stores strings at several keys atomically.',
     complexity: 'O(N), N being the number of keys', syntax: '(data: key value)...',
     flags: ['write', 'denyoom'], categories: ['string'],
     tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'], keys: keysWithValues('OW', 'update'),
@@ -80,8 +80,8 @@ export const STRINGS: readonly CommandSpec[] = [
   },
   {
     name: 'append', arity: 3, group: 'string', since: '2.0.0', place: 'shard',
-    summary: 'Adds to the end of the string at a key, which begins as an empty one.',
-    complexity: 'O(1) on average, as strings grow with room to spare', syntax: 'key value',
+    summary: 'Appends to the string at a key, creating it if needed.',
+    complexity: 'O(1) amortized, as strings grow with spare capacity', syntax: 'key value',
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'insert'),
   },
   {
@@ -102,36 +102,36 @@ export const STRINGS: readonly CommandSpec[] = [
   },
   {
     name: 'setrange', arity: 4, group: 'string', since: '2.2.0', place: 'shard',
-    summary: 'Overwrites a part of the string at a key, filling up with zero bytes what lies before it.',
+    summary: 'Overwrites a part of the string at a key, padding any gap with zero bytes.',
     complexity: 'O(N), N being the length of the value, and of the gap that is filled',
     syntax: 'key offset:integer value',
     flags: ['write', 'denyoom'], categories: ['string'], keys: oneKey('RW', 'update'),
   },
   {
     name: 'incr', arity: 2, group: 'string', since: '1.0.0', place: 'shard',
-    summary: 'Adds one to the integer at a key, which begins as 0.', complexity: O1, syntax: 'key',
+    summary: 'Adds one to the integer at a key; a missing key counts as 0.', complexity: O1, syntax: 'key',
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },
   {
     name: 'decr', arity: 2, group: 'string', since: '1.0.0', place: 'shard',
-    summary: 'Takes one from the integer at a key, which begins as 0.', complexity: O1, syntax: 'key',
+    summary: 'Subtracts one from the integer at a key; a missing key counts as 0.', complexity: O1, syntax: 'key',
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },
   {
     name: 'incrby', arity: 3, group: 'string', since: '1.0.0', place: 'shard',
-    summary: 'Adds a number to the integer at a key, which begins as 0.', complexity: O1,
+    summary: 'Adds a number to the integer at a key; a missing key counts as 0.', complexity: O1,
     syntax: 'key increment:integer',
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },
   {
     name: 'decrby', arity: 3, group: 'string', since: '1.0.0', place: 'shard',
-    summary: 'Takes a number from the integer at a key, which begins as 0.', complexity: O1,
+    summary: 'Subtracts a number from the integer at a key; a missing key counts as 0.', complexity: O1,
     syntax: 'key decrement:integer',
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },
   {
     name: 'incrbyfloat', arity: 3, group: 'string', since: '2.6.0', place: 'shard',
-    summary: 'Adds a floating-point number to the number at a key, which begins as 0.', complexity: O1,
+    summary: 'Adds a floating-point number to the number at a key; a missing key counts as 0.', complexity: O1,
     syntax: 'key increment:double',
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },

@@ -1,7 +1,7 @@
-/** What the containers of subcommands have in common. */
+/** Helpers for defining containers: commands such as CONFIG that consist of subcommands. */
 import type { Category, CommandFlag, CommandSpec, Group, SubcommandSpec } from './spec.js';
 
-/** The flags of nearly all subcommands that look at the server or change its state. */
+/** The flags of most subcommands that inspect or change the server's state. */
 export const ADMIN: readonly CommandFlag[] = ['admin', 'noscript', 'loading', 'stale'];
 export const ANY_TIME: readonly CommandFlag[] = ['loading', 'stale'];
 

@@ -1,9 +1,9 @@
 /**
- * The notation in which an entry says what may follow the command's name, and its parser.
+ * The notation for a command's arguments (an entry's `syntax`), and its parser.
  *
  *   name                 an argument: a key when its name is `key`, else a string
  *   name:type            of another type: integer, double, key, pattern, unix-time
- *   name<shown>:type     shown to people by another name
+ *   name<shown>:type     with a different display name
  *   TOKEN                a word in capitals stands for itself
  *   TOKEN name           a word and the argument that belongs to it
  *   name...              may be repeated
@@ -13,13 +13,13 @@
  *   (group: a | b)       one of several; `[group: a | b]` when it may be left out
  *
  * Each alternative is one argument, so a sequence among them is a group of its own: `[FROM (range: start end) | ALL]`.
- * A token belongs to the argument or group right behind it; before anything else it stands alone.
+ * A token binds to the argument or group directly after it. Before anything else, it is a pure token.
  */
 import { ARGUMENT_TYPES, type Argument, type ArgumentType } from './arguments.js';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Parses a line for a command with that many key specifications. Throws an error that shows the line. */
+/** `keySpecs` is the command's number of key specifications. Throws an error that quotes the line. */
 export function parseSyntax(line: string, keySpecs = 0): readonly Argument[] {
   return new Parser(line, keySpecs).parse();
 }
@@ -73,7 +73,7 @@ class Parser {
     return found;
   }
 
-  /** An argument with what may stand before and behind it. */
+  /** Parses one argument with its brackets, token and ellipsis. */
   private item(): Argument {
     const argument = this.skip('[') ? this.optional() : this.isToken() ? this.token() : this.value();
     if (this.skip('...')) argument.multiple = true;
@@ -147,7 +147,7 @@ class Parser {
     return argument;
   }
 
-  /** What stands in brackets, the closing one included. */
+  /** Parses a group's content and its closing bracket. */
   private group(close: string): Mutable<Argument> {
     const name = this.next.endsWith(':') ? this.take().slice(0, -1) : '';
     const members = this.sequence();

@@ -1,9 +1,9 @@
 /**
- * The command table: every entry with its id. The engine knows commands by id only; so do counters. Engine commands come
- * first and without gaps, so that the engine's dispatch is a jump table.
+ * The command table: collects the entries in definitions/ and assigns the ids that the engine and the counters use.
+ * Engine commands come first and without gaps, so that the engine's dispatch is a jump table.
  *
- *   1 ...   engine commands, those of subcommands (OBJECT ENCODING) and internal.ts too: their ids never change (numbers.ts)
- *           commands of the acceptor, and their subcommands: their ids hold within one build
+ *   1 ...   engine commands, including subcommands (OBJECT ENCODING) and internal.ts: permanent ids (numbers.ts)
+ *   then    acceptor commands and their subcommands: ids are stable only within one build
  */
 import { COMMAND_MAX } from '../engine/layout/command.js';
 import { BITS } from './bits.js';
@@ -22,7 +22,7 @@ import { SERVER } from './server.js';
 import type { Category, CommandFlag, CommandSpec, Group, InternalSpec, Place, SubcommandSpec } from './spec.js';
 import { STRINGS } from './strings.js';
 
-/** An entry, with what follows from it. */
+/** A table entry with its derived fields. */
 export interface Command {
   readonly id: number;
   /** Lower case; `config|get` for a subcommand. */
@@ -30,22 +30,22 @@ export interface Command {
   readonly arity: number;
   readonly group: Group;
   readonly flags: ReadonlySet<CommandFlag>;
-  /** All of them, in Redis's order. */
+  /** Explicit and implied ACL categories, in Redis's order. */
   readonly categories: readonly Category[];
   readonly keys: readonly KeySpec[];
   readonly keyRange: KeyRange;
   readonly place: Place;
-  /** No client can name it. */
+  /** Clients cannot send it. */
   readonly internal: boolean;
   /** The name of its constant in the engine's source, when the engine runs it. */
   readonly constant: string | undefined;
-  /** What the entry itself says. A subcommand has none of the fields that only commands have. */
+  /** The original entry. For a subcommand, the command-only fields are absent. */
   readonly spec: CommandSpec;
-  /** Name of the command that a user must be allowed to run for it: of requests of memcached's protocols. */
+  /** For memcached requests: the Redis command whose ACL permission is required. */
   readonly needs: string | undefined;
   /** Name of the command that it is a subcommand of. */
   readonly container: string | undefined;
-  /** By their own names (`get`), in the order of the entry. */
+  /** Keyed by short name (`get`), in definition order. */
   readonly subcommands: ReadonlyMap<string, Command>;
 }
 
@@ -65,7 +65,7 @@ const ENTRIES: readonly CommandSpec[] = [
 /** All commands in the order of their ids: the one with id n is element n - 1. */
 export const COMMANDS: readonly Command[] = build();
 
-/** The commands that clients can name, without their subcommands. */
+/** The commands that clients can send, without their subcommands. */
 export const PUBLIC_COMMANDS: readonly Command[] = COMMANDS.filter((c) => !c.internal && c.container === undefined);
 
 const BY_NAME: ReadonlyMap<string, Command> = new Map(PUBLIC_COMMANDS.map((command) => [command.name, command]));
@@ -75,17 +75,17 @@ export function commandById(id: number): Command | undefined {
   return COMMANDS[id - 1];
 }
 
-/** The command that a client means by the first word of a request. */
+/** Looks up a public command, ignoring case. */
 export function commandByName(name: string): Command | undefined {
   return BY_NAME.get(name.toLowerCase());
 }
 
-/** The subcommand that a client means by the second word of a request. */
+/** Looks up a subcommand, ignoring case. */
 export function subcommandByName(container: Command, name: string): Command | undefined {
   return container.subcommands.get(name.toLowerCase());
 }
 
-/** A command or subcommand that a client means by `name` or `name|subcommand`. */
+/** Looks up a public command by `name` or `name|subcommand`. */
 export function commandByFullName(name: string): Command | undefined {
   const [first = '', second, ...rest] = name.split('|');
   const command = commandByName(first);
@@ -93,14 +93,14 @@ export function commandByFullName(name: string): Command | undefined {
   return rest.length === 0 ? subcommandByName(command, second) : undefined;
 }
 
-/** The id of a command that the program itself names, internal ones (`mget|part`) and subcommands included. */
+/** The id of any command, including internal ones (`mget|part`) and subcommands. Throws if there is none. */
 export function commandId(name: string): number {
   const command = BY_FULL_NAME.get(name);
   if (command === undefined) throw new Error(`no command '${name}'`);
   return command.id;
 }
 
-/** An entry on its way to becoming a command. */
+/** An entry that has no id yet. */
 interface Draft {
   readonly spec: CommandSpec;
   readonly container?: string;
@@ -129,7 +129,7 @@ function drafts(): readonly Draft[] {
   return [...onShards, ...all.filter(({ spec }) => !isOnShard(spec))];
 }
 
-/** What is not numbered yet comes last; a test insists on the number. */
+/** A command missing from numbers.ts sorts last, and a test fails until it is added. */
 function placeOf(name: string): number {
   const place = NUMBERED.indexOf(name);
   return place < 0 ? NUMBERED.length : place;
@@ -155,7 +155,7 @@ function asCommand({ name, arity, keys, write, denyOom, uses = [], place = 'shar
     flags: [
       ...(write ? (['write'] as const) : []),
       ...(denyOom ? (['denyoom'] as const) : []),
-      // What has no key tells nothing of data.
+      // A command without keys exposes no data, so it may run while loading.
       ...(keys === undefined ? (['loading'] as const) : []),
     ],
     keys: first === 0 ? [] : [{ ...keyAt(first, write ? 'RW' : 'RO', ...uses), last: last < 0 ? last : last - first }],

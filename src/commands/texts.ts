@@ -1,6 +1,6 @@
 /**
- * Constant replies of the engine. Their order is their number (generated/texts.ts has a constant for each). The texts
- * of errors are Redis's, because clients and tests compare them.
+ * The engine's constant replies, numbered by position (generated/texts.ts has a constant for each). Error texts are
+ * Redis's, because clients and tests compare them.
  */
 import { TEXTS_SIZE } from '../engine/layout/memory.js';
 import { asciiBytes } from './ascii.js';
@@ -36,7 +36,7 @@ export const TEXTS = {
   LCS_TOO_LONG: '-ERR String too long for LCS\r\n',
   LCS_MEMORY_LIMIT: '-ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len\r\n',
   LCS_OUT_OF_MEMORY: '-ERR Insufficient memory, failed allocating transient memory for LCS\r\n',
-  /** The keys of its reply with IDX. */
+  /** Field names in the reply to LCS IDX. */
   LCS_WORD_MATCHES: '$7\r\nmatches\r\n',
   LCS_WORD_LEN: '$3\r\nlen\r\n',
   WRONG_ARITY_PING: WRONG_ARITY('ping'),
@@ -52,7 +52,7 @@ export const TEXTS = {
   INVALID_EXPIRE_PEXPIREAT: INVALID_EXPIRE('pexpireat'),
   EXPIRE_NX_AND_OTHERS: '-ERR NX and XX, GT or LT options at the same time are not compatible\r\n',
   EXPIRE_GT_AND_LT: '-ERR GT and LT options at the same time are not compatible\r\n',
-  /** Only the beginning: the option and CR LF follow. */
+  /** A prefix: the option and CR LF follow. */
   UNSUPPORTED_OPTION: '-ERR Unsupported option ',
 
   // Bits.
@@ -87,7 +87,7 @@ export const TEXTS = {
   NO_STREAMS: NO_TYPE('a stream'),
   NO_MODULES: NO_TYPE("a module's value"),
 
-  // Replies that are no errors.
+  // Success replies.
   OK: '+OK\r\n',
   PONG: '+PONG\r\n',
   EMPTY_BULK: '$0\r\n\r\n',
@@ -109,7 +109,7 @@ export const TEXTS = {
 /** u16 offset and u16 length of a text. */
 const INDEX_ENTRY = 4;
 
-/** The region TEXTS of a memory: offset (from its start) and length of every text, then the texts. Little-endian. */
+/** Encodes the TEXTS memory region: a little-endian index of region offsets and lengths, then the texts. */
 export function encodeTexts(): Uint8Array {
   return encodeLines(Object.values(TEXTS));
 }

@@ -1,11 +1,11 @@
-/** An option and the words that someone gave it, before anyone has looked at the words. */
+/** An assignment: an option, its unparsed words and their source. Every configuration source yields a list of these. */
 import { ConfigError } from './error.js';
 import { nearest } from './nearest.js';
 import { type NamedOption, namesOf, OPTION_LIST } from './options.js';
 import { type Parsed, WRONG_NUMBER } from './types/type.js';
 import { quoteWord, splitWords } from './words.js';
 
-/** Who gave them; messages say so. */
+/** Where an assignment came from, for error messages. */
 export type Origin =
   | { readonly kind: 'flag' }
   | { readonly kind: 'environment'; readonly variable: string }
@@ -14,13 +14,13 @@ export type Origin =
 
 export interface Assignment {
   readonly option: NamedOption;
-  /** The name that was used; it may be the former one. */
+  /** The name as it was given, which may be an alias. */
   readonly name: string;
   readonly words: readonly string[];
   readonly origin: Origin;
 }
 
-/** The value that the words stand for. Throws a `ConfigError` where they stand for none. */
+/** Parses the assignment's words. Throws a `ConfigError` if they are invalid. */
 export function readAssignment({ option, name, words, origin }: Assignment): unknown {
   const parsed = parseWords(option, words);
   if (parsed.ok) return parsed.value;
@@ -32,7 +32,7 @@ export function readAssignment({ option, name, words, origin }: Assignment): unk
   throw new ConfigError('INVALID_VALUE', placeOf(origin) + text);
 }
 
-/** Reads words as redis.conf does: for an option that takes several, one word with spaces stands for several. */
+/** As in redis.conf, a single word with spaces is split if the option takes several words. */
 function parseWords(option: NamedOption, words: readonly string[]): Parsed<unknown> {
   const [only] = words;
   if (!option.type.manyWords || words.length !== 1 || only === undefined || only === '')
@@ -47,12 +47,12 @@ export function labelOf(name: string, origin: Origin): string {
   return origin.kind === 'environment' ? origin.variable : name;
 }
 
-/** `redis.conf:12: ` for what stands in a file, else nothing. */
+/** Message prefix: `redis.conf:12: ` for an assignment from a file, otherwise ''. */
 export function placeOf(origin: Origin): string {
   return origin.kind === 'file' ? `${origin.path}:${origin.line}: ` : '';
 }
 
-/** ` (did you mean --port?)`, or nothing if no option's name is near. */
+/** ` (did you mean --port?)`, or '' if no option has a similar name. */
 export function suggestion(name: string, show: (name: string) => string): string {
   const near = nearest(name.toLowerCase(), OPTION_LIST.flatMap(namesOf));
   return near === undefined ? '' : ` (did you mean ${show(near)}?)`;

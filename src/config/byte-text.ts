@@ -1,15 +1,15 @@
 /**
- * Texts of bytes that need not be UTF-8, such as passwords: a byte that is part of no character stands as a lone surrogate, U+DC80 to
- * U+DCFF, and is the same byte again when the text becomes bytes.
+ * Lossless conversion between strings and bytes that need not be UTF-8, such as passwords. Each invalid byte maps to a
+ * lone surrogate, U+DC80 to U+DCFF, and back ("surrogate escape").
  */
 import { isUtf8 } from 'node:buffer';
 
 const ESCAPED = 0xdc00;
 const LONE = /([\udc80-\udcff]+)/u;
-/** Of a character's first byte, by its length: the bits that count. */
+/** Payload mask of a UTF-8 lead byte, indexed by sequence length. */
 const FIRST_BITS = [0, 0x7f, 0x1f, 0x0f, 0x07];
 
-/** Clients may send long arguments that are no text: no byte of them may cost a call or an object. */
+/** Clients may send long binary arguments, so decoding must not cost a native call or an allocation per byte. */
 export function textOfBytes(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (isUtf8(buffer)) return buffer.toString();
@@ -33,13 +33,16 @@ export function textOfBytes(bytes: Uint8Array): string {
 }
 
 export function bytesOfText(text: string): Buffer {
-  // Every second piece is one of lone surrogates, whose lower bytes are the ones that are wanted.
+  // The odd elements are runs of lone surrogates; latin1 encodes just their low bytes.
   const pieces = text.split(LONE);
   if (pieces.length === 1) return Buffer.from(text);
   return Buffer.concat(pieces.map((piece, i) => Buffer.from(piece, i % 2 === 0 ? 'utf8' : 'latin1')));
 }
 
-/** Bytes of the character that begins there; 0: none does. The second byte tells what is too long, a surrogate or beyond Unicode. */
+/**
+ * Length of the UTF-8 sequence at `at`, or 0 if it is invalid. The range check on the second byte rejects overlong
+ * forms, surrogates and code points above U+10FFFF.
+ */
 function characterAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
   if (first < 0x80) return 1;

@@ -1,4 +1,4 @@
-/** What options demand of each other. */
+/** Validates constraints that span several options. */
 import { humanBytes } from '../base/human-bytes.js';
 import { type Assignment, labelOf, placeOf } from './assignment.js';
 import { ConfigError } from './error.js';
@@ -8,7 +8,7 @@ import type { Config, OptionName } from './options.js';
 import { parsePeers, problemWithPeers } from './peers.js';
 import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './shard-memory.js';
 
-/** Throws a `ConfigError` when the values, each good for itself, do not go together. Returns what is taken all the same. */
+/** Throws a `ConfigError` if individually valid values conflict. Returns warnings for the conflicts it tolerates. */
 export function checkTogether(
   config: Config,
   assignments: readonly Assignment[],
@@ -23,7 +23,7 @@ export function checkTogether(
   const warnings: string[] = [];
   if (maxmemory < least) {
     const problem = `${given} is too little for ${count(shards)}: at least ${formatMemory(least)}${shards === 1 ? '' : ', or fewer shards'}`;
-    // CONFIG SET takes it, as in Redis, and CONFIG REWRITE writes it down.
+    // Only a warning in a file: CONFIG SET accepts such a value, as in Redis, and CONFIG REWRITE saves it.
     if (lastOf('maxmemory', assignments)?.origin.kind !== 'file') throw new ConfigError('INVALID_VALUE', problem);
     warnings.push(problem);
   }
@@ -33,7 +33,7 @@ export function checkTogether(
       `${given} is more than ${count(shards)} can hold: at most ${formatMemory(most)}, or more shards`,
     );
   }
-  // What nobody has chosen fits.
+  // The defaults are sized to the machine, so warn only about explicit values.
   const isChosen = ['maxmemory', 'shards'].some((name) => lastOf(name as OptionName, assignments) !== undefined);
   const whole = memoryWhenFull(config);
   if (isChosen && whole > memoryBytes) {
@@ -61,7 +61,7 @@ function checkUsers({ user, aclfile }: Config, assignments: readonly Assignment[
   );
 }
 
-/** Who wants to be reached by a Unix socket alone does not want a port that nobody has chosen. */
+/** In Redis, `unixsocket` with `port 0` means no TCP. Here it would open a random port, so it is refused. */
 function checkSockets({ unixsocket, port, tlsPort }: Config, assignments: readonly Assignment[]): void {
   if (unixsocket === '' || port !== 0 || tlsPort !== 0) return;
   throw new ConfigError(
@@ -70,7 +70,7 @@ function checkSockets({ unixsocket, port, tlsPort }: Config, assignments: readon
   );
 }
 
-/** What is wrong here would leave a node alone, or waiting for ever. */
+/** Rejects settings that would leave a node isolated or waiting forever. */
 function checkCluster(config: Config, assignments: readonly Assignment[]): void {
   const { clusterEnabled, clusterJoin, nodeId } = config;
   const peers = parsePeers(config.peers);
@@ -84,7 +84,7 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   if (clusterJoin && peers.length < 2) refuse('cluster-join', 'yes: peers names no node of the cluster to join');
 }
 
-/** The name under which the value was given last. */
+/** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */
 function blame(name: OptionName, assignments: readonly Assignment[]): string {
   const last = lastOf(name, assignments);
   return last === undefined ? name : placeOf(last.origin) + labelOf(last.name, last.origin);

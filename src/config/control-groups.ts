@@ -1,10 +1,10 @@
-/** What a container or a service may use of its machine, as Linux's control groups say it, in version 1 and 2. */
+/** Reads the memory and CPU limits of a container or service from Linux cgroups (v1 and v2). */
 import { readFileSync } from 'node:fs';
 
 /** Infinity: no limit. */
 export interface GroupLimits {
   readonly memoryBytes: number;
-  /** Time of so many processors. */
+  /** CPU quota in cores; may be fractional. */
   readonly cores: number;
 }
 
@@ -12,7 +12,7 @@ type Read = (path: string) => string | undefined;
 
 const ROOT = '/sys/fs/cgroup';
 
-/** The least of what this process's groups and those around them allow. Other systems have no such files, and no limits. */
+/** The tightest limits among this process's cgroups and their ancestors. Unlimited on systems other than Linux. */
 export function groupLimits(read: Read = readText): GroupLimits {
   const memory: number[] = [];
   const cores: number[] = [];
@@ -38,7 +38,7 @@ export function groupLimits(read: Read = readText): GroupLimits {
   return { memoryBytes: leastOf(memory), cores: leastOf(cores) };
 }
 
-/** The group and all around it: `/a/b`, `/a` and ``. In a container only the last may be visible, and be the container's. */
+/** The group and its ancestors: `/a/b`, `/a` and ''. A container may see only the root, which is then its own group. */
 function groupsAround(path: string): readonly string[] {
   const names = path.split('/').filter((name) => name !== '');
   return Array.from({ length: names.length + 1 }, (_, i) =>
@@ -49,7 +49,7 @@ function groupsAround(path: string): readonly string[] {
   );
 }
 
-/** `max`, -1 and a missing file are no limits. */
+/** `max`, -1 and a missing file all mean unlimited. */
 function leastOf(limits: readonly number[]): number {
   return Math.min(Number.POSITIVE_INFINITY, ...limits.filter((limit) => limit > 0));
 }

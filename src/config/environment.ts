@@ -1,7 +1,7 @@
 /**
- * Options from environment variables: `RINGSHARD_MAXMEMORY_POLICY=allkeys-lru`; `RINGSHARD_REQUIREPASS_FILE=/run/secrets/x`
- * takes the value from a file. `RINGSHARD_PASSWORD` is another name of `RINGSHARD_REQUIREPASS`. An empty variable is as
- * good as none.
+ * Reads options from environment variables, such as `RINGSHARD_MAXMEMORY_POLICY=allkeys-lru`. A `_FILE` suffix reads
+ * the value from a file: `RINGSHARD_REQUIREPASS_FILE=/run/secrets/x`. `RINGSHARD_PASSWORD` is an alias of
+ * `RINGSHARD_REQUIREPASS`. An empty variable counts as unset.
  */
 import type { Assignment } from './assignment.js';
 import { ConfigError, systemErrorText } from './error.js';
@@ -12,7 +12,7 @@ import { secretText } from './text-file.js';
 
 const PREFIX = 'RINGSHARD_';
 const FILE = '_FILE';
-/** Variables of clients and of the load generator, which are none of the server's business. */
+/** Variables for clients and the load generator. The server ignores them. */
 const OF_OTHERS = /^RINGSHARD_(URL$|LOAD_)/;
 
 /**
@@ -34,7 +34,7 @@ export function variableOf(name: string): string {
   return PREFIX + name.replaceAll('-', '_').toUpperCase();
 }
 
-/** What the environment assigns to options. Throws at a variable of ours that it does not know. */
+/** Returns the environment's assignments. Throws on an unknown `RINGSHARD_` variable. */
 export function readEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
   readFile: ReadFile,
@@ -65,7 +65,7 @@ function readSecret(variable: string, path: string, readFile: ReadFile): string 
     const reason = systemErrorText(error);
     throw new ConfigError('CONFIG_FILE', `can't open '${path}' of ${variable}: ${reason}`, { cause: error });
   }
-  // An empty secret is a mishap of whoever provides it, and would leave the server without a password.
+  // An empty secret is a provisioning mistake, and would leave the server without a password.
   if (value === '') throw new ConfigError('CONFIG_FILE', `'${path}' of ${variable} is empty`);
   return value;
 }
@@ -80,7 +80,7 @@ function unknownVariable(variable: string): ConfigError {
   return new ConfigError('UNKNOWN_OPTION', `unknown environment variable ${variable}${hint}`);
 }
 
-/** Two variables for one option have no order that anyone could rely on. */
+/** Rejects two variables for the same option: the environment has no reliable order to pick a winner by. */
 function assertOnce(assignments: readonly Assignment[]): void {
   const variables = new Map<string, string>();
   for (const { option, origin } of assignments) {

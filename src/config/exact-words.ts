@@ -1,13 +1,13 @@
 /**
- * Node hands arguments and variables on as text: bytes that are no UTF-8 become U+FFFD, and a password with such bytes another one.
- * Linux still has them as they were.
+ * Recovers the raw bytes of arguments and environment variables. Node decodes them as UTF-8 and replaces invalid bytes
+ * with U+FFFD, which would corrupt a binary password. Linux keeps the originals in /proc.
  */
 import { readFileSync } from 'node:fs';
 import { textOfBytes } from './byte-text.js';
 
 const LOST = '\ufffd';
 
-/** The same arguments with all their bytes (byte-text.ts). */
+/** The arguments with invalid bytes restored, as surrogate escapes (byte-text.ts). */
 export function exactArguments(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => arg.includes(LOST))) return args;
   const words = wordsOf('/proc/self/cmdline');
@@ -16,7 +16,7 @@ export function exactArguments(args: readonly string[]): readonly string[] {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The same variables with all their bytes. */
+/** The variables with invalid bytes restored. */
 export function exactEnvironment(environment: Environment): Environment {
   const damaged = Object.keys(environment).filter((name) => environment[name]?.includes(LOST));
   if (damaged.length === 0) return environment;
@@ -32,6 +32,6 @@ function wordsOf(file: string): readonly string[] {
   } catch {
     return [];
   }
-  // Each word ends with a zero.
+  // Entries are NUL-terminated.
   return text.split('\0').slice(0, -1);
 }

@@ -1,17 +1,17 @@
-/** Where the files are that options name: a relative path begins in `dir`, as in Redis. */
+/** Resolves file paths given in options. A relative path is relative to `dir`, as in Redis. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 /**
- * The path of a file that an option names. What is missing in `dir` and there in the working directory is taken from there: so it
- * was before `dir` counted.
+ * Resolves `path` against `dir`. If the file exists only in the working directory, that one is used, for compatibility
+ * with versions that ignored `dir`.
  */
 export function placeOf({ dir }: { readonly dir: string }, path: string, exists = existsSync): string {
   const [inDir, here] = [resolve(dir, path), resolve(path)];
   return inDir !== here && !exists(inDir) && exists(here) ? here : inDir;
 }
 
-/** The same for a file that the server writes: `dir` is made if there is none yet. '' is no file. */
+/** Resolves the path of a file that the server writes, creating `dir` if needed. '' (no file) is returned as is. */
 export function placeToWrite(config: { readonly dir: string }, path: string): string {
   if (path === '') return path;
   const place = placeOf(config, path);

@@ -1,4 +1,10 @@
-/** Every option and limit: flag, environment, file; defaults; validation; CONFIG GET, SET and REWRITE. */
+/**
+ * Configuration. sources/ turns files and environment variables into assignments (cli/ does so for flags), resolve.ts
+ * merges them into a `Config`, and live.ts serves CONFIG GET, SET and REWRITE.
+ *
+ * options/ holds the option table, types/ the value parsers, machine/ the defaults that depend on the host, and text/
+ * the quoting and encoding helpers.
+ */
 export { type Assignment, type Origin, suggestion } from './assignment.js';
 export { bytesOfText, textOfBytes } from './byte-text.js';
 export { readEnvironment, variableOf } from './environment.js';

@@ -21,14 +21,14 @@ import {
 import { type Entry, readOldFile, rewriteText } from './rewrite.js';
 
 /**
- * Told of a new value before CONFIG SET answers. It throws to refuse, having changed nothing; when a later listener
- * refuses, it is told to go back to the value that was, and that it must not refuse.
+ * Called with a new value before CONFIG SET replies. To reject the value, throw without changing anything. If a later
+ * listener rejects, this one is called again with the old value, and must not throw then.
  */
 export type ConfigListener<N extends OptionName> = (value: ValueOf<N>, previous: ValueOf<N>) => void;
 
 interface Change {
   readonly option: NamedOption;
-  /** As the client wrote it. */
+  /** The name as the client spelled it. */
   readonly name: string;
   readonly value: unknown;
   readonly previous: unknown;
@@ -41,7 +41,7 @@ export interface LiveConfigOptions {
 }
 
 export class LiveConfig {
-  /** The values as they are now; the object stays the same, its properties change. */
+  /** The current values. The object is updated in place, so callers may keep a reference. */
   readonly current: Config;
   readonly #values: Record<string, unknown>;
   readonly #file: string | undefined;
@@ -62,12 +62,12 @@ export class LiveConfig {
     return this.#file;
   }
 
-  /** Has CONFIG REWRITE write other lines for an option than those that it began with. */
+  /** Overrides the lines that CONFIG REWRITE writes for an option. */
   describe(name: OptionName, lines: () => readonly string[]): void {
     this.#described.set(name, lines);
   }
 
-  /** Calls back when CONFIG SET changes an option. Returns what takes the listener away again. */
+  /** Calls `listener` when CONFIG SET changes the option. Returns a function that unsubscribes. */
   on<N extends OptionName>(name: N, listener: ConfigListener<N>): () => void {
     const listeners = this.#listeners.get(name) ?? new Set();
     this.#listeners.set(name, listeners);
@@ -75,12 +75,12 @@ export class LiveConfig {
     return () => listeners.delete(listener as ConfigListener<OptionName>);
   }
 
-  /** The names that a pattern stands for; a name stands for itself. */
+  /** The option names that match a glob pattern or a literal name. */
   namesLike(pattern: string): readonly string[] {
     return matching(pattern).map(([name]) => name);
   }
 
-  /** Names and values of all options that match: each once, by the name as it was asked for. */
+  /** Names and values of the matching options, without duplicates. A literal name keeps the caller's spelling. */
   get(patterns: readonly string[]): [name: string, value: string][] {
     const found = new Map<string, [string, string]>();
     for (const pattern of patterns) {
@@ -93,8 +93,8 @@ export class LiveConfig {
   }
 
   /**
-   * Changes options, all of them or none. `local`: the client is on this machine. Throws a `ConfigError` whose message
-   * is Redis's (put `ERR ` before it). Returns what takes it all back.
+   * Sets options atomically and returns a function that undoes the change. `local`: the client is on this machine.
+   * Throws a `ConfigError` with Redis's message, without the `ERR ` prefix.
    */
   set(pairs: readonly (readonly [name: string, value: string])[], { local = false } = {}): () => void {
     const wanted = this.#lookUp(pairs, local);
@@ -107,7 +107,7 @@ export class LiveConfig {
     return () => this.#apply(made.map((change) => ({ ...change, value: change.previous, previous: change.value })));
   }
 
-  /** Writes the options to the config file. `force`: also those that have their default. */
+  /** Writes the options to the config file. `force` includes those at their default value. */
   rewrite({ force = false } = {}): void {
     if (this.#file === undefined) {
       throw new ConfigError('CONFIG_FILE', 'The server is running without a config file');
@@ -134,7 +134,7 @@ export class LiveConfig {
     });
   }
 
-  /** What can't be changed may be set to what it is: a client that writes back all of CONFIG GET changes nothing. */
+  /** An immutable option may be set to its current value, so that a client can write back the output of CONFIG GET. */
   #alreadyIs(option: NamedOption, text: string): boolean {
     const parsed = option.type.parse(wordsOf(option, text));
     return (
@@ -156,7 +156,7 @@ export class LiveConfig {
     return value === option.auto ? this.#defaultOf(option) : value;
   }
 
-  /** First all values, so that listeners see each other's options as they will be; then the listeners, in order. */
+  /** Stores all values before calling any listener, so that each listener sees the complete new configuration. */
   #apply(changes: readonly Change[]): void {
     for (const { option, value } of changes) this.#values[propertyOf(option.name)] = value;
     const undo: (() => void)[] = [];
@@ -181,7 +181,7 @@ export class LiveConfig {
       if (described !== undefined) return { name, lines: described, force: true };
       const value = this.#value(option);
       const isDefault = same(option, value, this.#defaultOf(option));
-      // A default that was computed is not written down: on another machine it would be another.
+      // A computed default is written as its `auto` value, because it would differ on another machine.
       const lines = type.lines(isDefault && auto !== undefined ? auto : value);
       return { name, lines, force: (force && !option.unlisted) || !isDefault };
     });
@@ -207,7 +207,7 @@ function matching(pattern: string): (readonly [string, NamedOption])[] {
     .filter(([name]) => matchesGlob(pattern.toLowerCase(), name));
 }
 
-/** CONFIG SET gives several words as one text; quotes mean nothing in it. */
+/** CONFIG SET passes several words as one string, in which quotes have no special meaning. */
 function wordsOf(option: NamedOption, text: string): string[] {
   if (!option.type.manyWords) return [text];
   return text === '' ? [] : text.split(' ');
@@ -217,7 +217,7 @@ function same(option: NamedOption, a: unknown, b: unknown): boolean {
   return option.type.format(a) === option.type.format(b);
 }
 
-/** CONFIG SET has failed because of one option. */
+/** The error for a CONFIG SET that failed because of option `name`. */
 export function refusal(name: string, reason: string, cause?: unknown): ConfigError {
   const message = `CONFIG SET failed (possibly related to argument '${name}') - ${reason}`;
   return new ConfigError('CONFIG_SET', message, cause === undefined ? {} : { cause });

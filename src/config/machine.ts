@@ -1,8 +1,9 @@
+/** Detects the resources available to this process. */
 import { availableParallelism, totalmem } from 'node:os';
 import { groupLimits } from './control-groups.js';
 import type { Config } from './options.js';
 
-/** What defaults depend on. Tests bring their own. */
+/** The host properties that defaults depend on. Tests supply their own. */
 export interface Machine {
   /** Threads that can run at the same time. */
   readonly cores: number;
@@ -10,22 +11,22 @@ export interface Machine {
   readonly memoryBytes: number;
   /** The working directory. */
   readonly directory: string;
-  /** How many shards have kept the data of the log that such a server begins with; undefined: there is none. */
+  /** The shard count of the Raft log already on disk, or undefined if there is none. */
   readonly keptShards?: (config: Config) => number | undefined;
 }
 
-/** The machine that this process runs on, as far as it may use it. */
+/** This machine, reduced to the process's cgroup limits. */
 export function thisMachine(): Machine {
   const limits = groupLimits();
   return {
-    // Node.js 20 does not know of limits of processor time.
+    // Node.js 20 ignores CPU quotas.
     cores: Math.max(1, Math.min(availableParallelism(), Math.floor(limits.cores))),
     memoryBytes: Math.min(memoryWithin(totalmem(), process.constrainedMemory()), limits.memoryBytes),
     directory: process.cwd(),
   };
 }
 
-/** Without a limit Node answers 0, undefined or a number beyond all memory, depending on version and system. */
+/** Without a limit, Node returns 0, undefined or a huge number, depending on version and platform. */
 export function memoryWithin(total: number, limit: number | undefined): number {
   return limit !== undefined && limit > 0 ? Math.min(total, limit) : total;
 }

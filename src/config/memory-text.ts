@@ -1,4 +1,4 @@
-/** Amounts of memory as redis.conf writes them: 1k is 1000, 1kb is 1024; upper and lower case are the same. */
+/** Memory sizes in redis.conf syntax: 1k is 1000, 1kb is 1024. Units are case-insensitive. */
 
 const UNIT_BYTES: ReadonlyMap<string, number> = new Map([
   ['', 1],
@@ -11,7 +11,7 @@ const UNIT_BYTES: ReadonlyMap<string, number> = new Map([
   ['gb', 1024 ** 3],
 ]);
 
-/** The bytes that a text such as `512mb` stands for; undefined when it is none, or more than can be counted. */
+/** Parses a size such as `512mb` into bytes. Returns undefined if it is malformed or not a safe integer. */
 export function parseMemory(text: string): number | undefined {
   const [, digits, unit] = /^(\d+)([a-z]*)$/i.exec(text) ?? [];
   if (digits === undefined || unit === undefined) return undefined;
@@ -21,7 +21,7 @@ export function parseMemory(text: string): number | undefined {
   return Number.isSafeInteger(bytes) ? bytes : undefined;
 }
 
-/** The shortest exact text: `512mb`, `1gb`, `10000001`. `parseMemory` gives the same number back. */
+/** The shortest exact form: `512mb`, `1gb`, `10000001`. Round-trips through `parseMemory`. */
 export function formatMemory(bytes: number): string {
   if (bytes !== 0) {
     for (const unit of ['gb', 'mb', 'kb']) {

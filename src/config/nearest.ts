@@ -1,7 +1,8 @@
-/** A slip of more than this many letters is no slip. */
+/** Spelling suggestions for mistyped names. */
+
 const MOST_SLIPS = 3;
 
-/** The candidate that a mistyped name was most likely meant to be, if any is near enough to be worth a mention. */
+/** The candidate closest to `name`, or undefined if none is close enough to suggest. */
 export function nearest(name: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
   let least = Math.min(MOST_SLIPS, Math.floor(name.length * 0.4)) + 1;
@@ -13,7 +14,7 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** Letters to insert, drop, replace or swap with their neighbour, to get from one word to the other. */
+/** Edit distance, counting insertions, deletions, substitutions and transpositions of adjacent letters. */
 function distance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

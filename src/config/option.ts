@@ -1,14 +1,14 @@
-/** What the table says of an option, apart from its name, which is its key there. */
+/** The shape of an entry in the option table, and its constructors. The option's name is its key in the table. */
 import type { Machine } from './machine.js';
 import type { OptionType } from './types/type.js';
 
 /**
- * `effective`: the server acts on it. `accepted`: Redis has it, so it is known, checked, kept and shown by CONFIG GET,
- * but it changes nothing here.
+ * `effective`: the server acts on it. `accepted`: a Redis option that is validated, stored and shown by CONFIG GET, but
+ * has no effect.
  */
 type OptionStatus = 'effective' | 'accepted';
 
-/** What defaults depend on beside the machine. 0: not settled yet. */
+/** The option values that other defaults depend on. 0: not resolved yet. */
 export interface Sizes {
   readonly shards: number;
   readonly maxmemory: number;
@@ -17,33 +17,33 @@ export interface Sizes {
 export interface Option<T = unknown, P = unknown> {
   readonly type: OptionType<T, P>;
   readonly status: OptionStatus;
-  /** Where it depends on the machine, a function. */
+  /** A function if the default depends on the machine. */
   readonly default: T | ((machine: Machine, sizes: Sizes) => T);
-  /** One line for --help and the documentation. Options that are only accepted are Redis's to describe. */
+  /** One line for --help and the docs. Empty for accepted options, which Redis documents. */
   readonly summary: string;
-  /** What --help says of a default that is a function. */
+  /** How --help describes a computed or empty default. */
   readonly defaultText?: string;
-  /** What a plain number counts. */
+  /** The unit of a numeric value. */
   readonly unit?: string;
   /** Whether CONFIG SET may change it while the server runs. */
   readonly live: boolean;
-  /** A value that stands for the default. */
+  /** A sentinel value that selects the default. */
   readonly auto?: T;
-  /** The name it had before Redis renamed it, or that Valkey has given it. */
+  /** The option's former name in Redis, or its name in Valkey. */
   readonly alias?: string;
-  /** CONFIG GET shows it only to those who ask for it by name. */
+  /** CONFIG GET returns it only by exact name, not for a pattern. */
   readonly hidden: boolean;
-  /** CONFIG GET and CONFIG SET do not know it: what it says may have changed since. */
+  /** Unknown to CONFIG GET and CONFIG SET, for example because its startup value may be out of date. */
   readonly unlisted: boolean;
   /** Its value is kept out of logs and messages. */
   readonly secret: boolean;
-  /** CONFIG SET changes it only for those whom `enable-protected-configs` lets. */
+  /** CONFIG SET may change it only if `enable-protected-configs` allows. */
   readonly protected: boolean;
-  /** A file is read for it, and again at each CONFIG SET, also to what it is. */
+  /** Setting it reads a file, so CONFIG SET calls the listeners even if the value is unchanged. */
   readonly readsFile: boolean;
-  /** Why a value can't be had here although Redis takes it; undefined where it can. */
+  /** Returns why a value that Redis accepts is unsupported here, or undefined if it is supported. */
   refuse?(value: T, when: 'start' | 'live'): string | undefined;
-  /** What the log has to say of a value at the start, beside that the option has no effect. */
+  /** Returns a startup warning about the value, in addition to the general "no effect" warning. */
   note?(value: T): string | undefined;
 }
 
@@ -74,12 +74,12 @@ interface AcceptedTraits<T> extends Traits<T> {
 
 const NONE = { hidden: false, unlisted: false, secret: false, protected: false, readsFile: false };
 
-/** An entry for an option that the server acts on. */
+/** Defines an option that the server acts on. */
 export function effective<T, P>(type: OptionType<T, P>, traits: EffectiveTraits<NoInfer<T>>): Option<T, P> {
   return { ...NONE, live: false, ...traits, type, status: 'effective' };
 }
 
-/** An entry for an option that is only kept. */
+/** Defines an option that is stored but has no effect. */
 export function accepted<T, P>(
   type: OptionType<T, P>,
   initial: NoInfer<T> | ((machine: Machine) => NoInfer<T>),
@@ -88,7 +88,7 @@ export function accepted<T, P>(
   return { ...NONE, summary: '', ...traits, live: !fixed, default: initial, type, status: 'accepted' };
 }
 
-/** The value of an option that nobody has set. */
+/** The option's default on this machine. */
 export function defaultOf<T>(option: Option<T>, machine: Machine, sizes: Sizes): T {
   const initial = option.default;
   return typeof initial === 'function' ? (initial as (machine: Machine, sizes: Sizes) => T)(machine, sizes) : initial;

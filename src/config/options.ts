@@ -1,4 +1,4 @@
-/** The option table: every option once. What a command line, a file, the environment and CONFIG know comes from here. */
+/** The option table: the single source for flags, config files, environment variables and CONFIG. */
 import type { Option } from './option.js';
 import { CLIENTS } from './options/accepted/clients.js';
 import { CLUSTER } from './options/accepted/cluster.js';
@@ -24,7 +24,7 @@ import { SHARDING } from './options/sharding.js';
 import { SNAPSHOTS } from './options/snapshots.js';
 import { TLS } from './options/tls.js';
 
-/** Groups in the order in which --help shows them. What is only accepted has no group. */
+/** Groups in --help order. Accepted options have no group. */
 const GROUPS = {
   Network: NETWORK,
   memcached: MEMCACHED,
@@ -72,7 +72,7 @@ const OPTIONS = {
 };
 export type OptionName = keyof typeof OPTIONS;
 
-/** What the value of an option is, in a program. */
+/** The type of an option's value. */
 export type ValueOf<N extends OptionName> = (typeof OPTIONS)[N] extends Option<infer T, infer _P> ? T : never;
 
 /** The name of an option's property in a `Config`: `maxmemory-policy` is `maxmemoryPolicy`. */
@@ -99,7 +99,7 @@ const BY_NAME: ReadonlyMap<string, NamedOption> = new Map(
   OPTION_LIST.flatMap((option) => namesOf(option).map((name) => [name, option])),
 );
 
-/** The option of that name or former name, in upper or lower case. Settings of modules are options that nobody can list. */
+/** Finds an option by name or alias, ignoring case. Module settings match by pattern and are not in the table. */
 export function findOption(name: string): NamedOption | undefined {
   const known = BY_NAME.get(name.toLowerCase());
   if (known !== undefined) return known;
@@ -107,12 +107,12 @@ export function findOption(name: string): NamedOption | undefined {
   return setting && { ...(setting as Option), name: name.toLowerCase() as OptionName, group: undefined };
 }
 
-/** Its name, and the former one if it has one. */
+/** The option's name, and its alias if it has one. */
 export function namesOf(option: NamedOption): readonly string[] {
   return option.alias === undefined ? [option.name] : [option.name, option.alias];
 }
 
-/** Whether an argument of CONFIG SET after this name has to be kept out of logs. */
+/** Whether the option's value must be kept out of logs. */
 export function isSecret(name: string): boolean {
   return findOption(name)?.secret ?? false;
 }

@@ -1,9 +1,8 @@
-/** The list of peers that an operator gives: `a=host:port,b=host:port`. */
+/** Parses and validates the `peers` option: `a=host:port,b=host:port`. */
 import { parseAddress } from '../consensus/peers/address.js';
 import type { Peer } from '../consensus/peers/options.js';
 import { isNodeId, NODE_ID_EXPECTED } from '../raft/options.js';
 
-/** '' is none. */
 export function parsePeers(list: string): Peer[] {
   if (list === '') return [];
   return list.split(',').map((peer) => {
@@ -12,7 +11,7 @@ export function parsePeers(list: string): Peer[] {
   });
 }
 
-/** One line about the first thing that is wrong; undefined: nothing is. `own`: the id of this node, '' for none. */
+/** Describes the first problem, or returns undefined if there is none. `own` is this node's id, '' if unset. */
 export function problemWithPeers(peers: readonly Peer[], own: string): string | undefined {
   const places = new Map<string, string>();
   const ids = new Set<string>();

@@ -1,6 +1,7 @@
+/** Percent-decoding that preserves bytes that are not UTF-8 (byte-text.ts). */
 import { bytesOfText, textOfBytes } from './byte-text.js';
 
-/** What percent-encoding stands for, whatever bytes it are (byte-text.ts); undefined where a `%` begins no escape. */
+/** Returns undefined if an escape is malformed. */
 export function percentDecoded(text: string): string | undefined {
   if (/%(?![0-9a-f]{2})/i.test(text)) return undefined;
   const bytes = bytesOfText(text)

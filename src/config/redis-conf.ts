@@ -1,4 +1,4 @@
-/** Reads files in redis.conf's syntax: a directive a line, `#` comments, quotes, `include`. */
+/** Parses redis.conf syntax: one directive per line, `#` comments, quotes, `include`. */
 import type { Assignment } from './assignment.js';
 import { suggestion } from './assignment.js';
 import { ConfigError, systemErrorText } from './error.js';
@@ -9,10 +9,10 @@ import { WRONG_NUMBER } from './types/type.js';
 import { filesLike } from './wildcards.js';
 import { splitWords } from './words.js';
 
-/** Reads a whole file or throws; `-` is standard input. No byte is lost in the text (byte-text.ts). */
+/** Reads a whole file or throws; `-` is standard input. Invalid UTF-8 is preserved (byte-text.ts). */
 export type ReadFile = (path: string) => string;
 
-/** A line that says something. */
+/** A line that is neither blank nor a comment. */
 export interface Directive {
   readonly path: string;
   readonly line: number;
@@ -23,10 +23,10 @@ export interface Directive {
   readonly words: readonly string[];
 }
 
-/** Files within files within files. A file that includes itself runs into it. */
+/** Also stops a file that includes itself. */
 const MOST_INCLUDES_DEEP = 16;
 
-/** Directives that are no options, and why they can't be had. To leave them out silently would open what they close. */
+/** Unsupported directives, with the reason. Ignoring them silently could remove a protection. */
 const REFUSED: ReadonlyMap<string, string> = new Map([
   ['loadmoduleex', 'modules are not supported'],
   ['sentinel', 'there is no sentinel mode'],
@@ -49,8 +49,8 @@ export function parseConf(text: string, path: string): readonly Directive[] {
 }
 
 /**
- * The directives of a file and, in the place of each `include`, of the files that it names: with wildcards, all that there are, and
- * be it none. Relative paths begin in the working directory; below a line `dir`, there.
+ * Reads a file's directives, expanding each `include` in place. A wildcard may match no file. Relative paths resolve
+ * against the working directory, or against `dir` once a line has set it.
  */
 export function readConf(file: string, readFile: ReadFile): readonly Directive[] {
   let dir: string | undefined;
@@ -68,7 +68,7 @@ export function readConf(file: string, readFile: ReadFile): readonly Directive[]
   return read(file, 0);
 }
 
-/** The directives of what a command line includes, below a `--dir` if there is one. */
+/** Reads the directives of an `--include` flag. `dir` is the value of a preceding `--dir`. */
 export function readIncluded(
   words: readonly string[],
   dir: string | undefined,
@@ -91,7 +91,7 @@ function textOfFile(path: string, readFile: ReadFile): string {
   }
 }
 
-/** What the directives assign to options. Throws at one that is no option. */
+/** Converts directives to assignments. Throws on a directive that is not an option. */
 export function assignmentsOf(directives: readonly Directive[]): readonly Assignment[] {
   return directives.flatMap((directive) => {
     const { name, words, path, line } = directive;

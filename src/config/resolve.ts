@@ -1,4 +1,4 @@
-/** From what was assigned, by whomever, to the values the server runs with. */
+/** Merges the assignments from all sources with the defaults into the server's `Config`. */
 import { type Assignment, labelOf, placeOf, readAssignment } from './assignment.js';
 import { checkTogether } from './check.js';
 import { ConfigError } from './error.js';
@@ -19,17 +19,16 @@ import { hasLog } from './shard-memory.js';
 
 export interface Resolved {
   readonly config: Config;
-  /** One line each, for the log. */
+  /** One line each, for the server log. */
   readonly warnings: readonly string[];
 }
 
-/** Options as a program gives them: by the properties' names, as a value or as the text a redis.conf would have. */
+/** Options passed by a program: camelCase names, with typed values or strings in redis.conf syntax. */
 export type ConfigOptions = { readonly [N in OptionName as PropertyOf<N>]?: ValueOf<N> | string };
 
 /**
- * The value of every option. Assignments come in the order of their weight, the least first (file, environment, flags):
- * the last one of an option counts, except for options whose lines add up. `hasFile`: there is a configuration file, whatever
- * it says.
+ * Resolves every option. Assignments are in ascending precedence (file, environment, flags). The last one wins, except
+ * for options whose lines accumulate. `hasFile`: a config file was given, even if it is empty.
  */
 export function resolveConfig(
   assignments: readonly Assignment[],
@@ -46,7 +45,7 @@ export function resolveConfig(
   };
   const settleAll = (sizes: Sizes) =>
     Object.fromEntries(OPTION_LIST.map(({ name }) => [propertyOf(name), settle(name, sizes)])) as Config;
-  // The default of each depends on the other, if that is given.
+  // The default of each of these two depends on the other's explicit value.
   const maxmemory = settle('maxmemory', { shards: 0, maxmemory: 0 }) as number;
   const shards = settle('shards', { shards: 0, maxmemory }) as number;
   let values = settleAll({ shards, maxmemory });
@@ -58,8 +57,8 @@ export function resolveConfig(
 }
 
 /**
- * The same for a program that has its options in an object. `defaults` take the place of the options' own; they are values
- * as they are, since reading the first text takes some milliseconds of which an embedded server has few.
+ * `resolveConfig` for an options object. `defaults` override the table's defaults. They are not parsed, because the
+ * first parse would add some milliseconds to an embedded server's startup.
  */
 export function configOf(
   options: ConfigOptions,
@@ -77,7 +76,7 @@ export function configOf(
   return resolveConfig(assignments, machine, defaults);
 }
 
-/** The value as text, so that it is read and checked like anyone's. JavaScript may have given us anything. */
+/** Formats a value so that it is parsed and validated like any other. JavaScript callers may pass any type. */
 function textOf(option: NamedOption, value: unknown): string {
   if (typeof value === 'string') return value;
   try {
@@ -96,7 +95,7 @@ function valueGiven(option: NamedOption, assignments: readonly Assignment[], ini
     value = option.type.combine(value, readAssignment(assignment), last !== undefined);
     last = assignment;
   }
-  // What is outweighed need not be possible.
+  // Only the final value has to be supported, not the overridden ones.
   if (last !== undefined) refuse(last, value);
   return value;
 }
@@ -108,7 +107,7 @@ function refuse({ option, name, origin }: Assignment, value: unknown): void {
   throw new ConfigError('NOT_SUPPORTED', placeOf(origin) + text);
 }
 
-/** What options have to say of the values that they were given. */
+/** Warnings about individual values: the options' own notes, and numbers that were clamped. */
 function notesOn(config: Config, assignments: readonly Assignment[]): readonly string[] {
   const last = new Map(assignments.map((assignment) => [assignment.option.name, assignment]));
   return [...last.values()].flatMap((assignment) => {
@@ -123,7 +122,7 @@ function notesOn(config: Config, assignments: readonly Assignment[]): readonly s
   });
 }
 
-/** Whether the number that somebody has chosen was brought within what there can be. */
+/** Whether the given number was clamped to the supported range. */
 function isOtherNumber(assignment: Assignment, value: unknown): boolean {
   const { status, type, auto } = assignment.option;
   if (status !== 'effective' || type.range === undefined) return false;
@@ -131,7 +130,7 @@ function isOtherNumber(assignment: Assignment, value: unknown): boolean {
   return chosen !== value && chosen !== auto;
 }
 
-/** One line for all that has no effect, so that it does not drown what has. */
+/** Lists all options without effect on one line, so that they do not drown out other warnings. */
 function warningsFor(assignments: readonly Assignment[]): readonly string[] {
   const names = new Set(assignments.filter(({ option }) => option.status === 'accepted').map(({ name }) => name));
   return names.size === 0 ? [] : [`These options of Redis have no effect here: ${[...names].join(', ')}`];

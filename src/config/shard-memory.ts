@@ -1,10 +1,11 @@
+/** Memory limits of a shard, and the defaults of `shards` and `maxmemory` that follow from them. */
 import type { Machine } from './machine.js';
 import type { Sizes } from './option.js';
 import type { Config } from './options.js';
 
 const MIB = 1024 ** 2;
 
-/** Less than this a shard can't do anything useful with: its index and its page classes want some pages each. */
+/** The smallest useful shard: its index and each page class need a few pages. */
 export const SHARD_MIN_BYTES = 4 * MIB;
 
 /** What a Wasm32 memory can address. */
@@ -16,20 +17,20 @@ const SHARD_OVERHEAD_BYTES = 64 * MIB;
 /** The most that one shard can hold. */
 export const SHARD_MAX_BYTES = ADDRESSABLE_BYTES - SHARD_OVERHEAD_BYTES;
 
-/** `maxmemory` when nobody has said it: half of the memory, within what so many shards can hold. */
+/** Default `maxmemory`: half of the machine's memory, clamped to what the shards can hold. */
 export function automaticMaxmemory(machine: Machine, shards: number): number {
   const half = Math.floor(machine.memoryBytes / 2);
   return Math.max(shards * SHARD_MIN_BYTES, Math.min(half, shards * SHARD_MAX_BYTES));
 }
 
-/** What a thread, its tables and rings take before there is any key, and what the rest of the process takes. */
+/** Fixed overhead of an empty shard (thread, tables, rings), and of the rest of the process. */
 const SHARD_COST_BYTES = 12 * MIB;
 const PROCESS_COST_BYTES = 96 * MIB;
 
-/** A shard has at least so much when nobody has said how many there are: no value can be larger than what it has. */
+/** Minimum memory per shard when the shard count is automatic. A value must fit in one shard. */
 const SHARD_USUAL_BYTES = 32 * MIB;
 
-/** `shards` when nobody has said it: a core is left to the acceptor. `maxmemory` 0: nobody has said that either. */
+/** Default `shards`. Leaves one core to the acceptor. `maxmemory` is 0 if it is unset too. */
 export function automaticShards(machine: Machine, most: number, maxmemory: number): number {
   const data = maxmemory === 0 ? machine.memoryBytes / 2 : maxmemory;
   const free = machine.memoryBytes - data - PROCESS_COST_BYTES;
@@ -38,20 +39,23 @@ export function automaticShards(machine: Machine, most: number, maxmemory: numbe
   return Math.min(most, Math.max(1, needed, Math.min(machine.cores - 1, fitting)));
 }
 
-/** What the server takes, roughly, when so many shards are full. */
+/** Approximate memory use of the process when all shards are full. */
 export function memoryWhenFull({ maxmemory, shards }: Sizes): number {
   return maxmemory + PROCESS_COST_BYTES + shards * SHARD_COST_BYTES;
 }
 
-/** Whether changes are kept in a log. */
+/** Whether writes go through the Raft log. */
 export function hasLog({ appendonly, clusterEnabled }: Pick<Config, 'appendonly' | 'clusterEnabled'>): boolean {
   return appendonly || clusterEnabled;
 }
 
-/** With a log, so much of a shard's memory is kept for what can't be refused any more. */
+/**
+ * With a log, a shard's limit is at most this fraction of its capacity. The rest is headroom for committed writes,
+ * which cannot be refused.
+ */
 const LOG_SHARE = 0.75;
 
-/** Bytes that one shard may have of `maxmemory`. */
+/** One shard's share of `maxmemory`, in bytes. */
 export function shardShare(config: Pick<Config, 'maxmemory' | 'shards' | 'appendonly' | 'clusterEnabled'>): number {
   const share = Math.floor(config.maxmemory / config.shards);
   return hasLog(config) ? Math.min(share, LOG_SHARE * SHARD_MAX_BYTES) : share;

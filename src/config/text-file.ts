@@ -1,10 +1,7 @@
-/**
- * Text files as people save them. Windows marks them with a byte-order mark, and some of its programs write UTF-16; everybody
- * here reads UTF-8.
- */
+/** Normalises text files to plain UTF-8. Windows programs may add a byte-order mark (BOM) or write UTF-16. */
 import { bytesOfText, textOfBytes } from './byte-text.js';
 
-/** Bytes that text files of other kinds begin with. */
+/** Byte-order marks. */
 const UTF8_MARK = Buffer.of(0xef, 0xbb, 0xbf);
 const UTF16_MARK = Buffer.of(0xff, 0xfe);
 const UTF16_MARK_BIG = Buffer.of(0xfe, 0xff);
@@ -12,7 +9,7 @@ const UTF32_MARKS = [Buffer.of(0xff, 0xfe, 0, 0), Buffer.of(0, 0, 0xfe, 0xff)];
 
 type ByteOrder = 'little' | 'big';
 
-/** The text's bytes without a mark, as UTF-8 if they were UTF-16. Throws an error of half a line at what it can't read. */
+/** Strips the BOM and converts UTF-16 to UTF-8. Throws if it cannot; the caller adds the file name to the message. */
 export function plainBytes(file: Buffer): Buffer {
   if (begins(file, UTF8_MARK)) return file.subarray(UTF8_MARK.length);
   if (UTF32_MARKS.some((mark) => begins(file, mark))) throw new Error('the file is UTF-32: save it as UTF-8');
@@ -24,8 +21,8 @@ export function plainBytes(file: Buffer): Buffer {
 }
 
 /**
- * The same for a secret, whose bytes may be any: only what is a text beyond doubt is taken for one. Line ends behind it, which
- * editors and `echo` write, are no part of it.
+ * Like `plainBytes`, for a secret that may be binary: UTF-16 is converted only if it is certainly text. Strips trailing
+ * newlines, which editors and `echo` add.
  */
 export function secretBytes(file: Buffer): Buffer {
   const order = markOfUtf16(file);
@@ -37,12 +34,12 @@ export function secretBytes(file: Buffer): Buffer {
   return bytes.subarray(0, end);
 }
 
-/** `plainBytes` of a text that holds bytes (byte-text.ts). */
+/** `plainBytes` for a surrogate-escaped string (byte-text.ts). */
 export function plainText(file: string): string {
   return textOfBytes(plainBytes(bytesOfText(file)));
 }
 
-/** `secretBytes` of such a text. */
+/** `secretBytes` for a surrogate-escaped string. */
 export function secretText(file: string): string {
   return textOfBytes(secretBytes(bytesOfText(file)));
 }
@@ -56,7 +53,7 @@ function markOfUtf16(file: Buffer): ByteOrder | undefined {
   return begins(file, UTF16_MARK_BIG) ? 'big' : undefined;
 }
 
-/** Without a mark, two Latin characters tell it: no other text has a zero beside each of them. */
+/** Without a BOM, UTF-16 is recognised by two leading Latin characters, each paired with a zero byte. */
 function orderOfUtf16(file: Buffer): ByteOrder | undefined {
   const [a, b, c, d] = file;
   if (file.length >= 4 && a !== 0 && b === 0 && c !== 0 && d === 0) return 'little';
@@ -64,7 +61,7 @@ function orderOfUtf16(file: Buffer): ByteOrder | undefined {
   return markOfUtf16(file);
 }
 
-/** Undefined when it is none. */
+/** Returns undefined if the file is not valid UTF-16. */
 function textOfUtf16(file: Buffer, order: ByteOrder): string | undefined {
   if (file.length % 2 !== 0) return undefined;
   const text = (order === 'little' ? file : Buffer.from(file).swap16()).toString('utf16le').replace(/^\ufeff/, '');

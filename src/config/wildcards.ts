@@ -1,9 +1,9 @@
-/** Files that a path with wildcards stands for (`conf.d/*.conf`), as a shell finds them. */
+/** Expands wildcards in a path (`conf.d/*.conf`), as a shell does. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isGlob, matchesGlob } from '../base/glob.js';
 
-/** In the order of their names; none where nothing matches. A path without wildcards is itself, whether it is there or not. */
+/** The matching paths, sorted by name. A path without wildcards is returned as is, even if it does not exist. */
 export function filesLike(path: string): readonly string[] {
   const parts = path.split('/');
   const first = parts.findIndex(isGlob);

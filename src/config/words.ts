@@ -1,6 +1,6 @@
 /**
- * Words of a line, quoted as in redis.conf and redis-cli. The work is done on bytes, because an escape such as `\xc3`
- * is one byte of a character.
+ * Splits and quotes words as redis.conf and redis-cli do. Works on bytes, because an escape such as `\xc3` may be part
+ * of a multi-byte character.
  */
 import { bytesOfText, textOfBytes } from './byte-text.js';
 
@@ -76,7 +76,7 @@ function isSpace(byte: number | undefined): boolean {
   return byte === 0x20 || (byte !== undefined && byte >= 0x09 && byte <= 0x0d);
 }
 
-/** The word in double quotes, so that `splitWords` gives it back and it stays on one line. */
+/** Double-quotes and escapes a word. The result is one line, and round-trips through `splitWords`. */
 export function quoteWord(word: string): string {
   let quoted = '';
   for (const byte of bytesOfText(word)) {
@@ -87,7 +87,7 @@ export function quoteWord(word: string): string {
   return `"${quoted}"`;
 }
 
-/** As it is where that is plain, else in quotes. */
+/** Quotes a word only if it is empty or has special characters. */
 export function quoteIfNeeded(word: string): string {
   return /^[!#-&(-[\]-~]+$/.test(word) ? word : quoteWord(word);
 }

@@ -1,4 +1,4 @@
-/** The client of an embedded server: any command by `call`, and the common ones as methods with types. */
+/** The client of an embedded server: `call` runs any command, and the common ones have typed methods. */
 import type { Reply } from '../acceptor/in-process/reply-parser.js';
 import type { Word } from '../acceptor/in-process/request-writer.js';
 import { msOf, type Span } from './span.js';
@@ -12,7 +12,7 @@ export interface ClientOptions {
   readonly name?: string;
 }
 
-/** What carries the calls (acceptor/in-process/local-client.ts). */
+/** The transport: an in-process client (acceptor/in-process/local-client.ts). */
 interface Caller {
   call(words: readonly Word[], wantsBytes?: boolean): Promise<Reply>;
   ready(): Promise<void>;
@@ -22,13 +22,13 @@ interface Caller {
 }
 
 export interface SetOptions {
-  /** For how long the key lives. */
+  /** Time to live. */
   readonly ttl?: Span;
-  /** Until when it lives. */
+  /** Absolute expiry time. */
   readonly expiresAt?: Date;
-  /** Leaves the time at which the key expires as it is. */
+  /** Keeps the key's current expiry. */
   readonly keepTtl?: boolean;
-  /** Sets it only if there is no such key, or only if there is one. */
+  /** Sets the key only if it does not exist (`new`), or only if it does (`existing`). */
   readonly onlyIf?: 'new' | 'existing';
 }
 
@@ -36,7 +36,7 @@ export interface ScanOptions {
   /** A glob-style pattern. */
   readonly match?: string;
   readonly type?: string;
-  /** How many keys are looked at in one call. */
+  /** How many keys each SCAN call examines. */
   readonly count?: number;
 }
 
@@ -47,22 +47,22 @@ export class Client implements AsyncDisposable {
     this.#client = client;
   }
 
-  /** Runs a command. Strings of the reply are text. An error reply rejects with a `ReplyError`. */
+  /** Runs a command, decoding the reply's strings as text. An error reply rejects with a `ReplyError`. */
   call<T extends Reply = Reply>(...words: Word[]): Promise<T> {
     return this.#client.call(words) as Promise<T>;
   }
 
-  /** The same with strings as `Buffer`s. */
+  /** Like `call`, but returns strings as `Buffer`s. */
   callBytes<T extends Reply = Reply>(...words: Word[]): Promise<T> {
     return this.#client.call(words, true) as Promise<T>;
   }
 
-  /** Resolves when more calls should be made: at once, unless a lot is waiting. */
+  /** Backpressure: resolves when there is capacity for more calls, which is at once unless many are pending. */
   ready(): Promise<void> {
     return this.#client.ready();
   }
 
-  /** Calls that have not been answered. */
+  /** The number of unanswered calls. */
   get pending(): number {
     return this.#client.pending;
   }
@@ -71,7 +71,7 @@ export class Client implements AsyncDisposable {
     return this.#client.isClosed;
   }
 
-  /** Ends the connection when all calls have been answered. */
+  /** Closes the connection once all calls have been answered. */
   close(): Promise<void> {
     return this.#client.close();
   }
@@ -93,7 +93,7 @@ export class Client implements AsyncDisposable {
     return (await this.call('SET', key, value, ...wordsOf(options))) !== null;
   }
 
-  /** Sets a value and returns the one that was there. */
+  /** Sets a value and returns the old one. */
   getSet(key: Key, value: Value, options: SetOptions = {}): Promise<string | null> {
     return this.call('SET', key, value, ...wordsOf(options), 'GET');
   }
@@ -111,12 +111,12 @@ export class Client implements AsyncDisposable {
     await this.call('MSET', ...entries.flat());
   }
 
-  /** How many there were. */
+  /** Returns the number of keys deleted. */
   del(...keys: Key[]): Promise<number> {
     return this.call('DEL', ...keys);
   }
 
-  /** How many there are; a key that is named twice counts twice. */
+  /** Counts the keys that exist. A key given twice counts twice. */
   exists(...keys: Key[]): Promise<number> {
     return this.call('EXISTS', ...keys);
   }
@@ -150,7 +150,7 @@ export class Client implements AsyncDisposable {
     return this.call('STRLEN', key);
   }
 
-  /** Bytes from `start` to `end`, the last one included; negative ones count from the end. */
+  /** The bytes from `start` to `end`, inclusive. Negative offsets count from the end. */
   getRange(key: Key, start: number, end: number): Promise<string> {
     return this.call('GETRANGE', key, start, end);
   }
@@ -159,7 +159,7 @@ export class Client implements AsyncDisposable {
     return this.call('SETRANGE', key, offset, value);
   }
 
-  /** Whether there is such a key. */
+  /** Returns false if the key does not exist. */
   async expire(key: Key, ttl: Span): Promise<boolean> {
     return (await this.call('PEXPIRE', key, msOf(ttl))) === 1;
   }
@@ -168,19 +168,19 @@ export class Client implements AsyncDisposable {
     return (await this.call('PEXPIREAT', key, at.getTime())) === 1;
   }
 
-  /** Whether the key had a time at which it would have expired. */
+  /** Removes the key's expiry. Returns false if it had none. */
   async persist(key: Key): Promise<boolean> {
     return (await this.call('PERSIST', key)) === 1;
   }
 
-  /** Milliseconds that the key still lives; `Infinity` without an end, undefined if there is no such key. */
+  /** Remaining time to live in milliseconds: `Infinity` without an expiry, undefined if the key does not exist. */
   async ttl(key: Key): Promise<number | undefined> {
     const ms = await this.call<number>('PTTL', key);
     if (ms === -2) return undefined;
     return ms === -1 ? Number.POSITIVE_INFINITY : ms;
   }
 
-  /** The name of the type of what the key holds; `none` if there is no such key. */
+  /** The type of the key's value; `none` if the key does not exist. */
   type(key: Key): Promise<string> {
     return this.call('TYPE', key);
   }
@@ -193,7 +193,7 @@ export class Client implements AsyncDisposable {
     return this.call('KEYS', pattern);
   }
 
-  /** All keys, some at a time; one that is there from the beginning to the end is met at least once. */
+  /** Iterates over the keys. A key that exists throughout the iteration is yielded at least once. */
   async *scan({ match, type, count }: ScanOptions = {}): AsyncGenerator<string, void, undefined> {
     const words: Word[] = [];
     if (match !== undefined) words.push('MATCH', match);

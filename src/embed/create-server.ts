@@ -1,4 +1,7 @@
-/** Servers inside a program or a test: no signal handlers, no end of the process, nothing on the console unless asked for. */
+/**
+ * `createServer`: a server inside a program or a test. It installs no signal handlers, never exits the process, and
+ * prints nothing by default.
+ */
 import { LocalClient } from '../acceptor/in-process/local-client.js';
 import { ANY, type Config, type ConfigOptions, configOf, LiveConfig, placeToWrite } from '../config/index.js';
 import { Logger, type LogLevel } from '../logger/index.js';
@@ -10,44 +13,43 @@ import { KeepAlive } from './keep-alive.js';
 import { msOf, type Span } from './span.js';
 
 /**
- * The options of the command line by their names in camel case: `maxmemoryPolicy`, `httpPort`. Values are those of the
- * option's type, or the text that the command line takes. Other defaults than there: any free port of 127.0.0.1, one
- * shard, no HTTP, no memcached, no log.
+ * The command line's options in camelCase: `maxmemoryPolicy`, `httpPort`. Values are typed, or strings as on the
+ * command line. Some defaults differ: a free port on 127.0.0.1, one shard, no HTTP, no memcached, no server log.
  */
 export interface CreateServerOptions extends ConfigOptions {
-  /** Takes the lines of the log. */
+  /** Receives each line of the server log. */
   readonly onLog?: (line: string) => void;
-  /** The server has ended by itself, because of SHUTDOWN (exit code 0) or because it could not go on. */
+  /** Called when the server stops by itself: after SHUTDOWN (exit code 0) or a fatal error. */
   readonly onEnd?: (exitCode: number, reason?: string) => void;
 }
 
-/** A clock that stands where it was moved, and goes on from there. */
+/** The server's clock. It can be advanced, and keeps running from the new time. */
 export interface Clock {
   /** Milliseconds since 1970. */
   now(): number;
-  /** Moves the clock on: by milliseconds, or by a text such as `1h`. */
+  /** Advances the clock by milliseconds, or by a duration such as `1h`. */
   advance(span: Span): void;
 }
 
 export interface EmbeddedServer extends AsyncDisposable {
-  /** The port without TLS; that with TLS if there is no other. */
+  /** The plaintext port, or the TLS port if that is the only one. */
   readonly port: number;
   /** `redis://127.0.0.1:6379`, or `rediss://` if there is only a port with TLS (`port: 0, tlsPort: 'any'`). */
   readonly url: string;
   /** `rediss://127.0.0.1:6380`; undefined without `tlsPort`. */
   readonly tlsUrl: string | undefined;
-  /** `http://127.0.0.1:8080`; undefined without HTTP (`httpPort: 'any'` has it on a free port). */
+  /** `http://127.0.0.1:8080`; undefined without HTTP (`httpPort: 'any'` enables it on a free port). */
   readonly httpUrl: string | undefined;
   /** `https://127.0.0.1:8443`; undefined without `httpTlsPort`. */
   readonly httpsUrl: string | undefined;
   readonly clock: Clock;
-  /** A client that needs no socket. It ends with the server. */
+  /** Creates an in-process client, which needs no socket. It is closed with the server. */
   client(options?: ClientOptions): Client;
-  /** Reads certificates and keys again, as SIGHUP does. Throws when they can't be used: then the old ones stay. */
+  /** Reloads certificates and keys, as SIGHUP does. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void;
   /**
-   * Finishes what was received, saves the data if there are save points, and ends. If that fails there is a warning (`process.on('warning')`):
-   * whoever can do something about it calls `SAVE` before.
+   * Finishes the requests received, saves the data if save points are set, and stops. A failed save only emits a
+   * warning (`process.on('warning')`); to handle the error, call `SAVE` first.
    */
   close(): Promise<void>;
 }
@@ -61,7 +63,7 @@ const DEFAULTS = {
   shards: 1,
 } satisfies Partial<Config>;
 
-/** Starts a server. Rejects with a `ConfigError` for wrong options, and when it can't listen. */
+/** Starts a server. Rejects if it cannot listen, or with a `ConfigError` for invalid options. */
 export async function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
   const { onLog, onEnd, ...given } = options;
   const { config } = configOf(given, machineWithData(), DEFAULTS);
@@ -76,7 +78,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
     log.level = level;
   });
   try {
-    // What lies in a program's working directory is not meant for it.
+    // Do not load a dump file that merely happens to be in the host program's working directory.
     const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
     let embedded: Embedded | undefined;
     const ended: CreateServerOptions['onEnd'] = (...how) => {
@@ -93,7 +95,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
   }
 }
 
-/** Whether others know where it is without being told. */
+/** Whether other processes can know the server's address in advance. */
 function isFound(config: Config): boolean {
   const { port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, clusterEnabled } = config;
   const ports = [port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort];
@@ -115,12 +117,12 @@ class Embedded implements EmbeddedServer {
     this.clock = { now: () => Math.floor(shown(now())), advance: (span) => server.advance(msOf(span)) };
   }
 
-  /** The server has ended by itself. */
+  /** Called when the server has stopped by itself. */
   ended(): void {
     this.#alive.end();
   }
 
-  /** Whoever asks for an address may tell others. */
+  /** The server, for the address getters: once an address has been read, it may be passed to other processes. */
   get #told(): Server {
     this.#alive.known();
     return this.#server;
@@ -174,7 +176,7 @@ function urlOf(scheme: string, [address]: readonly Address[]): string | undefine
   return address === undefined ? undefined : `${scheme}://${hostOf(address.host)}:${address.port}`;
 }
 
-/** As it stands in a URL; where the server listens everywhere, this machine. */
+/** The host in URL form. A wildcard address becomes loopback. */
 function hostOf(host = '127.0.0.1'): string {
   if (host === '0.0.0.0' || host === '::' || host === '*') return '127.0.0.1';
   return host.includes(':') ? `[${host}]` : host;

@@ -1,11 +1,11 @@
 /**
- * Whether a program goes on because of the server in it. As long as others may have use for it, it does; a server that this program has
- * for itself, or that a test has forgotten to close, ends when there is nothing else to do.
+ * Decides whether an embedded server keeps the process alive. It does if other processes may be using it. A private
+ * server, or one that a test forgot to close, is closed when the event loop has nothing else to do.
  */
 import process from 'node:process';
 import { TIMER_MAX_MS } from '../base/timer.js';
 
-/** Ends of servers that have not been closed. */
+/** The close functions of all open servers. */
 const open = new Set<() => Promise<void>>();
 
 function closeAll(): void {
@@ -15,32 +15,32 @@ function closeAll(): void {
 export class KeepAlive {
   readonly #timer = setInterval(() => {}, TIMER_MAX_MS).unref();
   readonly #close: () => Promise<void>;
-  /** Who needs the program to go on. */
+  /** Reference count: the process stays alive while it is not 0. */
   #count = 0;
   #isKnown = false;
 
-  /** `close` is called when nothing is left to do: data is kept, and threads end in order. */
+  /** `close` is called when the event loop empties, so that data is saved and threads stop cleanly. */
   constructor(close: () => Promise<void>) {
     this.#close = close;
     if (open.size === 0) process.on('beforeExit', closeAll);
     open.add(close);
   }
 
-  /** Somebody needs the program to go on, or does so no more. */
+  /** Adds or drops a reference. */
   need(isNeeded: boolean): void {
     this.#count += isNeeded ? 1 : -1;
     if (this.#count === 0) this.#timer.unref();
     else this.#timer.ref();
   }
 
-  /** Somebody may have learnt where the server is. In a test that is the test alone. */
+  /** Keeps the process alive from now on, because others may know the address. Ignored under a test runner. */
   known(): void {
     if (this.#isKnown || isTest()) return;
     this.#isKnown = true;
     this.need(true);
   }
 
-  /** There is no server any more. */
+  /** Call once the server has stopped. */
   end(): void {
     clearInterval(this.#timer);
     open.delete(this.#close);
@@ -48,7 +48,7 @@ export class KeepAlive {
   }
 }
 
-/** What Jest, Vitest and Mocha, and Node's own runner leave behind in the process or its globals; never in what it starts. */
+/** Traces of Jest, Vitest, Mocha and node:test. Unlike environment variables, child processes do not inherit them. */
 const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
 const MATCHERS = Symbol.for('$$jest-matchers-object');
 

@@ -1,9 +1,10 @@
+/** Durations in the embedding API. */
 import { DURATION_EXPECTED, parseDuration } from '../base/duration.js';
 
-/** A span of time: milliseconds, or a text such as `10s` or `1h`. */
+/** A duration: milliseconds, or a string such as `10s` or `1h`. */
 export type Span = number | string;
 
-/** In milliseconds. Throws a RangeError for what is no span. */
+/** Converts to milliseconds. Throws a RangeError if the duration is invalid. */
 export function msOf(span: Span): number {
   const ms = typeof span === 'number' ? Math.round(span) : parseDuration(span);
   if (ms === undefined || !Number.isSafeInteger(ms) || ms < 0) {

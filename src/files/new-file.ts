@@ -1,7 +1,6 @@
 /**
- * A file that takes the place of an older one only when all of it is on the disk. Until then it has a name that no other process
- * takes: a crash or a full disk at any moment leaves the older one as it is, and of several processes that write the same file
- * the last one to finish has it whole.
+ * Atomic file replacement: write under a unique temporary name, sync, then rename. A crash or a full disk leaves the
+ * old file intact. If several processes write the same file, the last one to finish wins.
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -20,14 +19,11 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from './sync-directory.js';
 
-/**
- * Forced to the disk whenever so much has been written: one sync of everything at the end would keep whoever else writes to the
- * same disk waiting, a log above all.
- */
+/** Sync after this many bytes. One large sync at the end would stall other writers to the disk, above all the log. */
 const SYNC_BYTES = 4 * 1024 ** 2;
-/** A file that nobody has written to for so long is what a crash has left, in milliseconds. */
+/** A temporary file that has not been modified for this long is a leftover from a crash. */
 const REST_MS = 60_000;
-/** Of `temporaryName`, and of versions that had one name for all. */
+/** Matches the suffix from `temporaryName`, and the plain `.tmp` of older releases. */
 const REST = /^(\.[0-9a-f]{12})?\.tmp$/;
 
 export function temporaryName(path: string): string {
@@ -35,9 +31,9 @@ export function temporaryName(path: string): string {
 }
 
 export interface NewFileOptions {
-  /** Its name until it is finished, if somebody else is to remove it should this thread be ended. */
+  /** The temporary name. Pass it if another thread must clean up should this one be terminated. */
   readonly temporary?: string;
-  /** Its rights, whatever the process's umask says. */
+  /** The file's permissions, regardless of the umask. */
   readonly mode?: number;
 }
 
@@ -45,7 +41,7 @@ export class NewFile {
   #unsynced = 0;
   readonly #path: string;
   readonly #temporary: string;
-  /** Undefined when it has been closed: others may have the same number then. */
+  /** Undefined once closed, because the descriptor may be reused. */
   #fd: number | undefined;
 
   constructor(path: string, { temporary = temporaryName(path), mode }: NewFileOptions = {}) {
@@ -70,7 +66,7 @@ export class NewFile {
     this.#unsynced = 0;
   }
 
-  /** Puts it in place. */
+  /** Syncs the file and renames it into place. */
   finish(): void {
     fsyncSync(this.#fd as number);
     this.#close();
@@ -78,17 +74,17 @@ export class NewFile {
     syncDirectory(dirname(this.#path));
   }
 
-  /** Gives it up. */
+  /** Closes and deletes the temporary file. */
   abandon(): void {
     this.#close();
     rmSync(this.#temporary, { force: true });
   }
 
-  /** Removes what earlier attempts have left that were cut short. */
+  /** Removes temporary files left by interrupted attempts. */
   removeRests(): void {
     const directory = dirname(this.#path);
     const name = basename(this.#path);
-    // Both times are the file system's: its clock may differ from this machine's.
+    // Take the current time from the file system, whose clock may differ from this machine's.
     const now = fstatSync(this.#fd as number).mtimeMs;
     for (const other of readdirSync(directory)) {
       if (!other.startsWith(name) || !REST.test(other.slice(name.length))) continue;

@@ -1,7 +1,7 @@
-/** How many files and sockets this process may have open, and has. Node has no call for either. */
+/** The limit on open file descriptors and their current number. Node has no API for either. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Undefined where there is no limit, or none that can be known. Node itself raises it as far as the system lets it. */
+/** Undefined if unlimited or unknown. Node has already raised the limit as far as the system allows. */
 export function openFilesLimit(): number | undefined {
   try {
     return limitIn(readFileSync('/proc/self/limits', 'latin1'));
@@ -10,20 +10,20 @@ export function openFilesLimit(): number | undefined {
   }
 }
 
-/** The limit in force in a text such as /proc/self/limits. */
+/** Extracts the soft limit from the text of /proc/self/limits. */
 export function limitIn(text: string): number | undefined {
   const limit = /^Max open files\s+(\d+)/m.exec(text)?.[1];
   return limit === undefined ? undefined : Number(limit);
 }
 
-/** Where there is no /proc, such as on macOS. */
+/** Fallback for systems without /proc, such as macOS. */
 function reportedLimit(): number | undefined {
   const report = process.report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } };
   const limit = Number(report.userLimits?.open_files?.soft);
   return Number.isInteger(limit) ? limit : undefined;
 }
 
-/** Undefined where that can't be known. */
+/** The number of open descriptors, or undefined if unknown. */
 export function openFiles(): number | undefined {
   try {
     return readdirSync('/dev/fd').length;

@@ -1,11 +1,8 @@
-/** A short file that is written anew: a configuration, a list of users. */
+/** Atomically rewrites a small file, such as a config file or an ACL file. */
 import { realpathSync, statSync } from 'node:fs';
 import { NewFile } from './new-file.js';
 
-/**
- * Puts a new text in a file's place in one step: whoever reads the file finds the old text or the new one, also after a loss of
- * power. Where the path is a link, the file that it leads to is replaced.
- */
+/** Readers see either the old or the new content, even after a power loss. A symlink's target is replaced. */
 export function replaceFile(path: string, ...pieces: readonly Uint8Array[]): void {
   const target = realPath(path);
   const file = new NewFile(target, { mode: modeOf(target) });
@@ -26,7 +23,7 @@ function realPath(path: string): string {
   }
 }
 
-/** It may hold a password: a new one is its owner's. */
+/** Keeps an existing file's mode. A new file is private to its owner, because it may contain a password. */
 function modeOf(path: string): number {
   return (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600) & 0o777;
 }

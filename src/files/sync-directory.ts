@@ -1,13 +1,13 @@
-/** Names in a directory survive a loss of power only once the directory itself is synced. */
+/** Directory syncing. New and renamed entries survive a power loss only after their directory is synced. */
 import { closeSync, fsyncSync, mkdirSync, openSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** Some file systems can't sync a directory, one may not be read, and one that can't be written has nothing new. */
+/** Errors to ignore: the file system cannot sync directories or is read-only, or the directory is unreadable. */
 const UNABLE: ReadonlySet<string | undefined> = new Set(['EINVAL', 'EBADF', 'ENOTSUP', 'EACCES', 'EROFS']);
 
-/** Names as they are now survive a loss of power. */
+/** Makes the directory's current entries durable. */
 export function syncDirectory(path: string): void {
-  // Windows has no such thing: its file systems keep names in a journal.
+  // Windows cannot sync a directory; its file systems journal the entries.
   if (process.platform === 'win32') return;
   try {
     const fd = openSync(path, 'r');
@@ -21,10 +21,10 @@ export function syncDirectory(path: string): void {
   }
 }
 
-/** Makes a directory, and those above it, if there are none. They survive a loss of power. */
+/** A durable `mkdir -p`. */
 export function makeDirectory(path: string): void {
   const first = mkdirSync(path, { recursive: true });
-  // One that was there is synced too: whoever made it may not have come to that.
+  // Sync even if the directory existed: its creator may have crashed before syncing.
   const made = realpathSync(path);
   const top = dirname(first === undefined ? made : realpathSync(first));
   for (let parent = dirname(made); ; parent = dirname(parent)) {

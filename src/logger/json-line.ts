@@ -1,4 +1,4 @@
-/** One event of the log as a JSON object. */
+/** Formats a server log event as one line of JSON. */
 import type { LogEvent } from './redis-line.js';
 
 export function jsonLine({ level, timeMs, pid, message, fields }: LogEvent): string {
@@ -6,7 +6,7 @@ export function jsonLine({ level, timeMs, pid, message, fields }: LogEvent): str
   try {
     return `${JSON.stringify({ ...head, ...fields, msg: message }, readable)}\n`;
   } catch {
-    // A log line must not fail for what it tells of.
+    // Fields that cannot be serialised must not make logging fail.
     return `${JSON.stringify({ ...head, msg: message })}\n`;
   }
 }

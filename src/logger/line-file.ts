@@ -1,14 +1,14 @@
 /**
- * Where the lines of the log go. They are written before the call returns, as Redis does it: they are few, and the last ones before a
- * crash are the ones that matter. A log that can't be written is no reason to stop serving.
+ * The server log's output file. Writes are synchronous, as in Redis: lines are rare, and the last ones before a crash
+ * matter most. Write errors never stop the server.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { sleepThread } from '../ring/sleep.js';
 
 const STANDARD_OUTPUT = 1;
-/** Bytes that wait while the file can't be written, for example because the disk is full; more is dropped. */
+/** Bytes buffered while the file is unwritable, for example on a full disk. Further lines are dropped. */
 const MOST_WAITING_BYTES = 1024 ** 2;
-/** For how long a slow reader at the end of a pipe is waited for, and how often it is tried meanwhile. */
+/** How long to wait for a full pipe to drain, and the retry interval. */
 const PATIENCE_MS = 1000;
 const RETRY_MS = 1;
 const NOTHING = Buffer.alloc(0);
@@ -45,7 +45,7 @@ export class LineFile {
     }
   }
 
-  /** Opens the file anew: whoever rotates logs has moved it away. Throws when it can't be opened; then the old one stays. */
+  /** Reopens the file after log rotation. On failure, throws and keeps the old one. */
   reopen(): void {
     if (this.#path === '') return;
     const fd = openSync(this.#path, 'a');

@@ -4,9 +4,9 @@ import { LineFile } from './line-file.js';
 import { type LogFields, type LogLevel, redisLine } from './redis-line.js';
 
 export type { LogFields, LogLevel } from './redis-line.js';
-/** `legacy` is Valkey's word for lines as Redis writes them. */
+/** `legacy` is Valkey's name for the `redis` format. */
 export type LogFormat = 'redis' | 'json' | 'legacy';
-/** What is logged: this level and those above it. */
+/** The lowest level that is logged. */
 export type LogThreshold = LogLevel | 'nothing';
 
 export interface LoggerOptions {
@@ -14,7 +14,7 @@ export interface LoggerOptions {
   readonly format?: LogFormat;
   /** A path; empty: standard output. */
   readonly file?: string;
-  /** Where lines go instead of to `file`: for tests. */
+  /** Receives the lines instead of `file`: for tests and embedded servers. */
   readonly write?: (line: string) => void;
   /** Milliseconds since 1970. */
   readonly now?: () => number;
@@ -49,7 +49,7 @@ export class Logger {
     this.#pid = pid;
   }
 
-  /** For those to whom the fields are work. */
+  /** Lets callers skip computing expensive fields. */
   isEnabled(level: LogLevel): boolean {
     return ORDER.indexOf(level) >= ORDER.indexOf(this.level);
   }
@@ -75,12 +75,12 @@ export class Logger {
     this.#write(this.#lineOf({ level, timeMs: this.#now(), pid: this.#pid, message, fields }));
   }
 
-  /** Opens the file anew: whoever rotates logs has moved it away. Throws when it can't be opened. */
+  /** Reopens the file after log rotation. Throws on failure. */
   reopen(): void {
     this.#file?.reopen();
   }
 
-  /** Ends the log. Standard output stays open. */
+  /** Flushes and closes the file. Standard output stays open. */
   close(): void {
     this.#file?.close();
   }

@@ -1,8 +1,8 @@
-/** One event of the log in Redis's format. */
+/** Formats a server log event in Redis's line format. */
 
 export type LogLevel = 'debug' | 'verbose' | 'notice' | 'warning';
 
-/** What belongs to an event besides its message. An error goes under `err`. */
+/** An event's structured data. An error goes under `err`. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
 export interface LogEvent {
@@ -13,7 +13,7 @@ export interface LogEvent {
   readonly fields: LogFields;
 }
 
-/** Redis's letter for a process that is not a replica and no child of another. */
+/** Redis's role letter for a master process. */
 const ROLE = 'M';
 const MARKS: Readonly<Record<LogLevel, string>> = { debug: '.', verbose: '-', notice: '*', warning: '#' };
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -34,7 +34,7 @@ function two(number: number): string {
   return String(number).padStart(2, '0');
 }
 
-/** As it is where that is one plain word, else as JSON, so that fields can be told apart. */
+/** Anything but a plain word is written as JSON, so that field boundaries stay unambiguous. */
 function fieldText(value: unknown): string {
   if (value instanceof Error) return fieldText(value.message);
   if (typeof value === 'object') return escapeControls(json(value));
@@ -42,7 +42,7 @@ function fieldText(value: unknown): string {
   return /^[^\s"=\p{Cc}]+$/u.test(text) ? text : escapeControls(JSON.stringify(text));
 }
 
-/** A log line must not fail for what it tells of. */
+/** A value that cannot be serialised must not make logging fail. */
 function json(value: unknown): string {
   try {
     return JSON.stringify(value);
@@ -51,7 +51,7 @@ function json(value: unknown): string {
   }
 }
 
-/** A message may carry what a client sent: it must not be able to write lines of its own, or move the cursor. */
+/** Messages may contain client input, which must not be able to forge log lines or control the terminal. */
 function escapeControls(text: string): string {
   return text.replace(/[\p{Cc}\u2028\u2029]/gu, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }

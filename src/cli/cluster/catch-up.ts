@@ -1,4 +1,6 @@
-/** Waits until a node votes that is still catching up, and tells how far it is. The cluster does not need anybody to wait. */
+/**
+ * Waits until a learner has caught up and become a voter, and shows progress. Promotion does not depend on this wait.
+ */
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClusterDocument, NodeDocument } from '../../acceptor/cluster/document.js';
 import { humanBytes } from '../../base/human-bytes.js';
@@ -7,10 +9,10 @@ import { ask, type Target } from './connection.js';
 
 const EVERY_MS = 500;
 const ANSWER_MS = 2000;
-/** So long nobody may answer: another node may have to lead first. */
+/** How long to tolerate getting no answer from any node, for example during an election. */
 const PATIENCE_MS = 60_000;
 
-/** `show` is told a line now and then. Rejects with an error of one line. */
+/** Calls `show` with a progress line after each poll. Rejects with a one-line error. */
 export async function untilItVotes(target: Target, name: string, show: (line: string) => void): Promise<void> {
   let targets = [target];
   let heardAt = performance.now();
@@ -30,7 +32,7 @@ export async function untilItVotes(target: Target, name: string, show: (line: st
   }
 }
 
-/** The status as the first node tells it that can be reached. */
+/** The status from the first node that answers. */
 async function firstAnswer(targets: readonly Target[]): Promise<ClusterDocument> {
   let failure: unknown;
   for (const target of targets) {
@@ -47,7 +49,7 @@ function isLeaders({ nodes }: ClusterDocument): boolean {
   return nodes.some(({ isSelf, role }) => isSelf && role === 'leader');
 }
 
-/** All nodes, the leader first: only it knows how far the others are. */
+/** The voters' addresses, leader first: only the leader knows the others' progress. */
 function targetsIn({ nodes }: ClusterDocument, asked: Target): Target[] {
   const leaders = nodes.filter(({ role }) => role === 'leader');
   return [...leaders, ...nodes.filter(({ role }) => role === 'follower')]
@@ -55,7 +57,7 @@ function targetsIn({ nodes }: ClusterDocument, asked: Target): Target[] {
     .map(({ clientAddress }) => ({ ...asked, ...hostPortOf(clientAddress) }));
 }
 
-/** What a node that lacks something is doing, as the leader tells it. */
+/** Describes a lagging node's progress, as reported by the leader. */
 export function howFar({ isConnected, image, lag }: NodeDocument): string {
   if (!isConnected) return "can't be reached";
   if (image !== null && image.size !== 0) {

@@ -1,4 +1,4 @@
-/** One question to a node over RESP, and its answer. */
+/** Sends one RESP command to a node on a new connection and returns the reply. */
 import { bytesOfText } from '../../config/index.js';
 import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
@@ -6,15 +6,15 @@ import type { Address } from '../transfer/address.js';
 
 const USUAL_TIMEOUT_MS = 15_000;
 
-/** Where a node takes clients, and how it is reached. */
+/** A node's client address and the dialer to connect with. */
 export interface Target extends Address {
   readonly dialer: Dialer;
 }
 
-/** There is no answer, or none yet: it may be otherwise a little later. */
+/** A transient failure: a retry may succeed. */
 export class NotYet extends Error {}
 
-/** Errors that go by when a server is started, or its name made known. */
+/** Socket errors that are expected until a server has started or its name resolves. */
 const PASSING = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
@@ -26,7 +26,7 @@ const PASSING = new Set([
   'EAI_AGAIN',
 ]);
 
-/** The answer's text. Rejects with an error whose message is one line. `timeoutMs` 0: it may take as long as it takes. */
+/** Resolves to the reply's text, or rejects with a one-line error. `timeoutMs` 0 means no timeout. */
 export function ask(
   { host, port, user, password, dialer }: Target,
   words: readonly string[],
@@ -69,7 +69,7 @@ interface Reply {
   readonly end: number;
 }
 
-/** A status, an error or a string at the beginning; undefined while some of it is missing. */
+/** Parses a leading status, error or bulk string. Returns undefined if it is incomplete. */
 function firstReply(bytes: Buffer): Reply | undefined {
   const line = bytes.indexOf('\r\n');
   if (line < 0) return undefined;

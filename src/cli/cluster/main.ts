@@ -1,6 +1,6 @@
 /**
- * `ringshard cluster`: asks a node about its cluster, or has it change who is in it. Exit codes: 0, 1 refused, 2 usage,
- * 3 not ready in time.
+ * `ringshard cluster`: shows a cluster's status and changes its membership. Exit codes: 0 success, 1 refused, 2 usage
+ * error, 3 not ready in time.
  */
 import { Command, CommanderError } from 'commander';
 import type { ClusterDocument } from '../../acceptor/cluster/document.js';
@@ -17,9 +17,9 @@ import { statusText } from './show.js';
 
 const EXIT_USAGE = 2;
 const EXIT_NOT_YET = 3;
-/** Longer than a node takes to answer whatever changes the cluster. */
+/** Longer than a node can take to answer a membership change. */
 const CHANGE_TIMEOUT_MS = 75_000;
-/** Begins the answer to what is not done yet and needs no more help. */
+/** Prefix of a reply that says the change will complete in the background. */
 const LATER = 'LATER ';
 /** A day. */
 const LONGEST_WAIT_S = 86_400;
@@ -34,7 +34,7 @@ interface Options extends TlsFlags {
 interface Output {
   readonly out: (text: string) => void;
   readonly error: (text: string) => void;
-  /** A line that is written again and again; undefined: nobody watches. */
+  /** Writes the progress line. Undefined if there is no terminal. */
   readonly progress?: ((text: string) => void) | undefined;
 }
 
@@ -44,10 +44,10 @@ const TERMINAL: Output = {
   progress: process.stderr.isTTY ? (text) => process.stderr.write(text) : undefined,
 };
 
-/** What is to be asked, found out by commander. */
+/** The action that the command line selects. Resolves to the exit code. */
 type Asked = (output: Output) => Promise<number>;
 
-/** `args` are those behind `cluster`. Resolves to the exit code. */
+/** `args` are the arguments after `cluster`. Resolves to the exit code. */
 export async function runCluster(
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>> = process.env,
@@ -79,7 +79,7 @@ export async function runCluster(
   }
 }
 
-/** An address needs no `--url`, as for `load` and `export`; without a command it is asked for its status. */
+/** Accepts a bare URL in place of `--url`, as `load` and `export` do. The command then defaults to `status`. */
 function withUrl(args: readonly string[]): readonly string[] {
   const place = args.findIndex((word, i) => /^rediss?:\/\//.test(word) && args[i - 1] !== '--url');
   if (place < 0) return args;
@@ -94,7 +94,7 @@ function createProgram(
 ): Command {
   const program = new Command('ringshard cluster')
     .usage('[redis://host:port] [command] [options]')
-    .description('Look at a cluster, and change who is in it.');
+    .description('Inspect a cluster and change its membership.');
   const command = (usage: string, about: string) =>
     addTlsOptions(program.command(usage))
       .description(about)
@@ -138,7 +138,7 @@ function createProgram(
     }),
   );
   command('wait', 'Wait until there is a leader and all nodes are ready; exit code 3: not in time')
-    .option('--timeout <time>', 'how long at most, such as 500ms, 30s or 2m', '60s')
+    .option('--timeout <time>', 'time limit, such as 500ms, 30s or 2m', '60s')
     .action((options: Options & { timeout: string }) => {
       const patienceMs = readDuration(options.timeout, 0, LONGEST_WAIT_S) * 1000;
       report(async ({ out, error }) => {
@@ -158,20 +158,20 @@ function createProgram(
       });
     });
   command('add <node> <address>', 'Add a node, whose peers reach it at host:port')
-    .option('--voter', 'have it vote as soon as it has caught up; otherwise it learns until it is promoted')
+    .option('--voter', 'promote it once it has caught up; otherwise it stays a learner')
     .action(
       change(([node = '', address = ''], { voter }) => ['RAFT', 'ADD', node, address, ...(voter ? ['VOTER'] : [])]),
     );
   command('remove <node>', 'Remove a node').action(change(([node = '']) => ['RAFT', 'REMOVE', node]));
   command(
     'recover [nodes...]',
-    "Have this node go on with its data: a majority's is gone for good, also that of these nodes",
+    "Continue from this node's data after a majority, including the named nodes, has lost its data for good",
   ).action(change(([nodes]) => ['RAFT', 'RECOVER', ...((nodes ?? []) as unknown as string[])]));
-  command('promote <node>', 'Have a learner vote as soon as it has caught up').action(
+  command('promote <node>', 'Make a learner a voter once it has caught up').action(
     change(([node = '']) => ['RAFT', 'PROMOTE', node]),
   );
-  command('transfer <node>', 'Have a node lead').action(change(([node = '']) => ['RAFT', 'TRANSFER', node]));
-  command('snapshot', "Take an image of this node's data, which makes its log short").action(
+  command('transfer <node>', 'Transfer leadership to a node').action(change(([node = '']) => ['RAFT', 'TRANSFER', node]));
+  command('snapshot', "Take a snapshot of this node's data to compact its log").action(
     change(() => ['RAFT', 'SNAPSHOT'], 0),
   );
   return program;

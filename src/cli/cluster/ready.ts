@@ -1,15 +1,15 @@
-/** Waits until a cluster serves: it has a leader, and each of its nodes answers commands on data. */
+/** Waits until a cluster is ready: it has a leader, and every node serves data commands. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClusterDocument } from '../../acceptor/cluster/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, NotYet, type Target } from './connection.js';
 
 const EVERY_MS = 100;
-/** A node is given so long to answer: less when the time is nearly up, but never too little to say anything. */
+/** Timeout per request. It shrinks as the deadline nears, down to a minimum. */
 const ANSWER_MS = 2000;
 const LEAST_ANSWER_MS = 1000;
 
-/** Resolves to the status that the node has told last. Rejects with a NotYet that says what is missing when the time is up. */
+/** Resolves to the node's latest status. On timeout, rejects with a `TransientError` that says what is missing. */
 export async function untilReady(target: Target, patienceMs: number): Promise<ClusterDocument> {
   const end = performance.now() + patienceMs;
   for (;;) {
@@ -23,14 +23,14 @@ export async function untilReady(target: Target, patienceMs: number): Promise<Cl
   }
 }
 
-/** Rejects with a NotYet while some node is not ready. */
+/** Rejects with a `TransientError` if any node is not ready. */
 async function ready(target: Target, timeoutMs: number): Promise<ClusterDocument> {
   const document = await readyNode(target, timeoutMs);
   await Promise.all(
     document.nodes.map(async ({ name, clientAddress, isSelf, isConnected }) => {
       if (isSelf) return;
       if (!isConnected) throw new NotYet(`node ${name} can't be reached by node ${document.node}`);
-      // Some have no port for those who come as we do.
+      // A node may have no port for our kind of connection (plain or TLS).
       if (clientAddress !== '') await readyNode({ ...target, ...hostPortOf(clientAddress) }, timeoutMs);
     }),
   );

@@ -1,4 +1,4 @@
-/** The status of a cluster as text for a person. */
+/** Formats a cluster's status for the terminal. */
 import Table from 'cli-table3';
 import type { ClusterDocument, NodeDocument } from '../../acceptor/cluster/document.js';
 import { humanBytes } from '../../base/human-bytes.js';

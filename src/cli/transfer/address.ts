@@ -1,6 +1,6 @@
+/** Parses server URLs: `redis://[[user]:password@]host[:port]`, or `rediss://` for TLS. */
 import { percentDecoded } from '../../config/percent.js';
 
-/** Where a server takes clients, as `redis://[[user]:password@]host[:port]` says it; `rediss://` with TLS. */
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -16,7 +16,7 @@ export function isAddress(text: string): boolean {
   return /^rediss?:\/\//.test(text);
 }
 
-/** Undefined when it is no address. */
+/** Returns undefined if the URL is invalid. `password` overrides the one in the URL. */
 export function readAddress(text: string, password?: string): Address | undefined {
   if (!isAddress(text) || !URL.canParse(text)) return undefined;
   const url = new URL(text);

@@ -1,4 +1,4 @@
-/** Writes the keys of a source to a file that Redis reads. */
+/** Writes a source's keys to an RDB file. */
 import { NewFile } from '../../files/new-file.js';
 import { Encoder } from '../../snapshot/rdb/encoder.js';
 import { recordSize, writeRecordHead } from '../../snapshot/rdb/snapshot-key.js';
@@ -8,10 +8,10 @@ import { compileEngine } from '../../wasm/load.js';
 import { SeenKeys } from './seen-keys.js';
 import type { Entry, Source } from './source.js';
 
-/** Keys whose values take more than this together are encoded in several goes: the codec's memory has an end. */
+/** The maximum total size of values encoded in one call, because the codec's memory is limited. */
 const GROUP_BYTES = 64 * 1024 * 1024;
 
-/** Resolves to the number of keys. What was at the path before stays until all is written. */
+/** Resolves to the number of keys. An existing file is replaced only once the new one is complete. */
 export async function exportKeys(source: Source, path: string, onKeys: (keys: number) => void): Promise<number> {
   const file = new NewFile(path);
   try {
@@ -36,7 +36,7 @@ export async function exportKeys(source: Source, path: string, onKeys: (keys: nu
   }
 }
 
-/** SCAN may name a key twice, and Redis refuses a file that does. */
+/** Filters out duplicates: SCAN may return a key twice, and Redis rejects a file with duplicate keys. */
 function newOnly(engine: Engine): (entry: Entry) => boolean {
   const seen = new SeenKeys(engine);
   let last = -1;

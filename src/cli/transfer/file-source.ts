@@ -1,4 +1,4 @@
-/** Reads the keys of a file of Redis's. */
+/** Reads keys from an RDB file. */
 import { statSync } from 'node:fs';
 import { CODEC_REQUESTS } from '../../engine/layout/codec.js';
 import { type Decoder, RdbError } from '../../snapshot/rdb/decoder.js';
@@ -24,7 +24,7 @@ export class FileSource implements Source {
     return this.#read / this.#bytes;
   }
 
-  /** Also finds out whether the file is whole. */
+  /** Decodes the whole file, which also verifies it. */
   async countOthers(): Promise<Readonly<Record<string, number>>> {
     let decoder: Decoder | undefined;
     for (const [, used] of this.#decode()) decoder = used;
@@ -40,7 +40,7 @@ export class FileSource implements Source {
     }
   }
 
-  /** The codec writes them, and is done before anybody else has read the first key. */
+  /** The Wasm codec generates the requests directly, which is much faster than going through `read`. */
   *requests(): Generator<Requests> {
     const { exports, bytes } = this.#engine;
     const memory = Buffer.from(bytes.buffer);

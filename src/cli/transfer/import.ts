@@ -1,4 +1,4 @@
-/** Puts the keys of a source into a server. Whoever is interrupted begins again: what is there already is set once more. */
+/** Writes a source's keys to a server. An interrupted import can be rerun: existing keys are overwritten. */
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Link } from './link.js';
 import type { Entry, Source } from './source.js';
@@ -12,7 +12,7 @@ function sender(target: Link, take: (reply: Reply) => void): (entry: Entry) => v
   };
 }
 
-/** Resolves to the number of keys. Rejects at the first that the server refuses. */
+/** Resolves to the number of keys. Stops and rejects once the server refuses a key. */
 export async function importKeys(source: Source, target: Link, onKeys: (keys: number) => void): Promise<number> {
   let keys = 0;
   let refusal: ReplyError | undefined;

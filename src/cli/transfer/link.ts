@@ -1,4 +1,4 @@
-/** A connection on which many requests are under way at a time. */
+/** A pipelined RESP connection with backpressure. */
 import { connect, type Socket } from 'node:net';
 import { type Reply, ReplyError, ReplyParser } from '../../acceptor/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../acceptor/in-process/request-writer.js';
@@ -7,13 +7,13 @@ import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from './address.js';
 
-/** Requests that may be under way before the sender has to wait. */
+/** The number of requests in flight above which the sender must wait. */
 const UNDER_WAY = 4096;
 const SILENCE_MS = 60_000;
 
 type OnReply = (reply: Reply) => void;
 
-/** Who is told of the next replies, and of how many. */
+/** A callback and the number of replies that it still expects. */
 interface Waiting {
   readonly onReply: OnReply;
   left: number;
@@ -49,7 +49,7 @@ export class Link {
     const link = new Link(address, dialer);
     const { user, password } = address;
     if (password !== '') await link.call('AUTH', ...(user === '' ? [] : [bytesOfText(user)]), bytesOfText(password));
-    // Who is not let in learns it before there is much to send.
+    // Detect an authentication failure before sending bulk data.
     await link.call('PING');
     return link;
   }
@@ -75,14 +75,14 @@ export class Link {
     this.#wake();
   }
 
-  /** Sends a request, whose reply is handed to `onReply`. Long arguments must not change before that. */
+  /** Queues a request. Long arguments are not copied, and must not change until `onReply` is called. */
   send(words: readonly Word[], onReply: OnReply): void {
     this.#waiting.push({ onReply, left: 1 });
     this.#pending++;
     this.#writer.add(words);
   }
 
-  /** Sends requests as bytes, which must not change before they are answered. */
+  /** Sends `count` encoded requests. The buffer must not change until they are answered. */
   sendMany(requests: Uint8Array, count: number, onReply: OnReply): void {
     if (count === 0) return;
     this.#waiting.push({ onReply, left: count });
@@ -91,7 +91,7 @@ export class Link {
     this.#socket.write(requests);
   }
 
-  /** Settles when more may be sent. Rejects when the connection is lost. */
+  /** Resolves when more requests may be sent. Rejects if the connection is lost. */
   async room(most = UNDER_WAY): Promise<void> {
     if (this.#pending > most || most === 0) this.#writer.flush();
     while (this.#failure === undefined && (this.#pending > most || this.#socket.writableNeedDrain)) {
@@ -102,7 +102,7 @@ export class Link {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** Settles when all has been answered. */
+  /** Resolves when all requests have been answered. */
   async answered(): Promise<void> {
     await this.room(0);
   }
@@ -114,7 +114,7 @@ export class Link {
       answer = reply;
     });
     await this.answered();
-    // What was assigned in between is beyond what the compiler follows.
+    // The compiler does not see the assignment in the callback.
     const reply = answer as Reply;
     if (reply instanceof ReplyError) throw new Error(`${this.#name}: ${reply.message}`);
     return reply;

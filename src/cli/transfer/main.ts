@@ -1,6 +1,6 @@
 /**
- * `ringshard import` and `ringshard export`: move keys into a running server and out of one, from and to files of Redis's, or
- * from another server. Exit codes: 0, 1 it can't be done, 2 usage.
+ * `ringshard import` copies keys from an RDB file or a server into a running server. `ringshard export` writes a
+ * server's keys to an RDB file. Exit codes: 0 success, 1 failure, 2 usage error.
  */
 import { Command, CommanderError } from 'commander';
 import { UsageError } from '../../load/plan/usage-error.js';
@@ -32,7 +32,7 @@ interface Output {
   readonly error: (text: string) => void;
 }
 
-/** `args` are those behind the command's name. Resolves to the exit code. */
+/** `args` are the arguments after the command's name. Resolves to the exit code. */
 export async function runTransfer(
   name: 'import' | 'export',
   args: readonly string[],
@@ -68,12 +68,12 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 function importCommand(environment: Environment, progress: Progress, report: Report): Command {
   return addTlsOptions(new Command('ringshard import'))
-    .description('Put the keys of a file of Redis, or of a running server, into a running server.')
+    .description('Copy the keys of an RDB file or of another server into a running server.')
     .argument('<source>', 'a dump.rdb, or redis://[[user]:password@]host[:port]; rediss:// with TLS')
-    .argument('[target]', 'the server that gets them; --url, if it is left out')
-    .option('--url <url>', 'the same', environment.RINGSHARD_URL ?? USUAL_URL)
+    .argument('[target]', 'the destination server; defaults to --url')
+    .option('--url <url>', 'the destination server', environment.RINGSHARD_URL ?? USUAL_URL)
     .option('--password <password>', 'its password (also RINGSHARD_PASSWORD)', environment.RINGSHARD_PASSWORD)
-    .option('--skip-unknown', 'leave out lists, hashes and other types that do not exist here; else they stop it')
+    .option('--skip-unknown', 'skip unsupported types, such as lists and hashes, instead of failing')
     .action((from: string, to: string | undefined, { url, password, skipUnknown, ...tls }: Options) =>
       report(async () => {
         const target = addressOf(to ?? url, password);
@@ -99,10 +99,10 @@ function importCommand(environment: Environment, progress: Progress, report: Rep
 
 function exportCommand(_environment: Environment, progress: Progress, report: Report): Command {
   return addTlsOptions(new Command('ringshard export'))
-    .description('Write the keys of a running server to a file that Redis and ringshard begin with.')
+    .description('Write the keys of a running server to an RDB file that Redis and ringshard can load.')
     .argument('<url>', 'redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('<file>', 'the file, such as dump.rdb')
-    .option('--skip-unknown', "leave out types that ringshard doesn't know; else they stop it")
+    .option('--skip-unknown', "skip unsupported types instead of failing")
     .action((url: string, path: string, { skipUnknown, ...tls }: Options) =>
       report(async () => {
         const origin = addressOf(url);
@@ -124,7 +124,7 @@ function addressOf(url: string, password?: string): Address {
   return address;
 }
 
-/** `from` is a file's name, or where a server is. */
+/** `from` is a file path or a server address. */
 async function withSource(
   from: string | Address,
   dialer: Dialer,

@@ -1,4 +1,4 @@
-/** How far it has come, on one line that is written again and again; nothing where nobody watches. */
+/** A progress line that is updated in place on a terminal. */
 const EVERY_MS = 200;
 
 export class Progress {
@@ -6,7 +6,7 @@ export class Progress {
   readonly #began = performance.now();
   #last = 0;
 
-  /** Undefined: it stays silent. */
+  /** Without `write`, nothing is shown. */
   constructor(write: ((text: string) => void) | undefined) {
     this.#write = write;
   }

@@ -1,16 +1,16 @@
 /**
- * Which keys there have been, in any number: a Set ends at 16.7 million. Of each key it keeps 128 bits that two keyed hashes make of
- * it, so that two of a billion keys are taken for one with a chance of 1 in 10^21.
+ * A set of keys without the 16.7 million limit of `Set`. It stores a 128-bit fingerprint per key, from two keyed
+ * hashes. The probability of any collision among a billion keys is about 1 in 10^21.
  */
 import { randomBytes } from 'node:crypto';
 import { CODEC_KEY } from '../../engine/layout/codec.js';
 import type { Engine, HashKey } from '../../wasm/engine.js';
 
-/** Tables grow one by one: each has few keys to move, and none gets longer than an array can be. */
+/** Many small tables keep each rehash short and each array below the maximum length. */
 const PARTS = 256;
 const FIRST_SLOTS = 64;
 
-/** Pairs of words; the first one is 0 where there is none. */
+/** An open-addressing table with two 64-bit words per slot. A first word of 0 marks a free slot. */
 interface Part {
   words: BigUint64Array;
   keys: number;
@@ -23,7 +23,7 @@ export class SeenKeys {
   readonly #hashKeys = [anyHashKey(), anyHashKey()] as const;
   #parts = Array.from({ length: PARTS }, emptyPart);
 
-  /** `engine` is over a codec's memory, which nothing is being decoded in. */
+  /** `engine` must use a codec memory in which no decoding is in progress. */
   constructor(engine: Engine) {
     this.#engine = engine;
   }
@@ -32,7 +32,7 @@ export class SeenKeys {
     this.#parts = Array.from({ length: PARTS }, emptyPart);
   }
 
-  /** Whether the key was not there before; it is now. */
+  /** Adds the key. Returns true if it is new. */
   add(key: Uint8Array): boolean {
     this.#engine.bytes.set(key, CODEC_KEY);
     const first = this.#hash(this.#hashKeys[0], key.byteLength) || 1n;

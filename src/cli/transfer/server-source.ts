@@ -1,9 +1,9 @@
-/** Reads the keys of a running server, while others may change them. */
+/** Reads keys from a running server with SCAN. Other clients may change them meanwhile. */
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Link } from './link.js';
 import type { Entry, Source } from './source.js';
 
-/** Keys that are asked for at once. */
+/** SCAN's COUNT. */
 const COUNT = 512;
 const GONE = -2;
 
@@ -20,7 +20,7 @@ export class ServerSource implements Source {
     return this.#keys === 0 ? undefined : Math.min(1, this.#read / this.#keys);
   }
 
-  /** Databases that have keys, and how many. */
+  /** The key count of each non-empty database. */
   async #databases(): Promise<ReadonlyMap<number, number>> {
     const info = String(await this.#link.call('INFO', 'keyspace'));
     return new Map([...info.matchAll(/^db(\d+):keys=(\d+)/gm)].map(([, db, keys]) => [Number(db), Number(keys)]));
@@ -40,7 +40,7 @@ export class ServerSource implements Source {
     }
   }
 
-  /** Asks something of each key; replies in their order. */
+  /** Runs each command on each key, pipelined, and returns the replies in order. */
   async #ask(keys: readonly Buffer[], ...commands: readonly string[]): Promise<readonly Reply[]> {
     const replies: Reply[] = [];
     for (const key of keys) for (const command of commands) this.#link.send([command, key], (r) => replies.push(r));

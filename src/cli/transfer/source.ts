@@ -1,12 +1,12 @@
-/** Where keys are read from: a file of Redis's or a running server. */
+/** A source of keys: an RDB file or a running server. */
 import type { SnapshotKey } from '../../snapshot/rdb/snapshot-key.js';
 
-/** A key, and how long it has to live from now on, in milliseconds; 0: for good. */
+/** A key with its remaining TTL in milliseconds; 0 means no expiry. */
 export interface Entry extends Omit<SnapshotKey, 'expiry'> {
   readonly ttl: number;
 }
 
-/** Requests that set keys, how many there are, and how many keys they set. */
+/** Encoded requests, their number, and the number of keys that they set. */
 export interface Requests {
   readonly bytes: Uint8Array;
   readonly count: number;
@@ -14,12 +14,12 @@ export interface Requests {
 }
 
 export interface Source {
-  /** Values of other types than strings, which can't be read, by the names of their types. Takes a look at everything. */
+  /** Counts the keys of unsupported (non-string) types, by type name. Scans the whole source. */
   countOthers(): Promise<Readonly<Record<string, number>>>;
-  /** All strings, some at a time. */
+  /** Yields all string keys, in batches. */
   read(): AsyncGenerator<readonly Entry[]>;
-  /** The same as requests, if it can be had at less expense. */
+  /** Optional fast path: the same keys as ready-made requests. */
   requests?(): Generator<Requests>;
-  /** Part of the source that has been read, from 0 to 1; undefined when that is not known. */
+  /** The fraction read so far, from 0 to 1; undefined if unknown. */
   readonly share: number | undefined;
 }

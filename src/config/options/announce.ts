@@ -1,4 +1,4 @@
-/** What a node of a cluster tells clients to find it by. */
+/** Options for the address that a cluster node advertises to clients. */
 import { effective } from '../option.js';
 import { integer } from '../types/number.js';
 import { oneOf, text } from '../types/text.js';
@@ -6,28 +6,28 @@ import { oneOf, text } from '../types/text.js';
 export const ANNOUNCE = {
   'cluster-announce-ip': effective(text(/^[\x21-\x7e]{0,255}$/, 'an address without blanks', '<address>'), {
     default: '',
-    defaultText: 'that of its peers',
-    summary: 'where clients find this node, if not where its peers do',
+    defaultText: 'its address in peers',
+    summary: 'address advertised to clients, if it differs from the one that peers use',
     live: true,
   }),
   'cluster-announce-port': effective(integer(0, 65535), {
     default: 0,
-    summary: 'its port for clients without TLS, if they do not reach it at its own; 0: its own',
+    summary: 'plaintext port advertised to clients; 0: the listening port',
     live: true,
   }),
   'cluster-announce-tls-port': effective(integer(0, 65535), {
     default: 0,
-    summary: 'its port for clients with TLS, in the same way',
+    summary: 'TLS port advertised to clients; 0: the listening port',
     live: true,
   }),
   'cluster-announce-hostname': effective(
     text(/^[A-Za-z0-9.-]{0,255}$/, 'a name of letters, digits, dots and hyphens', '<name>'),
-    { default: '', defaultText: 'none', summary: 'a host name of this node, such as its certificate has', live: true },
+    { default: '', defaultText: 'none', summary: "host name advertised to clients, such as the one in the node's certificate", live: true },
   ),
   'cluster-preferred-endpoint-type': effective(oneOf('ip', 'hostname', 'unknown-endpoint'), {
     default: 'ip',
     summary:
-      'what clients are told to find nodes by; hostname: cluster-announce-hostname, unknown-endpoint: where they are already',
+      'how nodes are advertised; hostname: cluster-announce-hostname; unknown-endpoint: clients reuse their current host',
     live: true,
   }),
 };

@@ -1,21 +1,21 @@
+/** Options for the Raft log and for clustering. */
 import { effective } from '../option.js';
 import { INT_MAX, integer, memory } from '../types/number.js';
 import { boolean, fileName, oneOf, text } from '../types/text.js';
 
 const MIB = 1024 ** 2;
 
-/** The log of changes, and where it lies. */
 export const DURABILITY = {
   dir: effective(text(undefined, 'a path', '<path>'), {
     default: (machine) => machine.directory,
     defaultText: 'the working directory',
-    summary: 'directory for what is kept on disk; a log that is in use stays where it is',
+    summary: 'data directory; changing it does not move a log that is in use',
     protected: true,
     live: true,
   }),
   appendonly: effective(boolean(), {
     default: false,
-    summary: 'keep a log of all changes, and begin with what it says',
+    summary: 'log all writes to disk, and replay the log at startup',
     live: true,
   }),
   appenddirname: effective(fileName("appenddirname can't be a path, just a dirname"), {
@@ -24,46 +24,45 @@ export const DURABILITY = {
   }),
   appendfsync: effective(oneOf('auto', 'always', 'everysec', 'no'), {
     default: 'auto',
-    summary: 'when the log is forced to the disk; auto: always with peers, else everysec',
+    summary: 'when the log is synced to disk; auto: always with peers, otherwise everysec',
   }),
   'log-segment-size': effective(memory(MIB, 1024 * MIB), {
     default: 64 * MIB,
-    summary: 'size of the files that the log is made of',
+    summary: 'size of each log segment file',
   }),
   'log-cache-size': effective(memory(MIB, 4096 * MIB), {
     default: 64 * MIB,
-    summary: 'the newest part of the log that may be kept in memory for peers that lack it',
+    summary: 'memory for caching recent log entries for lagging peers',
   }),
   'snapshot-dirname': effective(fileName("snapshot-dirname can't be a path, just a dirname"), {
     default: 'snapshotdir',
-    summary: 'directory of the images that make the log short, in `dir`',
+    summary: 'directory of the snapshots that compact the log, in `dir`',
   }),
   'auto-aof-rewrite-percentage': effective(integer(0, INT_MAX), {
     default: 100,
-    summary: 'take an image when the log behind the last one has this share of its size; 0: never by itself',
+    summary: "compact the log when it has grown by this percentage of the last snapshot's size; 0: never",
     unit: '%',
     live: true,
   }),
   'auto-aof-rewrite-min-size': effective(memory(0), {
     default: 64 * MIB,
-    summary: 'but not before the log behind it has this size',
+    summary: 'minimum log growth since the last snapshot before automatic compaction',
     live: true,
   }),
   'log-keep-size': effective(memory(0), {
     default: 64 * MIB,
-    summary: 'log that is kept in any case, for nodes that are behind',
+    summary: 'amount of log kept after compaction, for lagging nodes',
   }),
 };
 
-/** Several nodes as one. */
 export const CONSENSUS = {
   'cluster-enabled': effective(boolean(), {
     default: false,
-    summary: 'be a node of a cluster, all of whose nodes have the same data',
+    summary: 'run as a node of a cluster in which every node has all the data',
   }),
   'cluster-name': effective(text(/^[\w.-]{1,40}$/, '1 to 40 letters, digits, dots and dashes', '<name>'), {
     default: 'ringshard',
-    summary: 'nodes of another name are not let in',
+    summary: 'name of the cluster; nodes with a different cluster name are rejected',
   }),
   'node-id': effective(text(/^[A-Za-z0-9._-]{0,40}$/, '1 to 40 letters, digits, dots and dashes', '<id>'), {
     default: '',
@@ -73,45 +72,45 @@ export const CONSENSUS = {
   peers: effective(text(/^$|^[^=,]+=[^=,]+(,[^=,]+=[^=,]+)*$/, 'id=host:port,id=host:port,...', '<list>'), {
     default: '',
     defaultText: 'none',
-    summary: 'the nodes of the cluster, this one too, each as id=host:port, where they listen for each other',
+    summary: 'all nodes of the cluster, including this one, as id=host:port of their peer listeners',
   }),
   'cluster-join': effective(boolean(), {
     default: false,
-    summary: 'the other peers are a cluster already: wait until this node is added to it',
+    summary: 'join an existing cluster: wait until this node is added to it',
   }),
   'cluster-tick': effective(integer(5, 10_000), {
     default: 50,
-    summary: 'time is counted in these: 2 between heartbeats, 10 to 20 without one before an election',
+    summary: 'Raft tick: a heartbeat every 2 ticks, an election after 10 to 20 without one',
     unit: 'ms',
   }),
   'cluster-write-timeout': effective(integer(10, INT_MAX), {
     default: 5000,
-    summary: 'time after which a client is told that a write or a read could not be confirmed',
+    summary: 'time after which an unconfirmed write or read returns an error',
     unit: 'ms',
   }),
   'cluster-pending-max': effective(memory(MIB, 4096 * MIB), {
     default: 64 * MIB,
-    summary: 'writes of this node that are not confirmed yet; more are not read from clients',
+    summary: "limit on this node's unconfirmed writes; above it, no more writes are read from clients",
   }),
   'replica-max-staleness': effective(integer(0, INT_MAX), {
     default: 1000,
-    summary: 'after READONLY, how old data may be that a follower answers with',
+    summary: 'maximum staleness of follower reads after READONLY',
     unit: 'ms',
   }),
   'snapshot-send-rate': effective(memory(64 * 1024), {
     default: 16 * MIB,
     summary:
-      'bytes in a second that nodes are sent which lack much, of an image and of the log behind it; more if the log grows too fast for that, or nobody writes',
+      'bytes per second of snapshot and log sent to nodes that are far behind; raised if the log grows too fast or is idle',
   }),
   'cluster-compare-interval': effective(integer(0, INT_MAX), {
     default: 3600,
-    summary: 'time between two comparisons of the data of all nodes; 0: none',
+    summary: 'interval between data consistency checks across nodes; 0: never',
     unit: 's',
   }),
   'cluster-redirect': effective(oneOf('auto', 'always', 'never'), {
     default: 'auto',
     summary:
-      'followers send clients to the leader (MOVED) instead of forwarding; auto: those that have asked for the cluster',
+      'followers redirect to the leader (MOVED) instead of forwarding; auto: only clients that asked for the topology',
     live: true,
   }),
 };

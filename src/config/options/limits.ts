@@ -1,13 +1,14 @@
+/** Options that limit request sizes and per-client buffers. */
 import { effective } from '../option.js';
 import { broughtWithin, INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
 import { type OutputLimits, outputLimits } from '../types/output-limits.js';
 
 const MIB = 1024 ** 2;
 
-/** The server's own requests have no more. */
+/** Lower bound of `proto-max-args`: the server's own requests have up to this many arguments. */
 const LEAST_ARGS = 16;
 
-/** Redis's, except that an ordinary client that does not read its replies has a limit too. */
+/** Redis's defaults, except that normal clients are limited too. */
 const OUTPUT_LIMITS: OutputLimits = {
   normal: { hardBytes: 1024 * MIB, softBytes: 256 * MIB, softSeconds: 60 },
   replica: { hardBytes: 256 * MIB, softBytes: 64 * MIB, softSeconds: 60 },
@@ -17,33 +18,33 @@ const OUTPUT_LIMITS: OutputLimits = {
 export const LIMITS = {
   'proto-max-bulk-len': effective(memory(MIB), {
     default: 512 * MIB,
-    summary: 'largest argument of a command',
+    summary: 'maximum size of a command argument',
     live: true,
   }),
   'proto-max-args': effective(broughtWithin(LEAST_ARGS, INT_MAX, integer(1, INT_MAX)), {
     default: INT_MAX,
-    summary: 'most arguments of a command',
+    summary: 'maximum number of arguments of a command',
     unit: 'n',
   }),
   'client-query-buffer-limit': effective(memory(MIB), {
     default: 1024 * MIB,
-    summary: 'most input of a client that waits to be executed',
+    summary: 'maximum unprocessed input per client',
     live: true,
   }),
   'tracking-table-max-keys': effective(integer(0, LONG_MAX), {
     default: 1_000_000,
-    summary: 'keys that clients have read which are remembered for CLIENT TRACKING; 0: any number',
+    summary: 'maximum keys remembered for CLIENT TRACKING; 0: no limit',
     unit: 'n',
     live: true,
   }),
   'client-output-pause': effective(memory(1024), {
     default: MIB,
-    summary: 'unread replies at which no more is read from a client',
+    summary: 'size of unread replies at which the server stops reading from a client',
   }),
   'client-output-buffer-limit': effective(outputLimits(), {
     default: OUTPUT_LIMITS,
     summary:
-      'class, hard size, soft size and seconds: unread replies at which a client is closed, or closed if it stays above so long',
+      'class, hard size, soft size, seconds: close a client whose unread replies exceed hard, or exceed soft for that long',
     live: true,
   }),
 };

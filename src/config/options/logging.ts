@@ -1,19 +1,20 @@
+/** Options for the server log. */
 import { effective } from '../option.js';
 import { oneOf, text } from '../types/text.js';
 
 export const LOGGING = {
   loglevel: effective(oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), {
     default: 'notice',
-    summary: 'what is logged: debug, verbose, notice, warning or nothing',
+    summary: 'server log level: debug, verbose, notice, warning or nothing',
     live: true,
   }),
   logfile: effective(text(undefined, 'a path', '<path>'), {
     default: '',
     defaultText: 'standard output',
-    summary: 'file to append the log to',
+    summary: 'file to append the server log to',
   }),
   'log-format': effective(oneOf('redis', 'json', 'legacy'), {
     default: 'redis',
-    summary: 'lines as Redis writes them (Valkey says legacy), or an object a line',
+    summary: "redis: Redis's line format (legacy in Valkey); json: one object per line",
   }),
 };

@@ -1,3 +1,4 @@
+/** Options for the memcached protocols over TCP and UDP. */
 import { effective } from '../option.js';
 import { addresses } from '../types/bind.js';
 import { integer, memory, UINT_MAX } from '../types/number.js';
@@ -16,23 +17,23 @@ export const MEMCACHED = {
   }),
   'udp-bind': effective(addresses(), {
     default: ['127.0.0.1', '-::1'],
-    summary: 'addresses to serve UDP on; elsewhere than on this machine it also needs protected-mode no',
+    summary: 'addresses to serve UDP on; remote clients also need protected-mode no',
   }),
   'udp-reply-factor': effective(integer(1, 1000), {
     default: 3,
-    summary: 'a UDP reply is at most so many times as long as its request, unless the address has proved itself',
+    summary: 'maximum ratio of UDP reply size to request size for an unverified address',
     unit: 'n',
     live: true,
   }),
   'udp-rate': effective(integer(0, UINT_MAX), {
     default: 1000,
-    summary: 'UDP requests a second of an address that has not proved itself by a TCP connection; 0: no limit',
+    summary: 'UDP requests per second from an address not verified by a TCP connection; 0: no limit',
     unit: 'n',
     live: true,
   }),
   'udp-trust-loopback': effective(boolean(), {
     default: true,
-    summary: 'whether addresses of this machine count as proved, which nobody outside can forge',
+    summary: 'treat loopback addresses, which cannot be spoofed from outside, as verified',
     live: true,
   }),
   'memcached-item-size-max': effective(memory(1024, 128 * 1024 ** 2), {

@@ -1,3 +1,4 @@
+/** Options for the memory limit and eviction. */
 import { effective } from '../option.js';
 import { automaticMaxmemory } from '../shard-memory.js';
 import { memory } from '../types/number.js';
@@ -7,7 +8,7 @@ export const MEMORY = {
   maxmemory: effective(memory(0), {
     default: (machine, { shards }): number => automaticMaxmemory(machine, shards),
     defaultText: '0: half of the memory, within what the shards can hold',
-    summary: 'memory for keys and values, of all shards together',
+    summary: 'memory limit for keys and values, across all shards',
     live: true,
     auto: 0,
   }),
@@ -25,7 +26,7 @@ export const MEMORY = {
     {
       default: 'noeviction',
       summary:
-        'what goes when memory is full: noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, ' +
+        'eviction policy: noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, ' +
         'volatile-lfu, volatile-random, volatile-ttl',
       live: true,
     },

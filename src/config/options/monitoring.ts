@@ -1,3 +1,4 @@
+/** Options for the slow log, latency monitoring and keyspace notifications. */
 import { effective } from '../option.js';
 import { keyspaceEvents } from '../types/keyspace-events.js';
 import { integer, LONG_MAX } from '../types/number.js';
@@ -7,7 +8,7 @@ import { boolean } from '../types/text.js';
 export const MONITORING = {
   'slowlog-log-slower-than': effective(integer(-1, LONG_MAX), {
     default: 10000,
-    summary: 'execution time from which SLOWLOG keeps a command; -1: none',
+    summary: 'minimum execution time for SLOWLOG to record a command; -1: off',
     unit: 'microseconds',
     live: true,
     alias: 'commandlog-execution-slower-than',
@@ -21,13 +22,13 @@ export const MONITORING = {
   }),
   'latency-monitor-threshold': effective(integer(0, LONG_MAX), {
     default: 0,
-    summary: 'duration from which LATENCY keeps an event; 0: none',
+    summary: 'minimum duration for LATENCY to record an event; 0: off',
     unit: 'milliseconds',
     live: true,
   }),
   'notify-keyspace-events': effective(keyspaceEvents(), {
     default: '',
-    summary: 'what of keys is published: K and E choose the channels, g $ x e m n, or A, the events',
+    summary: 'keyspace notifications to publish: K and E select the channels; g $ x e m n or A select the events',
     live: true,
   }),
   'latency-tracking': effective(boolean(), {

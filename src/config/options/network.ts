@@ -1,3 +1,4 @@
+/** Options for the Redis listener and client connections. */
 import { effective } from '../option.js';
 import { addresses } from '../types/bind.js';
 import { INT_MAX, integer, UINT_MAX } from '../types/number.js';
@@ -8,12 +9,12 @@ const PORT = 6379;
 export const NETWORK = {
   port: effective(mainPort(PORT), {
     default: PORT,
-    summary: 'TCP port to listen on; any: a free one, and 0 too, unless there is a tls-port',
+    summary: 'TCP port to listen on; any: a free one; 0: a free one, or none if tls-port is set',
     unit: 'port',
   }),
   bind: effective(addresses(), {
     default: ['127.0.0.1', '-::1'],
-    summary: 'addresses to listen on; one that begins with - may be missing, * is all',
+    summary: 'addresses to listen on; a leading - makes one optional; *: all',
   }),
   'tcp-backlog': effective(integer(0, INT_MAX), {
     default: 511,
@@ -22,7 +23,7 @@ export const NETWORK = {
   }),
   'tcp-keepalive': effective(integer(0, INT_MAX), {
     default: 300,
-    summary: 'silence after which a connection is probed; 0: never',
+    summary: 'idle time before TCP keepalive probes are sent; 0: never',
     unit: 'seconds',
     live: true,
   }),
@@ -34,7 +35,7 @@ export const NETWORK = {
   }),
   maxclients: effective(integer(1, UINT_MAX), {
     default: 10000,
-    summary: 'clients that may be connected at the same time',
+    summary: 'maximum number of connected clients',
     unit: 'n',
     live: true,
   }),

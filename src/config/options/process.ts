@@ -1,3 +1,4 @@
+/** Options for the PID file and shutdown. */
 import { effective } from '../option.js';
 import { INT_MAX, integer } from '../types/number.js';
 import { anyOf, text } from '../types/text.js';
@@ -21,7 +22,7 @@ export const PROCESS = {
 function shutdownFlags(signal: string) {
   return effective(anyOf('default', 'save', 'nosave', 'now', 'force'), {
     default: [],
-    summary: `how ${signal} ends the server: as SHUTDOWN with these words`,
+    summary: `SHUTDOWN flags to use on ${signal}`,
     live: true,
     refuse: (flags) =>
       flags.includes('save') && flags.includes('nosave')

@@ -1,3 +1,4 @@
+/** Options for authentication and access control. */
 import { effective } from '../option.js';
 import { integer, LONG_MAX } from '../types/number.js';
 import { boolean, oneOf, text } from '../types/text.js';
@@ -20,13 +21,13 @@ const renames = wordLines({
 export const SECURITY = {
   requirepass: effective(text(undefined, 'a text', '<password>'), {
     default: '',
-    summary: 'password that clients must give; better in a file (RINGSHARD_PASSWORD_FILE)',
+    summary: 'password that clients must give; prefer a file (RINGSHARD_PASSWORD_FILE)',
     live: true,
     secret: true,
   }),
   user: effective(userLines, {
     default: [],
-    summary: 'a user and its rules, as for ACL SETUSER; each line is one more user',
+    summary: 'a user and its rules, as for ACL SETUSER; may be repeated',
     secret: true,
     hidden: true,
     unlisted: true,
@@ -38,8 +39,8 @@ export const SECURITY = {
   'rename-command': effective(renames, {
     default: [],
     defaultText: 'none',
-    summary: 'turns a command off for all clients, of all protocols; each line is one more command',
-    // Other names of commands are passwords of a kind.
+    summary: 'disable a command for all clients and protocols; may be repeated',
+    // A command's new name acts as a password.
     secret: true,
     hidden: true,
     unlisted: true,

@@ -1,3 +1,4 @@
+/** Options for shards and request dispatch. */
 import { effective } from '../option.js';
 import { automaticShards } from '../shard-memory.js';
 import { broughtWithin, INT_MAX, integer } from '../types/number.js';
@@ -9,7 +10,7 @@ const MOST_DATABASES = 64;
 export const SHARDING = {
   shards: effective(integer(1, MOST_SHARDS), {
     default: (machine, { maxmemory }): number => automaticShards(machine, MOST_SHARDS, maxmemory),
-    defaultText: 'cores - 1, fewer with little memory; with a log, as many as have kept it',
+    defaultText: 'cores - 1, fewer with little memory; with a log, the count it was written with',
     summary: 'worker threads, each of which owns a part of the keys',
     unit: 'n',
   }),
@@ -21,16 +22,16 @@ export const SHARDING = {
   dispatch: effective(oneOf('auto', 'direct', 'ring'), {
     default: 'auto',
     summary:
-      'who executes cheap commands: the acceptor on an idle shard (direct), always the shard (ring), or as it fits',
+      'where cheap commands run; direct: on the acceptor if the shard is idle; ring: always on the shard; auto: adaptive',
   }),
   'hash-seed': effective(text(/^([0-9a-f]{32})?$/i, '32 hexadecimal digits', '<hex>'), {
     default: '',
     defaultText: 'random',
-    summary: 'seed of the key hash, for runs that can be repeated',
+    summary: 'seed of the key hash, for reproducible runs',
   }),
   'restart-limit': effective(integer(0, 1000), {
     default: 10,
-    summary: 'how often within a minute a crashed shard is restarted before the server gives up',
+    summary: 'maximum restarts of a crashed shard per minute before the server gives up',
     unit: 'n',
   }),
 };

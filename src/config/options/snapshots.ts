@@ -1,3 +1,4 @@
+/** Options for saving and loading the RDB file. */
 import { effective } from '../option.js';
 import { memory } from '../types/number.js';
 import { type SavePoints, savePoints } from '../types/save-points.js';
@@ -5,35 +6,34 @@ import { boolean, fileName, oneOf } from '../types/text.js';
 
 const MIB = 1024 ** 2;
 
-/** The file that all data can be saved to. */
 export const SNAPSHOTS = {
-  // Not Redis's default: a cache, or a server within a program, leaves no files behind unless it is told to.
+  // Unlike Redis, off by default: a cache or an embedded server should leave no files unless asked to.
   save: effective(savePoints(), {
     default: [],
-    defaultText: 'never; with a configuration file 3600 1 300 100 60 10000, as Redis, but for nodes of a cluster',
-    summary: 'save after so many seconds if there were so many changes, and when the server ends; "" is never',
+    defaultText: 'never; with a configuration file 3600 1 300 100 60 10000, as in Redis, except on cluster nodes',
+    summary: 'save after this many seconds if there were this many changes, and at shutdown; "": never',
     live: true,
   }),
   dbfilename: effective(fileName("dbfilename can't be a path, just a filename"), {
     default: 'dump.rdb',
-    summary: 'file to save to, in `dir`, in the format of Redis',
+    summary: 'name of the RDB file, in `dir`',
     protected: true,
     live: true,
   }),
   'rdb-unknown-types': effective(oneOf('refuse', 'skip'), {
     default: 'refuse',
-    summary: 'what becomes of a file with lists, hashes and other types that do not exist here: `skip` loads the rest',
+    summary: 'how to treat an RDB file with unsupported types such as lists and hashes: `skip` loads the rest',
   }),
   'snapshot-memory': effective(memory(0), {
     default: 0,
     defaultText: '0: a twentieth of the data, at least 32mb',
     summary:
-      'memory that changed keys may take, as they were, until a save has written them; past it, it is begun again',
+      'memory for the old values of keys changed during a save; above it, the save restarts',
     live: true,
   }),
   'stop-writes-on-bgsave-error': effective(boolean(), {
     default: true,
-    summary: 'refuse to change data when there are save points and the last save has failed',
+    summary: 'refuse writes if save points are set and the last save failed',
     live: true,
   }),
 };
@@ -45,14 +45,14 @@ const REDIS_SAVE_POINTS: SavePoints = [
 ];
 
 /**
- * Whoever has written a configuration file means by it what Redis does. A node of a cluster has its log, and others have what it
- * has: a save that fails there would only keep it from taking changes.
+ * The default of `save` when there is a config file: Redis's, which the file's author expects. Cluster nodes get none,
+ * because the log and the replicas protect their data, and a failed save would only block writes.
  */
 export function savePointsWithFile(isCluster: boolean): SavePoints {
   return isCluster ? [] : REDIS_SAVE_POINTS;
 }
 
-/** What `snapshot-memory` allows in bytes, when data takes `used`. */
+/** The effective `snapshot-memory` limit in bytes, given `used` bytes of data. */
 export function snapshotMemory(option: number, used: number): number {
   return option === 0 ? Math.max(32 * MIB, used / 20) : option;
 }

@@ -1,3 +1,4 @@
+/** Options for TLS. */
 import { effective } from '../option.js';
 import { INT_MAX, integer } from '../types/number.js';
 import { ANY, portOr } from '../types/port.js';
@@ -8,7 +9,7 @@ const path = () => text(undefined, 'a path', '<path>');
 export const TLS = {
   'tls-port': effective(portOr(ANY), {
     default: 0,
-    summary: 'port for Redis clients over TLS; 0: none; any: a free one. With it, port 0 means no port without TLS',
+    summary: 'port for Redis clients over TLS; 0: none; any: a free one. If set, port 0 disables the plaintext port',
   }),
   'memcached-tls-port': effective(portOr(ANY), {
     default: 0,
@@ -20,26 +21,26 @@ export const TLS = {
   }),
   'tls-cluster': effective(boolean(), {
     default: false,
-    summary: 'whether nodes of a cluster talk over TLS, each with its certificate; all of them must agree',
+    summary: 'use mutual TLS between cluster nodes; must be the same on all nodes',
   }),
   'tls-cert-file': effective(path(), {
     default: '',
     defaultText: 'none',
-    summary: "the server's certificate (PEM), and those between it and the CA",
+    summary: "the server's certificate and any intermediate certificates (PEM)",
     live: true,
     readsFile: true,
   }),
   'tls-key-file': effective(path(), {
     default: '',
     defaultText: 'none',
-    summary: 'its private key (PEM)',
+    summary: "the server's private key (PEM)",
     live: true,
     readsFile: true,
   }),
   'tls-key-file-pass': effective(text(undefined, 'a text', '<password>'), {
     default: '',
     defaultText: 'none',
-    summary: 'password of the key; better in a file (RINGSHARD_TLS_KEY_FILE_PASS_FILE)',
+    summary: 'password of the key; prefer a file (RINGSHARD_TLS_KEY_FILE_PASS_FILE)',
     live: true,
     secret: true,
     readsFile: true,
@@ -47,20 +48,20 @@ export const TLS = {
   'tls-ca-cert-file': effective(path(), {
     default: '',
     defaultText: 'none',
-    summary: "certificates (PEM) of those who sign clients' certificates",
+    summary: 'CA certificates (PEM) for verifying clients',
     live: true,
     readsFile: true,
   }),
   'tls-ca-cert-dir': effective(path(), {
     default: '',
     defaultText: 'none',
-    summary: 'folder of files with such certificates',
+    summary: 'directory of CA certificate files',
     live: true,
     readsFile: true,
   }),
   'tls-auth-clients': effective(oneOf('no', 'yes', 'optional'), {
     default: 'yes',
-    summary: 'whether clients must have a certificate, on every port with TLS; optional: those that have one prove it',
+    summary: 'require a client certificate on every TLS port; optional: verify it only if one is sent',
     live: true,
   }),
   'tls-dh-params-file': effective(path(), {
@@ -90,23 +91,23 @@ export const TLS = {
   }),
   'tls-prefer-server-ciphers': effective(boolean(), {
     default: false,
-    summary: "whether the server's order of ciphers counts, not the client's",
+    summary: "use the server's cipher order instead of the client's",
     live: true,
   }),
   'tls-session-caching': effective(boolean(), {
     default: true,
-    summary: 'whether clients may take up a session again, which saves most of a handshake',
+    summary: 'allow session resumption, which saves most of a handshake',
     live: true,
   }),
   'tls-session-cache-timeout': effective(integer(0, INT_MAX), {
     default: 300,
-    summary: 'for how long they may',
+    summary: 'how long a session can be resumed',
     unit: 'seconds',
     live: true,
   }),
   'tls-handshake-timeout': effective(integer(1, INT_MAX), {
     default: 10,
-    summary: 'time in which a client must have finished its handshake',
+    summary: "time limit for a client's handshake",
     unit: 'seconds',
     live: true,
   }),

@@ -1,4 +1,4 @@
-/** Types that only options without an effect here have. */
+/** Value types used only by accepted options, which have no effect. */
 import { quoteIfNeeded } from '../words.js';
 import { manyWords, type OptionType, replace, Unreadable, WRONG_NUMBER } from './type.js';
 
@@ -21,7 +21,7 @@ function readScores(words: readonly string[]): readonly number[] | Unreadable {
   return new Unreadable('Invalid oom-score-adj-values, elements must be between -2000 and 2000.');
 }
 
-/** A host and a port, or an empty text for none, which is also what `no one` says. */
+/** A host and a port. Both '' and `no one` mean none. */
 export function hostAndPort(): OptionType<string> {
   return manyWords<string>({
     kind: 'host-and-port',
@@ -44,7 +44,7 @@ function readHostAndPort(words: readonly string[]): string | Unreadable {
     : new Unreadable('Invalid master port');
 }
 
-/** Any words: of what is not looked at. */
+/** Accepts any words, for options whose value is never used. */
 export function anyWords(): OptionType<string> {
   return manyWords<string>({
     kind: 'any',

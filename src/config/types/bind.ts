@@ -1,8 +1,9 @@
+/** The value type of `bind` and similar options. */
 import { manyWords, type OptionType, replace, Unreadable } from './type.js';
 
 const MOST_ADDRESSES = 16;
 
-/** Addresses to listen on, as Redis writes them. An empty list: none. */
+/** Addresses to listen on, in Redis syntax. The list may be empty. */
 export function addresses(): OptionType<readonly string[]> {
   return manyWords<readonly string[]>({
     kind: 'list',
@@ -20,11 +21,11 @@ export function addresses(): OptionType<readonly string[]> {
 /** An address to listen on, as `net.Server.listen` takes it. */
 export interface ListenAddress {
   readonly host: string;
-  /** The server starts without it when the machine does not have it. */
+  /** If true, the server starts even if the address is unavailable. */
   readonly optional: boolean;
 }
 
-/** What `bind` means: a leading `-` makes an address optional, `*` stands for all. */
+/** Interprets `bind`: a leading `-` makes an address optional, and `*` means all interfaces. */
 export function listenAddresses(bind: readonly string[]): readonly ListenAddress[] {
   return bind.map((word) => {
     const optional = word.startsWith('-');

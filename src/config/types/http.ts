@@ -1,6 +1,7 @@
+/** The value type of `http-hosts` and `http-cors-origins`. */
 import { manyWords, type OptionType, replace, Unreadable } from './type.js';
 
-/** No name has spaces, quotes or signs that nobody sees; in a configuration file they would mean something else. */
+/** No whitespace, quotes, backslashes or control characters: they would be misread in a config file. */
 const PLAIN = /^[^\s\p{Cc}"'\\]+$/u;
 
 /** Any number of names or addresses. */

@@ -1,11 +1,11 @@
+/** The value type of `notify-keyspace-events`. */
 import { type OptionType, oneWord, Unreadable } from './type.js';
 
 /** Classes of events that `A` stands for, in the order in which they are shown. */
 const ALL = 'g$lshzxetd';
-/** What `A` leaves out: new keys; then the two ways to publish, and misses. Shown last. */
+/** Letters not covered by `A`, shown last: new keys, the two channel kinds, and key misses. */
 const OTHERS = 'nKEm';
 
-/** Letters that choose keyspace notifications. */
 export function keyspaceEvents(): OptionType<string> {
   return oneWord({
     kind: 'keyspace-events',
@@ -16,7 +16,7 @@ export function keyspaceEvents(): OptionType<string> {
   });
 }
 
-/** The letters in Redis's order, shortened to `A` where all of those are meant. */
+/** Normalises the letters to Redis's order, using `A` where possible. */
 function readEvents(letters: string): string | Unreadable {
   if (/[^Ag$lshzxeKEtmdn]/.test(letters)) {
     return new Unreadable("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");

@@ -1,13 +1,14 @@
+/** Numeric value types: integers, file modes and memory sizes. */
 import { formatMemory, parseMemory } from '../memory-text.js';
 import { type OptionType, oneWord, Unreadable } from './type.js';
 
-/** Redis's limits of a C int and, as far as a JavaScript number can count, of a long. */
+/** The limits of C's integer types, as Redis uses them. LONG_MAX is capped at the largest safe integer. */
 export const INT_MIN = -(2 ** 31);
 export const INT_MAX = 2 ** 31 - 1;
 export const UINT_MAX = 2 ** 32 - 1;
 export const LONG_MAX = Number.MAX_SAFE_INTEGER;
 
-/** A whole number, written without sign, point or leading zeros, as Redis demands it. */
+/** An integer without a plus sign, decimal point or leading zeros, as Redis requires. */
 export function integer(min: number, max: number): OptionType<number> {
   return oneWord({
     kind: 'integer',
@@ -45,7 +46,7 @@ export function memory(min: number, max = LONG_MAX): OptionType<number> {
     placeholder: '<size>',
     expects: `a size such as 512mb or 1gb${atLeast}`,
     read: (word) => {
-      // As in Redis, no text is nothing.
+      // As in Redis, the empty string means 0.
       const bytes = word === '' ? 0 : (parseMemory(word) ?? unlimited(word));
       return bytes === undefined ? new Unreadable('argument must be a memory value') : within(min, max, bytes);
     },
@@ -54,7 +55,7 @@ export function memory(min: number, max = LONG_MAX): OptionType<number> {
   });
 }
 
-/** An amount of memory, or a share of all there is. */
+/** A memory size, or a percentage of the total. */
 export type MemoryOrPercent = { readonly bytes: number } | { readonly percent: number };
 
 export function memoryOrPercent(): OptionType<MemoryOrPercent> {
@@ -78,17 +79,17 @@ function readMemoryOrPercent(text: string): MemoryOrPercent | Unreadable {
   return percent <= 100 ? { percent } : new Unreadable('percentage argument must be less or equal to 100');
 }
 
-/** The greatest numbers of C, which stand for no limit, are more than JavaScript can count. */
+/** Maps the 64-bit maxima, which mean "no limit" but are not safe integers, to LONG_MAX. */
 function unlimited(word: string): number | undefined {
   return word === '9223372036854775807' || word === '18446744073709551615' ? LONG_MAX : undefined;
 }
 
-/** What is beyond these limits is brought within them, as Redis does with some numbers. */
+/** Clamps values to the range instead of rejecting them, as Redis does for some options. */
 export function broughtWithin(least: number, greatest: number, type: OptionType<number>): OptionType<number> {
   return { ...type, combine: (_current, parsed) => Math.min(Math.max(parsed, least), greatest) };
 }
 
-/** The value, if it is in its range. `radix` is that in which the range is told. */
+/** Checks the range. `radix` is used to print it in the error. */
 function within(min: number, max: number, value: number, radix = 10): number | Unreadable {
   if (value >= min && value <= max) return value;
   return new Unreadable(`argument must be between ${min.toString(radix)} and ${max.toString(radix)} inclusive`);

@@ -1,3 +1,4 @@
+/** The value type of `client-output-buffer-limit`. */
 import { formatMemory, parseMemory } from '../memory-text.js';
 import { manyWords, type OptionType, Unreadable } from './type.js';
 
@@ -8,7 +9,7 @@ import { manyWords, type OptionType, Unreadable } from './type.js';
 export interface OutputLimit {
   /** Above this the client is closed at once. */
   readonly hardBytes: number;
-  /** Above this for so long it is closed too. */
+  /** The client is also closed if it stays above this for `softSeconds`. */
   readonly softBytes: number;
   readonly softSeconds: number;
 }
@@ -16,7 +17,7 @@ export interface OutputLimit {
 type ClientClass = 'normal' | 'replica' | 'pubsub';
 export type OutputLimits = Readonly<Record<ClientClass, OutputLimit>>;
 
-/** In the order in which they are shown, with the names that CONFIG GET still gives them. */
+/** The classes in display order, each with the legacy name that CONFIG GET uses. */
 const CLASSES: readonly (readonly [ClientClass, string])[] = [
   ['normal', 'normal'],
   ['replica', 'slave'],

@@ -1,6 +1,6 @@
+/** The value type for a list of percentiles, such as `50 99 99.9`. */
 import { manyWords, type OptionType, replace, Unreadable } from './type.js';
 
-/** Percentiles such as 50, 99 and 99.9. */
 export function percentiles(): OptionType<readonly number[]> {
   return manyWords<readonly number[]>({
     kind: 'percentiles',

@@ -1,9 +1,10 @@
+/** Value types for ports. */
 import { integer } from './number.js';
 import { type OptionType, oneWord, replace, Unreadable } from './type.js';
 
-/** A port that the server chooses by itself, and can do without. */
+/** The protocol's usual port, or none if that is in use. */
 export const AUTO = 'auto';
-/** A port that the system chooses. */
+/** A free port chosen by the operating system. */
 export const ANY = 'any';
 
 const PORT_MAX = 65535;
@@ -26,7 +27,7 @@ export function portOr<const W extends string>(...words: readonly W[]): OptionTy
   });
 }
 
-/** The port that a server is there for. It takes the same words, and `auto` for the usual one. */
+/** The type of `port`. This port is required, so `auto` simply means `usual`. */
 export function mainPort(usual: number): OptionType<number | typeof ANY> {
   const type = integer(0, PORT_MAX);
   return {

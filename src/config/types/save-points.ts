@@ -1,9 +1,9 @@
+/** The value type of `save`. */
 import { manyWords, type OptionType, Unreadable } from './type.js';
 
-/** Save points: seconds and changes. */
 export type SavePoints = readonly (readonly [seconds: number, changes: number])[];
 
-/** Lines add up; an empty text takes all points away. */
+/** Lines accumulate; an empty string clears all save points. */
 export function savePoints(): OptionType<SavePoints> {
   const join = (value: SavePoints) => value.map((point) => point.join(' '));
   return manyWords<SavePoints>({

@@ -1,3 +1,4 @@
+/** Value types for booleans, enums, flags and strings. */
 import { manyWords, type OptionType, oneWord, replace, Unreadable } from './type.js';
 
 /** `yes` or `no`. */
@@ -14,7 +15,7 @@ export function boolean(): OptionType<boolean> {
   });
 }
 
-/** One of some words. */
+/** One of `values`, ignoring case. */
 export function oneOf<const V extends readonly [string, ...string[]]>(...values: V): OptionType<V[number]> {
   return oneWord<V[number]>({
     kind: 'enum',
@@ -25,7 +26,7 @@ export function oneOf<const V extends readonly [string, ...string[]]>(...values:
   });
 }
 
-/** Any of some words, in their own order; the first one stands for none. */
+/** A subset of `values`, normalised to their order. The first value means the empty set. */
 export function anyOf<const V extends readonly [string, ...string[]]>(...values: V): OptionType<readonly V[number][]> {
   const none = values[0];
   return manyWords<readonly V[number][]>({
@@ -43,7 +44,7 @@ export function anyOf<const V extends readonly [string, ...string[]]>(...values:
   });
 }
 
-/** Any text. `pattern` and what it demands, if not every text will do. */
+/** A string. If it must match `pattern`, `expects` describes the pattern for error messages. */
 export function text(pattern?: RegExp, expects = 'a text', placeholder = '<text>'): OptionType<string> {
   return oneWord({
     kind: 'string',
@@ -54,7 +55,7 @@ export function text(pattern?: RegExp, expects = 'a text', placeholder = '<text>
   });
 }
 
-/** The name of a file, without a folder. `reason` is what Redis says of one that has a folder. */
+/** A file name without a directory. `reason` is Redis's error text for a path. */
 export function fileName(reason: string): OptionType<string> {
   return oneWord({
     kind: 'string',

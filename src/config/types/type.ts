@@ -1,29 +1,29 @@
 /**
- * What the type of an option can do: read the words that someone wrote, and write its value. Every value goes through
- * `parse`, whether it comes from a flag, a file, the environment, CONFIG SET or a program.
+ * The interface of a value type: how an option is parsed and formatted. Every value goes through `parse`, whether it
+ * comes from a flag, a file, the environment, CONFIG SET or a program.
  */
 import { quoteIfNeeded } from '../words.js';
 
-/** A value, or Redis's words for what is wrong with it. */
+/** A value, or Redis's error text. */
 export type Parsed<P> = { readonly ok: true; readonly value: P } | { readonly ok: false; readonly reason: string };
 
-/** `P` is what one line says; it differs from the value only where several lines together make the value. */
+/** `T` is the value and `P` the result of parsing one line. They differ only if a line sets part of the value. */
 export interface OptionType<T, P = T> {
   readonly kind: string;
-  /** Whether it takes several words; then one word with spaces in it stands for several. */
+  /** Whether it takes several words. If so, a single word with spaces is split. */
   readonly manyWords: boolean;
   /** For --help. */
   readonly placeholder: string;
-  /** Of a number: the least and the greatest that it takes. */
+  /** Minimum and maximum of a numeric type. */
   readonly range?: readonly [least: number, greatest: number];
   /** Ends the sentence `expected ...`. */
   readonly expects: string;
   parse(words: readonly string[]): Parsed<P>;
-  /** What a line makes of the value. `again`: an earlier line of the same start has already set it. */
+  /** Merges a parsed line into the value. `again`: an earlier assignment at startup has already set the option. */
   combine(current: T, parsed: P, again: boolean): T;
-  /** As CONFIG GET shows it. CONFIG SET takes it back. */
+  /** Formats the value for CONFIG GET, in a form that CONFIG SET accepts. */
   format(value: T): string;
-  /** What follows the name on the lines of a redis.conf that say this value. None: it is said by saying nothing. */
+  /** The value as redis.conf lines, without the option's name. Empty if it is expressed by omitting the option. */
   lines(value: T): readonly string[];
 }
 
@@ -70,7 +70,7 @@ export function replace<T>(_current: T, parsed: T): T {
   return parsed;
 }
 
-/** What `read` answers when it can't read its text. */
+/** Returned by `read` for invalid input. */
 export class Unreadable {
   readonly reason: string;
   constructor(reason: string) {

@@ -1,18 +1,19 @@
+/** The value type of repeatable directives such as `user` and `rename-command`. */
 import { quoteIfNeeded, splitWords } from '../words.js';
 import { type OptionType, type Parsed, WRONG_NUMBER } from './type.js';
 
-/** The words behind the option's name. */
+/** The words after the option's name. */
 export type WordLine = readonly string[];
 
 interface Traits {
   readonly kind: string;
   readonly placeholder: string;
   readonly expects: string;
-  /** How many words a line has at least, and at most. */
+  /** Minimum and maximum number of words per line. */
   readonly words: readonly [least: number, most: number];
 }
 
-/** Lines that add up, each of several words. One text may hold several lines. What the words mean is not known here. */
+/** Lines of uninterpreted words, which accumulate. A single string may contain several lines. */
 export function wordLines({ words: [least, most], ...traits }: Traits): OptionType<readonly WordLine[]> {
   const parseLines = (lines: readonly WordLine[]): Parsed<readonly WordLine[]> =>
     lines.some(({ length }) => length < least || length > most)
@@ -36,7 +37,7 @@ function textOf(line: WordLine): string {
   return line.map(quoteIfNeeded).join(' ');
 }
 
-/** Undefined: quotes are not closed. */
+/** Returns undefined if quotes are unbalanced. */
 function linesOf(text: string): readonly WordLine[] | undefined {
   const lines = text.split('\n').map(splitWords);
   return lines.includes(undefined) ? undefined : (lines as WordLine[]).filter(({ length }) => length > 0);

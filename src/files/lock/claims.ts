@@ -1,13 +1,13 @@
 /**
- * The files that say who uses a directory: `lock-1`, or the next number where one was left behind. A number is taken by whoever makes its
- * file: of several processes that replace the same one only one can.
+ * Claim files, which record the owner of a directory: `lock-1`, or the next number after a stale claim. They are
+ * created exclusively, so if several processes race to replace the same stale claim, only one wins.
  */
 import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
 const CLAIM = /^lock-(\d+)$/;
 
-/** Names, the highest number last. */
+/** The names of the claim files, in ascending order. */
 export function claimsIn(directory: string): string[] {
   const names = readdirSync(directory).filter((name) => CLAIM.test(name));
   return names.sort((a, b) => numberOf(a) - numberOf(b));
@@ -21,19 +21,19 @@ export function nextClaim(names: readonly string[]): string {
   return `lock-${numberOf(names.at(-1) ?? '') + 1}`;
 }
 
-/** Another text tells that the owner lives. Undefined: it is gone. */
+/** The claim's content, which changes with every heartbeat. Undefined if the file is gone. */
 export function readClaim(directory: string, name: string): string | undefined {
   const path = join(directory, name);
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    // Another user's.
+    // Unreadable, as another user's file may be. The modification time shows heartbeats too.
     return String(statSync(path, { throwIfNoEntry: false })?.mtimeMs);
   }
 }
 
-/** False if another process has been quicker. */
+/** Returns false if another process created the file first. */
 export function makeClaim(directory: string, name: string, text: string): boolean {
   let fd: number;
   try {
@@ -44,7 +44,7 @@ export function makeClaim(directory: string, name: string, text: string): boolea
   }
   try {
     writeSync(fd, text);
-    // After a loss of power an empty one could not be judged.
+    // A power loss must not leave an empty claim, whose owner could not be checked.
     fsyncSync(fd);
   } catch (error) {
     removeClaim(directory, name);

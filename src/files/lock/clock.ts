@@ -1,14 +1,14 @@
-/** What a lock knows of time, in milliseconds. */
+/** The clocks and timers of the directory lock, replaceable in tests. All times are in milliseconds. */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 
 export interface LockClock {
   /** Never goes back; may stand still while the machine is suspended. */
   monotonic(): number;
-  /** Since 1970. */
+  /** Unix time. */
   wall(): number;
   pause(ms: number): Promise<void>;
-  /** Again and again, as long as the process has something else to do. Returns what ends it. */
+  /** Starts an interval timer that does not keep the process alive. Returns a function that cancels it. */
   every(ms: number, call: () => void): () => void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A lock that this process has. It gives a sign each second, and notices if the lock was taken from it: a machine that was
- * suspended, or a process that was stopped, may wake up when others use the directory.
+ * A directory lock held by this process. It writes a heartbeat every second and detects a takeover: a suspended machine
+ * or a stopped process may resume after another process has taken the directory.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { unmarkForReleased } from './released.js';
 import type { LockSocket } from './socket.js';
 
 const SIGN_MS = 1000;
-/** Without a sign for so long, nothing is written before another one was given. Whoever takes a lock over waits longer than this. */
+/** If the last heartbeat is older than this, `guard` writes one first. A new owner waits longer (GRACE_MS). */
 const LATE_MS = 2500;
 
 export interface HoldOptions {
@@ -21,10 +21,10 @@ export interface HoldOptions {
   readonly name: string;
   readonly text: string;
   readonly socket: LockSocket | undefined;
-  /** Whoever looks finds out whether this process runs, and never has to guess it from silence. */
+  /** Other processes can always determine whether this one is alive, so they never rely on the heartbeat timeout. */
   readonly isCertain: boolean;
   readonly clock: LockClock;
-  /** Others use the directory now. Told once. */
+  /** Called once if another process takes the directory over. */
   readonly onLost: (error: DirectoryInUse) => void;
 }
 
@@ -36,7 +36,7 @@ export class Hold {
   #isGiving = false;
   #isReleased = false;
   #lost: DirectoryInUse | undefined;
-  /** When the last sign was begun, by both clocks. */
+  /** When the last successful heartbeat started, by the monotonic clock and by the wall clock. */
   #signAt: number;
   #signWall: number;
 
@@ -48,7 +48,7 @@ export class Hold {
     this.#endSigns = options.clock.every(SIGN_MS, () => void this.sign());
   }
 
-  /** Gives a sign, in another thread: a disk may be slow. */
+  /** Writes a heartbeat, asynchronously because the disk may be slow. */
   async sign(): Promise<void> {
     if (this.#isGiving || this.#isReleased || this.#lost !== undefined) return;
     this.#isGiving = true;
@@ -69,7 +69,7 @@ export class Hold {
     }
   }
 
-  /** To be called before anything is changed. Throws if the directory is not this process's any more, or may not be. */
+  /** Call before every change to the directory. Throws if the lock is lost or may be lost. */
   guard(): void {
     if (this.#lost !== undefined) throw this.#lost;
     const [at, wall] = this.#now();
@@ -86,7 +86,7 @@ export class Hold {
     } catch (error) {
       this.#failed(error as NodeJS.ErrnoException);
       if (this.#lost !== undefined) throw this.#lost;
-      // Too many open files, say: that takes the lock from nobody before others have waited for a sign.
+      // An error such as EMFILE is harmless until the heartbeat timeout of other processes is near.
       if (at - this.#signAt > SILENT_MS - LATE_MS && !this.#options.isCertain) throw error;
     }
   }
@@ -112,7 +112,7 @@ export class Hold {
     return `${this.#options.text}${++this.#signs}\n`;
   }
 
-  /** Nobody removes the file but who has taken the lock over. */
+  /** A missing claim file means that the lock is lost: only a new owner removes it. */
   #failed({ code }: NodeJS.ErrnoException): void {
     if ((code !== 'ENOENT' && code !== 'ESTALE') || this.#isReleased || this.#lost !== undefined) return;
     const { directory, onLost } = this.#options;

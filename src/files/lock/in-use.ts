@@ -1,4 +1,4 @@
-/** Another process uses a directory. The message is one line and names both. */
+/** Another process is using a directory. The one-line message names the directory and the process. */
 export class DirectoryInUse extends Error {
   override readonly name = 'DirectoryInUse';
 }

@@ -1,10 +1,10 @@
-/** Whether the owner of a directory still runs. */
+/** Decides whether the owner of a directory lock is still alive. */
 import { type Owner, sharesNumbers } from './owner.js';
 
-/** Whether somebody listens on the owner's socket, as far as this system knows. */
+/** Whether a process listens on the owner's socket, as far as this kernel knows. */
 export type Reach = 'yes' | 'no' | 'unknown';
 
-/** `unknown`: it may run on another machine, or out of sight; then only its signs of life tell. */
+/** `unknown`: the owner may be on another machine or in another PID namespace, so only heartbeats can decide. */
 export type Verdict = 'runs' | 'ended' | 'unknown';
 
 export function judge(
@@ -15,7 +15,7 @@ export function judge(
 ): Verdict {
   if (reach === 'yes') return 'runs';
   if (owner === undefined) return 'unknown';
-  // A listener is found by its file: in the same file system of the same kernel, or where no other kernel can have one.
+  // A refused connection is proof only on the same kernel and device, or if no other kernel shares the file system.
   const isSame = owner.system === here.system && owner.device === here.device;
   if (reach === 'no' && (isSame || (owner.isLocal && here.isLocal))) return 'ended';
   if (sharesNumbers(owner, here) && !isRunning(owner.pid, owner.began)) return 'ended';

@@ -1,10 +1,10 @@
 /**
- * Keeps a directory to one process at a time, also where processes don't see each other: in containers, and on machines that share
- * a volume. Node has no locks that the system ends with the process. In their place:
+ * An exclusive directory lock that also works across containers and across machines that share a volume. Node has no
+ * lock that the kernel releases on exit, such as flock(2), so three mechanisms replace it:
  *
- * - a file says who uses the directory; only one process can make the next one (claims.ts);
- * - its owner listens on a socket in the directory: on one machine that tells at once whether it runs (socket.ts);
- * - it writes to the file each second: on others that is the sign that it lives (hold.ts).
+ * - A claim file names the owner. Only one process can create the next one (claims.ts).
+ * - The owner listens on a Unix socket in the directory: an instant liveness check on the same machine (socket.ts).
+ * - The owner rewrites its claim every second: a heartbeat for other machines (hold.ts).
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,26 +18,26 @@ import { markForReleased } from './released.js';
 import { listen } from './socket.js';
 
 const LOOK_MS = 100;
-/** A process that was killed may take so long to be gone: nobody is told before. */
+/** Delay before `onWait` is called. A killed process may take this long to disappear. */
 const QUIET_MS = 300;
-/** How long one that runs is waited for: what Kubernetes gives a container to end, and a little. */
+/** How long to wait for a live owner: a little more than Kubernetes's termination grace period. */
 const WAIT_MS = 35_000;
-/** Another server of this process: its owner may be about to close it. */
+/** How long to wait for another server in this process, which may be about to be closed. */
 const WAIT_OWN_MS = 3000;
-/** Who was silent and still runs notices within this time that the lock is gone (LATE_MS). */
+/** Pause after a takeover by timeout. An old owner that is still alive notices the loss within this time (LATE_MS). */
 const GRACE_MS = 3000;
 
 export interface LockOptions {
-  /** One line: who has the directory, and for how long it is waited for. */
+  /** Called once, with a line that names the owner and the time limit. */
   readonly onWait?: (message: string) => void;
-  /** Others use the directory now: nothing more may be written. */
+  /** Called if another process takes the directory over. Nothing may be written after that. */
   readonly onLost?: (error: DirectoryInUse) => void;
-  /** For tests: what others are to think of this process. */
+  /** For tests: overrides this process's identity. */
   readonly here?: Partial<Owner>;
   readonly clock?: LockClock;
 }
 
-/** Waits for a process that uses the directory, for some time. Rejects with a DirectoryInUse if that does not end. */
+/** Acquires the lock. Rejects with `DirectoryInUse` if the current owner does not release it in time. */
 export async function lockDirectory(directory: string, options: LockOptions = {}): Promise<Hold> {
   const { onWait = () => {}, clock = SYSTEM_CLOCK } = options;
   const here = { ...ownerHere(directory), ...options.here };
@@ -50,7 +50,7 @@ export async function lockDirectory(directory: string, options: LockOptions = {}
     if (other === undefined) {
       const hold = await take(directory, here, view, options);
       if (hold !== undefined) return hold;
-      // Others that try as well must not do it at the same moment again.
+      // Random backoff, so that contenders do not collide again.
       await clock.pause(LOOK_MS * Math.random());
       continue;
     }
@@ -71,7 +71,7 @@ function waitingText({ name, seenAt }: Other, waitMs: number): string {
     : `the directory is in use by ${name}: waiting for its end, at most ${waitMs / 1000} s`;
 }
 
-/** Undefined if another process has been quicker. */
+/** Returns undefined if another process won the race. */
 async function take(
   directory: string,
   here: Owner,
@@ -85,7 +85,7 @@ async function take(
     socket?.close();
     return undefined;
   }
-  // Where all locks were given back since the look, numbers have begun anew.
+  // Check for a rival claim: numbering restarts at 1 if all locks were released since the last poll.
   const known = new Map([[name, text], ...rests.map((rest) => [rest.name, rest.text] as const)]);
   if (claimsIn(directory).some((each) => known.get(each) !== readClaim(directory, each))) {
     removeClaim(directory, name);

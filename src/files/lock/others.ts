@@ -1,4 +1,4 @@
-/** Looks, again and again, whether somebody else uses a directory. */
+/** Polls a directory's claim files to find out whether another process is using it. */
 import { claimsIn, readClaim } from './claims.js';
 import type { LockClock } from './clock.js';
 import { judge } from './judge.js';
@@ -7,10 +7,10 @@ import { isRunning } from './process.js';
 import { releasedOwner } from './released.js';
 import { reach } from './socket.js';
 
-/** Of whom nothing has been heard for so long, that one is taken to have ended. It gives a sign each second. */
+/** Heartbeat timeout: an owner that is silent for this long is presumed dead. Heartbeats come every second. */
 export const SILENT_MS = 10_000;
 
-/** A lock that nobody stands behind. */
+/** A claim whose owner is dead or presumed dead. */
 interface Rest {
   readonly name: string;
   readonly text: string;
@@ -20,24 +20,24 @@ interface Rest {
 
 export interface View {
   readonly rests: readonly Rest[];
-  /** Whether that is only because nothing is heard of them: they may have been stopped, and wake up. */
+  /** A claim is stale only by timeout. Its owner may merely be stopped, and resume later. */
   readonly isGuess: boolean;
-  /** Undefined: nobody uses the directory. */
+  /** The current owner, or undefined if the directory is free. */
   readonly other: Other | undefined;
 }
 
 export interface Other {
   readonly name: string;
-  /** It belongs to this process. */
+  /** The owner is this very process. */
   readonly isOwn: boolean;
-  /** When it last was certain that it runs; undefined: it may have ended. */
+  /** When the owner was last known to be alive (monotonic clock). Undefined if it has not been seen alive. */
   readonly seenAt: number | undefined;
 }
 
 interface Heard {
   readonly text: string;
   readonly at: number;
-  /** It has changed since the first look. */
+  /** The claim has changed since the first poll. */
   readonly hasChanged: boolean;
 }
 
@@ -89,7 +89,7 @@ export class Others {
     };
   }
 
-  /** When it last gave a sign. What time the other machine thinks it is does not matter. */
+  /** Records when the claim last changed. Uses the local clock, so clock skew between machines does not matter. */
   #listen(name: string, text: string, now: number): Heard {
     const before = this.#heard.get(name);
     if (before?.text === text) return before;

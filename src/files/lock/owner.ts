@@ -1,25 +1,25 @@
-/** Who uses a directory, as its lock says it: enough for another process to judge whether the owner still runs. */
+/** The owner record in a claim file: enough for another process to decide whether the owner is still alive. */
 import { randomUUID } from 'node:crypto';
 import { readlinkSync, statfsSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { beginOf, bootId } from './process.js';
 
 export interface Owner {
-  /** Of this lock alone. */
+  /** Unique to this acquisition of the lock. */
   readonly id: string;
   readonly pid: number;
   readonly host: string;
-  /** When the process began; '' where the system does not tell. */
+  /** The process's start time; '' if unavailable. */
   readonly began: string;
-  /** The running system. */
+  /** Identifies the running kernel: the boot id, or else platform and host name. */
   readonly system: string;
-  /** In which its number is unique: containers have their own. '' if unknown. */
+  /** The PID namespace; '' if unknown. */
   readonly numbers: string;
-  /** What the system calls the directory's file system. */
+  /** The device number of the directory's file system. */
   readonly device: number;
   /** No other machine can use that file system. */
   readonly isLocal: boolean;
-  /** Name of the socket that it listens on, in the directory; '' if it has none. */
+  /** Name of the owner's socket in the directory; '' if it has none. */
   readonly socket: string;
 }
 
@@ -55,7 +55,7 @@ function namespaceOf(system: string): string {
   }
 }
 
-/** Undefined while it is being written, and if it was never written whole. */
+/** Returns undefined if the claim is incomplete or malformed. */
 export function parseOwner(text: string): Owner | undefined {
   try {
     const owner = JSON.parse(text.slice(0, text.indexOf('\n'))) as Owner;
@@ -65,7 +65,7 @@ export function parseOwner(text: string): Owner | undefined {
   }
 }
 
-/** Whether their processes' numbers tell them apart. */
+/** Whether both are in the same PID namespace, so that their PIDs are comparable. */
 export function sharesNumbers(owner: Owner, here: Owner): boolean {
   return owner.numbers !== '' && owner.numbers === here.numbers;
 }

@@ -1,7 +1,7 @@
-/** Whether a process runs. Its number alone does not say so: another one may have it by now. */
+/** Checks whether a process is alive. PIDs are reused, so the start time is compared too. */
 import { readFileSync } from 'node:fs';
 
-/** Of the system that runs; '' where it does not tell (not Linux). */
+/** The kernel's boot id; '' on systems other than Linux. */
 export function bootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -10,11 +10,11 @@ export function bootId(): string {
   }
 }
 
-/** When a process of this process's number space began; '' if it has ended, or where the system does not tell. */
+/** Boot id and start time of a process in this PID namespace; '' if it has exited or there is no /proc. */
 export function beginOf(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name in parentheses may hold spaces. Behind it: the state, and as the 20th field the beginning in ticks.
+    // The name in parentheses may contain spaces. After it, field 1 is the state and field 20 the start time in ticks.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return fields[0] === 'Z' || fields[0] === 'X' ? '' : `${bootId()} ${fields[19]}`;
   } catch {

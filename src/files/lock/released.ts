@@ -1,6 +1,6 @@
 /**
- * The file `lock` of versions before sockets: number and beginning of the process. They know no other lock, so it is still
- * written, and looked at. It says nothing across containers.
+ * The legacy `lock` file, with the owner's PID and start time. Older releases know no other lock, so it is still
+ * written and checked. It does not work across containers.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { beginOf, isRunning } from './process.js';
 
 const NAME = 'lock';
 
-/** Number of the process that has the directory by this file, if it runs. */
+/** The PID in the legacy lock file, if it belongs to another live process. */
 export function releasedOwner(directory: string): number | undefined {
   let text: string;
   try {
@@ -24,7 +24,7 @@ export function releasedOwner(directory: string): number | undefined {
 export function markForReleased(directory: string): void {
   const began = beginOf(process.pid);
   rmSync(join(directory, NAME), { force: true });
-  // Without its beginning, any process that gets the number later would be taken for this one.
+  // Without a start time, any process that reuses the PID would be mistaken for this one.
   if (began !== '') writeFileSync(join(directory, NAME), `${process.pid}\n${began}\n`, { mode: 0o600 });
 }
 

@@ -1,6 +1,6 @@
 /**
- * A socket in the directory that nobody sends anything to. The system takes its listener away with the process, whatever ends
- * that, and finds it by its file: from every container.
+ * A Unix socket in the locked directory, used only as a liveness check. The kernel closes it however the process exits,
+ * and any container that sees the file can connect to it.
  */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, closeSync, openSync, renameSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Reach } from './judge.js';
 
-/** A socket's address has room for 104 bytes with the last 0, 108 on Linux. */
+/** `sun_path` holds 104 bytes including the NUL (108 on Linux). */
 const PATH_BYTES_MAX = 103;
 
 export interface LockSocket {
@@ -16,7 +16,7 @@ export interface LockSocket {
   close(): void;
 }
 
-/** Undefined where the file system or the platform has no such sockets. */
+/** Returns undefined if the file system or the platform has no Unix sockets. */
 export async function listen(directory: string): Promise<LockSocket | undefined> {
   if (process.platform === 'win32') return undefined;
   const base = `lock-${randomBytes(6).toString('hex')}`;
@@ -28,8 +28,8 @@ export async function listen(directory: string): Promise<LockSocket | undefined>
     for (const each of [first, name]) rmSync(join(directory, each), { force: true });
   };
   try {
-    // Under its name nobody finds it before it listens. And the system, which removes the first name, leaves the file when the
-    // thread is ended.
+    // Bind under a temporary name, then rename. The final name thus never exists before it is listening. It also
+    // survives the termination of this thread, when Node unlinks the name that was bound.
     await withAddress(directory, first, async (path) => {
       await new Promise<void>((resolve, reject) => {
         server.on('error', reject);
@@ -41,7 +41,7 @@ export async function listen(directory: string): Promise<LockSocket | undefined>
     renameSync(join(directory, first), join(directory, name));
     if ((await reach(directory, name)) === 'yes') return { name, close };
   } catch {
-    // There are other signs of life.
+    // Do without the socket: heartbeats still work.
   }
   close();
   return undefined;
@@ -63,13 +63,13 @@ function connectTo(path: string): Promise<Reach> {
       resolve('yes');
     });
     socket.on('error', ({ code }: NodeJS.ErrnoException) => {
-      // EAGAIN: so many wait for it that there is no room for more.
+      // EAGAIN: the backlog is full, so there is a listener.
       resolve(code === 'ECONNREFUSED' ? 'no' : code === 'EAGAIN' ? 'yes' : 'unknown');
     });
   });
 }
 
-/** Where the path is too long, Linux has a short one for every open directory. */
+/** Calls `use` with the socket's path. On Linux, a path that is too long is shortened through /proc/self/fd. */
 async function withAddress<T>(directory: string, name: string, use: (path: string) => Promise<T>): Promise<T> {
   const path = join(directory, name);
   if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return use(path);

@@ -1,8 +1,8 @@
+/** Redis's client and scripting options: accepted, without effect. */
 import { accepted } from '../../option.js';
 import { integer, LONG_MAX, octal, UINT_MAX } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
 
-/** Clients and scripts. */
 export const CLIENTS = {
   unixsocket: accepted(text(), '', { fixed: true }),
   unixsocketperm: accepted(octal(0, 0o777), 0, { fixed: true }),

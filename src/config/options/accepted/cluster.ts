@@ -1,8 +1,8 @@
+/** Redis Cluster options: accepted, without effect. */
 import { accepted } from '../../option.js';
 import { INT_MAX, integer, LONG_MAX, memory } from '../../types/number.js';
 import { boolean, text } from '../../types/text.js';
 
-/** Redis Cluster. */
 export const CLUSTER = {
   'cluster-config-file': accepted(text(), 'nodes.conf', { fixed: true }),
   'cluster-port': accepted(integer(0, 65535), 0, { fixed: true }),

@@ -1,7 +1,7 @@
+/** Options of Redis 8, Valkey and old Redis versions: accepted with any value, without effect. */
 import { accepted, type Option } from '../../option.js';
 import { anyWords } from '../../types/accepted.js';
 
-/** Options of Redis 8, of Valkey and of old versions. Whatever they say, nothing here depends on it. */
 const NAMES = [
   ...['aof-load-corrupt-tail-max-size', 'array-slice-size', 'array-sparse-kmax', 'array-sparse-kmin'],
   ...['cluster-bus-port-protected-mode', 'cluster-compatibility-sample-ratio', 'cluster-slot-stats-enabled'],
@@ -27,7 +27,7 @@ const NAMES = [
   ...['gopher-enabled', 'list-max-ziplist-entries', 'list-max-ziplist-value', 'lua-replicate-commands'],
 ] as const;
 
-/** CONFIG does not know them, so that clients don't take them for a sign of what is there. */
+/** Hidden from CONFIG, so that clients do not infer that the features exist. */
 export const ELSEWHERE = Object.fromEntries(
   NAMES.map((name) => [name, accepted(anyWords(), '', { fixed: true, hidden: true, unlisted: true })]),
 ) as Readonly<Record<(typeof NAMES)[number], Option<string>>>;

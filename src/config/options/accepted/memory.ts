@@ -1,3 +1,4 @@
+/** Redis's encoding, lazy-free, defragmentation and eviction tuning options: accepted, without effect. */
 import { accepted } from '../../option.js';
 import {
   INT_MAX,
@@ -13,7 +14,6 @@ import { boolean } from '../../types/text.js';
 const MIB = 1024 ** 2;
 const NO_LIMIT: MemoryOrPercent = { bytes: 0 };
 
-/** How Redis encodes values, frees, defragments and evicts. */
 export const ENCODING = {
   'hash-max-listpack-entries': accepted(integer(0, LONG_MAX), 512, { alias: 'hash-max-ziplist-entries' }),
   'hash-max-listpack-value': accepted(memory(0), 64, { alias: 'hash-max-ziplist-value' }),
@@ -40,7 +40,7 @@ export const ENCODING = {
   'active-expire-effort': accepted(integer(1, 10), 1),
   activerehashing: accepted(boolean(), true),
   activedefrag: accepted(boolean(), false, {
-    // A file may say so in vain; whoever asks at run time can be told, as Redis does where it can't either.
+    // Ignored at startup. CONFIG SET fails, as it does in a Redis built without defragmentation.
     refuse: (on, when) =>
       on && when === 'live' ? 'Active defragmentation cannot be enabled: there is none in this server' : undefined,
   }),

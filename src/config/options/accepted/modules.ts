@@ -1,11 +1,12 @@
+/** `loadmodule` and the settings of well-known modules: accepted, without effect. */
 import { accepted, type Option } from '../../option.js';
 import { anyWords } from '../../types/accepted.js';
 import { wordLines } from '../../types/word-lines.js';
 
-/** Files of the modules that come with Redis 8 and Valkey, which only bring data types and searches. */
+/** File names of the modules bundled with Redis 8 and Valkey, which only add data types and search. */
 const OF_DATA = /^(redisbloom|redisearch|rejson|redistimeseries|(lib)?(valkey[_-]?)?(bloom|search|json))\.so$/;
 
-/** Modules. Clients learn that a module's commands don't exist; but another kind may decide who is let in. */
+/** A data module is safe to ignore: its commands just fail. Any other module may control access, so it is refused. */
 export const MODULES = {
   loadmodule: accepted(
     wordLines({
@@ -30,7 +31,7 @@ export const MODULES = {
 /** `search-workers`, `bf-initial-size`, `json.max-depth`. */
 const SETTING = /^((search|ts|bf|cf)-|(search|json|bf|bloom|ts)\.)[\w-]+$/;
 
-/** What stands for a setting of such a module; undefined if the name is none. */
+/** A placeholder option for a data module's setting, or undefined if `name` is not one. */
 export function settingOfModule(name: string): Option<string> | undefined {
   return SETTING.test(name) ? accepted(anyWords(), '', { fixed: true, hidden: true, unlisted: true }) : undefined;
 }

@@ -1,10 +1,10 @@
+/** Redis's RDB and AOF options that have no counterpart here: accepted, without effect. */
 import { accepted } from '../../option.js';
 import { INT_MAX, INT_MIN, integer, memory } from '../../types/number.js';
 import { boolean, fileName, oneOf } from '../../types/text.js';
 
 const MIB = 1024 ** 2;
 
-/** What Redis can be told of its snapshots, and what its append only file has that the log here has not. */
 export const PERSISTENCE = {
   rdbcompression: accepted(boolean(), true),
   rdbchecksum: accepted(boolean(), true, { fixed: true }),

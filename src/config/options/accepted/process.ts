@@ -1,9 +1,9 @@
+/** Redis's startup, syslog, threading and kernel tuning options: accepted, without effect. */
 import { accepted } from '../../option.js';
 import { oomScores } from '../../types/accepted.js';
 import { broughtWithin, INT_MAX, integer } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
 
-/** Redis as a process: how it starts, what it runs on, where it logs. */
 export const HOST = {
   daemonize: accepted(boolean(), false, {
     fixed: true,

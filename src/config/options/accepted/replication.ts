@@ -1,14 +1,14 @@
+/** Redis's master-replica options: accepted, without effect, because ringshard replicates with Raft. */
 import { accepted } from '../../option.js';
 import { hostAndPort } from '../../types/accepted.js';
 import { broughtWithin, INT_MAX, integer, LONG_MAX, memory } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
 
-/** Redis's replication from a master; ours is another. */
 export const REPLICATION = {
   replicaof: accepted(hostAndPort(), '', {
     fixed: true,
     alias: 'slaveof',
-    // A replica that is none would take writes of its own and serve them as its master's.
+    // If this were ignored, the supposed replica would accept writes and serve them as its master's data.
     refuse: (master) => (master === '' ? undefined : 'replication from a Redis master is not supported'),
   }),
   masteruser: accepted(text(), '', { secret: true, alias: 'primaryuser' }),
