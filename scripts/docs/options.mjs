@@ -7,34 +7,41 @@ const INTRODUCTION = `# Options
 
 <!-- Generated from src/config by \`npm run docs\`: edit the table there. -->
 
-Each option is a flag (\`--maxmemory 2gb\`), an environment variable (\`RINGSHARD_MAXMEMORY=2gb\`) and a line of a
-configuration file in redis.conf's syntax (\`maxmemory 2gb\`); flags outweigh variables, those outweigh the file. A variable
-whose name ends with \`_FILE\` names a file that holds the value, such as \`RINGSHARD_PASSWORD_FILE\` for the password. Sizes:
-\`1k\` is 1000 bytes, \`1kb\` 1024, and so on with m and g. "Live": CONFIG SET changes it while the server runs.
+Every option can be set in three ways, listed from highest to lowest precedence:
 
-Relative paths of all options, and of password files, begin in \`dir\`, as in Redis. A file that is missing there and is there in the
-working directory is taken from the working directory; \`pidfile\` is written in both.
+| source | example |
+| --- | --- |
+| flag | \`--maxmemory 2gb\` |
+| environment variable | \`RINGSHARD_MAXMEMORY=2gb\` |
+| configuration file, in redis.conf syntax | \`maxmemory 2gb\` |
+
+- A variable with the suffix \`_FILE\` names a file that contains the value, such as \`RINGSHARD_PASSWORD_FILE\`.
+- Sizes: \`1k\` is 1000 bytes and \`1kb\` is 1024; likewise for m and g.
+- CONFIG SET can change the options marked "live" while the server runs.
+- Relative paths, including those of password files, resolve against \`dir\`, as in Redis. A file that exists only in the
+  working directory is used from there. \`pidfile\` is written in both places.
 
 ## Files of Redis and Valkey
 
-\`ringshard /etc/redis/redis.conf\` starts with the files of Redis 6 to 8, of Valkey, and of their packages and images. The log names each
-option that has no effect here ([below](#accepted-without-effect)). What somebody may rely on to keep others out is never left out:
-the server acts on it, or refuses to start. Text files may be UTF-8 or UTF-16, with or without a byte-order mark.
+\`ringshard /etc/redis/redis.conf\` accepts the configuration files of Redis 6 to 8 and Valkey, including those from
+packages and container images. The server log lists every option that [has no effect](#accepted-without-effect).
+Access restrictions are never ignored: the server either enforces them or refuses to start. Files may be UTF-8 or
+UTF-16, with or without a byte-order mark.
 
-Command lines that were written for redis-server do the same here: \`ringshard redis-server --save "" --appendonly no\` is how a container
-starts whose image alone was exchanged, and \`--include FILE\`, as Helm charts use it, counts as if the file's lines stood in its place.
+redis-server command lines work too, so a container needs only a new image:
+\`ringshard redis-server --save "" --appendonly no\`. \`--include FILE\`, which Helm charts use, is expanded in place.
 
-| line | what becomes of it |
+| line | effect |
 | --- | --- |
-| \`include conf.d/*.conf\` | the files that match are read in the order of their names; there may be none. Relative paths begin in the working directory, below a line \`dir\` there |
-| \`daemonize yes\` | the server stays in the foreground, and says so in the log |
-| \`rename-command FLUSHALL ""\` | the command is off for all clients, also those of memcached's protocols and HTTP |
-| \`rename-command CONFIG secret-name\` | the same: no command has another name here |
-| \`user alice on >pw ~* +@all -hget\`, \`aclfile\` | users as Redis has saved them; rules about commands that exist only there mean nothing |
-| \`loadmodule redisearch.so\` | without effect, and so are the settings of Redis's and Valkey's modules for JSON, search, time series and Bloom filters; other modules are refused |
+| \`include conf.d/*.conf\` | reads the matching files, if any, in name order. Relative paths resolve against the working directory, or against \`dir\` once a line has set it |
+| \`daemonize yes\` | the server stays in the foreground and logs a warning |
+| \`rename-command FLUSHALL ""\` | disables the command for all clients, including memcached and HTTP clients |
+| \`rename-command CONFIG secret-name\` | also disables the command; renaming is not supported |
+| \`user alice on >pw ~* +@all -hget\`, \`aclfile\` | loads users saved by Redis; rules for commands that ringshard lacks have no effect |
+| \`loadmodule redisearch.so\` | none for the JSON, search, time series and Bloom filter modules of Redis and Valkey, or for their settings; other modules are refused |
 | \`replicaof host port\`, \`sentinel ...\`, \`tls-auth-clients-user CN\` | refused |
-| \`unixsocket path\` | without effect; refused with \`port 0\`, which would open any free port instead |
-| \`port 0\` | any free port; with \`tls-port\`, none (\`port any\` is a free one in any case) |
+| \`unixsocket path\` | none; refused with \`port 0\`, which would open a free TCP port instead |
+| \`port 0\` | a free port, or no plaintext port if \`tls-port\` is set (\`port any\` always picks a free one) |
 `;
 
 function row(option) {
@@ -44,7 +51,7 @@ function row(option) {
 
 function section(group) {
   const options = OPTION_LIST.filter((option) => option.group === group);
-  const head = ['| option | value | what it is | default | live |', '| --- | --- | --- | --- | --- |'];
+  const head = ['| option | value | description | default | live |', '| --- | --- | --- | --- | --- |'];
   return [`## ${group}`, '', ...head, ...options.map(row), ''].join('\n');
 }
 
@@ -54,11 +61,12 @@ function acceptedSection() {
   return [
     '## Accepted, without effect',
     '',
-    "Options of Redis that a configuration file may hold. They are checked, kept and shown by CONFIG GET, and change nothing: what they're about does not exist here (yet), or needs no setting.",
+    'These Redis options are validated, stored and shown by CONFIG GET, but change nothing. Their feature does not exist',
+    'here or needs no tuning.',
     '',
     `${names(({ hidden }) => !hidden).join(', ')}.`,
     '',
-    'Options of Redis 8, Valkey and old versions, whose values are not looked at, and which CONFIG does not know:',
+    'These options of Redis 8, Valkey and old Redis versions accept any value and are unknown to CONFIG:',
     '',
     `${names(({ type }) => type.kind === 'any').join(', ')}.`,
     '',

@@ -15,23 +15,23 @@ export interface SteadyClockParts {
 }
 
 /** A sample of the two clocks that takes longer than this is discarded: the thread was preempted. */
-const LOOK_MS = 1;
+const MAX_SAMPLE_MS = 1;
 /** `ahead` ignores smaller changes. Clients' absolute times are shifted by it and should read back unchanged. */
-const SAME_MS = 10;
+const TOLERANCE_MS = 10;
 /** Log entries arrive with a delay. The least delayed one in each window gives the leader's time. */
 const WINDOW_MS = 10_000;
 /** The smallest backward correction. Smaller ones are skipped so that expired keys do not flicker back. */
-const LATE_MS = 100;
+const MIN_STEP_BACK_MS = 100;
 
 export class SteadyClock {
   readonly #parts: SteadyClockParts;
   #offset = Number.NEGATIVE_INFINITY;
   #ahead = 0;
-  #isShown = false;
-  #toldOffset = Number.NaN;
-  #toldAhead = 0;
+  #isPublishing = false;
+  #publishedOffset = Number.NaN;
+  #publishedAhead = 0;
   /** The largest offset derived from the leader's time in this window, and when the window ends. */
-  #heard = Number.NEGATIVE_INFINITY;
+  #windowOffset = Number.NEGATIVE_INFINITY;
   #windowEnd = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SteadyClockParts) {
@@ -48,8 +48,8 @@ export class SteadyClock {
 
   /** Starts publishing the time. Until then it may come from an old log that is being replayed. */
   show(): void {
-    this.#isShown = true;
-    this.#tell();
+    this.#isPublishing = true;
+    this.#publish();
   }
 
   /** Follows the wall clock, except backwards. Call this often. */
@@ -58,12 +58,13 @@ export class SteadyClock {
     const before = monotonic();
     const time = system();
     const at = monotonic();
-    if (at - before > LOOK_MS && this.#offset !== Number.NEGATIVE_INFINITY) return;
+    if (at - before > MAX_SAMPLE_MS && this.#offset !== Number.NEGATIVE_INFINITY) return;
     const seen = time - at;
     this.#offset = Math.max(this.#offset, seen);
     const ahead = this.#offset - seen;
-    if (Math.abs(ahead - this.#ahead) > SAME_MS) this.#ahead = ahead > SAME_MS ? Math.fround(Math.round(ahead)) : 0;
-    this.#tell();
+    if (Math.abs(ahead - this.#ahead) > TOLERANCE_MS)
+      this.#ahead = ahead > TOLERANCE_MS ? Math.fround(Math.round(ahead)) : 0;
+    this.#publish();
   }
 
   /** Advances the clock to at least `timeMs`. */
@@ -71,31 +72,31 @@ export class SteadyClock {
     const seen = timeMs - this.#parts.monotonic();
     if (seen <= this.#offset) return;
     this.#offset = seen;
-    this.#tell();
+    this.#publish();
   }
 
   /** Follows a time just received from another node, ignoring the local wall clock. */
   followOther(timeMs: number, ahead: number): void {
     const at = this.#parts.monotonic();
-    this.#heard = Math.max(this.#heard, timeMs - at);
-    this.#offset = Math.max(this.#offset, this.#heard);
+    this.#windowOffset = Math.max(this.#windowOffset, timeMs - at);
+    this.#offset = Math.max(this.#offset, this.#windowOffset);
     this.#ahead = ahead;
     if (at >= this.#windowEnd) {
       // After a gap, a single and possibly stale entry is no reason to step back.
       const isWhole = at < this.#windowEnd + WINDOW_MS;
-      if (isWhole && this.#offset - this.#heard > LATE_MS) this.#offset = this.#heard;
-      this.#heard = Number.NEGATIVE_INFINITY;
+      if (isWhole && this.#offset - this.#windowOffset > MIN_STEP_BACK_MS) this.#offset = this.#windowOffset;
+      this.#windowOffset = Number.NEGATIVE_INFINITY;
       this.#windowEnd = at + WINDOW_MS;
     }
-    this.#tell();
+    this.#publish();
   }
 
   /** Publishes only changes, because many threads read the published values. */
-  #tell(): void {
-    if (!this.#isShown) return;
-    if (this.#offset === this.#toldOffset && this.#ahead === this.#toldAhead) return;
-    this.#toldOffset = this.#offset;
-    this.#toldAhead = this.#ahead;
+  #publish(): void {
+    if (!this.#isPublishing) return;
+    if (this.#offset === this.#publishedOffset && this.#ahead === this.#publishedAhead) return;
+    this.#publishedOffset = this.#offset;
+    this.#publishedAhead = this.#ahead;
     this.#parts.tell(this.#offset, this.#ahead);
   }
 }

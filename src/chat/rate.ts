@@ -1,7 +1,7 @@
 /** Per-user message rate limit: a short burst, then one message per second. */
 import { ChatError } from './rules.js';
 
-const AT_ONCE = 5;
+const BURST = 5;
 const EVERY_MS = 1000;
 
 export class RateLimit {
@@ -11,7 +11,7 @@ export class RateLimit {
   /** Counts one message, or throws a `ChatError` if it exceeds the limit. `now` is in milliseconds. */
   check(now: number): void {
     const until = Math.max(this.#until, now) + EVERY_MS;
-    if (until > now + AT_ONCE * EVERY_MS) throw new ChatError('not so fast: wait a moment');
+    if (until > now + BURST * EVERY_MS) throw new ChatError('not so fast: wait a moment');
     this.#until = until;
   }
 }

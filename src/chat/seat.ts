@@ -3,7 +3,7 @@ import { type Call, type Room, SEATS } from './room.js';
 import { ChatError, identityOf } from './rules.js';
 
 /** The lease's duration, and how often to renew it. */
-const HERE_SECONDS = 30;
+const LEASE_SECONDS = 30;
 export const RENEW_MS = 10_000;
 
 export class Seat {
@@ -41,7 +41,7 @@ export class Seat {
   }
 
   async #claim(key: string, value: string): Promise<boolean> {
-    return (await this.#call(['SET', key, value, 'NX', 'EX', HERE_SECONDS])) !== null;
+    return (await this.#call(['SET', key, value, 'NX', 'EX', LEASE_SECONDS])) !== null;
   }
 
   /** Claims a free seat, retrying if another client gets it first. */
@@ -50,7 +50,7 @@ export class Seat {
       const seats = await this.#room.seats();
       const free = seats.flatMap((mark, seat) => (mark === null ? [seat] : []));
       // Pick by hash, so that clients joining at the same time try different seats.
-      const seat = free[sumOf(this.#token) % free.length];
+      const seat = free[hashOf(this.#token) % free.length];
       if (seat === undefined) break;
       this.#seatKey = this.#room.seatKey(seat);
       if (await this.#claim(this.#seatKey, this.#mark)) return;
@@ -62,7 +62,7 @@ export class Seat {
   /** Resets the TTL of the name key and the seat key, and returns their values. */
   #renewed(): Promise<unknown[]> {
     const keys = [this.#nameKey, this.#seatKey];
-    return Promise.all(keys.map((key) => this.#call(['GETEX', key, 'EX', HERE_SECONDS])));
+    return Promise.all(keys.map((key) => this.#call(['GETEX', key, 'EX', LEASE_SECONDS])));
   }
 
   /** Renews the lease. Returns false if it had expired and another client has taken the name. */
@@ -85,7 +85,7 @@ export class Seat {
   }
 }
 
-function sumOf(text: string): number {
+function hashOf(text: string): number {
   let sum = 0;
   for (let i = 0; i < text.length; i++) sum = (sum * 31 + text.charCodeAt(i)) % 9973;
   return sum;

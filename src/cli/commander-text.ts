@@ -1,7 +1,7 @@
 /** Turns errors from the commander package into one-line messages. */
 
 /** Flags of redis-cli and of the server, mapped to their equivalents in the client subcommands. */
-const HABITS: ReadonlyMap<string, string> = new Map([
+const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
   ...['-p', '--port', '--host', '-u', '--uri', '-s', '--server'].map(
     (flag) => [flag, '--url redis://host:port'] as const,
   ),
@@ -16,6 +16,6 @@ const HABITS: ReadonlyMap<string, string> = new Map([
 export function commanderText({ message }: Error): string {
   const [line = '', more = ''] = message.replace(/^error: /, '').split('\n');
   if (more.startsWith('(Did')) return `${line} ${more.replace('(Did', '(did')}`;
-  const meant = HABITS.get(/^unknown option '(.*)'$/.exec(line)?.[1] ?? '');
+  const meant = FOREIGN_FLAGS.get(/^unknown option '(.*)'$/.exec(line)?.[1] ?? '');
   return meant === undefined ? line : `${line} (did you mean ${meant}?)`;
 }

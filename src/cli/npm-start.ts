@@ -5,23 +5,23 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
-const LOOK_EVERY_MS = 250;
+const POLL_MS = 250;
 /** At most one shell sits between npm and this process. */
-const MOST_STEPS = 2;
+const MAX_ANCESTORS = 2;
 /** Matches scripts that run this program in the foreground, from `npx ringshard` or a package.json. */
-const WAITS = /(?:^|&& *)(?:\w+=\S* +)*['"]?ringshard['"]?(?:\s[^&|;]*)?$/;
+const FOREGROUND_SCRIPT = /(?:^|&& *)(?:\w+=\S* +)*['"]?ringshard['"]?(?:\s[^&|;]*)?$/;
 
 /**
  * Calls `callback` when npm or its shell exits, if this program is their foreground command. With `survivesHangup`, an
  * exit caused by SIGHUP is ignored unless stdin is a terminal: the user ran nohup to keep this program going.
  */
-export function onNpmGone(callback: () => void, servesOn = false): void {
+export function onNpmGone(callback: () => void, survivesHangup = false): void {
   const { npm_package_name: name, npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
-  if (!WAITS.test(script) && (name !== 'ringshard' || event !== 'start')) return;
+  if (!FOREGROUND_SCRIPT.test(script) && (name !== 'ringshard' || event !== 'start')) return;
   const above = processesAbove();
   let isHungUp = false;
   let isGone = false;
-  if (servesOn && !isatty(0)) {
+  if (survivesHangup && !isatty(0)) {
     process.on('SIGHUP', () => {
       isHungUp = true;
     });
@@ -34,14 +34,14 @@ export function onNpmGone(callback: () => void, servesOn = false): void {
     if (!wasGone) return;
     clearInterval(timer);
     if (!isHungUp) callback();
-  }, LOOK_EVERY_MS);
+  }, POLL_MS);
   timer.unref();
 }
 
 /** The ancestors' PIDs up to npm, or only the parent's if npm cannot be identified. */
 function processesAbove(): number[] {
   const above: number[] = [];
-  while (above.length < MOST_STEPS) {
+  while (above.length < MAX_ANCESTORS) {
     const pid = parentOf(above.at(-1));
     if (pid === undefined) break;
     above.push(pid);

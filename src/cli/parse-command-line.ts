@@ -19,8 +19,8 @@ import {
 } from '../config/index.js';
 import { machineWithData } from '../server/durability/stored-shards.js';
 import { COMMANDS } from './command-arguments.js';
-import { meantCommand, meantFlag } from './meant.js';
 import { type GivenOption, splitServeArguments } from './serve-arguments.js';
+import { suggestCommand, suggestFlag } from './suggestions.js';
 
 /** The aliases keep command lines written for the Redis and Valkey container images working. */
 const SERVE: readonly unknown[] = ['serve', 'redis-server', 'valkey-server'];
@@ -88,7 +88,7 @@ function requestOf(args: readonly string[]): ServeRequest | { readonly args: rea
   const flag = operands.find((word) => /^-./.test(word));
   if (flag !== undefined) throw unknownFlag(flag);
   if (flags.length === 0 && operands.length <= 1) return { file: operands[0], options };
-  const hint = named || operands.length < 2 ? '' : meantCommand(operands[0] as string);
+  const hint = named || operands.length < 2 ? '' : suggestCommand(operands[0] as string);
   if (hint !== '') throw new ConfigError('UNKNOWN_OPTION', `unknown command '${operands[0]}'${hint}`);
   // An explicit `serve` keeps a config file from being taken for a command. Without it, --help covers all commands.
   const command = named || operands.length > 0 ? ['serve'] : [];
@@ -96,7 +96,7 @@ function requestOf(args: readonly string[]): ServeRequest | { readonly args: rea
 }
 
 function unknownFlag(flag: string): ConfigError {
-  return new ConfigError('UNKNOWN_OPTION', `unknown option '${flag}'${meantFlag(flag)}`);
+  return new ConfigError('UNKNOWN_OPTION', `unknown option '${flag}'${suggestFlag(flag)}`);
 }
 
 /** A missing config file may be a mistyped command, so add a hint to the error. */
@@ -105,7 +105,7 @@ function readConfOrHint(file: string, readFile: ReadFile): ReturnType<typeof rea
     return readConf(file, readFile);
   } catch (error) {
     const isMissing = error instanceof ConfigError && (error.cause as NodeJS.ErrnoException)?.code === 'ENOENT';
-    const hint = isMissing && /^[\w-]+$/.test(file) ? meantCommand(file) : '';
+    const hint = isMissing && /^[\w-]+$/.test(file) ? suggestCommand(file) : '';
     throw hint === '' ? error : new ConfigError('CONFIG_FILE', `${(error as Error).message}${hint}`, { cause: error });
   }
 }

@@ -1,7 +1,7 @@
 /** The PID file, which exists while the server runs. */
 import { unlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Config, placeToWrite, systemErrorText } from '../config/index.js';
+import { type Config, resolveOutputPath, systemErrorText } from '../config/index.js';
 import type { Logger } from '../logger/index.js';
 
 /** A relative path is written both in `dir` and in the working directory. */
@@ -13,7 +13,7 @@ export class PidFile {
     const { pidfile } = config;
     if (pidfile === '') return;
     try {
-      for (const place of new Set([placeToWrite(config, pidfile), resolve(pidfile)])) {
+      for (const place of new Set([resolveOutputPath(config, pidfile), resolve(pidfile)])) {
         writeFileSync(place, `${process.pid}\n`);
         this.#written.push(place);
       }

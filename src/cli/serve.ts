@@ -1,6 +1,6 @@
 /** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
 import { humanBytes } from '../base/human-bytes.js';
-import { type Config, formatMemory, LiveConfig, placeToWrite } from '../config/index.js';
+import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { formatAddress } from '../consensus/peers/address.js';
 import { Logger } from '../logger/index.js';
 import { howKept } from '../server/durability/stored-data.js';
@@ -14,7 +14,11 @@ import { StopSignals } from './stop-signals.js';
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {
   let log: Logger;
   try {
-    log = new Logger({ level: config.loglevel, format: config.logFormat, file: placeToWrite(config, config.logfile) });
+    log = new Logger({
+      level: config.loglevel,
+      format: config.logFormat,
+      file: resolveOutputPath(config, config.logfile),
+    });
   } catch (error) {
     fail(`ringshard: can't open the log file: ${(error as Error).message}`, EXIT_RUNTIME);
     return;
@@ -25,7 +29,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
   live.on('loglevel', (level) => {
     log.level = level;
   });
-  const signals = new StopSignals({ config: () => live.current, log, leave: (...how) => leave(pidFile, log, ...how) });
+  const signals = new StopSignals({ config: () => live.current, log, exit: (...how) => exit(pidFile, log, ...how) });
   onNpmGone(() => signals.abandoned(), true);
   try {
     pidFile.write(config, log);
@@ -34,7 +38,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
       log,
       onEnd: (exitCode, reason) => {
         if (reason !== undefined) log.warning(`The server ends: ${reason}`);
-        leave(pidFile, log, exitCode);
+        exit(pidFile, log, exitCode);
       },
     });
     signals.started(server);
@@ -47,7 +51,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     log.notice(readyText(config, server));
   } catch (error) {
     log.warning(startFailure(error, config));
-    leave(pidFile, log, EXIT_RUNTIME);
+    exit(pidFile, log, EXIT_RUNTIME);
   }
 }
 
@@ -103,7 +107,7 @@ function reloadOnSignal(server: Server, log: Logger): void {
   });
 }
 
-function leave(pidFile: PidFile, log: Logger, exitCode: number, signal?: NodeJS.Signals): never {
+function exit(pidFile: PidFile, log: Logger, exitCode: number, signal?: NodeJS.Signals): never {
   pidFile.remove();
   log.close();
   if (signal !== undefined) {

@@ -11,21 +11,21 @@ export interface StopSignalsOptions {
   readonly config: () => Config;
   readonly log: Logger;
   /** Exits the process, by re-raising `signal` if it is given and has an effect. */
-  readonly leave: (exitCode: number, signal?: NodeJS.Signals) => void;
+  readonly exit: (exitCode: number, signal?: NodeJS.Signals) => void;
 }
 
 /** The number of SIGINTs during a save that abort it. */
-const INSISTING = 2;
+const SIGINTS_TO_ABORT = 2;
 
 export class StopSignals {
   readonly #options: StopSignalsOptions;
   #server: Server | undefined;
-  #insisted = 0;
+  #sigints = 0;
 
   constructor(options: StopSignalsOptions) {
     this.#options = options;
-    process.on('SIGTERM', (signal) => this.#take(signal));
-    process.on('SIGINT', (signal) => this.#take(signal));
+    process.on('SIGTERM', (signal) => this.#onSignal(signal));
+    process.on('SIGINT', (signal) => this.#onSignal(signal));
   }
 
   /** Enables graceful shutdown. Until this is called, a signal exits at once. */
@@ -33,20 +33,20 @@ export class StopSignals {
     this.#server = server;
   }
 
-  #take(signal: NodeJS.Signals): void {
-    const { log, leave, config } = this.#options;
+  #onSignal(signal: NodeJS.Signals): void {
+    const { log, exit, config } = this.#options;
     if (this.#server === undefined) {
       log.warning(`Received ${signal} while starting: ending at once, the files stay as they are`);
-      leave(0, signal);
+      exit(0, signal);
     } else if (!this.#server.isStopping) {
       const { shutdownOnSigint, shutdownOnSigterm } = config();
       this.stop(`Received ${signal}`, signal === 'SIGINT' ? shutdownOnSigint : shutdownOnSigterm);
     } else if (!this.#server.isKeeping) {
       log.warning(`Received ${signal} again: ending at once`);
-      leave(EXIT_RUNTIME);
-    } else if (signal === 'SIGINT' && ++this.#insisted === INSISTING) {
+      exit(EXIT_RUNTIME);
+    } else if (signal === 'SIGINT' && ++this.#sigints === SIGINTS_TO_ABORT) {
       log.warning('Received SIGINT again: ending at once, WITHOUT the data that was being saved');
-      leave(EXIT_RUNTIME);
+      exit(EXIT_RUNTIME);
     } else {
       const hint = signal === 'SIGINT' ? '; once more ends without it' : '';
       log.warning(`Received ${signal} again: the data is being saved${hint}`);
@@ -61,9 +61,9 @@ export class StopSignals {
 
   /** Shuts down gracefully. `flags` are as in the `shutdown-on-...` options. */
   stop(why: string, flags: Config['shutdownOnSigterm']): void {
-    const { log, leave } = this.#options;
+    const { log, exit } = this.#options;
     const server = this.#server as Server;
-    this.#insisted = 0;
+    this.#sigints = 0;
     log.notice(`${why}: finishing what was received`);
     const isForced = flags.includes('force');
     const saves = flags.includes('save') ? { saves: true } : flags.includes('nosave') ? { saves: false } : {};
@@ -71,7 +71,7 @@ export class StopSignals {
       if (server.isStopping) {
         if (problem !== undefined) log.warning(`The data was not saved: ${problem}`);
         log.notice('Bye');
-        leave(problem === undefined ? 0 : EXIT_RUNTIME);
+        exit(problem === undefined ? 0 : EXIT_RUNTIME);
       }
     });
   }

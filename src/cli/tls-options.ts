@@ -15,7 +15,7 @@ export interface TlsFlags {
 
 export function addTlsOptions(command: Command): Command {
   return command
-    .option('--cacert <file>', "TLS: CA certificates to verify the server with (PEM)")
+    .option('--cacert <file>', 'TLS: CA certificates to verify the server with (PEM)')
     .option('--cert <file>', 'TLS: client certificate (PEM)')
     .option('--key <file>', 'TLS: client key (PEM)')
     .option('--sni <name>', 'TLS: server name, if it differs from the host')

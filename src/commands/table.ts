@@ -6,21 +6,21 @@
  *   then    acceptor commands and their subcommands: ids are stable only within one build
  */
 import { COMMAND_MAX } from '../engine/layout/command.js';
-import { BITS } from './bits.js';
 import { categoriesOf } from './categories.js';
-import { CLIENT } from './client.js';
-import { CLUSTER } from './cluster.js';
-import { CONNECTION } from './connection.js';
-import { DIAGNOSTICS } from './diagnostics.js';
-import { INTERNAL } from './internal.js';
-import { INTROSPECTION } from './introspection.js';
+import { BITS } from './definitions/bits.js';
+import { CLIENT } from './definitions/client.js';
+import { CLUSTER } from './definitions/cluster.js';
+import { CONNECTION } from './definitions/connection.js';
+import { DIAGNOSTICS } from './definitions/diagnostics.js';
+import { INTERNAL } from './definitions/internal.js';
+import { INTROSPECTION } from './definitions/introspection.js';
+import { KEY_COMMANDS } from './definitions/keys.js';
+import { PUBSUB } from './definitions/pubsub.js';
+import { SERVER } from './definitions/server.js';
+import { STRINGS } from './definitions/strings.js';
 import { type KeyRange, type KeySpec, keyAt, keyRange } from './key-spec.js';
-import { KEY_COMMANDS } from './keys.js';
 import { NUMBERED } from './numbers.js';
-import { PUBSUB } from './pubsub.js';
-import { SERVER } from './server.js';
 import type { Category, CommandFlag, CommandSpec, Group, InternalSpec, Place, SubcommandSpec } from './spec.js';
-import { STRINGS } from './strings.js';
 
 /** A table entry with its derived fields. */
 export interface Command {
@@ -125,12 +125,12 @@ function drafts(): readonly Draft[] {
   const internal = INTERNAL.map((entry): Draft => ({ spec: asCommand(entry), internal: entry }));
   const all = [...named, ...subcommands, ...internal];
   const onShards = all.filter(({ spec }) => isOnShard(spec));
-  onShards.sort((a, b) => placeOf(a.spec.name) - placeOf(b.spec.name));
+  onShards.sort((a, b) => rankOf(a.spec.name) - rankOf(b.spec.name));
   return [...onShards, ...all.filter(({ spec }) => !isOnShard(spec))];
 }
 
 /** A command missing from numbers.ts sorts last, and a test fails until it is added. */
-function placeOf(name: string): number {
+function rankOf(name: string): number {
   const place = NUMBERED.indexOf(name);
   return place < 0 ? NUMBERED.length : place;
 }

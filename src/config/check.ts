@@ -1,15 +1,15 @@
 /** Validates constraints that span several options. */
 import { humanBytes } from '../base/human-bytes.js';
-import { type Assignment, labelOf, placeOf } from './assignment.js';
 import { ConfigError } from './error.js';
-import type { Machine } from './machine.js';
+import type { Machine } from './machine/machine.js';
+import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
 import { formatMemory } from './memory-text.js';
-import type { Config, OptionName } from './options.js';
+import type { Config, OptionName } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
-import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './shard-memory.js';
+import { type Assignment, labelOf, locationPrefix } from './sources/assignment.js';
 
 /** Throws a `ConfigError` if individually valid values conflict. Returns warnings for the conflicts it tolerates. */
-export function checkTogether(
+export function checkConstraints(
   config: Config,
   assignments: readonly Assignment[],
   { memoryBytes }: Machine,
@@ -19,7 +19,7 @@ export function checkTogether(
   checkSockets(config, assignments);
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
-  const given = `${blame('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
+  const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
   const warnings: string[] = [];
   if (maxmemory < least) {
     const problem = `${given} is too little for ${count(shards)}: at least ${formatMemory(least)}${shards === 1 ? '' : ', or fewer shards'}`;
@@ -51,13 +51,13 @@ function checkUsers({ user, aclfile }: Config, assignments: readonly Assignment[
   if (twice !== undefined) {
     throw new ConfigError(
       'INVALID_VALUE',
-      `${blame('user', assignments)} ${twice}: Duplicate user found. A user can only be defined once in config files`,
+      `${sourceLabel('user', assignments)} ${twice}: Duplicate user found. A user can only be defined once in config files`,
     );
   }
   if (names.length === 0 || aclfile === '') return;
   throw new ConfigError(
     'INVALID_VALUE',
-    `${blame('aclfile', assignments)} ${aclfile}: users are either in an ACL file or in the configuration, not in both`,
+    `${sourceLabel('aclfile', assignments)} ${aclfile}: users are either in an ACL file or in the configuration, not in both`,
   );
 }
 
@@ -66,7 +66,7 @@ function checkSockets({ unixsocket, port, tlsPort }: Config, assignments: readon
   if (unixsocket === '' || port !== 0 || tlsPort !== 0) return;
   throw new ConfigError(
     'NOT_SUPPORTED',
-    `${blame('unixsocket', assignments)} ${unixsocket}: there are no Unix sockets here, and port 0 would open any free port`,
+    `${sourceLabel('unixsocket', assignments)} ${unixsocket}: there are no Unix sockets here, and port 0 would open any free port`,
   );
 }
 
@@ -75,7 +75,7 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   const { clusterEnabled, clusterJoin, nodeId } = config;
   const peers = parsePeers(config.peers);
   const refuse = (name: OptionName, problem: string) => {
-    throw new ConfigError('INVALID_VALUE', `${blame(name, assignments)} ${problem}`);
+    throw new ConfigError('INVALID_VALUE', `${sourceLabel(name, assignments)} ${problem}`);
   };
   if (!clusterEnabled && peers.length > 0) refuse('peers', 'needs cluster-enabled yes');
   if (!clusterEnabled && clusterJoin) refuse('cluster-join', 'needs cluster-enabled yes');
@@ -85,9 +85,9 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
 }
 
 /** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */
-function blame(name: OptionName, assignments: readonly Assignment[]): string {
+function sourceLabel(name: OptionName, assignments: readonly Assignment[]): string {
   const last = lastOf(name, assignments);
-  return last === undefined ? name : placeOf(last.origin) + labelOf(last.name, last.origin);
+  return last === undefined ? name : locationPrefix(last.origin) + labelOf(last.name, last.origin);
 }
 
 function lastOf(name: OptionName, assignments: readonly Assignment[]): Assignment | undefined {

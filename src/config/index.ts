@@ -5,16 +5,15 @@
  * options/ holds the option table, types/ the value parsers, machine/ the defaults that depend on the host, and text/
  * the quoting and encoding helpers.
  */
-export { type Assignment, type Origin, suggestion } from './assignment.js';
+
 export { bytesOfText, textOfBytes } from './byte-text.js';
-export { readEnvironment, variableOf } from './environment.js';
 export { ConfigError, systemErrorText } from './error.js';
 export { exactEnvironment } from './exact-words.js';
-export { placeOf, placeToWrite } from './file-place.js';
 export { LiveConfig, refusal } from './live.js';
-export { type Machine, thisMachine } from './machine.js';
+export { type Machine, thisMachine } from './machine/machine.js';
+export { hasLog, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardShare } from './machine/shard-memory.js';
 export { formatMemory, parseMemory } from './memory-text.js';
-export { defaultOf } from './option.js';
+export { defaultOf } from './options/option.js';
 export { snapshotMemory } from './options/snapshots.js';
 export {
   type Config,
@@ -25,10 +24,12 @@ export {
   OPTION_GROUPS,
   OPTION_LIST,
   type OptionName,
-} from './options.js';
-export { assignmentsOf, parseConf, type ReadFile, readConf, readIncluded } from './redis-conf.js';
+} from './options/table.js';
+export { placeOf, resolveOutputPath } from './paths.js';
 export { type ConfigOptions, configOf, resolveConfig } from './resolve.js';
-export { hasLog, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardShare } from './shard-memory.js';
+export { type Assignment, type Origin, suggestion } from './sources/assignment.js';
+export { readEnvironment, variableOf } from './sources/environment.js';
+export { assignmentsOf, parseConf, type ReadFile, readConf, readIncluded } from './sources/redis-conf.js';
 export { plainBytes } from './text-file.js';
 export { listenAddresses } from './types/bind.js';
 export { ANY, AUTO } from './types/port.js';

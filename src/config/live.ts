@@ -4,9 +4,9 @@ import { isGlob, matchesGlob } from '../base/glob.js';
 import { replaceFile } from '../files/replace-file.js';
 import { bytesOfText } from './byte-text.js';
 import { ConfigError, systemErrorText } from './error.js';
-import type { Machine } from './machine.js';
-import { thisMachine } from './machine.js';
-import { defaultOf } from './option.js';
+import type { Machine } from './machine/machine.js';
+import { thisMachine } from './machine/machine.js';
+import { defaultOf } from './options/option.js';
 import { savePointsWithFile } from './options/snapshots.js';
 import {
   type Config,
@@ -17,7 +17,7 @@ import {
   type OptionName,
   propertyOf,
   type ValueOf,
-} from './options.js';
+} from './options/table.js';
 import { type Entry, readOldFile, rewriteText } from './rewrite.js';
 
 /**
@@ -127,7 +127,7 @@ export class LiveConfig {
         throw new ConfigError('CONFIG_SET', `Unknown option or number of arguments for CONFIG SET - '${name}'`);
       }
       if (!option.live && !this.#alreadyIs(option, text)) throw refusal(name, "can't set immutable config");
-      if (option.protected && !this.#mayProtected(local)) throw refusal(name, "can't set protected config");
+      if (option.protected && !this.#maySetProtected(local)) throw refusal(name, "can't set protected config");
       if (seen.has(option.name)) throw refusal(name, 'duplicate parameter');
       seen.add(option.name);
       return { option, name, text };
@@ -142,7 +142,7 @@ export class LiveConfig {
     );
   }
 
-  #mayProtected(local: boolean): boolean {
+  #maySetProtected(local: boolean): boolean {
     const allowed = this.current.enableProtectedConfigs;
     return allowed === 'yes' || (allowed === 'local' && local);
   }
@@ -167,7 +167,7 @@ export class LiveConfig {
           undo.push(() => listener(previous as never, value as never));
         } catch (error) {
           for (const change of changes) this.#values[propertyOf(change.option.name)] = change.previous;
-          for (const tellAgain of undo.reverse()) tellAgain();
+          for (const rollBack of undo.reverse()) rollBack();
           throw refusal(name.toLowerCase(), error instanceof Error ? error.message : String(error), error);
         }
       }

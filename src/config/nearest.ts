@@ -1,15 +1,15 @@
 /** Spelling suggestions for mistyped names. */
 
-const MOST_SLIPS = 3;
+const MAX_EDIT_DISTANCE = 3;
 
 /** The candidate closest to `name`, or undefined if none is close enough to suggest. */
 export function nearest(name: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
-  let least = Math.min(MOST_SLIPS, Math.floor(name.length * 0.4)) + 1;
+  let least = Math.min(MAX_EDIT_DISTANCE, Math.floor(name.length * 0.4)) + 1;
   for (const candidate of candidates) {
     if (Math.abs(candidate.length - name.length) >= least) continue;
-    const slips = distance(name, candidate);
-    if (slips < least) [best, least] = [candidate, slips];
+    const edits = distance(name, candidate);
+    if (edits < least) [best, least] = [candidate, edits];
   }
   return best;
 }

@@ -1,9 +1,10 @@
 /** Merges the assignments from all sources with the defaults into the server's `Config`. */
-import { type Assignment, labelOf, placeOf, readAssignment } from './assignment.js';
-import { checkTogether } from './check.js';
+
+import { checkConstraints } from './check.js';
 import { ConfigError } from './error.js';
-import { type Machine, thisMachine } from './machine.js';
-import { defaultOf, type Sizes } from './option.js';
+import { type Machine, thisMachine } from './machine/machine.js';
+import { hasLog, type Sizes } from './machine/shard-memory.js';
+import { defaultOf } from './options/option.js';
 import { savePointsWithFile } from './options/snapshots.js';
 import {
   type Config,
@@ -14,8 +15,8 @@ import {
   type PropertyOf,
   propertyOf,
   type ValueOf,
-} from './options.js';
-import { hasLog } from './shard-memory.js';
+} from './options/table.js';
+import { type Assignment, labelOf, locationPrefix, readAssignment } from './sources/assignment.js';
 
 export interface Resolved {
   readonly config: Config;
@@ -52,7 +53,7 @@ export function resolveConfig(
   const kept = isGiven('shards') || !hasLog(values) ? shards : (machine.keptShards?.(values) ?? shards);
   if (kept !== shards) values = { ...settleAll({ shards: kept, maxmemory }), shards: kept };
   const config = hasFile && !isGiven('save') ? { ...values, save: savePointsWithFile(values.clusterEnabled) } : values;
-  const warnings = checkTogether(config, assignments, machine);
+  const warnings = checkConstraints(config, assignments, machine);
   return { config, warnings: [...warnings, ...notesOn(config, assignments), ...warningsFor(assignments)] };
 }
 
@@ -104,7 +105,7 @@ function refuse({ option, name, origin }: Assignment, value: unknown): void {
   const reason = option.refuse?.(value, 'start');
   if (reason === undefined) return;
   const text = `${labelOf(name, origin)} ${option.secret ? '...' : option.type.format(value)}: ${reason}`;
-  throw new ConfigError('NOT_SUPPORTED', placeOf(origin) + text);
+  throw new ConfigError('NOT_SUPPORTED', locationPrefix(origin) + text);
 }
 
 /** Warnings about individual values: the options' own notes, and numbers that were clamped. */
@@ -117,13 +118,13 @@ function notesOn(config: Config, assignments: readonly Assignment[]): readonly s
     const shown = option.secret ? '...' : option.type.format(value);
     const note = option.note?.(value);
     const lines = note === undefined ? [] : [`${option.name} ${shown}: ${note}`];
-    if (isOtherNumber(assignment, value)) lines.push(`${option.name} ${assignment.words[0]} is taken as ${shown}`);
+    if (wasClamped(assignment, value)) lines.push(`${option.name} ${assignment.words[0]} is taken as ${shown}`);
     return lines;
   });
 }
 
 /** Whether the given number was clamped to the supported range. */
-function isOtherNumber(assignment: Assignment, value: unknown): boolean {
+function wasClamped(assignment: Assignment, value: unknown): boolean {
   const { status, type, auto } = assignment.option;
   if (status !== 'effective' || type.range === undefined) return false;
   const chosen = readAssignment(assignment);

@@ -1,7 +1,7 @@
 /** CONFIG REWRITE: updates a config file's text to the current values with minimal changes. */
 import { readFileSync } from 'node:fs';
 import { textOfBytes } from './byte-text.js';
-import { findOption } from './options.js';
+import { findOption } from './options/table.js';
 import { plainBytes } from './text-file.js';
 import { splitWords } from './words.js';
 

@@ -3,7 +3,7 @@
  * prints nothing by default.
  */
 import { LocalClient } from '../acceptor/in-process/local-client.js';
-import { ANY, type Config, type ConfigOptions, configOf, LiveConfig, placeToWrite } from '../config/index.js';
+import { ANY, type Config, type ConfigOptions, configOf, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { Logger, type LogLevel } from '../logger/index.js';
 import { howKept } from '../server/durability/stored-data.js';
 import { machineWithData } from '../server/durability/stored-shards.js';
@@ -71,7 +71,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
   const log = new Logger({
     level: isLogged ? config.loglevel : 'nothing',
     format: config.logFormat,
-    ...(onLog === undefined ? { file: placeToWrite(config, config.logfile) } : { write: onLog }),
+    ...(onLog === undefined ? { file: resolveOutputPath(config, config.logfile) } : { write: onLog }),
   });
   const live = new LiveConfig(config);
   live.on('loglevel', (level: LogLevel | 'nothing') => {
@@ -87,7 +87,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
     };
     const server = await Server.start({ config: live, log, isFresh, onEnd: ended });
     log.notice(`Ready: ${howKept(config)}`);
-    embedded = new Embedded(server, log, isFound(config));
+    embedded = new Embedded(server, log, hasFixedAddress(config));
     return embedded;
   } catch (error) {
     log.close();
@@ -96,7 +96,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
 }
 
 /** Whether other processes can know the server's address in advance. */
-function isFound(config: Config): boolean {
+function hasFixedAddress(config: Config): boolean {
   const { port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, clusterEnabled } = config;
   const ports = [port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort];
   return clusterEnabled || ports.some((one) => one !== 0 && one !== ANY);
@@ -108,11 +108,11 @@ class Embedded implements EmbeddedServer {
   readonly #alive = new KeepAlive(() => this.close());
   readonly clock: Clock;
 
-  constructor(server: Server, log: Logger, isFound: boolean) {
+  constructor(server: Server, log: Logger, hasFixedAddress: boolean) {
     this.#server = server;
     this.#log = log;
     server.unref();
-    if (isFound) this.#alive.known();
+    if (hasFixedAddress) this.#alive.markExposed();
     const { now, shown } = server.clock;
     this.clock = { now: () => Math.floor(shown(now())), advance: (span) => server.advance(msOf(span)) };
   }
@@ -123,30 +123,30 @@ class Embedded implements EmbeddedServer {
   }
 
   /** The server, for the address getters: once an address has been read, it may be passed to other processes. */
-  get #told(): Server {
-    this.#alive.known();
+  get #exposed(): Server {
+    this.#alive.markExposed();
     return this.#server;
   }
 
   get port(): number {
-    const { addresses, tlsAddresses } = this.#told.listeners;
+    const { addresses, tlsAddresses } = this.#exposed.listeners;
     return (addresses[0] ?? tlsAddresses[0])?.port ?? 0;
   }
 
   get url(): string {
-    return urlOf('redis', this.#told.listeners.addresses) ?? this.tlsUrl ?? '';
+    return urlOf('redis', this.#exposed.listeners.addresses) ?? this.tlsUrl ?? '';
   }
 
   get tlsUrl(): string | undefined {
-    return urlOf('rediss', this.#told.listeners.tlsAddresses);
+    return urlOf('rediss', this.#exposed.listeners.tlsAddresses);
   }
 
   get httpUrl(): string | undefined {
-    return urlOf('http', this.#told.httpAddresses);
+    return urlOf('http', this.#exposed.httpAddresses);
   }
 
   get httpsUrl(): string | undefined {
-    return urlOf('https', this.#told.httpsAddresses);
+    return urlOf('https', this.#exposed.httpsAddresses);
   }
 
   reloadTls(): void {

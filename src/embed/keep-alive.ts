@@ -17,7 +17,7 @@ export class KeepAlive {
   readonly #close: () => Promise<void>;
   /** Reference count: the process stays alive while it is not 0. */
   #count = 0;
-  #isKnown = false;
+  #isExposed = false;
 
   /** `close` is called when the event loop empties, so that data is saved and threads stop cleanly. */
   constructor(close: () => Promise<void>) {
@@ -34,9 +34,9 @@ export class KeepAlive {
   }
 
   /** Keeps the process alive from now on, because others may know the address. Ignored under a test runner. */
-  known(): void {
-    if (this.#isKnown || isTest()) return;
-    this.#isKnown = true;
+  markExposed(): void {
+    if (this.#isExposed || isTest()) return;
+    this.#isExposed = true;
     this.need(true);
   }
 

@@ -22,9 +22,9 @@ import { syncDirectory } from './sync-directory.js';
 /** Sync after this many bytes. One large sync at the end would stall other writers to the disk, above all the log. */
 const SYNC_BYTES = 4 * 1024 ** 2;
 /** A temporary file that has not been modified for this long is a leftover from a crash. */
-const REST_MS = 60_000;
+const LEFTOVER_AGE_MS = 60_000;
 /** Matches the suffix from `temporaryName`, and the plain `.tmp` of older releases. */
-const REST = /^(\.[0-9a-f]{12})?\.tmp$/;
+const TEMPORARY_SUFFIX = /^(\.[0-9a-f]{12})?\.tmp$/;
 
 export function temporaryName(path: string): string {
   return `${path}.${randomBytes(6).toString('hex')}.tmp`;
@@ -87,10 +87,10 @@ export class NewFile {
     // Take the current time from the file system, whose clock may differ from this machine's.
     const now = fstatSync(this.#fd as number).mtimeMs;
     for (const other of readdirSync(directory)) {
-      if (!other.startsWith(name) || !REST.test(other.slice(name.length))) continue;
+      if (!other.startsWith(name) || !TEMPORARY_SUFFIX.test(other.slice(name.length))) continue;
       const path = join(directory, other);
       const written = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? now;
-      if (now - written > REST_MS) rmSync(path, { force: true });
+      if (now - written > LEFTOVER_AGE_MS) rmSync(path, { force: true });
     }
   }
 

@@ -3,11 +3,11 @@ import { realpathSync, statSync } from 'node:fs';
 import { NewFile } from './new-file.js';
 
 /** Readers see either the old or the new content, even after a power loss. A symlink's target is replaced. */
-export function replaceFile(path: string, ...pieces: readonly Uint8Array[]): void {
+export function replaceFile(path: string, ...chunks: readonly Uint8Array[]): void {
   const target = realPath(path);
   const file = new NewFile(target, { mode: modeOf(target) });
   try {
-    for (const piece of pieces) file.write(piece);
+    for (const chunk of chunks) file.write(chunk);
     file.finish();
   } catch (error) {
     file.abandon();

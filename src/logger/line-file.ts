@@ -7,9 +7,9 @@ import { sleepThread } from '../ring/sleep.js';
 
 const STANDARD_OUTPUT = 1;
 /** Bytes buffered while the file is unwritable, for example on a full disk. Further lines are dropped. */
-const MOST_WAITING_BYTES = 1024 ** 2;
+const MAX_WAITING_BYTES = 1024 ** 2;
 /** How long to wait for a full pipe to drain, and the retry interval. */
-const PATIENCE_MS = 1000;
+const PIPE_TIMEOUT_MS = 1000;
 const RETRY_MS = 1;
 const NOTHING = Buffer.alloc(0);
 
@@ -27,18 +27,18 @@ export class LineFile {
   write(line: string): void {
     const bytes = Buffer.from(line);
     const wasStuck = this.#waiting.length !== 0;
-    if (this.#waiting.length + bytes.length > MOST_WAITING_BYTES) this.#flush(0);
-    if (this.#waiting.length + bytes.length > MOST_WAITING_BYTES) return;
+    if (this.#waiting.length + bytes.length > MAX_WAITING_BYTES) this.#flush(0);
+    if (this.#waiting.length + bytes.length > MAX_WAITING_BYTES) return;
     this.#waiting = wasStuck ? Buffer.concat([this.#waiting, bytes]) : bytes;
-    this.#flush(wasStuck ? 0 : PATIENCE_MS);
+    this.#flush(wasStuck ? 0 : PIPE_TIMEOUT_MS);
   }
 
-  #flush(patienceMs: number): void {
+  #flush(timeoutMs: number): void {
     for (let waited = 0; this.#waiting.length !== 0; ) {
       try {
         this.#waiting = this.#waiting.subarray(writeSync(this.#fd, this.#waiting));
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN' || waited >= patienceMs) return;
+        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN' || waited >= timeoutMs) return;
         sleepThread(RETRY_MS);
         waited += RETRY_MS;
       }
@@ -55,7 +55,7 @@ export class LineFile {
 
   /** Standard output stays open. */
   close(): void {
-    this.#flush(PATIENCE_MS);
+    this.#flush(PIPE_TIMEOUT_MS);
     if (this.#path !== '' && this.#fd !== -1) closeSync(this.#fd);
     this.#fd = this.#path === '' ? STANDARD_OUTPUT : -1;
   }

@@ -7,28 +7,28 @@ import { humanBytes } from '../../base/human-bytes.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, type Target } from './connection.js';
 
-const EVERY_MS = 500;
+const POLL_MS = 500;
 const ANSWER_MS = 2000;
 /** How long to tolerate getting no answer from any node, for example during an election. */
-const PATIENCE_MS = 60_000;
+const UNREACHABLE_TIMEOUT_MS = 60_000;
 
 /** Calls `show` with a progress line after each poll. Rejects with a one-line error. */
-export async function untilItVotes(target: Target, name: string, show: (line: string) => void): Promise<void> {
+export async function untilVoter(target: Target, name: string, show: (line: string) => void): Promise<void> {
   let targets = [target];
   let heardAt = performance.now();
   for (;;) {
     const document = await firstAnswer(targets).catch((error) => {
-      if (performance.now() - heardAt > PATIENCE_MS) throw error;
+      if (performance.now() - heardAt > UNREACHABLE_TIMEOUT_MS) throw error;
     });
     if (document !== undefined) {
       heardAt = performance.now();
       const node = document.nodes.find((one) => one.name === name);
-      if (node === undefined && isLeaders(document)) throw new Error(`node ${name} was removed meanwhile`);
+      if (node === undefined && isFromLeader(document)) throw new Error(`node ${name} was removed meanwhile`);
       if (node !== undefined && node.role !== 'learner') return;
-      show(node === undefined || document.leader === '' ? 'there is no leader' : `node ${name} ${howFar(node)}`);
+      show(node === undefined || document.leader === '' ? 'there is no leader' : `node ${name} ${progressText(node)}`);
       targets = [...targetsIn(document, target), target];
     }
-    await after(EVERY_MS);
+    await after(POLL_MS);
   }
 }
 
@@ -45,7 +45,7 @@ async function firstAnswer(targets: readonly Target[]): Promise<ClusterDocument>
   throw failure;
 }
 
-function isLeaders({ nodes }: ClusterDocument): boolean {
+function isFromLeader({ nodes }: ClusterDocument): boolean {
   return nodes.some(({ isSelf, role }) => isSelf && role === 'leader');
 }
 
@@ -58,7 +58,7 @@ function targetsIn({ nodes }: ClusterDocument, asked: Target): Target[] {
 }
 
 /** Describes a lagging node's progress, as reported by the leader. */
-export function howFar({ isConnected, image, lag }: NodeDocument): string {
+export function progressText({ isConnected, image, lag }: NodeDocument): string {
   if (!isConnected) return "can't be reached";
   if (image !== null && image.size !== 0) {
     const share = Math.floor((image.sent / image.size) * 100);

@@ -4,7 +4,7 @@ import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from '../transfer/address.js';
 
-const USUAL_TIMEOUT_MS = 15_000;
+const DEFAULT_TIMEOUT_MS = 15_000;
 
 /** A node's client address and the dialer to connect with. */
 export interface Target extends Address {
@@ -12,10 +12,10 @@ export interface Target extends Address {
 }
 
 /** A transient failure: a retry may succeed. */
-export class NotYet extends Error {}
+export class TransientError extends Error {}
 
 /** Socket errors that are expected until a server has started or its name resolves. */
-const PASSING = new Set([
+const TRANSIENT_CODES = new Set([
   'ECONNREFUSED',
   'ECONNRESET',
   'EPIPE',
@@ -30,22 +30,24 @@ const PASSING = new Set([
 export function ask(
   { host, port, user, password, dialer }: Target,
   words: readonly string[],
-  timeoutMs = USUAL_TIMEOUT_MS,
+  timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<string> {
   const requests = password === '' ? [words] : [['AUTH', ...(user === '' ? [] : [user]), password], words];
   return new Promise((resolve, reject) => {
     const socket = dialer.dial({ host, port });
-    const fail = (reason: string, isPassing = true) => {
+    const fail = (reason: string, isTransient = true) => {
       socket.destroy();
-      reject(new (isPassing ? NotYet : Error)(`${host}:${port}: ${reason}`));
+      reject(new (isTransient ? TransientError : Error)(`${host}:${port}: ${reason}`));
     };
     let received: Buffer = Buffer.alloc(0);
     let left = requests.length;
     socket.setTimeout(timeoutMs, () => fail('no answer'));
-    socket.on('error', (error: NodeJS.ErrnoException) => fail(connectionFailure(error), PASSING.has(error.code ?? '')));
+    socket.on('error', (error: NodeJS.ErrnoException) =>
+      fail(connectionFailure(error), TRANSIENT_CODES.has(error.code ?? '')),
+    );
     socket.on('close', () => fail('the connection was closed'));
-    socket.on('data', (piece) => {
-      received = Buffer.concat([received, piece]);
+    socket.on('data', (chunk) => {
+      received = Buffer.concat([received, chunk]);
       for (let reply = firstReply(received); reply !== undefined; reply = firstReply(received)) {
         received = received.subarray(reply.end);
         if (reply.isError) return fail(reply.text, reply.text.startsWith('LOADING '));

@@ -10,8 +10,8 @@ import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME } from '../fail.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { readAddress } from '../transfer/address.js';
-import { untilItVotes } from './catch-up.js';
-import { ask, NotYet, type Target } from './connection.js';
+import { untilVoter } from './catch-up.js';
+import { ask, type Target, TransientError } from './connection.js';
 import { untilReady } from './ready.js';
 import { statusText } from './show.js';
 
@@ -23,7 +23,7 @@ const CHANGE_TIMEOUT_MS = 75_000;
 const LATER = 'LATER ';
 /** A day. */
 const LONGEST_WAIT_S = 86_400;
-const USUAL_URL = 'redis://127.0.0.1:6379';
+const DEFAULT_URL = 'redis://127.0.0.1:6379';
 
 interface Options extends TlsFlags {
   readonly url: string;
@@ -45,7 +45,7 @@ const TERMINAL: Output = {
 };
 
 /** The action that the command line selects. Resolves to the exit code. */
-type Asked = (output: Output) => Promise<number>;
+type Action = (output: Output) => Promise<number>;
 
 /** `args` are the arguments after `cluster`. Resolves to the exit code. */
 export async function runCluster(
@@ -53,9 +53,9 @@ export async function runCluster(
   environment: Readonly<Record<string, string | undefined>> = process.env,
   output: Output = TERMINAL,
 ): Promise<number> {
-  let asked: Asked | undefined;
+  let action: Action | undefined;
   const program = createProgram(environment, (what) => {
-    asked = what;
+    action = what;
   });
   let help = '';
   for (const command of [program, ...program.commands]) {
@@ -63,7 +63,7 @@ export async function runCluster(
   }
   try {
     program.parse(withUrl(args), { from: 'user' });
-    return (await asked?.(output)) ?? 0;
+    return (await action?.(output)) ?? 0;
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) {
       output.out(help);
@@ -90,7 +90,7 @@ function withUrl(args: readonly string[]): readonly string[] {
 
 function createProgram(
   environment: Readonly<Record<string, string | undefined>>,
-  report: (asked: Asked) => void,
+  report: (action: Action) => void,
 ): Command {
   const program = new Command('ringshard cluster')
     .usage('[redis://host:port] [command] [options]')
@@ -101,7 +101,7 @@ function createProgram(
       .option(
         '--url <url>',
         'a node: redis://[[user]:password@]host:port; rediss:// with TLS',
-        environment.RINGSHARD_URL ?? USUAL_URL,
+        environment.RINGSHARD_URL ?? DEFAULT_URL,
       )
       .option(
         '--password <password>',
@@ -122,7 +122,7 @@ function createProgram(
         const answer = await ask(target, wordsOf(given as string[], options), timeoutMs);
         if (answer.startsWith(LATER)) {
           progress?.(`${answer.slice(LATER.length)}, also if this command is interrupted\n`);
-          await untilItVotes(target, given[0] as string, (line) => progress?.(`\r${line}\x1b[K`));
+          await untilVoter(target, given[0] as string, (line) => progress?.(`\r${line}\x1b[K`));
           progress?.('\r\x1b[K');
         }
         out(options.json ? `${JSON.stringify({ done: true })}\n` : 'done\n');
@@ -140,10 +140,10 @@ function createProgram(
   command('wait', 'Wait until there is a leader and all nodes are ready; exit code 3: not in time')
     .option('--timeout <time>', 'time limit, such as 500ms, 30s or 2m', '60s')
     .action((options: Options & { timeout: string }) => {
-      const patienceMs = readDuration(options.timeout, 0, LONGEST_WAIT_S) * 1000;
+      const waitMs = readDuration(options.timeout, 0, LONGEST_WAIT_S) * 1000;
       report(async ({ out, error }) => {
         try {
-          const { leader, nodes } = await untilReady(targetOf(options), patienceMs);
+          const { leader, nodes } = await untilReady(targetOf(options), waitMs);
           out(
             options.json
               ? `${JSON.stringify({ leader, nodes: nodes.length })}\n`
@@ -151,7 +151,7 @@ function createProgram(
           );
           return 0;
         } catch (reason) {
-          if (!(reason instanceof NotYet)) throw reason;
+          if (!(reason instanceof TransientError)) throw reason;
           error(`ringshard cluster: not ready within ${options.timeout}: ${reason.message}\n`);
           return EXIT_NOT_YET;
         }
@@ -170,7 +170,9 @@ function createProgram(
   command('promote <node>', 'Make a learner a voter once it has caught up').action(
     change(([node = '']) => ['RAFT', 'PROMOTE', node]),
   );
-  command('transfer <node>', 'Transfer leadership to a node').action(change(([node = '']) => ['RAFT', 'TRANSFER', node]));
+  command('transfer <node>', 'Transfer leadership to a node').action(
+    change(([node = '']) => ['RAFT', 'TRANSFER', node]),
+  );
   command('snapshot', "Take a snapshot of this node's data to compact its log").action(
     change(() => ['RAFT', 'SNAPSHOT'], 0),
   );

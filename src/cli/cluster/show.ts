@@ -2,7 +2,7 @@
 import Table from 'cli-table3';
 import type { ClusterDocument, NodeDocument } from '../../acceptor/cluster/document.js';
 import { humanBytes } from '../../base/human-bytes.js';
-import { howFar } from './catch-up.js';
+import { progressText } from './catch-up.js';
 
 const HEAD = ['node', 'role', 'state', 'clients', 'peers', 'log', 'lag'];
 const NO_LINES = Object.fromEntries(
@@ -13,15 +13,15 @@ const NO_LINES = Object.fromEntries(
 
 function rowOf(node: NodeDocument): string[] {
   const { name, role, isSelf, isConnected, clientAddress, peerAddress, match, lag, isNominee, image } = node;
-  const figure = (value: number | null) => (value === null ? '-' : String(value));
+  const cell = (value: number | null) => (value === null ? '-' : String(value));
   return [
     isSelf ? `${name} (asked)` : name,
     isNominee ? `${role}, to vote` : role,
-    isConnected ? (image === null ? 'connected' : howFar(node)) : 'unreachable',
+    isConnected ? (image === null ? 'connected' : progressText(node)) : 'unreachable',
     clientAddress === '' ? '-' : clientAddress,
     peerAddress === '' ? '-' : peerAddress,
-    figure(match),
-    figure(lag),
+    cell(match),
+    cell(lag),
   ];
 }
 

@@ -10,7 +10,7 @@ export interface Address {
   readonly password: string;
 }
 
-const USUAL_PORT = 6379;
+const DEFAULT_PORT = 6379;
 
 export function isAddress(text: string): boolean {
   return /^rediss?:\/\//.test(text);
@@ -23,7 +23,7 @@ export function readAddress(text: string, password?: string): Address | undefine
   if (url.hostname === '') return undefined;
   return {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
-    port: Number(url.port || USUAL_PORT),
+    port: Number(url.port || DEFAULT_PORT),
     isSecure: url.protocol === 'rediss:',
     user: decoded(url.username),
     password: password ?? decoded(url.password),

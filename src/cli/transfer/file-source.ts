@@ -25,7 +25,7 @@ export class FileSource implements Source {
   }
 
   /** Decodes the whole file, which also verifies it. */
-  async countOthers(): Promise<Readonly<Record<string, number>>> {
+  async countUnsupported(): Promise<Readonly<Record<string, number>>> {
     let decoder: Decoder | undefined;
     for (const [, used] of this.#decode()) decoder = used;
     return decoder?.skipped ?? {};
@@ -46,8 +46,8 @@ export class FileSource implements Source {
     const memory = Buffer.from(bytes.buffer);
     for (const [{ from, end, value }, decoder] of this.#decode()) {
       this.#read = decoder.bytes;
-      const behind = exports.writeRequests(from, end, CODEC_REQUESTS, Date.now(), value?.from ?? 0) >>> 0;
-      const requests = Buffer.from(memory.subarray(CODEC_REQUESTS, behind));
+      const requestsEnd = exports.writeRequests(from, end, CODEC_REQUESTS, Date.now(), value?.from ?? 0) >>> 0;
+      const requests = Buffer.from(memory.subarray(CODEC_REQUESTS, requestsEnd));
       yield { bytes: requests, count: exports.requestCount(), keys: exports.keysSet() };
     }
   }

@@ -3,12 +3,12 @@ import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.j
 import type { Link } from './link.js';
 import type { Entry, Source } from './source.js';
 
-function sender(target: Link, take: (reply: Reply) => void): (entry: Entry) => void {
+function sender(target: Link, onReply: (reply: Reply) => void): (entry: Entry) => void {
   let selected = -1;
   return ({ database, key, value, ttl }) => {
-    if (database !== selected) target.send(['SELECT', database], take);
+    if (database !== selected) target.send(['SELECT', database], onReply);
     selected = database;
-    target.send(ttl === 0 ? ['SET', key, value] : ['SET', key, value, 'PX', ttl], take);
+    target.send(ttl === 0 ? ['SET', key, value] : ['SET', key, value, 'PX', ttl], onReply);
   };
 }
 
@@ -16,25 +16,25 @@ function sender(target: Link, take: (reply: Reply) => void): (entry: Entry) => v
 export async function importKeys(source: Source, target: Link, onKeys: (keys: number) => void): Promise<number> {
   let keys = 0;
   let refusal: ReplyError | undefined;
-  const take = (reply: Reply) => {
+  const onReply = (reply: Reply) => {
     if (reply instanceof ReplyError) refusal ??= reply;
   };
-  const go = async (count: number) => {
-    await target.room();
+  const afterBatch = async (count: number) => {
+    await target.waitForCapacity();
     keys += count;
     onKeys(keys);
     return refusal === undefined;
   };
   if (source.requests !== undefined) {
     for (const { bytes, count, keys: some } of source.requests()) {
-      target.sendMany(bytes, count, take);
-      if (!(await go(some))) break;
+      target.sendMany(bytes, count, onReply);
+      if (!(await afterBatch(some))) break;
     }
   } else {
-    const send = sender(target, take);
+    const send = sender(target, onReply);
     for await (const entries of source.read()) {
       for (const entry of entries) send(entry);
-      if (!(await go(entries.length))) break;
+      if (!(await afterBatch(entries.length))) break;
     }
   }
   await target.answered();

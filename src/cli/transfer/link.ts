@@ -8,7 +8,7 @@ import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from './address.js';
 
 /** The number of requests in flight above which the sender must wait. */
-const UNDER_WAY = 4096;
+const MAX_IN_FLIGHT = 4096;
 const SILENCE_MS = 60_000;
 
 type OnReply = (reply: Reply) => void;
@@ -34,8 +34,8 @@ export class Link {
     this.#name = `${host}:${port}`;
     this.#socket = isSecure ? dialer.dial({ host, port }) : connect(port, host);
     this.#writer = new RequestWriter((bytes) => this.#socket.write(bytes));
-    const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => this.#take(reply), push: () => {} });
-    this.#socket.on('data', (piece) => parser.feed(piece));
+    const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => this.#onReply(reply), push: () => {} });
+    this.#socket.on('data', (chunk) => parser.feed(chunk));
     this.#socket.on('error', (error) => this.#fail(connectionFailure(error)));
     this.#socket.on('close', () => this.#fail('the connection was closed'));
     this.#socket.on('drain', () => this.#wake());
@@ -54,7 +54,7 @@ export class Link {
     return link;
   }
 
-  #take(reply: Reply): void {
+  #onReply(reply: Reply): void {
     const waiting = this.#waiting[this.#first];
     if (waiting === undefined) {
       this.#fail('an answer came that nobody has asked for');
@@ -62,7 +62,7 @@ export class Link {
     }
     this.#pending--;
     waiting.onReply(reply);
-    if (--waiting.left === 0 && (++this.#first === this.#waiting.length || this.#first === UNDER_WAY)) {
+    if (--waiting.left === 0 && (++this.#first === this.#waiting.length || this.#first === MAX_IN_FLIGHT)) {
       this.#waiting.splice(0, this.#first);
       this.#first = 0;
     }
@@ -92,7 +92,7 @@ export class Link {
   }
 
   /** Resolves when more requests may be sent. Rejects if the connection is lost. */
-  async room(most = UNDER_WAY): Promise<void> {
+  async waitForCapacity(most = MAX_IN_FLIGHT): Promise<void> {
     if (this.#pending > most || most === 0) this.#writer.flush();
     while (this.#failure === undefined && (this.#pending > most || this.#socket.writableNeedDrain)) {
       await new Promise<void>((resolve) => {
@@ -104,7 +104,7 @@ export class Link {
 
   /** Resolves when all requests have been answered. */
   async answered(): Promise<void> {
-    await this.room(0);
+    await this.waitForCapacity(0);
   }
 
   /** Sends a request and waits for its reply. An error rejects. */

@@ -19,7 +19,7 @@ import { ServerSource } from './server-source.js';
 import type { Source } from './source.js';
 
 const EXIT_USAGE = 2;
-const USUAL_URL = 'redis://127.0.0.1:6379';
+const DEFAULT_URL = 'redis://127.0.0.1:6379';
 
 interface Options extends TlsFlags {
   readonly url: string;
@@ -40,15 +40,15 @@ export async function runTransfer(
   output: Output = { out: (text) => process.stdout.write(text), error: (text) => process.stderr.write(text) },
 ): Promise<number> {
   let help = '';
-  let asked: (() => Promise<string>) | undefined;
+  let action: (() => Promise<string>) | undefined;
   const progress = new Progress(process.stderr.isTTY ? output.error : undefined);
   const command = (name === 'import' ? importCommand : exportCommand)(environment, progress, (what) => {
-    asked = what;
+    action = what;
   });
   command.exitOverride().configureOutput({ writeOut: (text) => (help += text), writeErr: () => {} });
   try {
     command.parse([...args], { from: 'user' });
-    const done = (await asked?.()) ?? '';
+    const done = (await action?.()) ?? '';
     progress.end();
     output.out(`${done}\n`);
     return 0;
@@ -63,7 +63,7 @@ export async function runTransfer(
   }
 }
 
-type Report = (asked: () => Promise<string>) => void;
+type Report = (action: () => Promise<string>) => void;
 type Environment = Readonly<Record<string, string | undefined>>;
 
 function importCommand(environment: Environment, progress: Progress, report: Report): Command {
@@ -71,7 +71,7 @@ function importCommand(environment: Environment, progress: Progress, report: Rep
     .description('Copy the keys of an RDB file or of another server into a running server.')
     .argument('<source>', 'a dump.rdb, or redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('[target]', 'the destination server; defaults to --url')
-    .option('--url <url>', 'the destination server', environment.RINGSHARD_URL ?? USUAL_URL)
+    .option('--url <url>', 'the destination server', environment.RINGSHARD_URL ?? DEFAULT_URL)
     .option('--password <password>', 'its password (also RINGSHARD_PASSWORD)', environment.RINGSHARD_PASSWORD)
     .option('--skip-unknown', 'skip unsupported types, such as lists and hashes, instead of failing')
     .action((from: string, to: string | undefined, { url, password, skipUnknown, ...tls }: Options) =>
@@ -80,14 +80,14 @@ function importCommand(environment: Environment, progress: Progress, report: Rep
         const origin = isAddress(from) ? addressOf(from) : undefined;
         const dialer = dialerOf(tls, target.isSecure || origin?.isSecure === true);
         return withSource(origin ?? from, dialer, async (source) => {
-          const others = await source.countOthers();
+          const others = await source.countUnsupported();
           const described = describeCounts(others);
           if (described !== '' && skipUnknown !== true) {
             throw new Error(`${from} has ${described}, which do not exist here; --skip-unknown imports the rest`);
           }
           const link = await Link.open(target, dialer);
           try {
-            const keys = await importKeys(source, link, (so) => progress.show(so, source.share));
+            const keys = await importKeys(source, link, (count) => progress.show(count, source.share));
             return `imported ${progress.summary(keys)}${described === '' ? '' : `; left out: ${described}`}`;
           } finally {
             link.close();
@@ -102,16 +102,16 @@ function exportCommand(_environment: Environment, progress: Progress, report: Re
     .description('Write the keys of a running server to an RDB file that Redis and ringshard can load.')
     .argument('<url>', 'redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('<file>', 'the file, such as dump.rdb')
-    .option('--skip-unknown', "skip unsupported types instead of failing")
+    .option('--skip-unknown', 'skip unsupported types instead of failing')
     .action((url: string, path: string, { skipUnknown, ...tls }: Options) =>
       report(async () => {
         const origin = addressOf(url);
         return withSource(origin, dialerOf(tls, origin.isSecure), async (source) => {
-          const others = describeCounts(await source.countOthers());
+          const others = describeCounts(await source.countUnsupported());
           if (others !== '' && skipUnknown !== true) {
             throw new Error(`${url} has ${others}, which can't be exported; --skip-unknown exports the rest`);
           }
-          const keys = await exportKeys(source, path, (so) => progress.show(so, source.share));
+          const keys = await exportKeys(source, path, (count) => progress.show(count, source.share));
           return `exported ${progress.summary(keys)}${others === '' ? '' : `; left out: ${others}`}`;
         });
       }),

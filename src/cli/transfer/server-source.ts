@@ -48,7 +48,7 @@ export class ServerSource implements Source {
     return replies;
   }
 
-  async countOthers(): Promise<Readonly<Record<string, number>>> {
+  async countUnsupported(): Promise<Readonly<Record<string, number>>> {
     const counts: Record<string, number> = {};
     for await (const [, keys] of this.#scan()) {
       for (const reply of await this.#ask(keys, 'TYPE')) {

@@ -15,7 +15,7 @@ export interface Requests {
 
 export interface Source {
   /** Counts the keys of unsupported (non-string) types, by type name. Scans the whole source. */
-  countOthers(): Promise<Readonly<Record<string, number>>>;
+  countUnsupported(): Promise<Readonly<Record<string, number>>>;
   /** Yields all string keys, in batches. */
   read(): AsyncGenerator<readonly Entry[]>;
   /** Optional fast path: the same keys as ready-made requests. */

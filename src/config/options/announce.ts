@@ -1,7 +1,8 @@
 /** Options for the address that a cluster node advertises to clients. */
-import { effective } from '../option.js';
+
 import { integer } from '../types/number.js';
 import { oneOf, text } from '../types/text.js';
+import { effective } from './option.js';
 
 export const ANNOUNCE = {
   'cluster-announce-ip': effective(text(/^[\x21-\x7e]{0,255}$/, 'an address without blanks', '<address>'), {
@@ -22,7 +23,12 @@ export const ANNOUNCE = {
   }),
   'cluster-announce-hostname': effective(
     text(/^[A-Za-z0-9.-]{0,255}$/, 'a name of letters, digits, dots and hyphens', '<name>'),
-    { default: '', defaultText: 'none', summary: "host name advertised to clients, such as the one in the node's certificate", live: true },
+    {
+      default: '',
+      defaultText: 'none',
+      summary: "host name advertised to clients, such as the one in the node's certificate",
+      live: true,
+    },
   ),
   'cluster-preferred-endpoint-type': effective(oneOf('ip', 'hostname', 'unknown-endpoint'), {
     default: 'ip',

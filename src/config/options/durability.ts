@@ -1,7 +1,8 @@
 /** Options for the Raft log and for clustering. */
-import { effective } from '../option.js';
+
 import { INT_MAX, integer, memory } from '../types/number.js';
 import { boolean, fileName, oneOf, text } from '../types/text.js';
+import { effective } from './option.js';
 
 const MIB = 1024 ** 2;
 

@@ -1,10 +1,11 @@
 /** Options for the HTTP server. */
-import { effective } from '../option.js';
+
 import { addresses } from '../types/bind.js';
 import { names } from '../types/http.js';
 import { INT_MAX, integer, memory } from '../types/number.js';
 import { ANY, AUTO, portOr } from '../types/port.js';
 import { boolean, oneOf } from '../types/text.js';
+import { effective } from './option.js';
 
 const MIB = 1024 ** 2;
 /** A parsed document takes several times the memory of its text. */
@@ -81,8 +82,7 @@ export const HTTP = {
   }),
   'http-heartbeat': effective(integer(1, INT_MAX), {
     default: 15,
-    summary:
-      'interval between heartbeats to subscribers; a WebSocket that has not answered the last one is closed',
+    summary: 'interval between heartbeats to subscribers; a WebSocket that has not answered the last one is closed',
     unit: 'seconds',
     live: true,
   }),

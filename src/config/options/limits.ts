@@ -1,12 +1,13 @@
 /** Options that limit request sizes and per-client buffers. */
-import { effective } from '../option.js';
-import { broughtWithin, INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
+
+import { clamped, INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
 import { type OutputLimits, outputLimits } from '../types/output-limits.js';
+import { effective } from './option.js';
 
 const MIB = 1024 ** 2;
 
 /** Lower bound of `proto-max-args`: the server's own requests have up to this many arguments. */
-const LEAST_ARGS = 16;
+const MIN_ARGS = 16;
 
 /** Redis's defaults, except that normal clients are limited too. */
 const OUTPUT_LIMITS: OutputLimits = {
@@ -21,7 +22,7 @@ export const LIMITS = {
     summary: 'maximum size of a command argument',
     live: true,
   }),
-  'proto-max-args': effective(broughtWithin(LEAST_ARGS, INT_MAX, integer(1, INT_MAX)), {
+  'proto-max-args': effective(clamped(MIN_ARGS, INT_MAX, integer(1, INT_MAX)), {
     default: INT_MAX,
     summary: 'maximum number of arguments of a command',
     unit: 'n',

@@ -1,6 +1,7 @@
 /** Options for the server log. */
-import { effective } from '../option.js';
+
 import { oneOf, text } from '../types/text.js';
+import { effective } from './option.js';
 
 export const LOGGING = {
   loglevel: effective(oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), {

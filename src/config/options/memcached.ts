@@ -1,9 +1,10 @@
 /** Options for the memcached protocols over TCP and UDP. */
-import { effective } from '../option.js';
+
 import { addresses } from '../types/bind.js';
 import { integer, memory, UINT_MAX } from '../types/number.js';
 import { ANY, AUTO, portOr } from '../types/port.js';
 import { boolean } from '../types/text.js';
+import { effective } from './option.js';
 
 export const MEMCACHED = {
   'memcached-port': effective(portOr(AUTO, ANY), {

@@ -1,8 +1,9 @@
 /** Options for the memory limit and eviction. */
-import { effective } from '../option.js';
-import { automaticMaxmemory } from '../shard-memory.js';
+
+import { automaticMaxmemory } from '../machine/shard-memory.js';
 import { memory } from '../types/number.js';
 import { oneOf } from '../types/text.js';
+import { effective } from './option.js';
 
 export const MEMORY = {
   maxmemory: effective(memory(0), {

@@ -1,9 +1,10 @@
 /** Options for the slow log, latency monitoring and keyspace notifications. */
-import { effective } from '../option.js';
+
 import { keyspaceEvents } from '../types/keyspace-events.js';
 import { integer, LONG_MAX } from '../types/number.js';
 import { percentiles } from '../types/percentiles.js';
 import { boolean } from '../types/text.js';
+import { effective } from './option.js';
 
 export const MONITORING = {
   'slowlog-log-slower-than': effective(integer(-1, LONG_MAX), {

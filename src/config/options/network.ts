@@ -1,8 +1,9 @@
 /** Options for the Redis listener and client connections. */
-import { effective } from '../option.js';
+
 import { addresses } from '../types/bind.js';
 import { INT_MAX, integer, UINT_MAX } from '../types/number.js';
 import { mainPort } from '../types/port.js';
+import { effective } from './option.js';
 
 const PORT = 6379;
 

@@ -1,7 +1,8 @@
 /** Options for the PID file and shutdown. */
-import { effective } from '../option.js';
+
 import { INT_MAX, integer } from '../types/number.js';
 import { anyOf, text } from '../types/text.js';
+import { effective } from './option.js';
 
 export const PROCESS = {
   pidfile: effective(text(undefined, 'a path', '<path>'), {

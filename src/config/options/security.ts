@@ -1,8 +1,9 @@
 /** Options for authentication and access control. */
-import { effective } from '../option.js';
+
 import { integer, LONG_MAX } from '../types/number.js';
 import { boolean, oneOf, text } from '../types/text.js';
 import { wordLines } from '../types/word-lines.js';
+import { effective } from './option.js';
 
 const userLines = wordLines({
   kind: 'users',

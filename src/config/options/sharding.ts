@@ -1,22 +1,23 @@
 /** Options for shards and request dispatch. */
-import { effective } from '../option.js';
-import { automaticShards } from '../shard-memory.js';
-import { broughtWithin, INT_MAX, integer } from '../types/number.js';
-import { oneOf, text } from '../types/text.js';
 
-const MOST_SHARDS = 64;
-const MOST_DATABASES = 64;
+import { automaticShards } from '../machine/shard-memory.js';
+import { clamped, INT_MAX, integer } from '../types/number.js';
+import { oneOf, text } from '../types/text.js';
+import { effective } from './option.js';
+
+const MAX_SHARDS = 64;
+const MAX_DATABASES = 64;
 
 export const SHARDING = {
-  shards: effective(integer(1, MOST_SHARDS), {
-    default: (machine, { maxmemory }): number => automaticShards(machine, MOST_SHARDS, maxmemory),
+  shards: effective(integer(1, MAX_SHARDS), {
+    default: (machine, { maxmemory }): number => automaticShards(machine, MAX_SHARDS, maxmemory),
     defaultText: 'cores - 1, fewer with little memory; with a log, the count it was written with',
     summary: 'worker threads, each of which owns a part of the keys',
     unit: 'n',
   }),
-  databases: effective(broughtWithin(1, MOST_DATABASES, integer(1, INT_MAX)), {
+  databases: effective(clamped(1, MAX_DATABASES, integer(1, INT_MAX)), {
     default: 16,
-    summary: `databases that SELECT can choose from, at most ${MOST_DATABASES}`,
+    summary: `databases that SELECT can choose from, at most ${MAX_DATABASES}`,
     unit: 'n',
   }),
   dispatch: effective(oneOf('auto', 'direct', 'ring'), {

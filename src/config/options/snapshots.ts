@@ -1,8 +1,9 @@
 /** Options for saving and loading the RDB file. */
-import { effective } from '../option.js';
+
 import { memory } from '../types/number.js';
 import { type SavePoints, savePoints } from '../types/save-points.js';
 import { boolean, fileName, oneOf } from '../types/text.js';
+import { effective } from './option.js';
 
 const MIB = 1024 ** 2;
 
@@ -27,8 +28,7 @@ export const SNAPSHOTS = {
   'snapshot-memory': effective(memory(0), {
     default: 0,
     defaultText: '0: a twentieth of the data, at least 32mb',
-    summary:
-      'memory for the old values of keys changed during a save; above it, the save restarts',
+    summary: 'memory for the old values of keys changed during a save; above it, the save restarts',
     live: true,
   }),
   'stop-writes-on-bgsave-error': effective(boolean(), {

@@ -1,8 +1,9 @@
 /** Options for TLS. */
-import { effective } from '../option.js';
+
 import { INT_MAX, integer } from '../types/number.js';
 import { ANY, portOr } from '../types/port.js';
 import { boolean, oneOf, text } from '../types/text.js';
+import { effective } from './option.js';
 
 const path = () => text(undefined, 'a path', '<path>');
 

@@ -1,6 +1,6 @@
 /** Value types used only by accepted options, which have no effect. */
 import { quoteIfNeeded } from '../words.js';
-import { manyWords, type OptionType, replace, Unreadable, WRONG_NUMBER } from './type.js';
+import { manyWords, type OptionType, ParseFailure, replace, WRONG_NUMBER } from './type.js';
 
 /** Adjustments of the out-of-memory score: of a master, of a replica and of a child process. */
 export function oomScores(): OptionType<readonly number[]> {
@@ -14,11 +14,11 @@ export function oomScores(): OptionType<readonly number[]> {
   });
 }
 
-function readScores(words: readonly string[]): readonly number[] | Unreadable {
-  if (words.length !== 3) return new Unreadable(WRONG_NUMBER);
+function readScores(words: readonly string[]): readonly number[] | ParseFailure {
+  if (words.length !== 3) return new ParseFailure(WRONG_NUMBER);
   const scores = words.map((word) => (/^-?\d{1,4}$/.test(word) ? Number(word) : Number.NaN));
   if (scores.every((score) => Math.abs(score) <= 2000)) return scores;
-  return new Unreadable('Invalid oom-score-adj-values, elements must be between -2000 and 2000.');
+  return new ParseFailure('Invalid oom-score-adj-values, elements must be between -2000 and 2000.');
 }
 
 /** A host and a port. Both '' and `no one` mean none. */
@@ -34,14 +34,14 @@ export function hostAndPort(): OptionType<string> {
   });
 }
 
-function readHostAndPort(words: readonly string[]): string | Unreadable {
+function readHostAndPort(words: readonly string[]): string | ParseFailure {
   const [host = '', port, ...more] = words;
   if (host === '' && port === undefined) return '';
-  if (port === undefined || more.length > 0) return new Unreadable(WRONG_NUMBER);
+  if (port === undefined || more.length > 0) return new ParseFailure(WRONG_NUMBER);
   if (/^no$/i.test(host) && /^one$/i.test(port)) return '';
   return /^\d+$/.test(port) && Number(port) <= 65535
     ? `${host} ${Number(port)}`
-    : new Unreadable('Invalid master port');
+    : new ParseFailure('Invalid master port');
 }
 
 /** Accepts any words, for options whose value is never used. */

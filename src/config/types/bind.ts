@@ -1,17 +1,17 @@
 /** The value type of `bind` and similar options. */
-import { manyWords, type OptionType, replace, Unreadable } from './type.js';
+import { manyWords, type OptionType, ParseFailure, replace } from './type.js';
 
-const MOST_ADDRESSES = 16;
+const MAX_ADDRESSES = 16;
 
 /** Addresses to listen on, in Redis syntax. The list may be empty. */
 export function addresses(): OptionType<readonly string[]> {
   return manyWords<readonly string[]>({
     kind: 'list',
     placeholder: '<addresses>',
-    expects: `at most ${MOST_ADDRESSES} addresses`,
+    expects: `at most ${MAX_ADDRESSES} addresses`,
     read: (words) =>
-      words.length > MOST_ADDRESSES
-        ? new Unreadable('Too many bind addresses specified.')
+      words.length > MAX_ADDRESSES
+        ? new ParseFailure('Too many bind addresses specified.')
         : words.filter((word) => word !== ''),
     combine: replace,
     format: (value) => value.join(' '),

@@ -1,5 +1,5 @@
 /** The value type of `http-hosts` and `http-cors-origins`. */
-import { manyWords, type OptionType, replace, Unreadable } from './type.js';
+import { manyWords, type OptionType, ParseFailure, replace } from './type.js';
 
 /** No whitespace, quotes, backslashes or control characters: they would be misread in a config file. */
 const PLAIN = /^[^\s\p{Cc}"'\\]+$/u;
@@ -12,7 +12,7 @@ export function names(placeholder: string, expects: string): OptionType<readonly
     expects,
     read: (words) => {
       const given = words.filter((word) => word !== '').map((word) => word.toLowerCase());
-      return given.every((word) => PLAIN.test(word)) ? given : new Unreadable(`argument must be ${expects}`);
+      return given.every((word) => PLAIN.test(word)) ? given : new ParseFailure(`argument must be ${expects}`);
     },
     combine: replace,
     format: (value) => value.join(' '),

@@ -1,5 +1,5 @@
 /** The value type of `notify-keyspace-events`. */
-import { type OptionType, oneWord, Unreadable } from './type.js';
+import { type OptionType, oneWord, ParseFailure } from './type.js';
 
 /** Classes of events that `A` stands for, in the order in which they are shown. */
 const ALL = 'g$lshzxetd';
@@ -17,9 +17,9 @@ export function keyspaceEvents(): OptionType<string> {
 }
 
 /** Normalises the letters to Redis's order, using `A` where possible. */
-function readEvents(letters: string): string | Unreadable {
+function readEvents(letters: string): string | ParseFailure {
   if (/[^Ag$lshzxeKEtmdn]/.test(letters)) {
-    return new Unreadable("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+    return new ParseFailure("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
   }
   const chosen = new Set(letters.replace('A', () => ALL));
   const shown = (classes: string) => [...classes].filter((letter) => chosen.has(letter)).join('');

@@ -1,6 +1,6 @@
 /** Numeric value types: integers, file modes and memory sizes. */
 import { formatMemory, parseMemory } from '../memory-text.js';
-import { type OptionType, oneWord, Unreadable } from './type.js';
+import { type OptionType, oneWord, ParseFailure } from './type.js';
 
 /** The limits of C's integer types, as Redis uses them. LONG_MAX is capped at the largest safe integer. */
 export const INT_MIN = -(2 ** 31);
@@ -18,7 +18,7 @@ export function integer(min: number, max: number): OptionType<number> {
     read: (word) =>
       /^(0|-?[1-9]\d*)$/.test(word)
         ? within(min, max, unlimited(word) ?? Number(word))
-        : new Unreadable("argument couldn't be parsed into an integer"),
+        : new ParseFailure("argument couldn't be parsed into an integer"),
     format: String,
   });
 }
@@ -32,7 +32,7 @@ export function octal(min: number, max: number): OptionType<number> {
     read: (word) =>
       /^[0-7]+$/.test(word)
         ? within(min, max, Number.parseInt(word, 8), 8)
-        : new Unreadable("argument couldn't be parsed as an octal number"),
+        : new ParseFailure("argument couldn't be parsed as an octal number"),
     format: (value) => value.toString(8),
   });
 }
@@ -48,7 +48,7 @@ export function memory(min: number, max = LONG_MAX): OptionType<number> {
     read: (word) => {
       // As in Redis, the empty string means 0.
       const bytes = word === '' ? 0 : (parseMemory(word) ?? unlimited(word));
-      return bytes === undefined ? new Unreadable('argument must be a memory value') : within(min, max, bytes);
+      return bytes === undefined ? new ParseFailure('argument must be a memory value') : within(min, max, bytes);
     },
     format: String,
     lines: (value) => [formatMemory(value)],
@@ -71,12 +71,12 @@ export function memoryOrPercent(): OptionType<MemoryOrPercent> {
   });
 }
 
-function readMemoryOrPercent(text: string): MemoryOrPercent | Unreadable {
+function readMemoryOrPercent(text: string): MemoryOrPercent | ParseFailure {
   const bytes = parseMemory(text);
   if (bytes !== undefined) return { bytes };
-  if (!/^(0|[1-9]\d*)%$/.test(text)) return new Unreadable('argument must be a memory or percent value');
+  if (!/^(0|[1-9]\d*)%$/.test(text)) return new ParseFailure('argument must be a memory or percent value');
   const percent = Number(text.slice(0, -1));
-  return percent <= 100 ? { percent } : new Unreadable('percentage argument must be less or equal to 100');
+  return percent <= 100 ? { percent } : new ParseFailure('percentage argument must be less or equal to 100');
 }
 
 /** Maps the 64-bit maxima, which mean "no limit" but are not safe integers, to LONG_MAX. */
@@ -85,12 +85,12 @@ function unlimited(word: string): number | undefined {
 }
 
 /** Clamps values to the range instead of rejecting them, as Redis does for some options. */
-export function broughtWithin(least: number, greatest: number, type: OptionType<number>): OptionType<number> {
+export function clamped(least: number, greatest: number, type: OptionType<number>): OptionType<number> {
   return { ...type, combine: (_current, parsed) => Math.min(Math.max(parsed, least), greatest) };
 }
 
 /** Checks the range. `radix` is used to print it in the error. */
-function within(min: number, max: number, value: number, radix = 10): number | Unreadable {
+function within(min: number, max: number, value: number, radix = 10): number | ParseFailure {
   if (value >= min && value <= max) return value;
-  return new Unreadable(`argument must be between ${min.toString(radix)} and ${max.toString(radix)} inclusive`);
+  return new ParseFailure(`argument must be between ${min.toString(radix)} and ${max.toString(radix)} inclusive`);
 }

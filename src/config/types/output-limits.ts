@@ -1,6 +1,6 @@
 /** The value type of `client-output-buffer-limit`. */
 import { formatMemory, parseMemory } from '../memory-text.js';
-import { manyWords, type OptionType, Unreadable } from './type.js';
+import { manyWords, type OptionType, ParseFailure } from './type.js';
 
 /**
  * How much unread output a client may have. 0: no limit.
@@ -37,17 +37,17 @@ export function outputLimits(): OptionType<OutputLimits, Partial<OutputLimits>> 
   });
 }
 
-function readLimits(words: readonly string[]): Partial<OutputLimits> | Unreadable {
-  if (words.length % 4 !== 0) return new Unreadable('Wrong number of arguments in buffer limit configuration.');
+function readLimits(words: readonly string[]): Partial<OutputLimits> | ParseFailure {
+  if (words.length % 4 !== 0) return new ParseFailure('Wrong number of arguments in buffer limit configuration.');
   const limits: Partial<Record<ClientClass, OutputLimit>> = {};
   for (let i = 0; i < words.length; i += 4) {
     const [className, hard, soft, seconds] = words.slice(i, i + 4) as [string, string, string, string];
     const name = CLASSES.find((names) => names.includes(className.toLowerCase()))?.[0];
-    if (name === undefined) return new Unreadable('Invalid client class specified in buffer limit configuration.');
+    if (name === undefined) return new ParseFailure('Invalid client class specified in buffer limit configuration.');
     const hardBytes = parseMemory(hard);
     const softBytes = parseMemory(soft);
     if (hardBytes === undefined || softBytes === undefined || !/^\d{1,9}$/.test(seconds)) {
-      return new Unreadable('Error in hard, soft or soft_seconds setting in buffer limit configuration.');
+      return new ParseFailure('Error in hard, soft or soft_seconds setting in buffer limit configuration.');
     }
     limits[name] = { hardBytes, softBytes, softSeconds: Number(seconds) };
   }

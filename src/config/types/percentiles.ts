@@ -1,5 +1,5 @@
 /** The value type for a list of percentiles, such as `50 99 99.9`. */
-import { manyWords, type OptionType, replace, Unreadable } from './type.js';
+import { manyWords, type OptionType, ParseFailure, replace } from './type.js';
 
 export function percentiles(): OptionType<readonly number[]> {
   return manyWords<readonly number[]>({
@@ -12,14 +12,14 @@ export function percentiles(): OptionType<readonly number[]> {
   });
 }
 
-function readPercentiles(words: readonly string[]): readonly number[] | Unreadable {
+function readPercentiles(words: readonly string[]): readonly number[] | ParseFailure {
   if (words.length === 1 && words[0] === '') return [];
   const numbers: number[] = [];
   for (const word of words) {
     const number = word.trim() === word && word !== '' ? Number(word) : Number.NaN;
-    if (Number.isNaN(number)) return new Unreadable('Invalid latency-tracking-info-percentiles parameters');
+    if (Number.isNaN(number)) return new ParseFailure('Invalid latency-tracking-info-percentiles parameters');
     if (number < 0 || number > 100) {
-      return new Unreadable('latency-tracking-info-percentiles parameters should sit between [0.0,100.0]');
+      return new ParseFailure('latency-tracking-info-percentiles parameters should sit between [0.0,100.0]');
     }
     numbers.push(number);
   }

@@ -1,6 +1,6 @@
 /** Value types for ports. */
 import { integer } from './number.js';
-import { type OptionType, oneWord, replace, Unreadable } from './type.js';
+import { type OptionType, oneWord, ParseFailure, replace } from './type.js';
 
 /** The protocol's usual port, or none if that is in use. */
 export const AUTO = 'auto';
@@ -21,7 +21,7 @@ export function portOr<const W extends string>(...words: readonly W[]): OptionTy
       if (word !== undefined) return word;
       const port = Number(text);
       if (/^(0|[1-9]\d*)$/.test(text) && port <= PORT_MAX) return port;
-      return new Unreadable(`argument must be ${words.join(', ')} or between 0 and ${PORT_MAX} inclusive`);
+      return new ParseFailure(`argument must be ${words.join(', ')} or between 0 and ${PORT_MAX} inclusive`);
     },
     format: String,
   });

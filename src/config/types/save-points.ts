@@ -1,5 +1,5 @@
 /** The value type of `save`. */
-import { manyWords, type OptionType, Unreadable } from './type.js';
+import { manyWords, type OptionType, ParseFailure } from './type.js';
 
 export type SavePoints = readonly (readonly [seconds: number, changes: number])[];
 
@@ -17,13 +17,13 @@ export function savePoints(): OptionType<SavePoints> {
   });
 }
 
-function readSavePoints(words: readonly string[]): SavePoints | Unreadable {
+function readSavePoints(words: readonly string[]): SavePoints | ParseFailure {
   if (words.length === 1 && words[0] === '') return [];
   const numbers = words.map((word) => (/^\d+$/.test(word) ? Number(word) : Number.NaN));
   const points: [number, number][] = [];
   for (let i = 0; i < numbers.length; i += 2) {
     const [seconds = Number.NaN, changes = Number.NaN] = numbers.slice(i, i + 2);
-    if (!(seconds >= 1 && changes >= 0)) return new Unreadable('Invalid save parameters');
+    if (!(seconds >= 1 && changes >= 0)) return new ParseFailure('Invalid save parameters');
     points.push([seconds, changes]);
   }
   return points;

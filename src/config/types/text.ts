@@ -1,5 +1,5 @@
 /** Value types for booleans, enums, flags and strings. */
-import { manyWords, type OptionType, oneWord, replace, Unreadable } from './type.js';
+import { manyWords, type OptionType, oneWord, ParseFailure, replace } from './type.js';
 
 /** `yes` or `no`. */
 export function boolean(): OptionType<boolean> {
@@ -9,7 +9,7 @@ export function boolean(): OptionType<boolean> {
     expects: 'yes or no',
     read: (word) => {
       const text = word.toLowerCase();
-      return text === 'yes' || text === 'no' ? text === 'yes' : new Unreadable("argument must be 'yes' or 'no'");
+      return text === 'yes' || text === 'no' ? text === 'yes' : new ParseFailure("argument must be 'yes' or 'no'");
     },
     format: (value) => (value ? 'yes' : 'no'),
   });
@@ -21,7 +21,7 @@ export function oneOf<const V extends readonly [string, ...string[]]>(...values:
     kind: 'enum',
     placeholder: values.length <= 3 ? `<${values.join('|')}>` : '<name>',
     expects: `one of ${values.join(', ')}`,
-    read: (word) => values.find((value) => value === word.toLowerCase()) ?? new Unreadable(notOneOf(values)),
+    read: (word) => values.find((value) => value === word.toLowerCase()) ?? new ParseFailure(notOneOf(values)),
     format: (value) => value,
   });
 }
@@ -36,7 +36,7 @@ export function anyOf<const V extends readonly [string, ...string[]]>(...values:
     read: (words) => {
       const names = words.map((word) => word.toLowerCase());
       const known = names.length > 0 && names.every((name) => values.includes(name));
-      if (!known) return new Unreadable(notOneOf(values));
+      if (!known) return new ParseFailure(notOneOf(values));
       return values.filter((value) => value !== none && names.includes(value));
     },
     combine: replace,
@@ -50,7 +50,7 @@ export function text(pattern?: RegExp, expects = 'a text', placeholder = '<text>
     kind: 'string',
     placeholder,
     expects,
-    read: (word) => (pattern?.test(word) === false ? new Unreadable(`argument must be ${expects}`) : word),
+    read: (word) => (pattern?.test(word) === false ? new ParseFailure(`argument must be ${expects}`) : word),
     format: (value) => value,
   });
 }
@@ -61,7 +61,7 @@ export function fileName(reason: string): OptionType<string> {
     kind: 'string',
     placeholder: '<name>',
     expects: 'a file name without a folder',
-    read: (word) => (/[/\\]/.test(word) ? new Unreadable(reason) : word),
+    read: (word) => (/[/\\]/.test(word) ? new ParseFailure(reason) : word),
     format: (value) => value,
   });
 }

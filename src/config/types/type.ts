@@ -39,7 +39,7 @@ interface Traits<T> {
 }
 
 /** A type whose value is one word. */
-export function oneWord<T>(traits: Traits<T> & { read(word: string): T | Unreadable }): OptionType<T> {
+export function oneWord<T>(traits: Traits<T> & { read(word: string): T | ParseFailure }): OptionType<T> {
   return {
     ...traits,
     manyWords: false,
@@ -53,7 +53,7 @@ export function oneWord<T>(traits: Traits<T> & { read(word: string): T | Unreada
 /** A type whose value is any number of words. */
 export function manyWords<T, P = T>(
   traits: Traits<T> & {
-    read(words: readonly string[]): P | Unreadable;
+    read(words: readonly string[]): P | ParseFailure;
     combine: OptionType<T, P>['combine'];
   },
 ): OptionType<T, P> {
@@ -71,13 +71,13 @@ export function replace<T>(_current: T, parsed: T): T {
 }
 
 /** Returned by `read` for invalid input. */
-export class Unreadable {
+export class ParseFailure {
   readonly reason: string;
   constructor(reason: string) {
     this.reason = reason;
   }
 }
 
-function parsedOf<P>(result: P | Unreadable): Parsed<P> {
-  return result instanceof Unreadable ? { ok: false, reason: result.reason } : { ok: true, value: result };
+function parsedOf<P>(result: P | ParseFailure): Parsed<P> {
+  return result instanceof ParseFailure ? { ok: false, reason: result.reason } : { ok: true, value: result };
 }

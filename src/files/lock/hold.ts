@@ -5,18 +5,18 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { HEARTBEAT_TIMEOUT_MS } from './claim-watcher.js';
 import { removeClaim } from './claims.js';
 import type { LockClock } from './clock.js';
 import { DirectoryInUse } from './in-use.js';
-import { SILENT_MS } from './others.js';
-import { unmarkForReleased } from './released.js';
+import { removeLegacyLock } from './legacy.js';
 import type { LockSocket } from './socket.js';
 
-const SIGN_MS = 1000;
+const HEARTBEAT_MS = 1000;
 /** If the last heartbeat is older than this, `guard` writes one first. A new owner waits longer (GRACE_MS). */
 const LATE_MS = 2500;
 
-export interface HoldOptions {
+export interface DirectoryLockOptions {
   readonly directory: string;
   readonly name: string;
   readonly text: string;
@@ -29,29 +29,29 @@ export interface HoldOptions {
 }
 
 export class Hold {
-  readonly #options: HoldOptions;
+  readonly #options: DirectoryLockOptions;
   readonly #path: string;
-  readonly #endSigns: () => void;
-  #signs = 0;
-  #isGiving = false;
+  readonly #stopHeartbeats: () => void;
+  #heartbeats = 0;
+  #isWriting = false;
   #isReleased = false;
   #lost: DirectoryInUse | undefined;
   /** When the last successful heartbeat started, by the monotonic clock and by the wall clock. */
-  #signAt: number;
-  #signWall: number;
+  #heartbeatAt: number;
+  #heartbeatWall: number;
 
-  constructor(options: HoldOptions) {
+  constructor(options: DirectoryLockOptions) {
     this.#options = options;
     this.#path = join(options.directory, options.name);
-    this.#signAt = options.clock.monotonic();
-    this.#signWall = options.clock.wall();
-    this.#endSigns = options.clock.every(SIGN_MS, () => void this.sign());
+    this.#heartbeatAt = options.clock.monotonic();
+    this.#heartbeatWall = options.clock.wall();
+    this.#stopHeartbeats = options.clock.every(HEARTBEAT_MS, () => void this.heartbeat());
   }
 
   /** Writes a heartbeat, asynchronously because the disk may be slow. */
-  async sign(): Promise<void> {
-    if (this.#isGiving || this.#isReleased || this.#lost !== undefined) return;
-    this.#isGiving = true;
+  async heartbeat(): Promise<void> {
+    if (this.#isWriting || this.#isReleased || this.#lost !== undefined) return;
+    this.#isWriting = true;
     const [at, wall] = this.#now();
     try {
       const file = await open(this.#path, 'r+');
@@ -60,12 +60,12 @@ export class Hold {
       } finally {
         await file.close();
       }
-      this.#signAt = at;
-      this.#signWall = wall;
+      this.#heartbeatAt = at;
+      this.#heartbeatWall = wall;
     } catch (error) {
       this.#failed(error as NodeJS.ErrnoException);
     } finally {
-      this.#isGiving = false;
+      this.#isWriting = false;
     }
   }
 
@@ -73,7 +73,7 @@ export class Hold {
   guard(): void {
     if (this.#lost !== undefined) throw this.#lost;
     const [at, wall] = this.#now();
-    if (at - this.#signAt < LATE_MS && Math.abs(wall - this.#signWall) < LATE_MS) return;
+    if (at - this.#heartbeatAt < LATE_MS && Math.abs(wall - this.#heartbeatWall) < LATE_MS) return;
     try {
       const fd = openSync(this.#path, 'r+');
       try {
@@ -81,23 +81,23 @@ export class Hold {
       } finally {
         closeSync(fd);
       }
-      this.#signAt = at;
-      this.#signWall = wall;
+      this.#heartbeatAt = at;
+      this.#heartbeatWall = wall;
     } catch (error) {
       this.#failed(error as NodeJS.ErrnoException);
       if (this.#lost !== undefined) throw this.#lost;
       // An error such as EMFILE is harmless until the heartbeat timeout of other processes is near.
-      if (at - this.#signAt > SILENT_MS - LATE_MS && !this.#options.isCertain) throw error;
+      if (at - this.#heartbeatAt > HEARTBEAT_TIMEOUT_MS - LATE_MS && !this.#options.isCertain) throw error;
     }
   }
 
   release(): void {
     if (this.#isReleased) return;
     this.#isReleased = true;
-    this.#endSigns();
+    this.#stopHeartbeats();
     const { directory, name, socket } = this.#options;
     if (this.#lost === undefined) {
-      unmarkForReleased(directory);
+      removeLegacyLock(directory);
       removeClaim(directory, name);
     }
     socket?.close();
@@ -109,7 +109,7 @@ export class Hold {
   }
 
   #nextText(): string {
-    return `${this.#options.text}${++this.#signs}\n`;
+    return `${this.#options.text}${++this.#heartbeats}\n`;
   }
 
   /** A missing claim file means that the lock is lost: only a new owner removes it. */
@@ -119,7 +119,7 @@ export class Hold {
     this.#lost = new DirectoryInUse(
       `${directory}: another process has taken the directory over, since nothing was heard of this one`,
     );
-    this.#endSigns();
+    this.#stopHeartbeats();
     onLost(this.#lost);
   }
 }

@@ -1,5 +1,5 @@
 /** Decides whether the owner of a directory lock is still alive. */
-import { type Owner, sharesNumbers } from './owner.js';
+import { type Owner, sharesPidNamespace } from './owner.js';
 
 /** Whether a process listens on the owner's socket, as far as this kernel knows. */
 export type Reach = 'yes' | 'no' | 'unknown';
@@ -18,6 +18,6 @@ export function judge(
   // A refused connection is proof only on the same kernel and device, or if no other kernel shares the file system.
   const isSame = owner.system === here.system && owner.device === here.device;
   if (reach === 'no' && (isSame || (owner.isLocal && here.isLocal))) return 'ended';
-  if (sharesNumbers(owner, here) && !isRunning(owner.pid, owner.began)) return 'ended';
+  if (sharesPidNamespace(owner, here) && !isRunning(owner.pid, owner.began)) return 'ended';
   return 'unknown';
 }

@@ -8,16 +8,16 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ClaimWatcher, type CurrentOwner, HEARTBEAT_TIMEOUT_MS, type View } from './claim-watcher.js';
 import { claimsIn, makeClaim, nextClaim, readClaim, removeClaim } from './claims.js';
 import { type LockClock, SYSTEM_CLOCK } from './clock.js';
 import { Hold } from './hold.js';
 import { DirectoryInUse } from './in-use.js';
-import { type Other, Others, SILENT_MS, type View } from './others.js';
+import { writeLegacyLock } from './legacy.js';
 import { type Owner, ownerHere } from './owner.js';
-import { markForReleased } from './released.js';
 import { listen } from './socket.js';
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** Delay before `onWait` is called. A killed process may take this long to disappear. */
 const QUIET_MS = 300;
 /** How long to wait for a live owner: a little more than Kubernetes's termination grace period. */
@@ -41,52 +41,52 @@ export interface LockOptions {
 export async function lockDirectory(directory: string, options: LockOptions = {}): Promise<Hold> {
   const { onWait = () => {}, clock = SYSTEM_CLOCK } = options;
   const here = { ...ownerHere(directory), ...options.here };
-  const others = new Others(directory, here, clock);
+  const watcher = new ClaimWatcher(directory, here, clock);
   const began = clock.monotonic();
-  let isTold = false;
+  let isReported = false;
   for (;;) {
-    const view = await others.look();
+    const view = await watcher.poll();
     const { other } = view;
     if (other === undefined) {
-      const hold = await take(directory, here, view, options);
+      const hold = await tryAcquire(directory, here, view, options);
       if (hold !== undefined) return hold;
       // Random backoff, so that contenders do not collide again.
-      await clock.pause(LOOK_MS * Math.random());
+      await clock.pause(POLL_MS * Math.random());
       continue;
     }
     const waitMs = other.isOwn ? WAIT_OWN_MS : WAIT_MS;
     if (other.seenAt !== undefined && other.seenAt - began >= waitMs)
       throw new DirectoryInUse(`${directory}: the directory is in use by ${other.name}`);
-    if (!isTold && clock.monotonic() - began >= QUIET_MS) {
-      isTold = true;
+    if (!isReported && clock.monotonic() - began >= QUIET_MS) {
+      isReported = true;
       onWait(`${directory}: ${waitingText(other, waitMs)}`);
     }
-    await clock.pause(LOOK_MS);
+    await clock.pause(POLL_MS);
   }
 }
 
-function waitingText({ name, seenAt }: Other, waitMs: number): string {
+function waitingText({ name, seenAt }: CurrentOwner, waitMs: number): string {
   return seenAt === undefined
-    ? `the directory was in use by ${name}, which may still run: waiting ${SILENT_MS / 1000} s for a sign of it`
+    ? `the directory was in use by ${name}, which may still run: waiting ${HEARTBEAT_TIMEOUT_MS / 1000} s for a sign of it`
     : `the directory is in use by ${name}: waiting for its end, at most ${waitMs / 1000} s`;
 }
 
 /** Returns undefined if another process won the race. */
-async function take(
+async function tryAcquire(
   directory: string,
   here: Owner,
-  { rests, isGuess }: View,
+  { staleClaims, hasTimedOut }: View,
   { onLost = () => {}, clock = SYSTEM_CLOCK }: LockOptions,
 ): Promise<Hold | undefined> {
   const socket = await listen(directory);
-  const name = nextClaim(rests.map((rest) => rest.name));
+  const name = nextClaim(staleClaims.map((claim) => claim.name));
   const text = `${JSON.stringify({ ...here, socket: socket?.name ?? '' })}\n`;
   if (!makeClaim(directory, name, text)) {
     socket?.close();
     return undefined;
   }
   // Check for a rival claim: numbering restarts at 1 if all locks were released since the last poll.
-  const known = new Map([[name, text], ...rests.map((rest) => [rest.name, rest.text] as const)]);
+  const known = new Map([[name, text], ...staleClaims.map((claim) => [claim.name, claim.text] as const)]);
   if (claimsIn(directory).some((each) => known.get(each) !== readClaim(directory, each))) {
     removeClaim(directory, name);
     socket?.close();
@@ -94,12 +94,12 @@ async function take(
   }
   const isCertain = here.isLocal && socket !== undefined;
   const hold = new Hold({ directory, name, text, socket, isCertain, clock, onLost });
-  for (const rest of rests) {
-    removeClaim(directory, rest.name);
-    if (rest.socket !== '') rmSync(join(directory, rest.socket), { force: true });
+  for (const claim of staleClaims) {
+    removeClaim(directory, claim.name);
+    if (claim.socket !== '') rmSync(join(directory, claim.socket), { force: true });
   }
-  markForReleased(directory);
-  if (isGuess) await clock.pause(GRACE_MS);
+  writeLegacyLock(directory);
+  if (hasTimedOut) await clock.pause(GRACE_MS);
   hold.guard();
   return hold;
 }

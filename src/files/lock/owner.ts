@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readlinkSync, statfsSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { beginOf, bootId } from './process.js';
+import { bootId, startTimeOf } from './process.js';
 
 export interface Owner {
   /** Unique to this acquisition of the lock. */
@@ -38,7 +38,7 @@ export function ownerHere(directory: string): Owner {
     id: randomUUID(),
     pid: process.pid,
     host,
-    began: beginOf(process.pid),
+    began: startTimeOf(process.pid),
     system,
     numbers: process.platform === 'linux' ? namespaceOf(system) : system,
     device: statSync(directory).dev,
@@ -66,7 +66,7 @@ export function parseOwner(text: string): Owner | undefined {
 }
 
 /** Whether both are in the same PID namespace, so that their PIDs are comparable. */
-export function sharesNumbers(owner: Owner, here: Owner): boolean {
+export function sharesPidNamespace(owner: Owner, here: Owner): boolean {
   return owner.numbers !== '' && owner.numbers === here.numbers;
 }
 
@@ -74,5 +74,5 @@ export function sharesNumbers(owner: Owner, here: Owner): boolean {
 export function nameOf(owner: Owner | undefined, here: Owner): string {
   if (owner === undefined) return 'another process';
   const process = `process ${owner.pid}`;
-  return sharesNumbers(owner, here) ? process : `${process} of host ${owner.host}`;
+  return sharesPidNamespace(owner, here) ? process : `${process} of host ${owner.host}`;
 }

@@ -11,7 +11,7 @@ export function bootId(): string {
 }
 
 /** Boot id and start time of a process in this PID namespace; '' if it has exited or there is no /proc. */
-export function beginOf(pid: number): string {
+export function startTimeOf(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The name in parentheses may contain spaces. After it, field 1 is the state and field 20 the start time in ticks.
@@ -23,7 +23,7 @@ export function beginOf(pid: number): string {
 }
 
 export function isRunning(pid: number, began: string): boolean {
-  if (!Number.isInteger(pid) || pid <= 0 || beginOf(pid) !== began) return false;
+  if (!Number.isInteger(pid) || pid <= 0 || startTimeOf(pid) !== began) return false;
   try {
     process.kill(pid, 0);
     return true;

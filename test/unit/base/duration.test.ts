@@ -15,7 +15,7 @@ it.each(['', 's', '1 h', '-1s', '1w', '1e3s', '.5s', 'soon', '99999999999999999d
   expect(parseDuration(text)).toBeUndefined(),
 );
 
-it('takes a plain number for what it is told', () => {
+it('applies the default unit to a bare number', () => {
   expect([parseDuration('10'), parseDuration('10', 1000), parseDuration('10ms', 1000)]).toEqual([
     undefined,
     10_000,

@@ -34,16 +34,16 @@ describe('matchesGlob', () => {
     expect(matchesGlob(pattern, text)).toBe(expected);
   });
 
-  it('takes no more stars than Redis', () => {
+  it('limits the number of stars as Redis does', () => {
     expect(matchesGlob('*a'.repeat(1000), 'a'.repeat(1000))).toBe(true);
     expect(matchesGlob('*a'.repeat(1001), 'a'.repeat(1001))).toBe(false);
   });
 
-  it('does not take for ever over many stars', () => {
+  it('does not backtrack exponentially', () => {
     expect(matchesGlob(`${'a*'.repeat(50)}b`, 'a'.repeat(2000))).toBe(false);
   });
 });
 
-it('knows a pattern from a name', () => {
+it('distinguishes a pattern from a name', () => {
   expect(['*', 'a?', '[a]', 'save', 'a]'].map(isGlob)).toEqual([true, true, true, false, false]);
 });

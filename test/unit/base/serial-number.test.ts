@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { isAfter, numberAfter } from '../../../src/base/serial-number.js';
 
-it('goes on behind the last number of 32 bits', () => {
+it('wraps around at 32 bits', () => {
   const last = 2 ** 32 - 1;
   expect(numberAfter(last - 1)).toBe(last);
   expect(numberAfter(last)).toBe(1);

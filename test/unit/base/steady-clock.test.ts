@@ -4,7 +4,7 @@ import { SteadyClock } from '../../../src/base/steady-clock.js';
 const START = 1_700_000_000_000;
 const HOUR = 3_600_000;
 
-/** Milliseconds that have really passed, and what is wrong with the system's clock. */
+/** Real elapsed time and the wall clock's error, in milliseconds. */
 let passed: number;
 let wrong: number;
 let clock: SteadyClock;
@@ -20,21 +20,21 @@ beforeEach(() => {
   clock.followSystem();
 });
 
-/** Time passes, and the clock is looked after. */
+/** Advances time and updates the clock. */
 function pass(ms: number): number {
   passed += ms;
   clock.followSystem();
   return clock.now() - START;
 }
 
-it('is the time of the system as long as that goes on', () => {
+it('follows the wall clock forwards', () => {
   expect(pass(1000)).toBe(1000);
   wrong = 500;
   expect(pass(1000)).toBe(2500);
   expect(clock.ahead).toBe(0);
 });
 
-it('goes on evenly where the system is set back, and knows how far it is ahead', () => {
+it('keeps running when the wall clock is set back, and tracks its lead', () => {
   wrong = HOUR;
   expect(pass(0)).toBe(HOUR);
   wrong = 0;
@@ -47,22 +47,22 @@ it('goes on evenly where the system is set back, and knows how far it is ahead',
   expect(clock.ahead).toBe(0);
 });
 
-it('takes small corrections for none', () => {
+it('ignores small corrections', () => {
   wrong = -8;
   expect(pass(100)).toBe(100);
   expect(clock.ahead).toBe(0);
 });
 
-it('begins no earlier than what has been reached before', () => {
+it('never falls behind a time that it was advanced to', () => {
   clock.reach(START + HOUR);
   expect(pass(100)).toBe(HOUR + 100);
   expect(clock.ahead).toBe(HOUR);
 });
 
-it("goes by somebody else's time, whatever its own system says", () => {
+it("follows the leader's time regardless of the wall clock", () => {
   wrong = HOUR;
   const other = clockOf();
-  // What comes at the start may be old: the latest counts.
+  // The first entries may be old; the least delayed one counts.
   for (const late of [HOUR, 1000, 20, 700]) {
     passed += 100;
     other.followOther(START + passed - late, 0);
@@ -70,10 +70,10 @@ it("goes by somebody else's time, whatever its own system says", () => {
   expect(other.now()).toBe(START + passed - 20);
 });
 
-it('comes back from a time that the other one does not have', () => {
+it('steps back when it is ahead of the leader', () => {
   wrong = HOUR;
   expect(pass(0)).toBe(HOUR);
-  // It led, and does so no more.
+  // A former leader is now a follower.
   for (let i = 0; i < 25; i++) {
     passed += 1000;
     clock.followOther(START + passed - 30, 0);
@@ -81,7 +81,7 @@ it('comes back from a time that the other one does not have', () => {
   expect(clock.now()).toBe(START + passed - 30);
 });
 
-it('does not believe one old entry after a silence', () => {
+it('ignores a single stale entry after a gap', () => {
   for (const ms of [100, 60_000, 100_000]) {
     passed += ms;
     clock.followOther(START + passed - 50_000, 0);

@@ -1,4 +1,4 @@
-/** What rooms, names, messages and events may be, and how fast they may come. */
+/** Validation of rooms, names, messages and events, and the rate limit. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { eventOf } from '../../../src/chat/events.js';
@@ -15,7 +15,7 @@ describe('rooms', () => {
     ['a'.repeat(32), 'a'.repeat(32)],
   ])('%s is %s', (text, room) => expect(roomOf(text)).toBe(room));
 
-  it.each(['', ' ', '-a', 'a b', 'a:b', 'ü', 'a{b}', '*', 'a'.repeat(33)])("'%s' is none", (text) => {
+  it.each(['', ' ', '-a', 'a b', 'a:b', 'ü', 'a{b}', '*', 'a'.repeat(33)])("'%s' is invalid", (text) => {
     expect(() => roomOf(text)).toThrow(/^a room's name is made of/);
   });
 });
@@ -30,18 +30,21 @@ describe('names', () => {
     ['𝒜'.repeat(24), '𝒜'.repeat(24)],
   ])('%s is %s', (text, name) => expect(nameOf(text)).toBe(name));
 
-  it.each(['', '.', '<b>', 'a\u0000b', 'a\u202eb', '-a', 'a"b', 'a\u200bb', 'a'.repeat(25)])("'%s' is none", (text) => {
-    expect(() => nameOf(text)).toThrow(/^a name is made of/);
-  });
+  it.each(['', '.', '<b>', 'a\u0000b', 'a\u202eb', '-a', 'a"b', 'a\u200bb', 'a'.repeat(25)])(
+    "'%s' is invalid",
+    (text) => {
+      expect(() => nameOf(text)).toThrow(/^a name is made of/);
+    },
+  );
 
-  it('are the same however they are written', () => {
+  it('compare equal regardless of case and width', () => {
     expect(identityOf('ADA')).toBe(identityOf('ada'));
     expect(identityOf(nameOf('Ａda'))).toBe(identityOf('ada'));
   });
 });
 
 describe('messages', () => {
-  it('may hold no characters that change what stands beside them', () => {
+  it('are stripped of control characters and limited in length', () => {
     expect(textOf(' a\x1b[2Jb\r\nc\u202ed ')).toBe('a [2Jb  c d');
     expect(textOf('<b>&amp;')).toBe('<b>&amp;');
     expect(textOf('𝒜'.repeat(1000))).toHaveLength(2000);
@@ -49,7 +52,7 @@ describe('messages', () => {
     expect(() => textOf(' \n')).toThrow('the message is empty');
   });
 
-  it('are clean once they have been cleaned', () => {
+  it('are sanitised idempotently', () => {
     fc.assert(
       fc.property(anyText(40), (text) => {
         let clean = '';
@@ -68,7 +71,7 @@ describe('messages', () => {
 describe('events', () => {
   const message = { type: 'message', n: 1, name: 'Ada', text: 'hi', at: 1_700_000_000_000 };
 
-  it('are what was published, and nothing beside it', () => {
+  it('keep only the known fields', () => {
     expect(eventOf(JSON.stringify(message))).toEqual(message);
     expect(eventOf(JSON.stringify({ ...message, more: '<script>' }))).toEqual(message);
     expect(eventOf('{"type":"left","name":"Ada"}')).toEqual({ type: 'left', name: 'Ada' });
@@ -89,15 +92,15 @@ describe('events', () => {
       { at: 'now' },
       { at: 1e300 },
     ].map((wrong) => JSON.stringify({ ...message, ...wrong })),
-  ])('are not %s', (json) => expect(eventOf(json)).toBeUndefined());
+  ])('are not parsed from %s', (json) => expect(eventOf(json)).toBeUndefined());
 
-  it('are nothing that could crash a reader, whatever comes', () => {
+  it('never make the parser throw', () => {
     fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), (json) => void eventOf(json)));
   });
 });
 
-describe('the rate', () => {
-  it('is five at once, then one a second', () => {
+describe('the rate limit', () => {
+  it('allows a burst of five, then one per second', () => {
     const rate = new RateLimit();
     const says = (at: number) => {
       try {
@@ -113,6 +116,6 @@ describe('the rate', () => {
   });
 });
 
-it('sees who has come and gone', () => {
+it('reports joins and leaves', () => {
   expect(movesBetween(['a', 'b'], ['b', 'c'])).toEqual({ come: ['c'], gone: ['a'] });
 });

@@ -13,10 +13,10 @@ it.each([
     ['help', 'load', 'sweep'],
     ['sweep', '--help'],
   ],
-])('%j gets its arguments as they are', (args, passed) => {
+])('%j passes its arguments through', (args, passed) => {
   expect(argumentsOf('load', args)).toEqual(passed);
 });
 
-it.each([[[]], [['serve', 'load']], [['help']], [['redis.conf', 'load']]])('%j is not about it', (args) => {
+it.each([[[]], [['serve', 'load']], [['help']], [['redis.conf', 'load']]])('%j does not select load', (args) => {
   expect(argumentsOf('load', args)).toBeUndefined();
 });

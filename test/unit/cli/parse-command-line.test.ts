@@ -32,13 +32,13 @@ function config(args: string[], environment: Record<string, string> = {}): Confi
 }
 
 describe('serve', () => {
-  it('is what happens without a command', () => {
+  it('is the default command', () => {
     expect(parse([])).toMatchObject({ kind: 'serve', config: { port: 6379 }, warnings: [] });
     expect(config(['serve', '--port', '7001']).port).toBe(7001);
     expect(config(['--port=7001']).port).toBe(7001);
   });
 
-  it('reads a config file and says where it is', () => {
+  it('reads a config file and returns its path', () => {
     expect(parse(['redis.conf'])).toMatchObject({ file: '/data/redis.conf', config: { port: 1 } });
     expect(parse(['serve', 'redis.conf', '--hz', '5'])).toMatchObject({ file: '/data/redis.conf', config: { hz: 5 } });
     expect(config(['--port=7', 'redis.conf'])).toMatchObject({ port: 7, timeout: 1 });
@@ -51,12 +51,12 @@ describe('serve', () => {
     expect(parse(['-'])).not.toHaveProperty('file');
   });
 
-  it('reads a file that is called like a command when the command is there too', () => {
+  it('reads a file named like a command if the command is given too', () => {
     expect(config(['serve']).port).toBe(6379);
     expect(config(['serve', 'serve']).port).toBe(8);
   });
 
-  it('lets flags outweigh the environment, and that the file', () => {
+  it('lets flags override the environment, and the environment the file', () => {
     const environment = { RINGSHARD_PORT: '2', RINGSHARD_TIMEOUT: '2', RINGSHARD_PASSWORD_FILE: '/secret' };
     expect(config(['redis.conf', '--port', '3'], environment)).toMatchObject({
       port: 3,
@@ -66,7 +66,7 @@ describe('serve', () => {
     });
   });
 
-  it('warns of what has no effect', () => {
+  it('warns about options without effect', () => {
     expect(parse(['redis.conf'])).toMatchObject({ warnings: ['These options of Redis have no effect here: hz'] });
   });
 
@@ -111,14 +111,14 @@ describe('redis-server command lines', () => {
     [['--list-max-listpack-size', '-5'], { listMaxListpackSize: -5 }],
     [['--bind', '127.0.0.1', '-::1', '--protected-mode', 'no'], { bind: ['127.0.0.1', '-::1'], protectedMode: false }],
     [['--save', '60', '1000', '--appendonly', 'no'], { save: [[60, 1000]], appendonly: false }],
-    // Images of Redis and of Valkey.
+    // Command lines for the Redis and Valkey container images.
     [['redis-server', '--save', '', '--appendonly', 'no'], { save: [], appendonly: false }],
     [['valkey-server', 'redis.conf', '--port', '7'], { port: 7, timeout: 1 }],
   ])('%j', (args, values) => {
     expect(config(args)).toMatchObject(values);
   });
 
-  it('includes files in the place of --include, as Helm charts have it', () => {
+  it('expands --include in place, as Helm charts expect', () => {
     const include = ['--include', 'redis.conf'];
     expect(config(['--requirepass', 'pw', ...include])).toMatchObject({ port: 1, requirepass: 'pw', save: [[900, 1]] });
     expect(config(['--port', '7', ...include]).port).toBe(1);
@@ -151,7 +151,7 @@ describe('errors', () => {
     expect(parse(args)).toEqual({ kind: 'error', message: `ringshard: ${message}` });
   });
 
-  it('speaks of the environment too', () => {
+  it('reports unknown environment variables', () => {
     const message = 'ringshard: unknown environment variable RINGSHARD_PROT (did you mean RINGSHARD_PORT?)';
     expect(parse([], { RINGSHARD_PROT: '1' })).toEqual({ kind: 'error', message });
   });
@@ -174,12 +174,12 @@ describe('help and version', () => {
     },
   );
 
-  it('has every option with its default, and not those without effect', () => {
+  it('lists effective options with their defaults, and omits the others', () => {
     const text = help('--help').replace(/\s+/g, ' ');
     expect(text).toContain(
-      '--port <port> TCP port to listen on; any: a free one, and 0 too, unless there is a tls-port (default: 6379)',
+      '--port <port> TCP port to listen on; any: a free one; 0: a free one, or none if tls-port is set (default: 6379)',
     );
-    expect(text).toContain('--proto-max-bulk-len <size> largest argument of a command (default: 512mb)');
+    expect(text).toContain('--proto-max-bulk-len <size> maximum size of a command argument (default: 512mb)');
     expect(text).toContain('--shards <n> worker threads, each of which owns a part of the keys (default: cores - 1,');
     expect(text).toContain('(default: normal 1gb 256mb 60)');
     expect(text).toContain('(default: 50 99 99.9)');

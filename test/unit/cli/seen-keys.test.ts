@@ -3,7 +3,7 @@ import { SeenKeys } from '../../../src/cli/transfer/seen-keys.js';
 import { Random } from '../../support/random.js';
 import { codecEngine } from '../../support/snapshot.js';
 
-it('knows each key that there has been', () => {
+it('detects duplicates exactly as a Set does', () => {
   const random = new Random(5);
   const seen = new SeenKeys(codecEngine());
   const known = new Set<string>();

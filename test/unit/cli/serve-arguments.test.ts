@@ -22,7 +22,7 @@ describe('splitServeArguments', () => {
     ]);
   });
 
-  it('takes the first word for a value even if it looks like a name', () => {
+  it('treats the first word as a value even if it looks like a flag', () => {
     expect(options('--proc-title-template', '--my--title', '--port', '--bla', '--loglevel', 'debug')).toEqual([
       ['proc-title-template', '--my--title'],
       ['port', '--bla'],
@@ -32,7 +32,7 @@ describe('splitServeArguments', () => {
     expect(options('--requirepass', '--help')).toEqual([['requirepass', '--help']]);
   });
 
-  it('takes --save without a value for an empty one', () => {
+  it('treats a bare --save as empty', () => {
     expect(options('--save', '--loglevel', 'verbose')).toEqual([
       ['save', ''],
       ['loglevel', 'verbose'],
@@ -63,7 +63,7 @@ describe('splitServeArguments', () => {
     ]);
   });
 
-  it('tells operands and flags from options', () => {
+  it('separates operands, flags and options', () => {
     const {
       operands,
       flags,

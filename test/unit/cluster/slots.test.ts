@@ -20,10 +20,10 @@ describe('slots', () => {
     expect(slot(key)).toBe(expected);
   });
 
-  it("takes what is in the first braces, as the specification's examples do", () => {
+  it("hashes only the hash tag, as in the specification's examples", () => {
     expect(slot('{user1000}.following')).toBe(slot('{user1000}.followers'));
     expect(slot('{user1000}.following')).toBe(slot('user1000'));
-    // Empty braces, a brace that is not closed, two of them.
+    // Empty, unclosed, nested and repeated braces.
     expect(slot('foo{}{bar}')).toBe(crc16(Buffer.from('foo{}{bar}')) % SLOTS);
     expect(slot('foo{bar')).toBe(crc16(Buffer.from('foo{bar')) % SLOTS);
     expect(slot('foo{{bar}}zap')).toBe(slot('{bar'));

@@ -26,7 +26,7 @@ describe('the cluster as clients see it', () => {
     ]);
   });
 
-  it('shows this node as the master while nobody is known to lead, or where the leader is', () => {
+  it('shows this node as master while the leader or its address is unknown', () => {
     const [a, b, c] = ['a', 'b', 'c'].map(idOf);
     expect(nodesText(topology(statusOf('b', '')), 5).split('\n')).toEqual([
       `${a} 10.0.0.1:6379@16379 slave ${b} 0 5 7 connected`,
@@ -54,19 +54,19 @@ describe('the cluster as clients see it', () => {
     expect(nodesText(topology(status), 5)).toMatch(/10\.0\.0\.3:6379@16379 slave,fail\? \w+ 0 0 7 disconnected/);
   });
 
-  it('tells its own address where nobody else has told it, and knows itself when it is no member', () => {
+  it('lists itself, with its listening address, when it is not a member', () => {
     const alone = statusOf('x', '', { peers: [] });
     expect(topology(alone).self).toMatchObject({ name: 'x', host: '127.0.0.1', port: 7000, isLeader: false });
   });
 
-  it('does not offer this node for reading when it is no member: what it has gets old', () => {
+  it('does not offer a non-member for reads, because its data goes stale', () => {
     const seen = topology(statusOf('x', ''));
     expect(seen.nodes.map(({ name }) => name)).toEqual(['x', 'a', 'b', 'c']);
     expect(seen.master.name).toBe('a');
     expect(replicasOf(seen).map(({ name }) => name)).toEqual(['b', 'c']);
   });
 
-  it('names the port that is right for the client; what it can not reach is no master and no replica', () => {
+  it('picks the plain or TLS port, and skips nodes that the client cannot reach', () => {
     const status = statusOf('b', 'a');
     expect(topology(status, PORT_OF.secure).master).toMatchObject({ name: 'a', port: 6380 });
     const withoutTls = (name: string) =>

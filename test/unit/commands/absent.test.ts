@@ -29,6 +29,6 @@ it.each([
   ['x.set', undefined],
   ['nix', undefined],
   ['get', undefined],
-])('%s is about %s', (name, topic) => {
+])('%s belongs to %s', (name, topic) => {
   expect(absentTopic(name)).toBe(topic);
 });

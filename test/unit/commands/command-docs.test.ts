@@ -16,7 +16,7 @@ function docs(name: string): ReadonlyMap<Value, Value> {
 describe('COMMAND DOCS', () => {
   it('documents a command', () => {
     expect([...docs('expire')].slice(0, 4)).toEqual([
-      ['summary', 'Lets a key expire after some seconds.'],
+      ['summary', 'Sets the time to live of a key in seconds.'],
       ['since', '1.0.0'],
       ['group', 'generic'],
       ['complexity', 'O(1)'],
@@ -39,7 +39,7 @@ describe('COMMAND DOCS', () => {
     ]);
   });
 
-  it('says what is deprecated and what is not for applications', () => {
+  it('flags deprecated and system commands', () => {
     expect(docs('getset').get('doc_flags')).toEqual(new SetOf([new Status('deprecated')]));
     expect(docs('getset').get('deprecated_since')).toBe('6.2.0');
     expect(docs('getset').get('replaced_by')).toBe('`SET` with `GET`');
@@ -53,7 +53,7 @@ describe('COMMAND DOCS', () => {
     expect(docs('config').has('arguments')).toBe(false);
   });
 
-  it('leaves out what is no command', () => {
+  it('skips unknown commands', () => {
     expect([...commandDocs(['nosuch', 'GET', '_hold'])].map(([name]) => name)).toEqual(['get']);
     expect([...commandDocs([])].length).toBe(PUBLIC_COMMANDS.length);
   });
@@ -64,8 +64,8 @@ describe('COMMAND DOCS', () => {
   });
 });
 
-describe('text for people', () => {
-  it('shows a request', () => {
+describe('help text', () => {
+  it('formats a usage line', () => {
     expect(requestText('set', named('set'))).toBe(
       'SET key value [NX | XX] [GET] [EX seconds | PX milliseconds | EXAT unix-time-seconds | ' +
         'PXAT unix-time-milliseconds | KEEPTTL]',
@@ -79,7 +79,7 @@ describe('text for people', () => {
       [
         'MODULE <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
         'LIST',
-        '    Lists the modules, of which there are none.',
+        '    Lists the modules; always empty.',
         'HELP',
         '    Print this help.',
       ].map((line) => new Status(line)),

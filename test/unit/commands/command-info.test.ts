@@ -88,7 +88,7 @@ describe('COMMAND INFO', () => {
     expect((subcommands as Value[][])[0]?.slice(3, 6)).toEqual([2, 2, 1]);
   });
 
-  it('replies null for what is no command', () => {
+  it('replies null for an unknown command', () => {
     expect([...commandInfos(['nosuch', 'config|nosuch', 'mget|part', '_hold'])]).toEqual([null, null, null, null]);
     expect(([...commandInfos(['CONFIG|GET'])] as Value[][])[0]?.[0]).toBe('config|get');
   });

@@ -41,11 +41,11 @@ describe('COMMAND GETKEYS', () => {
     }
   });
 
-  it('takes a request of nothing for no command', () => {
+  it('rejects an empty request', () => {
     expect(commandKeys([], false)).toEqual(new Failure(INVALID));
   });
 
-  it('returns the very bytes of a key', () => {
+  it('returns binary keys unchanged', () => {
     const key = Uint8Array.of(0, 255, 13);
     expect(commandKeys([Buffer.from('GET'), key], false)).toEqual([key]);
   });

@@ -45,7 +45,7 @@ function fields(name: string) {
   };
 }
 
-/** What the engine makes of a client's word before it compares it: engine/wire/commands.ts. */
+/** Normalises a client's word as the engine's lookup does (engine/wire/commands.ts). */
 function asLookedUp(word: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(COMMAND_NAME_MAX);
   word.forEach((byte, i) => {
@@ -63,7 +63,7 @@ describe('encodeTable', () => {
     ]);
   });
 
-  it('says what becomes of keys', () => {
+  it('encodes key access', () => {
     const access = (name: string) => [...bytesOf(name).subarray(COMMAND_ACCESS_FIRST, COMMAND_ACCESS_REST + 1)];
     expect(access('copy')).toEqual([ACCESS_READ, ACCESS_WRITE]);
     expect(access('rename')).toEqual([ACCESS_READ | ACCESS_WRITE, ACCESS_WRITE]);
@@ -72,7 +72,7 @@ describe('encodeTable', () => {
     expect(access('mc|delta')).toEqual([ACCESS_READ | ACCESS_WRITE, ACCESS_READ | ACCESS_WRITE]);
   });
 
-  it('encodes what a command is', () => {
+  it('encodes arity, flags and key positions', () => {
     expect(fields('set')).toEqual({
       id: commandId('set'),
       arity: -3,
@@ -92,7 +92,7 @@ describe('encodeTable', () => {
     expect(fields('flushall').flags).toBe(COMMAND_SLOW | COMMAND_WRITE | COMMAND_NOT_LOADING);
   });
 
-  it('says what a request over several shards is taken apart into', () => {
+  it('encodes how a multi-shard request is split', () => {
     expect(fields('del')).toMatchObject({
       flags: COMMAND_WRITE | COMMAND_SPLIT_SUM | COMMAND_NOT_LOADING,
       part: commandId('del'),
@@ -118,7 +118,7 @@ describe('encodeTable', () => {
     expect(fields('array|header')).toMatchObject({ arity: 2, keys: [0, 0, 0] });
   });
 
-  it('sets the bit of small letters in every byte of a name', () => {
+  it('sets the lower-case bit in every byte of a name', () => {
     expect([...bytesOf('bitfield_ro').subarray(0, 12)]).toEqual([...Buffer.from('bitfield\x7fro\0', 'latin1')]);
   });
 
@@ -141,7 +141,7 @@ describe('encodeTable', () => {
     expect(left.map((command) => command.name)).toContain('config|get');
   });
 
-  it('finds a command however a client writes it, and an internal one never', () => {
+  it('finds public commands in any case, and never internal ones', () => {
     const names = new Map(table.map(({ id, bytes }) => [Buffer.from(bytes.subarray(0, 24)).toString('hex'), id]));
     const find = (word: Uint8Array) => names.get(Buffer.from(asLookedUp(word)).toString('hex'));
     expect(names.size).toBe(table.length);
@@ -150,7 +150,7 @@ describe('encodeTable', () => {
       const reachable = !command.internal && command.container === undefined;
       expect(find(Buffer.from(command.name))).toBe(reachable ? command.id : undefined);
       if (reachable || command.place === 'acceptor') continue;
-      // Not even by the bytes of the entry itself, with whatever first byte.
+      // Not even with the entry's own bytes and any first byte.
       const bytes = Buffer.from(bytesOf(command.name).subarray(0, fields(command.name).length));
       for (let first = 0; first < 256; first++) {
         bytes[0] = first;

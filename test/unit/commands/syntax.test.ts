@@ -81,7 +81,7 @@ describe('parseSyntax', () => {
     expect(parseSyntax(line, 1)).toEqual(expected);
   });
 
-  it('numbers keys by their specifications, the last of which covers what is left', () => {
+  it('assigns keys to specifications in order, with the last covering the rest', () => {
     const specs = (line: string, count: number) => parseSyntax(line, count).map((argument) => argument.keySpec);
     expect(specs('key newkey:key', 2)).toEqual([0, 1]);
     expect(specs('key1:key key2:key', 1)).toEqual([0, 0]);
@@ -109,7 +109,7 @@ describe('parseSyntax', () => {
   });
 });
 
-describe('what is computed from arguments', () => {
+describe('usage text and word count', () => {
   it.each<[string, string, number, number]>([
     ['', '', 0, 0],
     ['key value', 'key value', 2, 2],
@@ -125,7 +125,7 @@ describe('what is computed from arguments', () => {
     ['addr<ip:port>', 'ip:port', 1, 1],
     ['(f: [A a] | [B])', '<[A a] | [B]>', 1, 2],
     ['(f: a | (g: b [c] D e))', '<a | b [c] D e>', 1, 4],
-  ])('tells text and words of "%s"', (line, text, min, max) => {
+  ])('of "%s"', (line, text, min, max) => {
     const parsed = parseSyntax(line, 1);
     expect(argumentsText(parsed)).toBe(text);
     expect(countWords(parsed)).toEqual({ min, max });

@@ -14,12 +14,12 @@ import {
 } from '../../../src/commands/table.js';
 import { COMMAND_MAX } from '../../../src/engine/layout/command.js';
 
-/** `container get` has as many words before its arguments as its name has parts. */
+/** The number of words before the arguments: two for a subcommand. */
 function nameWords(name: string): number {
   return name.split('|').length;
 }
 
-/** Shard channels have a place in a cluster like keys, but are none. */
+/** Shard channels hash to a slot like keys, but are not keys. */
 function isKey({ access }: KeySpec): boolean {
   return access !== 'not_key';
 }
@@ -33,20 +33,20 @@ describe('the command table', () => {
     expect(commandById(COMMANDS.length + 1)).toBeUndefined();
   });
 
-  it('numbers those of the engine as src/commands/numbers.ts says, for ever: a new one is added to its end', () => {
+  it('gives engine commands the permanent ids of src/commands/numbers.ts (append new ones there)', () => {
     const names = COMMANDS.filter((command) => command.place !== 'acceptor').map((command) => command.name);
     expect(names).toEqual(NUMBERED);
-    // Logs have these numbers in them.
+    // These ids are stored in existing logs.
     const known = { get: 1, set: 2, del: 30, flushall: 52, _evict: 74, 'mc|binary|local': 101 };
     for (const [name, id] of Object.entries(known)) expect([name, commandId(name)]).toEqual([name, id]);
   });
 
-  it('has the commands that the engine runs first', () => {
+  it('puts engine commands first', () => {
     const places = COMMANDS.map((command) => command.place === 'acceptor');
     expect(places).toEqual([...places].sort());
   });
 
-  it('has every name and every constant once, in lower and upper case', () => {
+  it('has unique lower-case names and unique upper-case constants', () => {
     const names = COMMANDS.map((command) => command.name);
     expect(new Set(names).size).toBe(names.length);
     for (const name of names) expect(name).toMatch(/^[a-z_][a-z_|-]*$/);
@@ -79,20 +79,20 @@ describe('the command table', () => {
     }
   });
 
-  it('has no key without a shard to send it to', () => {
-    // What the log brings back to the acceptor is no request of a client.
+  it('runs every command with keys on a shard', () => {
+    // Except internal commands that the acceptor applies from the log.
     const asked = COMMANDS.filter(({ internal, place }) => !internal || place !== 'acceptor');
     for (const { name, keys, place } of asked) if (keys.some(isKey)) expect([name, place]).toEqual([name, 'shard']);
   });
 
-  it('names a part wherever requests are taken apart, one that the engine runs', () => {
+  it('names an engine command as the part of every split command', () => {
     for (const { name, spec } of COMMANDS) {
       expect([name, spec.split === undefined]).toEqual([name, spec.part === undefined]);
       if (spec.part !== undefined) expect(commandById(commandId(spec.part))?.place).toBe('shard');
     }
   });
 
-  it('says of each command whether it reads or writes its keys', () => {
+  it('sets the write flag exactly for commands that write their keys', () => {
     for (const { name, flags, keys } of COMMANDS) {
       if (!keys.some(isKey)) continue;
       const writes = keys.some((spec) => spec.access !== 'RO');
@@ -102,7 +102,7 @@ describe('the command table', () => {
 });
 
 describe('looking a command up', () => {
-  it('does not mind capitals', () => {
+  it('ignores case', () => {
     expect(commandByName('GeT')?.name).toBe('get');
     expect(commandByName('nosuch')).toBeUndefined();
     expect(commandByName('')).toBeUndefined();
@@ -128,13 +128,13 @@ describe('looking a command up', () => {
     expect(PUBLIC_COMMANDS.some((command) => command.internal)).toBe(false);
   });
 
-  it('finds everything by its exact name for the program itself', () => {
+  it('resolves every exact name to its id, including internal ones', () => {
     for (const command of COMMANDS) expect(commandId(command.name)).toBe(command.id);
     expect(() => commandId('nosuch')).toThrow("no command 'nosuch'");
   });
 });
 
-describe('what follows from an entry', () => {
+describe('derived fields', () => {
   it('derives categories as Redis does', () => {
     expect(commandByName('get')?.categories).toEqual(['read', 'string', 'fast']);
     expect(commandByName('flushall')?.categories).toEqual(['keyspace', 'write', 'slow', 'dangerous']);
@@ -142,7 +142,7 @@ describe('what follows from an entry', () => {
     expect(commandByFullName('function|flush')?.categories).toEqual(['write', 'slow', 'scripting']);
   });
 
-  it('spans the keys of several specifications by one range', () => {
+  it('merges several key specifications into one range', () => {
     expect(commandByName('bitop')?.keyRange).toEqual({ first: 2, last: -1, step: 1 });
     expect(commandByName('copy')?.keyRange).toEqual({ first: 1, last: 2, step: 1 });
     expect(commandByName('lcs')?.keyRange).toEqual({ first: 1, last: 2, step: 1 });

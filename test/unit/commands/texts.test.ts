@@ -3,7 +3,7 @@ import { MEMCACHED_TEXTS } from '../../../src/commands/memcached-texts.js';
 import { encodeLines, encodeTexts, TEXTS } from '../../../src/commands/texts.js';
 
 describe('the texts', () => {
-  it('are whole lines of the protocol, but for those that something follows', () => {
+  it('are complete protocol lines, except prefixes and binary messages', () => {
     for (const [name, text] of Object.entries(TEXTS)) {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
@@ -11,11 +11,11 @@ describe('the texts', () => {
     }
   });
 
-  it('begin with the one that is needed when nothing else goes', () => {
+  it('begin with the out-of-memory error', () => {
     expect(Object.keys(TEXTS)[0]).toBe('OUT_OF_MEMORY');
   });
 
-  it('are encoded behind an index', () => {
+  it('are encoded after an index', () => {
     expect([...encodeLines(['ab', '', 'c'])]).toEqual([12, 0, 2, 0, 14, 0, 0, 0, 14, 0, 1, 0, 0x61, 0x62, 0x63]);
   });
 

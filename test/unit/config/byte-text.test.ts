@@ -3,12 +3,12 @@ import { bytesOfText, textOfBytes } from '../../../src/config/byte-text.js';
 import { quoteWord, splitWords } from '../../../src/config/index.js';
 import { Random } from '../../support/random.js';
 
-it('is the usual text for UTF-8', () => {
+it('converts valid UTF-8 normally', () => {
   expect(textOfBytes(Buffer.from('ä€😀 \ufffd'))).toBe('ä€😀 \ufffd');
   expect(bytesOfText('ä€😀 \ufffd')).toEqual(Buffer.from('ä€😀 \ufffd'));
 });
 
-it('gives back whatever bytes there were, also out of a line of a file', () => {
+it('round-trips arbitrary bytes, also through quoting', () => {
   const random = new Random(1);
   for (let round = 0; round < 200; round++) {
     const bytes = Buffer.concat([Buffer.from('€'), random.bytes(round % 20), Buffer.from('😀').subarray(round % 4)]);
@@ -18,9 +18,9 @@ it('gives back whatever bytes there were, also out of a line of a file', () => {
   }
 });
 
-it('takes neither long nor much memory for a long argument that is no text', () => {
+it('handles a long binary argument in reasonable time and memory', () => {
   const bytes = Buffer.alloc(50_000_000, 'a');
   bytes[0] = 0xff;
-  // With a string for each character the process would end.
+  // Allocating a string per character would exhaust the heap.
   expect(bytesOfText(textOfBytes(bytes)).equals(bytes)).toBe(true);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { groupLimits } from '../../../src/config/control-groups.js';
+import { groupLimits } from '../../../src/config/machine/control-groups.js';
 
 const GIB = 1024 ** 3;
 const NONE = { memoryBytes: Number.POSITIVE_INFINITY, cores: Number.POSITIVE_INFINITY };
-/** What a system says whose files are these. */
+/** The limits on a system with these files. */
 const limitsWith = (files: Readonly<Record<string, string>>) => groupLimits((path) => files[path]);
 const OWN = '/proc/self/cgroup';
 const V1_UNLIMITED = '9223372036854771712\n';
@@ -18,7 +18,7 @@ describe('version 2', () => {
     expect(limitsWith(files)).toEqual({ memoryBytes: GIB, cores: 2.5 });
   });
 
-  it('groups around the own one count too, and so does the limit from which on the system slows down', () => {
+  it('includes ancestor groups and the throttling limit memory.high', () => {
     const files = {
       [OWN]: '0::/user.slice/cache.service\n',
       '/sys/fs/cgroup/user.slice/cache.service/memory.max': 'max\n',
@@ -44,7 +44,7 @@ describe('version 1', () => {
     expect(limitsWith(files)).toEqual({ memoryBytes: GIB, cores: 0.5 });
   });
 
-  it('-1 and numbers beyond all memory are no limits', () => {
+  it('-1 and huge numbers mean unlimited', () => {
     const files = {
       [OWN]: own,
       '/sys/fs/cgroup/memory/docker/abc/memory.limit_in_bytes': V1_UNLIMITED,

@@ -20,7 +20,7 @@ function read(environment: Record<string, string>) {
 }
 
 describe('readEnvironment', () => {
-  it('takes our variables and no others', () => {
+  it('reads only RINGSHARD_ variables', () => {
     const environment = { RINGSHARD_PORT: '7001', RINGSHARD_MAXMEMORY_POLICY: 'allkeys-lru', PORT: '1', HOME: '/' };
     expect(read(environment)).toEqual([
       ['port', '7001'],
@@ -36,32 +36,32 @@ describe('readEnvironment', () => {
     expect(variableOf('hash-max-listpack-entries')).toBe('RINGSHARD_HASH_MAX_LISTPACK_ENTRIES');
   });
 
-  it('has a short name for the password, and takes spaces as they are', () => {
+  it('accepts RINGSHARD_PASSWORD and preserves spaces', () => {
     expect(read({ RINGSHARD_PASSWORD: ' a  b ' })).toEqual([['requirepass', ' a  b ']]);
   });
 
-  it('takes a value from a file, without the line ends behind it', () => {
+  it('reads a value from a file, without trailing newlines', () => {
     expect(read({ RINGSHARD_REQUIREPASS_FILE: '/secret' })).toEqual([['requirepass', 'hunter2']]);
     expect(read({ RINGSHARD_PASSWORD_FILE: '/crlf' })).toEqual([['requirepass', 'a b']]);
     expect(read({ RINGSHARD_MASTERAUTH_FILE: '/two' })).toEqual([['masterauth', 'x']]);
   });
 
-  it('does not take an option whose name ends in file for a file', () => {
+  it('does not mistake an option whose name ends in "file" for the _FILE suffix', () => {
     expect(read({ RINGSHARD_TLS_CERT_FILE: '/cert.pem', RINGSHARD_PIDFILE: '/x.pid' })).toEqual([
       ['tls-cert-file', '/cert.pem'],
       ['pidfile', '/x.pid'],
     ]);
   });
 
-  it("leaves alone what is the clients' and the load generator's", () => {
+  it('ignores the variables of clients and the load generator', () => {
     expect(read({ RINGSHARD_URL: 'redis://a', RINGSHARD_LOAD_PASSWORD: 'x' })).toEqual([]);
   });
 
-  it('takes an empty variable for none', () => {
+  it('treats an empty variable as unset', () => {
     expect(read({ RINGSHARD_PORT: '', RINGSHARD_PASSWORD_FILE: '' })).toEqual([]);
   });
 
-  it('leaves alone what Kubernetes says of a service called ringshard', () => {
+  it('ignores the Kubernetes variables of a service called ringshard', () => {
     const links = {
       RINGSHARD_SERVICE_HOST: '10.0.0.7',
       RINGSHARD_SERVICE_PORT: '6379',

@@ -54,7 +54,7 @@ describe('CONFIG GET', () => {
     );
   });
 
-  it('answers by the name as it was asked for', () => {
+  it("keeps the client's spelling of a name", () => {
     expect(start().get(['PoRt', 'port'])).toEqual([['PoRt', '6379']]);
   });
 
@@ -79,7 +79,7 @@ describe('CONFIG SET', () => {
     expect(live.current.maxmemory).toBe(10000001);
   });
 
-  it('takes back everything that CONFIG GET shows, and nothing is changed by it', () => {
+  it('accepts the whole output of CONFIG GET without changing anything', () => {
     const live = start({ enableProtectedConfigs: 'yes' });
     const before = live.get(['*']);
     for (const [name, text] of before) live.set([[name, text]]);
@@ -102,7 +102,7 @@ describe('CONFIG SET', () => {
     expect(value(live, 'save')).toBe('1 2');
   });
 
-  it('takes maxmemory 0 for the default', () => {
+  it('treats maxmemory 0 as the default', () => {
     const live = start({ maxmemory: '100mb' });
     set(live, 'maxmemory', '0');
     expect(value(live, 'maxmemory')).toBe(String(4 * 1024 ** 3));
@@ -168,7 +168,7 @@ describe('CONFIG SET', () => {
     expect(live.current.maxmemory).toBe(100 * 1024 ** 2);
   });
 
-  it('takes back what has been set, and tells so', () => {
+  it('undoes a change and notifies the listeners', () => {
     const live = start({ maxmemory: '100mb', timeout: '5' });
     const seen: number[] = [];
     live.on('timeout', (value) => seen.push(value));
@@ -180,7 +180,7 @@ describe('CONFIG SET', () => {
     expect([live.current.maxmemory, live.current.timeout, seen]).toEqual([100 * 1024 ** 2, 5, [6, 5]]);
   });
 
-  it('lets those set protected options whom enable-protected-configs lets', () => {
+  it('sets protected options only if enable-protected-configs allows', () => {
     const pair: [string, string][] = [['dbfilename', 'x.rdb']];
     const local = start({ enableProtectedConfigs: 'local' });
     expect(messageOf(() => local.set(pair, { local: false }))).toContain("can't set protected config");
@@ -191,7 +191,7 @@ describe('CONFIG SET', () => {
 });
 
 describe('listeners', () => {
-  it('are told of what has changed, with all values in place', () => {
+  it('are called for changed options, after all values are stored', () => {
     const live = start();
     const heard: unknown[] = [];
     live.on('timeout', (now, before) => heard.push([now, before, live.current.maxclients]));
@@ -200,7 +200,7 @@ describe('listeners', () => {
     expect(heard).toEqual([[5, 0, 7]]);
   });
 
-  it('may refuse; then all is as before, and those who were told are told again', () => {
+  it('may reject a value, which rolls back all options and earlier listeners', () => {
     const live = start();
     const heard: unknown[] = [];
     live.on('timeout', (now, before) => heard.push([now, before]));
@@ -217,7 +217,7 @@ describe('listeners', () => {
     expect(live.current).toMatchObject({ timeout: 0, maxclients: 10000, hz: 10 });
   });
 
-  it('can be taken away', () => {
+  it('can be removed', () => {
     const live = start();
     const listener = vi.fn();
     live.on('timeout', listener)();
@@ -235,7 +235,7 @@ describe('CONFIG REWRITE', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  /** As the server would start with the file. */
+  /** Loads the file as a starting server would. */
   function restart(): LiveConfig {
     const assignments = assignmentsOf(readConf(path, (file) => readFileSync(file, 'utf8')));
     return new LiveConfig(resolveConfig(assignments, machine).config, { machine, file: path });
@@ -257,7 +257,7 @@ describe('CONFIG REWRITE', () => {
     expect(restart().get(['*'])).toEqual(live.get(['*']));
   });
 
-  it('writes users as they are, not as they were, and tells nobody of them', () => {
+  it('writes the current users, and hides them from CONFIG GET and SET', () => {
     writeFileSync(path, 'user old on >secret\nport 1\nuser older on\n');
     const live = start({ user: 'old on >secret\nolder on' }, path);
     expect(live.get(['*', 'user']).flat()).not.toContain('user');
@@ -271,7 +271,7 @@ describe('CONFIG REWRITE', () => {
     expect(users()).toBeNull();
   });
 
-  it('writes everything on request, and the next start is the same', () => {
+  it('writes all options with force, and they read back the same', () => {
     const live = start({}, path);
     live.rewrite({ force: true });
     const text = readFileSync(path, 'utf8');
@@ -288,7 +288,7 @@ describe('CONFIG REWRITE', () => {
     expect(readFileSync(path, 'utf8')).toBe('maxmemory 0\n');
   });
 
-  it("leaves nothing behind and keeps the file's mode; a new file is the owner's", () => {
+  it('leaves no temporary file, keeps the mode, and makes a new file private', () => {
     start({ timeout: 5 }, path).rewrite();
     expect(statSync(path).mode & 0o777).toBe(0o600);
     chmodSync(path, 0o640);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { type ConfigOptions, configOf } from '../../../src/config/index.js';
-import { memoryWithin, thisMachine } from '../../../src/config/machine.js';
+import { memoryWithin, thisMachine } from '../../../src/config/machine/machine.js';
 import {
   automaticMaxmemory,
   automaticShards,
   memoryWhenFull,
   SHARD_MAX_BYTES,
   SHARD_MIN_BYTES,
-} from '../../../src/config/shard-memory.js';
+} from '../../../src/config/machine/shard-memory.js';
 
 const MIB = 1024 ** 2;
 const GIB = 1024 * MIB;
@@ -19,7 +19,7 @@ it("takes a container's limit where there is one", () => {
   for (const none of [undefined, 0, 2 ** 64]) expect(memoryWithin(8 * GIB, none)).toBe(8 * GIB);
 });
 
-it('knows the machine', () => {
+it('detects this machine', () => {
   expect(thisMachine()).toEqual({
     cores: expect.toSatisfy((n) => n >= 1),
     memoryBytes: expect.toSatisfy((n) => n > 1024 ** 2),
@@ -27,21 +27,21 @@ it('knows the machine', () => {
   });
 });
 
-it('takes half of the memory, within what the shards can hold', () => {
+it('defaults maxmemory to half the memory, clamped to the capacity of the shards', () => {
   expect(automaticMaxmemory(machine(4 * GIB), 3)).toBe(2 * GIB);
   expect(automaticMaxmemory(machine(64 * GIB), 3)).toBe(3 * SHARD_MAX_BYTES);
   expect(automaticMaxmemory(machine(1024 ** 2), 3)).toBe(3 * SHARD_MIN_BYTES);
   expect(SHARD_MAX_BYTES).toBeLessThan(4 * GIB);
 });
 
-describe('as many shards as', () => {
+describe('the default shard count', () => {
   const shards = (memoryBytes: number, cores: number, maxmemory = 0) =>
     automaticShards(machine(memoryBytes, cores), 64, maxmemory);
 
-  it('there are cores, of which the acceptor keeps one', () =>
+  it('is the core count minus one for the acceptor', () =>
     expect([1, 2, 8, 200].map((cores) => shards(64 * GIB, cores))).toEqual([1, 1, 7, 64]));
 
-  it('the memory has room for: a container of a large machine may have little', () => {
+  it('is limited by memory, as in a small container on a large machine', () => {
     expect([128, 256, 512, 1024, 4096].map((mib) => shards(mib * MIB, 64))).toEqual([1, 2, 8, 16, 63]);
     for (const mib of [256, 512, 1024, 4096]) {
       const memoryBytes = mib * MIB;
@@ -51,14 +51,14 @@ describe('as many shards as', () => {
     }
   });
 
-  it('maxmemory is enough for, and as it needs', () => {
+  it('is lowered or raised to suit maxmemory', () => {
     expect(shards(64 * GIB, 64, 100 * MIB)).toBe(3);
     expect(shards(512 * MIB, 64, 400 * MIB)).toBe(1);
     expect(shards(64 * GIB, 4, 20 * GIB)).toBe(6);
   });
 });
 
-it('what somebody has chosen and does not fit gets a line in the log', () => {
+it('warns if explicit settings do not fit in memory', () => {
   const warningsOf = (options: ConfigOptions) => configOf(options, machine(GIB / 2, 64)).warnings;
   expect(warningsOf({})).toEqual([]);
   expect(warningsOf({ maxmemory: '300mb' })).toEqual([]);

@@ -18,7 +18,7 @@ describe('parseMemory', () => {
     expect(parseMemory(text)).toBe(bytes);
   });
 
-  it.each(['', 'mb', '-1', '1.5gb', '1 mb', ' 1mb', '1mbs', '1t', '0x10', '99999999gb'])('%j is none', (text) => {
+  it.each(['', 'mb', '-1', '1.5gb', '1 mb', ' 1mb', '1mbs', '1t', '0x10', '99999999gb'])('rejects %j', (text) => {
     expect(parseMemory(text)).toBeUndefined();
   });
 });
@@ -37,7 +37,7 @@ describe('formatMemory', () => {
     expect(formatMemory(bytes)).toBe(text);
   });
 
-  it('is undone by parseMemory', () => {
+  it('round-trips through parseMemory', () => {
     const bytes = fc.oneof(
       fc.maxSafeNat(),
       fc.tuple(fc.nat(4096), fc.constantFrom(1, 1024, 1024 ** 2, 1024 ** 3)).map(([n, unit]) => n * unit),
@@ -45,7 +45,7 @@ describe('formatMemory', () => {
     fc.assert(fc.property(bytes, (n) => parseMemory(formatMemory(n)) === n));
   });
 
-  it('of what any text says, says the same', () => {
+  it('preserves the value of any parsed size', () => {
     const text = fc
       .tuple(fc.nat(100000), fc.constantFrom('', 'b', 'k', 'KB', 'm', 'mB', 'g', 'GB'))
       .map((x) => x.join(''));

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { ConfigError } from '../../../src/config/index.js';
 
-/** What a call is refused with. Every refusal is a `ConfigError`, and one line. */
+/** The message that `call` throws. Asserts that it is a one-line `ConfigError`. */
 export function messageOf(call: () => unknown): string {
   try {
     call();

@@ -9,10 +9,10 @@ it.each([
   ['maxmem0ry', 'maxmemory'],
   ['maxmemory-polcy', 'maxmemory-policy'],
   ['requirpas', 'requirepass'],
-])('%s was meant to be %s', (name, meant) => {
+])('for %s suggests %s', (name, meant) => {
   expect(nearest(name, NAMES)).toBe(meant);
 });
 
-it.each(['xyzzy', '', 'a', 'daemonize'])('%j is near to nothing', (name) => {
+it.each(['xyzzy', '', 'a', 'daemonize'])('has no suggestion for %j', (name) => {
   expect(nearest(name, NAMES)).toBeUndefined();
 });

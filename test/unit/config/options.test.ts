@@ -10,7 +10,7 @@ import {
   OPTION_GROUPS,
   OPTION_LIST,
 } from '../../../src/config/index.js';
-import { propertyOf } from '../../../src/config/options.js';
+import { propertyOf } from '../../../src/config/options/table.js';
 import { splitWords } from '../../../src/config/words.js';
 import { REDIS_CONF_DIRECTIVES, REDIS_DEFAULTS, REDIS_HIDDEN } from './redis-config.js';
 
@@ -58,7 +58,7 @@ describe('the table', () => {
     expect(findOption('nope')).toBeUndefined();
   });
 
-  it('knows what is secret', () => {
+  it('marks secret options', () => {
     expect(['requirepass', 'MASTERAUTH', 'port', 'nope'].map(isSecret)).toEqual([true, true, false, false]);
   });
 });
@@ -67,14 +67,14 @@ describe.each(OPTION_LIST.map((option) => [option.name, option] as const))('%s',
   const { type } = option;
   const initial = defaultOf(option, machine, { shards: 3, maxmemory: 0 });
 
-  it('takes back what it shows', () => {
+  it('parses its own CONFIG GET output', () => {
     const shown = type.format(initial);
     const parsed = type.parse(type.manyWords ? shown.split(' ') : [shown]);
     expect(parsed).toMatchObject({ ok: true });
     if (parsed.ok) expect(type.format(type.combine(initial, parsed.value, false))).toBe(shown);
   });
 
-  it('takes back what it writes into a file', () => {
+  it('parses its own config file lines', () => {
     let value = initial;
     for (const [i, line] of type.lines(initial).entries()) {
       const parsed = type.parse(splitWords(line) ?? []);
@@ -97,7 +97,7 @@ it('gives each group at least one option', () => {
 });
 
 it('has a property of its own type for every option', () => {
-  // Mostly for the compiler: a slip in the types of the table would be an error here.
+  // Mainly a compile-time check of the table's types.
   const config: Config = configOf({
     port: 7000,
     bind: ['*'],

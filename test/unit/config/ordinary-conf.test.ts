@@ -1,4 +1,7 @@
-/** Configuration files as packages, snapshots and operators of Redis and Valkey write them: they start, and nothing is left out silently. */
+/**
+ * Typical Redis and Valkey config files from packages, container images and operators load, with nothing silently
+ * ignored.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +15,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-/** A folder with these files; names may have folders. */
+/** Creates a temporary directory with these files. Names may include subdirectories. */
 function folderOf(files: Readonly<Record<string, string | Buffer>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-conf-'));
   folders.push(folder);
@@ -33,7 +36,7 @@ function startWith(text: string, ...flags: readonly string[]) {
   return start([join(folderOf({ 'redis.conf': text }), 'redis.conf'), ...flags]);
 }
 
-describe('files of packages', () => {
+describe('packaged config files', () => {
   it.each([
     ['Debian', 'daemonize yes\ncrash-log-enabled yes\nproc-title-template "{title} {listen-addr}"'],
     ['a systemd unit', 'supervised systemd\nsyslog-enabled yes'],
@@ -52,19 +55,19 @@ describe('files of packages', () => {
     expect([config.slowlogLogSlowerThan, config.slowlogMaxLen, warnings]).toEqual([7, 8, []]);
   });
 
-  it('daemonize yes has a line of its own, and a flag outweighs it', () => {
+  it('daemonize yes gets its own warning, and a flag overrides it', () => {
     expect(startWith('daemonize yes').warnings[0]).toMatch(/^daemonize yes: the server stays in the foreground/);
     expect(startWith('daemonize yes', '--daemonize', 'no').warnings).toHaveLength(1);
     expect(startWith('', '--supervised', 'systemd').warnings[0]).toMatch(/^supervised systemd: .*Type=exec$/);
   });
 
-  it('what can not be had here may stand in the file if a flag outweighs it', () => {
+  it('an unsupported value is allowed in the file if a flag overrides it', () => {
     expect(() => startWith('replicaof 10.0.0.1 6379')).toThrow('replication from a Redis master is not supported');
     expect(startWith('replicaof 10.0.0.1 6379', '--replicaof', 'no', 'one').config.replicaof).toBe('');
   });
 });
 
-describe('what keeps a server safe', () => {
+describe('security settings', () => {
   it.each([
     ['loadmodule /opt/valkey_ldap.so', 'modules are not supported'],
     ['tls-auth-clients-user CN', 'certificates do not tell here which user a client is'],
@@ -74,7 +77,7 @@ describe('what keeps a server safe', () => {
     expect(() => startWith(text)).toThrow(message);
   });
 
-  it('a command with another name is off, and its new name stays out of the log', () => {
+  it('a renamed command is disabled, and its new name is not logged', () => {
     const { config, warnings } = startWith('rename-command FLUSHALL ""\nrename-command CONFIG b840fc02');
     expect(config.renameCommand).toEqual([
       ['FLUSHALL', ''],
@@ -98,7 +101,7 @@ describe('include', () => {
     expect(start([join(folder, 'b.conf')]).config.port).toBe(10);
   });
 
-  it('finds files without wildcards, or says which is missing; in `dir` if that stands above', () => {
+  it('resolves a plain path against a preceding `dir`, and reports a missing file', () => {
     const folder = folderOf({ 'more.conf': 'port 7' });
     writeFileSync(join(folder, 'a.conf'), `dir ${folder}\ninclude more.conf`);
     expect(start([join(folder, 'a.conf')]).config.port).toBe(7);
@@ -106,7 +109,7 @@ describe('include', () => {
   });
 });
 
-it('a password file is looked for in `dir`, wherever that is said', () => {
+it('resolves a password file against `dir` from any source', () => {
   const folder = folderOf({ secret: Buffer.from('\ufeffs3cret\r\n', 'utf16le'), 'a.conf': '' });
   const file = { RINGSHARD_PASSWORD_FILE: 'secret' };
   writeFileSync(join(folder, 'a.conf'), `dir ${folder}`);

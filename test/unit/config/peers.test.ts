@@ -5,7 +5,7 @@ const A = { id: 'a', address: 'hosta:7000' };
 const B = { id: 'b', address: 'hostb:7000' };
 
 describe('the list of peers', () => {
-  it('is as it should be', () => {
+  it('has no problem if it is valid', () => {
     expect(problemWithPeers([A, B], 'b')).toBeUndefined();
   });
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { textOfBytes } from '../../../src/config/index.js';
 import { percentDecoded } from '../../../src/config/percent.js';
 
-it('decodes any bytes, and refuses a % that begins no escape', () => {
+it('decodes arbitrary bytes and rejects malformed escapes', () => {
   expect(percentDecoded('a%20b%C3%a4ä+')).toBe('a bää+');
   expect(percentDecoded('%ff%41')).toBe(textOfBytes(Buffer.of(0xff, 0x41)));
   expect(percentDecoded('100%')).toBeUndefined();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { assignmentsOf, parseConf, readConf } from '../../../src/config/index.js';
 import { messageOf } from './message-of.js';
 
-/** Reads from an object as from a disk. */
+/** A `readFile` backed by an object. */
 function disk(files: Readonly<Record<string, string>>) {
   return (path: string): string => {
     const text = files[path];
@@ -39,7 +39,7 @@ describe('parseConf', () => {
 });
 
 describe('readConf', () => {
-  it('puts included files in the place of the include', () => {
+  it('expands includes in place', () => {
     const readFile = disk({ a: 'port 1\ninclude b\nport 3', b: '\nport 2' });
     expect(readConf('a', readFile).map(({ path, line, words }) => [path, line, words[0]])).toEqual([
       ['a', 1, '1'],

@@ -1,6 +1,6 @@
 /** Facts about Redis 7.0.15 that the option table is compared with. */
 
-/** What `CONFIG GET *` says of a server that was started without a config file, in /data. */
+/** The output of `CONFIG GET *` on a server started in /data without a config file. */
 export const REDIS_DEFAULTS: Readonly<Record<string, string>> = {
   'acl-pubsub-default': 'resetchannels',
   aclfile: '',
@@ -196,7 +196,7 @@ export const REDIS_DEFAULTS: Readonly<Record<string, string>> = {
   'zset-max-ziplist-value': '64',
 };
 
-/** Names that CONFIG GET shows only to those who ask for them. */
+/** Options that CONFIG GET returns only by exact name. */
 export const REDIS_HIDDEN: readonly string[] = [
   'use-exit-on-panic',
   'lua-enable-deprecated-api',
@@ -206,7 +206,7 @@ export const REDIS_HIDDEN: readonly string[] = [
   'loading-process-events-interval-bytes',
 ];
 
-/** What the redis.conf that Redis comes with has in it, as a line or as a comment. */
+/** The directives in the stock redis.conf, including those that are commented out. */
 export const REDIS_CONF_DIRECTIVES: readonly string[] = (
   'bind bind-source-addr protected-mode enable-protected-configs enable-debug-command enable-module-command port ' +
   'tcp-backlog unixsocket unixsocketperm timeout tcp-keepalive socket-mark-id tls-port tls-cert-file tls-key-file ' +

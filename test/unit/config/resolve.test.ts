@@ -33,18 +33,18 @@ describe('resolveConfig', () => {
     expect(config()).toMatchObject({ port: 6379, shards: 4, maxmemory: 4 * GIB, databases: 16, dir: '/data' });
   });
 
-  it('lets the last one count', () => {
+  it('lets the last assignment win', () => {
     const port = [...file('port 1\nport 2'), variable('port', '3'), flag('port', '4')];
     expect(port.map((_, i) => config(...port.slice(0, i + 1)).port)).toEqual([1, 2, 3, 4]);
   });
 
-  it('takes a former name for the same option', () => {
+  it('treats an alias as the same option', () => {
     const lines = file('hash-max-listpack-entries 20\nhash-max-ziplist-entries 21');
     expect(config(...lines).hashMaxListpackEntries).toBe(21);
     expect(config(...lines.toReversed()).hashMaxListpackEntries).toBe(20);
   });
 
-  it('adds save lines up from the first one on, which replaces the default', () => {
+  it('accumulates save lines, the first of which replaces the default', () => {
     expect(config().save).toEqual([]);
     expect(config(...file('save 900 1\nsave 60 1000'), flag('save', '100', '100')).save).toEqual([
       [900, 1],
@@ -69,26 +69,26 @@ describe('resolveConfig', () => {
     });
   });
 
-  it('takes one word with spaces for several where several are wanted, and nowhere else', () => {
+  it('splits a word with spaces only for multi-word options', () => {
     expect(config(flag('bind', '10.0.0.1 -::1')).bind).toEqual(['10.0.0.1', '-::1']);
     expect(config(flag('shutdown-on-sigint', 'now force')).shutdownOnSigint).toEqual(['now', 'force']);
     expect(config(flag('requirepass', 'a b')).requirepass).toBe('a b');
   });
 
-  it('takes maxmemory 0 for the default, which goes by the shards', () => {
+  it('treats maxmemory 0 as the default, which depends on the shard count', () => {
     expect(config(flag('maxmemory', '0')).maxmemory).toBe(4 * GIB);
     expect(config(flag('shards', '1')).maxmemory).toBe(SHARD_MAX_BYTES);
     expect(config(flag('maxmemory', '1gb'), flag('shards', '1')).maxmemory).toBe(GIB);
   });
 
-  it('brings some numbers within their limits, as Redis does; the log says so where it matters', () => {
+  it('clamps some numbers as Redis does, and warns for effective options', () => {
     const { config: values, warnings } = resolveConfig(file('hz 0\nrepl-backlog-size 1\ndatabases 1000'), machine);
     expect(values).toMatchObject({ hz: 1, replBacklogSize: 16 * 1024, databases: 64 });
     expect(config(flag('hz', '1000')).hz).toBe(500);
     expect(warnings[0]).toBe('databases 1000 is taken as 64');
   });
 
-  it('warns in one line of all that has no effect', () => {
+  it('lists all options without effect in one warning', () => {
     const { warnings } = resolveConfig([...file('hz 20\nport 1\nslaveof no one'), flag('hz', '10')], machine);
     expect(warnings).toEqual(['These options of Redis have no effect here: hz, slaveof']);
     expect(resolveConfig([flag('port', '1')], machine).warnings).toEqual([]);
@@ -165,7 +165,7 @@ describe('resolveConfig', () => {
 });
 
 describe('configOf', () => {
-  it('takes values and texts', () => {
+  it('accepts typed values and strings', () => {
     const options = {
       port: 0,
       maxmemory: '100mb',
@@ -183,11 +183,11 @@ describe('configOf', () => {
     expect(configOf({ clientOutputBufferLimit: limits }, machine).config.clientOutputBufferLimit).toEqual(limits);
   });
 
-  it('does not mind what is undefined', () => {
+  it('ignores undefined values', () => {
     expect(configOf({ port: undefined } as object, machine).config.port).toBe(6379);
   });
 
-  it('lets a program that starts servers have other defaults, and counts what is given before them', () => {
+  it('accepts custom defaults, which explicit options override', () => {
     const defaults = { port: 0, shards: 1, bind: ['127.0.0.1'] };
     const { config } = configOf({ bind: '::1', timeout: 5 }, machine, defaults);
     expect(config).toMatchObject({ port: 0, shards: 1, bind: ['::1'], timeout: 5, tcpBacklog: 511 });

@@ -1,4 +1,4 @@
-/** What CONFIG SET takes, a start with the file of CONFIG REWRITE must take, and mean the same by it: for every option. */
+/** For every option, any value that CONFIG SET accepts must survive CONFIG REWRITE and a restart. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), 'ringshard-rewritten-'));
 const path = join(folder, 'redis.conf');
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Numbers and sizes at their limits, words with a meaning, and texts that could break a file. */
+/** Boundary numbers and sizes, keywords, and strings that could break the file's syntax. */
 const VALUES = [
   ...['', '0', '1', '-1', '2', '99', '1000', '65535', '2147483647', '4294967295', String(Number.MAX_SAFE_INTEGER)],
   ...['1b', '1mb', '3gb', '5%', '0%', '100%', 'yes', 'no', 'any', 'auto', 'local', '*', '/tmp', '.', '-', '--'],
@@ -46,7 +46,7 @@ function restarted(): LiveConfig {
   return new LiveConfig(line.config, { machine, file: path });
 }
 
-/** A file that allows all changes. */
+/** Starts from a file that also allows setting protected options. */
 function fresh(): LiveConfig {
   writeFileSync(path, 'enable-protected-configs yes\nshards 4\n');
   return restarted();
@@ -66,7 +66,7 @@ function takenBy(live: LiveConfig, { name, type }: (typeof options)[number]): st
   });
 }
 
-it('a start takes whatever CONFIG SET has taken', () => {
+it('a restart preserves every value that CONFIG SET accepted', () => {
   const probe = fresh();
   const taken = options.map((option) => ({ name: option.name, values: takenBy(probe, option) }));
   expect(taken.filter(({ values }) => values.length === 0)).toEqual([]);

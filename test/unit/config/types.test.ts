@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findOption, listenAddresses, type OptionName } from '../../../src/config/index.js';
 
-/** The value that words stand for, or what is wrong with them. */
+/** The parsed value, or the error text. */
 function read(name: OptionName, ...words: string[]): unknown {
   const parsed = findOption(name)?.type.parse(words);
   if (parsed === undefined) throw new Error(name);
@@ -17,11 +17,11 @@ describe('integer', () => {
     expect(read('port', word)).toBe("argument couldn't be parsed into an integer");
   });
 
-  it.each(['-1', '65536', '99999999999999999999'])('says the range to %s', (word) => {
+  it.each(['-1', '65536', '99999999999999999999'])('reports the range for %s', (word) => {
     expect(read('port', word)).toBe('argument must be between 0 and 65535 inclusive');
   });
 
-  it("takes C's greatest numbers where there is no limit", () => {
+  it('accepts the 64-bit maxima for unbounded options', () => {
     const most = Number.MAX_SAFE_INTEGER;
     expect(read('slowlog-max-len', '9223372036854775807')).toBe(most);
     expect(read('maxmemory', '18446744073709551615')).toBe(most);
@@ -118,7 +118,7 @@ describe('client-output-buffer-limit', () => {
   });
 });
 
-it('says what bind means', () => {
+it('converts bind to listen addresses', () => {
   expect(listenAddresses(['127.0.0.1', '-::1', '*', '-::*'])).toEqual([
     { host: '127.0.0.1', optional: false },
     { host: '::1', optional: true },
@@ -136,7 +136,7 @@ describe('ports', () => {
     },
   );
 
-  it('port takes the same words', () => {
+  it('port accepts auto and any too', () => {
     expect(['any', 'auto', '0'].map((word) => read('port', word))).toEqual(['any', 6379, 0]);
   });
 });

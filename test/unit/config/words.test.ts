@@ -28,7 +28,7 @@ describe('splitWords', () => {
 });
 
 describe('quoteWord', () => {
-  it('stays on one line and is undone by splitWords', () => {
+  it('stays on one line and round-trips through splitWords', () => {
     const words = fc.array(anyText());
     fc.assert(
       fc.property(words, (list) => {

@@ -28,7 +28,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-it('takes the place of the old file when it is finished, and not before', () => {
+it('replaces the old file only when finished', () => {
   const file = new NewFile(path);
   file.write(Buffer.from('new '));
   file.write(Buffer.from('data'));
@@ -38,7 +38,7 @@ it('takes the place of the old file when it is finished, and not before', () => 
   expect(readdirSync(directory)).toEqual(['dump.rdb']);
 });
 
-it('leaves nothing behind when it is given up', () => {
+it('leaves nothing behind when abandoned', () => {
   const file = new NewFile(path);
   file.write(Buffer.from('half'));
   file.abandon();
@@ -46,7 +46,7 @@ it('leaves nothing behind when it is given up', () => {
   expect(readdirSync(directory)).toEqual(['dump.rdb']);
 });
 
-it('two that write the same file at once do not mix: the last one to finish has it', () => {
+it('keeps concurrent writers apart: the last to finish wins', () => {
   const one = new NewFile(path);
   const other = new NewFile(path);
   one.write(Buffer.from('one, and long'));
@@ -59,7 +59,7 @@ it('two that write the same file at once do not mix: the last one to finish has 
   expect(readdirSync(directory)).toEqual(['dump.rdb']);
 });
 
-it('removes what a crash has left, and nothing else', () => {
+it('removes only leftovers from a crash', () => {
   const minutesAgo = new Date(Date.now() - 120_000);
   const left = (name: string) => {
     writeFileSync(join(directory, name), '');
@@ -69,7 +69,7 @@ it('removes what a crash has left, and nothing else', () => {
   left('dump.rdb.0123456789ab.tmp');
   left('dump.rdb.old.tmp');
   left('other.rdb.tmp');
-  // Nobody closes this one, but it may still be written to.
+  // Unfinished, but recent enough to be still in use.
   const young = temporaryName(path);
   new NewFile(path, { temporary: young });
   const file = new NewFile(path);
@@ -80,11 +80,11 @@ it('removes what a crash has left, and nothing else', () => {
   );
 });
 
-it('closes nothing that is not its own when it can not take its place', () => {
+it('does not close its descriptor twice when the rename fails', () => {
   mkdirSync(join(directory, 'taken', 'by'), { recursive: true });
   const file = new NewFile(join(directory, 'taken'));
   expect(() => file.finish()).toThrow();
-  // It gets the number that the file had.
+  // This reuses the file's descriptor number.
   const other = openSync(path, 'r');
   file.abandon();
   expect(fstatSync(other).size).toBe(3);
@@ -92,7 +92,7 @@ it('closes nothing that is not its own when it can not take its place', () => {
   expect(readdirSync(directory).sort()).toEqual(['dump.rdb', 'taken']);
 });
 
-it.runIf(existsSync('/dev/full'))('says so when the disk is full', () => {
+it.runIf(existsSync('/dev/full'))('throws when the disk is full', () => {
   const temporary = temporaryName(path);
   symlinkSync('/dev/full', temporary);
   const file = new NewFile(path, { temporary });

@@ -1,4 +1,4 @@
-/** What is synced when: a file before it gets its name, the directory after that. */
+/** Sync order: a file before its rename, and the directory after it. */
 import fs, { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { makeDirectory } from '../../../src/files/sync-directory.js';
 const steps: string[] = [];
 const { openSync, fsyncSync, renameSync } = fs;
 
-/** In the place of the real functions, for whoever has imported them already. */
+/** Patches node:fs, also for modules that have already imported it. */
 function replace(functions: Partial<typeof fs>): void {
   Object.assign(fs, functions);
   syncBuiltinESMExports();
@@ -43,8 +43,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Paths below the directory, and one name for all temporary files. */
-function told(): string[] {
+/** The recorded steps, with relative paths and a fixed name for temporary files. */
+function recordedSteps(): string[] {
   return steps.map((step) =>
     step
       .split(' ')
@@ -54,29 +54,29 @@ function told(): string[] {
   );
 }
 
-it('a file that is replaced is synced before it gets its name, and the directory afterwards', () => {
+it('syncs the file before the rename, and the directory after it', () => {
   const path = join(directory, 'users.acl');
   replaceFile(path, Buffer.from('user default on'));
-  expect(told()).toEqual(['sync users.acl.new', 'rename users.acl.new users.acl', 'sync .']);
+  expect(recordedSteps()).toEqual(['sync users.acl.new', 'rename users.acl.new users.acl', 'sync .']);
   expect(readFileSync(path, 'utf8')).toBe('user default on');
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-it('behind a link the file itself is replaced, keeps its rights, and its own directory is synced', () => {
+it("replaces a symlink's target, keeps its mode and syncs its directory", () => {
   mkdirSync(join(directory, 'real'));
   writeFileSync(join(directory, 'real', 'a.conf'), 'old', { mode: 0o640 });
   symlinkSync(join('real', 'a.conf'), join(directory, 'link.conf'));
   replaceFile(join(directory, 'link.conf'), Buffer.from('new'));
-  expect(told()).toEqual(['sync real/a.conf.new', 'rename real/a.conf.new real/a.conf', 'sync real']);
+  expect(recordedSteps()).toEqual(['sync real/a.conf.new', 'rename real/a.conf.new real/a.conf', 'sync real']);
   expect(readFileSync(join(directory, 'link.conf'), 'utf8')).toBe('new');
   expect(statSync(join(directory, 'real', 'a.conf')).mode & 0o777).toBe(0o640);
 });
 
-it('whatever a new directory is made in is synced, up to what was there', () => {
+it('syncs the parent of every directory that it creates', () => {
   makeDirectory(join(directory, 'a', 'b', 'c'));
-  expect(told()).toEqual(['sync a/b', 'sync a', 'sync .']);
+  expect(recordedSteps()).toEqual(['sync a/b', 'sync a', 'sync .']);
   steps.length = 0;
-  // Whoever made it may not have come to that.
+  // An existing directory's creator may have crashed before syncing.
   makeDirectory(join(directory, 'a', 'b', 'c'));
-  expect(told()).toEqual(['sync a/b']);
+  expect(recordedSteps()).toEqual(['sync a/b']);
 });

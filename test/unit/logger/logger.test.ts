@@ -14,8 +14,8 @@ function record(options: LoggerOptions = {}): { logger: Logger; lines: string[] 
   return { logger, lines };
 }
 
-/** The levels of which something is written. */
-function heard(logger: Logger, lines: string[]): LogLevel[] {
+/** The levels that produce output. */
+function loggedLevels(logger: Logger, lines: string[]): LogLevel[] {
   return LEVELS.filter((level) => {
     const before = lines.length;
     logger[level]('x');
@@ -35,7 +35,7 @@ describe('Logger', () => {
     ]);
   });
 
-  it('writes an object a line', () => {
+  it('writes one JSON object per line', () => {
     const { logger, lines } = record({ format: 'json' });
     logger.notice('Ready', { port: 6379, text: 'a\nb' });
     logger.warning('Failed', { err: new TypeError('it broke') });
@@ -52,15 +52,15 @@ describe('Logger', () => {
     for (const line of lines) expect(line).toMatch(/^[^\n]+\n$/);
   });
 
-  it('writes from its level on, which may change', () => {
+  it('filters by a level that can be changed', () => {
     const { logger, lines } = record();
-    expect([logger.level, heard(logger, lines)]).toEqual(['notice', ['notice', 'warning']]);
+    expect([logger.level, loggedLevels(logger, lines)]).toEqual(['notice', ['notice', 'warning']]);
     for (const [i, level] of LEVELS.entries()) {
       logger.level = level;
-      expect([logger.level, heard(logger, lines)]).toEqual([level, LEVELS.slice(i)]);
+      expect([logger.level, loggedLevels(logger, lines)]).toEqual([level, LEVELS.slice(i)]);
     }
     logger.level = 'nothing';
-    expect([logger.level, heard(logger, lines)]).toEqual(['nothing', []]);
+    expect([logger.level, loggedLevels(logger, lines)]).toEqual(['nothing', []]);
   });
 });
 
@@ -71,7 +71,7 @@ describe('a log file', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('is appended to, and opened anew where it has been moved away', () => {
+  it('is appended to, and reopened after rotation', () => {
     const file = join(folder, 'x.log');
     new Logger({ file }).notice('one');
     const logger = new Logger({ file });
@@ -85,12 +85,12 @@ describe('a log file', () => {
     expect([messages(`${file}.1`), messages(file)]).toEqual([['one', 'two', 'three'], ['four']]);
   });
 
-  it('must be one that can be opened', () => {
+  it('throws if it cannot be opened', () => {
     expect(() => new Logger({ file: join(folder, 'gone', 'x.log') })).toThrow('ENOENT');
   });
 });
 
-it.each(['redis', 'json'])('has written every line when the process ends at once (%s)', (format) => {
+it.each(['redis', 'json'])('has written every line when the process is killed (%s)', (format) => {
   const script = `
     import { Logger } from ${JSON.stringify(new URL('../../../src/logger/logger.ts', import.meta.url).href)};
     const logger = new Logger({ format: ${JSON.stringify(format)} });
@@ -103,7 +103,7 @@ it.each(['redis', 'json'])('has written every line when the process ends at once
   expect([signal, stdout.split('\n').length]).toEqual(['SIGKILL', 5001]);
 });
 
-it('goes on when nobody reads it', () => {
+it('does not block on a pipe that is never read', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-log-'));
   const pipe = join(folder, 'pipe');
   execFileSync('mkfifo', [pipe]);

@@ -5,7 +5,7 @@ const timeMs = new Date(2026, 10, 3, 9, 5, 7, 8).getTime();
 const line = (event: Partial<LogEvent>) =>
   redisLine({ level: 'notice', timeMs, pid: 12345, message: 'm', fields: {}, ...event });
 
-it('looks like a line of Redis', () => {
+it("uses Redis's format", () => {
   expect(line({ message: 'Ready to accept connections' })).toBe(
     '12345:M 03 Nov 2026 09:05:07.008 * Ready to accept connections\n',
   );
@@ -20,7 +20,7 @@ it.each([
   expect(line({ level })).toContain(` ${mark} m\n`);
 });
 
-it('appends fields, so that they can be told apart', () => {
+it('appends fields unambiguously', () => {
   const fields = {
     n: 1,
     big: 2n,
@@ -37,13 +37,13 @@ it('appends fields, so that they can be told apart', () => {
   );
 });
 
-it('does not let a message or a field write lines of its own', () => {
+it('escapes control characters, so that input cannot forge lines', () => {
   const written = line({ message: 'key a\r\n1:M fake\x1b[2J\u2028', fields: { key: 'x\n1:M', and: ['\x7f'] } });
   expect(written).toMatch(/^[\x20-\x7e]+\n$/);
   expect(written).toContain('key a\\x0d\\x0a1:M fake\\x1b[2J\\x2028 key="x\\n1:M" and=["\\x7f"]\n');
 });
 
-it('does not fail for what it tells of', () => {
+it('tolerates fields that cannot be serialised', () => {
   const loop: Record<string, unknown> = {};
   loop.self = loop;
   expect(line({ fields: { loop, big: { n: 1n } } })).toContain('loop="[not JSON]" big="[not JSON]"');

@@ -1,7 +1,8 @@
 /** Redis's client and scripting options: accepted, without effect. */
-import { accepted } from '../../option.js';
+
 import { integer, LONG_MAX, octal, UINT_MAX } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 export const CLIENTS = {
   unixsocket: accepted(text(), '', { fixed: true }),

@@ -1,7 +1,8 @@
 /** Redis Cluster options: accepted, without effect. */
-import { accepted } from '../../option.js';
+
 import { INT_MAX, integer, LONG_MAX, memory } from '../../types/number.js';
 import { boolean, text } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 export const CLUSTER = {
   'cluster-config-file': accepted(text(), 'nodes.conf', { fixed: true }),

@@ -1,5 +1,5 @@
 /** Redis's encoding, lazy-free, defragmentation and eviction tuning options: accepted, without effect. */
-import { accepted } from '../../option.js';
+
 import {
   INT_MAX,
   INT_MIN,
@@ -10,6 +10,7 @@ import {
   memoryOrPercent,
 } from '../../types/number.js';
 import { boolean } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 const MIB = 1024 ** 2;
 const NO_LIMIT: MemoryOrPercent = { bytes: 0 };

@@ -1,10 +1,11 @@
 /** `loadmodule` and the settings of well-known modules: accepted, without effect. */
-import { accepted, type Option } from '../../option.js';
+
 import { anyWords } from '../../types/accepted.js';
 import { wordLines } from '../../types/word-lines.js';
+import { accepted, type Option } from '../option.js';
 
 /** File names of the modules bundled with Redis 8 and Valkey, which only add data types and search. */
-const OF_DATA = /^(redisbloom|redisearch|rejson|redistimeseries|(lib)?(valkey[_-]?)?(bloom|search|json))\.so$/;
+const DATA_MODULE = /^(redisbloom|redisearch|rejson|redistimeseries|(lib)?(valkey[_-]?)?(bloom|search|json))\.so$/;
 
 /** A data module is safe to ignore: its commands just fail. Any other module may control access, so it is refused. */
 export const MODULES = {
@@ -21,7 +22,7 @@ export const MODULES = {
       hidden: true,
       unlisted: true,
       refuse: (lines) =>
-        lines.every(([path = '']) => OF_DATA.test(path.slice(path.lastIndexOf('/') + 1)))
+        lines.every(([path = '']) => DATA_MODULE.test(path.slice(path.lastIndexOf('/') + 1)))
           ? undefined
           : 'modules are not supported',
     },

@@ -1,7 +1,8 @@
 /** Redis's RDB and AOF options that have no counterpart here: accepted, without effect. */
-import { accepted } from '../../option.js';
+
 import { INT_MAX, INT_MIN, integer, memory } from '../../types/number.js';
 import { boolean, fileName, oneOf } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 const MIB = 1024 ** 2;
 

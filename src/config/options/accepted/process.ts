@@ -1,8 +1,9 @@
 /** Redis's startup, syslog, threading and kernel tuning options: accepted, without effect. */
-import { accepted } from '../../option.js';
+
 import { oomScores } from '../../types/accepted.js';
-import { broughtWithin, INT_MAX, integer } from '../../types/number.js';
+import { clamped, INT_MAX, integer } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 export const HOST = {
   daemonize: accepted(boolean(), false, {
@@ -32,7 +33,7 @@ export const HOST = {
   ),
   'hide-user-data-from-log': accepted(boolean(), false),
   'req-res-logfile': accepted(text(), '', { fixed: true, hidden: true }),
-  hz: accepted(broughtWithin(1, 500, integer(0, INT_MAX)), 10),
+  hz: accepted(clamped(1, 500, integer(0, INT_MAX)), 10),
   'dynamic-hz': accepted(boolean(), true),
   'io-threads': accepted(integer(1, 128), 1, { fixed: true }),
   'io-threads-do-reads': accepted(boolean(), false, { fixed: true }),

@@ -1,8 +1,9 @@
 /** Redis's master-replica options: accepted, without effect, because ringshard replicates with Raft. */
-import { accepted } from '../../option.js';
+
 import { hostAndPort } from '../../types/accepted.js';
-import { broughtWithin, INT_MAX, integer, LONG_MAX, memory } from '../../types/number.js';
+import { clamped, INT_MAX, integer, LONG_MAX, memory } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 export const REPLICATION = {
   replicaof: accepted(hostAndPort(), '', {
@@ -32,7 +33,7 @@ export const REPLICATION = {
   'repl-disable-tcp-nodelay': accepted(boolean(), false),
   'repl-ping-replica-period': accepted(integer(1, INT_MAX), 10, { alias: 'repl-ping-slave-period' }),
   'repl-timeout': accepted(integer(1, INT_MAX), 60),
-  'repl-backlog-size': accepted(broughtWithin(16 * 1024, LONG_MAX, memory(1)), 1024 ** 2),
+  'repl-backlog-size': accepted(clamped(16 * 1024, LONG_MAX, memory(1)), 1024 ** 2),
   'repl-backlog-ttl': accepted(integer(0, LONG_MAX), 3600),
   'min-replicas-to-write': accepted(integer(0, INT_MAX), 0, { alias: 'min-slaves-to-write' }),
   'min-replicas-max-lag': accepted(integer(0, INT_MAX), 10, { alias: 'min-slaves-max-lag' }),

@@ -1,7 +1,8 @@
 /** Redis's options for outgoing TLS and the session cache (session tickets are used here): accepted, without effect. */
-import { accepted } from '../../option.js';
+
 import { INT_MAX, integer } from '../../types/number.js';
 import { boolean, oneOf, text } from '../../types/text.js';
+import { accepted } from '../option.js';
 
 export const TLS_BETWEEN_SERVERS = {
   'tls-client-cert-file': accepted(text(), ''),

@@ -1,4 +1,4 @@
-/** Who is taken to run, and who to have ended. */
+/** Deciding whether a lock's owner is alive. */
 import { expect, it } from 'vitest';
 import { judge, type Reach, type Verdict } from '../../../../src/files/lock/judge.js';
 import type { Owner } from '../../../../src/files/lock/owner.js';
@@ -29,7 +29,7 @@ interface Case {
 it.each<Case>([
   { name: 'a container that listens', owner: CONTAINER, reach: 'yes', verdict: 'runs' },
   { name: 'a container that was killed', owner: CONTAINER, reach: 'no', verdict: 'ended' },
-  { name: 'this machine before it was started again', owner: REMOTE, reach: 'no', verdict: 'ended' },
+  { name: 'this machine before a reboot', owner: REMOTE, reach: 'no', verdict: 'ended' },
   {
     name: 'another machine on a shared volume',
     owner: { ...REMOTE, isLocal: false },
@@ -45,14 +45,14 @@ it.each<Case>([
     verdict: 'unknown',
   },
   {
-    name: 'a container that was killed, on a volume of the network',
+    name: 'a container that was killed, on a network volume',
     owner: { ...CONTAINER, isLocal: false },
     here: { isLocal: false },
     reach: 'no',
     verdict: 'ended',
   },
   {
-    name: 'a container that has mounted the same volume for itself',
+    name: 'a container that has its own mount of the volume',
     owner: { ...CONTAINER, isLocal: false, device: 8 },
     here: { isLocal: false },
     reach: 'no',
@@ -62,7 +62,7 @@ it.each<Case>([
   { name: 'a process without a socket', owner: { socket: '' }, reach: 'unknown', runs: true, verdict: 'unknown' },
   { name: 'an ended process without a socket', owner: { socket: '' }, reach: 'unknown', runs: false, verdict: 'ended' },
   {
-    name: 'a process whose numbers mean nothing',
+    name: 'a process in an unknown PID namespace',
     owner: { numbers: '', socket: '' },
     here: { numbers: '' },
     reach: 'unknown',
@@ -73,6 +73,6 @@ it.each<Case>([
   expect(judge({ ...HERE, ...owner }, { ...HERE, ...here }, reach, () => runs)).toBe(verdict);
 });
 
-it('a lock that can not be read says nothing', () => {
+it('an unreadable claim: unknown', () => {
   expect(judge(undefined, HERE, 'unknown', () => false)).toBe('unknown');
 });

@@ -1,4 +1,4 @@
-/** One process at a time in a directory: processes here and in containers, on other machines, killed, stopped, and of older versions. */
+/** The directory lock, with owners that are local, in containers, remote, killed, stopped or of an older release. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
@@ -8,11 +8,11 @@ import { SYSTEM_CLOCK } from '../../../../src/files/lock/clock.js';
 import type { Hold } from '../../../../src/files/lock/hold.js';
 import { type LockOptions, lockDirectory } from '../../../../src/files/lock/lock-directory.js';
 import type { Owner } from '../../../../src/files/lock/owner.js';
-import { beginOf } from '../../../../src/files/lock/process.js';
+import { startTimeOf } from '../../../../src/files/lock/process.js';
 import { LockProcess } from '../../../support/lock/lock-process.js';
 import { VirtualClock } from '../../../support/lock/virtual-clock.js';
 
-/** Both are process 1, each of its own container. */
+/** Each is PID 1 in its own container. */
 const CONTAINER_A: Partial<Owner> = { pid: 1, numbers: 'a', host: 'pod-a' };
 const CONTAINER_B: Partial<Owner> = { pid: 1, numbers: 'b', host: 'pod-b' };
 /** Shares a volume with this machine. */
@@ -44,20 +44,20 @@ async function other(here?: Partial<Owner>): Promise<LockProcess> {
   return process;
 }
 
-const rests = () => readdirSync(directory).filter((name) => name !== 'lock');
+const lockFiles = () => readdirSync(directory).filter((name) => name !== 'lock');
 
-it('a container waits for another one that has the directory, says so once, and gives up', async () => {
+it('waits for an owner in another container, reports that once, and times out', async () => {
   await other(CONTAINER_A);
-  const told: string[] = [];
-  const attempt = lock({ here: CONTAINER_B, onWait: (message) => told.push(message) });
+  const messages: string[] = [];
+  const attempt = lock({ here: CONTAINER_B, onWait: (message) => messages.push(message) });
   await expect(attempt).rejects.toThrow(`${directory}: the directory is in use by process 1 of host pod-a`);
-  expect(told).toEqual([
+  expect(messages).toEqual([
     `${directory}: the directory is in use by process 1 of host pod-a: waiting for its end, at most 35 s`,
   ]);
   expect(clock.monotonic()).toBeGreaterThanOrEqual(35_000);
 });
 
-it('it takes over when the other one has given the directory back', async () => {
+it('acquires the lock once the owner releases it', async () => {
   const first = await lock({ here: CONTAINER_A });
   clock.onPause = (now) => now > 5000 && first.release();
   const second = await lock({ here: CONTAINER_B });
@@ -69,16 +69,16 @@ it('it takes over when the other one has given the directory back', async () => 
 it.each([
   ['on this machine', {}],
   ['in a container, always process 1', CONTAINER_A],
-])('a process that was killed %s keeps nobody waiting', async (_, here) => {
+])('does not wait for an owner that was killed %s', async (_, here) => {
   const process = await other(here);
   await process.kill();
   await lock({ here: here === CONTAINER_A ? { ...CONTAINER_A, numbers: 'later' } : {} });
   expect(clock.monotonic()).toBe(0);
-  // What it has left is cleared away.
-  expect(rests()).toHaveLength(2);
+  // The old owner's files are removed.
+  expect(lockFiles()).toHaveLength(2);
 });
 
-it('of many that begin at once, also where one was killed, one has it at a time', async () => {
+it('grants the lock to one of many contenders at a time, also after an owner was killed', async () => {
   await (await other(CONTAINER_A)).kill();
   let holders = 0;
   const most: number[] = [];
@@ -94,11 +94,11 @@ it('of many that begin at once, also where one was killed, one has it at a time'
   expect(most).toEqual(starts.map(() => 1));
 });
 
-it('a machine on the same volume that is silent for ten seconds has lost it, and notices before it writes', async () => {
+it('a remote owner loses the lock after ten silent seconds, and notices before it writes', async () => {
   const lost: string[] = [];
   const first = await lock({ here: REMOTE, onLost: ({ message }) => lost.push(message) });
   first.guard();
-  // Its socket is on another machine: here there is only its file.
+  // Simulate another machine, of which only the claim file is usable here.
   for (const name of readdirSync(directory)) if (name.endsWith('.socket')) rmSync(join(directory, name));
   rmSync(join(directory, 'lock'));
   const second = await lock({ here: CONTAINER_B });
@@ -107,31 +107,31 @@ it('a machine on the same volume that is silent for ten seconds has lost it, and
   expect(lost).toHaveLength(1);
   first.release();
   second.guard();
-  expect(rests()).toHaveLength(2);
+  expect(lockFiles()).toHaveLength(2);
 });
 
-it('a machine on the same volume that gives signs of life keeps it, whatever its clock says', async () => {
+it('a remote owner that sends heartbeats keeps the lock, regardless of its clock', async () => {
   const path = join(directory, 'lock-1');
   const text = JSON.stringify({ ...CONTAINER_A, ...REMOTE, socket: '' });
-  let signs = 0;
-  clock.onPause = () => writeFileSync(path, `${text}\n${++signs}\n`);
+  let heartbeats = 0;
+  clock.onPause = () => writeFileSync(path, `${text}\n${++heartbeats}\n`);
   clock.onPause(0);
   await expect(lock({ here: CONTAINER_B })).rejects.toThrow('in use by process 1 of host far');
 });
 
-it('who is stopped for long finds out that it still has the directory', async () => {
+it('an owner keeps the lock through a long pause if there is no contender', async () => {
   const hold = await lock();
   await clock.pause(3_600_000);
   hold.guard();
-  await hold.sign();
+  await hold.heartbeat();
   hold.guard();
 });
 
-it('numbers that begin anew are not taken for those that were seen before', async () => {
+it('does not mistake a new claim for a stale one with the same number', async () => {
   const text = (id: string) => `${JSON.stringify({ id, ...CONTAINER_A, began: 'x', system: 's', socket: '' })}\n`;
   writeFileSync(join(directory, 'lock-1'), text('old'));
   let isSwapped = false;
-  // At the last look before it is taken over for its silence, another one has made the same number.
+  // Just before the takeover by timeout, another process creates a claim with the same number.
   clock.onPause = (now) => {
     if (now < 10_000 || isSwapped) return;
     isSwapped = true;
@@ -141,45 +141,45 @@ it('numbers that begin anew are not taken for those that were seen before', asyn
   expect(clock.monotonic()).toBeGreaterThan(19_000);
 });
 
-/** A process in it is number 1, and sees neither other processes nor their sockets without a file. */
+/** Runs a process as PID 1, unable to see other processes or abstract sockets. */
 const CONTAINER = ['unshare', '--pid', '--net', '--fork', '--mount-proc', '--kill-child'];
 
 it.skipIf(spawnSync('unshare', [...CONTAINER.slice(1), 'true']).status !== 0)(
-  'in namespaces of its own a process has the directory until it is killed',
+  'a process in its own namespaces holds the lock until it is killed',
   async () => {
     const process = await LockProcess.start(directory, {}, CONTAINER);
     ended.push(() => process.kill());
     await expect(lock()).rejects.toThrow(`in use by process 1 of host ${hostname()}`);
     await process.kill();
-    // The process within may end a moment after the command.
+    // The inner process may exit a moment after `unshare`.
     await lock({ clock: SYSTEM_CLOCK });
   },
 );
 
-it('a path that is too long for a socket has one all the same', async () => {
+it('works in a directory whose path is too long for a socket address', async () => {
   directory = join(directory, 'long-'.repeat(40));
   mkdirSync(directory);
   await other(CONTAINER_A);
   await expect(lock({ here: CONTAINER_B })).rejects.toThrow('in use by process 1 of host pod-a');
 });
 
-it('another server of this process is waited for, but not long', async () => {
+it('waits only briefly for another server in this process', async () => {
   await lock();
   await expect(lock()).rejects.toThrow(`in use by process ${process.pid}`);
   expect(clock.monotonic()).toBeLessThan(4000);
 });
 
 it.each([
-  ['of a process number that another program has now', () => `${process.ppid}\nanother-boot 1\n`],
-  ['of this number', () => `${process.pid}\nanother-boot 1\n`],
-  ['that holds nothing', () => ''],
-])('a lock of a released version %s is none', async (_, text) => {
+  ['whose PID was reused', () => `${process.ppid}\nanother-boot 1\n`],
+  ['with our own PID', () => `${process.pid}\nanother-boot 1\n`],
+  ['that is empty', () => ''],
+])('ignores a legacy lock file %s', async (_, text) => {
   writeFileSync(join(directory, 'lock'), text());
   await lock();
   expect(clock.monotonic()).toBe(0);
 });
 
-it.runIf(process.platform === 'linux')('a released version that runs is seen, and sees this one', async () => {
+it.runIf(process.platform === 'linux')('honours and writes the legacy lock file', async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), 'ringshard-lock-'));
   ended.push(() => rmSync(elsewhere, { recursive: true, force: true }));
   const released = await LockProcess.start(elsewhere);
@@ -188,5 +188,5 @@ it.runIf(process.platform === 'linux')('a released version that runs is seen, an
   await expect(lock()).rejects.toThrow(`in use by process ${released.pid}`);
   await released.kill();
   await lock();
-  expect(readFileSync(join(directory, 'lock'), 'utf8')).toBe(`${process.pid}\n${beginOf(process.pid)}\n`);
+  expect(readFileSync(join(directory, 'lock'), 'utf8')).toBe(`${process.pid}\n${startTimeOf(process.pid)}\n`);
 });

@@ -1,7 +1,17 @@
 /** Memory limits of a shard, and the defaults of `shards` and `maxmemory` that follow from them. */
 import type { Machine } from './machine.js';
-import type { Sizes } from './option.js';
-import type { Config } from './options.js';
+
+/** The option values that other defaults depend on. 0: not resolved yet. */
+export interface Sizes {
+  readonly shards: number;
+  readonly maxmemory: number;
+}
+
+/** The options that turn the Raft log on. */
+interface LogModes {
+  readonly appendonly: boolean;
+  readonly clusterEnabled: boolean;
+}
 
 const MIB = 1024 ** 2;
 
@@ -28,13 +38,13 @@ const SHARD_COST_BYTES = 12 * MIB;
 const PROCESS_COST_BYTES = 96 * MIB;
 
 /** Minimum memory per shard when the shard count is automatic. A value must fit in one shard. */
-const SHARD_USUAL_BYTES = 32 * MIB;
+const SHARD_AUTO_MIN_BYTES = 32 * MIB;
 
 /** Default `shards`. Leaves one core to the acceptor. `maxmemory` is 0 if it is unset too. */
 export function automaticShards(machine: Machine, most: number, maxmemory: number): number {
   const data = maxmemory === 0 ? machine.memoryBytes / 2 : maxmemory;
   const free = machine.memoryBytes - data - PROCESS_COST_BYTES;
-  const fitting = Math.floor(Math.min(data / SHARD_USUAL_BYTES, free / SHARD_COST_BYTES));
+  const fitting = Math.floor(Math.min(data / SHARD_AUTO_MIN_BYTES, free / SHARD_COST_BYTES));
   const needed = Math.ceil(maxmemory / SHARD_MAX_BYTES);
   return Math.min(most, Math.max(1, needed, Math.min(machine.cores - 1, fitting)));
 }
@@ -45,7 +55,7 @@ export function memoryWhenFull({ maxmemory, shards }: Sizes): number {
 }
 
 /** Whether writes go through the Raft log. */
-export function hasLog({ appendonly, clusterEnabled }: Pick<Config, 'appendonly' | 'clusterEnabled'>): boolean {
+export function hasLog({ appendonly, clusterEnabled }: LogModes): boolean {
   return appendonly || clusterEnabled;
 }
 
@@ -56,7 +66,7 @@ export function hasLog({ appendonly, clusterEnabled }: Pick<Config, 'appendonly'
 const LOG_SHARE = 0.75;
 
 /** One shard's share of `maxmemory`, in bytes. */
-export function shardShare(config: Pick<Config, 'maxmemory' | 'shards' | 'appendonly' | 'clusterEnabled'>): number {
+export function shardShare(config: Sizes & LogModes): number {
   const share = Math.floor(config.maxmemory / config.shards);
   return hasLog(config) ? Math.min(share, LOG_SHARE * SHARD_MAX_BYTES) : share;
 }

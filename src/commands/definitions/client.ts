@@ -1,5 +1,5 @@
 /** CLIENT: inspects and controls connections. */
-import type { SubcommandSpec } from './spec.js';
+import type { SubcommandSpec } from '../spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
 const O1 = 'O(1)';

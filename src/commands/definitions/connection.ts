@@ -1,5 +1,5 @@
 /** Commands on the connection itself; CLIENT has a file of its own. */
-import type { CommandSpec } from './spec.js';
+import type { CommandSpec } from '../spec.js';
 
 const O1 = 'O(1)';
 

@@ -1,6 +1,7 @@
 /** Options of Redis 8, Valkey and old Redis versions: accepted with any value, without effect. */
-import { accepted, type Option } from '../../option.js';
+
 import { anyWords } from '../../types/accepted.js';
+import { accepted, type Option } from '../option.js';
 
 const NAMES = [
   ...['aof-load-corrupt-tail-max-size', 'array-slice-size', 'array-sparse-kmax', 'array-sparse-kmin'],
@@ -28,6 +29,6 @@ const NAMES = [
 ] as const;
 
 /** Hidden from CONFIG, so that clients do not infer that the features exist. */
-export const ELSEWHERE = Object.fromEntries(
+export const OTHER_VERSIONS = Object.fromEntries(
   NAMES.map((name) => [name, accepted(anyWords(), '', { fixed: true, hidden: true, unlisted: true })]),
 ) as Readonly<Record<(typeof NAMES)[number], Option<string>>>;

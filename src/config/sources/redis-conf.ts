@@ -1,13 +1,14 @@
 /** Parses redis.conf syntax: one directive per line, `#` comments, quotes, `include`. */
+
+import { ConfigError, systemErrorText } from '../error.js';
+import { findOption } from '../options/table.js';
+import { placeOf } from '../paths.js';
+import { plainText } from '../text-file.js';
+import { WRONG_NUMBER } from '../types/type.js';
+import { splitWords } from '../words.js';
 import type { Assignment } from './assignment.js';
 import { suggestion } from './assignment.js';
-import { ConfigError, systemErrorText } from './error.js';
-import { placeOf } from './file-place.js';
-import { findOption } from './options.js';
-import { plainText } from './text-file.js';
-import { WRONG_NUMBER } from './types/type.js';
-import { filesLike } from './wildcards.js';
-import { splitWords } from './words.js';
+import { expandWildcards } from './wildcards.js';
 
 /** Reads a whole file or throws; `-` is standard input. Invalid UTF-8 is preserved (byte-text.ts). */
 export type ReadFile = (path: string) => string;
@@ -24,7 +25,7 @@ export interface Directive {
 }
 
 /** Also stops a file that includes itself. */
-const MOST_INCLUDES_DEEP = 16;
+const MAX_INCLUDE_DEPTH = 16;
 
 /** Unsupported directives, with the reason. Ignoring them silently could remove a protection. */
 const REFUSED: ReadonlyMap<string, string> = new Map([
@@ -61,9 +62,9 @@ export function readConf(file: string, readFile: ReadFile): readonly Directive[]
       if (name === 'dir') dir = word;
       if (name !== 'include') return directive;
       if (word === undefined || more.length > 0) throw refusal(directive, WRONG_NUMBER);
-      if (depth >= MOST_INCLUDES_DEEP) throw refusal(directive, 'files include each other too deeply');
+      if (depth >= MAX_INCLUDE_DEPTH) throw refusal(directive, 'files include each other too deeply');
       const place = dir === undefined ? word : placeOf({ dir }, word);
-      return filesLike(place).flatMap((found) => read(found, depth + 1));
+      return expandWildcards(place).flatMap((found) => read(found, depth + 1));
     });
   return read(file, 0);
 }
@@ -78,7 +79,7 @@ export function readIncluded(
   if (word === undefined || more.length > 0) {
     throw new ConfigError('CONFIG_FILE', `'${['include', ...words].join(' ')}': ${WRONG_NUMBER}`);
   }
-  return filesLike(dir === undefined ? word : placeOf({ dir }, word)).flatMap((path) => readConf(path, readFile));
+  return expandWildcards(dir === undefined ? word : placeOf({ dir }, word)).flatMap((path) => readConf(path, readFile));
 }
 
 function textOfFile(path: string, readFile: ReadFile): string {

@@ -4,7 +4,7 @@ import { nearest } from '../config/nearest.js';
 import { COMMANDS } from './command-arguments.js';
 
 /** Flags of redis-server, redis-cli, memcached and others, mapped to their equivalents here. */
-const HABITS: Readonly<Record<string, string>> = {
+const FOREIGN_FLAGS: Readonly<Record<string, string>> = {
   ...all('--port', '-p'),
   ...all('--bind', '-l', '--listen', '--host', '--hostname', '--address', '--ip', '--interface'),
   ...all(
@@ -48,7 +48,7 @@ const HABITS: Readonly<Record<string, string>> = {
 };
 
 /** Other programs' command names, mapped to their equivalents here. */
-const COMMAND_HABITS: Readonly<Record<string, string>> = {
+const FOREIGN_COMMANDS: Readonly<Record<string, string>> = {
   ...all('serve', 'start', 'run', 'up', 'server', 'memcached'),
   ...all('load', 'bench', 'benchmark', 'redis-benchmark', 'memtier'),
   ...all('import', 'restore'),
@@ -61,23 +61,24 @@ function all(meant: string, ...typed: readonly string[]): Readonly<Record<string
 }
 
 /** The hint for an unknown flag: ` (did you mean --port?)`, or ''. */
-export function meantFlag(flag: string): string {
+export function suggestFlag(flag: string): string {
   // memcached takes `-m64` too.
-  const habit = habitOf(HABITS, flag) ?? habitOf(HABITS, flag.replace(/^(-[a-z])\d+$/i, '$1'));
-  if (habit !== undefined) return question(habit);
+  const equivalent =
+    equivalentOf(FOREIGN_FLAGS, flag) ?? equivalentOf(FOREIGN_FLAGS, flag.replace(/^(-[a-z])\d+$/i, '$1'));
+  if (equivalent !== undefined) return question(equivalent);
   const name = flag.replace(/^-+/, '');
   if (findOption(name) !== undefined) return question(`--${name}`);
   return name.length === 1 ? '' : suggestion(name, (near) => `--${near}`);
 }
 
 /** The hint for a word that is neither a command nor a file: ` (did you mean ringshard serve?)`, or ''. */
-export function meantCommand(word: string): string {
-  const meant = habitOf(COMMAND_HABITS, word) ?? nearest(word, COMMANDS);
+export function suggestCommand(word: string): string {
+  const meant = equivalentOf(FOREIGN_COMMANDS, word) ?? nearest(word, COMMANDS);
   return meant === undefined ? '' : question(`ringshard ${meant}`);
 }
 
-function habitOf(habits: Readonly<Record<string, string>>, word: string): string | undefined {
-  return Object.hasOwn(habits, word) ? habits[word] : undefined;
+function equivalentOf(table: Readonly<Record<string, string>>, word: string): string | undefined {
+  return Object.hasOwn(table, word) ? table[word] : undefined;
 }
 
 function question(meant: string): string {

@@ -1,6 +1,6 @@
 /** Commands on keys of any type, and on databases. */
-import { keyAt, keysFrom, oneKey } from './key-spec.js';
-import type { CommandSpec } from './spec.js';
+import { keyAt, keysFrom, oneKey } from '../key-spec.js';
+import type { CommandSpec } from '../spec.js';
 
 const O1 = 'O(1)';
 const KEYS = 'O(N), N being the number of keys';

@@ -1,28 +1,29 @@
 /** The option table: the single source for flags, config files, environment variables and CONFIG. */
+
+import { CLIENTS } from './accepted/clients.js';
+import { CLUSTER } from './accepted/cluster.js';
+import { ENCODING } from './accepted/memory.js';
+import { MODULES, settingOfModule } from './accepted/modules.js';
+import { OTHER_VERSIONS } from './accepted/other-versions.js';
+import { PERSISTENCE } from './accepted/persistence.js';
+import { HOST } from './accepted/process.js';
+import { REPLICATION } from './accepted/replication.js';
+import { TLS_BETWEEN_SERVERS } from './accepted/tls.js';
+import { ANNOUNCE } from './announce.js';
+import { CONSENSUS, DURABILITY } from './durability.js';
+import { HTTP } from './http.js';
+import { LIMITS } from './limits.js';
+import { LOGGING } from './logging.js';
+import { MEMCACHED } from './memcached.js';
+import { MEMORY } from './memory.js';
+import { MONITORING } from './monitoring.js';
+import { NETWORK } from './network.js';
 import type { Option } from './option.js';
-import { CLIENTS } from './options/accepted/clients.js';
-import { CLUSTER } from './options/accepted/cluster.js';
-import { ELSEWHERE } from './options/accepted/elsewhere.js';
-import { ENCODING } from './options/accepted/memory.js';
-import { MODULES, settingOfModule } from './options/accepted/modules.js';
-import { PERSISTENCE } from './options/accepted/persistence.js';
-import { HOST } from './options/accepted/process.js';
-import { REPLICATION } from './options/accepted/replication.js';
-import { TLS_BETWEEN_SERVERS } from './options/accepted/tls.js';
-import { ANNOUNCE } from './options/announce.js';
-import { CONSENSUS, DURABILITY } from './options/durability.js';
-import { HTTP } from './options/http.js';
-import { LIMITS } from './options/limits.js';
-import { LOGGING } from './options/logging.js';
-import { MEMCACHED } from './options/memcached.js';
-import { MEMORY } from './options/memory.js';
-import { MONITORING } from './options/monitoring.js';
-import { NETWORK } from './options/network.js';
-import { PROCESS } from './options/process.js';
-import { SECURITY } from './options/security.js';
-import { SHARDING } from './options/sharding.js';
-import { SNAPSHOTS } from './options/snapshots.js';
-import { TLS } from './options/tls.js';
+import { PROCESS } from './process.js';
+import { SECURITY } from './security.js';
+import { SHARDING } from './sharding.js';
+import { SNAPSHOTS } from './snapshots.js';
+import { TLS } from './tls.js';
 
 /** Groups in --help order. Accepted options have no group. */
 const GROUPS = {
@@ -68,7 +69,7 @@ const OPTIONS = {
   ...TLS_BETWEEN_SERVERS,
   ...HOST,
   ...MODULES,
-  ...ELSEWHERE,
+  ...OTHER_VERSIONS,
 };
 export type OptionName = keyof typeof OPTIONS;
 

@@ -1,6 +1,6 @@
 /** Commands on strings. */
-import { keyAt, keysFrom, keysWithValues, oneKey } from './key-spec.js';
-import type { CommandSpec } from './spec.js';
+import { keyAt, keysFrom, keysWithValues, oneKey } from '../key-spec.js';
+import type { CommandSpec } from '../spec.js';
 
 const O1 = 'O(1)';
 const LENGTH = 'O(N), N being the length of what is returned';

@@ -12,7 +12,7 @@ export function placeOf({ dir }: { readonly dir: string }, path: string, exists 
 }
 
 /** Resolves the path of a file that the server writes, creating `dir` if needed. '' (no file) is returned as is. */
-export function placeToWrite(config: { readonly dir: string }, path: string): string {
+export function resolveOutputPath(config: { readonly dir: string }, path: string): string {
   if (path === '') return path;
   const place = placeOf(config, path);
   if (place !== resolve(path)) mkdirSync(config.dir, { recursive: true });

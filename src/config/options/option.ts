@@ -1,18 +1,13 @@
 /** The shape of an entry in the option table, and its constructors. The option's name is its key in the table. */
-import type { Machine } from './machine.js';
-import type { OptionType } from './types/type.js';
+import type { Machine } from '../machine/machine.js';
+import type { Sizes } from '../machine/shard-memory.js';
+import type { OptionType } from '../types/type.js';
 
 /**
  * `effective`: the server acts on it. `accepted`: a Redis option that is validated, stored and shown by CONFIG GET, but
  * has no effect.
  */
 type OptionStatus = 'effective' | 'accepted';
-
-/** The option values that other defaults depend on. 0: not resolved yet. */
-export interface Sizes {
-  readonly shards: number;
-  readonly maxmemory: number;
-}
 
 export interface Option<T = unknown, P = unknown> {
   readonly type: OptionType<T, P>;

@@ -3,7 +3,7 @@
  * may share one. Arity is not checked, because the framer builds the frames. `needs` is the Redis command whose ACL
  * permission applies (docs/protocol.md).
  */
-import type { InternalSpec } from './spec.js';
+import type { InternalSpec } from '../spec.js';
 
 const KEYED = { arity: -3, keys: [1, 1] } as const;
 const READS = { ...KEYED, uses: ['access'], needs: 'get' } as const;

@@ -1,18 +1,18 @@
 /** ACL: users and their permissions. */
-import type { CommandFlag } from './spec.js';
+import type { CommandFlag } from '../spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
 const O1 = 'O(1)';
 const USERS = 'O(N), N being the number of users';
 const RULES = 'O(N), N being the number of rules';
-const ANYBODY: readonly CommandFlag[] = ['noscript', 'loading', 'stale'];
+const NON_ADMIN: readonly CommandFlag[] = ['noscript', 'loading', 'stale'];
 const ALL_NODES = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
 
 // biome-ignore format: a table
 export const ACL = container('acl', 'server', '6.0.0', 'users and their rights', [
   {
     name: 'cat', arity: -2, since: '6.0.0', summary: 'Lists the categories of commands, or the commands of one.',
-    complexity: O1, syntax: '[category]', flags: ANYBODY,
+    complexity: O1, syntax: '[category]', flags: NON_ADMIN,
   },
   {
     name: 'deluser', arity: -3, since: '6.0.0', summary: 'Deletes users and closes their connections.',
@@ -25,7 +25,7 @@ export const ACL = container('acl', 'server', '6.0.0', 'users and their rights',
   },
   {
     name: 'genpass', arity: -2, since: '6.0.0', summary: 'Generates a secure random password.', complexity: O1,
-    syntax: '[bits:integer]', flags: ANYBODY,
+    syntax: '[bits:integer]', flags: NON_ADMIN,
   },
   {
     name: 'getuser', arity: 3, since: '6.0.0', summary: 'Returns the rules of a user.', complexity: RULES,
@@ -57,6 +57,6 @@ export const ACL = container('acl', 'server', '6.0.0', 'users and their rights',
   },
   {
     name: 'whoami', arity: 2, since: '6.0.0', summary: 'Returns the user of this connection.', complexity: O1,
-    flags: ANYBODY,
+    flags: NON_ADMIN,
   },
 ]);

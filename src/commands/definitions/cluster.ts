@@ -1,11 +1,11 @@
 /** CLUSTER, the connection commands of cluster clients, and ringshard's own RAFT. */
-import type { CommandSpec, SubcommandSpec } from './spec.js';
+import type { CommandSpec, SubcommandSpec } from '../spec.js';
 import { ADMIN, ANY_TIME, container, help } from './subcommands.js';
 
 const O1 = 'O(1)';
 const NODES = 'O(N), N being the number of nodes';
 const KEYS = 'O(N), N being the number of keys in database 0';
-const CHANGING = ['nondeterministic_output'];
+const NONDETERMINISTIC = ['nondeterministic_output'];
 /** The `since` of ringshard's own commands: the Redis version that it emulates. */
 const OWN = '7.2.0';
 
@@ -24,7 +24,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   refused('bumpepoch', '3.0.0', 2),
   {
     name: 'count-failure-reports', arity: 3, since: '3.0.0', summary: 'Counts the failure reports for a node.',
-    complexity: NODES, syntax: NODE_ID, flags: ADMIN, tips: CHANGING,
+    complexity: NODES, syntax: NODE_ID, flags: ADMIN, tips: NONDETERMINISTIC,
   },
   {
     name: 'countkeysinslot', arity: 3, since: '3.0.0', summary: 'Counts the keys of database 0 in a slot.',
@@ -40,12 +40,12 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   refused('forget', '3.0.0', 3, NODE_ID),
   {
     name: 'getkeysinslot', arity: 4, since: '3.0.0', summary: 'Lists keys of database 0 in a slot.',
-    complexity: KEYS, syntax: 'slot:integer count:integer', flags: ['stale'], tips: CHANGING,
+    complexity: KEYS, syntax: 'slot:integer count:integer', flags: ['stale'], tips: NONDETERMINISTIC,
   },
   help('5.0.0'),
   {
     name: 'info', arity: 2, since: '3.0.0', summary: 'Returns the state of the cluster.', complexity: O1,
-    flags: ANY_TIME, tips: CHANGING,
+    flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
   {
     name: 'keyslot', arity: 3, since: '3.0.0', summary: 'Returns the slot of a key.',
@@ -53,7 +53,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   },
   {
     name: 'links', arity: 2, since: '7.0.0', summary: 'Lists the links to the other nodes.', complexity: NODES,
-    flags: ANY_TIME, tips: CHANGING,
+    flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
   refused('meet', '3.0.0', -4, 'ip port:integer [cluster-bus-port:integer]'),
   {
@@ -61,15 +61,15 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   },
   {
     name: 'myshardid', arity: 2, since: '7.2.0', summary: 'Returns the id of the shard that this node belongs to.',
-    complexity: O1, flags: ANY_TIME, tips: CHANGING,
+    complexity: O1, flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
   {
     name: 'nodes', arity: 2, since: '3.0.0', summary: 'Describes the nodes, one per line.', complexity: NODES,
-    flags: ANY_TIME, tips: CHANGING,
+    flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
   {
     name: 'replicas', arity: 3, since: '5.0.0', summary: 'Describes the replicas of a node.', complexity: NODES,
-    syntax: NODE_ID, flags: ADMIN, tips: CHANGING,
+    syntax: NODE_ID, flags: ADMIN, tips: NONDETERMINISTIC,
   },
   refused('replicate', '3.0.0', 3, NODE_ID),
   refused('reset', '3.0.0', -2, '[reset-type: HARD | SOFT]'),
@@ -79,15 +79,15 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
     'slot:integer (subcommand: IMPORTING importing<node-id> | MIGRATING migrating<node-id> | NODE node<node-id> | STABLE)'),
   {
     name: 'shards', arity: 2, since: '7.0.0', summary: 'Describes the single cluster shard and its nodes.',
-    complexity: NODES, flags: ANY_TIME, tips: CHANGING,
+    complexity: NODES, flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
   {
     name: 'slaves', arity: 3, since: '3.0.0', summary: 'The old name of CLUSTER REPLICAS.', complexity: NODES,
-    syntax: NODE_ID, flags: ADMIN, tips: CHANGING,
+    syntax: NODE_ID, flags: ADMIN, tips: NONDETERMINISTIC,
   },
   {
     name: 'slots', arity: 2, since: '3.0.0', summary: 'Returns the mapping of slots to nodes.', complexity: NODES,
-    flags: ANY_TIME, tips: CHANGING,
+    flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
 ];
 
@@ -116,7 +116,7 @@ const RAFT: readonly SubcommandSpec[] = [
   },
   {
     name: 'status', arity: 2, since: OWN, summary: 'Describes the cluster, the log and the nodes as JSON.',
-    complexity: NODES, flags: ADMIN, tips: CHANGING,
+    complexity: NODES, flags: ADMIN, tips: NONDETERMINISTIC,
   },
   {
     name: 'transfer', arity: 3, since: OWN, summary: 'Transfers leadership to another node.', complexity: O1,

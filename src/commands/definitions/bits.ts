@@ -1,6 +1,6 @@
 /** Commands on strings as arrays of bits and of integers of any width. */
-import { keyAt, keysFrom, oneKey } from './key-spec.js';
-import type { CommandSpec } from './spec.js';
+import { keyAt, keysFrom, oneKey } from '../key-spec.js';
+import type { CommandSpec } from '../spec.js';
 
 const LENGTH = 'O(N), N being the number of bytes examined';
 const FIELDS = 'O(1) for each operation';

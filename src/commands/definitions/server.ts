@@ -1,6 +1,7 @@
 /** Commands on the server as a whole. */
+
+import type { CommandSpec } from '../spec.js';
 import { ACL } from './acl.js';
-import type { CommandSpec } from './spec.js';
 import { ADMIN, ANY_TIME, container, help } from './subcommands.js';
 
 const O1 = 'O(1)';

@@ -22,7 +22,7 @@ export function groupLimits(read: Read = readText): GroupLimits {
     const [, controllers, path] = /^\d+:([^:]*):(\/.*)$/.exec(line) ?? [];
     if (controllers === undefined || path === undefined) continue;
     const names = controllers.split(',');
-    for (const group of groupsAround(path)) {
+    for (const group of groupAndAncestors(path)) {
       if (controllers === '') {
         memory.push(numberIn(`${ROOT}${group}/memory.max`), numberIn(`${ROOT}${group}/memory.high`));
         const [quota, period] = (read(`${ROOT}${group}/cpu.max`) ?? '').split(' ').map(Number.parseFloat);
@@ -39,7 +39,7 @@ export function groupLimits(read: Read = readText): GroupLimits {
 }
 
 /** The group and its ancestors: `/a/b`, `/a` and ''. A container may see only the root, which is then its own group. */
-function groupsAround(path: string): readonly string[] {
+function groupAndAncestors(path: string): readonly string[] {
   const names = path.split('/').filter((name) => name !== '');
   return Array.from({ length: names.length + 1 }, (_, i) =>
     names

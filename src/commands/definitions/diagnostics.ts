@@ -1,5 +1,5 @@
 /** Diagnostic commands: SLOWLOG, LATENCY, and ringshard's own HOTKEYS and BIGKEYS. */
-import type { CommandSpec } from './spec.js';
+import type { CommandSpec } from '../spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
 const O1 = 'O(1)';

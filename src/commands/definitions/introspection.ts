@@ -1,6 +1,6 @@
 /** Introspection commands: COMMAND, OBJECT and MEMORY. */
-import { keyAt } from './key-spec.js';
-import type { CommandSpec, SubcommandSpec } from './spec.js';
+import { keyAt } from '../key-spec.js';
+import type { CommandSpec, SubcommandSpec } from '../spec.js';
 import { ANY_TIME, container, help } from './subcommands.js';
 
 const O1 = 'O(1)';

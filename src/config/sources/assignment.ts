@@ -1,9 +1,9 @@
 /** An assignment: an option, its unparsed words and their source. Every configuration source yields a list of these. */
-import { ConfigError } from './error.js';
-import { nearest } from './nearest.js';
-import { type NamedOption, namesOf, OPTION_LIST } from './options.js';
-import { type Parsed, WRONG_NUMBER } from './types/type.js';
-import { quoteWord, splitWords } from './words.js';
+import { ConfigError } from '../error.js';
+import { nearest } from '../nearest.js';
+import { type NamedOption, namesOf, OPTION_LIST } from '../options/table.js';
+import { type Parsed, WRONG_NUMBER } from '../types/type.js';
+import { quoteWord, splitWords } from '../words.js';
 
 /** Where an assignment came from, for error messages. */
 export type Origin =
@@ -29,7 +29,7 @@ export function readAssignment({ option, name, words, origin }: Assignment): unk
     parsed.reason === WRONG_NUMBER
       ? `'${[name, ...words.map((word) => shown ?? quoteWord(word))].join(' ')}': ${WRONG_NUMBER}`
       : `invalid value '${shown ?? words.join(' ')}' for ${labelOf(name, origin)}: expected ${option.type.expects}`;
-  throw new ConfigError('INVALID_VALUE', placeOf(origin) + text);
+  throw new ConfigError('INVALID_VALUE', locationPrefix(origin) + text);
 }
 
 /** As in redis.conf, a single word with spaces is split if the option takes several words. */
@@ -48,7 +48,7 @@ export function labelOf(name: string, origin: Origin): string {
 }
 
 /** Message prefix: `redis.conf:12: ` for an assignment from a file, otherwise ''. */
-export function placeOf(origin: Origin): string {
+export function locationPrefix(origin: Origin): string {
   return origin.kind === 'file' ? `${origin.path}:${origin.line}: ` : '';
 }
 

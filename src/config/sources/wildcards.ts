@@ -1,10 +1,10 @@
 /** Expands wildcards in a path (`conf.d/*.conf`), as a shell does. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isGlob, matchesGlob } from '../base/glob.js';
+import { isGlob, matchesGlob } from '../../base/glob.js';
 
 /** The matching paths, sorted by name. A path without wildcards is returned as is, even if it does not exist. */
-export function filesLike(path: string): readonly string[] {
+export function expandWildcards(path: string): readonly string[] {
   const parts = path.split('/');
   const first = parts.findIndex(isGlob);
   if (first < 0) return [path];
@@ -15,7 +15,7 @@ export function filesLike(path: string): readonly string[] {
       .filter((name) => matchesGlob(parts[first] as string, name))
       // A name that begins with a dot is hidden from wildcards.
       .filter((name) => !name.startsWith('.') || parts[first]?.startsWith('.'))
-      .flatMap((name) => (rest.length === 0 ? [join(folder, name)] : filesLike(join(folder, name, ...rest))))
+      .flatMap((name) => (rest.length === 0 ? [join(folder, name)] : expandWildcards(join(folder, name, ...rest))))
   );
 }
 

@@ -1,4 +1,4 @@
-/** What the command line suggests to those who mistype, or type what another program takes. */
+/** Hints for typos and for other programs' flags. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runCluster } from '../../../src/cli/cluster/main.js';
@@ -13,7 +13,7 @@ function messageOf(line: string): string {
 }
 
 it.each([
-  // Slips.
+  // Typos.
   ['--prot 7000', "unknown option '--prot' (did you mean --port?)"],
   ['-port 7000', "unknown option '-port' (did you mean --port?)"],
   ['sevre', "can't open config file 'sevre': no such file or directory (did you mean ringshard serve?)"],
@@ -28,7 +28,7 @@ it.each([
   ['-m64', "unknown option '-m64' (did you mean --maxmemory?)"],
   ['-U 0 -p 11211', "unknown option '-U' (did you mean --memcached-udp-port?)"],
   ['--max-item-size 2m', "unknown option '--max-item-size' (did you mean --memcached-item-size-max?)"],
-  // Nothing is near, or it is a file beyond doubt.
+  // No similar name, or clearly a file name.
   ['--sentinel', "unknown option '--sentinel'"],
   ['-x', "unknown option '-x'"],
   ['start.conf', "can't open config file 'start.conf': no such file or directory"],

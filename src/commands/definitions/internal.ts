@@ -3,8 +3,9 @@
  * 'shard'`, such as OBJECT ENCODING, reach the engine the same way. Keys must be declared here too, so that a request
  * waits while one of its keys is held.
  */
+
+import type { InternalSpec } from '../spec.js';
 import { MEMCACHED } from './memcached.js';
-import type { InternalSpec } from './spec.js';
 
 export const INTERNAL: readonly InternalSpec[] = [
   /** One key of an MGET over several shards: the reply without the array around it. */

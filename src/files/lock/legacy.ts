@@ -4,12 +4,12 @@
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beginOf, isRunning } from './process.js';
+import { isRunning, startTimeOf } from './process.js';
 
 const NAME = 'lock';
 
 /** The PID in the legacy lock file, if it belongs to another live process. */
-export function releasedOwner(directory: string): number | undefined {
+export function legacyOwner(directory: string): number | undefined {
   let text: string;
   try {
     text = readFileSync(join(directory, NAME), 'utf8');
@@ -21,13 +21,13 @@ export function releasedOwner(directory: string): number | undefined {
   return pid !== process.pid && isRunning(pid, began) ? pid : undefined;
 }
 
-export function markForReleased(directory: string): void {
-  const began = beginOf(process.pid);
+export function writeLegacyLock(directory: string): void {
+  const began = startTimeOf(process.pid);
   rmSync(join(directory, NAME), { force: true });
   // Without a start time, any process that reuses the PID would be mistaken for this one.
   if (began !== '') writeFileSync(join(directory, NAME), `${process.pid}\n${began}\n`, { mode: 0o600 });
 }
 
-export function unmarkForReleased(directory: string): void {
+export function removeLegacyLock(directory: string): void {
   rmSync(join(directory, NAME), { force: true });
 }

@@ -1,5 +1,5 @@
 /** Helpers for defining containers: commands such as CONFIG that consist of subcommands. */
-import type { Category, CommandFlag, CommandSpec, Group, SubcommandSpec } from './spec.js';
+import type { Category, CommandFlag, CommandSpec, Group, SubcommandSpec } from '../spec.js';
 
 /** The flags of most subcommands that inspect or change the server's state. */
 export const ADMIN: readonly CommandFlag[] = ['admin', 'noscript', 'loading', 'stale'];

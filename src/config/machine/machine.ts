@@ -1,7 +1,13 @@
 /** Detects the resources available to this process. */
 import { availableParallelism, totalmem } from 'node:os';
 import { groupLimits } from './control-groups.js';
-import type { Config } from './options.js';
+
+/** The options that locate the Raft log and its snapshots. */
+interface LogLocation {
+  readonly dir: string;
+  readonly appenddirname: string;
+  readonly snapshotDirname: string;
+}
 
 /** The host properties that defaults depend on. Tests supply their own. */
 export interface Machine {
@@ -12,7 +18,7 @@ export interface Machine {
   /** The working directory. */
   readonly directory: string;
   /** The shard count of the Raft log already on disk, or undefined if there is none. */
-  readonly keptShards?: (config: Config) => number | undefined;
+  keptShards?(location: LogLocation): number | undefined;
 }
 
 /** This machine, reduced to the process's cgroup limits. */

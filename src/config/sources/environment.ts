@@ -3,17 +3,18 @@
  * the value from a file: `RINGSHARD_REQUIREPASS_FILE=/run/secrets/x`. `RINGSHARD_PASSWORD` is an alias of
  * `RINGSHARD_REQUIREPASS`. An empty variable counts as unset.
  */
+
+import { ConfigError, systemErrorText } from '../error.js';
+import { nearest } from '../nearest.js';
+import { type NamedOption, namesOf, OPTION_LIST } from '../options/table.js';
+import { secretText } from '../text-file.js';
 import type { Assignment } from './assignment.js';
-import { ConfigError, systemErrorText } from './error.js';
-import { nearest } from './nearest.js';
-import { type NamedOption, namesOf, OPTION_LIST } from './options.js';
 import type { ReadFile } from './redis-conf.js';
-import { secretText } from './text-file.js';
 
 const PREFIX = 'RINGSHARD_';
 const FILE = '_FILE';
 /** Variables for clients and the load generator. The server ignores them. */
-const OF_OTHERS = /^RINGSHARD_(URL$|LOAD_)/;
+const CLIENT_VARIABLES = /^RINGSHARD_(URL$|LOAD_)/;
 
 /**
  * Variables that Kubernetes puts into every container of a namespace that has a service called `ringshard` or
@@ -41,7 +42,7 @@ export function readEnvironment(
 ): readonly Assignment[] {
   const assignments: Assignment[] = [];
   for (const [variable, value = ''] of Object.entries(environment)) {
-    if (!variable.startsWith(PREFIX) || OF_OTHERS.test(variable)) continue;
+    if (!variable.startsWith(PREFIX) || CLIENT_VARIABLES.test(variable)) continue;
     if (SERVICE_LINK.test(variable) || SERVICE_ADDRESS.test(value)) continue;
     const option = BY_VARIABLE.get(variable) ?? BY_VARIABLE.get(withoutFile(variable));
     if (option === undefined) throw unknownVariable(variable);

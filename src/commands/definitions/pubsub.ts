@@ -1,10 +1,10 @@
 /** Publish and subscribe: channels, patterns of channels, and shard channels. */
-import { keyAt, keysFrom } from './key-spec.js';
-import type { CommandFlag, CommandSpec } from './spec.js';
+import { keyAt, keysFrom } from '../key-spec.js';
+import type { CommandFlag, CommandSpec } from '../spec.js';
 import { container, help } from './subcommands.js';
 
 const O1 = 'O(1)';
-const LOOK: readonly CommandFlag[] = ['pubsub', 'loading', 'stale'];
+const INSPECT: readonly CommandFlag[] = ['pubsub', 'loading', 'stale'];
 const LISTEN: readonly CommandFlag[] = ['pubsub', 'noscript', 'loading', 'stale'];
 const SEND: readonly CommandFlag[] = ['pubsub', 'loading', 'stale', 'fast'];
 const CHANNELS = 'O(N), N being the number of channels';
@@ -62,24 +62,24 @@ const SENDING: readonly CommandSpec[] = [
 const PUBSUB_COMMAND = container('pubsub', 'pubsub', '2.8.0', 'channels and their subscribers', [
   {
     name: 'channels', arity: -2, since: '2.8.0', summary: 'Lists the channels that have subscribers.',
-    complexity: CHANNELS, syntax: '[pattern:pattern]', flags: LOOK,
+    complexity: CHANNELS, syntax: '[pattern:pattern]', flags: INSPECT,
   },
   help('6.2.0'),
   {
     name: 'numpat', arity: 2, since: '2.8.0', summary: 'Counts the patterns that have subscribers.',
-    complexity: O1, flags: LOOK,
+    complexity: O1, flags: INSPECT,
   },
   {
     name: 'numsub', arity: -2, since: '2.8.0', summary: 'Counts the subscribers of channels.',
-    complexity: CHANNELS, syntax: '[channel...]', flags: LOOK,
+    complexity: CHANNELS, syntax: '[channel...]', flags: INSPECT,
   },
   {
     name: 'shardchannels', arity: -2, since: '7.0.0', summary: 'Lists the shard channels that have subscribers.',
-    complexity: CHANNELS, syntax: '[pattern:pattern]', flags: LOOK,
+    complexity: CHANNELS, syntax: '[pattern:pattern]', flags: INSPECT,
   },
   {
     name: 'shardnumsub', arity: -2, since: '7.0.0', summary: 'Counts the subscribers of shard channels.',
-    complexity: CHANNELS, syntax: '[shardchannel...]', flags: LOOK,
+    complexity: CHANNELS, syntax: '[shardchannel...]', flags: INSPECT,
   },
 ]);
 

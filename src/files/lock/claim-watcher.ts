@@ -2,16 +2,16 @@
 import { claimsIn, readClaim } from './claims.js';
 import type { LockClock } from './clock.js';
 import { judge } from './judge.js';
-import { nameOf, type Owner, parseOwner, sharesNumbers } from './owner.js';
+import { legacyOwner } from './legacy.js';
+import { nameOf, type Owner, parseOwner, sharesPidNamespace } from './owner.js';
 import { isRunning } from './process.js';
-import { releasedOwner } from './released.js';
 import { reach } from './socket.js';
 
 /** Heartbeat timeout: an owner that is silent for this long is presumed dead. Heartbeats come every second. */
-export const SILENT_MS = 10_000;
+export const HEARTBEAT_TIMEOUT_MS = 10_000;
 
 /** A claim whose owner is dead or presumed dead. */
-interface Rest {
+interface StaleClaim {
   readonly name: string;
   readonly text: string;
   /** '' if it had none. */
@@ -19,14 +19,14 @@ interface Rest {
 }
 
 export interface View {
-  readonly rests: readonly Rest[];
+  readonly staleClaims: readonly StaleClaim[];
   /** A claim is stale only by timeout. Its owner may merely be stopped, and resume later. */
-  readonly isGuess: boolean;
+  readonly hasTimedOut: boolean;
   /** The current owner, or undefined if the directory is free. */
-  readonly other: Other | undefined;
+  readonly other: CurrentOwner | undefined;
 }
 
-export interface Other {
+export interface CurrentOwner {
   readonly name: string;
   /** The owner is this very process. */
   readonly isOwn: boolean;
@@ -34,18 +34,18 @@ export interface Other {
   readonly seenAt: number | undefined;
 }
 
-interface Heard {
+interface Heartbeat {
   readonly text: string;
   readonly at: number;
   /** The claim has changed since the first poll. */
   readonly hasChanged: boolean;
 }
 
-export class Others {
+export class ClaimWatcher {
   readonly #directory: string;
   readonly #here: Owner;
   readonly #clock: LockClock;
-  readonly #heard = new Map<string, Heard>();
+  readonly #heartbeats = new Map<string, Heartbeat>();
 
   constructor(directory: string, here: Owner, clock: LockClock) {
     this.#directory = directory;
@@ -53,13 +53,13 @@ export class Others {
     this.#clock = clock;
   }
 
-  async look(): Promise<View> {
-    const released = releasedOwner(this.#directory);
-    const rests: Rest[] = [];
-    let isGuess = false;
-    let other: Other | undefined;
-    if (released !== undefined) {
-      other = { name: `process ${released}`, isOwn: false, seenAt: this.#clock.monotonic() };
+  async poll(): Promise<View> {
+    const legacyPid = legacyOwner(this.#directory);
+    const staleClaims: StaleClaim[] = [];
+    let hasTimedOut = false;
+    let other: CurrentOwner | undefined;
+    if (legacyPid !== undefined) {
+      other = { name: `process ${legacyPid}`, isOwn: false, seenAt: this.#clock.monotonic() };
     }
     for (const name of claimsIn(this.#directory)) {
       const text = readClaim(this.#directory, name);
@@ -67,34 +67,34 @@ export class Others {
       const owner = parseOwner(text);
       const found = await this.#judge(name, text, owner);
       if (typeof found === 'object') other = found;
-      else rests.push({ name, text, socket: owner?.socket ?? '' });
-      isGuess ||= found === 'silent';
+      else staleClaims.push({ name, text, socket: owner?.socket ?? '' });
+      hasTimedOut ||= found === 'silent';
     }
-    return { rests, isGuess, other };
+    return { staleClaims, hasTimedOut, other };
   }
 
-  async #judge(name: string, text: string, owner: Owner | undefined): Promise<Other | 'ended' | 'silent'> {
+  async #judge(name: string, text: string, owner: Owner | undefined): Promise<CurrentOwner | 'ended' | 'silent'> {
     const socket = owner?.socket ?? '';
     const reached = socket === '' ? 'unknown' : await reach(this.#directory, socket);
     const verdict = judge(owner, this.#here, reached, isRunning);
     if (verdict === 'ended') return verdict;
     const now = this.#clock.monotonic();
-    const { at, hasChanged } = this.#listen(name, text, now);
-    if (verdict === 'unknown' && now - at >= SILENT_MS) return 'silent';
+    const { at, hasChanged } = this.#trackHeartbeat(name, text, now);
+    if (verdict === 'unknown' && now - at >= HEARTBEAT_TIMEOUT_MS) return 'silent';
     const seenAt = hasChanged ? at : undefined;
     return {
       name: nameOf(owner, this.#here),
-      isOwn: owner !== undefined && sharesNumbers(owner, this.#here) && owner.pid === this.#here.pid,
+      isOwn: owner !== undefined && sharesPidNamespace(owner, this.#here) && owner.pid === this.#here.pid,
       seenAt: verdict === 'runs' ? now : seenAt,
     };
   }
 
   /** Records when the claim last changed. Uses the local clock, so clock skew between machines does not matter. */
-  #listen(name: string, text: string, now: number): Heard {
-    const before = this.#heard.get(name);
+  #trackHeartbeat(name: string, text: string, now: number): Heartbeat {
+    const before = this.#heartbeats.get(name);
     if (before?.text === text) return before;
-    const heard = { text, at: now, hasChanged: before !== undefined };
-    this.#heard.set(name, heard);
-    return heard;
+    const heartbeat = { text, at: now, hasChanged: before !== undefined };
+    this.#heartbeats.set(name, heartbeat);
+    return heartbeat;
   }
 }
