@@ -1,4 +1,4 @@
-/** Does what the command line asks for. Returns the exit code: 0, 1 failed, 99 an objective was missed, 130 interrupted. */
+/** Executes a parsed run, sweep or compare command, writes its reports and returns the exit code. */
 import { readFileSync } from 'node:fs';
 import { systemErrorText } from '../config/error.js';
 import { plainBytes } from '../config/text-file.js';
@@ -38,7 +38,7 @@ export async function execute(request: Request<'run' | 'sweep' | 'compare'>): Pr
   }
 }
 
-/** The first Ctrl-C ends what is under way and reports it; a second one ends the program. */
+/** The first Ctrl-C stops the work, which still reports its results. The second exits at once. */
 async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const stop = () => {
@@ -76,7 +76,7 @@ function exitCodeOf({ end, verification, objectives, generator }: LoadResult): n
   if (end === 'interrupted') return EXIT_INTERRUPTED;
   if (end === 'failed' || verification?.passed === false) return EXIT_FAILED;
   if (objectives.every(({ met }) => met)) return 0;
-  // What a late generator has spoilt tells nothing of the server; what was met in spite of it, was met.
+  // If the generator fell behind, a missed objective says nothing about the server. A met one (above) still counts.
   return generator.valid ? EXIT_OBJECTIVE : EXIT_FAILED;
 }
 

@@ -1,4 +1,7 @@
-/** `ringshard load ...`. Exit codes: 0, 1 the run failed, 2 wrong usage, 99 an objective was missed, 130 Ctrl-C. */
+/**
+ * Entry point of `ringshard load`: parses the arguments (options/parse.ts) and executes them (execute.ts). Exit codes:
+ * 0 success, 1 run failed, 2 usage error, 99 objective missed, 130 Ctrl-C.
+ */
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -10,7 +13,7 @@ import { parseLoad } from './options/parse.js';
 
 const EXIT_USAGE = 2;
 
-/** `args` are those behind `load`. */
+/** `args` are the arguments after `load`. */
 export async function runLoad(args: readonly string[]): Promise<number> {
   const request = parseLoad(args, thisEnvironment());
   if (request.kind === 'help') {

@@ -1,11 +1,11 @@
-/** Memory, chance, copying and decimal numbers: what everything else here stands on. */
+/** Primitives of the load engine: allocation, random numbers, copying, decimal and base64 text. */
 
-/** Bytes behind every block that copying may touch. */
+/** Padding after every allocation, in bytes. Wide loads and stores may overrun into it. */
 export const SLACK: usize = 64;
 
 let top: usize = (__heap_base + 15) & ~15;
 
-/** Memory that is never given back: everything is laid out before the run. Aligned to 16 bytes. */
+/** Bump allocator, aligned to 16 bytes. Nothing is ever freed. */
 export function allocate(bytes: usize): usize {
   const at = top;
   const next = (<u64>at + bytes + SLACK + 15) & ~15;
@@ -14,7 +14,7 @@ export function allocate(bytes: usize): usize {
   return at;
 }
 
-/** Bytes of zeros, as all are that nobody has had: memory that is not written to is never taken from the system. */
+/** Allocates zeroed memory. Fresh memory is zero already, and stays non-resident as long as it is not written. */
 export function allocateClear(bytes: usize): usize {
   return allocate(bytes);
 }
@@ -51,7 +51,7 @@ export function random64(): u64 {
   return result;
 }
 
-/** From 0 to n - 1. By multiplication (Lemire, 2019) up to 2^32, where the bias is below n / 2^64. */
+/** Uniform in [0, n). Up to n = 2^32 it uses multiplication (Lemire, 2019), with a bias below n / 2^64. */
 @inline
 export function randomBelow(n: u64): u64 {
   const word = random64();
@@ -59,13 +59,13 @@ export function randomBelow(n: u64): u64 {
   return ((word >> 32) * n + (((word & 0xffffffff) * n) >> 32)) >> 32;
 }
 
-/** From 0 (included) to 1 (excluded). */
+/** Uniform in [0, 1). */
 @inline
 export function randomUnit(): f64 {
   return <f64>(random64() >> 11) * (1.0 / 9007199254740992.0);
 }
 
-/** Copies up to 15 bytes too many: both sides have slack. */
+/** May copy up to 15 extra bytes, so source and destination both need SLACK. */
 @inline
 export function copyLoose(to: usize, from: usize, bytes: u32): void {
   if (bytes > 512) {
@@ -75,7 +75,7 @@ export function copyLoose(to: usize, from: usize, bytes: u32): void {
   for (let i: u32 = 0; i < bytes; i += 16) v128.store(to + i, v128.load(from + i));
 }
 
-/** Writes `n` in decimal and returns the address behind it. */
+/** Writes `n` in decimal and returns the end address. */
 export function writeDecimal(to: usize, n: u64): usize {
   let digits: usize = 1;
   for (let rest = n / 10; rest != 0; rest /= 10) digits++;
@@ -86,8 +86,8 @@ export function writeDecimal(to: usize, n: u64): usize {
 const ZEROS: u64 = 0x3030303030303030;
 
 /**
- * Eight decimal digits as text, most significant first: halves, then pairs, then digits are divided side by side in one
- * word, by multiplying with the reciprocals of 100 and 10, which are exact for so few digits.
+ * Converts to eight ASCII digits, most significant first. Splits into halves, pairs and digits in parallel within one
+ * word (SWAR), multiplying by the reciprocals of 100 and 10, which is exact in this range.
  */
 @inline
 function eightDigits(n: u32): u64 {
@@ -111,7 +111,7 @@ export function writePadded(to: usize, n: u64, digits: u32): void {
     store<u64>(at, lastEight(n));
     n = n < 100000000 ? 0 : n / 100000000;
   }
-  // The first ones, fewer than eight: the last bytes of the text.
+  // The leading digits (fewer than eight) are the last bytes of one more group of eight.
   const left = <u32>(at - to);
   if (left == 0) return;
   let text = lastEight(n) >> ((8 - left) << 3);
@@ -131,11 +131,10 @@ export function writePadded(to: usize, n: u64, digits: u32): void {
 /** A number with more digits may be too large for 64 bits. */
 const DIGITS_MOST: usize = 18;
 
-/**
- * The decimal number at `at`, up to the first byte that is no digit; `parsedTo` is where that is, and where it began
- * when there is no number or one that is too large.
- */
+/** Second result of `parseDecimal`: the address after the number, or its start if it is missing or too long. */
 export let parsedTo: usize = 0;
+
+/** Parses a signed decimal up to the first non-digit. Sets `parsedTo`, since the number fills the return value. */
 export function parseDecimal(at: usize, end: usize): i64 {
   parsedTo = at;
   let n: i64 = 0;
@@ -164,7 +163,7 @@ function letter(bits: u32): u8 {
   return load<u8>(ALPHABET + (bits & 63));
 }
 
-/** Base64 with padding (RFC 4648, 4); returns the address behind it. */
+/** Writes padded base64 (RFC 4648, 4) and returns the end address. */
 export function writeBase64(to: usize, from: usize, bytes: u32): usize {
   const end = from + bytes;
   while (from < end) {

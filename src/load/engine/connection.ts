@@ -1,33 +1,33 @@
 /**
- * A connection: the requests that it has under way, in order, and how far its reader has come in the current reply.
+ * Per-connection state: a circular queue of in-flight requests, and the parser's position in the current reply.
  *
  *   head      the oldest request without a reply
  *   sent      the first one that has not been written
- *   tail      behind the last one
+ *   tail      one past the last one
  *
- * They only grow; a request's place is its number & mask.
+ * These counters only increase; a request's index in the queue is its number & mask.
  */
 import { allocateClear } from "./base";
 
-/** The request's time lies in the measured part of the run. */
+/** Entry flag: the request was due within the measured period. */
 export const MEASURED: u8 = 1;
 /** The second request of a read-modify-write. */
 export const SECOND: u8 = 2;
-/** Stores a key before the run. */
+/** A write of the preload phase. */
 export const PRELOAD: u8 = 4;
-/** Prepares the connection; the host has written it. */
+/** A handshake request (AUTH, HELLO, SELECT), written by the host. */
 export const SETUP: u8 = 8;
-/** Has been written at least once: it counts as sent, and will not do so again when it goes another way. */
+/** Already counted as sent, so a retry does not count it again. */
 export const BEGUN: u8 = 16;
 
 @unmanaged
 export class Entry {
-  /** Microseconds: when it was to be sent, and when it was. */
+  /** Scheduled and actual send time, in microseconds. */
   intended: f64;
   sent: f64;
   key: u32;
   version: u32;
-  /** See verify.ts: the floor of a read, the clean version of a write. */
+  /** The key's floor (for a read) or clean version (for a write) at send time. See verify.ts. */
   mark: u32;
   scan: u16;
   operation: u8;
@@ -38,12 +38,12 @@ export const ENTRY_SIZE: usize = 32;
 @unmanaged
 export class Connection {
   number: u32;
-  /** The cluster node it leads to. */
+  /** Index of the cluster node that it connects to. */
   node: u32;
   isOpen: bool;
-  /** The socket has not taken all that it was given. */
+  /** Backpressure: the socket has unsent data. */
   isBlocked: bool;
-  /** It stands in the list of those with something to write. */
+  /** It is on the list of connections with requests to write. */
   isDirty: bool;
   entries: usize;
   mask: u32;
@@ -52,7 +52,7 @@ export class Connection {
   tail: u32;
   events: u32;
 
-  // The reader (wire/): the kind of bytes that come next, how many of them, and of what reply.
+  // Parser state (wire/): what is expected next, how much of it is left, and what is known of the reply so far.
   mode: u32;
   left: u64;
   elements: i64;
@@ -62,11 +62,11 @@ export class Connection {
   flags: u32;
   line: usize;
   lineLength: u32;
-  /** Bytes of the current reply in earlier reads, and where it begins in this one. */
+  /** Bytes of the current reply in earlier reads, and its start address in this read. */
   bytes: u32;
   mark: usize;
 
-  // The value being verified: whether it is looked at, its bytes so far, and what it says it is.
+  // Value verification (wire/value.ts): state, progress, and the four words of the value's header.
   isChecked: bool;
   isIntact: bool;
   valueBytes: u32;
@@ -83,7 +83,7 @@ export class Connection {
   flying: u32;
 }
 
-/** Bytes of a line that are kept when it comes in pieces; a longer one is cut. */
+/** Buffer size for a line that spans reads. A longer line is truncated. */
 export const LINE_KEPT: u32 = 1024;
 
 let connections: usize = 0;
@@ -113,13 +113,13 @@ export function entryAt(c: Connection, number: u32): Entry {
   return changetype<Entry>(c.entries + <usize>(number & c.mask) * ENTRY_SIZE);
 }
 
-/** Requests that have no reply. */
+/** Number of unanswered requests, including those not yet written. */
 @inline
 export function underWay(c: Connection): u32 {
   return c.tail - c.head + c.flying;
 }
 
-/** A place at the tail; the caller has made sure that there is one. */
+/** Appends an entry. The caller ensures that the queue has space. */
 @inline
 export function push(c: Connection): Entry {
   return entryAt(c, c.tail++);

@@ -3,8 +3,8 @@
  *
  *   | request id u16 | sequence number u16 | datagrams u16 | reserved u16 |   big-endian
  *
- * Replies come in any order, twice, late or not at all. The last SLOTS requests of a socket are remembered, so that each
- * datagram can be told apart.
+ * Replies may be reordered, duplicated, late or lost. The last SLOTS requests of each socket are tracked, so that every
+ * reply can be classified.
  */
 import { allocateClear } from "./base";
 import { Connection, ENTRY_SIZE, Entry, entryAt } from "./connection";
@@ -40,12 +40,12 @@ function slotOf(c: Connection, id: u32): usize {
   return c.slots + <usize>(id & (SLOTS - 1)) * SLOT_SIZE;
 }
 
-/** Writes the next request's datagram; returns its end, `out` when there is none. */
+/** Writes the next request's datagram. Returns its end address, or `out` if nothing can be sent. */
 export function buildDatagram(c: Connection, out: usize): usize {
   if (c.sent == c.tail || c.flying >= SLOTS / 2) return out;
   const id = c.nextId & 0xffff;
   const slot = slotOf(c, id);
-  // The oldest one of all is still waited for: its place is not free.
+  // The slots have wrapped around, and the oldest request still occupies this one.
   if (load<u32>(slot, SLOT_STATE) == PENDING) return out;
   c.nextId++;
   const e = entryAt(c, c.sent++);
@@ -62,7 +62,7 @@ export function buildDatagram(c: Connection, out: usize): usize {
   return end;
 }
 
-/** A whole reply: `at` is behind the header of its first datagram. */
+/** Handles a reassembled reply. `at` points past the frame header. */
 export function receiveReply(c: Connection, id: u32, at: usize, end: usize): void {
   const slot = slotOf(c, id);
   const state = load<u32>(slot, SLOT_STATE);
@@ -77,7 +77,7 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
   }
   store<u32>(slot, ANSWERED, SLOT_STATE);
   c.flying--;
-  // The reader takes the oldest request: this one goes there for a moment.
+  // The parser matches a reply to the head of the queue, so make this request the head temporarily.
   const head = c.head;
   const tail = c.tail;
   const sent = c.sent;
@@ -89,7 +89,7 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
   c.bytes = <u32>HEADER;
   readMemcached(c, at, end);
   const isSettled = c.head == tail + 1;
-  // A read-modify-write has put its second half behind.
+  // A read-modify-write has appended its write.
   const second = c.tail != tail + 1;
   if (second) memory.copy(changetype<usize>(entryAt(c, tail)), changetype<usize>(entryAt(c, tail + 1)), ENTRY_SIZE);
   c.head = head;
@@ -100,19 +100,19 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
   c.found = 0;
   c.events = 0;
   if (!isSettled) {
-    // Cut off, or nothing that is a reply.
+    // Truncated or malformed.
     strangeCount++;
     giveUp(c, slot);
   }
 }
 
-/** What a datagram's header says of a request that waits: for replies in several datagrams, which the host collects. */
+/** Whether request `id` is pending. The host reassembles multi-datagram replies only for pending requests. */
 export function isAwaited(c: Connection, id: u32): bool {
   const slot = slotOf(c, id);
   return load<u32>(slot, SLOT_ID) == id && load<u32>(slot, SLOT_STATE) == PENDING;
 }
 
-/** Gives up what has had no reply in time. */
+/** Counts timed-out requests as lost. */
 export function expireDatagrams(c: Connection): void {
   while (c.oldestId != c.nextId) {
     const slot = slotOf(c, c.oldestId & 0xffff);

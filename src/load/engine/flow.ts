@@ -1,4 +1,4 @@
-/** Begins requests (by the schedule, or when a connection has been answered) and writes them. */
+/** Starts requests (open loop: on schedule; closed loop: when a connection is idle) and serialises them. */
 import {
   BEGUN, Connection, connectionAt, connectionCount, Entry, entryAt, MEASURED, PRELOAD, push, SECOND, underWay,
 } from "./connection";
@@ -19,20 +19,20 @@ import {
 } from "./run";
 import { advanceSchedule, nextArrival } from "./schedule";
 import { hasRoom, isReading, isWriting, lose, noteFull, roomSince } from "./settle";
-import { floorOf, issueVersion, mark } from "./verify";
+import { beginWrite, floorOf } from "./verify";
 import { isWaitingFull, noteUnsent, takeWaiting, waitAgain, waitingCount } from "./waiting";
 
-/** A node's share of the keys is looked for so often before a connection gets fewer requests than it could have. */
+/** Cluster: how many keys of other nodes are skipped before the search for a key of this node stops. */
 const TRIES: u32 = 512;
 const NODES_MAX: u32 = 1024;
 
-/** For each node the next place among the keys that are stored before the run, and of those in sequence. */
+/** Per node: the next key index for the preload or the sequential distribution. */
 let cursors: usize = 0;
-/** The same among the keys that are inserted. */
+/** Per node: the next key index to insert. */
 let insertCursors: usize = 0;
 let preloading: bool = false;
 
-/** For each node the pass over those that wait in which it had no room: the others need not look again. */
+/** Per node: the last pass over the waiting queue that found it full. The rest of that pass skips the search. */
 let fullNodes: usize = 0;
 let pass: u32 = 0;
 
@@ -65,7 +65,7 @@ function isFor(c: Connection, key: u64): bool {
   return !isClustered || nodeOf(key) == c.node;
 }
 
-/** The node's next key that has not been there: nodes do not wait for each other, and leave out none. */
+/** The node's next key to insert. With a cursor each, nodes do not wait for one another and skip no key. */
 function newKeyOf(node: u32): u64 {
   const at = insertCursors + (<usize>node << 3);
   let place = max(load<u64>(at), insertedFrom);
@@ -78,7 +78,7 @@ function newKeyOf(node: u32): u64 {
 
 const ANY_NODE: u32 = u32.MAX_VALUE;
 
-/** Fills in what a new request is about; what is inserted is for that node. */
+/** Draws the operation and key of a new request. An insert gets a key that belongs to `node`. */
 function draw(e: Entry, intended: f64, node: u32): void {
   const operation = drawOperation();
   const kind = kindOf(operation);
@@ -109,7 +109,7 @@ export function clearDirty(): void {
   dirtyCount = 0;
 }
 
-/** Closed loop: when all that the connection sent has been answered, the next requests are begun. */
+/** Closed loop: queues the next requests once all are answered. Returns whether there is anything to write. */
 export function fill(c: Connection): bool {
   if (!c.isOpen || c.isBlocked || isStopped || underWay(c) != 0) return c.sent != c.tail;
   let room = pipeline;
@@ -171,7 +171,7 @@ function fillPreload(c: Connection, room: u32): void {
   store<u64>(at, place);
 }
 
-/** A connection with room for one more; null if there is none. */
+/** Finds a connection with pipeline capacity, round-robin. Returns null if there is none. */
 function findConnection(node: u32): Connection | null {
   for (let i: u32 = 0; i < connectionCount; i++) {
     if (++cursor >= connectionCount) cursor = 0;
@@ -181,7 +181,7 @@ function findConnection(node: u32): Connection | null {
   return null;
 }
 
-/** Open loop: begins what is due; returns how many connections have something to write. */
+/** Open loop: starts the requests that are due. Returns the number of dirty connections. */
 export function begin(): u32 {
   placeWaiting();
   while (nextArrival <= now && !isStopped && requestsLeft > 0) {
@@ -198,7 +198,7 @@ function beginNext(): bool {
   }
   const e = push(c);
   draw(e, nextArrival, ANY_NODE);
-  // That there was no room was not the generator's doing.
+  // Time spent waiting for a free connection does not count as generator lateness.
   if ((e.flags & MEASURED) != 0) record(0, HISTOGRAM_LATENESS, now - Math.max(nextArrival, roomSince));
   noteDirty(c);
   advanceSchedule();
@@ -207,7 +207,7 @@ function beginNext(): bool {
 
 let drawn: Entry = changetype<Entry>(0);
 
-/** In a cluster the key tells which connections will do; nobody else waits for a node that has none. */
+/** Cluster: routes by key. A request for a full node is queued, so that it does not block those for other nodes. */
 function beginRouted(): bool {
   if (isWaitingFull()) return false;
   if (changetype<usize>(drawn) == 0) drawn = changetype<Entry>(allocateClear(offsetof<Entry>()));
@@ -246,7 +246,7 @@ function placeWaiting(): void {
   }
 }
 
-/** After the end: what was never sent stays so; what must be sent again (its node has moved) gets a connection. */
+/** After the run: drops waiting requests that were never sent, and assigns connections to retries (e.g. MOVED). */
 export function drain(): u32 {
   for (let waiting = waitingCount(); waiting != 0; waiting--) {
     const e = takeWaiting();
@@ -257,7 +257,7 @@ export function drain(): u32 {
   return dirtyCount;
 }
 
-/** Writes requests from `out` to `end` at the most; returns the address behind them. */
+/** Writes as many queued requests as fit between `out` and `end`. Returns the end address. */
 export function build(c: Connection, out: usize, end: usize): usize {
   while (c.sent != c.tail) {
     const e = entryAt(c, c.sent);
@@ -273,7 +273,7 @@ function noteBegun(e: Entry): void {
   e.flags |= BEGUN;
 }
 
-/** Writes one request; what it is worth counts from now. */
+/** Writes one request, stamps its send time and counts it as sent. Returns the end address. */
 export function write(e: Entry, out: usize): usize {
   const second = (e.flags & SECOND) != 0;
   const operation: u32 = e.operation;
@@ -282,8 +282,7 @@ export function write(e: Entry, out: usize): usize {
     if (isReading(e)) {
       e.mark = floorOf(e.key);
     } else if (isWriting(e)) {
-      e.version = issueVersion(e.key);
-      e.mark = mark;
+      beginWrite(e);
     }
   }
   const after = runProgram(programOf(operation, second), lengthOf(operation, second), out, e.key, e.version, e.scan);

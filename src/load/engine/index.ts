@@ -1,5 +1,5 @@
 /**
- * The load engine: what is done once for every request and every reply, in one thread of the load generator. The host
+ * Exports of the load engine, which does the per-request and per-reply work of one load generator thread. The host
  * (worker/) reads sockets into this memory and writes from it; times are microseconds since the run began.
  *
  *   begin / fill    requests become due and get a connection (flow.ts, schedule.ts)
@@ -42,7 +42,7 @@ export { advanceSchedule, dueUntil, endSchedule, initSchedule, startSchedule } f
 export { drawValueSize, initValues, setValueList, setValueRange } from "./values";
 export { initVerify } from "./verify";
 
-/** After `initRun`: connections with room for so many requests each. */
+/** Allocates the connections, each with a queue for the deepest pipeline. Call after `initRun`. */
 export function initConnectionsFor(connections: u32, pipelineMost: u32): void {
   initConnections(connections, pipelineMost);
   initFlow();
@@ -52,7 +52,7 @@ export function initConnectionsFor(connections: u32, pipelineMost: u32): void {
   }
 }
 
-/** A connection is there (again); requests may go there when `setup` requests that prepare it have been answered. */
+/** A connection has (re)opened. It takes requests once its `setup` handshake requests are answered. */
 export function opened(number: u32, node: u32, setup: u32, time: f64): void {
   setNow(time);
   const c = connectionAt(number);
@@ -70,12 +70,12 @@ export function opened(number: u32, node: u32, setup: u32, time: f64): void {
   noteRoom();
 }
 
-/** Whether requests may go there. */
+/** Whether the connection is open and its handshake complete. */
 export function isReady(number: u32): bool {
   return connectionAt(number).isOpen;
 }
 
-/** The cluster's nodes have other numbers now. */
+/** Updates the connection's node index after a topology change. */
 export function setNode(number: u32, node: u32): void {
   connectionAt(number).node = node;
 }
@@ -86,8 +86,8 @@ export function setBlocked(number: u32, blocked: bool): void {
 }
 
 /**
- * The connection is gone: what was under way on it has failed for that reason (FAIL_...), what was not written goes
- * another way. Returns how many requests are lost.
+ * The connection has broken. Written requests fail with reason `why` (FAIL_...); unwritten ones are requeued. Returns
+ * the number of lost requests.
  */
 export function dropped(number: u32, why: u32, time: f64): u32 {
   setNow(time);
@@ -110,7 +110,7 @@ export function dropped(number: u32, why: u32, time: f64): u32 {
   return lost;
 }
 
-/** Like `dropped`, but nothing is lost: the server has said that it closes, or its node's number leads elsewhere. */
+/** Like `dropped`, but requeues every request: the server announced the close, or the node's address changed. */
 export function closed(number: u32, time: f64): void {
   setNow(time);
   const c = connectionAt(number);
@@ -118,7 +118,7 @@ export function closed(number: u32, time: f64): void {
   dropped(number, FAIL_TIMEOUT, time);
 }
 
-/** Bytes that have been read; returns events (EVENT_...). */
+/** Parses the bytes of one socket read. Returns EVENT_... bits. */
 export function received(number: u32, at: usize, length: u32, time: f64): u32 {
   setNow(time);
   const c = connectionAt(number);
@@ -133,7 +133,7 @@ export function received(number: u32, at: usize, length: u32, time: f64): u32 {
   return events;
 }
 
-/** The server has closed its side; returns events: a body that ends like this was announced to do so. */
+/** The server has sent EOF, which ends an HTTP body without a length. Returns EVENT_... bits. */
 export function receivedEnd(number: u32, time: f64): u32 {
   setNow(time);
   const c = connectionAt(number);
@@ -143,7 +143,7 @@ export function receivedEnd(number: u32, time: f64): u32 {
   return events;
 }
 
-/** A reply of one or more datagrams, without their headers but with the id. */
+/** Parses the reassembled reply to request `id`, without frame headers. */
 export function receivedDatagram(number: u32, id: u32, at: usize, length: u32, time: f64): void {
   setNow(time);
   receiveReply(connectionAt(number), id, at, at + length);
@@ -153,19 +153,19 @@ export function awaits(number: u32, id: u32): bool {
   return isAwaited(connectionAt(number), id);
 }
 
-/** Closed loop: begins the next requests of a connection that has none under way; whether there is anything to build. */
+/** Closed loop: queues the next requests on an idle connection. Returns whether there is anything to build. */
 export function fill(number: u32, time: f64): bool {
   setNow(time);
   return fillClosed(connectionAt(number));
 }
 
-/** Open loop: begins what is due; returns the number of connections that have something to build (`dirty`). */
+/** Open loop: starts the requests that are due. Returns the number of connections to build for (see `dirty`). */
 export function begin(time: f64): u32 {
   setNow(time);
   return beginDue();
 }
 
-/** After `endRun`: what has begun and needs a connection gets one; returns what `begin` does. */
+/** After `endRun`: assigns connections to pending retries. Returns the same as `begin`. */
 export function drain(time: f64): u32 {
   setNow(time);
   return drainWaiting();
@@ -179,7 +179,7 @@ export function forgetDirty(): void {
   clearDirty();
 }
 
-/** Writes requests of a connection to `out`; returns the bytes. */
+/** Writes a connection's queued requests to `out`. Returns their length in bytes. */
 export function build(number: u32, out: usize, room: u32): u32 {
   const c = connectionAt(number);
   const end = protocol == PROTOCOL_DATAGRAM ? buildDatagram(c, out) : buildRequests(c, out, out + room);
@@ -191,7 +191,7 @@ export function hasUnbuilt(number: u32): bool {
   return c.sent != c.tail;
 }
 
-/** The next connection from `from` on whose oldest request has waited for too long; -1 if there is none. */
+/** The first connection at or after `from` whose oldest request has timed out, or -1. Also expires datagrams. */
 export function findTimedOut(from: u32, time: f64): i32 {
   setNow(time);
   for (let i = from; i < connectionCount; i++) {
@@ -202,7 +202,7 @@ export function findTimedOut(from: u32, time: f64): i32 {
   return -1;
 }
 
-/** Requests that have been begun and are not settled. */
+/** Number of requests that have started but are not settled. */
 export function outstanding(): f64 {
   let sum: f64 = waitingCount();
   for (let i: u32 = 0; i < connectionCount; i++) sum += underWay(connectionAt(i));
@@ -221,7 +221,7 @@ export function leftRequests(): f64 {
   return requestsLeft;
 }
 
-/** Nothing new is begun; the open loop's schedule ends as well. */
+/** Stops starting requests and ends the open loop's schedule. */
 export function endRun(): void {
   stop();
   endSchedule();
@@ -235,7 +235,7 @@ export function unsentRequests(): f64 {
   return unsent;
 }
 
-/** sent, lost, duplicate, late, strange. */
+/** `which`: 0 sent, 1 lost, 2 duplicate, 3 late, 4 strange (unmatched or malformed). */
 export function datagramCount(which: u32): f64 {
   if (which == 0) return datagramsSent;
   if (which == 1) return lostCount;

@@ -1,4 +1,4 @@
-/** Numbers that the load engine and its host both use: codes, limits, sizes. */
+/** Constants shared by the load engine and its host: codes, limits, sizes and offsets. */
 
 export const PROTOCOL_RESP: u32 = 0;
 export const PROTOCOL_MEMCACHED: u32 = 1;
@@ -18,53 +18,53 @@ export const KEYS_LATEST: u32 = 2;
 export const KEYS_HOTSPOT: u32 = 3;
 export const KEYS_SEQUENTIAL: u32 = 4;
 
-/** An instruction of a program (program.ts): code, a whole number, two more numbers. */
+/** Program instruction (program.ts): opcode u32, then the operands a u32, x f64 and y f64. */
 export const INSTRUCTION_SIZE: u32 = 24;
 export const INSTRUCTION_A: u32 = 4;
 export const INSTRUCTION_X: u32 = 8;
 export const INSTRUCTION_Y: u32 = 16;
-/** Bytes from address a, x of them. */
+/** `x` bytes from address `a`. */
 export const WRITE_TEXT: u32 = 1;
 /** The key's number, padded to the workload's digits. */
 export const WRITE_KEY: u32 = 2;
 /** The whole key in base64. */
 export const WRITE_KEY_BASE64: u32 = 3;
-/** A value of a bytes; of the drawn size when a is VALUE_DRAWN. */
+/** A value of `a` bytes, or of the drawn size if `a` is VALUE_DRAWN. */
 export const WRITE_VALUE: u32 = 4;
 /** The drawn size in decimal. */
 export const WRITE_VALUE_LENGTH: u32 = 5;
 export const WRITE_VALUE_BASE64: u32 = 6;
-/** A whole number from x to y. */
+/** A random integer from `x` to `y`, inclusive. */
 export const WRITE_INT: u32 = 7;
 export const WRITE_SEQUENCE: u32 = 8;
-/** What is written between these two gets its length put before it, as the protocol wants it. */
+/** The output between WRITE_BEGIN and a WRITE_END_... gets a length prefix in that protocol's format. */
 export const WRITE_BEGIN: u32 = 9;
 export const WRITE_END_RESP: u32 = 10;
 export const WRITE_END_LINE: u32 = 11;
 export const WRITE_END_BODY: u32 = 12;
-/** As many keys as were drawn, of MGET and of memcached's get. */
+/** The keys of a scan: as a whole MGET, or as the arguments of memcached's get. */
 export const WRITE_SCAN_RESP: u32 = 13;
 export const WRITE_SCAN_LINE: u32 = 14;
 export const VALUE_DRAWN: u32 = 0xffffffff;
 
-/** An operation (operation.ts). */
+/** An entry of the operation table (operation.ts). */
 export const OPERATION_SIZE: u32 = 40;
 export const OPERATION_KIND: u32 = 0;
-/** A random word below this (and not below the one before) draws this operation. */
+/** Cumulative weight: a random u32 selects the first operation whose threshold is above it. */
 export const OPERATION_BELOW: u32 = 4;
 export const OPERATION_PROGRAM: u32 = 8;
 export const OPERATION_LENGTH: u32 = 12;
 /** The second request of KIND_MODIFY. */
 export const OPERATION_PROGRAM_2: u32 = 16;
 export const OPERATION_LENGTH_2: u32 = 20;
-/** Bytes that a request takes at the most. */
+/** Upper bound of the request's size in bytes. */
 export const OPERATION_ROOM: u32 = 24;
 export const OPERATION_SCAN: u32 = 28;
 /** HTTP: the reply has no body, whatever its header says (HEAD). */
 export const OPERATION_BODILESS: u32 = 32;
 export const OPERATIONS_MAX: u32 = 64;
 
-/** Counters of an operation: 64-bit floating point numbers, one after the other. */
+/** Indexes into an operation's array of f64 counters. */
 export const COUNT_SENT: u32 = 0;
 export const COUNT_SUCCEEDED: u32 = 1;
 export const COUNT_FAILED: u32 = 2;
@@ -74,13 +74,13 @@ export const COUNT_BYTES_SENT: u32 = 5;
 export const COUNT_BYTES_RECEIVED: u32 = 6;
 export const COUNTS: u32 = 7;
 
-/** Histograms of an operation; the last is of the generator as a whole (operation 0's). */
+/** Histograms of an operation. Lateness covers the whole generator and is recorded under operation 0. */
 export const HISTOGRAM_LATENCY: u32 = 0;
 export const HISTOGRAM_SERVICE: u32 = 1;
 export const HISTOGRAM_LATENESS: u32 = 2;
 export const HISTOGRAMS: u32 = 3;
 
-/** Why a request has failed. */
+/** Failure reasons. */
 export const FAIL_REPLY: u32 = 0;
 export const FAIL_RESET: u32 = 1;
 export const FAIL_TIMEOUT: u32 = 2;
@@ -89,21 +89,21 @@ export const FAIL_MOVED: u32 = 4;
 export const FAIL_WRONG: u32 = 5;
 export const FAIL_STALE: u32 = 6;
 export const FAIL_MISSING: u32 = 7;
-/** Of a request that prepares a connection, or stores a key before the run. */
+/** A handshake or preload request has failed. */
 export const FAIL_SETUP: u32 = 8;
 export const FAIL_PRELOAD: u32 = 9;
 
-/** What `received` finds beside replies; bits. */
+/** Event bits that `received` returns. */
 export const EVENT_BROKEN: u32 = 1;
 export const EVENT_CLOSING: u32 = 2;
 
-/** A phase of the schedule: when it begins (us), how long it is, requests a us at its beginning and end. */
+/** Schedule phase, all f64: start and length in µs, then initial and final rate in requests per µs. */
 export const PHASE_SIZE: u32 = 40;
 export const PHASE_START: u32 = 0;
 export const PHASE_LENGTH: u32 = 8;
 export const PHASE_FROM: u32 = 16;
 export const PHASE_TO: u32 = 24;
-/** Requests that were due before it. */
+/** Total requests due in earlier phases. */
 export const PHASE_BEFORE: u32 = 32;
 
 export const VERIFIED_LEAST: u32 = 16;

@@ -1,4 +1,4 @@
-/** The workload's operations: which one comes next, and the program that writes its request. */
+/** The table of the workload's operations: weighted selection, and the program that writes each request. */
 import { allocateClear, random64 } from "./base";
 import {
   OPERATION_BELOW, OPERATION_BODILESS, OPERATION_KIND, OPERATION_LENGTH, OPERATION_LENGTH_2, OPERATION_PROGRAM,
@@ -8,7 +8,7 @@ import {
 let table: usize = 0;
 let drawn: u32 = 0;
 
-/** The first `count` are drawn; behind them come those that the host asks for (storing keys before the run). */
+/** Returns the table for the host to fill. Only the first `count` entries are drawn; the preload's write follows. */
 export function initOperations(count: u32): usize {
   table = allocateClear(OPERATIONS_MAX * OPERATION_SIZE);
   drawn = count;

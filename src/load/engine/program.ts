@@ -1,4 +1,4 @@
-/** Runs the program of an operation: writes a request's bytes. A program is a row of instructions (layout.ts). */
+/** Interpreter for request programs. A program is a list of instructions (layout.ts) that writes one request. */
 import { allocate, copyLoose, randomBelow, writeBase64, writeDecimal, writePadded } from "./base";
 import { keyCount } from "./keys/draw";
 import {
@@ -8,7 +8,7 @@ import {
 } from "./layout";
 import { drawValueSize, writeFiller, writeVerified } from "./values";
 
-/** Room for what is put before a part whose length is known only behind it. */
+/** Bytes reserved for a length prefix, which is only known once the content is written. */
 const HEAD: usize = 64;
 
 let prefix: usize = 0;
@@ -19,7 +19,7 @@ let scratch: usize = 0;
 let sequence: u64 = 0;
 let sequenceStep: u64 = 1;
 
-/** Returns where to put the prefix of all keys. */
+/** Returns the address where the host must store the key prefix. */
 export function initProgram(
   prefixBytes: u32, keyDigits: u32, verify: bool, largest: u32, ownThread: u32, threads: u32,
 ): usize {
@@ -33,7 +33,7 @@ export function initProgram(
   return prefix;
 }
 
-/** The bytes of a key, until the next call. */
+/** Formats a key and returns its address. Valid until the next call. */
 export function keyBytes(key: u64): usize {
   writePadded(prefix + prefixLength, key, digits);
   return prefix;
@@ -43,7 +43,7 @@ export function keyLength(): u32 {
   return prefixLength + digits;
 }
 
-/** Writes a request for `key` to `to`; returns the address behind it. */
+/** Writes a request for `key` at `to`. Returns the end address. */
 export function runProgram(program: usize, length: u32, to: usize, key: u64, version: u32, scan: u32): usize {
   let size: u32 = VALUE_DRAWN;
   let part: usize = 0;
@@ -126,7 +126,7 @@ function endLine(at: usize): usize {
   return at + 2;
 }
 
-/** Puts the length of what lies behind the head's room before it, in the form that the protocol wants. */
+/** Writes the protocol's length prefix into the reserved space at `part`, and moves the content to close the gap. */
 function endPart(part: usize, end: usize, how: u32): usize {
   const bytes = <u32>(end - part - HEAD);
   let at = part;
@@ -147,7 +147,7 @@ function endPart(part: usize, end: usize, how: u32): usize {
   return how == WRITE_END_BODY ? at : endLine(at);
 }
 
-/** Keys `key` and those that follow it, as arguments or as words. */
+/** Writes `scan` consecutive keys from `key` on, as an MGET or as space-separated words. */
 function writeScan(to: usize, key: u64, scan: u32, resp: bool): usize {
   const bytes = keyLength();
   const all = keyCount();

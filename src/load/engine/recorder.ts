@@ -1,6 +1,6 @@
 /**
- * Histograms and counters of each operation. Cells are HdrHistogram's with a unit of one microsecond and three digits:
- * 2048 sub-buckets, half of them in every bucket but the first.
+ * Histograms and counters of each operation. Cells follow HdrHistogram's layout for a unit of 1 µs and three
+ * significant digits: 2048 sub-buckets in the first bucket, 1024 in each further one.
  */
 import { allocateClear } from "./base";
 import { COUNTS, HISTOGRAMS, OPERATIONS_MAX } from "./layout";
@@ -40,12 +40,12 @@ export function add(operation: u32, counter: u32, amount: f64): void {
   store<f64>(at, load<f64>(at) + amount);
 }
 
-/** COUNTS numbers of an operation. */
+/** Address of the operation's COUNTS counters. */
 export function countersOf(operation: u32): usize {
   return counters + <usize>((operation * COUNTS) << 3);
 }
 
-/** Writes pairs of cell and count to `to`, for the cells that are not zero, and clears them; returns the pairs. */
+/** Writes a (cell, count) pair to `to` for each non-zero cell, and clears it. Returns the number of pairs. */
 export function drainHistogram(operation: u32, which: u32, to: usize): u32 {
   const from = histogramAt(operation, which);
   let pairs: u32 = 0;

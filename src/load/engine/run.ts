@@ -1,4 +1,4 @@
-/** What the run as a whole knows: the clock as of the last call, limits, and what is to be measured. */
+/** Run-wide state: the time of the host's last call, settings, and the measured period. */
 import { OPERATIONS_MAX } from "./layout";
 
 /** Microseconds since the run began. */
@@ -14,7 +14,7 @@ export let isClustered: bool = false;
 export let isVerified: bool = false;
 export let allowsMisses: bool = false;
 export let timeout: f64 = 0;
-/** The operation that stores keys before the run. */
+/** Index of the operation that the preload uses. */
 export let preloadOperation: u32 = OPERATIONS_MAX;
 
 export function initRun(
@@ -33,9 +33,9 @@ export function initRun(
 
 export let measureFrom: f64 = Infinity;
 export let measureTo: f64 = Infinity;
-/** Measured requests that may still be begun. */
+/** How many more measured requests may start. */
 export let requestsLeft: f64 = 0;
-/** Nothing new is begun. */
+/** No new requests start. */
 export let isStopped: bool = true;
 
 export function measure(from: f64, to: f64, requests: f64): void {
@@ -62,6 +62,6 @@ export function giveRequestBack(): void {
   requestsLeft++;
 }
 
-/** Told to the host: of a request that failed, why; its operation, and what the server said. */
+/** Host callback for a failed request. `kind` is a FAIL_... code; `text` is the server's reply or the key. */
 @external("env", "failed")
 export declare function reportFailure(connection: u32, kind: u32, operation: u32, text: usize, length: u32): void;

@@ -1,4 +1,4 @@
-/** What becomes of a request when its reply is there, or will not come. */
+/** Settles a request once it is answered or lost: counts it, records its latency, verifies or retries it. */
 import { Connection, Entry, MEASURED, PRELOAD, push, SECOND, SETUP } from "./connection";
 import {
   COUNT_BYTES_RECEIVED, COUNT_FAILED, COUNT_HITS, COUNT_MISSES, COUNT_SUCCEEDED, FAIL_MISSING, FAIL_MOVED,
@@ -12,14 +12,14 @@ import { allowsMisses, isClustered, isOpenLoop, isVerified, now, reportFailure }
 import { countChecked, issuedOf, settleWrite } from "./verify";
 import { waitAgain } from "./waiting";
 
-/** How a reply has turned out. */
+/** Outcomes of a reply. */
 export const DONE: u32 = 0;
 export const MISS: u32 = 1;
 export const ERROR: u32 = 2;
 
-/** Keys that were stored before the run, or could not be. */
+/** Number of answered preload writes, including failed ones. */
 export let preloaded: f64 = 0;
-/** A connection has got room since the last look; and since when there has been room. */
+/** Whether a connection may have gained capacity since all were last found full, and when that happened. */
 export let hasRoom: bool = true;
 export let roomSince: f64 = 0;
 
@@ -44,11 +44,11 @@ export function isWriting(e: Entry): bool {
   return kind == KIND_WRITE || kind == KIND_INSERT || (kind == KIND_MODIFY && (e.flags & SECOND) != 0);
 }
 
-/** The entry's place has been left already (it is only read here). `text` is an error's. */
+/** Settles an answered request. `e` is already dequeued and is only read here. `text` is the error message, if any. */
 export function settle(c: Connection, e: Entry, outcome: u32, text: usize, length: u32, bytes: u32): void {
   noteRoom();
   const operation: u32 = e.operation;
-  // What nearly every request comes to.
+  // Fast path.
   if (e.flags == MEASURED && outcome != ERROR && !isVerified && kindOf(operation) != KIND_MODIFY) {
     succeed(e, outcome, bytes);
     return;
@@ -75,7 +75,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
     return;
   }
   if (failure >= 0) {
-    // Of what verification finds, the key says most.
+    // A verification failure is reported with its key.
     if (outcome == ERROR) reportFailure(c.number, failure, operation, text, length);
     else reportFailure(c.number, failure, operation, keyBytes(e.key), keyLength());
     if ((e.flags & MEASURED) == 0) return;
@@ -106,17 +106,17 @@ function count(operation: u32, isRead: bool, outcome: u32, bytes: u32): void {
   if (isRead) add(operation, outcome == MISS ? COUNT_MISSES : COUNT_HITS, 1);
 }
 
-/** The second half of a read-modify-write. */
+/** Queues the write of a read-modify-write. */
 function goOn(c: Connection, e: Entry): void {
   const second = push(c);
   memory.copy(changetype<usize>(second), changetype<usize>(e), offsetof<Entry>());
   second.flags = e.flags | SECOND;
 }
 
-/** What is wrong with what a read has found (FAIL_...), -1 if nothing is. */
+/** Verifies the result of a read. Returns a FAIL_... code, or -1 if it is correct. */
 function verdict(c: Connection, e: Entry, outcome: u32): i32 {
   countChecked();
-  // No write was acknowledged before this read began: it may find nothing, or what another run has left.
+  // No write was acknowledged before this read was sent, so a miss or a value from an earlier run is fine.
   if (e.mark == 0) return -1;
   if (outcome == MISS) return allowsMisses ? -1 : <i32>FAIL_MISSING;
   if (!c.isChecked || !c.isIntact || c.valueBytes != c.valueLength || c.valueKey != e.key) return <i32>FAIL_WRONG;
@@ -125,8 +125,8 @@ function verdict(c: Connection, e: Entry, outcome: u32): i32 {
 }
 
 /**
- * A request whose reply will not come; whether it counts as lost. What the connection died of is reported with it, by
- * the host, which knows more.
+ * Settles a request that will get no reply, and returns whether it counts as lost. Only timeouts are reported here; the
+ * host reports connection errors, because it knows their cause.
  */
 export function lose(c: Connection, e: Entry, why: u32): bool {
   noteRoom();
@@ -138,7 +138,7 @@ export function lose(c: Connection, e: Entry, why: u32): bool {
   if (why == FAIL_TIMEOUT) reportFailure(c.number, why, e.operation, 0, 0);
   if ((e.flags & MEASURED) == 0) return true;
   add(e.operation, COUNT_FAILED, 1);
-  // How long it took is not known, only that it took so long.
+  // The true latency is unknown. Record the time waited as a lower bound.
   if (why == FAIL_TIMEOUT) {
     record(e.operation, HISTOGRAM_LATENCY, now - e.intended);
     if (isOpenLoop) record(e.operation, HISTOGRAM_SERVICE, now - e.sent);

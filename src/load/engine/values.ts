@@ -1,7 +1,7 @@
 /**
- * Values: their sizes, and their bytes, which are cut out of a pool of random ones. A verified value proves what it is:
+ * Value sizes and contents. Contents are copied from a pool of random bytes. A verified value describes itself:
  *
- *   | key u32 | version u32 | bytes u32 | tag u32 | pool bytes from a place that key, version and run give |
+ *   | key u32 | version u32 | bytes u32 | tag u32 | pool bytes, from an offset derived from the tag |
  */
 import { allocate, copyLoose, mix, random64, randomBelow } from "./base";
 import { VERIFIED_LEAST } from "./layout";
@@ -9,12 +9,12 @@ import { VERIFIED_LEAST } from "./layout";
 /** A power of two. */
 const POOL: u32 = 65536;
 let pool: usize = 0;
-/** Of this run: values of another run are not mistaken for its own. */
+/** The run's seed. It goes into every tag, so values written with another seed fail verification. */
 let runTag: u64 = 0;
 
 let least: u32 = 0;
 let spread: u64 = 1;
-/** Weighted list: pairs of a limit for the random word, and bytes. */
+/** Weighted sizes: pairs of cumulative threshold and size in bytes. */
 let list: usize = 0;
 let listed: u32 = 0;
 
@@ -31,7 +31,7 @@ export function setValueRange(from: u32, to: u32): void {
   listed = 0;
 }
 
-/** Returns where to put `entries` pairs of 32-bit words: a random word below the first draws the second, in bytes. */
+/** Returns the address where the host must store `entries` pairs of u32 (see `list`). */
 export function setValueList(entries: u32): usize {
   list = allocate(entries * 8);
   listed = entries;
@@ -46,7 +46,7 @@ export function drawValueSize(): u32 {
   return load<u32>(at, 4);
 }
 
-/** Bytes that nobody looks at again. */
+/** Writes a value that will not be verified. */
 export function writeFiller(to: usize, bytes: u32, key: u64, version: u32): void {
   copyPool(to, <u32>(key * 40503 + version * 7919) & (POOL - 1), bytes);
 }
@@ -73,7 +73,7 @@ export function tagOf(key: u64, version: u32, bytes: u32): u32 {
   return <u32>mix(runTag ^ (key << 32) ^ mix((<u64>version << 32) | <u64>bytes));
 }
 
-/** Whether `bytes` bytes, from place `offset` of the value on, are those of a value with that tag. */
+/** Whether the `bytes` bytes at `at` match a value with that tag, from `offset` within the value on. */
 export function isFiller(at: usize, bytes: u32, offset: u32, tag: u32): bool {
   let from = (tag + offset - VERIFIED_LEAST) & (POOL - 1);
   while (bytes != 0) {

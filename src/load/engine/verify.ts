@@ -1,16 +1,17 @@
 /**
- * What a read may find, by what was written before it (--verify). Writes of one key get ascending versions. Of each key:
+ * Tracks which versions a read may return (--verify). Writes to a key get ascending versions. State per key:
  *
- *   issued       the highest version that was given out
- *   clean        all versions up to this one had been answered at some time when no write was under way
+ *   issued       the highest version assigned to a write
+ *   clean        the value of `issued` when the key last had no write in flight
  *   floor        a read that is sent now must not find a version below this
- *   under way    writes that have no answer yet
+ *   in flight    the number of unanswered writes
  *
  * When a write that was issued while `clean` was c is acknowledged, all versions up to c are overwritten for every read
- * that begins later: the floor rises to c + 1. That never accuses a server of what another order of concurrent writes
- * allows. A write without an answer stays under way for ever, because it may take effect at any time.
+ * that begins later: the floor rises to c + 1. This accepts every order of concurrent writes, so there are no false
+ * positives. A write that is never answered stays in flight forever, because it may take effect at any time.
  */
 import { allocateClear } from "./base";
+import { Entry } from "./connection";
 import { placeOf } from "./keys/draw";
 
 const ISSUED: usize = 0;
@@ -33,26 +34,27 @@ export function countChecked(): void {
   checked++;
 }
 
-/** Where a key's numbers are; 0 for one that is not followed (inserted beyond the table). */
+/** Address of a key's state, or 0 if the key is not tracked (inserted beyond the table). */
 @inline
 function entryOf(key: u64): usize {
   const place = placeOf(key);
   return place < places ? table + <usize>place * SIZE : 0;
 }
 
-/** The version that a write gets, and in `mark` what its acknowledgement must know. */
-export let mark: u32 = 0;
-export function issueVersion(key: u64): u32 {
-  const entry = entryOf(key);
-  if (entry == 0) return 1;
-  mark = load<u32>(entry, CLEAN);
+/** Assigns the key's next version to a write, and stores the clean version that `settleWrite` will need. */
+export function beginWrite(e: Entry): void {
+  const entry = entryOf(e.key);
+  if (entry == 0) {
+    e.version = 1;
+    return;
+  }
+  e.mark = load<u32>(entry, CLEAN);
   store<u32>(entry, load<u32>(entry, UNDER_WAY) + 1, UNDER_WAY);
-  const version = load<u32>(entry, ISSUED) + 1;
-  store<u32>(entry, version, ISSUED);
-  return version;
+  e.version = load<u32>(entry, ISSUED) + 1;
+  store<u32>(entry, e.version, ISSUED);
 }
 
-/** A write has been answered: it took effect, or (an error reply) did not. */
+/** Records the reply to a write. `tookEffect` is false for an error reply. */
 export function settleWrite(key: u64, markOfWrite: u32, tookEffect: bool): void {
   const entry = entryOf(key);
   if (entry == 0) return;

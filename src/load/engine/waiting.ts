@@ -1,5 +1,5 @@
 /**
- * Requests that have a time but no connection: the cluster node that they are for has none to spare, or has moved, or the
+ * Queue of requests that are due but have no connection: their cluster node is full, they were redirected, or their
  * connection broke before they were written.
  */
 import { allocate } from "./base";
@@ -11,10 +11,10 @@ let places: u32 = PLACES_LEAST;
 let queue: usize = 0;
 let head: u32 = 0;
 let tail: u32 = 0;
-/** Measured requests of an open loop that were never sent: no place here, or no connection until the end. */
+/** Number of requests never sent, because this queue was full or the run ended first. */
 export let unsent: f64 = 0;
 
-/** With a place for each of so many requests, and some more. */
+/** Allocates space for at least `requests` entries. */
 export function initWaiting(requests: u32): void {
   places = PLACES_LEAST;
   while (places < requests) places <<= 1;
@@ -45,7 +45,7 @@ function at(number: u32): Entry {
   return changetype<Entry>(queue + <usize>(number & (places - 1)) * ENTRY_SIZE);
 }
 
-/** Takes the oldest out; valid until the next one is put in. */
+/** Dequeues the oldest entry. It is valid until the next enqueue. */
 export function takeWaiting(): Entry {
   return at(head++);
 }

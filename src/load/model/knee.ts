@@ -4,14 +4,13 @@ import type { RateStep } from '../sweep/result.js';
 /** All steps of one offered rate. */
 interface Rate {
   readonly offered: number;
-  /** The last one that was sustained; a rate that was held once can be held. */
+  /** The last sustained step at this rate. One success is enough. */
   readonly held: RateStep | undefined;
 }
 
 /**
- * The sustained step with the highest rate below which every lower rate was held as well; undefined if none was held.
- * One rate in between that was not held is taken for noise when the next two higher ones were: the second such rate,
- * or one with less above it, ends the search. Steps may come in any order.
+ * The sustained step with the highest rate such that all lower rates were sustained too, or undefined. A single failed
+ * rate is ignored as noise if the next two higher rates were sustained. Steps may come in any order.
  */
 export function findKnee(steps: readonly RateStep[]): RateStep | undefined {
   const rates = byRate(steps);
@@ -26,12 +25,12 @@ export function findKnee(steps: readonly RateStep[]): RateStep | undefined {
   return knee;
 }
 
-/** The lowest rate above `rate` that was tried and not held. */
+/** The lowest rate above `rate` that was tried and not sustained. */
 export function lowestNotHeldAbove(steps: readonly RateStep[], rate: number): number | undefined {
   return byRate(steps).find(({ offered, held }) => offered > rate && held === undefined)?.offered;
 }
 
-/** The rate below the knee that was taken for noise. */
+/** The failed rate below the knee that was ignored as noise. */
 export function excusedRate(steps: readonly RateStep[]): number | undefined {
   const knee = findKnee(steps)?.offered ?? 0;
   return byRate(steps).find(({ offered, held }) => offered < knee && held === undefined)?.offered;

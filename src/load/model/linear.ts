@@ -1,6 +1,6 @@
 /** Linear least squares for a handful of unknowns. Columns and targets are plain arrays of one length. */
 
-/** A pivot of the scaled normal equations below this means that the columns say the same thing. */
+/** A smaller pivot in the scaled normal equations means that the columns are linearly dependent. */
 const PIVOT_MIN = 1e-13;
 
 export function dot(a: readonly number[], b: readonly number[]): number {
@@ -10,9 +10,9 @@ export function dot(a: readonly number[], b: readonly number[]): number {
 }
 
 /**
- * The coefficients for which the sum of the columns is nearest to the target; undefined when the columns are not
- * independent. Columns are scaled to length 1 first, so their units don't matter; `damping` is added to the diagonal
- * after that (Marquardt).
+ * The coefficients of the linear combination of `columns` closest to `target`, or undefined if the columns are
+ * dependent. Columns are normalised first, so their units do not matter. `damping` is then added to the diagonal
+ * (Marquardt).
  */
 export function leastSquares(
   columns: readonly (readonly number[])[],

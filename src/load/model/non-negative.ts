@@ -1,4 +1,4 @@
-/** Linear least squares with coefficients that may not be negative. */
+/** Non-negative linear least squares. */
 import { leastSquares } from './linear.js';
 
 export interface NonNegativeFit {
@@ -8,8 +8,8 @@ export interface NonNegativeFit {
 }
 
 /**
- * The exact answer, by trying which columns take part: with two or three columns that is fewer than eight small systems.
- * Without columns that help, all coefficients are zero.
+ * Solves exactly by trying every subset of the columns: at most seven small systems for three columns. If no subset
+ * reduces the error, all coefficients are zero.
  */
 export function nonNegativeLeastSquares(
   columns: readonly (readonly number[])[],

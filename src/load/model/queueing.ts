@@ -1,21 +1,21 @@
 /**
- * Mean response time over load, as a queue makes it grow: R(x) = base + wait u / (1 - u) with u = x / capacity. For a
- * single server with Poisson arrivals and exponential service (M/M/1) base and wait are both the service time.
+ * Queueing model of mean response time against load: R(x) = base + wait u / (1 - u), with u = x / capacity. For a
+ * single server with Poisson arrivals and exponential service (M/M/1), base and wait both equal the service time.
  */
 import type { QueueingFit } from '../sweep/result.js';
 import { rSquared } from './goodness.js';
 import { type NonNegativeFit, nonNegativeLeastSquares } from './non-negative.js';
 
 export interface ResponsePoint {
-  /** Requests a second, of a load that the server kept up with: in a longer and longer queue there is no mean. */
+  /** Requests per second. The server must have kept up: a growing queue has no steady-state mean. */
   readonly rate: number;
   /** Mean response time. */
   readonly response: number;
 }
 
-/** A curve of three parameters goes through any three points: it takes a fourth to tell something. */
+/** Three parameters fit any three points, so a meaningful fit needs four. */
 export const RESPONSE_POINTS_MIN = 4;
-/** Where the capacity is looked for: above the highest rate by these shares of it, on a logarithmic grid. */
+/** Search range of the capacity, as a relative margin above the highest rate. The grid is logarithmic. */
 const MARGIN_MIN = 1e-4;
 const MARGIN_MAX = 20;
 const GRID_STEPS = 120;
@@ -25,8 +25,8 @@ const GOLDEN = (Math.sqrt(5) - 1) / 2;
 const GOLDEN_STEPS = 60;
 
 /**
- * Undefined with fewer than four different rates, and when the response time does not grow with the load in a way that
- * tells where its end is (flat, or a straight line up to the highest rate).
+ * Returns undefined for fewer than four distinct rates, or if the response times show no asymptote (they are flat, or
+ * linear up to the highest rate).
  */
 export function fitQueueing(measured: readonly ResponsePoint[]): QueueingFit | undefined {
   const points = measured.filter((p) => p.rate > 0 && p.response > 0 && Number.isFinite(p.rate + p.response));
@@ -44,17 +44,17 @@ export function fitQueueing(measured: readonly ResponsePoint[]): QueueingFit | u
   return { base, wait, capacity, rSquared: rSquared(responses, modelled) };
 }
 
-/** Infinite from the capacity on. */
+/** Infinite at and above the capacity. */
 export function responseAt(fit: Pick<QueueingFit, 'base' | 'wait' | 'capacity'>, rate: number): number {
   return rate < fit.capacity ? fit.base + fit.wait * crowding(rate, fit.capacity) : Number.POSITIVE_INFINITY;
 }
 
-/** u / (1 - u): requests in an M/M/1 system. */
+/** u / (1 - u): the mean number of requests in an M/M/1 system. */
 function crowding(rate: number, capacity: number): number {
   return rate / (capacity - rate);
 }
 
-/** With the capacity given, base and wait are a linear problem; residuals are relative, R(x) / R - 1. */
+/** For a fixed capacity the fit is linear in base and wait. Residuals are relative: R(x) / R - 1. */
 function fitWith(points: readonly ResponsePoint[], capacity: number): NonNegativeFit {
   const columns = [points.map((p) => 1 / p.response), points.map((p) => crowding(p.rate, capacity) / p.response)];
   const target = points.map(() => 1);
@@ -62,8 +62,8 @@ function fitWith(points: readonly ResponsePoint[], capacity: number): NonNegativ
 }
 
 /**
- * Where the function is least: the best of a grid, then golden sections between its neighbours. Undefined when it is
- * still falling at the upper end.
+ * Minimises `f` by a grid search, then a golden-section search around the best point. Returns undefined if `f` is still
+ * falling at the upper end.
  */
 function minimum(f: (x: number) => number, from: number, to: number): number | undefined {
   const width = (to - from) / GRID_STEPS;

@@ -1,20 +1,20 @@
-/** Levenberg-Marquardt: least squares of a curve that is not linear in its parameters, none of which may be negative. */
+/** Levenberg-Marquardt: non-linear least squares, here with non-negative parameters. */
 import { dot, leastSquares } from './linear.js';
 
 export interface Curve {
-  /** By how much the model is off at each point. */
+  /** The model's error at each point. */
   residuals(parameters: readonly number[]): number[];
-  /** For each parameter, how the residuals change with it. */
+  /** The Jacobian: for each parameter, the partial derivatives of the residuals. */
   slopes(parameters: readonly number[]): number[][];
 }
 
 const ROUNDS_MAX = 200;
 const DAMPING_START = 1e-3;
 const DAMPING_MAX = 1e12;
-/** A step that makes the error smaller by less than this share of it was the last one. */
+/** Convergence threshold for the relative error reduction of a step. */
 const GAIN_MIN = 1e-12;
 
-/** Parameters with an error no larger than that of `start`: the next minimum downhill. */
+/** Descends from `start` to a local minimum. The error never increases. */
 export function refine(curve: Curve, start: readonly number[]): readonly number[] {
   let at = start;
   let residuals = curve.residuals(at);
@@ -25,7 +25,7 @@ export function refine(curve: Curve, start: readonly number[]): readonly number[
     if (next === undefined) break;
     const nextResiduals = curve.residuals(next);
     const nextError = dot(nextResiduals, nextResiduals);
-    // Also false when it is not a number.
+    // Negated, so that NaN is rejected too.
     if (!(nextError < error)) {
       damping *= 4;
       continue;
@@ -40,7 +40,7 @@ export function refine(curve: Curve, start: readonly number[]): readonly number[
   return at;
 }
 
-/** A parameter at zero that the error pushes below it stays there; the others move, to zero at the furthest. */
+/** One step, clamped at zero. A parameter at zero stays fixed if the gradient would push it negative. */
 function step(
   curve: Curve,
   at: readonly number[],

@@ -3,7 +3,7 @@
  *
  *   X(N) = lambda N / (1 + sigma (N - 1) + kappa N (N - 1))
  *
- * sigma is what waits in line (contention), kappa what each has to agree on with every other (coherency).
+ * sigma is the serialised share of the work (contention), kappa the cost of pairwise coordination (coherency).
  */
 import type { ScalabilityFit } from '../sweep/result.js';
 import { rSquared } from './goodness.js';
@@ -15,12 +15,12 @@ interface ThroughputPoint {
   readonly throughput: number;
 }
 
-/** Three parameters: fewer different numbers of connections say nothing. */
+/** Three parameters need at least three distinct connection counts. */
 export const SCALING_POINTS_MIN = 3;
-/** A term that changes the throughput at the most connections by a smaller share than this is rounding: zero. */
+/** A term with a smaller relative effect at the highest connection count is a rounding error, and is set to zero. */
 const TERM_MIN = 1e-6;
 
-/** Undefined without replies at three different numbers of connections. */
+/** Returns undefined unless three distinct connection counts have a positive throughput. */
 export function fitScalability(measured: readonly ThroughputPoint[]): ScalabilityFit | undefined {
   const points = measured.filter((p) => p.connections >= 1 && p.throughput > 0 && Number.isFinite(p.throughput));
   if (new Set(points.map((p) => p.connections)).size < SCALING_POINTS_MIN) return undefined;
@@ -59,11 +59,11 @@ function linearised(points: readonly ThroughputPoint[]): readonly number[] {
   const target = points.map(() => 1);
   const [a = 0, b = 0, c = 0] = nonNegativeLeastSquares(columns, target).coefficients;
   if (a > 0) return [1 / a, b / a, c / a];
-  // Without a small number of connections the data may want no constant term at all, which lambda can't express.
+  // Without low connection counts the constant term may be zero, which would make lambda infinite.
   return [Math.max(...points.map((p) => p.throughput / p.connections)), 0, 0];
 }
 
-/** Residuals are relative, X(N) / X - 1: a busy point must not drown the others. */
+/** Residuals are relative, X(N) / X - 1, so that high-throughput points do not dominate. */
 function curveThrough(points: readonly ThroughputPoint[]): Curve {
   return {
     residuals: ([lambda = 0, sigma = 0, kappa = 0]) =>
@@ -89,9 +89,8 @@ function withoutTraces(sigma: number, kappa: number, most: number): Terms {
 }
 
 /**
- * Where the curve is highest, one connection at the least. Without coherency cost it only rises, towards
- * lambda / sigma; without contention either, there is no ceiling, and the throughput is the model's at the most
- * connections that were measured.
+ * The curve's maximum for N >= 1. With kappa = 0 the curve only approaches lambda / sigma. With sigma = 0 as well it is
+ * unbounded, so the result is the modelled throughput at the highest measured connection count.
  */
 function peakOf(
   lambda: number,

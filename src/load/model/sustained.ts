@@ -1,15 +1,15 @@
-/** By how much the rate that a server achieves may be below the offered one before it has not kept up. */
+/** The tolerance between offered and achieved rate within which a server counts as keeping up. */
 
-/** Falling short by less than this share is not told from keeping up. */
+/** A smaller relative shortfall is always tolerated. */
 const SHORTFALL_MIN = 0.01;
-/** Standard deviations of a Poisson process's count that are put down to chance. */
+/** Tolerance for Poisson arrivals, in standard deviations of their count. */
 const DEVIATIONS = 3;
-/** With a handful of requests chance would excuse everything. */
+/** Without a cap, a step with very few requests could never fail. */
 const SHORTFALL_MAX = 0.5;
 
 /**
- * The share by which the achieved rate may be below the offered one, for a step of so many offered requests. Of Poisson
- * arrivals the number that comes varies by its square root; of a constant schedule by one.
+ * The tolerated relative shortfall for a step that offers `requests` requests. The count of Poisson arrivals varies by
+ * its square root, that of a constant schedule by one.
  */
 export function shortfallAllowed(requests: number, arrivals: 'poisson' | 'constant'): number {
   const chance = (arrivals === 'poisson' ? DEVIATIONS * Math.sqrt(requests) : 1) / requests;

@@ -1,4 +1,4 @@
-/** Combinations that can't work, or that would not do what whoever asked for them thinks. */
+/** Rejects option combinations that cannot work or would mislead the user. */
 import {
   LEAST_VERIFIED_BYTES,
   MOST_DATAGRAM_REQUEST,
@@ -17,7 +17,7 @@ import { MOST_KEY_BYTES } from './table/workload.js';
 import type { CommonValues } from './table.js';
 import { isFixedPath } from './workload-of.js';
 
-/** Inserted keys have numbers of their own: so many digits never run out. */
+/** Inserts extend the key range. This many digits are enough for any key number. */
 const LEAST_INSERT_DIGITS = 10;
 
 export function checkPlan(plan: Plan, values: CommonValues): void {

@@ -1,4 +1,4 @@
-/** Takes a command line apart by an option table. What the options' texts mean is not looked at here. */
+/** Splits a command line into operands and options according to an option table. values.ts parses the values. */
 import { Command, CommanderError, Option } from 'commander';
 import { nearest } from '../../config/nearest.js';
 import { UsageError } from '../plan/usage-error.js';
@@ -9,14 +9,14 @@ const HELP_COLUMNS = 110;
 
 type Groups = Readonly<Record<string, Readonly<Record<string, LoadOption>>>>;
 
-/** An option as somebody has given it. */
+/** One occurrence of an option on the command line. */
 export interface GivenOption {
   /** Its key in the table. */
   readonly key: string;
   readonly option: LoadOption;
   /** The name that was used, without dashes. */
   readonly name: string;
-  /** Empty of a flag. */
+  /** Empty for a flag. */
   readonly text: string;
 }
 
@@ -51,7 +51,7 @@ export function readCommandLine(text: CommandText, groups: Groups, args: readonl
 function createCommand({ name, description, operands, after }: CommandText): Command {
   const command = new Command(name)
     .description(description)
-    .helpOption('--help', 'show this')
+    .helpOption('--help', 'show this help')
     .configureHelp({ helpWidth: HELP_COLUMNS })
     .showSuggestionAfterError(false)
     .allowExcessArguments(false)
@@ -80,7 +80,7 @@ function flagOf(
   return new Option(flags, `${summary}${usual}${others}`).hideHelp(hidden);
 }
 
-/** commander's words, but suggestions in ours; what was given as a value may be a secret. */
+/** commander's message, except for an unknown option: adds a suggestion and omits the value, which may be secret. */
 function messageOf({ code, message }: CommanderError, groups: Groups): string {
   const text = message.replace(/^error: /, '').trim();
   if (code !== 'commander.unknownOption') return text;

@@ -1,12 +1,12 @@
-/** What the command line's meaning depends on besides its words. */
+/** Everything besides the arguments that option parsing depends on. */
 export interface LoadEnvironment {
   readonly variables: Readonly<Record<string, string | undefined>>;
-  /** A file's bytes as a text that loses none (config/byte-text.ts); throws what the operating system says. */
+  /** Reads a file as lossless text (see `textOfBytes`). Throws the system's error. */
   readonly readFile: (path: string) => string;
   readonly cores: number;
-  /** A whole number below 2^32, for runs that name no seed. */
+  /** An integer below 2^32, for runs without --seed. */
   readonly randomSeed: () => number;
 }
 
-/** Takes the place of `-a`, which other users of the machine can see. */
+/** Alternative to `-a`, which other users of the machine can see. */
 export const PASSWORD_VARIABLE = 'RINGSHARD_LOAD_PASSWORD';

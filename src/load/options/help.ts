@@ -1,11 +1,11 @@
-/** What --help says of each command besides its options. */
+/** The --help text of each command, apart from the option list. */
 import { PASSWORD_VARIABLE } from './environment.js';
 
 export interface CommandText {
   readonly name: string;
   readonly description: string;
   readonly operands: readonly { readonly name: string; readonly summary: string; readonly optional?: boolean }[];
-  /** After the options. */
+  /** Printed after the options. */
   readonly after: string;
 }
 
@@ -14,7 +14,7 @@ const URL_OPERAND = { name: 'url', summary: 'the server, see Targets', optional:
 const TARGETS = `
 Targets:
   redis://[user][:password@]host[:6379][/database]   Redis, Valkey, ringshard; also valkey://
-  redis+cluster://host[:port]                         a Redis Cluster, of which this is one node
+  redis+cluster://host[:port]                         any node of a Redis Cluster
   memcached://host[:11211], memcached+udp://...       over UDP a request must fit into one datagram
   http://[user:password@]host[:80]                    ringshard's REST API: GET and PUT /v1/keys/{key}
   http://host/path/{key}                              the same on another path
@@ -24,19 +24,19 @@ Targets:
 
 Templates (--command, --mix):
   {key} {value} {value:100} {int:0:1000} {sequence}   filled in for each request; {key:base64} {value:base64}
-  {{ and }}                                           braces; those of JSON need no doubling
+  {{ and }}                                           literal braces; JSON needs no escaping
   http: method, path and body: 'PUT /v3/kv/put {"key": "{key:base64}"}'
-  memcached: 'set {key} 0 0 {value}', where the value is sent as data block
+  memcached: 'set {key} 0 0 {value}', where the value is sent as the data block
 
-Units: times 500us, 500ms, 10s, 2m, 1h (seconds without one); rates and counts 50k, 1.5m; bytes 64, 1kb (1024).
+Units: times 500us, 500ms, 10s, 2m, 1h (default: seconds); rates and counts 50k, 1.5m; bytes 64, 1kb (1024).
 `;
 
 export const RUN_TEXT: CommandText = {
   name: 'ringshard load',
   description: `Put a server under load and measure its latency. Without --rate, --ramp or --steps every connection sends
-when its last request is answered (closed loop); with them requests go out when the schedule says, and latency
-counts from that time (open loop). redis-benchmark's -h -p -a -c -n -d -P -r -t -q mean here what they mean
-there; help is --help. There is also: ringshard load sweep (find the limit), ringshard load compare.`,
+when its last request is answered (closed loop); with them requests are sent on a schedule, and latency
+counts from the due time (open loop). redis-benchmark's -h -p -a -c -n -d -P -r -t -q have the same meaning
+here, so help is only --help. See also: ringshard load sweep (find the limit), ringshard load compare.`,
   operands: [URL_OPERAND],
   after: `${TARGETS}
 Examples:
@@ -48,14 +48,14 @@ Examples:
   ringshard load http://127.0.0.1:8080/v1/keys/{key} --ratio 1:10 --verify
   ringshard load -h 127.0.0.1 -p 6379 -c 50 -n 100000 -t get,set -q
 
-Exit codes: 0, 1 the run failed, 2 wrong usage, 99 an objective was missed, 130 ended by Ctrl-C.
+Exit codes: 0 success, 1 run failed, 2 usage error, 99 objective missed, 130 interrupted by Ctrl-C.
 `,
 };
 
 export const SWEEP_TEXT: CommandText = {
   name: 'ringshard load sweep',
-  description: `Find a server's limit: a closed loop with more and more connections, then an open loop with higher and
-higher rates, up to where it no longer keeps up or misses an objective.`,
+  description: `Find a server's limit: run a closed loop with increasing connection counts, then an open loop with
+increasing rates, until the server no longer keeps up or misses an objective.`,
   operands: [URL_OPERAND],
   after: `${TARGETS}
 Examples:
@@ -66,7 +66,7 @@ Examples:
 
 export const COMPARE_TEXT: CommandText = {
   name: 'ringshard load compare',
-  description: 'Show what has changed between two results that --json wrote.',
+  description: 'Compare two results written by --json.',
   operands: [
     { name: 'before', summary: 'the older result' },
     { name: 'after', summary: 'the newer result' },

@@ -1,4 +1,4 @@
-/** When requests are sent: the closed loop, or the open loop's schedule. */
+/** Derives the load from the options: closed or open loop, schedule, pipeline depth and pacing. */
 import { openLoopPipeline } from '../plan/limits.js';
 import type { Load, Plan } from '../plan/plan.js';
 import { steadyFor, steadyUntil, totalSeconds } from '../plan/schedule.js';
@@ -55,7 +55,7 @@ export function pipelineOf(values: CommonValues, kind: Load['kind'], protocol: P
   return kind === 'open' ? openLoopPipeline(protocol, Math.ceil(connections / (values.threads ?? 1))) : 1;
 }
 
-/** Who waits awake needs a core a thread and leaves one to the server and everybody else. */
+/** Spinning takes a core per thread, so it is the default only if that leaves a core for the server. */
 export function pacingOf(values: CommonValues, { cores }: LoadEnvironment): Plan['pacing'] {
   return values.pacing ?? (cores > (values.threads ?? 1) ? 'spin' : 'sleep');
 }

@@ -1,30 +1,30 @@
-/** What the tables say of an option of `ringshard load`. */
+/** The type and constructors of entries in the option tables of `ringshard load`. */
 import { UsageError } from '../plan/usage-error.js';
 
 export interface LoadOption<T = unknown> {
-  /** Without dashes, the one that --help shows first. */
+  /** Long names without dashes. The first is the primary name. */
   readonly names: readonly [string, ...string[]];
-  /** Its letter. */
+  /** Single-letter name. */
   readonly short?: string;
-  /** `<n>`; undefined of a flag. */
+  /** Placeholder such as `<n>`; undefined for a flag. */
   readonly argument?: string;
   readonly summary: string;
-  /** What --help says of the default, where there is something to say. */
+  /** The default as described in --help. */
   readonly default?: string;
   /** Its value is kept out of messages. */
   readonly secret?: boolean;
-  /** From the text (of a flag: empty) and, when it was given before, the value until then. */
+  /** Parses `text` (empty for a flag). `before` is the value so far if the option is repeated. */
   read(text: string, before: T | undefined): T;
 }
 
 type Traits<T> = Omit<LoadOption<T>, 'read'>;
 
-/** The last one given counts. */
+/** An option whose last occurrence wins. */
 export function single<T>(traits: Traits<T>, read: (text: string) => T): LoadOption<T> {
   return { ...traits, read: (text) => read(text) };
 }
 
-/** All that are given count, in their order. */
+/** An option whose occurrences accumulate in order. */
 export function repeatable<T>(
   traits: Traits<readonly T[]>,
   read: (text: string) => readonly T[],

@@ -1,4 +1,4 @@
-/** From the words behind `ringshard load` to what is to be done. Reads files only through the environment. */
+/** Parses the arguments of `ringshard load` into a LoadRequest. Reads files only through the environment. */
 import type { Plan } from '../plan/plan.js';
 import { UsageError } from '../plan/usage-error.js';
 import { checkPlan } from './check.js';
@@ -24,7 +24,7 @@ const USUAL_CONNECTIONS = 50;
 const USUAL_SCALING = [1, 2, 4, 8, 16, 32, 64];
 const USUAL_STEP_SECONDS = 5;
 const USUAL_TIMEOUT = 5;
-/** What is lost on the way never comes: there is less to wait for. */
+/** Shorter, because a lost datagram is never retransmitted. */
 const USUAL_UDP_TIMEOUT = 1;
 
 export function parseLoad(args: readonly string[], environment: LoadEnvironment): LoadRequest {
@@ -32,7 +32,7 @@ export function parseLoad(args: readonly string[], environment: LoadEnvironment)
   try {
     if (first === 'sweep') return parseSweep(rest, environment);
     if (first === 'compare') return parseCompare(rest);
-    // As with the commands of other programs, `help` is one.
+    // Accept `help` as a subcommand, as other programs do.
     if (first === 'help') return parseLoad([...rest, '--help'], environment);
     return parseRun(args, environment);
   } catch (error) {
@@ -59,8 +59,8 @@ function parseRun(args: readonly string[], environment: LoadEnvironment): LoadRe
 }
 
 /**
- * The pipeline is that of the closed loops, the open ones have `openLoopPipeline`; the schedule is empty, because each
- * step has its own.
+ * The plan's pipeline depth applies to closed-loop steps; open-loop steps use `openLoopPipeline`. The schedule is empty
+ * because each step has its own.
  */
 function parseSweep(args: readonly string[], environment: LoadEnvironment): LoadRequest {
   const line = readCommandLine(SWEEP_TEXT, SWEEP_GROUPS, args);

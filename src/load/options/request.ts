@@ -1,21 +1,20 @@
-/** What `ringshard load ...` was asked to do. */
+/** The parsed command line of `ringshard load`. */
 import type { Plan } from '../plan/plan.js';
 
 export interface Output {
-  /** Files to write; undefined: not asked for. */
+  /** Paths of the requested output files. */
   readonly json?: string;
   readonly hlog?: string;
   readonly html?: string;
-  /** Only the final line. */
+  /** Print only the summary line. */
   readonly quiet: boolean;
 }
 
 export interface SweepSettings {
-  /** Numbers of connections for the scaling curve, ascending. */
+  /** Connection counts for the scaling curve, ascending. */
   readonly connections: readonly number[];
-  /** Offered rates in requests a second, ascending; undefined: chosen from the scaling curve. */
+  /** Offered rates in requests per second, ascending. If undefined, they are derived from the scaling curve. */
   readonly rates?: readonly number[];
-  /** Seconds a step. */
   readonly stepSeconds: number;
 }
 
@@ -24,5 +23,5 @@ export type LoadRequest =
   | { readonly kind: 'sweep'; readonly plan: Plan; readonly sweep: SweepSettings; readonly output: Output }
   | { readonly kind: 'compare'; readonly before: string; readonly after: string; readonly output: Output }
   | { readonly kind: 'help'; readonly text: string }
-  /** One line that says who speaks; exit code 2. */
+  /** A usage error (exit code 2): one line, prefixed with the command's name. */
   | { readonly kind: 'error'; readonly message: string };

@@ -27,7 +27,7 @@ export const COMPARE_GROUPS = {
   Results: { ...HTML_FILE, ...QUIET },
 } satisfies Readonly<Record<string, Group>>;
 
-/** What every command that sends has. */
+/** Options shared by a run and a sweep. */
 export type CommonValues = ValuesOf<
   typeof TARGET & typeof COMMON_LOAD & typeof OPERATIONS & typeof KEYS & typeof VALUES & typeof OBJECTIVES
 >;

@@ -1,4 +1,4 @@
-/** Which server: from the URL, or -h and -p, and the options that say how to talk to it. */
+/** Builds the Target from the URL (or -h and -p) and the connection options. */
 
 import { secretText } from '../../config/text-file.js';
 import type { Target } from '../plan/target.js';
@@ -83,7 +83,7 @@ function userOf(
   return { ...(username === undefined ? {} : { username }), ...(given === undefined ? {} : { password: given }) };
 }
 
-/** The environment is what counts least: it may be meant for another server. */
+/** The environment variable has the lowest priority, because it may be meant for another server. */
 function passwordOf(target: UrlTarget, values: CommonValues, environment: LoadEnvironment): string | undefined {
   refuseTogether(values, ['password', '-a'], ['passwordFile', '--password-file']);
   const option = values.password ?? (values.passwordFile && readPassword(values.passwordFile, environment));

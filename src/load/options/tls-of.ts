@@ -1,4 +1,4 @@
-/** TLS: whose certificates are good, and which is ours. Everything is read and tried here, before anything connects. */
+/** Builds the TLS settings. Certificate and key files are read and validated here, before any connection is made. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { TlsTerms } from '../plan/target.js';
 import { UsageError } from '../plan/usage-error.js';
@@ -43,7 +43,7 @@ export function tlsOf(
   };
 }
 
-/** The text of a file that TLS can use for that. */
+/** Reads a PEM file and checks that it holds the certificate or key that `option` expects. */
 function read(
   path: string | undefined,
   option: string,

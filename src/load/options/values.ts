@@ -1,11 +1,11 @@
-/** From the texts of the given options to their values. */
+/** Parses the values of the options on the command line. */
 import { systemErrorText } from '../../config/error.js';
 import { plainText } from '../../config/text-file.js';
 import { UsageError } from '../plan/usage-error.js';
 import type { GivenOption } from './command-line.js';
 import type { LoadEnvironment } from './environment.js';
 
-/** Of each option that was given, by its key. `T` is the type that the table has for it. */
+/** The values by option key. `T` is the type derived from the option table. */
 export function valuesOf<T>(given: readonly GivenOption[]): T {
   const values: Record<string, unknown> = {};
   for (const one of given) values[one.key] = readOption(one, values[one.key]);
@@ -22,7 +22,7 @@ function readOption({ option, name, text }: GivenOption, before: unknown): unkno
   }
 }
 
-/** Refuses options that exclude each other. Each entry is a key and what to call it. */
+/** Rejects mutually exclusive options. Each entry is an option's key and its name for the message. */
 export function refuseTogether(values: object, ...names: readonly (readonly [key: string, name: string])[]): void {
   const [first, second] = names.filter(([key]) => (values as Record<string, unknown>)[key] !== undefined);
   if (first !== undefined && second !== undefined) {

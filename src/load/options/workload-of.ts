@@ -1,4 +1,4 @@
-/** What to send: operations, keys and values, from the options that name them. */
+/** Builds the Workload (operations, keys, values) from the options. */
 import { readCommand, uniqueNames } from '../plan/command.js';
 import { readMixFile } from '../plan/mix-file.js';
 import { mixOf, PRESETS, type Preset, testNames, testOf } from '../plan/presets.js';
@@ -16,7 +16,7 @@ const USUAL_KEYS = 100_000;
 const USUAL_DIGITS = 12;
 const USUAL_BYTES = 64;
 
-/** The workload, and whether it starts with all keys stored. */
+/** The workload, and whether its keys are preloaded. */
 export interface WorkloadPlan {
   readonly workload: Workload;
   readonly preload: boolean;
@@ -70,7 +70,7 @@ function operationsOf(
   return PRESETS.get(values.workload ?? 'mixed') as Preset;
 }
 
-/** Whether every request is a GET of one path, unless commands name others. */
+/** Whether the target is an HTTP path without {key}. By default every request is then a GET of that path. */
 export function isFixedPath({ protocol, path }: Target): boolean {
   return protocol === 'http' && !hasKey(parseWord(path));
 }

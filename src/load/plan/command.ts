@@ -1,9 +1,9 @@
 /**
- * From the text of a command to an operation: its words, its name, and whether a request made of it can work at all.
+ * Parses a command template into an Operation, and rejects commands that the generator cannot run.
  *
  *   redis, memcached   words as redis-cli splits them: `SET {key} "two words"`
  *   http               method, path, and the rest of the line as body: `PUT /v3/kv/put {"key": "{key:base64}"}`; a body
- *                      in single quotes is what they hold
+ *                      in single quotes is unquoted
  */
 import { isUtf8 } from 'node:buffer';
 import { bytesOfText } from '../../config/byte-text.js';
@@ -13,27 +13,27 @@ import { hasValue, parseWord, textOf } from './template.js';
 import { UsageError } from './usage-error.js';
 import type { Operation, Word } from './workload.js';
 
-/** After these, what a connection receives is no longer one reply a request. */
+/** Commands after which one reply per request is no longer guaranteed. */
 const NO_REDIS_REQUESTS: ReadonlySet<string> = new Set(
   'MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE SYNC PSYNC QUIT HELLO RESET'.split(
     ' ',
   ),
 );
 const NO_MEMCACHED_REQUESTS: ReadonlySet<string> = new Set(['quit', 'watch', 'shutdown']);
-/** Those of memcached that a data block follows. */
+/** memcached commands that take a data block. */
 const STORING: ReadonlySet<string> = new Set(['set', 'add', 'replace', 'append', 'prepend', 'cas', 'ms']);
 
-/** An operation whose name is not yet made unique. */
+/** The operation's name may be a duplicate; see `uniqueNames`. */
 export function readCommand(text: string, weight: number, protocol: Protocol): Operation {
   const words = (protocol === 'http' ? splitHttp(text) : splitLine(text)).map(parseWord);
   const name = textOf(words[0]);
-  // Names are tags of histogram logs, which have no quotes.
+  // Names become tags in histogram logs, whose format has no quoting.
   if (name === undefined || !/^[!-+\--~]+$/.test(name)) throw new UsageError('the first word must be a plain name');
   CHECKS[protocol](name, words);
   return { name, kind: 'command', weight, words };
 }
 
-/** Names that occur again get a number: `GET`, `GET-2`. */
+/** Numbers duplicate names: `GET`, `GET-2`. */
 export function uniqueNames(operations: readonly Operation[]): Operation[] {
   const taken = new Set<string>();
   return operations.map((operation) => {
@@ -89,7 +89,7 @@ function checkMemcached(name: string, words: readonly Word[]): void {
   if (words.slice(0, -1).some(hasValue) || (!isBlock && hasValue(last))) {
     throw new UsageError(`${name}: {value} may only be the last word, which is sent as its data`);
   }
-  // A line ends where a line break is, and words where a space is.
+  // The text protocol has no quoting, so a word cannot contain spaces or line breaks.
   const broken = words.flat().some((segment) => segment.kind === 'text' && !/^[!-~\u0080-\uffff]+$/.test(segment.text));
   if (broken) throw new UsageError(`${name}: memcached's words have no spaces and are not empty`);
 }

@@ -1,4 +1,4 @@
-/** A plan in words, for reports. */
+/** Describes a plan in text, for reports. */
 import type { Settings } from '../result/result.js';
 import type { Phase, Plan } from './plan.js';
 import { formatDuration } from './quantity.js';
@@ -28,7 +28,7 @@ export function settingsOf(plan: Plan): Settings {
   };
 }
 
-/** Without phases (a sweep, whose steps have their own) there is no schedule to tell. */
+/** A sweep's plan has no phases (each step has its own), and so no schedule. */
 function openLoop(
   arrivals: string,
   phases: readonly Phase[],
@@ -56,7 +56,7 @@ function describePhases(phases: readonly Phase[]): string {
     .join(', ');
 }
 
-/** Exact, other than what was measured: `50 k/s`, `1.25 M/s`, `1,500/s`. */
+/** Not rounded to three digits as measured rates are: `50 k/s`, `1.25 M/s`, `1,500/s`. */
 function rateText(rate: number): string {
   if (rate >= 1e6) return `${numberText(rate / 1e6)} M/s`;
   return rate >= 10_000 || (rate >= 1000 && rate % 1000 === 0)
@@ -96,7 +96,7 @@ function usesKeys({ workload, preload }: Plan): boolean {
   return preload || workload.operations.some(({ kind, words = [] }) => kind !== 'command' || words.some(hasKey));
 }
 
-/** Drawn sizes; a `{value:100}` has one of its own. */
+/** Whether any request carries a value. A `{value:100}` counts too, although its size is not drawn. */
 function usesValues({ workload, preload }: Plan): boolean {
   return preload || workload.operations.some(({ kind, words = [] }) => WRITING.has(kind) || words.some(hasValue));
 }

@@ -1,9 +1,9 @@
-/** Key distributions as the command line writes them: `zipf:0.99`, `hotspot:0.2:0.8`, or memtier's `Z:Z`. */
+/** Parses key distributions: `zipf:0.99`, `hotspot:0.2:0.8`, or memtier's `Z:Z`. */
 import { readDecimal, readShare } from './quantity.js';
 import { UsageError } from './usage-error.js';
 import type { KeyDistribution } from './workload.js';
 
-/** YCSB's. */
+/** As in YCSB. */
 const USUAL_EXPONENT = 0.99;
 const MOST_EXPONENT = 5;
 
@@ -20,7 +20,7 @@ export function readDistribution(text: string): KeyDistribution {
   throw new UsageError(EXPECTED);
 }
 
-/** Its pattern of sets and of gets; here both have the same. */
+/** memtier's patterns for sets:gets. Only equal pairs are supported. */
 const MEMTIER: ReadonlyMap<string, string> = new Map([
   ['R:R', 'uniform'],
   ['S:S', 'sequential'],

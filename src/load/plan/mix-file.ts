@@ -1,5 +1,5 @@
 /**
- * A workload in a file: a weight and a command in each line. What begins with `#` is a comment.
+ * Parses a --mix file: one weight and command per line. A line that starts with `#` is a comment.
  *
  *   # three reads for each write
  *   75 GET {key}

@@ -1,4 +1,4 @@
-/** Objectives as `--slo` writes them: `p99<2ms`, `errors<0.1%`, `throughput>50k`; several with commas. */
+/** Parses the comma-separated objectives of `--slo`: `p99<2ms`, `errors<0.1%`, `throughput>50k`. */
 import type { Metric, Objective } from './plan.js';
 import { microseconds, readDecimal, scaled } from './quantity.js';
 import { UsageError } from './usage-error.js';
@@ -25,7 +25,7 @@ function metricOf(name: string): Metric {
   if (name === 'errors' || name === 'mean' || name === 'max') return name;
   const percentile = /^p\d+(\.\d+)?$/.test(name) ? Number(name.slice(1)) : Number.NaN;
   if (percentile > 0 && percentile < 100) return `p${percentile}`;
-  // As wrk and many dashboards write it.
+  // wrk and many dashboards write p99.9 as p999.
   const meant = /^p99(9+)$/.exec(name)?.[1];
   if (meant !== undefined) throw new UsageError(`unknown '${name}' (did you mean p99.${meant}?)`);
   throw new UsageError(`unknown '${name}': there are p50 to p99.99, mean, max, errors and throughput`);

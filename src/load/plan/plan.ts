@@ -1,8 +1,8 @@
-/** Everything that a run needs to know: what the command line comes down to. Plain data, so that threads can have it. */
+/** The complete description of a run. It is plain data, so that it can be sent to worker threads. */
 import type { Target } from './target.js';
 import type { Workload } from './workload.js';
 
-/** Part of an open loop's schedule: the rate goes from `from` to `to` in a straight line. Requests a second, seconds. */
+/** Part of an open loop's schedule. The rate changes linearly from `from` to `to`, in requests per second. */
 export interface Phase {
   readonly from: number;
   readonly to: number;
@@ -10,11 +10,11 @@ export interface Phase {
 }
 
 export type Load =
-  /** Every connection keeps `pipeline` requests under way. */
+  /** Each connection sends `pipeline` requests, waits for all replies, and repeats. */
   | { readonly kind: 'closed' }
   /**
-   * Requests are sent when the schedule says, whatever the server does; latency counts from that time. At most
-   * `pipeline` are under way on a connection; what finds no place waits, and its time runs.
+   * Requests are due on a schedule, regardless of the server, and latency counts from the due time. If every connection
+   * has `pipeline` requests in flight, a request waits, which adds to its latency.
    */
   | { readonly kind: 'open'; readonly arrivals: 'poisson' | 'constant'; readonly phases: readonly Phase[] };
 
@@ -22,14 +22,14 @@ export interface Plan {
   readonly target: Target;
   readonly workload: Workload;
   readonly load: Load;
-  /** Of all threads together. */
+  /** Total over all threads. */
   readonly connections: number;
-  /** Requests under way on a connection, at most. */
+  /** Maximum number of in-flight requests per connection. */
   readonly pipeline: number;
   readonly threads: number;
   /** Measured time in seconds, after the warm-up; undefined with `requests`. */
   readonly duration?: number;
-  /** Requests to send in all (measured ones); undefined with `duration`. */
+  /** Total number of measured requests; undefined with `duration`. */
   readonly requests?: number;
   /** Seconds at the beginning that are not measured. */
   readonly warmup: number;
@@ -38,14 +38,14 @@ export interface Plan {
   /** Seconds after which a request counts as unanswered. */
   readonly timeout: number;
   readonly seed: number;
-  /** Of an open loop: how a thread waits for the next arrival. `spin` is exact and takes a core, `sleep` is good to 1 ms. */
+  /** How an open loop waits for the next arrival. `spin` is precise but takes a core; `sleep` is accurate to 1 ms. */
   readonly pacing: 'spin' | 'sleep';
   readonly objectives: readonly Objective[];
 }
 
 export type Metric = 'throughput' | 'errors' | 'mean' | 'max' | `p${number}`;
 
-/** `p99<2ms`. Limits in microseconds, requests a second, or (errors) as a share from 0 to 1. */
+/** For example `p99<2ms`. `limit` is in microseconds, in requests per second, or (errors) a fraction from 0 to 1. */
 export interface Objective {
   readonly text: string;
   readonly metric: Metric;

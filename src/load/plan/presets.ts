@@ -1,8 +1,8 @@
-/** The workloads that have names. */
+/** Named workloads for --workload and -t. */
 import type { Protocol } from './target.js';
 import type { KeyDistribution, Operation, ValueSizes } from './workload.js';
 
-/** What a name stands for; options outweigh all but the operations. */
+/** Options can override every field except `operations`. */
 export interface Preset {
   readonly operations: readonly Operation[];
   readonly distribution?: KeyDistribution;
@@ -78,7 +78,7 @@ export function testNames(protocol: Protocol): string[] {
   return ['get', 'set', ...(protocol === 'redis' ? TEST_COMMANDS.keys() : [])];
 }
 
-/** The operation of a name of `testNames`, or the command that it is made of. */
+/** The operation or the command template for a name from `testNames`. */
 export function testOf(name: string): Operation | string | undefined {
   if (name === 'get') return GET;
   return name === 'set' ? SET : TEST_COMMANDS.get(name);

@@ -1,4 +1,4 @@
-/** Numbers as people write them: counts and rates (`50k`), durations (`500ms`), bytes (`1kb`). */
+/** Parses quantities with units: counts and rates (`50k`), durations (`500ms`), sizes (`1kb`). */
 import { formatMemory, parseMemory } from '../../config/memory-text.js';
 import { UsageError } from './usage-error.js';
 
@@ -9,7 +9,7 @@ const MULTIPLES: ReadonlyMap<string, number> = new Map([
   ['g', 1e9],
 ]);
 
-/** In microseconds, which keep a whole number of them exact. */
+/** In microseconds, so that all factors are exact integers. */
 const TIME_UNITS: ReadonlyMap<string, number> = new Map([
   ['us', 1],
   ['ms', 1e3],
@@ -18,7 +18,7 @@ const TIME_UNITS: ReadonlyMap<string, number> = new Map([
   ['h', 3600e6],
 ]);
 
-/** A whole number, perhaps in thousands or millions: `100000`, `100k`, `1.5m`. */
+/** An integer with an optional suffix: `100000`, `100k`, `1.5m`. */
 export function readCount(text: string, least: number, most: number): number {
   const value = scaled(text);
   if (value === undefined || !Number.isInteger(value) || value < least || value > most) {
@@ -27,7 +27,7 @@ export function readCount(text: string, least: number, most: number): number {
   return value;
 }
 
-/** Requests a second: `5000`, `50k`, `0.5`, `50k/s`. */
+/** Requests per second: `5000`, `50k`, `0.5`, `50k/s`. */
 export function readRate(text: string, least = Number.MIN_VALUE): number {
   const value = scaled(text.replace(/\/s$/, ''));
   if (value === undefined || value < least || value > MOST_RATE) {
@@ -38,7 +38,7 @@ export function readRate(text: string, least = Number.MIN_VALUE): number {
 
 const MOST_RATE = 100e6;
 
-/** Seconds. A number without a unit counts seconds. */
+/** Returns seconds, which is also the default unit. */
 export function readDuration(text: string, least: number, most: number): number {
   const micros = microseconds(text, 's');
   const seconds = micros === undefined ? undefined : micros / 1e6;
@@ -49,7 +49,7 @@ export function readDuration(text: string, least: number, most: number): number 
   return seconds;
 }
 
-/** The microseconds that `2ms` stands for; undefined when it is none, or has no unit and there is no `plain` one. */
+/** Parses a duration such as `2ms`. Returns undefined if it is invalid, or lacks a unit and there is no default. */
 export function microseconds(text: string, plain?: string): number | undefined {
   const [, digits, unit = plain] = /^(\d+(?:\.\d+)?)(us|ms|s|m|h)?$/.exec(text) ?? [];
   const factor = unit === undefined ? undefined : TIME_UNITS.get(unit);
@@ -74,14 +74,14 @@ export function readBytes(text: string, least: number, most: number): number {
   return bytes;
 }
 
-/** A share of something: `0.2`, more than 0 and at most 1. */
+/** A fraction in (0, 1], such as `0.2`. */
 export function readShare(text: string): number {
   const value = readDecimal(text);
   if (value === undefined || value === 0 || value > 1) throw new UsageError('expected a share such as 0.2, at most 1');
   return value;
 }
 
-/** How much of a mix something is: a number of at least 0. */
+/** A non-negative weight within a mix. */
 export function readWeight(text: string): number {
   const value = readDecimal(text);
   if (value === undefined || value > MOST_WEIGHT) throw new UsageError('expected a weight, such as 70');
@@ -90,15 +90,15 @@ export function readWeight(text: string): number {
 
 const MOST_WEIGHT = 1e9;
 
-/** A number that is not negative, written without exponent; undefined when the text is none. */
+/** A non-negative decimal without exponent, or undefined if invalid. */
 export function readDecimal(text: string): number | undefined {
   return /^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined;
 }
 
-/** With `k`, `m` or `g`; undefined when the text is no such number. */
+/** A decimal with an optional `k`, `m` or `g`, or undefined if invalid. */
 export function scaled(text: string): number | undefined {
   const [, digits, unit] = /^(\d+(?:\.\d+)?)([kmg]?)$/i.exec(text) ?? [];
   if (digits === undefined || unit === undefined) return undefined;
-  // Rounded to what three digits after the point of the largest unit can say: 1.1k is 1100, not 1100.0000000000001.
+  // Round off floating-point error: 1.1k is 1100, not 1100.0000000000001.
   return Number((Number(digits) * (MULTIPLES.get(unit.toLowerCase()) ?? 1)).toPrecision(15));
 }

@@ -1,4 +1,4 @@
-/** Open loops as the command line writes them: `--rate 50k`, `--ramp 1k:50k:30s`, `--steps 1k,2k,4k:10s`. */
+/** Builds open-loop schedules from `--rate 50k`, `--ramp 1k:50k:30s` and `--steps 1k,2k,4k:10s`. */
 import type { Phase } from './plan.js';
 import { readDuration, readRate } from './quantity.js';
 import { UsageError } from './usage-error.js';
@@ -6,7 +6,7 @@ import { UsageError } from './usage-error.js';
 export const LEAST_SECONDS = 0.1;
 export const MOST_SECONDS = 7 * 24 * 3600;
 
-/** From one rate to another. */
+/** Parses `from:to:time`. */
 export function readRamp(text: string): readonly Phase[] {
   const [from = '', to = '', time = '', more] = text.split(':');
   if (time === '' || more !== undefined) throw new UsageError('expected from:to:time, such as 1k:50k:30s');
@@ -15,7 +15,7 @@ export function readRamp(text: string): readonly Phase[] {
   return [phase];
 }
 
-/** Several rates, each for the time after the colon. */
+/** Parses `rate,rate,...:time`. The time applies to each rate. */
 export function readSteps(text: string): readonly Phase[] {
   const [rates = '', time = '', more] = text.split(':');
   if (time === '' || more !== undefined)
@@ -32,8 +32,8 @@ export function steadyFor(rate: number, seconds: number): readonly Phase[] {
 }
 
 /**
- * Long enough for so many requests whatever chance makes of the arrivals: each thread draws its own, and the sum of n
- * exponential gaps is below n + 10 sqrt(n) + 10 of their means with certainty for all that matters.
+ * A constant rate that lasts long enough for `requests` random arrivals. Each thread draws its own n exponential gaps,
+ * whose sum is almost certainly below n + 10 sqrt(n) + 10 mean gaps.
  */
 export function steadyUntil(rate: number, requests: number, threads: number): readonly Phase[] {
   const each = requests / threads;

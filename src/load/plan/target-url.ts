@@ -1,9 +1,9 @@
-/** From a URL to a target: `redis://user:pass@host:6379/2`, `memcached://host`, `http://host:8080/v1/keys/{key}`. */
+/** Parses target URLs: `redis://user:pass@host:6379/2`, `memcached://host`, `http://host:8080/v1/keys/{key}`. */
 import { percentDecoded } from '../../config/percent.js';
 import type { Protocol, Target } from './target.js';
 import { UsageError } from './usage-error.js';
 
-/** What the URL alone says; the rest of a `Target` may also come from options. */
+/** The part of a `Target` that a URL can express. Options supply the rest. */
 export type UrlTarget = Omit<Target, 'resp' | 'tls'> & { readonly isSecure: boolean };
 
 interface Scheme {
@@ -35,7 +35,7 @@ export const KEYS_PATH = '/v1/keys/{key}';
 const SUPPORTED =
   'redis://, redis+cluster://, memcached://, memcached+udp://, http://; with TLS rediss://, https:// ...';
 
-/** Messages never quote what may be part of a password. */
+/** Error messages never quote text that could be part of a password. */
 export function parseTarget(text: string): UrlTarget {
   const [, name, rest = ''] = /^([a-z][a-z0-9+.-]*):\/\/(.*)$/is.exec(text) ?? [];
   if (name === undefined) throw new UsageError(`the target must be a URL: ${hintFor(text)}`);
@@ -54,12 +54,12 @@ export function parseTarget(text: string): UrlTarget {
   return { protocol, host, port, url, ...user, database, cluster, path, isSecure };
 }
 
-/** The URL of what redis-benchmark calls `-h`, `-p` and `--tls`. */
+/** The URL equivalent to redis-benchmark's `-h`, `-p` and `--tls`. */
 export function redisUrl(host: string, port: number, isSecure = false): string {
   return `${isSecure ? 'rediss' : 'redis'}://${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`;
 }
 
-/** `x` where the whole text would show a password. */
+/** Suggests a URL. Echoes `text` only if it is a plain host or port, since anything else could hold a password. */
 function hintFor(text: string): string {
   const plain = /^([a-z0-9_.-]+|\[[0-9a-f:.]+\])?(:\d+)?$/i.exec(text);
   if (plain === null || text === '') return 'for example redis://127.0.0.1:6379';
@@ -74,7 +74,7 @@ function placeOf(text: string, usualPort: number): { host: string; port: number 
   const port = digits === undefined ? usualPort : Number(digits);
   if (digits === '' || port < 1 || port > 65535)
     throw new UsageError("the URL's port must be a number from 1 to 65535");
-  // The platform's own reader knows names, IPv4 and IPv6.
+  // Let the URL class validate host names and IP addresses.
   const url = `http://${name}/`;
   if (/[\s\\%]/.test(name) || !URL.canParse(url)) throw new UsageError("the URL's host is no name and no address");
   return { host: new URL(url).hostname.replace(/^\[(.*)\]$/, '$1'), port };

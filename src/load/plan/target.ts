@@ -1,16 +1,16 @@
-/** The server under load, as its URL names it. */
+/** The server under test and how to connect to it. */
 
 export type Protocol = 'redis' | 'memcached' | 'memcached-udp' | 'http';
 
-/** How the server proves who it is, and how we do. Certificates and keys are in PEM. */
+/** Server verification and client certificate. Certificates and keys are PEM text. */
 export interface TlsTerms {
-  /** Any certificate will do. */
+  /** Skip verification of the server's certificate. */
   readonly insecure: boolean;
-  /** Who may have signed the server's; undefined: the authorities that Node knows. */
+  /** Trusted CA certificates; Node's defaults if undefined. */
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
-  /** The name that it must be for, in place of the host. */
+  /** Overrides the host name for SNI and certificate verification. */
   readonly name?: string;
 }
 

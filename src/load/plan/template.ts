@@ -1,14 +1,14 @@
 /**
- * Commands with places that each request fills for itself: `ZADD board {int:0:1000} {key}`.
+ * Parses templates, whose placeholders are filled in for each request: `ZADD board {int:0:1000} {key}`.
  *
  *   {key} {key:base64}                  the drawn key
  *   {value} {value:100} {value:base64}  bytes of the drawn size, or of that size
- *   {int:0:1000}                        a whole number, both ends included
+ *   {int:0:1000}                        a random integer, bounds included
  *   {sequence}                          a number that counts up
- *   {{ ... }}                           a brace, and the one that belongs to it
+ *   {{ ... }}                           a pair of literal braces
  *
- * A `}` that closes nothing of these is text, and so is a `{` before a quote, white space, `}` or the end: JSON needs no
- * escapes. Any other `{...}` is an error, because it is a slip more often than a text.
+ * An unmatched `}` is literal, and so is a `{` before a quote, white space, `}` or the end, so JSON needs no escapes.
+ * Any other `{...}` is an error, because it is most likely a typo.
  */
 import { nearest } from '../../config/nearest.js';
 import { readBytes } from './quantity.js';
@@ -17,13 +17,13 @@ import type { Segment, Word } from './workload.js';
 
 export const MOST_VALUE_BYTES = 16 * 1024 ** 2;
 
-/** Two braces, a brace that is text, a place and what it is called, a brace without its end, closing braces, text. */
+/** In order: `{{`, a literal `{`, a placeholder (captured), an unclosed `{`, closing braces, text. */
 const TOKENS = /\{\{|\{(?=["'\s}]|$)|\{([^{}]+)\}|\{[^{}]+|\}+|[^{}]+/g;
 
-/** One argument. */
+/** Parses one argument. */
 export function parseWord(text: string): Word {
   const segments: Segment[] = [];
-  /** The braces that are open: whether each was written twice. */
+  /** Stack of open literal braces: true for `{{`, false for `{`. */
   const open: boolean[] = [];
   let literal = '';
   for (const [token, inside] of text.matchAll(TOKENS)) {
@@ -47,7 +47,7 @@ function literalOf(token: string, open: boolean[]): string {
   return '{';
 }
 
-/** What so many of them stand for: two close one that was written twice. */
+/** The literal text for `count` closing braces. Closing a `{{` consumes two. */
 function closingBraces(count: number, open: boolean[]): string {
   let text = '';
   for (let left = count; left > 0; ) {
@@ -86,7 +86,7 @@ function placeOf(inside: string): Segment {
 }
 
 interface Place {
-  /** What it stands for with the words that follow its name; undefined when they are wrong. */
+  /** Parses the colon-separated parameters after the name. Returns undefined if they are invalid. */
   read(details: readonly string[]): Segment | undefined;
   readonly form: string;
 }

@@ -1,4 +1,4 @@
-/** Something in a command line, a URL or a file that can't be meant. The message is one line, whatever it quotes. */
+/** An invalid command line, URL or input file. Control characters are replaced, so the message is always one line. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 

@@ -1,4 +1,4 @@
-/** Sizes of values as the command line writes them: `64`, `1kb`, `64-1024`, `64:90,1kb:9,16kb:1`. */
+/** Parses value sizes: `64`, `1kb`, `64-1024`, `64:90,1kb:9,16kb:1`. */
 import { readBytes, readWeight } from './quantity.js';
 import { MOST_VALUE_BYTES } from './template.js';
 import { UsageError } from './usage-error.js';
@@ -16,7 +16,7 @@ export function readValueSizes(text: string): ValueSizes {
   return { kind: 'range', least, most };
 }
 
-/** The least and the most bytes that a value may have. */
+/** Minimum and maximum value size, in bytes. */
 export function sizeRange(sizes: ValueSizes): { readonly least: number; readonly most: number } {
   if (sizes.kind === 'fixed') return { least: sizes.bytes, most: sizes.bytes };
   if (sizes.kind === 'range') return sizes;

@@ -1,6 +1,6 @@
-/** What is asked of the server: operations by weight, keys by a distribution, values by size. Plain data. */
+/** A workload as plain data: weighted operations, a key distribution and value sizes. */
 
-/** Which of the keys a request is about. Ranks are spread over the key space, so that hot keys are not neighbours. */
+/** How keys are chosen. For zipf and hotspot, ranks are scrambled so that hot keys are not adjacent. */
 export type KeyDistribution =
   | { readonly kind: 'uniform' }
   /** Rank k (from 1) has a share proportional to k^-exponent. */
@@ -9,7 +9,7 @@ export type KeyDistribution =
   | { readonly kind: 'latest'; readonly exponent: number }
   /** A share of the keys gets a share of the operations; the rest is uniform. */
   | { readonly kind: 'hotspot'; readonly keys: number; readonly operations: number }
-  /** One after the other, round and round; each thread has a part of its own. */
+  /** In order, wrapping around. Each thread walks its own partition. */
   | { readonly kind: 'sequential' };
 
 /** Bytes of a value. */
@@ -18,19 +18,19 @@ export type ValueSizes =
   | { readonly kind: 'range'; readonly least: number; readonly most: number }
   | { readonly kind: 'list'; readonly entries: readonly { readonly bytes: number; readonly weight: number }[] };
 
-/** A piece of an argument, of a path or of a body. */
+/** A part of an argument, a path or a body. */
 export type Segment =
   | { readonly kind: 'text'; readonly text: string }
-  /** The drawn key; `base64` as etcd's JSON wants it. */
+  /** The drawn key. `base64` is for APIs such as etcd's JSON. */
   | { readonly kind: 'key'; readonly base64?: boolean }
-  /** Bytes of the drawn value size, or of `bytes`. */
+  /** A value of the drawn size, or of `bytes` bytes. */
   | { readonly kind: 'value'; readonly bytes?: number; readonly base64?: boolean }
-  /** A whole number from `least` to `most`, both included, in decimal. */
+  /** A random decimal integer, bounds included. */
   | { readonly kind: 'int'; readonly least: number; readonly most: number }
-  /** A number that no other request of this thread has had. */
+  /** A counter whose values are unique within the run. */
   | { readonly kind: 'sequence' };
 
-/** An argument: the segments one after the other. */
+/** An argument: the concatenation of its segments. */
 export type Word = readonly Segment[];
 
 /**
@@ -38,10 +38,10 @@ export type Word = readonly Segment[];
  *
  *   read     draws a key, reads its value (verified with --verify; a miss is counted)
  *   write    draws a key, stores a value
- *   insert   stores a value at a key that is new
- *   scan     reads `scanLength` neighbouring keys with one request (redis MGET, memcached get with several keys)
- *   modify   a read, and when its reply is there a write of the same key: two requests, timed as one
- *   command  whatever its words say
+ *   insert   stores a value under a new key
+ *   scan     reads up to `scanLength` consecutive keys in one request (redis MGET, memcached multi-key get)
+ *   modify   reads a key, then writes it: two requests, timed as one
+ *   command  sends the template in `words`
  */
 export type OperationKind = 'read' | 'write' | 'insert' | 'scan' | 'modify' | 'command';
 
@@ -49,17 +49,17 @@ export interface Operation {
   /** For reports, e.g. `get`, `set`, `ZADD`. Unique in a workload. */
   readonly name: string;
   readonly kind: OperationKind;
-  /** Its share is this over the sum of all weights. */
+  /** Relative to the sum of all weights. */
   readonly weight: number;
   /**
-   * Of a `command`: what is sent.
+   * The template of a `command`.
    *   redis       the command's arguments
    *   memcached   the words of the line; when the last word is a single value segment it is sent as data block,
    *               and the line gets its length
-   *   http        method, path, and perhaps one more word: the body
+   *   http        method, path and an optional body
    */
   readonly words?: readonly Word[];
-  /** Of a scan: the most keys it reads; the number is drawn uniformly from 1 to this. */
+  /** Maximum number of keys in a scan. The actual number is uniform from 1 to this. */
   readonly scanLength?: number;
 }
 
@@ -67,12 +67,12 @@ export interface Workload {
   readonly operations: readonly Operation[];
   /** Keys 0 to keys - 1. */
   readonly keys: number;
-  /** A key is this and the number, in decimal, padded with zeros to `keyDigits`. */
+  /** A key is this prefix plus its decimal number, zero-padded to `keyDigits`. */
   readonly keyPrefix: string;
   readonly keyDigits: number;
   readonly distribution: KeyDistribution;
   readonly values: ValueSizes;
-  /** Seconds; undefined: none. Written values expire after it. */
+  /** TTL of written values in seconds, if any. */
   readonly ttl?: number;
   readonly verify: boolean;
   /** With verify: a key that was written may be gone (evicted, expired). */

@@ -1,4 +1,4 @@
-/** The page that lays two runs over each other. */
+/** The HTML report that compares two runs. */
 import { type Comparison, compareResults, type Verdict } from '../result/differences.js';
 import { decodeHistogram } from '../result/histogram.js';
 import type { LoadResult, SeriesPoint } from '../result/result.js';

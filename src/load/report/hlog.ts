@@ -1,6 +1,6 @@
 /**
- * The histogram log, HdrHistogram's format 1.3 as its public tools read it: a line for each second and operation, the
- * operation as tag, values in nanoseconds, Interval_Max in milliseconds.
+ * Writes an HdrHistogram log (format 1.3) for the standard tools: one line per second and operation, tagged with the
+ * operation. Values are nanoseconds; Interval_Max is in milliseconds.
  */
 import { HistogramLogWriter } from 'hdr-histogram-js';
 import { histogramOf } from '../result/histogram.js';
@@ -16,7 +16,7 @@ export function histogramLog(intervals: readonly IntervalCells[], startedAt: str
   const start = (startMs / 1000).toFixed(3);
   writer.outputLogFormatVersion();
   writer.outputComment('[Latencies of ringshard load in nanoseconds]');
-  // Not the writer's own: an empty line follows it, at which other readers stop.
+  // The library's own StartTime output adds an empty line, at which other readers stop.
   writer.outputComment(`[StartTime: ${start} (seconds since epoch), ${startedAt}]`);
   writer.outputComment(`[BaseTime: ${start} (seconds since epoch)]`);
   writer.outputLegend();

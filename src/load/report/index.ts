@@ -1,4 +1,4 @@
-/** Reports that are files: pages, the histogram log, and how they are written. */
+/** Report files: HTML pages and the histogram log. */
 export { comparePage } from './compare-page.js';
 export { histogramLog } from './hlog.js';
 export { runPage } from './run-page.js';

@@ -3,10 +3,10 @@ import { decodeHistogram, type Histogram, microsAt } from '../result/histogram.j
 import type { LoadResult, OperationResult, SeriesPoint } from '../result/result.js';
 import type { Chart, Colour, Line } from './page/chart.js';
 
-/** Steps in which a percentile curve goes from 90 to 99 %, from 99 to 99.9 % and so on. */
+/** Points of a percentile curve from 90 to 99 %, from 99 to 99.9 % and so on. */
 const STEPS_PER_NINE = 20;
 
-/** Colours of lines that are all of a kind: operations. */
+/** One colour per operation. */
 const PALETTE: readonly Colour[] = ['blue', 'amber', 'violet', 'green', 'red'];
 
 export function runCharts(result: LoadResult): Chart[] {
@@ -21,12 +21,12 @@ export function achieved(series: readonly SeriesPoint[]): number[] {
   return series.map(({ succeeded, seconds: length }) => (length > 0 ? succeeded / length : 0));
 }
 
-/** A second's latency, which it has only with a successful reply. */
+/** Latency per second; undefined for a second without a successful reply. */
 export function latencies(series: readonly SeriesPoint[], of: (point: SeriesPoint) => number): (number | undefined)[] {
   return series.map((point) => (point.succeeded > 0 ? of(point) : undefined));
 }
 
-/** The curve's x is the number of nines: 0 for 0 %, 1 for 90 %, 2 for 99 %; it ends where one reply is left. */
+/** x is the number of nines: 0 for 0 %, 1 for 90 %, 2 for 99 %. The curve ends at the slowest reply. */
 export function percentileCurve(histogram: Histogram): { x: number[]; y: number[] } {
   const nines = Math.log10(Math.max(histogram.totalCount, 1));
   const steps = histogram.totalCount === 0 ? 0 : Math.ceil(nines * STEPS_PER_NINE) + 1;

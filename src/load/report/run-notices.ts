@@ -1,4 +1,4 @@
-/** What must be known of a run before its figures are read. */
+/** The errors and warnings at the top of a run's HTML report. */
 import type { LoadResult } from '../result/result.js';
 import { durationText, plural } from '../show/numbers.js';
 import { measuredText } from '../show/objective.js';

@@ -1,4 +1,4 @@
-/** The page of one run. */
+/** The HTML report of a run. */
 import { errorShare } from '../result/objectives.js';
 import type { ErrorCount, Latency, LoadResult, OperationResult } from '../result/result.js';
 import { bytesText, countText, durationText, latencyText, NONE, plural, rateText, shareText } from '../show/numbers.js';
@@ -30,7 +30,7 @@ ${objectivesSection(result)}${errorsSection(result)}${datagramsSection(result)}$
   });
 }
 
-/** How the run came to its end. */
+/** The run's status badge. */
 export function badge({ end, totals, generator, verification, objectives }: LoadResult): Html {
   if (end === 'failed') return html`<span class="badge bad">failed</span>`;
   if (totals.succeeded === 0) return html`<span class="badge bad">no successful reply</span>`;

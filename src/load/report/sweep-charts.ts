@@ -1,4 +1,4 @@
-/** The charts of a sweep: what was measured against what the models say. */
+/** The charts of a sweep: measurements and fitted models. */
 import { responseAt } from '../model/queueing.js';
 import { throughputAt } from '../model/scalability.js';
 import { countText, latencyText, rateText } from '../show/numbers.js';
@@ -8,11 +8,11 @@ import type { Chart, Line, Mark } from './page/chart.js';
 /** Points of a model's curve. */
 const CURVE_POINTS = 160;
 
-/** A model's curve goes this much beyond what was measured, or to the model's peak when that is not far off. */
+/** The scaling curve extends by this factor past the last measurement, or past the model's peak if that is near. */
 const BEYOND = 1.15;
 const PEAK_BEYOND_MAX = 2.5;
 
-/** The queue's curve ends before its capacity, where it grows without end. */
+/** The queueing curve stops at this share of the capacity, where it would diverge. */
 const LOAD_MAX = 0.985;
 
 export function sweepCharts(sweep: SweepResult): Chart[] {
@@ -113,7 +113,7 @@ function queueingChart({ steps, queueing: fit, knee }: SweepResult): Chart {
     y: { label: 'latency', unit: 'latency', log: true },
     lines,
     marks,
-    // The axis has to reach to where the marks are.
+    // Extend the axis to the capacity mark.
     reach: [0, ...(fit === undefined ? [] : [fit.capacity * 1.02])],
   };
 }

@@ -1,4 +1,4 @@
-/** The page of a sweep: scaling, latency over load, and where the limit is. */
+/** The HTML report of a sweep: scaling, latency against load, and the knee. */
 import { countText, latencyText, NONE, rateText, shareText } from '../show/numbers.js';
 import { machinePairs, type Pair, settingsPairs } from '../show/settings.js';
 import type { RateStep, ScalingPoint, SweepResult } from '../sweep/result.js';
@@ -25,7 +25,7 @@ ${modelSection(sweep)}${stepsSection(sweep)}${scalingSection(sweep)}
   });
 }
 
-/** Without the load, which is what the steps change. */
+/** Omits the load, which differs from step to step. */
 function sweepSettings({ settings }: SweepResult): Pair[] {
   return settingsPairs(settings).filter(([name]) => name !== 'load');
 }

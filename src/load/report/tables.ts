@@ -1,10 +1,10 @@
-/** Tables, tiles and notices that several pages have. */
+/** Tables, tiles and notices shared by the HTML reports. */
 import type { Pair } from '../show/settings.js';
 import { type Html, html } from './page/html.js';
 
 export interface Column {
   readonly name: string;
-  /** Words go to the left, and long ones may wrap. */
+  /** Set for a text column, which is left-aligned. `long` text may wrap. */
   readonly words?: 'short' | 'long';
 }
 
@@ -13,7 +13,7 @@ export interface Row {
   readonly total?: boolean;
 }
 
-/** The first cell of a row is its head. */
+/** The first cell of each row is its header. */
 export function table(caption: string, columns: readonly Column[], rows: readonly Row[]): Html {
   const classOf = (at: number) => {
     const words = columns[at]?.words;

@@ -1,4 +1,4 @@
-/** Puts reports into files: whole or not at all. */
+/** Writes report files atomically. */
 import { closeSync, openSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
@@ -7,7 +7,7 @@ export class ReportError extends Error {
   override readonly name = 'ReportError';
 }
 
-/** Throws when a file could not be written to this path: before a run of minutes, not after it. Leaves nothing behind. */
+/** Throws if `path` is not writable, so that this shows before a long run. Leaves no file behind. */
 export function checkWritable(path: string): void {
   attempt(path, () => {
     const { file, special } = destination(path);
@@ -18,7 +18,7 @@ export function checkWritable(path: string): void {
   });
 }
 
-/** Replaces a file at once, so that whoever reads it sees the old text or the new one. */
+/** Writes a temporary file and renames it, so that readers never see a partial report. */
 export function writeReport(path: string, text: string): void {
   attempt(path, () => {
     const { file, special } = destination(path);
@@ -37,7 +37,7 @@ export function writeReport(path: string, text: string): void {
   });
 }
 
-/** Where a path leads to; a device or a pipe (`/dev/stdout`) can't be replaced, it is written to. */
+/** Resolves symbolic links. A device or pipe (`/dev/stdout`) is `special`: it is written directly, not replaced. */
 function destination(path: string): { file: string; special: boolean } {
   if (path === '') throw new Error('the name is empty');
   const found = statSync(path, { throwIfNoEntry: false });

@@ -1,21 +1,21 @@
 /**
- * The cells in which the load engine counts latencies: HdrHistogram's layout in microseconds, three significant digits.
+ * The load engine's histogram cells: HdrHistogram's layout in microseconds, with three significant digits.
  *
  *   cells 0 to 2047        one value each
  *   every 1024 after that  twice as many values each as in the 1024 before
  */
 
-/** Latencies above this, an hour, count as this. */
+/** One hour. Longer latencies are clamped to it. */
 const VALUE_MAX = 3_600_000_000;
 
-/** Cells of a width; the first width has them twice. */
+/** Cells per bucket. The first bucket has twice as many. */
 const HALF = 1024;
 const HALF_BITS = 10;
 
-/** Bucket of the largest value: the power of two that its cells are wide. */
+/** Bucket of the largest value. The cells of bucket b are 2^b wide. */
 const BUCKET_MAX = bucketOf(VALUE_MAX);
 
-/** Cells in all. */
+/** Total number of cells. */
 export const CELLS = (BUCKET_MAX + 2) * HALF;
 
 /** The cell of a latency in whole microseconds. */
@@ -25,23 +25,23 @@ export function indexOf(micros: number): number {
   return ((bucket + 1) << HALF_BITS) + ((value >>> bucket) - HALF);
 }
 
-/** The least latency that is counted in a cell. */
+/** A cell's lower bound. */
 export function lowestOf(index: number): number {
   const bucket = bucketOfIndex(index);
   return (index - bucket * HALF) * 2 ** bucket;
 }
 
-/** The greatest latency that is counted in a cell. */
+/** A cell's upper bound, inclusive. */
 export function highestOf(index: number): number {
   return lowestOf(index) + 2 ** bucketOfIndex(index) - 1;
 }
 
-/** The latency that stands for all in a cell. */
+/** A cell's midpoint, which represents all its values. */
 export function medianOf(index: number): number {
   return lowestOf(index) + Math.floor(2 ** bucketOfIndex(index) / 2);
 }
 
-/** Pairs of cell number and count, of the cells that are not zero. */
+/** Pairs of index and count for the non-zero cells. */
 export function sparseOf(counts: Uint32Array): Uint32Array {
   const filled = counts.reduce((sum, count) => (count === 0 ? sum : sum + 1), 0);
   const pairs = new Uint32Array(2 * filled);

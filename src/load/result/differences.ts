@@ -1,4 +1,4 @@
-/** What two runs differ by: figures side by side, whether that is beyond noise, and what makes them hard to compare. */
+/** Compares two runs: their metrics, whether each change exceeds the noise, and caveats. */
 import { changeOf, SECONDS_MIN } from './noise.js';
 import { errorShare } from './objectives.js';
 import type { Latency, LoadResult, SeriesPoint, Settings } from './result.js';
@@ -8,17 +8,17 @@ export type Verdict = 'better' | 'worse' | 'noise' | 'unknown';
 export interface Difference {
   readonly name: string;
   readonly unit: 'latency' | 'rate' | 'share';
-  /** Undefined: that run has no such figure. */
+  /** Undefined if that run has no value for the metric. */
   readonly before?: number;
   readonly after?: number;
-  /** After over before. */
+  /** after / before. */
   readonly ratio?: number;
   readonly verdict: Verdict;
 }
 
 export interface Comparison {
   readonly differences: readonly Difference[];
-  /** Why the figures are to be taken with care, one line each. */
+  /** Caveats, one line each. */
   readonly remarks: readonly string[];
 }
 
@@ -27,7 +27,7 @@ interface Figure {
   readonly unit: Difference['unit'];
   readonly better: 'more' | 'less';
   readonly of: (result: LoadResult) => number | undefined;
-  /** Of each second, by which noise is judged; undefined: no figure of its own. */
+  /** The per-second value for the noise test. Undefined if the series does not record this metric. */
   readonly second?: (point: SeriesPoint) => number | undefined;
 }
 
@@ -105,12 +105,12 @@ function verdict({ second, better }: Figure, before: LoadResult, after: LoadResu
   if (second === undefined) return 'unknown';
   const change = changeOf(secondsOf(before, second), secondsOf(after, second));
   if (change === 'unknown') return 'unknown';
-  // The seconds' mean may go one way and the whole run's figure the other: then nobody can tell.
+  // The result is inconclusive if the per-second mean and the whole run's value move in opposite directions.
   if (change === 'none' || total > 0 !== (change === 'more')) return 'noise';
   return change === better ? 'better' : 'worse';
 }
 
-/** Without the last, when it is but a piece of a second. */
+/** The per-second values, without a last interval shorter than half a second. */
 function secondsOf({ series }: LoadResult, second: NonNullable<Figure['second']>): number[] {
   return series.flatMap((point) => (point.seconds < 0.5 ? [] : (second(point) ?? [])));
 }

@@ -1,4 +1,4 @@
-/** Reads a run's JSON document back in (`ringshard load compare`): what it says is checked, because pages are made of it. */
+/** Parses a run's JSON result for `ringshard load compare`. It is validated, because reports are built from it. */
 import { z } from 'zod';
 import { decodeHistogram } from './histogram.js';
 import type { LoadResult } from './result.js';
@@ -140,7 +140,7 @@ const document = z.object({
   objectives: z.array(z.object({ text: z.string(), measured: z.number(), met: z.boolean() })),
 });
 
-/** `name` is the file's, for the message. */
+/** `name` is the file name for error messages. */
 export function parseDocument(text: string, name: string): LoadResult {
   const data = parseJson(text, name);
   const head = z.object({ format: z.literal('ringshard-load'), version: z.number() }).safeParse(data);

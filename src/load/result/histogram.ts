@@ -1,6 +1,6 @@
 /**
- * Histograms of latency in nanoseconds, three digits: what is reported and written. Nanoseconds from 1, up to an hour, is
- * what the public HdrHistogram tools expect of a log. Counts are doubles, exact up to 2^53.
+ * The latency histograms of results and reports: 1 ns to one hour with three significant digits, as the standard
+ * HdrHistogram tools expect of a log. Counts are doubles, exact up to 2^53.
  */
 import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from 'hdr-histogram-js';
 import { CELLS, highestOf, medianOf } from './cells.js';
@@ -22,7 +22,7 @@ export function newHistogram(): Histogram {
   });
 }
 
-/** Adds what the load engine has counted: pairs of cell number and count. */
+/** Adds the load engine's pairs of cell index and count. */
 export function addCells(histogram: Histogram, cells: Uint32Array): void {
   for (let at = 0; at + 1 < cells.length; at += 2) {
     const count = cells[at + 1] ?? 0;
@@ -47,15 +47,15 @@ export function encodeHistogram(histogram: Histogram): string {
   return encodeIntoCompressedBase64(histogram);
 }
 
-/** Throws when the text is no histogram. */
+/** Throws on invalid input. */
 export function decodeHistogram(text: string): Histogram {
   return decodeFromCompressedBase64(text, BITS, false);
 }
 
-/** Microseconds at a percentile, 0 to 100; 0 of an empty histogram. */
+/** Microseconds at a percentile (0 to 100), or 0 for an empty histogram. */
 export function microsAt(histogram: Histogram, percentile: number): number {
   if (histogram.totalCount === 0) return 0;
-  // A cell's upper end may lie above everything that was recorded.
+  // A cell's upper bound may exceed the recorded maximum.
   return Math.min(histogram.getValueAtPercentile(percentile), histogram.maxValue) / NANOS_PER_MICRO;
 }
 

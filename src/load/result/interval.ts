@@ -4,6 +4,6 @@ export interface IntervalCells {
   /** Milliseconds since 1970. */
   readonly startMs: number;
   readonly endMs: number;
-  /** Pairs of cell number and count, of the cells that are not zero. */
+  /** Pairs of index and count for the non-zero cells. */
   readonly cells: Uint32Array;
 }

@@ -1,4 +1,4 @@
-/** What the load generator ran on. */
+/** Describes the machine that runs the load generator. */
 import { arch, cpus, hostname, platform, release, totalmem } from 'node:os';
 
 export interface Machine {

@@ -1,29 +1,29 @@
 /**
- * Whether two runs differ by more than the seconds inside each of them do: the rank test of Mann and Whitney, which one bad
- * second can't sway, over means of batches of seconds (neighbouring seconds resemble each other, batches hardly do). What
- * differs from one run to the next it can't see.
+ * Tests whether two runs differ by more than their second-to-second noise. It uses the Mann-Whitney rank test, which is
+ * robust against an outlier, on batch means, because adjacent seconds are correlated. It cannot detect run-to-run
+ * variation.
  */
 
-/** With fewer seconds, and so fewer batches, no order of ranks is rare enough. */
+/** Fewer seconds give too few batches for the test to reach significance. */
 export const SECONDS_MIN = 10;
 const BATCHES_MAX = 20;
 
-/** Of the normal distribution: 99 of 100 pairs of runs that are alike are called alike. */
+/** Two-sided 99 % quantile of the normal distribution. */
 const QUANTILE = 2.5758;
 
-/** Runs that are alike differ by as much even on a quiet machine. */
+/** Identical runs differ by this much even on a quiet machine. */
 const CHANGE_MIN = 0.02;
 
 export type Change = 'more' | 'less' | 'none' | 'unknown';
 
-/** How the values of a run's seconds have changed from `before` to `after`. */
+/** The direction in which the per-second values have changed. */
 export function changeOf(before: readonly number[], after: readonly number[]): Change {
   if (before.length < SECONDS_MIN || after.length < SECONDS_MIN) return 'unknown';
   const a = mean(before);
   const b = mean(after);
   const small = Math.abs(b - a) <= CHANGE_MIN * Math.max(Math.abs(a), Math.abs(b));
   const score = rankScore(batches(before), batches(after));
-  // When most seconds go one way and a few far the other, nobody can tell.
+  // Also inconclusive if ranks and means disagree, as they can with a few large outliers.
   if (small || Math.abs(score) <= QUANTILE || score > 0 !== b > a) return 'none';
   return score > 0 ? 'more' : 'less';
 }
@@ -41,7 +41,7 @@ function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** By how many standard deviations the second sample's ranks lie above what they would be if both were alike. */
+/** The z-score of the second sample's rank sum, corrected for ties. */
 function rankScore(first: readonly number[], second: readonly number[]): number {
   const all = [...first, ...second].sort((a, b) => a - b);
   const count = all.length;

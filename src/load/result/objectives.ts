@@ -1,9 +1,9 @@
-/** Whether a run has met what was asked of it (`--slo p99<2ms`). */
+/** Evaluates a run against its objectives (`--slo p99<2ms`). */
 import type { Objective } from '../plan/plan.js';
 import { decodeHistogram, microsAt } from './histogram.js';
 import type { LoadResult, ObjectiveResult, OperationResult } from './result.js';
 
-/** What objectives are judged by; `measured` is in the unit of the objective's limit. */
+/** Each result's `measured` has the unit of the objective's limit. */
 export function evaluate(objectives: readonly Objective[], { totals }: Pick<LoadResult, 'totals'>): ObjectiveResult[] {
   return objectives.map((objective) => {
     const measured = measure(objective.metric, totals);
@@ -11,7 +11,7 @@ export function evaluate(objectives: readonly Objective[], { totals }: Pick<Load
   });
 }
 
-/** Of every request that came to an end, the share that failed; 1 when nothing succeeded. */
+/** The failed share of all completed requests; 1 if none succeeded. */
 export function errorShare({ succeeded, failed }: Pick<OperationResult, 'succeeded' | 'failed'>): number {
   return succeeded === 0 ? 1 : failed / (succeeded + failed);
 }
@@ -31,7 +31,7 @@ function measure(metric: Objective['metric'], totals: OperationResult): number {
   }
 }
 
-/** Without a successful reply there is no latency that could be short enough. */
+/** A latency objective cannot be met without a successful reply. */
 function judged({ metric }: Objective, { succeeded, latency }: OperationResult): boolean {
   return metric === 'throughput' || metric === 'errors' || (succeeded > 0 && latency.count > 0);
 }

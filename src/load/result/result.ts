@@ -1,6 +1,6 @@
 /**
- * What a run has found out: the JSON document (`--json`), and what tables and pages are made of. Times are microseconds
- * unless the name says otherwise; `version` changes when a reader of the old form would be wrong.
+ * The result of a run: the `--json` document, and the input of all reports. Times are microseconds unless stated
+ * otherwise. `version` changes only for incompatible changes.
  */
 import type { Machine } from './machine.js';
 
@@ -9,9 +9,9 @@ export interface LoadResult {
   readonly version: 1;
   /** ISO 8601. */
   readonly startedAt: string;
-  /** How it came to its end: as planned, by Ctrl-C, or because it could not go on. */
+  /** 'interrupted' means Ctrl-C. */
   readonly end: 'complete' | 'interrupted' | 'failed';
-  /** With end 'failed': why, in one line. */
+  /** The reason for 'failed', in one line. */
   readonly failure?: string;
   readonly settings: Settings;
   readonly machine: Machine;
@@ -19,7 +19,7 @@ export interface LoadResult {
   readonly seconds: number;
   readonly totals: OperationResult;
   readonly operations: readonly OperationResult[];
-  /** One entry a second of the measured time (the last may be shorter). */
+  /** One entry per measured second. The last may be shorter. */
   readonly series: readonly SeriesPoint[];
   readonly errors: readonly ErrorCount[];
   readonly generator: Generator;
@@ -28,13 +28,13 @@ export interface LoadResult {
   readonly objectives: readonly ObjectiveResult[];
 }
 
-/** What was asked for, in words that a report shows. */
+/** The plan as reports show it. `ttl`, `warmup` and `timeout` are seconds. */
 export interface Settings {
   readonly target: string;
   readonly protocol: string;
   readonly load: 'closed loop' | 'open loop';
   readonly arrivals?: string;
-  /** Offered requests a second, of an open loop: the schedule in words, and its mean over the measured time. */
+  /** Open loop: the schedule as text and, in `offered`, its mean rate in requests per second. */
   readonly schedule?: string;
   readonly offered?: number;
   readonly connections: number;
@@ -56,20 +56,20 @@ export interface OperationResult {
   /** `all` for the totals. */
   readonly name: string;
   readonly sent: number;
-  /** Replies that were no errors. */
+  /** Non-error replies, including misses. */
   readonly succeeded: number;
   /** Error replies, timeouts, and requests whose connection broke. */
   readonly failed: number;
-  /** Reads that found nothing, as far as the protocol tells. */
+  /** Reads that found no value. */
   readonly misses: number;
   readonly hits: number;
-  /** Successful replies a second. */
+  /** Successful replies per second. */
   readonly throughput: number;
   readonly bytesSent: number;
   readonly bytesReceived: number;
-  /** Open loop: from the intended send time. Closed loop: from the send time. Timeouts count with the time waited. */
+  /** From the due time (open loop) or the send time (closed loop). A timeout counts with the time waited. */
   readonly latency: Latency;
-  /** Open loop: from the moment of sending, which hides what a stalled server keeps waiting. */
+  /** Open loop: latency from the actual send time, which omits the wait for a free connection. */
   readonly service?: Latency;
 }
 
@@ -90,18 +90,18 @@ export interface Latency {
 }
 
 export interface SeriesPoint {
-  /** Seconds since the measured time began, at the end of this point's time, and how long that was. */
+  /** End of the interval in seconds since the measured period began and, in `seconds`, its length. */
   readonly at: number;
   readonly seconds: number;
   readonly succeeded: number;
   readonly failed: number;
-  /** Requests that the schedule asked for in this time; open loop only. */
+  /** Open loop: requests scheduled in this interval. */
   readonly offered?: number;
   readonly p50: number;
   readonly p99: number;
   readonly p999: number;
   readonly max: number;
-  /** Longest time for which a thread of the generator did not come round. */
+  /** The longest event loop stall of any generator thread. */
   readonly stall: number;
 }
 
@@ -119,27 +119,27 @@ export type ErrorKind =
 
 export interface ErrorCount {
   readonly kind: ErrorKind;
-  /** Of replies: the error's first word (`OOM`, `SERVER_ERROR`, `503`). */
+  /** An error reply's first word (`OOM`, `SERVER_ERROR`, `503`), or a system error code. */
   readonly code?: string;
   readonly count: number;
-  /** The first one's text. */
+  /** Text of the first occurrence. */
   readonly example: string;
-  /** Seconds since the measured time began (negative: in the warm-up). */
+  /** Seconds since the measured period began; negative in the warm-up. */
   readonly firstAt: number;
 }
 
-/** How the load generator itself has fared. */
+/** Statistics of the load generator itself. */
 export interface Generator {
-  /** CPU time of the generator's process over the measured time, in microseconds a request. */
+  /** The process's CPU time during the measured period, in microseconds per request. */
   readonly cpuPerRequest: number;
-  /** Share of the measured time that its busiest thread was at work, 0 to 1. */
+  /** Utilisation of the busiest thread, 0 to 1. */
   readonly utilization: number;
-  /** Times that a thread did not come round for more than a millisecond, and the longest. */
+  /** Number of event loop stalls above 1 ms, and the longest one. */
   readonly stalls: number;
   readonly longestStall: number;
-  /** Open loop: by how much requests were sent late although a connection was free. */
+  /** Open loop: how late requests were sent although a connection was free. */
   readonly lateness?: Latency;
-  /** The figures tell more of the generator than of the server: why, in one line each. */
+  /** Signs that the generator has distorted the results, one line each. */
   readonly warnings: readonly string[];
   readonly valid: boolean;
 }
@@ -160,9 +160,9 @@ export interface Datagrams {
   /** Requests without a reply in time. */
   readonly lost: number;
   readonly duplicates: number;
-  /** Replies that came after their request had been given up. */
+  /** Replies that arrived after their request had timed out. */
   readonly late: number;
-  /** Datagrams that were no reply to anything. */
+  /** Datagrams that matched no request or were malformed. */
   readonly strange: number;
 }
 

@@ -1,4 +1,4 @@
-/** Puts together what the threads report: seconds, totals, failures. */
+/** Merges the threads' reports into a per-second series, totals and failure counts. */
 import {
   COUNT_BYTES_RECEIVED,
   COUNT_BYTES_SENT,
@@ -15,10 +15,10 @@ import type { OperationResult, SeriesPoint } from '../result/result.js';
 import type { FailureCount, Interval } from '../worker/messages.js';
 
 const SECOND = 1e6;
-/** Ends of intervals that are as near as this to the end of the warm-up belong to it, in microseconds. */
+/** A warm-up interval may end this many microseconds into the measured period. */
 const NEAR = 50_000;
 
-/** One operation over the whole measured time. */
+/** Totals of one operation over the measured period. */
 interface Tally {
   readonly counts: Float64Array;
   readonly latency: Histogram;
@@ -29,27 +29,27 @@ export interface CollectorOptions {
   readonly operations: readonly string[];
   readonly threads: number;
   readonly isOpenLoop: boolean;
-  /** Requests that are due between two times (seconds since the measured time began); open loop. */
+  /** Open loop: the requests due between two times, in seconds since the measured period began. */
   readonly offered: ((from: number, to: number) => number) | undefined;
-  /** A second is complete. */
+  /** Called once all threads have reported a second. */
   readonly onPoint: (point: SeriesPoint, isWarmup: boolean) => void;
 }
 
 export class Collector {
   readonly #options: CollectorOptions;
   readonly #tallies: Tally[];
-  /** By second: what threads have reported of one that is not complete yet. */
+  /** Intervals of the seconds that not all threads have reported yet. */
   readonly #pending = new Map<number, Interval[]>();
-  /** The last second that each thread has reported; a thread that stood still may leave some out. */
+  /** The last second that each thread has reported. A stalled thread may skip seconds. */
   readonly #reported: number[];
   readonly series: SeriesPoint[] = [];
   readonly intervals: IntervalCells[] = [];
   readonly lateness = newHistogram();
-  /** By thread: microseconds at work, in the measured time. */
+  /** Busy microseconds of each thread in the measured period. */
   readonly busy: number[];
   stalls = 0;
   longestStall = 0;
-  /** Milliseconds since 1970 when the measured time began. */
+  /** Start of the measured period, in milliseconds since 1970. */
   startMs = 0;
   readonly #failures = new Map<string, { -readonly [K in keyof FailureCount]: FailureCount[K] }>();
 
@@ -64,7 +64,7 @@ export class Collector {
     this.busy = Array.from({ length: options.threads }, () => 0);
   }
 
-  /** Failures since the beginning. */
+  /** Total failures, including the warm-up. */
   get failureCount(): number {
     let sum = 0;
     for (const { count } of this.#failures.values()) sum += count;
@@ -103,7 +103,7 @@ export class Collector {
     this.#emit();
   }
 
-  /** A thread will report no more. */
+  /** Call after a thread's last report. */
   end(thread: number): void {
     this.#reported[thread] = Number.POSITIVE_INFINITY;
     this.#emit();
@@ -119,7 +119,7 @@ export class Collector {
     if (to > 0) addCells(this.lateness, lateness);
   }
 
-  /** Seconds of which no thread will report more. */
+  /** Emits the seconds that all threads have passed. */
   #emit(): void {
     const complete = Math.min(...this.#reported);
     for (const second of [...this.#pending.keys()].sort((a, b) => a - b)) {
@@ -146,7 +146,7 @@ export class Collector {
         if (!isWarmup && latency.length > 0) this.#keep(i, from, to, latency);
       }
     }
-    // A thread that ends between two seconds has nothing to tell of the last one.
+    // A thread that ends exactly on a boundary reports an empty last interval.
     if (to <= from && succeeded + failed === 0) return;
     const offered = this.#options.offered?.(Math.max(from, 0) / SECOND, to / SECOND);
     const point: SeriesPoint = {
@@ -174,7 +174,7 @@ export class Collector {
     });
   }
 
-  /** `seconds`: the measured time. */
+  /** `seconds`: length of the measured period. */
   results(seconds: number): { totals: OperationResult; operations: OperationResult[] } {
     const operations = this.#tallies.map((tally, i) =>
       this.#resultOf(this.#options.operations[i] as string, tally, seconds),
@@ -188,7 +188,7 @@ export class Collector {
     };
     const totals = this.#resultOf('all', all, seconds);
     const inTime = this.series.reduce((sum, { succeeded }) => sum + succeeded, 0);
-    // Replies that came after the end count as answered, but not for the rate.
+    // Replies after the end count as successes, but not towards throughput.
     return { totals: { ...totals, throughput: seconds > 0 ? inTime / seconds : 0 }, operations };
   }
 
@@ -210,14 +210,14 @@ export class Collector {
   }
 }
 
-/** A run without warm-up may be over sooner than NEAR: it begins at 0. */
+/** `from < 0` matters for a run without warm-up that ends within the tolerance. */
 function isOfWarmup(from: number, to: number): boolean {
   return from < 0 && to <= NEAR;
 }
 
-/** The number of the second that an interval is about: 1 is the first of the measured time, 0 the last of the warm-up. */
+/** The second that an interval belongs to: 1 is the first measured one, 0 the last of the warm-up. */
 function secondOf({ from, to }: Interval): number {
-  // Intervals begin at a full second or, when the thread was late, behind it.
+  // An interval starts on a full second, or after it if the thread was late.
   const second = Math.floor((from + 1) / SECOND) + 1;
   return second <= 0 && to > NEAR ? 1 : second;
 }

@@ -1,4 +1,4 @@
-/** The threads of the load generator: Piscina tasks, each with a port to talk through. */
+/** The load generator's worker threads: one Piscina task (worker/worker.ts) and one message port each. */
 
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Piscina } from 'piscina';
@@ -44,7 +44,7 @@ export class Crew {
     for (const port of this.#ports) port.postMessage(order);
   }
 
-  /** Waits for the threads to end, but not for ever. */
+  /** Terminates the threads. */
   async end(): Promise<void> {
     for (const port of this.#ports) port.close();
     await this.#piscina.destroy();

@@ -1,4 +1,4 @@
-/** What the threads have found, as the result says it: errors by kind, what verification and datagrams came to. */
+/** Turns the threads' failure counts and summaries into the result's errors, verification and datagram sections. */
 import type { Plan } from '../plan/plan.js';
 import type { Datagrams, ErrorCount, LoadResult, Verification } from '../result/result.js';
 import type { FailureCount, Summary } from '../worker/messages.js';
@@ -14,7 +14,7 @@ export class Findings {
     this.#summaries = summaries;
   }
 
-  /** In one line; undefined for a run whose figures mean something. */
+  /** The reason in one line, or undefined if the run has not failed. */
   whyFailed({ sent, succeeded, failed }: LoadResult['totals']): string | undefined {
     const [first] = this.#failures;
     if (this.#summaries.some(({ gaveUp }) => gaveUp)) {
@@ -26,7 +26,7 @@ export class Findings {
     return 'no request was answered';
   }
 
-  /** `seconds`: when the measured time ended. */
+  /** `seconds`: length of the measured period. */
   errors(seconds: number): ErrorCount[] {
     const unsent = this.#sum('unsent');
     const counts: ErrorCount[] = this.#failures

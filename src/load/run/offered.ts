@@ -1,4 +1,4 @@
-/** How many requests a schedule asks for between two times, in seconds since the measured time began. */
+/** Number of requests scheduled between two times, given in seconds since the measured period began. */
 import type { Phase } from '../plan/plan.js';
 
 export function offeredBetween(phases: readonly Phase[], from: number, to: number): number {

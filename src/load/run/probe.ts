@@ -1,29 +1,28 @@
-/** Finds out, before the run, where the server is and that it is there. */
+/** Resolves the server's address and checks that it is reachable, before the run. */
 import { lookup } from 'node:dns/promises';
 import type { Target } from '../plan/target.js';
 import { connectionFailure } from '../worker/connection-failure.js';
 import { Dialer } from '../worker/dialer.js';
 import type { Address } from '../worker/messages.js';
 
-/** For which a server is given time to close a connection that it has let in. */
+/** How long to wait after the TLS handshake for the server to reject the connection. */
 const SECOND_THOUGHT_MS = 100;
 
-/** Why a run can't begin, in one line. */
+/** The run cannot start. The message is one line. */
 export class CannotRun extends Error {}
 
-/** How long to wait for the server, at most. */
+/** Limits a wait for the server. */
 export interface Patience {
   readonly timeoutMs: number;
-  /** Aborted: no longer. */
   readonly signal: AbortSignal;
 }
 
-/** The address behind the target's name; a TCP target has been connected to once. */
+/** Resolves the host name. For TCP, returns the first address that accepts a connection. */
 export async function findServer({ host, port, protocol, tls }: Target, patience: Patience): Promise<Address> {
   const isUdp = protocol === 'memcached-udp';
   let addresses: string[];
   try {
-    // Who answers no UDP says nothing: the older protocol is the better guess.
+    // UDP cannot be probed by connecting, and IPv4 is the safer guess.
     const found = await lookup(host, isUdp ? { all: true, family: 0, order: 'ipv4first' } : { all: true });
     addresses = found.map(({ address }) => address);
   } catch (error) {
@@ -63,7 +62,7 @@ function knock(address: Address, dialer: Dialer, { timeoutMs, signal }: Patience
       socket.on('connect', done);
       return;
     }
-    // In TLS 1.3 a server refuses our certificate, or that we have none, when the handshake is over for us.
+    // In TLS 1.3 a server rejects a bad or missing client certificate only after the client's handshake completes.
     socket.on('secureConnect', () => {
       socket.on('close', () => fail(new Error('the server wants a certificate (--cert, --key), or another one')));
       setTimeout(done, SECOND_THOUGHT_MS);

@@ -1,4 +1,4 @@
-/** A run from its beginning to its end: find the server, start the threads, store keys, warm up, measure, report. */
+/** Coordinates a run on the main thread: probe the server, start the workers, preload, measure, build the result. */
 import { openFilesLimit } from '../../files/open-files.js';
 import { settingsOf } from '../plan/describe.js';
 import type { Plan } from '../plan/plan.js';
@@ -16,18 +16,18 @@ import { generatorOf } from './verdict.js';
 import type { Outcome, Progress, Watch } from './watch.js';
 
 const CONNECT_MS = 5000;
-/** From the order to the first request. */
+/** Delay from the `run` message to the first request, so that all threads start together. */
 const LEAD_MS = 20;
-/** Without a key stored for this long, and for the timeout, storing them is given up. */
+/** The preload fails after this long without progress, or after two timeouts if that is longer. */
 const PRELOAD_PATIENCE_MS = 5000;
 
 const INTERRUPTED = 'interrupted before the measured time began';
 
-/** Files that the generator has open beside its connections, with its threads. */
+/** File descriptors needed besides the connections: for the process, and per thread. */
 const OWN_FILES = 40;
 const FILES_PER_THREAD = 6;
 
-/** Throws if the system does not let this process have so many connections: some would fail, and nobody would know why. */
+/** Throws if the open-file limit is too low. Some connections would otherwise fail for no visible reason. */
 export function checkOpenFiles({ connections, threads }: Plan, limit = openFilesLimit()): void {
   const needed = connections + OWN_FILES + threads * FILES_PER_THREAD;
   if (limit === undefined || needed <= limit) return;
@@ -51,7 +51,7 @@ class Run {
   #crew: Crew | undefined;
   #cpu = { user: 0, system: 0 };
   #cpuMicros = 0;
-  /** Of each thread, for the step that is under way. */
+  /** Each thread's report for the current step. */
   readonly #reports = new Map<number, Report>();
   #onStep: ((error?: Error) => void) | undefined;
   readonly #preloaded = new Map<number, number>();
@@ -72,7 +72,7 @@ class Run {
   }
 
   async go(): Promise<Outcome> {
-    // Until there is something under way that ends by being stopped, this ends what is waited for.
+    // Before the measurement there is no run to stop, so an interrupt rejects the pending wait.
     let giveUp: (error: Error) => void = () => {};
     const interrupted = new Promise<never>((_, reject) => {
       giveUp = reject;
@@ -102,7 +102,7 @@ class Run {
   }
 
   #isMeasuring = false;
-  /** The cluster's nodes are being asked where they are. */
+  /** A topology refresh is in progress. */
   #isAsking = false;
 
   async #getReady(): Promise<void> {
@@ -253,7 +253,7 @@ class Run {
     this.#onStep?.();
   }
 
-  /** The cluster has changed: finds out how, and tells the threads. */
+  /** Reads the cluster's topology again and sends it to the threads. */
   async #findAgain(): Promise<void> {
     const known = this.#topology;
     if (known === undefined || this.#isAsking) return;
@@ -264,7 +264,7 @@ class Run {
         signal: this.#watch.signal,
       });
     } catch {
-      // They will ask again.
+      // The threads will request another refresh.
       return;
     } finally {
       this.#isAsking = false;
@@ -309,7 +309,7 @@ class Run {
   }
 }
 
-/** A thread reaches only the nodes that it has connections to. */
+/** Every thread needs a connection to every node. */
 function checkConnections({ connections, threads }: Plan, { nodes }: Topology): void {
   if (Math.floor(connections / threads) >= nodes.length) return;
   const each = threads === 1 ? '' : ' for each thread';

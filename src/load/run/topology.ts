@@ -1,4 +1,4 @@
-/** Which node of a Redis Cluster serves which slots, by CLUSTER NODES. */
+/** Reads a Redis Cluster's nodes and slot assignment with CLUSTER NODES. */
 import type { Target } from '../plan/target.js';
 import { Dialer } from '../worker/dialer.js';
 import { commandText, handshakeOf } from '../worker/handshake.js';
@@ -6,9 +6,9 @@ import type { Address, Topology } from '../worker/messages.js';
 import { CannotRun, type Patience } from './probe.js';
 
 const SLOTS = 16384;
-/** Stands for a slot that no node serves. */
+/** Marks a slot that no node serves. */
 const NOBODY = 0xffff;
-/** A reply with more is no list of nodes. */
+/** Size limit of the reply, in bytes. */
 const REPLY_MOST = 4 * 1024 * 1024;
 
 /** Without a cluster: one node. */
@@ -54,7 +54,7 @@ function askNodes(target: Target, address: Address, { timeoutMs, signal }: Patie
   });
 }
 
-/** The bulk string behind so many one-line replies; undefined when it is not complete. */
+/** The bulk string that follows `lines` one-line replies, or undefined if it is incomplete. */
 function replyBehind(text: string, lines: number): string | Error | undefined {
   let at = 0;
   for (; lines >= 0; lines--) {
@@ -72,18 +72,18 @@ function replyBehind(text: string, lines: number): string | Error | undefined {
 }
 
 /**
- * Lines such as `07c37df 127.0.0.1:30004@31004,host master - 0 1426238317239 4 connected 0-5460 [5461->-e7d1eec]`.
- * A node that does not know its own address is reached where it was asked.
+ * Parses lines such as `07c37df 127.0.0.1:30004@31004,host master - 0 1426238317239 4 connected 0-5460
+ * [5461->-e7d1eec]`. A node that does not know its own host gets that of `asked`.
  */
 export function parseNodes(text: string, asked: Address): Topology {
   const nodes: Address[] = [];
-  // Nodes list themselves in orders of their own: sorted, each keeps its number.
+  // Each node lists the cluster in a different order. Sorting keeps node indexes stable.
   const lines = text.split('\n').sort();
   const slots = new Uint16Array(SLOTS).fill(NOBODY);
   for (const line of lines) {
     const [, where = '', flags = '', , , , , , ...ranges] = line.trim().split(' ');
     const states = flags.split(',');
-    // `fail?` is what one node thinks: until the others agree, it serves.
+    // `fail?` is only one node's suspicion, so such a node still counts.
     if (!states.includes('master') || states.includes('fail') || states.includes('noaddr')) continue;
     const address = /^(.*):(\d+)(?:@|$)/.exec(where.split(',')[0] ?? '');
     const served = ranges.map(readRange).filter((range) => range !== undefined);
@@ -96,7 +96,7 @@ export function parseNodes(text: string, asked: Address): Topology {
   return { nodes, slots };
 }
 
-/** `5461-10922` or `7`; undefined for a slot that is on its way (`[93->-id]`). */
+/** Parses `5461-10922` or `7`. Returns undefined for a migrating slot (`[93->-id]`). */
 function readRange(text: string): readonly [number, number] | undefined {
   const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(text) ?? [];
   return first === undefined || Number(last) >= SLOTS ? undefined : [Number(first), Number(last)];

@@ -1,11 +1,11 @@
-/** What the generator's own figures say of a run: is it the server that was measured? */
+/** Checks the generator's own statistics for signs that it, not the server, limited the run. */
 import { latencyOf } from '../result/histogram.js';
 import type { Generator, OperationResult } from '../result/result.js';
 import type { Collector } from './collector.js';
 
-/** A thread that is at work for more than this share of the time sets the pace itself. */
+/** Above this utilisation a thread is itself the bottleneck. */
 const BUSY_SHARE = 0.95;
-/** Lateness that counts: more than this, in microseconds, and more than this share of the latency. */
+/** A run is invalid if its p99 lateness exceeds both this time and this share of its p99 latency. */
 const LATE_US = 1000;
 const LATE_SHARE = 0.1;
 const STALL_SHARE = 0.5;

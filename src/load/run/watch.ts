@@ -1,31 +1,31 @@
-/** What whoever starts a run sees of it while it goes on, and how to end it early. */
+/** The caller's interface to a run: progress, cancellation and outcome. */
 import type { Plan } from '../plan/plan.js';
 import type { IntervalCells } from '../result/interval.js';
 import type { LoadResult, SeriesPoint } from '../result/result.js';
 
 export interface Progress {
   readonly phase: 'connect' | 'preload' | 'warm-up' | 'run' | 'drain';
-  /** Seconds or requests that are done, of how many. */
+  /** Progress within the phase, in `unit`. */
   readonly done: number;
   readonly total: number;
   readonly unit: 'seconds' | 'requests' | 'connections';
-  /** The second that has just ended; in the warm-up and in the run. */
+  /** The second that has just ended. */
   readonly point?: SeriesPoint;
-  /** Errors since the beginning. */
+  /** Total errors so far. */
   readonly errors: number;
 }
 
 export interface Watch {
-  /** Ends the run: what was measured until then is reported. */
+  /** Stops the run. The measurements so far are still reported. */
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
 }
 
 export interface Outcome {
   readonly result: LoadResult;
-  /** For the histogram log: of each second and operation. */
+  /** Latencies per second and operation, for the histogram log. */
   readonly intervals: readonly IntervalCells[];
 }
 
-/** `runPlan` (run.ts): never throws for what the server does; a run that can't go on has end 'failed'. */
+/** The type of `runPlan` (run.ts). A server fault never throws; it gives a result with `end: 'failed'`. */
 export type RunPlan = (plan: Plan, watch: Watch) => Promise<Outcome>;

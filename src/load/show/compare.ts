@@ -12,7 +12,7 @@ export const VERDICTS: { readonly [verdict in Verdict]: string } = {
   unknown: NONE,
 };
 
-/** What the verdicts rest on; said wherever they are shown. */
+/** Explains the verdicts, wherever they are shown. */
 export const NOISE_NOTE =
   'Noise is judged by the seconds inside each run (a rank test at 99 %, and at least 2 %). What changes from one run to the next it cannot ' +
   'see: repeat both runs before trusting a small difference.';

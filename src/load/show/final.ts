@@ -27,7 +27,7 @@ export function finalText(result: LoadResult, options: TextOptions): string {
     .join('\n\n')}\n`;
 }
 
-/** The one line that `--quiet` leaves, and the first of every report. */
+/** The summary line: the first line of the report, and the only one with `--quiet`. */
 export function headline(result: LoadResult, colors: Colors = colorsOf(false)): string {
   const { totals, seconds, generator } = result;
   const bad = (text: string) => colors.bold(colors.red(text));

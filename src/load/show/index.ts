@@ -1,4 +1,4 @@
-/** What a person sees on the terminal: while a run goes on, and when it has ended. */
+/** Terminal output: live progress and final reports. */
 export { compareText } from './compare.js';
 export { finalText, headline } from './final.js';
 export { LiveView } from './live.js';

@@ -1,6 +1,6 @@
 /**
- * What a run shows while it goes on. On a terminal a row a second scrolls above a bar with the time left; elsewhere plain
- * lines. It writes to the stream that it is given, so that standard output is left to the report.
+ * Live progress of a run. On a terminal, one row per second scrolls above a progress bar; otherwise it prints plain
+ * lines. It writes to its own stream, which leaves standard output to the report.
  */
 import { MultiBar, type SingleBar } from 'cli-progress';
 import type { Progress } from '../run/watch.js';
@@ -8,7 +8,7 @@ import { durationText, plural } from './numbers.js';
 import { amount, headRow, secondLine, secondRow } from './seconds.js';
 import { type Colors, colorsOf, hasColors } from './table.js';
 
-/** Rows after which the head is shown again. */
+/** The header is repeated after this many rows. */
 const ROWS_PER_HEAD = 24;
 const REDRAWS_PER_SECOND = 4;
 const BAR_WIDTH = 28;
@@ -28,7 +28,7 @@ export class LiveView {
   #rows = 0;
   #stopped = false;
 
-  /** `now`: milliseconds that only grow. */
+  /** `now`: a monotonic clock in milliseconds. */
   constructor(stream: LiveStream, now: () => number = () => performance.now()) {
     this.#stream = stream;
     this.#now = now;
@@ -46,7 +46,7 @@ export class LiveView {
     }
   }
 
-  /** To be given to the run as `onProgress`. */
+  /** The run's `onProgress` callback. */
   readonly show = (progress: Progress): void => {
     if (this.#stopped) return;
     const entered = progress.phase !== this.#phase;
@@ -58,7 +58,7 @@ export class LiveView {
     else this.#showBar(this.#bars, progress, entered);
   };
 
-  /** Takes the bar away; the rows stay. Must be called, or the bar keeps the process alive. */
+  /** Removes the bar and keeps the rows. Must be called, or the bar keeps the process alive. */
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -90,7 +90,7 @@ export class LiveView {
     else if (entered) this.#stream.write(`${phase} ${amount(done, total, unit)}\n`);
   }
 
-  /** Of seconds the time left is known, of all else it is taken from the pace so far. */
+  /** Remaining time: exact for a timed phase, otherwise extrapolated from the progress so far. */
   #left({ done, total, unit, phase }: Progress): string {
     if (phase === 'drain' || done <= 0 || done >= total) return '';
     const elapsed = (this.#now() - this.#phaseStart) / 1000;

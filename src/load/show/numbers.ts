@@ -1,6 +1,6 @@
-/** Figures as people read them: three digits and a unit. */
+/** Formats numbers for display, with three significant digits and a unit. */
 
-/** Stands for a figure that does not exist. */
+/** Shown for a missing value. */
 export const NONE = '–';
 
 /** From microseconds: `123 µs`, `1.23 ms`, `12.3 s`. */
@@ -11,7 +11,7 @@ export function latencyText(micros: number | undefined): string {
   return `${threeDigits(micros / 1e6)} s`;
 }
 
-/** Requests a second: `950/s`, `45.6 k/s`, `1.23 M/s`. */
+/** Requests per second: `950/s`, `45.6 k/s`, `1.23 M/s`. */
 export function rateText(perSecond: number | undefined): string {
   if (perSecond === undefined || !Number.isFinite(perSecond)) return NONE;
   const { text, prefix } = scaled(perSecond, 1000);
@@ -23,7 +23,7 @@ export function countText(count: number): string {
   return Math.round(count).toLocaleString('en-US');
 }
 
-/** From a share of 1: `12.3 %`; what is above zero never reads as zero. */
+/** Formats a fraction as `12.3 %`. Never rounds to 0 or 100. */
 export function shareText(share: number | undefined): string {
   if (share === undefined || !Number.isFinite(share)) return NONE;
   const percent = share * 100;
@@ -58,7 +58,7 @@ export function plural(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** 0, 0.0123, 1.23, 12.3, 123 and, of more, whole numbers. */
+/** 0, 0.012, 1.23, 12.3, 123; larger values as integers. */
 function threeDigits(value: number): string {
   if (value === 0) return '0';
   if (value >= 99.95) return String(Math.round(value));

@@ -1,4 +1,4 @@
-/** What an objective has measured, in the unit of its metric. */
+/** Formats an objective's measured value in the unit of its metric. */
 import type { ObjectiveResult, OperationResult } from '../result/result.js';
 import { latencyText, NONE, rateText, shareText } from './numbers.js';
 

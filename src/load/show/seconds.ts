@@ -1,10 +1,10 @@
-/** The row of one second, in columns for a terminal and as a line for a log. */
+/** Formats one second of progress, as a table row for a terminal or as a plain line. */
 import type { SeriesPoint } from '../result/result.js';
 import type { Progress } from '../run/watch.js';
 import { countText, durationText, latencyText, NONE, plural, rateText } from './numbers.js';
 import type { Colors } from './table.js';
 
-/** The generator's own pauses are worth a word from this on, in microseconds. */
+/** Generator stalls above this many microseconds are shown. */
 const STALL_MIN = 1000;
 
 const WIDTHS = { time: 8, rate: 10, errors: 8, latency: 9 };

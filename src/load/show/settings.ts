@@ -40,7 +40,7 @@ export function generatorPairs({ generator, settings }: Pick<LoadResult, 'genera
   ];
 }
 
-/** What the latency figures count, in one line. */
+/** One line that explains where latency is measured from. */
 export function latencyMeaning({ load }: Settings): string {
   return load === 'closed loop'
     ? 'closed loop: latency from the send time; waiting behind a stalled server is not counted'

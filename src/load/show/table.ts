@@ -1,4 +1,4 @@
-/** Aligned columns without lines, and text that is safe on a terminal. */
+/** Terminal helpers: colours, borderless tables, and escaping. */
 import Table from 'cli-table3';
 import pc from 'picocolors';
 
@@ -6,7 +6,7 @@ export type Colors = ReturnType<typeof pc.createColors>;
 
 export const colorsOf = (enabled: boolean): Colors => pc.createColors(enabled);
 
-/** Whether a stream shows colours: a terminal, and the user has not said NO_COLOR. */
+/** True for a terminal, unless NO_COLOR is set or TERM is dumb. */
 export function hasColors(stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv = process.env): boolean {
   return stream.isTTY === true && (environment.NO_COLOR ?? '') === '' && environment.TERM !== 'dumb';
 }
@@ -15,7 +15,7 @@ const EDGES = ['top', 'bottom', 'left', 'right'].flatMap((side) => [side, `${sid
 const CORNERS = ['top-left', 'top-right', 'bottom-left', 'bottom-right', 'mid', 'mid-mid'];
 const NO_LINES = Object.fromEntries([...EDGES, ...CORNERS].map((name) => [name, '']));
 
-/** The first column is words, the rest figures unless `left` names their number. */
+/** `left` lists the indexes of left-aligned columns. The others are right-aligned. */
 export function columns(rows: readonly (readonly string[])[], left: readonly number[] = [0]): string {
   const width = Math.max(0, ...rows.map((row) => row.length));
   const table = new Table({
@@ -31,9 +31,9 @@ export function columns(rows: readonly (readonly string[])[], left: readonly num
     .join('\n');
 }
 
-/** What comes from a server or a file, on one line and without control characters that a terminal would obey. */
+/** Escapes control characters, including line breaks, in untrusted text from a server or a file. */
 export function printable(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the purpose
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, (control) => {
     return `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`;
   });

@@ -8,14 +8,14 @@ import { measuredText } from '../show/objective.js';
 import { arrivalsOf } from './plans.js';
 import { type RateStep, summaryOf } from './result.js';
 
-/** Share of requests that may fail or be lost where no objective says something about errors. */
+/** Tolerated share of failed or lost requests, unless there is an `errors` objective. */
 const FAILED_SHARE_MAX = 0.001;
 
 export interface Judged {
   readonly step: RateStep;
-  /** Whatever the objectives say. */
+  /** The offered rate was achieved, regardless of objectives. */
   readonly keptUp: boolean;
-  /** The share of the rate that it may fall short of and still be taken for keeping up. */
+  /** The relative shortfall that `keptUp` tolerates. */
   readonly shortfallAllowed: number;
 }
 
@@ -32,7 +32,7 @@ export function judgeStep(result: LoadResult, offered: number, plan: Plan): Judg
       .filter(({ met }) => !met)
       .map((objective) => `${objective.text}: measured ${measuredText(objective, totals)}`),
   ];
-  // What the generator was late by is in the latencies: it can spoil a step, but it can't make one look good.
+  // Latencies include the generator's lateness, so it can make a step fail but never pass.
   if (reasons.length > 0 && !generator.valid) reasons.unshift(generator.warnings[0] ?? 'the generator fell behind');
   const step = {
     offered,
@@ -48,7 +48,7 @@ export function judgeStep(result: LoadResult, offered: number, plan: Plan): Judg
   return { step, keptUp, shortfallAllowed: allowed };
 }
 
-/** Datagrams that went without a reply; elsewhere, requests that had none in time. */
+/** The share of lost datagrams (UDP) or timed-out requests (TCP). */
 function lossOf({ totals, datagrams, errors }: LoadResult): number {
   const [lost, sent] =
     datagrams === undefined ? [countOf(errors, 'timeout'), totals.sent] : [datagrams.lost, datagrams.sent];
@@ -59,7 +59,7 @@ function countOf(errors: readonly ErrorCount[], kind: ErrorCount['kind']): numbe
   return errors.reduce((sum, error) => sum + (error.kind === kind ? error.count : 0), 0);
 }
 
-/** Nothing where an objective limits the errors: it says so itself. */
+/** Empty if there is an `errors` objective, which reports its own miss. */
 function failures({ totals, errors, datagrams }: LoadResult, { objectives }: Plan): string[] {
   const share = errorShare(totals);
   if (totals.failed === 0 || share <= FAILED_SHARE_MAX) return [];

@@ -1,6 +1,6 @@
 /**
- * Second part of a sweep: open loop, with higher and higher rates until the server does not sustain them, then halving
- * the way between the last that it did and the first that it did not.
+ * Second part of a sweep: raises the open-loop rate until the server cannot sustain it, then bisects between the last
+ * sustained rate and the first failed one.
  */
 import { findKnee, lowestNotHeldAbove } from '../model/knee.js';
 import type { Plan } from '../plan/plan.js';
@@ -11,16 +11,16 @@ import type { RateStep } from './result.js';
 import { endingOf, isUsable, type PhaseEnd, type StepRunner } from './runner.js';
 import type { SweepWatch } from './watch.js';
 
-/** Of the best closed-loop throughput: where the curve is drawn from. */
+/** The initial rates, as shares of the best closed-loop throughput. */
 const SHARES = [0.1, 0.3, 0.5, 0.7, 0.8, 0.9];
-/** From there on, each rate is this much higher than the one before; so often at the most (to 3.2 times the best). */
+/** After those the rate grows by this factor per step, up to 3.2 times the best throughput. */
 const CLIMB = 1.15;
 const CLIMBS_MAX = 9;
-/** From a gap of 15 % that leaves 1 %, which is what a shortfall is told by. */
+/** Narrows a gap of 15 % to 1 %, the smallest shortfall that counts. */
 const HALVINGS = 4;
-/** Below this share of what was offered there is no doubt, and no reason to try again. */
+/** A step that achieves less than this share of its rate has clearly failed, and is not retried. */
 const CLEAR_SHARE = 0.9;
-/** Rates are round numbers. */
+/** Rates are rounded to this many significant digits. */
 const DIGITS = 3;
 
 export class RateSearch {
@@ -37,12 +37,12 @@ export class RateSearch {
     this.#watch = watch;
   }
 
-  /** By growing rate. */
+  /** Sorted by ascending rate. */
   get judged(): readonly Judged[] {
     return this.#judged.toSorted((a, b) => a.step.offered - b.step.offered);
   }
 
-  /** With the rates that are given, or chosen from the best throughput that a closed loop has reached. */
+  /** Uses the `given` rates, or derives rates from `best`, the highest closed-loop throughput. */
   async search(given: readonly number[] | undefined, best: number): Promise<PhaseEnd> {
     for (const rate of given ?? chosenRates(best)) {
       const ending = await this.#measure(rate);
@@ -58,7 +58,7 @@ export class RateSearch {
     return { end: 'complete' };
   }
 
-  /** Once, and once more when chance may have decided. */
+  /** Runs a step, and retries it once after a narrow failure. */
   async #measure(rate: number): Promise<PhaseEnd | undefined> {
     const ending = await this.#step(rate, false);
     if (ending !== undefined || !isDoubtful(this.#judged.at(-1)?.step)) return ending;
@@ -77,7 +77,7 @@ export class RateSearch {
     return endingOf(result, `at ${rateText(offered)}`);
   }
 
-  /** No need to go higher: the last rate was clearly too much, or the last two were not held. */
+  /** Whether to stop climbing: the last rate clearly failed, or the last two both failed. */
   #isBeyond(): boolean {
     const steps = this.#steps();
     const last = steps.at(-1);
@@ -86,7 +86,7 @@ export class RateSearch {
     return !isDoubtful(last) || before?.sustained === false;
   }
 
-  /** Between the knee and the next rate that was not held; undefined when they are as near as rates can be. */
+  /** Midpoint of the knee and the next failed rate, or undefined if no rounded rate lies between them. */
   #middle(): number | undefined {
     const steps = this.#steps();
     const low = findKnee(steps)?.offered ?? 0;
@@ -96,7 +96,7 @@ export class RateSearch {
     return middle > low && middle < high ? middle : undefined;
   }
 
-  /** In the order of time. */
+  /** In the order of execution. */
   #steps(): readonly RateStep[] {
     return this.#judged.map(({ step }) => step);
   }

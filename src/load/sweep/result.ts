@@ -1,4 +1,4 @@
-/** What a sweep has found out: the JSON document of `ringshard load sweep`. Times are microseconds. */
+/** The result of a sweep: the JSON document of `ringshard load sweep`. Times are microseconds. */
 import type { Machine } from '../result/machine.js';
 import type { LoadResult, Settings } from '../result/result.js';
 
@@ -7,25 +7,25 @@ export interface SweepResult {
   readonly version: 1;
   readonly startedAt: string;
   readonly end: 'complete' | 'interrupted' | 'failed';
-  /** Why it could not go on; with end 'complete': why no more connections were tried before the rates. */
+  /** Why the sweep failed or, with `end: 'complete'`, why its scaling part stopped early. */
   readonly failure?: string;
   readonly settings: Settings;
   readonly machine: Machine;
-  /** What every rate step had to meet, as given (`p99<2ms`); a throughput is not among them. */
+  /** The objectives of the rate steps as given (`p99<2ms`), except throughput objectives. */
   readonly objectives: readonly string[];
-  /** Closed loop, growing number of connections. */
+  /** Closed-loop steps, by ascending connection count. */
   readonly scaling: readonly ScalingPoint[];
   readonly scalability?: ScalabilityFit;
-  /** Open loop, growing rate. A rate that was tried twice is there twice. */
+  /** Open-loop steps, by ascending rate. A retried rate appears twice. */
   readonly steps: readonly RateStep[];
   readonly queueing?: QueueingFit;
-  /** The highest offered rate at which achieved = offered and the objectives held; undefined if none did. */
+  /** The highest rate that was achieved with the objectives met, if any. */
   readonly knee?: RateStep;
 }
 
 export interface ScalingPoint {
   readonly connections: number;
-  /** Requests a second. */
+  /** Requests per second. */
   readonly throughput: number;
   readonly latency: Summary;
   readonly errors: number;
@@ -36,7 +36,7 @@ export interface RateStep {
   readonly offered: number;
   readonly achieved: number;
   readonly latency: Summary;
-  /** Mean from the moment of sending: without what the generator was late by. The queueing curve is fitted to it. */
+  /** Mean latency from the actual send time, so without generator lateness. The queueing model is fitted to it. */
   readonly response?: number;
   readonly errors: number;
   /** Share of requests without a reply; of interest with UDP. */
@@ -61,14 +61,14 @@ export function summaryOf({ mean, p50, p99, p999, max }: LoadResult['totals']['l
 
 /** Gunther's Universal Scalability Law: X(N) = lambda N / (1 + sigma (N - 1) + kappa N (N - 1)). */
 export interface ScalabilityFit {
-  /** Requests a second of one connection alone. */
+  /** Requests per second with one connection. */
   readonly lambda: number;
   /** Contention, and coherency. */
   readonly sigma: number;
   readonly kappa: number;
   /**
-   * Where the model's throughput is highest (infinite without coherency cost: null), and that throughput: without
-   * coherency cost what it rises towards, and without contention either, the model's at the most connections measured.
+   * The model's peak. With kappa = 0 there is none: `peakConnections` is null and `peakThroughput` is the asymptote or,
+   * if sigma is 0 too, the modelled throughput at the highest measured connection count.
    */
   readonly peakConnections: number | null;
   readonly peakThroughput: number;
@@ -80,7 +80,7 @@ export interface ScalabilityFit {
 export interface QueueingFit {
   readonly base: number;
   readonly wait: number;
-  /** Requests a second at which the model's queue grows without end. */
+  /** Requests per second at which the model's queue becomes unbounded. */
   readonly capacity: number;
   readonly rSquared: number;
 }

@@ -1,16 +1,16 @@
-/** Runs one step after the other, and knows when there should be no next one. */
+/** Runs the steps of a sweep and detects when it must stop. */
 import type { Plan } from '../plan/plan.js';
 import type { LoadResult } from '../result/result.js';
 import type { RunPlan } from '../run/watch.js';
 import type { SweepWatch } from './watch.js';
 
-/** How a phase of the sweep came to its end. */
+/** How a phase of the sweep ended. */
 export interface PhaseEnd {
   readonly end: 'complete' | 'interrupted' | 'failed';
   readonly failure?: string;
 }
 
-/** Less than this share of a step's time says too little to be reported when the user ends the sweep in it. */
+/** An interrupted step is reported only if it ran for at least this share of its time. */
 const PARTIAL_MIN = 0.5;
 
 export class StepRunner {
@@ -25,17 +25,17 @@ export class StepRunner {
     this.#watch = watch;
   }
 
-  /** Of the first step, whatever became of it: what the sweep's settings and machine are known from. */
+  /** The first step's result, even if it failed. It supplies the sweep's settings and machine. */
   get first(): LoadResult | undefined {
     return this.#first;
   }
 
-  /** The user has ended the sweep. The first step runs even so: it finds out by itself, and tells the settings. */
+  /** Always false before the first step, which is needed for its settings and handles the abort signal itself. */
   get interrupted(): boolean {
     return this.#first !== undefined && this.#watch.signal.aborted;
   }
 
-  /** The first step preloads, if the plan says so, and has all of the plan's warm-up. */
+  /** Only the first step gets the plan's preload and full warm-up. */
   async run(step: Plan): Promise<LoadResult> {
     const { preload, warmup } = this.#plan;
     const plan = this.#first === undefined ? { ...step, preload, warmup: Math.max(warmup, step.warmup) } : step;
@@ -45,12 +45,12 @@ export class StepRunner {
   }
 }
 
-/** Whether a step's figures can be reported. */
+/** Whether a step's measurements can be reported. */
 export function isUsable({ end, seconds }: LoadResult, planned: number): boolean {
   return end === 'complete' || (end === 'interrupted' && seconds >= PARTIAL_MIN * planned);
 }
 
-/** How a step ends its phase; undefined: it does not. */
+/** The end of the phase that this result causes, or undefined if the phase continues. */
 export function endingOf({ end, failure }: LoadResult, where: string): PhaseEnd | undefined {
   if (end === 'failed') return { end, failure: `${where}: ${failure ?? 'the run could not go on'}` };
   return end === 'interrupted' ? { end } : undefined;

@@ -1,4 +1,4 @@
-/** First part of a sweep: closed loop, with more and more connections. */
+/** First part of a sweep: closed-loop runs with increasing connection counts. */
 import type { Plan } from '../plan/plan.js';
 import type { LoadResult } from '../result/result.js';
 import { plural } from '../show/numbers.js';
@@ -7,7 +7,7 @@ import { type ScalingPoint, summaryOf } from './result.js';
 import { endingOf, isUsable, type PhaseEnd, type StepRunner } from './runner.js';
 import type { SweepWatch } from './watch.js';
 
-/** So many steps in a row below this share of the best throughput show how it falls; more would be a waste of time. */
+/** Stop after this many consecutive steps below this share of the best throughput. The decline is clear by then. */
 const FALLEN_STEPS = 3;
 const FALLEN_SHARE = 0.9;
 
@@ -50,7 +50,7 @@ function hasFallen(points: readonly ScalingPoint[]): boolean {
   return last.length === FALLEN_STEPS && last.every((point) => point.throughput < limit);
 }
 
-/** A server that answers nothing at one number of connections is not asked again at a higher one. */
+/** A step without any successful reply ends the phase. */
 function unanswered({ totals, errors }: LoadResult, where: string): PhaseEnd | undefined {
   if (totals.succeeded > 0) return undefined;
   const example = errors[0]?.example;

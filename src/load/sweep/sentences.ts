@@ -1,4 +1,4 @@
-/** What a sweep has found, in sentences. */
+/** Summarises a sweep's knee and models in sentences. */
 import { RESPONSE_POINTS_MIN } from '../model/queueing.js';
 import { SCALING_POINTS_MIN } from '../model/scalability.js';
 import { latencyText, plural, rateText, shareText } from '../show/numbers.js';

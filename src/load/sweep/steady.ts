@@ -1,11 +1,11 @@
-/** Which of the rate steps tell how response time depends on load. */
+/** Selects the rate steps that the queueing model is fitted to. */
 import type { ResponsePoint } from '../model/queueing.js';
 import type { Judged } from './judge.js';
 
 /**
- * Those whose rate the server has kept up with beyond doubt. In overload the queue grows as long as the step lasts and
- * the mean says nothing; and a rate that is within the allowed shortfall of all that the server can do may already be
- * overload. What it can do is known once it has not kept up: the most that it has achieved.
+ * The steps that were clearly in a steady state. In overload the queue grows throughout the step, so its mean is
+ * meaningless, and a rate within the tolerated shortfall of the capacity may already be overload. Once a step has
+ * saturated the server, the highest achieved rate serves as the capacity.
  */
 export function steadyPoints(judged: readonly Judged[]): ResponsePoint[] {
   // A generator that falls short has not found the server's limit.

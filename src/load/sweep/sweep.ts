@@ -1,6 +1,6 @@
 /**
- * `ringshard load sweep`: how a server's throughput grows with connections, and its response time with load, measured
- * and fitted; and the knee, the highest rate that it sustains.
+ * `ringshard load sweep`: measures and models throughput against connections (scaling.ts) and response time against
+ * rate (rates.ts), and finds the knee, the highest sustained rate.
  */
 import { findKnee } from '../model/knee.js';
 import { fitQueueing } from '../model/queueing.js';
@@ -18,8 +18,8 @@ import { steadyPoints } from './steady.js';
 import type { SweepWatch } from './watch.js';
 
 /**
- * Steps that can't be run end it: a failure while connections are added only that part, if there are figures to choose
- * rates from. What was measured until then is reported, with whatever models it is enough for.
+ * A failed step ends the sweep, except that the rate steps still follow a failed scaling step if some throughput was
+ * measured. The result has all measurements so far, and the models that can be fitted to them.
  */
 export async function runSweep(
   plan: Plan,
@@ -38,7 +38,7 @@ export async function runSweep(
   return { result: assemble(plan, scaling, search, ending, runner.first) };
 }
 
-/** Without numbers of connections to try, the plan's own tells what rates are worth trying. */
+/** With neither connection counts nor rates, one step with the plan's connections provides a basis for the rates. */
 function connectionsOf(plan: Plan, { connections }: SweepSettings, rates: readonly number[] | undefined) {
   return connections.length === 0 && rates === undefined ? [plan.connections] : connections;
 }
@@ -71,7 +71,7 @@ function assemble(plan: Plan, scaling: Scaling, search: RateSearch, ending: Phas
   };
 }
 
-/** The rate steps' settings, without a rate: what the first step was asked for, but for what was its own. */
+/** The settings shared by the rate steps: those of the first step, with its step-specific fields replaced. */
 function settingsOf(plan: Plan, { settings }: LoadResult): Settings {
   const { schedule, offered, ...rest } = settings;
   const { connections, threads } = plan;

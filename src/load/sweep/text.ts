@@ -1,4 +1,4 @@
-/** A sweep on the terminal: a line as each step ends, and the report with measured beside modelled. */
+/** Terminal output of a sweep: a line per finished step, and the final report of measured and modelled values. */
 import { responseAt } from '../model/queueing.js';
 import { throughputAt } from '../model/scalability.js';
 import type { TextOptions } from '../show/final.js';
@@ -99,7 +99,7 @@ function modelledMean(fit: QueueingFit | undefined, offered: number): string {
   return offered < fit.capacity ? latencyText(responseAt(fit, offered)) : '∞';
 }
 
-/** Where nothing was answered there is no latency. */
+/** A step without a reply has no latency. */
 function latencyOrNone(micros: number, throughput: number): string {
   return throughput > 0 ? latencyText(micros) : NONE;
 }

@@ -1,4 +1,4 @@
-/** What a reader of a sweep's figures has to know before trusting them. One line each. */
+/** One-line warnings about the reliability of a sweep's results. */
 import { relativeDeviation } from '../model/goodness.js';
 import { excusedRate } from '../model/knee.js';
 import { responseAt } from '../model/queueing.js';
@@ -6,13 +6,13 @@ import { throughputAt } from '../model/scalability.js';
 import { plural, rateText, shareText } from '../show/numbers.js';
 import type { SweepResult } from './result.js';
 
-/** A model with a lower R² than this and a larger deviation does not describe what was measured. */
+/** A model fits poorly if its R² is below this and its deviation is above DEVIATION_MAX. */
 const R_SQUARED_MIN = 0.8;
-/** R² alone is no measure where all values are nearly the same. */
+/** Needed because R² is meaningless for nearly constant values. */
 const DEVIATION_MAX = 0.05;
-/** A ceiling so many times beyond what was measured is a guess. */
+/** A modelled ceiling above this multiple of the measured maximum is flagged as a guess. */
 const REACH_MAX = 1.5;
-/** Share of the time that the generator's busiest thread may be at work before the ceiling may be its own. */
+/** Above this utilisation of its busiest thread, the generator may be the bottleneck. */
 const BUSY = 0.9;
 
 export function warningsOf(result: SweepResult): string[] {

@@ -1,9 +1,9 @@
-/** Why a connection did not come about, in a few words for the user. */
+/** Describes a failed connection attempt in a few words for the user. */
 export function connectionFailure(error: unknown): string {
   const { code = '', message } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return 'connection refused';
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'no such host';
-  // The server has a certificate, but not one that proves who it is.
+  // The server's certificate failed verification.
   const isUntrusted = /CERT|SIGNATURE|ALTNAME/.test(code) && !code.startsWith('ERR_SSL_');
   return message + (isUntrusted ? ' (--cacert names who has signed it, --insecure takes any certificate)' : '');
 }

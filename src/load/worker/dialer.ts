@@ -1,4 +1,4 @@
-/** Opens connections to the server, encrypted if the target says so. */
+/** Opens TCP or TLS connections to the server. */
 import {
   connect as connectPlain,
   isIP,
@@ -14,7 +14,7 @@ type DialOptions = Pick<SocketConstructorOpts & TcpSocketConnectOpts, 'noDelay' 
 
 export class Dialer {
   readonly #tls: TlsTerms | undefined;
-  /** Certificates are read once, not for each connection. */
+  /** Shared by all connections, so that certificates are parsed once. */
   readonly #context: SecureContext | undefined;
 
   constructor(tls: TlsTerms | undefined) {
@@ -26,7 +26,7 @@ export class Dialer {
     return this.#tls !== undefined;
   }
 
-  /** What a socket emits when it can be written to: over TLS, when the server has proved who it is. */
+  /** The event that signals a writable socket. With TLS it follows the handshake. */
   get ready(): 'connect' | 'secureConnect' {
     return this.isSecure ? 'secureConnect' : 'connect';
   }
@@ -40,18 +40,18 @@ export class Dialer {
       port,
       secureContext: this.#context,
       rejectUnauthorized: !insecure,
-      // Addresses are not sent as names (RFC 6066), but certificates may be for them.
+      // SNI must not be an IP address (RFC 6066), but the certificate may still be issued for one.
       servername: isIP(name) === 0 ? name : '',
       checkServerIdentity: (_, cert) => checkServerIdentity(name, cert),
     });
   }
 
-  /** The same, until a signal is aborted. */
+  /** Like `dial`, but destroys the socket when `signal` aborts. */
   dialUntil(signal: AbortSignal, address: Address): Socket {
     const socket = this.dial(address);
     const abort = (): void => void socket.destroy(signal.reason as Error);
     if (signal.aborted) abort();
-    // Node.js has an option for this, which never stops listening to the signal.
+    // Node's own `signal` option never removes its listener.
     signal.addEventListener('abort', abort);
     return socket.on('close', () => signal.removeEventListener('abort', abort));
   }

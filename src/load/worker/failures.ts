@@ -1,4 +1,4 @@
-/** Counts failures by their kind and by the first word of what the server said. */
+/** Counts failures by kind and code. The code of an error reply is its first word. */
 import {
   FAIL_MISSING,
   FAIL_MOVED,
@@ -28,30 +28,30 @@ const KINDS: Readonly<Record<number, FailureKind>> = {
   [FAIL_PRELOAD]: 'preload',
 };
 
-/** Kinds whose text is an error reply: its first word says what it is. */
+/** Kinds whose text is an error reply. */
 const SAID: ReadonlySet<FailureKind> = new Set(['reply', 'moved', 'setup', 'preload']);
-/** What there is to say where the server has said nothing. */
+/** Texts for failures that come without one. */
 const UNSAID: { readonly [K in FailureKind]?: string } = {
   timeout: 'no reply in time',
   protocol: 'a reply that nobody asked for',
 };
 
-/** Codes are what the server chooses: so many of a run are told apart, the others share one line of their kind. */
+/** The server chooses the codes, so their number is capped. Further codes are counted as `others` of their kind. */
 const CODES_MOST = 50;
 const CODE_LENGTH = 32;
 
 export class Failures {
   readonly #counts = new Map<string, { -readonly [K in keyof FailureCount]: FailureCount[K] }>();
-  /** All kinds and codes so far that are told apart. */
+  /** The distinct pairs of kind and code so far. */
   readonly #apart = new Set<string>();
 
-  /** What the engine has reported (FAIL_...). `at`: microseconds since the measured time began. */
+  /** Counts a failure from the engine (FAIL_...). `at`: microseconds since the measured period began. */
   addCode(number: number, text: string, at: number): void {
     const kind = KINDS[number] ?? 'protocol';
     this.add(kind, text || (UNSAID[kind] ?? ''), at, { word: SAID.has(kind) ? (/^[\w-]+/.exec(text)?.[0] ?? '') : '' });
   }
 
-  /** `word`: tells failures of one kind apart, such as the system's name of an error. */
+  /** `word` is the code within the kind, such as ECONNRESET. */
   add(kind: FailureKind, text: string, at: number, { word: given = '', count = 1 } = {}): void {
     const code = this.#codeOf(kind, given.slice(0, CODE_LENGTH));
     const key = `${kind} ${code}`;
@@ -68,7 +68,7 @@ export class Failures {
     return word;
   }
 
-  /** What has been counted since the last call. */
+  /** Returns the counts and resets them. */
   take(): FailureCount[] {
     const all = [...this.#counts.values()];
     this.#counts.clear();

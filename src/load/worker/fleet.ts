@@ -1,4 +1,4 @@
-/** The connections of a thread: where they lead, and which of them are there. */
+/** The connections of one thread: assigns them to nodes and tracks which are open. */
 import { performance } from 'node:perf_hooks';
 import type { Plan } from '../plan/plan.js';
 import { Dialer } from './dialer.js';
@@ -13,20 +13,20 @@ import { TcpLink } from './tcp-link.js';
 import { UdpLink } from './udp-link.js';
 
 const READ_BYTES = 256 * 1024;
-/** A connection that can't be had within this time, or the plan's timeout if that is shorter, is a refused one. */
+/** Connect timeout, unless the plan's timeout is shorter. A timeout counts as a refused connection. */
 const CONNECT_MS = 5000;
-/** The cluster is not asked about its nodes more often. */
+/** Minimum interval between topology refreshes. */
 const ASK_MS = 200;
 
 export interface FleetOwner {
-  /** Microseconds since the run began, and since the measured time did. */
+  /** Microseconds since the run began and, below, since the measured period began. */
   time(): number;
   sinceMeasured(): number;
   onReceived(link: Link): void;
   onOpen(link: Link): void;
-  /** Each connection has been there, or has failed. Told again with each one that changes. */
+  /** Every connection has opened or failed at least once. Called again on each later change. */
   onTried(): void;
-  /** The cluster may not be what it was. */
+  /** The cluster's topology may have changed. */
   onMoved(): void;
 }
 
@@ -83,7 +83,7 @@ export class Fleet implements LinkOwner {
     for (const link of this.#links) link.open();
   }
 
-  /** Each thread has connections to each node, and the threads do not all have one more to the same. */
+  /** Round-robin over the nodes, offset by thread so that leftover connections go to different nodes. */
   #nodeOf(number: number): number {
     return (number + this.#options.task.thread) % this.#topology.nodes.length;
   }
@@ -98,13 +98,13 @@ export class Fleet implements LinkOwner {
     }
   }
 
-  /** A node has said where a slot is now. */
+  /** Handles a redirection reply. */
   follow(text: string): void {
     this.#slots.follow(text, this.#topology.nodes);
     this.#noteMoved();
   }
 
-  /** What the engine has begun on `count` connections goes out. */
+  /** Flushes the `count` connections on the engine's dirty list. */
   flushDirty(count: number): void {
     const { exports } = this.#options.engine;
     for (let i = 0; i < count; i++) this.#links[exports.dirty(i)]?.flush();
@@ -142,7 +142,7 @@ export class Fleet implements LinkOwner {
   }
 
   onBroken(link: Link, requests: number): void {
-    // The engine has reported one.
+    // The engine has already reported one of the requests.
     const count = requests - 1;
     const text = 'requests behind a reply that could not be read';
     if (count > 0) this.#options.failures.add('protocol', text, this.#options.owner.sinceMeasured(), { count });

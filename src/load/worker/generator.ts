@@ -1,6 +1,6 @@
 /**
- * One thread of the load generator: its connections, and the order of events. A plain object that is told what to do;
- * worker.ts connects it with the thread that started it.
+ * Drives one load generator thread through its phases: connect, preload, run, drain. It knows nothing of threading;
+ * worker.ts connects it to the main thread.
  */
 import { performance } from 'node:perf_hooks';
 import { FAIL_MOVED, FAIL_TIMEOUT } from '../engine/layout.js';
@@ -16,11 +16,11 @@ import { beginRun, prepare, setSchedule } from './prepare.js';
 import { StallMeter } from './stalls.js';
 
 const SECOND = 1e6;
-/** How often requests without a reply are looked for, and whether the run is over. */
+/** Interval of the checks for timeouts and for the end of a phase. */
 const LOOK_MS = 10;
-/** A run that was stopped waits so long for replies that are on their way. */
+/** How long a stopped run waits for outstanding replies. */
 const STOP_US = 0.5 * SECOND;
-/** A server that is away for this long, or two timeouts if that is longer, can't keep a run of n requests for ever. */
+/** A run with --requests aborts once the server is unresponsive for this long, or for two timeouts if longer. */
 const PATIENCE_US = 5 * SECOND;
 
 type Phase = 'connect' | 'preload' | 'idle' | 'run' | 'drain' | 'ended';
@@ -37,7 +37,7 @@ export class Generator implements FleetOwner {
   #phase: Phase = 'connect';
   /** Zero of the engine's clock, in milliseconds since 1970. */
   #zeroMs = performance.timeOrigin + performance.now();
-  /** In the engine's time: the measured part, and its end as planned. */
+  /** Start and planned end of the measured period, on the engine's clock. */
   #measureFrom = 0;
   #measureTo = Number.POSITIVE_INFINITY;
   #boundary = 0;
@@ -49,7 +49,7 @@ export class Generator implements FleetOwner {
   #lastTurn = 0;
   #preloadReported = 0;
   #unsent = 0;
-  /** The server has answered, or has been asked nothing. */
+  /** When the server last replied, or was connected with no request outstanding. */
   #aliveAt = 0;
   #gaveUp = false;
   #look: NodeJS.Timeout | undefined;
@@ -88,7 +88,7 @@ export class Generator implements FleetOwner {
     this.#fillAll();
   }
 
-  /** Begins at a time in milliseconds since 1970, with the warm-up. */
+  /** Starts the run, warm-up first, at `at` (milliseconds since 1970). */
   run(at: number): void {
     const { plan, thread } = this.#task;
     const { exports } = this.#engine;
@@ -141,7 +141,7 @@ export class Generator implements FleetOwner {
 
   #fill(link: Link, now = this.time()): void {
     const { exports } = this.#engine;
-    // What a closed loop began after the end would not be measured.
+    // Start no requests after the end: they would not be measured.
     const hasMore = now < this.#measureTo ? exports.fill(link.number, now) : exports.hasUnbuilt(link.number);
     if (hasMore !== 0) link.flush();
   }
@@ -172,13 +172,13 @@ export class Generator implements FleetOwner {
     this.#report({ type: 'moved' });
   }
 
-  /** The engine has found a reply that is no good. */
+  /** The engine's callback for a failed request. */
   #onFailed(kind: number, text: string): void {
     this.#failures.addCode(kind, text, this.sinceMeasured());
     if (kind === FAIL_MOVED) this.#fleet.follow(text);
   }
 
-  /** Open loop: begins what is due. */
+  /** Open loop: sends the requests that are due and schedules the next turn. */
   #turn(): void {
     if (this.#phase !== 'run') return;
     const { exports } = this.#engine;
@@ -189,12 +189,11 @@ export class Generator implements FleetOwner {
     this.#wasIdle = true;
     this.#lastTurn = now;
     if (now >= this.#boundary) this.#onBoundary(now);
-    // When all connections are full, what comes next is due already.
+    // Negative if all connections are full, because the next request is then overdue.
     const wait = Math.min(exports.nextDue(), this.#boundary) - now;
     this.#pacer.after(Math.max(0, wait));
   }
 
-  /** Every few milliseconds. */
   #lookAfter(): void {
     const now = this.time();
     this.#giveUpLate(now);
@@ -203,7 +202,7 @@ export class Generator implements FleetOwner {
     else if (this.#phase === 'drain') this.#lookAtDrain(now);
   }
 
-  /** Requests that have had no reply for too long; after them, their connection is of no use. */
+  /** Fails timed-out requests and replaces their TCP connections. */
   #giveUpLate(now: number): void {
     const { exports } = this.#engine;
     for (let i = exports.findTimedOut(0, now); i >= 0; i = exports.findTimedOut(i + 1, now)) {
@@ -223,12 +222,12 @@ export class Generator implements FleetOwner {
       this.#preloadReported = keys;
       this.#report({ type: 'preloading', keys });
     } else {
-      // What was given up waits for a connection that asks for work.
+      // No progress: requeued writes are only sent when a connection is filled.
       this.#fillAll();
     }
   }
 
-  /** Keys that this thread stores before the run. */
+  /** Number of keys that this thread preloads. */
   #placeCount(): number {
     const { plan, thread } = this.#task;
     const { keys } = plan.workload;
@@ -238,7 +237,7 @@ export class Generator implements FleetOwner {
   #lookAtRun(now: number): void {
     const { exports } = this.#engine;
     if (!this.#isOpenLoop) {
-      // What waits for a connection of its node.
+      // Send the requests that are waiting for a connection to their node.
       this.#fleet.flushDirty(exports.begin(now));
       if (now >= this.#boundary) this.#onBoundary(now);
     }
@@ -254,7 +253,7 @@ export class Generator implements FleetOwner {
     }
   }
 
-  /** A run of so many requests would never end when nobody answers them. */
+  /** Without this check, a run with --requests against a dead server would never end. */
   #isAwayForGood(now: number): boolean {
     const { requests, timeout } = this.#task.plan;
     if (requests === undefined) return false;
@@ -268,14 +267,14 @@ export class Generator implements FleetOwner {
       return;
     }
     this.#snapshot(now, false);
-    // Intervals begin with the warm-up, and anew with the measured time.
+    // Intervals are aligned to the start of the warm-up, then to the start of the measured period.
     this.#boundary += SECOND;
     if (this.#intervalFrom < this.#measureFrom) this.#boundary = Math.min(this.#boundary, this.#measureFrom);
     while (this.#boundary <= now) this.#boundary += SECOND;
     this.#boundary = Math.min(this.#boundary, this.#measureTo);
   }
 
-  /** Nothing new is sent; what is under way may still be answered. */
+  /** Stops starting requests and waits for outstanding replies. */
   #beginDrain(now: number): void {
     this.#pacer.stop();
     this.#unsent = this.#countUnsent(now);
@@ -286,7 +285,7 @@ export class Generator implements FleetOwner {
     this.#lookAtDrain(now);
   }
 
-  /** Measured requests that were due until now and have not begun. */
+  /** Number of measured requests that were due by now but have not started. */
   #countUnsent(now: number): number {
     if (!this.#isOpenLoop) return 0;
     const { exports } = this.#engine;

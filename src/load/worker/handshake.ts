@@ -1,14 +1,14 @@
-/** What a new connection says first. */
+/** The commands that set up a new Redis connection. */
 import { bytesOfText } from '../../config/byte-text.js';
 import type { Target } from '../plan/target.js';
 
 export interface Handshake {
   readonly bytes: Buffer;
-  /** Replies that it gets. */
+  /** Number of commands in `bytes`, and so of replies to expect. */
   readonly requests: number;
 }
 
-/** HELLO, AUTH and SELECT, as far as they are needed. */
+/** AUTH, HELLO and SELECT, each only if needed. */
 export function handshakeOf({ protocol, resp, username, password, database }: Target): Handshake {
   const commands: string[][] = [];
   if (protocol === 'redis') {

@@ -1,27 +1,27 @@
-/** A connection of the generator to the server, whatever carries it. */
+/** A connection from the generator to the server, over TCP (tcp-link.ts) or UDP (udp-link.ts). */
 export interface Link {
   readonly number: number;
   open(): void;
-  /** Sends the requests that the engine has for it. */
+  /** Sends the requests that the engine has queued for it. */
   flush(): void;
-  /** For good. */
+  /** Closes without reconnecting. */
   close(): void;
-  /** Gives it up for a reason (FAIL_...): what is under way has failed; it comes back by itself. */
+  /** Fails the in-flight requests with reason `why` (FAIL_...) and reconnects. */
   abandon(why: number): void;
 }
 
-/** What links tell the generator. */
+/** Callbacks from a link to its owner. */
 export interface LinkOwner {
   /** Microseconds since the run began. */
   time(): number;
-  /** Bytes were read, and what the engine made of them has been taken note of. */
+  /** The engine has processed a read, or backpressure has ended. */
   onReceived(link: Link): void;
-  /** It can take requests. */
+  /** The link is ready for requests. */
   onOpen(link: Link): void;
-  /** It could not be opened, or what it said first had no answer. */
+  /** The connection attempt or the handshake has failed. */
   onRefused(link: Link, error: NodeJS.ErrnoException): void;
-  /** It was open, and is not any more, although nobody asked for that; so many requests had no reply. */
+  /** An open link closed unexpectedly, with `requests` unanswered. */
   onLost(link: Link, error: NodeJS.ErrnoException, requests: number): void;
-  /** What came could not be read (the engine has reported it); so many requests had no reply. */
+  /** A protocol error, already reported by the engine, left `requests` unanswered. */
   onBroken(link: Link, requests: number): void;
 }

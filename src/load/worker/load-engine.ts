@@ -1,8 +1,8 @@
-/** The door to the load engine: the only code that knows how the Wasm module is called. One instance a thread. */
+/** Instantiates the load engine's Wasm module and types its exports. One instance per thread. */
 
 import { readFileSync } from 'node:fs';
 
-/** What the module exports (engine/index.ts). Times are microseconds since the run began. */
+/** See engine/index.ts. Times are microseconds since the run began. */
 export interface LoadEngineExports {
   allocate(bytes: number): number;
   seedRandom(seed: bigint): void;
@@ -72,7 +72,7 @@ export interface LoadEngineExports {
   drainHistogram(operation: number, which: number, to: number): number;
   cellCount(): number;
 
-  // For tests of the parts one by one.
+  // Exported for unit tests.
   drawKey(): bigint;
   drawOperation(): number;
   drawValueSize(): number;
@@ -83,15 +83,15 @@ export interface LoadEngineExports {
   record(operation: number, which: number, micros: number): void;
 }
 
-/** Told of a request that has failed: FAIL_..., and what the server said. */
+/** Called for a failed request. `kind` is a FAIL_... code; `text` is the server's reply or the key. */
 export type OnFailed = (connection: number, kind: number, operation: number, text: string) => void;
 
 /**
- * 4 GiB of addresses; memory is taken only where something is written. It is not shared, because sockets read into it and write
- * out of it, and Node.js promises that for ordinary memory only.
+ * 4 GiB of address space; only written pages become resident. The memory is not shared, because sockets read and write
+ * it directly, which Node.js guarantees only for non-shared memory.
  */
 const PAGES = 65536;
-/** Of an error's text. */
+/** Error texts are truncated to this many bytes. */
 const TEXT_MOST = 200;
 
 /** Compiles the module, which the build puts beside the program. */
@@ -101,7 +101,7 @@ export function compileLoadEngine(): WebAssembly.Module {
 
 export class LoadEngine {
   readonly exports: LoadEngineExports;
-  /** A Buffer, because a socket makes one of anything else. */
+  /** A Buffer, because a socket would wrap any other view in one. */
   readonly bytes: Buffer;
   readonly words: Uint32Array;
   readonly doubles: Float64Array;
@@ -124,7 +124,7 @@ export class LoadEngine {
     return this.bytes.toString('latin1', at, at + Math.min(length, TEXT_MOST));
   }
 
-  /** Puts bytes where they stay; returns their address. */
+  /** Copies bytes into the engine's memory permanently. Returns their address. */
   keep(bytes: Uint8Array): number {
     const at = this.exports.allocate(bytes.byteLength) >>> 0;
     this.bytes.set(bytes, at);

@@ -1,4 +1,4 @@
-/** Takes out of the engine what it has counted since the last time. */
+/** Reads and resets the engine's counters and histograms. */
 import { COUNTS, HISTOGRAM_LATENCY, HISTOGRAM_LATENESS, HISTOGRAM_SERVICE } from '../engine/layout.js';
 import type { Datagrams } from '../result/result.js';
 import type { LoadEngine } from './load-engine.js';
@@ -8,10 +8,10 @@ export class Measurements {
   readonly #engine: LoadEngine;
   readonly #scratch: number;
   readonly #operations: number;
-  /** What was counted before the run, while keys were stored. */
+  /** Datagram counts at the start of the run, so that the preload can be subtracted. */
   #before: Datagrams;
 
-  /** `operations`: those that a report shows. */
+  /** `operations`: the number of reported operations, which excludes the preload. */
   constructor(engine: LoadEngine, operations: number) {
     this.#engine = engine;
     this.#operations = operations;
@@ -19,7 +19,7 @@ export class Measurements {
     this.#before = this.#count();
   }
 
-  /** The run begins. */
+  /** Call when the run starts. */
   begin(): void {
     this.#before = this.#count();
   }
@@ -50,7 +50,7 @@ export class Measurements {
     return words.slice(this.#scratch >>> 2, (this.#scratch >>> 2) + 2 * pairs);
   }
 
-  /** Of the run. */
+  /** Datagram counts since `begin`. */
   datagrams(): Datagrams {
     const now = this.#count();
     const since = (which: keyof Datagrams) => now[which] - this.#before[which];

@@ -1,9 +1,9 @@
-/** What the threads of the load generator and the one that started them tell each other. */
+/** Messages between the load generator's main thread and its worker threads. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Plan } from '../plan/plan.js';
 import type { ErrorKind } from '../result/result.js';
 
-/** Where connections lead: one node, or the nodes of a cluster that serve slots. */
+/** The servers to connect to: one node, or the nodes of a cluster that serve slots. */
 export interface Topology {
   readonly nodes: readonly Address[];
   /** The node of each slot; empty without a cluster. */
@@ -13,7 +13,7 @@ export interface Topology {
 export interface Address {
   readonly host: string;
   readonly port: number;
-  /** Whom the server's certificate is for, if not for that host: addresses are looked up only once. */
+  /** The host name to check the certificate against, when `host` is an already resolved address. */
   readonly name?: string;
 }
 
@@ -38,29 +38,29 @@ export type Report =
   | { readonly type: 'preloading'; readonly keys: number }
   | { readonly type: 'preloaded'; readonly failures: readonly FailureCount[] }
   | ({ readonly type: 'interval' } & Interval)
-  /** The cluster has sent us elsewhere. */
+  /** A redirection or a lost connection suggests that the topology has changed. */
   | { readonly type: 'moved' }
   | { readonly type: 'ended'; readonly summary: Summary };
 
-/** What has happened since the last report. */
+/** Measurements since the previous interval. */
 export interface Interval {
-  /** Microseconds since the measured time began; negative in the warm-up. */
+  /** Microseconds since the measured period began; negative in the warm-up. */
   readonly from: number;
   readonly to: number;
-  /** The replies that came after the end of the measured time. */
+  /** This interval holds the replies that arrived after the measured period. */
   readonly isDrain: boolean;
   readonly operations: readonly OperationInterval[];
   readonly lateness: Uint32Array;
   readonly failures: readonly FailureCount[];
-  /** Longest time for which the thread did not come round, in microseconds, and how often it was more than 1 ms. */
+  /** The longest event loop stall in microseconds, and the number of stalls above 1 ms. */
   readonly stall: number;
   readonly stalls: number;
-  /** Microseconds for which the thread was at work. */
+  /** The thread's busy time in microseconds. */
   readonly busy: number;
 }
 
 export interface OperationInterval {
-  /** By COUNT_... (engine/layout.ts). */
+  /** Indexed by COUNT_... (engine/layout.ts). */
   readonly counts: Float64Array;
   /** Pairs of cell and count. */
   readonly latency: Uint32Array;
@@ -72,12 +72,12 @@ export interface FailureCount {
   readonly code: string;
   readonly count: number;
   readonly example: string;
-  /** Microseconds since the measured time began. */
+  /** Microseconds since the measured period began. */
   readonly firstAt: number;
 }
 
 export interface Summary {
-  /** Requests that were due and never began. */
+  /** Requests that were due but never sent. */
   readonly unsent: number;
   readonly checked: number;
   readonly sent: number;
@@ -85,6 +85,6 @@ export interface Summary {
   readonly duplicates: number;
   readonly late: number;
   readonly strange: number;
-  /** The server was away for so long that the rest was not sent. */
+  /** The run was aborted because the server was unresponsive for too long. */
   readonly gaveUp: boolean;
 }

@@ -1,4 +1,7 @@
-/** Where requests lie while a socket takes them: mostly at once, so that one region serves all connections in turn. */
+/**
+ * Write buffers in the engine's memory. Most writes complete synchronously, so all connections share one region until a
+ * socket blocks on it.
+ */
 import type { LoadEngine } from './load-engine.js';
 
 const REGION = 256 * 1024;
@@ -21,7 +24,7 @@ export class OutPool {
     return this.#engine.exports.allocate(this.size) >>> 0;
   }
 
-  /** A socket has kept the current region; it goes on in another one until `giveBack`. */
+  /** Leaves the current region to a blocked socket and switches to another. Pass the result to `release` later. */
   keep(): number {
     const kept = this.current;
     this.current = this.#free.pop() ?? this.#allocate();

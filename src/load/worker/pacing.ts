@@ -1,6 +1,6 @@
 /**
- * When the open loop looks at its schedule. A timer of the event loop is good to a millisecond; what is due sooner is
- * waited for by going round the loop without sleeping (`spin`), or is sent late (`sleep`).
+ * Wakes the open loop for its next request. Timers have a resolution of 1 ms, so a shorter wait either polls with
+ * setImmediate (`spin`) or ends late (`sleep`).
  */
 const TIMER_MS = 1;
 
@@ -15,7 +15,7 @@ export class Pacer {
     this.#work = work;
   }
 
-  /** Calls `work` once, when `micros` have passed. */
+  /** Calls `work` once, after about `micros`. The call may be early, so `work` must check the time. */
   after(micros: number): void {
     this.stop();
     const wait = micros / 1000;

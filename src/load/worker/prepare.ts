@@ -1,4 +1,4 @@
-/** Lays the engine's memory out for a plan: programs, keys, values, schedule. */
+/** Initialises the engine's memory from a plan: programs, keys, values, schedule. */
 import {
   HISTOGRAMS,
   KEYS_HOTSPOT,
@@ -62,10 +62,10 @@ const KINDS: Readonly<Record<OperationKind, number>> = {
 };
 
 const WORD = 2 ** 32;
-/** Room in the table of versions for keys that a verified run inserts. */
+/** Extra entries in the version table for keys that a verified run inserts. */
 const INSERTS_MOST = 1_000_000;
 
-/** How many requests a connection has under way while keys are stored before the run. */
+/** Pipeline depth during the preload. */
 const PRELOAD_PIPELINE: Readonly<Record<Target['protocol'], number>> = {
   redis: 64,
   memcached: 64,
@@ -74,13 +74,13 @@ const PRELOAD_PIPELINE: Readonly<Record<Target['protocol'], number>> = {
 };
 
 export interface Prepared {
-  /** Bytes that the largest request takes. */
+  /** Upper bound of a request's size. */
   readonly room: number;
-  /** Operations, the one that stores keys before the run included. */
+  /** Number of operations, including the preload's write. */
   readonly operations: number;
 }
 
-/** `nowSeconds`: since 1970, for expiry times that are dates. */
+/** `nowSeconds`: Unix time, for absolute expiry times. */
 export function prepare(
   engine: LoadEngine,
   plan: Plan,
@@ -109,7 +109,7 @@ export function prepare(
   return { room, operations };
 }
 
-/** Says how requests are begun: as the plan wants it, or to store keys before the run. */
+/** Configures the engine for the planned run, or for the preload. */
 export function beginRun(engine: LoadEngine, plan: Plan, preload: boolean): void {
   const { target, workload, load, pipeline, timeout } = plan;
   engine.exports.initRun(
@@ -160,7 +160,7 @@ function setValues({ exports, words }: LoadEngine, values: ValueSizes, seed: num
   }
 }
 
-/** For each weight the number below which a random word draws it. */
+/** Converts weights to cumulative thresholds for a random u32. */
 function limitsOf(weighted: readonly { readonly weight: number }[]): number[] {
   const total = weighted.reduce((sum, { weight }) => sum + weight, 0);
   let sum = 0;
@@ -170,7 +170,7 @@ function limitsOf(weighted: readonly { readonly weight: number }[]): number[] {
   });
 }
 
-/** Bytes of the largest value that is not written in place. */
+/** Size of the largest value. It sizes the scratch buffer for base64 encoding. */
 function largestOf({ values, operations }: Workload): number {
   const given = operations
     .flatMap(({ words = [] }) => words.flat())
@@ -184,7 +184,7 @@ function wireOf({ target, workload }: Plan, nowSeconds: number): Wire {
   return memcachedWire(workload.ttl, nowSeconds);
 }
 
-/** Writes the table of operations; returns the room of the largest request. */
+/** Writes the operation table. Returns the upper bound of a request's size. */
 function setOperations(engine: LoadEngine, plan: Plan, key: KeyForm, nowSeconds: number): number {
   const { operations } = plan.workload;
   const values = sizeRange(plan.workload.values);
@@ -226,7 +226,7 @@ function setOperations(engine: LoadEngine, plan: Plan, key: KeyForm, nowSeconds:
   return most;
 }
 
-/** An open loop's schedule for one of `threads` threads; the first phase's rate holds during the warm-up too. */
+/** Writes this thread's share of the open loop's schedule. The warm-up runs at the first phase's initial rate. */
 export function setSchedule(engine: LoadEngine, plan: Plan, thread: number): void {
   if (plan.load.kind !== 'open') return;
   const { exports, doubles } = engine;
@@ -234,8 +234,8 @@ export function setSchedule(engine: LoadEngine, plan: Plan, thread: number): voi
   const firstRate = load.phases[0]?.from ?? 0;
   const warm: Phase[] = warmup > 0 ? [{ from: firstRate, to: firstRate, seconds: warmup }] : [];
   const phases = [...warm, ...load.phases];
-  // Threads take turns: the first arrivals of a constant rate lie evenly between 0 and 1. None lies on the end of a
-  // phase, where rounding would tell whether it is still in time.
+  // At a constant rate, stagger the threads' first arrivals evenly between 0 and 1. The 0.5 keeps arrivals off the end
+  // of a phase, where rounding would decide whether they count.
   const first = (thread + 0.5) / threads;
   const at = exports.initSchedule(phases.length, Number(load.arrivals === 'poisson'), first) >>> 0;
   let start = 0;

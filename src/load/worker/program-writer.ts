@@ -1,4 +1,4 @@
-/** Puts a program together: the instructions that write a request (engine/layout.ts), and the most bytes it takes. */
+/** Assembles a request program (instructions in engine/layout.ts) and computes an upper bound of its output size. */
 import {
   INSTRUCTION_A,
   INSTRUCTION_SIZE,
@@ -20,7 +20,7 @@ import type { LoadEngine } from './load-engine.js';
 
 /** Decimal digits of a 64-bit number, with sign. */
 const NUMBER_MOST = 21;
-/** What is put before a part whose length is only known behind it, and copying that goes too far. */
+/** Extra bytes for a length prefix and for copies that overrun. */
 const SLOP = 96;
 
 export interface KeyForm {
@@ -28,7 +28,7 @@ export interface KeyForm {
   readonly digits: number;
 }
 
-/** Bytes of the values that are drawn. */
+/** Range of value sizes, in bytes. */
 export interface ValueRange {
   readonly least: number;
   readonly most: number;
@@ -82,13 +82,13 @@ export class ProgramWriter {
   }
 
   valueLength(bytes = this.#fixedBytes): this {
-    // A length that never changes is text like any other.
+    // A constant length is emitted as plain text.
     return bytes === undefined
       ? this.#add(WRITE_VALUE_LENGTH, VALUE_DRAWN, 0, 0, NUMBER_MOST)
       : this.text(String(bytes));
   }
 
-  /** Of values that all have the same size. */
+  /** The value size, if it is constant. */
   get #fixedBytes(): number | undefined {
     const { least, most } = this.#values;
     return least === most ? most : undefined;
@@ -109,16 +109,16 @@ export class ProgramWriter {
     }
   }
 
-  /** What the callback writes gets its length before it: WRITE_END_... says how. */
+  /** Prefixes the output of `write` with its length. `end` (WRITE_END_...) selects the format. */
   measured(end: number, write: () => void): this {
     this.#add(WRITE_BEGIN, 0, 0, 0, SLOP);
     write();
     return this.#add(end, 0, 0, 0, SLOP);
   }
 
-  /** Keys of a scan, `room` bytes each. */
-  scan(code: number, keys: number, room: number): this {
-    return this.#add(code, 0, 0, 0, keys * (this.keyLength + room) + SLOP);
+  /** Emits a scan of up to `keys` keys, with `overhead` bytes of framing per key. */
+  scan(code: number, keys: number, overhead: number): this {
+    return this.#add(code, 0, 0, 0, keys * (this.keyLength + overhead) + SLOP);
   }
 
   #add(code: number, a: number, x: number, y: number, room: number): this {

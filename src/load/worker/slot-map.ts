@@ -1,4 +1,4 @@
-/** Which node serves each slot of a cluster, in the engine's memory. */
+/** The cluster's slot-to-node table, stored in the engine's memory. */
 import type { LoadEngine } from './load-engine.js';
 import type { Address } from './messages.js';
 
@@ -15,7 +15,7 @@ export class SlotMap {
     this.#engine.bytes.set(new Uint8Array(slots.buffer, slots.byteOffset, slots.byteLength), this.#at());
   }
 
-  /** `MOVED 3999 127.0.0.1:6381`: the slot is where this says, if that is a node we know. */
+  /** Applies a reply such as `MOVED 3999 127.0.0.1:6381`, if it names a known node. */
   follow(text: string, nodes: readonly Address[]): void {
     const [, slot = '', host, port] = /^MOVED (\d{1,5}) (.*):(\d+)$/.exec(text) ?? [];
     const node = nodes.findIndex((address) => address.host === host && address.port === Number(port));

@@ -1,11 +1,11 @@
 /**
- * How the generator's own thread fares: how long it is at work, and how long it did not come round because it was kept
- * from it (its own work, garbage collection, other processes on the core).
+ * Measures a generator thread's busy time and its event loop stalls (from its own work, garbage collection or other
+ * processes on the core).
  */
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 
 const TICK_MS = 5;
-/** A timer is good to a millisecond; later than that is a stall. */
+/** The timer resolution. It is subtracted from a tick's delay; a remainder above it counts as a stall. */
 const TOLERANCE_US = 1000;
 
 export interface StallFigures {
@@ -22,7 +22,7 @@ export class StallMeter {
   #count = 0;
   #busy = 0;
   #loop: EventLoopUtilization = performance.eventLoopUtilization();
-  /** With spinning, the event loop is never idle; what was done in it is counted by `addBusy`. */
+  /** A spinning event loop is never idle, so busy time then comes from `addBusy`. */
   readonly #spins: boolean;
 
   constructor(spins: boolean) {

@@ -1,6 +1,6 @@
 /**
- * A TCP connection. All links of a thread read into one buffer in the engine's memory and write from there. A connection
- * that breaks is opened again, after a pause that doubles.
+ * A TCP or TLS connection. All links of a thread read into one buffer in the engine's memory, and write directly from
+ * that memory. A broken connection reconnects with exponential backoff.
  */
 import type { Socket } from 'node:net';
 import { EVENT_BROKEN, EVENT_CLOSING, FAIL_PROTOCOL, FAIL_RESET } from '../engine/layout.js';
@@ -19,7 +19,7 @@ export interface TcpOptions {
   readonly engine: LoadEngine;
   readonly pool: OutPool;
   readonly owner: LinkOwner;
-  /** Where reads go: an address in the engine's memory, and the bytes there. */
+  /** Address and size of the read buffer in the engine's memory. */
   readonly readAt: number;
   readonly readBytes: number;
   readonly dialer: Dialer;
@@ -83,7 +83,7 @@ export class TcpLink implements Link {
     const { engine, owner, readAt } = this.#options;
     const events = engine.exports.received(this.number, readAt, length, owner.time());
     if (events === 0) {
-      // The next pause is a short one.
+      // Reset the backoff.
       this.#pause = PAUSE_LEAST_MS;
       owner.onReceived(this);
     } else if ((events & EVENT_BROKEN) !== 0) {
@@ -94,7 +94,7 @@ export class TcpLink implements Link {
     return true;
   }
 
-  /** The server has announced that it closes: the rest goes over a new connection. */
+  /** The server has announced a close. Unanswered requests are sent again on a new connection. */
   #onClosing(): void {
     const { engine, owner } = this.#options;
     engine.exports.closed(this.number, owner.time());
@@ -114,7 +114,7 @@ export class TcpLink implements Link {
       if (length === 0) return;
       const requests = bytes.subarray(at, at + length);
       if (dialer.isSecure) {
-        // Over TLS no write is over at once: a copy is cheaper than a region for each connection.
+        // TLS writes never complete synchronously, and a copy is cheaper than a region per connection.
         if (!socket.write(Buffer.from(requests))) this.#block(socket);
       } else {
         socket.write(requests);
@@ -124,7 +124,7 @@ export class TcpLink implements Link {
     }
   }
 
-  /** The socket keeps what it was given: nothing more is written until it has gone. */
+  /** Backpressure: writes nothing more until the socket has flushed its data. */
   #block(socket: Socket): void {
     const { engine, pool } = this.#options;
     const region = pool.keep();
@@ -175,7 +175,6 @@ export class TcpLink implements Link {
     }
   }
 
-  /** It has no socket any more. */
   #letGo(): void {
     const socket = this.#socket;
     this.#socket = undefined;
@@ -184,7 +183,7 @@ export class TcpLink implements Link {
     socket?.destroy();
   }
 
-  /** It leads somewhere else from now on; what is under way is sent again. */
+  /** Reassigns the link to a node. If the address changes, it reconnects and in-flight requests are sent again. */
   moveTo(node: number, address: Address): void {
     const { engine, owner } = this.#options;
     if (this.#isClosed) return;

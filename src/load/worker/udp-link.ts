@@ -1,4 +1,4 @@
-/** A UDP socket. A reply of several datagrams is put together here before the engine reads it. */
+/** A UDP socket. Reassembles multi-datagram replies before the engine parses them. */
 import { createSocket, type Socket } from 'node:dgram';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
@@ -6,9 +6,9 @@ import type { Address } from './messages.js';
 import type { OutPool } from './out-pool.js';
 
 const HEADER = 8;
-/** Of the socket, so that a burst of replies is not lost on this side. */
+/** Socket buffer size, large enough that a burst of replies is not dropped on this side. */
 const BUFFER_BYTES = 4 * 1024 * 1024;
-/** Replies in several datagrams that are being put together, at most: the oldest is given up first. */
+/** Limit on replies under reassembly. The oldest is evicted first. */
 const PARTIAL_MOST = 1024;
 
 interface Partial {
@@ -24,7 +24,7 @@ export interface UdpOptions {
   readonly owner: LinkOwner;
   readonly readAt: number;
   readonly readBytes: number;
-  /** Microseconds after which a request is given up: what has been put together of its reply is of no use then. */
+  /** Request timeout in microseconds. An older partial reply is discarded. */
   readonly timeout: number;
 }
 
@@ -46,7 +46,7 @@ export class UdpLink implements Link {
     const { host, port } = this.#address;
     const socket = createSocket({ type: host.includes(':') ? 'udp6' : 'udp4' });
     this.#socket = socket;
-    // A port where nobody listens answers by ICMP: the requests run into their time limit.
+    // A closed port causes an ICMP error. The requests themselves then time out.
     socket.on('error', (error) => owner.onRefused(this, error));
     socket.on('message', (message) => this.#onMessage(message));
     socket.on('connect', () => {
@@ -54,7 +54,7 @@ export class UdpLink implements Link {
         socket.setRecvBufferSize(BUFFER_BYTES);
         socket.setSendBufferSize(BUFFER_BYTES);
       } catch {
-        // The system's own size will have to do.
+        // Keep the system's default size.
       }
       engine.exports.opened(this.number, 0, 0, owner.time());
       owner.onOpen(this);
@@ -79,7 +79,7 @@ export class UdpLink implements Link {
   #collect(id: number, place: number, count: number, body: Buffer): void {
     const now = this.#options.owner.time();
     let partial = this.#partial.get(id);
-    // Numbers come round again: pieces may be left from a reply that was never complete.
+    // Request ids wrap around, so fragments may remain from an earlier, incomplete reply.
     if (partial === undefined || partial.pieces.length !== count || now - partial.since > this.#options.timeout) {
       partial = { pieces: Array.from({ length: count }, () => undefined), missing: count, since: now };
       this.#partial.delete(id);
@@ -107,7 +107,7 @@ export class UdpLink implements Link {
     while (engine.exports.hasUnbuilt(this.number) !== 0) {
       const length = engine.exports.build(this.number, pool.current, pool.size);
       if (length === 0) return;
-      // A copy: the socket does not say when it has taken it.
+      // Copy, because the send is asynchronous and the region is reused at once.
       socket.send(Buffer.from(engine.bytes.slice(pool.current, pool.current + length)));
     }
   }

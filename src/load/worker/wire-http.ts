@@ -1,4 +1,4 @@
-/** Requests of HTTP/1.1: GET and PUT of a key's path, or whatever a command says. */
+/** Request programs for HTTP/1.1: GET and PUT of a key's path, and custom commands. */
 import { bytesOfText } from '../../config/byte-text.js';
 import { WRITE_END_BODY } from '../engine/layout.js';
 import type { Target } from '../plan/target.js';
@@ -57,7 +57,7 @@ function writeRequest(writer: ProgramWriter, words: readonly Word[], head: strin
   for (const segment of path) writer.segment(segment);
   writer.text(` HTTP/1.1\r\n${head}`);
   if (body === undefined) {
-    // A POST or PUT without a body says so (RFC 9110, 8.6).
+    // A POST, PUT or PATCH without a body still sends a Content-Length (RFC 9110, 8.6).
     const isEmpty = isMethod(words, 'POST') || isMethod(words, 'PUT') || isMethod(words, 'PATCH');
     writer.text(isEmpty ? 'Content-Length: 0\r\n\r\n' : '\r\n');
     return;

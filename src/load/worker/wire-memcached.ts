@@ -1,11 +1,11 @@
-/** Requests of memcached's text protocol. */
+/** Request programs for memcached's text protocol. */
 import { WRITE_END_LINE, WRITE_SCAN_LINE } from '../engine/layout.js';
 import { textOf } from '../plan/template.js';
 import type { Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
 import type { Wire } from './wire.js';
 
-/** Above it, a time is a date (doc/protocol.txt, "Expiration times"). */
+/** memcached reads a larger exptime as a Unix time (doc/protocol.txt, "Expiration times"). */
 const RELATIVE_MOST = 30 * 24 * 3600;
 
 export function memcachedWire(ttl: number | undefined, nowSeconds: number): Wire {
@@ -19,7 +19,7 @@ export function memcachedWire(ttl: number | undefined, nowSeconds: number): Wire
   };
 }
 
-/** A last word that is nothing but a value is the data block: the line has its length. */
+/** If the last word is just a value, it becomes the data block, and its length is inserted into the command line. */
 function writeCommand(writer: ProgramWriter, words: readonly Word[]): void {
   const last = words.at(-1) ?? [];
   const [only] = last;
@@ -37,7 +37,7 @@ function writeCommand(writer: ProgramWriter, words: readonly Word[]): void {
   else writer.text('\r\n');
 }
 
-/** Behind how many words: `ms key LENGTH flags`, `cas key flags exptime LENGTH unique`, the end in all others. */
+/** Number of words before the length: `ms key LENGTH flags`, `cas key flags exptime LENGTH unique`, otherwise all. */
 function placeOfLength(line: readonly Word[]): number {
   const name = textOf(line[0]);
   return name === 'ms' ? Math.min(2, line.length) : name === 'cas' ? Math.min(4, line.length) : line.length;

@@ -1,4 +1,4 @@
-/** Requests of the Redis protocol. */
+/** Request programs for the Redis protocol. */
 import { WRITE_END_RESP, WRITE_SCAN_RESP } from '../engine/layout.js';
 import type { Segment, Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
@@ -44,7 +44,7 @@ function writeArgument(writer: ProgramWriter, word: Word): void {
   }
 }
 
-/** Bytes of a word that is always of the same length; undefined for others. */
+/** A word's length in bytes if it consists only of text and plain keys, otherwise undefined. */
 function lengthOf(writer: ProgramWriter, word: readonly Segment[]): number | undefined {
   let length = 0;
   for (const segment of word) {

@@ -1,11 +1,11 @@
-/** How a protocol asks for what the operations of a workload do. */
+/** The per-protocol interface that turns a workload's operations into request programs. */
 import type { Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
 
 export interface Wire {
   read(writer: ProgramWriter): void;
   write(writer: ProgramWriter): void;
-  /** Reads up to `keys` keys; undefined where the protocol can't. */
+  /** Reads up to `keys` keys. Undefined if the protocol has no multi-key read. */
   readonly scan: ((writer: ProgramWriter, keys: number) => void) | undefined;
   command(writer: ProgramWriter, words: readonly Word[]): void;
   /** Whether the reply to a command has no body, whatever its header says. */

@@ -1,4 +1,4 @@
-/** The Piscina task that is a thread of the load generator: it returns when its run is over. */
+/** Entry point of a load generator thread: a Piscina task that resolves when its run ends. */
 import { Generator } from './generator.js';
 import type { Order, WorkerTask } from './messages.js';
 

@@ -1,4 +1,4 @@
-/** A cluster: requests go where their slot is, also after it has moved, and a node may go away and come back. */
+/** Cluster routing, including slot migration and node outages. */
 import { describe, expect, it } from 'vitest';
 import { PretendCluster } from '../../support/load/pretend-cluster.js';
 import { RespServer } from '../../support/load/resp-server.js';
@@ -33,14 +33,14 @@ describe('cluster', () => {
     const cluster = await started(new PretendCluster());
     const { first, second } = cluster;
     const requests = () => first.requests + second.requests;
-    const toldSoFar = () => first.redirected + second.redirected;
+    const redirections = () => first.redirected + second.redirected;
     const result = await loadWhile([urlOf(cluster), '-c', 4, '-T', 2, '--workload', 'set', ...args], async () => {
       await waitFor(() => requests() > 300);
       cluster.border = 4000;
-      await waitFor(() => toldSoFar() > 0);
-      // Each thread is told until it has asked for the map; then nobody is any more.
-      for (let told = 0; told < toldSoFar(); ) {
-        told = toldSoFar();
+      await waitFor(() => redirections() > 0);
+      // Each thread gets MOVED until its slot map is refreshed. Wait for the redirections to stop.
+      for (let seen = 0; seen < redirections(); ) {
+        seen = redirections();
         const before = requests();
         await waitFor(() => requests() > before + 500);
       }
@@ -48,10 +48,10 @@ describe('cluster', () => {
     expect(flawsOf(result)).toEqual([]);
     expect(result.totals.failed).toBe(0);
     expect(errorsOf(result, 'moved')).toBeGreaterThan(0);
-    expect(requests()).toBeLessThanOrEqual(result.totals.sent + toldSoFar());
+    expect(requests()).toBeLessThanOrEqual(result.totals.sent + redirections());
   });
 
-  it('--verify holds while slots move', async () => {
+  it('--verify passes while slots move', async () => {
     const cluster = await started(new PretendCluster());
     const { first, second } = cluster;
     const run = load(urlOf(cluster), '-n', 5000, '-c', 4, '-r', 50, '--verify', '--allow-misses', '-P', 4);
@@ -69,7 +69,7 @@ describe('cluster', () => {
     const result = await loadWhile([urlOf(cluster), '-c', 4, '-T', 2, '--timeout', '500ms', ...args], async (seen) => {
       await waitFor(() => second.requests > 100);
       await second.stop();
-      // What breaks is seen at once, what is refused again and again.
+      // The resets are counted first, then the refused reconnects.
       await waitFor(() => seen.errors > 0);
       const { errors } = seen;
       await waitFor(() => seen.errors > errors);
@@ -90,7 +90,7 @@ describe('cluster', () => {
     });
   });
 
-  it('a server that is no cluster says so', async () => {
+  it('reports a server without cluster support', async () => {
     const server = await started(new RespServer());
     const result = await load(`redis+cluster://127.0.0.1:${server.port}`, '-n', 10);
     expect(result).toMatchObject({ end: 'failed', failure: expect.stringContaining('cluster support disabled') });

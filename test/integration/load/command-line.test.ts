@@ -1,4 +1,4 @@
-/** `ringshard load` as a program: exit codes, what it prints and writes, Ctrl-C, compare. */
+/** `ringshard load` as a process: exit codes, output, report files, Ctrl-C, compare. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ describe('exit codes', () => {
     expect(code).toBe(99);
   });
 
-  it('1 when no connection can be had, in one line', async () => {
+  it('1 when it cannot connect, with a one-line message', async () => {
     const server = await started(new RespServer());
     await server.stop();
     const { code, output, errors } = await run(urlOf(server), '-q', '--json', file('refused.json'));
@@ -49,7 +49,7 @@ describe('exit codes', () => {
     expect(parseDocument(readFileSync(file('refused.json'), 'utf8'), 'refused').end).toBe('failed');
   });
 
-  it('1 when nothing succeeds, without figures that look good', async () => {
+  it('1 when no request succeeds, without zero latencies', async () => {
     const server = await started(new RespServer());
     server.faults.errorEvery = 1;
     const { code, output } = await run(urlOf(server), '-n', '50', '-c', '2');
@@ -58,7 +58,7 @@ describe('exit codes', () => {
     expect(output).not.toMatch(/p99 0 /);
   });
 
-  it('1 when what is read is not what was written', async () => {
+  it('1 when verification fails', async () => {
     const server = await started(new RespServer());
     server.faults.wrongEvery = 100;
     const { code, output } = await run(urlOf(server), '-n', '1000', '-c', '2', '-r', '10', '--verify', '-q');
@@ -79,7 +79,7 @@ describe('exit codes', () => {
     expect(errors).toContain(word);
   });
 
-  it('1 for a path that can not be written, before anything is sent', async () => {
+  it('1 for an unwritable path, before anything is sent', async () => {
     const server = await started(new RespServer());
     const { code, errors } = await run(urlOf(server), '-n', '50', '--json', file('no/such/folder.json'));
     expect(code).toBe(1);
@@ -88,12 +88,12 @@ describe('exit codes', () => {
   });
 });
 
-/** Starts a run, waits until it has come somewhere, sends SIGINT and waits for its end. */
-async function interrupted(args: readonly string[], isThere: () => boolean) {
-  // Whoever waited for a reply would still do so when the test's own time is over.
+/** Starts a run, sends SIGINT once `isReady` holds, and waits for the exit. */
+async function interrupted(args: readonly string[], isReady: () => boolean) {
+  // With this timeout, a run that waits for outstanding replies fails the test.
   const program = new ServerProcess(['load', ...args, '--timeout', '10m']);
   try {
-    await waitFor(isThere);
+    await waitFor(isReady);
     program.signal('SIGINT');
     const code = await program.exited;
     return { code, output: program.output, errors: program.errors };
@@ -140,7 +140,7 @@ describe('Ctrl-C', () => {
     expect(output).not.toBe('');
   });
 
-  it('while keys are stored by a server that does not answer', async () => {
+  it('during a preload that gets no replies', async () => {
     const server = await started(new RespServer());
     server.faults.silent = true;
     const json = file('preload.json');
@@ -151,7 +151,7 @@ describe('Ctrl-C', () => {
     expect(parseDocument(readFileSync(json, 'utf8'), json).end).toBe('interrupted');
   });
 
-  it('while connections are prepared by a server that does not answer', async () => {
+  it('during a handshake that gets no reply', async () => {
     const server = await started(new RespServer());
     server.ignoresSetup = true;
     const args = [urlOf(server), '--resp', '3', '-c', '2', '-q'];
@@ -187,7 +187,7 @@ describe('compare', () => {
     expect(none).toMatchObject({ code: 1, errors: expect.stringContaining('no such file') });
   });
 
-  it('UDP shows what became of the datagrams', async () => {
+  it('UDP shows datagram statistics', async () => {
     const server = await started(new UdpServer());
     server.faults.loseEvery = 50;
     const { code, output } = await run(
@@ -200,7 +200,7 @@ describe('compare', () => {
       '100ms',
     );
     expect(code).toBe(0);
-    // On a busy machine others may run into the timeout.
+    // On a busy machine more requests may time out.
     expect(Number(/200 sent, (\d+) lost/.exec(output)?.[1])).toBeGreaterThanOrEqual(4);
   });
 });

@@ -1,4 +1,4 @@
-/** Every protocol, loop and number of threads: what the generator counts is what the server saw. */
+/** The generator's counts match the server's, for every protocol, loop type and thread count. */
 import { describe, expect, it } from 'vitest';
 import { HttpServer } from '../../support/load/http-server.js';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
@@ -48,7 +48,7 @@ describe('counts', () => {
     expect(flawsOf(result)).toEqual([]);
   });
 
-  it.each(PROTOCOLS)('%s: one seed, the same keys', async (protocol) => {
+  it.each(PROTOCOLS)('%s: the same seed gives the same keys', async (protocol) => {
     const seen: string[][] = [];
     for (let i = 0; i < 2; i++) {
       const server = await SERVERS[protocol]();
@@ -60,7 +60,7 @@ describe('counts', () => {
     expect(seen[0]).toEqual(seen[1]);
   });
 
-  it.each(PROTOCOLS)('%s: a duration below a second is that long, and rates are of it', async (protocol) => {
+  it.each(PROTOCOLS)('%s: a sub-second run has the right length and rate', async (protocol) => {
     const server = await SERVERS[protocol]();
     const args = ['--duration', '300ms', '--rate', 1000, '--arrivals', 'constant', '-c', 2] as const;
     const result = await load(`${protocol}://127.0.0.1:${server.port}`, ...args);

@@ -1,4 +1,4 @@
-/** Everything that a server can do wrong: counted by kind, and the run goes on where it can. */
+/** Server faults are counted by kind, and the run continues where possible. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
 import { RespServer } from '../../support/load/resp-server.js';
@@ -56,7 +56,7 @@ describe('replies', () => {
     expect(result.totals.succeeded).toBe(50);
   });
 
-  it.each(TCP)('$protocol: garbage ends the connection, and the next one is tried', async ({ protocol, create }) => {
+  it.each(TCP)('$protocol: reconnects after a malformed reply', async ({ protocol, create }) => {
     const server = await started(create());
     server.faults.garbageAfter = 50;
     const result = await load(`${protocol}://127.0.0.1:${server.port}`, '-n', 300, '-c', 1, '-P', 4);
@@ -67,7 +67,7 @@ describe('replies', () => {
     expect(server.accepted).toBeLessThan(60);
   });
 
-  it('nothing but garbage: no good-looking zero, and pauses between the attempts', async () => {
+  it('only garbage: the run fails, and reconnects back off', async () => {
     const server = await started(new RespServer());
     server.faults.greeting = '\x01\x02\x03\r\n';
     const result = await load(urlOf(server), '--duration', '1s', '-c', 1);
@@ -77,7 +77,7 @@ describe('replies', () => {
     expect(server.accepted).toBeLessThan(15);
   });
 
-  it('a server that lets nobody in says why', async () => {
+  it('reports why a server rejects all clients', async () => {
     const server = await started(new RespServer());
     server.faults.greeting = '-ERR max number of clients reached\r\n';
     server.faults.closeNew = true;
@@ -109,7 +109,7 @@ describe('connections', () => {
     expect(server.accepted).toBeGreaterThanOrEqual(8);
   });
 
-  it('open loop: all idle connections are closed, and it goes on over new ones', async () => {
+  it('open loop: reconnects after the server closes all idle connections', async () => {
     const server = await started(new RespServer());
     const result = await loadWhile([urlOf(server), '--rate', 20, '--arrivals', 'constant', '-c', 2], async () => {
       await waitFor(() => server.requests >= 3);
@@ -119,7 +119,7 @@ describe('connections', () => {
     });
     expect(flawsOf(result)).toEqual([]);
     expect(server.accepted).toBeGreaterThanOrEqual(4);
-    // What a closed connection had under way is lost, and nothing else.
+    // Only requests in flight on a closed connection fail.
     expect(result.totals.failed).toBeLessThanOrEqual(errorsOf(result, 'reset'));
   });
 
@@ -130,7 +130,7 @@ describe('connections', () => {
       await waitFor(() => server.requests > 50);
       const from = performance.now();
       await server.stop();
-      // What breaks is seen at once, what is refused again and again.
+      // The resets are counted first, then the refused reconnects.
       await waitFor(() => seen.errors > 0);
       const { errors } = seen;
       await waitFor(() => seen.errors > errors);
@@ -141,11 +141,11 @@ describe('connections', () => {
     });
     expect(flawsOf(result)).toEqual([]);
     expect(result.errors.find(({ kind }) => kind === 'refused')).toMatchObject({ code: 'ECONNREFUSED' });
-    // Pauses double from 10 ms to a second.
+    // The backoff doubles from 10 ms to 1 s.
     expect(errorsOf(result, 'refused')).toBeLessThan(4 * (9 + awaySeconds));
   });
 
-  it('gone for good: a run of n requests gives up and has failed', async () => {
+  it('a run with -n fails when the server stays down', async () => {
     const server = await started(new RespServer());
     const run = load(urlOf(server), '-n', 1_000_000, '-c', 2, '--timeout', '100ms');
     await waitFor(() => server.requests > 50);
@@ -176,7 +176,7 @@ describe('connections', () => {
   });
 });
 
-describe('silence', () => {
+describe('an unresponsive server', () => {
   it.each(LOOPS)('$loop loop: requests without a reply time out, and the run ends', async ({ args }) => {
     const server = await started(new RespServer());
     server.faults.silent = true;
@@ -211,7 +211,7 @@ describe('silence', () => {
     expect(result.failure).toContain('no proper answer to what prepares the connection');
   });
 
-  it('while keys are stored', async () => {
+  it('during the preload', async () => {
     const server = await started(new RespServer());
     server.faults.silent = true;
     const result = await load(urlOf(server), '-n', 100, '-r', 100, '--preload', '--timeout', '200ms', '-c', 2);
@@ -220,7 +220,7 @@ describe('silence', () => {
   });
 });
 
-describe('preparation', () => {
+describe('handshake and preload', () => {
   it('a wrong password', async () => {
     const server = await started(new RespServer());
     server.password = 'right';
@@ -230,7 +230,7 @@ describe('preparation', () => {
     expect(right.totals.succeeded).toBe(10);
   });
 
-  it('a database that is not there, said one byte at a time', async () => {
+  it('an invalid database, with the error sent one byte at a time', async () => {
     const server = await started(new RespServer());
     server.refusesSetup = true;
     server.faults.bytewise = true;
@@ -238,7 +238,7 @@ describe('preparation', () => {
     expect(result).toMatchObject({ end: 'failed', failure: expect.stringContaining('DB index is out of range') });
   });
 
-  it('keys that can not be stored', async () => {
+  it('error replies fail the preload', async () => {
     const server = await started(new RespServer());
     server.faults.errorEvery = 7;
     const result = await load(urlOf(server), '-n', 10, '-r', 70, '--preload');
@@ -248,7 +248,7 @@ describe('preparation', () => {
     });
   });
 
-  it('keys are stored although connections break', async () => {
+  it('the preload completes although connections break', async () => {
     const server = await started(new RespServer());
     server.faults.closeAfter = 100;
     const result = await load(urlOf(server), '-n', 10, '-c', 2, '-r', 1500, '--preload', '--workload', 'get');

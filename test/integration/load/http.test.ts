@@ -1,4 +1,4 @@
-/** What HTTP servers do: lengths, chunks, connections that end, interim responses, errors. */
+/** HTTP server behaviour: Content-Length, chunked bodies, connection close, interim responses, errors. */
 import { describe, expect, it } from 'vitest';
 import { OldHttpServer } from '../../support/load/http-1-0-server.js';
 import { HttpServer } from '../../support/load/http-server.js';
@@ -28,7 +28,7 @@ describe('http', () => {
     [7, []],
     [7, ['--rate', 1000]],
     [7, ['-P', 4]],
-  ])('Connection: close with every response %i (%j) is no error', async (closeEvery, args) => {
+  ])('Connection: close every %i responses (%j) is not an error', async (closeEvery, args) => {
     const server = await started(new HttpServer());
     server.closeEvery = closeEvery;
     const result = await load(urlOf(server), '-n', 300, '-c', 3, ...args);
@@ -67,7 +67,7 @@ describe('http', () => {
     expect(result.errors).toMatchObject([{ kind: 'reply', code: '503', count: 20 }]);
   });
 
-  it('silence', async () => {
+  it('unanswered requests time out', async () => {
     const server = await started(new HttpServer());
     server.faults.silent = true;
     const result = await load(urlOf(server), '-n', 4, '-c', 2, '--timeout', '200ms');

@@ -6,7 +6,7 @@ import { useStarted } from '../../support/load/started.js';
 
 const started = useStarted();
 
-describe('much', () => {
+describe('large loads', () => {
   it.each([
     { what: 'values of 1 MB', args: ['-n', 60, '-c', 3, '-d', '1mb', '-r', 4, '--verify'], requests: 60 },
     { what: 'a pipeline of 1000', args: ['-n', 20_000, '-c', 2, '-P', 1000], requests: 20_000 },

@@ -1,4 +1,4 @@
-/** The open loop keeps to its schedule and shows what a stalled server keeps waiting; the closed loop hides it. */
+/** Open-loop schedules, and coordinated omission: an open loop exposes a server stall that a closed loop hides. */
 import { describe, expect, it } from 'vitest';
 import { RespServer } from '../../support/load/resp-server.js';
 import { countAbove, flawsOf, load, planOf, runPlan } from '../../support/load/runs.js';
@@ -15,11 +15,11 @@ async function stalling(): Promise<RespServer> {
   return server;
 }
 
-describe('a server that stands still for 100 ms', () => {
+describe('a server that stalls for 100 ms', () => {
   const args = ['--warmup', '0', '-c', 4, '--timeout', '100s'] as const;
 
   it.each([[], ['-P', 1]])(
-    'open loop (%j): all that is due in that time waits for up to 100 ms',
+    'open loop (%j): requests due during the stall wait for up to 100 ms',
     async (...pipeline) => {
       const { port } = await stalling();
       const rate = ['-n', 2 * RATE, '--rate', RATE, '--arrivals', 'constant'] as const;
@@ -27,17 +27,17 @@ describe('a server that stands still for 100 ms', () => {
       const { totals } = outcome.result;
       expect(flawsOf(outcome.result)).toEqual([]);
       expect(totals).toMatchObject({ sent: 2 * RATE, failed: 0 });
-      // Due evenly spread over the stall: half of them wait for more than half of it. A busy machine only adds to that.
+      // Arrivals are spread evenly over the stall, so half wait longer than half of it. A busy machine adds more.
       expect(countAbove(outcome, STALL_MS / 2)).toBeGreaterThan(40);
       expect(totals.latency.max).toBeGreaterThan(90_000);
       expect(totals.latency.p99).toBeGreaterThan(60_000);
-      // Counted from the moment of sending, one request on each connection would have seen it: the others had not been sent.
+      // Measured from the send time, only one request per connection sees the stall. The others were not yet sent.
       const service = totals.service as typeof totals.latency;
       if (pipeline.length > 0) expect((totals.latency.mean - service.mean) * totals.latency.count).toBeGreaterThan(3e6);
     },
   );
 
-  it('closed loop: one request of each connection has seen it', async () => {
+  it('closed loop: in-flight requests see the stall', async () => {
     const { port } = await stalling();
     const outcome = await runPlan(planOf(`redis://127.0.0.1:${port}`, ...args, '-n', 2 * RATE));
     expect(outcome.result.totals).toMatchObject({ sent: 2 * RATE, failed: 0 });
@@ -53,7 +53,7 @@ describe('schedules', () => {
     { name: 'steps', args: ['--steps', '500,1500:1s'], total: 2000 },
   ];
 
-  it.each(CASES)('constant arrivals, $name: as many as the integral says', async ({ args, total }) => {
+  it.each(CASES)('constant arrivals, $name: the count matches the integral', async ({ args, total }) => {
     const server = await started(new RespServer());
     const url = `redis://127.0.0.1:${server.port}`;
     const result = await load(url, ...args, '--arrivals', 'constant', '-T', 2, '-c', 4);
@@ -70,7 +70,7 @@ describe('schedules', () => {
     expect(server.requests).toBe(result.totals.sent);
   });
 
-  it('asleep between requests, it sends as many', async () => {
+  it('sleep pacing sends the same number of requests', async () => {
     const server = await started(new RespServer());
     const url = `redis://127.0.0.1:${server.port}`;
     const pacing = ['--arrivals', 'constant', '--pacing', 'sleep'];
@@ -78,7 +78,7 @@ describe('schedules', () => {
     expect(result.totals).toMatchObject({ sent: 2000, succeeded: 2000 });
   });
 
-  it('what a slow server leaves no room for is not sent, and said', async () => {
+  it('requests that find no free connection are reported as unsent', async () => {
     const server = await started(new RespServer());
     server.faults.stall = 1500;
     server.faults.stallAfter = 100;

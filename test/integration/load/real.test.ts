@@ -18,7 +18,7 @@ function expectGood(result: LoadResult): void {
   expect(result.end).toBe('complete');
 }
 
-/** What servers of the Redis protocol do with every load. */
+/** Runs several workloads against a Redis-protocol server. */
 async function tryRedis(port: number): Promise<void> {
   const url = `redis://127.0.0.1:${port}`;
   const plain = await load(url, ...WITH, '-n', 1000, '--preload', '--workload', 'get', '-P', 8, '--resp', 3);
@@ -55,7 +55,7 @@ describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is
     expect(wrongType.errors).toMatchObject([{ code: 'WRONGTYPE' }]);
   });
 
-  it('stores every key once, and counts what is sent as the server does', async () => {
+  it('preloads every key once, and its counts match commandstats', async () => {
     const server = await started(await redisServer());
     const url = `redis://127.0.0.1:${server.port}`;
     const result = await load(url, ...WITH, '-n', 1000, '--preload', '--workload', 'get', '-d', '1-2000');
@@ -99,7 +99,7 @@ describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is
   });
 });
 
-/** Datagrams under way that every socket's buffer has room for, however long nobody reads it. */
+/** Few enough in-flight datagrams to fit any socket buffer, even if its reader stalls. */
 const FEW = ['-P', 4] as const;
 
 describe.skipIf(!isInstalled('memcached'))('memcached (skipped where it is not installed)', () => {

@@ -1,4 +1,4 @@
-/** Loads over TLS: certificates are checked unless one says otherwise, and all else is as without. */
+/** Runs over TLS, and certificate verification. */
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
@@ -36,7 +36,7 @@ describe('over TLS', () => {
     }
   });
 
-  it('a certificate that proves nothing ends the run before it begins, with a way out', async () => {
+  it('a certificate error fails the run before it starts, with a hint', async () => {
     const server = await start({ tlsAuthClients: 'yes' });
     const { client, path } = world();
     const failureOf = async (...args: readonly (string | number)[]) =>

@@ -1,4 +1,4 @@
-/** Datagrams: lost, twice, late, strange ones, and replies in several. */
+/** Lost, duplicate, late, unmatched and multi-datagram replies. */
 import { describe, expect, it } from 'vitest';
 import type { LoadResult } from '../../../src/load/result/result.js';
 import { errorsOf, flawsOf, load } from '../../support/load/runs.js';
@@ -15,7 +15,7 @@ const LOOPS = [
 ] as const;
 
 describe('datagrams', () => {
-  it.each(LOOPS)('$loop loop: each is counted for what it is', async ({ args }) => {
+  it.each(LOOPS)('$loop loop: each reply is classified correctly', async ({ args }) => {
     const server = await started(new UdpServer());
     Object.assign(server.faults, { loseEvery: 101, twiceEvery: 50, strangeEvery: 67 });
     const result = await load(urlOf(server), '-n', 600, '-c', 8, '--timeout', '600ms', ...args);
@@ -23,11 +23,11 @@ describe('datagrams', () => {
     expect(result.end).toBe('complete');
     expect(server.requests).toBe(600);
     const { sent, lost, duplicates, late, strange } = result.datagrams as Datagrams;
-    // Where the machine stands still for the time of the timeout, more requests than those without a reply are given up.
+    // If the machine stalls for a whole timeout, answered requests also count as lost.
     const givenUp = lost - server.lost;
     expect(givenUp).toBeGreaterThanOrEqual(0);
     expect(late).toBeLessThanOrEqual(2 * givenUp);
-    // What comes behind the run's last reply is not waited for.
+    // The run does not wait for a duplicate of its last reply.
     expect(duplicates).toBeGreaterThanOrEqual(server.twice - 1 - givenUp);
     expect(duplicates).toBeLessThanOrEqual(server.twice);
     expect(strange).toBeGreaterThanOrEqual(server.strange - givenUp);
@@ -37,7 +37,7 @@ describe('datagrams', () => {
     expect(errorsOf(result, 'timeout')).toBe(lost);
   });
 
-  it('late replies are lost requests, and counted when they come', async () => {
+  it('a late reply counts as both lost and late', async () => {
     const server = await started(new UdpServer());
     server.faults.lateEvery = 50;
     const result = await load(urlOf(server), '-n', 200, '-c', 2, '-P', 1, '--timeout', '300ms');
@@ -48,7 +48,7 @@ describe('datagrams', () => {
     expect(result.datagrams?.late).toBeGreaterThanOrEqual(server.late);
   });
 
-  it('replies in several datagrams, in any order, some of them lost, are put together', async () => {
+  it('reassembles reordered multi-datagram replies despite losses', async () => {
     const server = await started(new UdpServer());
     Object.assign(server.faults, { pieces: 400, loseEvery: 250 });
     const args = ['-n', 600, '-c', 2, '-r', 20, '-d', '16-5000', '--verify', '--timeout', '500ms'] as const;
@@ -58,7 +58,7 @@ describe('datagrams', () => {
     expect(result.datagrams?.lost).toBe(result.totals.failed);
   });
 
-  it('nobody there: the run ends, and has failed', async () => {
+  it('the run fails if the port is closed', async () => {
     const server = await started(new UdpServer());
     await server.stop();
     const result = await load(urlOf(server), '--duration', '300ms', '-c', 2, '--timeout', '100ms');
@@ -68,7 +68,7 @@ describe('datagrams', () => {
     expect(result.errors.map(({ kind }) => kind)).toContain('timeout');
   });
 
-  it('keys are stored although datagrams are lost', async () => {
+  it('the preload completes although datagrams are lost', async () => {
     const server = await started(new UdpServer());
     server.faults.loseEvery = 150;
     const args = ['-n', 100, '-c', 2, '-r', 500, '--preload', '--workload', 'get', '--timeout', '300ms'] as const;

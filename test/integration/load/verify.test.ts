@@ -1,4 +1,4 @@
-/** --verify: passes on a server that does right under concurrency, and finds each way of doing wrong. */
+/** --verify passes a correct server under concurrency, and detects each kind of fault. */
 import { describe, expect, it } from 'vitest';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
 import { RespServer } from '../../support/load/resp-server.js';
@@ -7,10 +7,10 @@ import { useStarted } from '../../support/load/started.js';
 import { UdpServer } from '../../support/load/udp-server.js';
 
 const started = useStarted();
-/** Few keys, so that writes and reads of one key meet. */
+/** Few keys, so that writes and reads of a key overlap. */
 const FEW = ['-n', 3000, '-c', 8, '-T', 2, '-r', 20, '--verify', '-d', '16-200'] as const;
 
-describe('a server that does right', () => {
+describe('a correct server', () => {
   it.each([
     { args: [] },
     { args: ['-P', 16] },
@@ -38,18 +38,18 @@ describe('a server that does right', () => {
     }
   });
 
-  it('is not accused because of connections that break', async () => {
+  it('has no wrong, stale or missing values when connections break', async () => {
     const server = await started(new RespServer());
     server.faults.resetAfter = 200;
     const result = await load(`redis://127.0.0.1:${server.port}`, ...FEW, '-P', 4);
     expect(flawsOf(result)).toEqual([]);
-    // What was lost is held against it, what was read is not.
+    // Lost requests still fail the verification.
     expect(result.verification).toMatchObject({ wrong: 0, stale: 0, missing: 0, passed: false });
     expect(result.verification?.lost).toBe(errorsOf(result, 'reset'));
   });
 });
 
-describe('a server that does wrong', () => {
+describe('a faulty server', () => {
   it.each([
     ['wrong', 'wrong value', { wrongEvery: 100 }],
     ['stale', 'stale value', { staleEvery: 50 }],
@@ -57,7 +57,7 @@ describe('a server that does wrong', () => {
   ] as const)('%s values', async (field, kind, faults) => {
     const server = await started(new RespServer());
     const url = `redis://127.0.0.1:${server.port}`;
-    // One connection without a pipeline: reads and writes have one order. One request after the other is checked.
+    // One connection without pipelining, so that reads and writes are totally ordered.
     const args = ['-n', 2000, '-c', 1, '-r', 20, '--verify', '--ratio', '1:1'] as const;
     Object.assign(server.faults, faults);
     const result = await load(url, ...args);
@@ -70,7 +70,7 @@ describe('a server that does wrong', () => {
     expect(result.totals.failed).toBe(verification?.[field]);
   });
 
-  it('replies that never come', async () => {
+  it('lost replies', async () => {
     const server = await started(new UdpServer());
     server.faults.loseEvery = 500;
     const result = await load(`memcached+udp://127.0.0.1:${server.port}`, ...FEW, '--timeout', '200ms');
@@ -79,7 +79,7 @@ describe('a server that does wrong', () => {
     expect(result.verification?.lost).toBe(result.datagrams?.lost);
   });
 
-  it('with --allow-misses keys may go', async () => {
+  it('--allow-misses tolerates missing keys', async () => {
     const server = await started(new RespServer());
     server.faults.swallowEvery = 50;
     const result = await load(`redis://127.0.0.1:${server.port}`, ...FEW, '--allow-misses');

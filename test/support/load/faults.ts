@@ -1,35 +1,35 @@
-/** What a test server does wrong, and when. Switches may be turned while it runs. */
+/** Faults that a test server injects. They may be changed while it runs. */
 export interface Faults {
-  /** Milliseconds for which it stands still, once `stallAfter` requests have come. */
+  /** Stalls for this many milliseconds after `stallAfter` requests. */
   stall?: number;
   stallAfter?: number;
-  /** While it stands still, it does not read either. */
+  /** Also stops reading during the stall. */
   pausesReading?: boolean;
   /** Requests are read and not answered. */
   silent?: boolean;
-  /** After so many requests the connection is reset, in the middle of a reply. */
+  /** Resets a connection in the middle of its n-th reply. */
   resetAfter?: number;
-  /** After so many requests the connection is closed, behind a whole reply. */
+  /** Closes a connection after its n-th reply. */
   closeAfter?: number;
-  /** Says nothing that the protocol knows, from this request on. */
+  /** Replies with garbage after this many requests on a connection. */
   garbageAfter?: number;
   /** Every n-th request gets an error reply. */
   errorEvery?: number;
-  /** Every n-th read finds a value that is not the right one. */
+  /** Every n-th read returns a corrupted value. */
   wrongEvery?: number;
-  /** Every n-th read finds the value before the last one. */
+  /** Every n-th read returns the key's previous value. */
   staleEvery?: number;
-  /** Every n-th write is acknowledged, and the key is gone. */
+  /** Every n-th write is acknowledged but deletes the key. */
   swallowEvery?: number;
-  /** Replies leave one byte at a time. */
+  /** Writes replies one byte at a time. */
   bytewise?: boolean;
-  /** New connections are closed at once, behind the greeting. */
+  /** Closes new connections right after the greeting. */
   closeNew?: boolean;
-  /** What it says to a new connection before it is asked. */
+  /** Sent unsolicited to each new connection. */
   greeting?: string;
 }
 
-/** Whether the n-th of something (from 1) is one of every `every`. */
+/** Whether `n` is a multiple of `every`. */
 export function isNth(n: number, every: number | undefined): boolean {
   return every !== undefined && n % every === 0;
 }

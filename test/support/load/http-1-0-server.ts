@@ -1,4 +1,4 @@
-/** HTTP as it was before connections were kept: the end of the connection is the end of the body. */
+/** An HTTP/1.0 server without keep-alive: closing the connection ends the body. */
 import { type Framed, TcpServer } from './tcp-server.js';
 
 export class OldHttpServer extends TcpServer<string> {

@@ -1,4 +1,4 @@
-/** A key-value store over HTTP: GET, HEAD and PUT of `/v1/keys/<key>`, each connection as node:http serves it. */
+/** A key-value store on node:http: GET, HEAD and PUT of `/v1/keys/<key>`. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -10,9 +10,8 @@ const PATH = '/v1/keys/';
 export class HttpServer {
   readonly faults: Faults = {};
   readonly store = new Store(this.faults);
-  /** Bodies without a length. */
   isChunked = false;
-  /** Says `Connection: close` with each n-th response of a connection. */
+  /** Sends `Connection: close` with every n-th response of a connection. */
   closeEvery: number | undefined;
   /** An interim response before every response. */
   isHinting = false;

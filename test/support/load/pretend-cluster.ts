@@ -1,4 +1,4 @@
-/** Two nodes that share the slots of a Redis Cluster, and can give them to each other. */
+/** A fake Redis Cluster of two nodes. Changing `border` moves slots between them. */
 import type { ClusterMap } from './resp-server.js';
 import { RespServer } from './resp-server.js';
 
@@ -7,7 +7,7 @@ const SLOTS = 16384;
 export class PretendCluster implements ClusterMap {
   readonly first = new RespServer();
   readonly second = new RespServer();
-  /** Slots below it are the first node's. */
+  /** The first node serves the slots below this. */
   border = SLOTS / 2;
 
   async start(): Promise<this> {
@@ -30,7 +30,7 @@ export class PretendCluster implements ClusterMap {
     return crc16(Buffer.from(key)) % SLOTS;
   }
 
-  /** The one that is asked comes first, as with the real one. */
+  /** Lists the queried node first, so that the order differs between nodes as it does in Redis. */
   nodes(me: RespServer): string {
     const lines = [this.#line(this.first, 'a', me), this.#line(this.second, 'b', me)];
     return (me === this.first ? lines : lines.reverse()).join('');

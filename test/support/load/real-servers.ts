@@ -70,7 +70,7 @@ export async function joinCluster(nodes: readonly RealServer[]): Promise<void> {
   }
 }
 
-/** One whose bus port, 10000 above it, is a port too. */
+/** A free port whose cluster bus port (10000 higher) is free too. */
 async function freePort(): Promise<number> {
   for (;;) {
     const port = 20_000 + Math.floor(Math.random() * 12_000);

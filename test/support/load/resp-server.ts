@@ -1,11 +1,11 @@
-/** A small key-value server that speaks RESP, alone or as a node of a pretend cluster. */
+/** A small RESP key-value server, standalone or as a node of a fake cluster. */
 import type { Framed } from './tcp-server.js';
 import { TcpServer } from './tcp-server.js';
 
-/** Who serves which slots, as all nodes of a pretend cluster know it. */
+/** The slot assignment shared by all nodes of a fake cluster. */
 export interface ClusterMap {
   owner(slot: number): RespServer;
-  /** CLUSTER NODES, as seen by one of them. */
+  /** The CLUSTER NODES reply of node `me`. */
   nodes(me: RespServer): string;
   slotOf(key: string): number;
 }
@@ -15,10 +15,10 @@ const SETUP = new Set(['AUTH', 'HELLO', 'SELECT', 'CLUSTER']);
 export class RespServer extends TcpServer<Buffer[]> {
   password: string | undefined;
   cluster: ClusterMap | undefined;
-  /** Connections that prepare themselves in vain. */
+  /** SELECT gets an error reply. */
   refusesSetup = false;
   #ignoresSetup = false;
-  /** Requests that it has sent to the node that has their slot. */
+  /** Number of MOVED replies sent. */
   redirected = 0;
 
   /** AUTH, HELLO and SELECT get no answer. */

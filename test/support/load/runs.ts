@@ -1,4 +1,4 @@
-/** Runs of the load generator: in this process, from dist/ (its threads start there), or as a program. */
+/** Runs the load generator in this process. It is imported from dist/, because its worker threads load from there. */
 import { readFileSync } from 'node:fs';
 import { parseLoad } from '../../../src/load/options/parse.js';
 import type { Plan } from '../../../src/load/plan/plan.js';
@@ -22,7 +22,7 @@ export function planOf(...args: readonly (string | number)[]): Plan {
 const RUN = new URL('../../../dist/load/run/run.js', import.meta.url).href;
 /** Only a run that hangs takes longer. */
 const DEADLINE_MS = 110_000;
-/** For a reply, unless a test says otherwise: a busy machine loses nothing, it only takes longer. */
+/** A long default timeout, so that a busy machine does not make requests fail. */
 const PATIENCE = ['--timeout', '100s'];
 
 export async function runPlan(plan: Plan, watch: Partial<Watch> = {}): Promise<Outcome> {
@@ -30,14 +30,14 @@ export async function runPlan(plan: Plan, watch: Partial<Watch> = {}): Promise<O
   return soon(run(plan, { signal: new AbortController().signal, ...watch }), DEADLINE_MS);
 }
 
-/** A run of a command line, without warm-up unless it asks for one. */
+/** Runs a command line, without warm-up unless it specifies one. */
 export async function load(...args: readonly (string | number)[]): Promise<LoadResult> {
   const warmup = args.includes('--warmup') || args.includes('-n') ? [] : ['--warmup', '0'];
   const patience = args.includes('--timeout') ? [] : PATIENCE;
   return (await runPlan(planOf(...args, ...warmup, ...patience))).result;
 }
 
-/** What is known of a run that goes on, anew each second. */
+/** Progress of a run, updated every second. */
 export interface Seen {
   errors: number;
   succeeded: number;
@@ -70,19 +70,19 @@ export async function loadWhile(
   return (await run).result;
 }
 
-/** Errors of a kind. */
+/** Number of errors of one kind. */
 export function errorsOf({ errors }: LoadResult, kind: ErrorCount['kind']): number {
   return errors.filter((error) => error.kind === kind).reduce((sum, { count }) => sum + count, 0);
 }
 
-/** What is wrong with the sums of a result; empty when they agree. */
+/** Lists inconsistencies between a result's counts. */
 export function flawsOf(result: LoadResult): string[] {
   const { totals, operations, series } = result;
   const flaws: string[] = [];
   const expect = (what: string, got: number, wanted: number) => {
     if (got !== wanted) flaws.push(`${what}: ${got} instead of ${wanted}`);
   };
-  // Who is interrupted does not wait for all replies.
+  // An interrupted run does not wait for all replies.
   const answered = totals.succeeded + totals.failed;
   expect('sent', result.end === 'interrupted' ? Math.min(totals.sent, answered) : totals.sent, answered);
   for (const field of ['sent', 'succeeded', 'failed', 'hits', 'misses', 'bytesSent', 'bytesReceived'] as const) {
@@ -99,7 +99,7 @@ export function flawsOf(result: LoadResult): string[] {
   return flaws;
 }
 
-/** Measured requests that took more than so many milliseconds. */
+/** Number of measured requests that took longer than `ms`. */
 export function countAbove({ intervals }: Outcome, ms: number): number {
   let count = 0;
   for (const { cells } of intervals) {

@@ -1,4 +1,4 @@
-/** Keys and values of a test server, with the version before the last one, and what it got to see. */
+/** A test server's data: the current and previous value of each key, and access statistics. */
 import { type Faults, isNth } from './faults.js';
 
 export class Store {
@@ -23,7 +23,7 @@ export class Store {
     return [...this.#values.keys()];
   }
 
-  /** Forgets what has been counted, not what is stored. */
+  /** Resets the statistics and keeps the data. */
   forgetCounts(): void {
     this.reads = 0;
     this.writes = 0;
@@ -52,7 +52,7 @@ export class Store {
     const last = this.#values.get(key);
     if (last !== undefined) this.#before.set(key, last);
     if (isNth(this.writes, this.faults.swallowEvery)) this.#values.delete(key);
-    // A copy: what comes in is part of a larger read.
+    // Copy, because `value` is a view of a larger read buffer.
     else this.#values.set(key, Buffer.from(value));
   }
 

@@ -1,10 +1,10 @@
-/** A TCP server on a free port that can do everything wrong that a server does. What it speaks is up to the subclass. */
+/** A fault-injecting TCP server on a free port. Subclasses implement the protocol. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { type Faults, isNth } from './faults.js';
 import { Store } from './store.js';
 
-/** A request and the bytes that it took. */
+/** A parsed request and its end offset. */
 export interface Framed<R> {
   readonly request: R;
   readonly end: number;
@@ -30,7 +30,7 @@ export abstract class TcpServer<R> {
   #server: Server | undefined;
   #stalledUntil = 0;
   port = 0;
-  /** Connections that it has had, and requests that it has read. */
+  /** Totals of accepted connections and parsed requests. */
   accepted = 0;
   requests = 0;
 
@@ -39,12 +39,12 @@ export abstract class TcpServer<R> {
   protected abstract reply(request: R): Buffer | string;
   protected abstract error(): string;
 
-  /** Requests that prepare a connection do not count. */
+  /** Handshake requests are not counted. */
   protected isSetup(_request: R): boolean {
     return false;
   }
 
-  /** Again on the same port after a stop. */
+  /** A restart reuses the port. */
   async start(): Promise<this> {
     const server = createServer({ noDelay: true }, (socket) => this.#onConnection(socket));
     this.#server = server;
@@ -67,7 +67,7 @@ export abstract class TcpServer<R> {
     return this.#peers.size;
   }
 
-  /** Closes the connections that there are. */
+  /** Closes all current connections. */
   hangUp(): void {
     for (const { socket } of this.#peers) socket.destroy();
   }
@@ -109,7 +109,7 @@ export abstract class TcpServer<R> {
       const answer = this.#answer(peer, framed.request);
       if (answer !== undefined) replies.push(answer);
       if (this.#isStallDue()) {
-        // What it has read already waits as well.
+        // Requests that are already buffered wait too.
         setTimeout(() => this.#work(peer), this.faults.stall);
         break;
       }

@@ -1,4 +1,4 @@
-/** memcached over UDP (doc/protocol.txt, "UDP protocol"), with all that happens to datagrams on their way. */
+/** memcached over UDP (doc/protocol.txt, "UDP protocol"), with injected network faults. */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { isNth } from './faults.js';
@@ -8,15 +8,15 @@ import { Store } from './store.js';
 const HEADER = 8;
 
 export interface UdpFaults {
-  /** Of every n-th request the reply never comes. */
+  /** Every n-th reply is dropped. */
   loseEvery?: number;
   /** Every n-th reply comes twice. */
   twiceEvery?: number;
-  /** Every n-th reply comes late: with the client's next request, which it begins when it has given this one up. */
+  /** Every n-th reply is delayed until the client's next request, which follows the timeout. */
   lateEvery?: number;
-  /** With every n-th reply comes one to a request that nobody sent. */
+  /** Every n-th request also gets a reply with an unknown id. */
   strangeEvery?: number;
-  /** Bytes of a datagram at most; a longer reply takes several, which arrive in reverse order. */
+  /** Maximum payload of a datagram. A longer reply is split and sent in reverse order. */
   pieces?: number;
 }
 
@@ -30,7 +30,7 @@ export class UdpServer {
   requests = 0;
   lost = 0;
   twice = 0;
-  /** Replies that were held back, and those of them that have been sent. */
+  /** Number of delayed replies, and how many of those have been sent. */
   held = 0;
   late = 0;
   strange = 0;

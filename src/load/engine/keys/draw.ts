@@ -1,7 +1,6 @@
 /**
- * Draws keys. A thread may own a class of them, the numbers that leave its own number when divided by the threads: then
- * it draws by their place in the class (place p is key p * threads + thread). Keys that a thread inserts are always of
- * its class, behind those that there were.
+ * Draws keys from the workload's distribution. Each thread has a partition, the keys with key % threads == thread;
+ * index i in it is key i * threads + thread. A thread may be restricted to its partition. Inserts always append to it.
  */
 import { randomBelow, randomUnit } from "../base";
 import { KEYS_HOTSPOT, KEYS_LATEST, KEYS_SEQUENTIAL, KEYS_ZIPF } from "../layout";
@@ -9,21 +8,21 @@ import { scramble } from "./scramble";
 import { initZipf, zipfRank } from "./zipf";
 
 let distribution: u32 = 0;
-/** Keys in all, without inserted ones. */
+/** Total number of keys, excluding inserts. */
 let keys: u64 = 1;
 let threads: u64 = 1;
 let thread: u64 = 0;
 let owned: bool = false;
-/** Places of this thread's class, inserted ones included. */
+/** Number of keys in this thread's partition, including inserts. */
 let places: u64 = 1;
 let hotKeys: f64 = 0;
 let hotShare: f64 = 0;
-/** Sequential: the place that comes next. */
+/** Next index of the sequential distribution. */
 export let cursor: u64 = 0;
-/** The first place of inserted keys. */
+/** Index of the first inserted key. */
 export let insertedFrom: u64 = 0;
 
-/** `a` is the exponent, or a hot spot's share of the keys; `b` its share of the operations. */
+/** `a` is the Zipf exponent, or the hot share of the keys for a hot spot. `b` is the hot share of the operations. */
 export function initKeys(kind: u32, count: f64, a: f64, b: f64, ownThread: u32, ofThreads: u32, own: bool): void {
   distribution = kind;
   keys = <u64>count;
@@ -39,7 +38,7 @@ export function initKeys(kind: u32, count: f64, a: f64, b: f64, ownThread: u32, 
 }
 
 export function drawKey(): u64 {
-  // A thread without keys of its own (more threads than keys) shares those of the others.
+  // With more threads than keys the partition may be empty. The thread then draws from all keys.
   const own = places != 0;
   if (distribution == KEYS_SEQUENTIAL) {
     const place = cursor++;
@@ -72,7 +71,7 @@ export function goOnFrom(place: u64): void {
   cursor = place;
 }
 
-/** A key that has not been there. */
+/** The next key to insert. */
 export function newKey(): u64 {
   return keyAt(places++);
 }
@@ -91,12 +90,12 @@ export function placeOf(key: u64): u64 {
   return key / threads;
 }
 
-/** Places there are of this thread's class. */
+/** Number of keys in this thread's partition. */
 export function placeCount(): u64 {
   return places;
 }
 
-/** Keys in all, as far as this thread knows: none is above those that it has inserted. */
+/** Size of the key space, extended by this thread's inserts only. */
 export function keyCount(): u64 {
   return places == 0 ? keys : max(keys, keyAt(places - 1) + 1);
 }

@@ -1,6 +1,6 @@
 /**
- * A fixed permutation of 0 to n - 1: ranks become keys that are spread over the whole key space. Rounds of multiplying
- * by an odd number and xor-shifting permute the next power of two; what falls out of the range goes round again.
+ * A fixed permutation of [0, n) that spreads ranks over the key space. Odd multiplications and xor-shifts permute the
+ * range up to the next power of two; a result outside [0, n) is permuted again (cycle walking).
  */
 let size: u64 = 0;
 let mask: u64 = 0;

@@ -17,7 +17,7 @@ export function initZipf(skew: f64): void {
   accept = 2 - inverse(integral(2.5) - density(2));
 }
 
-/** A rank from 0 to n - 1, the smaller ones more often. */
+/** Draws a rank in [0, n). Rank 0 is the most frequent. */
 export function zipfRank(n: u64): u64 {
   if (<f64>n != count) {
     count = <f64>n;
@@ -33,7 +33,7 @@ export function zipfRank(n: u64): u64 {
   }
 }
 
-/** x^-exponent, and its integral, which is 0 at 1; both hold for an exponent of 1 too. */
+/** x^-exponent. `integral` is its antiderivative, zero at x = 1. Both are valid for an exponent of 1 too. */
 function density(x: f64): f64 {
   return Math.exp(-exponent * Math.log(x));
 }
@@ -48,7 +48,7 @@ function inverse(y: f64): f64 {
   return Math.exp(log1pOver(t) * y);
 }
 
-/** (e^x - 1) / x and log(1 + x) / x, also where x is near 0. */
+/** (e^x - 1) / x and, below, log(1 + x) / x. Both are numerically stable near 0. */
 function expm1Over(x: f64): f64 {
   return Math.abs(x) > 1e-8 ? Math.expm1(x) / x : 1 + (x / 2) * (1 + x / 3);
 }

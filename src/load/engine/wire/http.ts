@@ -1,14 +1,14 @@
-/** Responses of HTTP/1.1 (RFC 9112): status line, fields, and a body by length, in chunks, or until the end. */
+/** Parses HTTP/1.1 responses (RFC 9112). A body is delimited by Content-Length, chunked encoding or EOF. */
 import { parseDecimal, parsedTo } from "../base";
 import { Connection, entryAt } from "../connection";
 import { EVENT_CLOSING } from "../layout";
 import { isBodiless } from "../operation";
 import { DONE, ERROR, isReading, MISS } from "../settle";
-import { after, lineAt, lineLength, takeLine } from "./line";
+import { lineAt, lineLength, takeLine } from "./line";
 import { breakOff, endReply } from "./reply";
 import { beginValue, feedValue, LENGTH_UNKNOWN } from "./value";
 
-/** Modes: what comes next. */
+/** Parser modes: the part expected next. */
 const STATUS: u32 = 0;
 const FIELD: u32 = 1;
 const BODY: u32 = 2;
@@ -18,7 +18,7 @@ const CHUNK_END: u32 = 5;
 const TRAILER: u32 = 6;
 const UNTIL_END: u32 = 7;
 
-/** What the fields have said. */
+/** Flags derived from the response's header. */
 const CHUNKED: u32 = 1;
 const HAS_LENGTH: u32 = 2;
 const CLOSES: u32 = 4;
@@ -29,8 +29,8 @@ export function readHttp(c: Connection, at: usize, end: usize): void {
       at = passBody(c, at, end);
       continue;
     }
-    if (!takeLine(c, at, end)) return;
-    at = after;
+    at = takeLine(c, at, end);
+    if (at == 0) return;
     if (c.mode == STATUS) onStatus(c, lineAt, lineLength);
     else if (c.mode == FIELD) onField(c, lineAt, lineLength, at);
     else if (c.mode == CHUNK_SIZE) onChunkSize(c, lineAt, lineLength);
@@ -39,7 +39,7 @@ export function readHttp(c: Connection, at: usize, end: usize): void {
   }
 }
 
-/** The server has closed the connection: that ends a body that has no length. */
+/** EOF ends a body that has no length. */
 export function endHttp(c: Connection): void {
   if (c.mode != UNTIL_END) return;
   c.mark = 0;
@@ -80,7 +80,7 @@ function onStatus(c: Connection, line: usize, length: u32): void {
   c.mode = FIELD;
 }
 
-/** Whether a field has this name, which is given in small letters. */
+/** Whether the line is the header field `name`, which must be given in lower case. */
 function isNamed(line: usize, length: u32, name: string): bool {
   const letters: u32 = name.length;
   if (length <= letters || load<u8>(line + letters) != 0x3a) return false;
@@ -126,7 +126,7 @@ function readLength(c: Connection, line: usize, length: u32): void {
   const at = passBlanks(line + 15, end);
   const bytes = parseDecimal(at, end);
   const isNumber = parsedTo != at && passBlanks(parsedTo, end) == end && bytes >= 0;
-  // Two lengths that differ: nobody knows where the response ends (RFC 9112, 6.3).
+  // With conflicting lengths the end of the response is unknown (RFC 9112, 6.3).
   if (!isNumber || ((c.flags & HAS_LENGTH) != 0 && c.left != <u64>bytes)) {
     breakOff(c, line, min<u32>(length, 64));
     return;
@@ -142,7 +142,7 @@ function passBlanks(at: usize, end: usize): usize {
 
 function endFields(c: Connection, at: usize): void {
   if (c.status < 200) {
-    // An interim response: the one that counts follows.
+    // An interim response. The final one follows.
     c.mode = STATUS;
     return;
   }
@@ -157,7 +157,7 @@ function endFields(c: Connection, at: usize): void {
   c.mode = hasLength ? BODY : (c.flags & CHUNKED) != 0 ? CHUNK_SIZE : UNTIL_END;
 }
 
-/** Hexadecimal; extensions behind a semicolon are passed over. */
+/** Parses the hexadecimal size and ignores chunk extensions. */
 function onChunkSize(c: Connection, line: usize, length: u32): void {
   let size: u64 = 0;
   let digits: u32 = 0;
@@ -182,7 +182,7 @@ function onChunkEnd(c: Connection, line: usize, length: u32): void {
   c.mode = CHUNK_SIZE;
 }
 
-/** What a read looked for is not there. Anything else that finds no such path has failed. */
+/** 404 and 410 are a miss for a read, and an error for any other request. */
 function isMiss(c: Connection): bool {
   return (c.status == 404 || c.status == 410) && c.head != c.sent && isReading(entryAt(c, c.head));
 }
@@ -191,7 +191,7 @@ function endResponse(c: Connection, at: usize): void {
   c.mode = STATUS;
   if ((c.flags & CLOSES) != 0) c.events |= EVENT_CLOSING;
   const outcome = c.status < 400 ? DONE : isMiss(c) ? MISS : ERROR;
-  // The status in decimal is the error's first word.
+  // The status code serves as the error text.
   store<u8>(statusText, <u8>(c.status / 100) + 0x30);
   store<u8>(statusText + 1, <u8>((c.status / 10) % 10) + 0x30);
   store<u8>(statusText + 2, <u8>(c.status % 10) + 0x30);

@@ -1,21 +1,18 @@
-/** Lines that end in CR LF (or LF alone), also those that come in several pieces. */
+/** Splits input into lines that end in CR LF or LF. A line may span reads. */
 import { Connection, LINE_KEPT } from "../connection";
 
-/** The line that was found: its bytes without its end. */
+/** Further results of `takeLine` (AssemblyScript has no multi-value return): the line without its terminator. */
 export let lineAt: usize = 0;
 export let lineLength: u32 = 0;
-/** Where the bytes go on. */
-export let after: usize = 0;
 
-/** Looks for the end of a line; false when it has not come yet, and what there is of it has been kept. */
-export function takeLine(c: Connection, at: usize, end: usize): bool {
+/** Reads a line and returns the address after it. If the line is incomplete, buffers it and returns 0. */
+export function takeLine(c: Connection, at: usize, end: usize): usize {
   let feed = at;
   while (feed < end && load<u8>(feed) != 0x0a) feed++;
   if (feed == end) {
     keep(c, at, end);
-    return false;
+    return 0;
   }
-  after = feed + 1;
   if (c.lineLength != 0) {
     keep(c, at, feed);
     lineAt = c.line;
@@ -26,10 +23,10 @@ export function takeLine(c: Connection, at: usize, end: usize): bool {
     lineLength = <u32>(feed - at);
   }
   if (lineLength != 0 && load<u8>(lineAt + lineLength - 1) == 0x0d) lineLength--;
-  return true;
+  return feed + 1;
 }
 
-/** Keeps bytes of a line for later, as many as there is room for. */
+/** Appends to the connection's line buffer, truncating when it is full. */
 export function keep(c: Connection, at: usize, end: usize): void {
   const bytes = min(<u32>(end - at), LINE_KEPT - c.lineLength);
   memory.copy(c.line + c.lineLength, at, bytes);

@@ -1,12 +1,12 @@
-/** Replies of memcached's text protocol, with the meta commands (memcached's doc/protocol.txt). */
+/** Parses replies of memcached's text protocol, including meta commands (memcached's doc/protocol.txt). */
 import { parseDecimal, parsedTo } from "../base";
 import { Connection } from "../connection";
 import { DONE, ERROR, MISS } from "../settle";
-import { after, lineAt, lineLength, takeLine } from "./line";
+import { lineAt, lineLength, takeLine } from "./line";
 import { breakOff, endReply } from "./reply";
 import { beginValue, feedValue } from "./value";
 
-/** Modes: a line; a value after which lines go on; a value that ends the reply (meta). */
+/** Parser modes: a line; a value followed by more lines; a value that ends the reply (meta). */
 const LINE: u32 = 0;
 const VALUE: u32 = 1;
 const LAST_VALUE: u32 = 2;
@@ -17,8 +17,8 @@ export function readMemcached(c: Connection, at: usize, end: usize): void {
       at = passValue(c, at, end);
       continue;
     }
-    if (!takeLine(c, at, end)) return;
-    at = after;
+    at = takeLine(c, at, end);
+    if (at == 0) return;
     onLine(c, lineAt, lineLength, at);
   }
 }
@@ -72,7 +72,7 @@ function onLine(c: Connection, line: usize, length: u32, at: usize): void {
   }
 }
 
-/** Whether the line's first word is of capitals, as those of all replies, or a number. */
+/** Whether the first word looks like a reply: only capitals, digits and underscores. */
 function isReply(line: usize, length: u32): bool {
   let i: u32 = 0;
   for (; i < length; i++) {
@@ -92,7 +92,7 @@ function outcomeOf(c: Connection, line: usize, length: u32): u32 {
   return isError ? ERROR : DONE;
 }
 
-/** Reads the length, which comes after so many other words, and gets ready for the bytes. */
+/** Parses the data block's length, which follows the keyword and `words` more words, and switches to `mode`. */
 function beginData(c: Connection, line: usize, length: u32, words: u32, mode: u32): void {
   const end = line + length;
   let at = line;

@@ -1,10 +1,10 @@
-/** The end of a reply on a connection that answers in order. */
+/** Matches a complete reply to the connection's oldest request, and passes it to settle.ts. */
 import { Connection, entryAt, Entry } from "../connection";
 import { EVENT_BROKEN, FAIL_PROTOCOL } from "../layout";
 import { reportFailure } from "../run";
 import { settle } from "../settle";
 
-/** `at` is behind the reply's last byte. */
+/** `at` is the reply's end address. */
 export function endReply(c: Connection, outcome: u32, text: usize, length: u32, at: usize): void {
   const bytes = c.bytes + <u32>(at - c.mark);
   c.bytes = 0;
@@ -20,7 +20,7 @@ export function endReply(c: Connection, outcome: u32, text: usize, length: u32, 
   c.isChecked = false;
 }
 
-/** What comes is nothing that the protocol knows: the connection is of no more use. */
+/** Reports a protocol error and flags the connection as broken. */
 export function breakOff(c: Connection, text: usize, length: u32): void {
   reportFailure(c.number, FAIL_PROTOCOL, 0, text, length);
   c.events |= EVENT_BROKEN;

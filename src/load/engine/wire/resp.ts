@@ -1,16 +1,16 @@
 /**
- * Replies in RESP2 and RESP3 (redis.io/docs/reference/protocol-spec), passed over element by element; only what tells how
- * a request has turned out is looked at.
+ * Parses RESP2 and RESP3 replies (redis.io/docs/reference/protocol-spec). It skips element by element and inspects only
+ * what determines the request's outcome.
  */
 import { parseDecimal, parsedTo } from "../base";
 import { Connection } from "../connection";
 import { isVerified } from "../run";
 import { DONE, ERROR, MISS } from "../settle";
-import { after, keep, lineAt, lineLength, takeLine } from "./line";
+import { keep, lineAt, lineLength, takeLine } from "./line";
 import { breakOff, endReply } from "./reply";
 import { beginValue, feedValue } from "./value";
 
-/** Modes: a line comes next, or the bytes of a string and its line end. */
+/** Parser modes: a line, or the bytes of a bulk string with its CR LF. */
 const LINE: u32 = 0;
 const BYTES: u32 = 1;
 
@@ -18,7 +18,7 @@ const LONG_ERROR: u32 = 0x21;
 const ATTRIBUTES: u32 = 0x7c;
 const PUSH: u32 = 0x3e;
 const MAP: u32 = 0x25;
-/** Bytes or elements; what says that it has more is no reply of a server that works. */
+/** A larger length or element count is a protocol error. */
 const COUNT_MOST: i64 = 0xffffffff;
 
 export function readResp(c: Connection, at: usize, end: usize): void {
@@ -35,8 +35,8 @@ export function readResp(c: Connection, at: usize, end: usize): void {
         continue;
       }
     }
-    if (!takeLine(c, at, end)) return;
-    at = after;
+    at = takeLine(c, at, end);
+    if (at == 0) return;
     onLine(c, lineAt, lineLength, at);
   }
 }
@@ -46,8 +46,8 @@ const OK_LINE: u64 = 0x0a0d4b4f2b;
 const OK_MASK: u64 = 0xffffffffff;
 
 /**
- * The end of the most frequent replies when they are here as a whole: `+OK`, and strings. 0 of anything else, which is
- * then read line by line. Looks at bytes behind `end`, which are there (SLACK), but believes none of them.
+ * Fast path: returns the end address of a complete `+OK` or bulk string. Returns 0 for anything else, which is then
+ * parsed line by line. It may read past `end` (into SLACK), but those bytes never affect the result.
  */
 @inline
 function endOfWhole(at: usize, end: usize): usize {
@@ -57,7 +57,7 @@ function endOfWhole(at: usize, end: usize): usize {
   if (digit > 9) return 0;
   let bytes = digit;
   at += 2;
-  // Seven digits in all.
+  // At most seven digits.
   for (const last = at + 6; at < last; at++) {
     digit = <u32>load<u8>(at) - 0x30;
     if (digit > 9) break;
@@ -73,7 +73,7 @@ function passBytes(c: Connection, at: usize, end: usize): usize {
   if (c.left > 2) {
     const content = <u32>min<u64>(bytes, c.left - 2);
     if (c.isChecked) feedValue(c, at, content);
-    // A long error's text.
+    // Keep the text of a bulk error.
     else if (c.first == LONG_ERROR) keep(c, at, at + content);
   }
   c.left -= bytes;
@@ -113,14 +113,14 @@ function onLine(c: Connection, line: usize, length: u32, at: usize): void {
       break;
     case 0x24: // $ string
     case 0x3d: // = verbatim string
-    case 0x21: // ! long error
+    case 0x21: // ! bulk error
       beginString(c, line, length, at, isTop);
       break;
     case 0x2a: // * array
     case 0x7e: // ~ set
     case 0x3e: // > push
     case 0x25: // % map
-    case 0x7c: // | attributes, which come before what they belong to
+    case 0x7c: // | attributes, which precede the element that they describe
       beginElements(c, type, line, length, at, isTop);
       break;
     default:
@@ -128,17 +128,19 @@ function onLine(c: Connection, line: usize, length: u32, at: usize): void {
   }
 }
 
-/** The number behind the type, -1 for none; anything else there breaks the connection off. */
-let count: i64 = 0;
-function readCount(c: Connection, line: usize, length: u32): bool {
-  count = parseDecimal(line + 1, line + length);
-  if (parsedTo != line + 1 && parsedTo == line + length && count >= -1 && count <= COUNT_MOST) return true;
+const INVALID_COUNT: i64 = -2;
+
+/** The length or element count after the type byte; -1 for null. Returns INVALID_COUNT after a protocol error. */
+function readCount(c: Connection, line: usize, length: u32): i64 {
+  const count = parseDecimal(line + 1, line + length);
+  if (parsedTo != line + 1 && parsedTo == line + length && count >= -1 && count <= COUNT_MOST) return count;
   breakOff(c, line, min<u32>(length, 64));
-  return false;
+  return INVALID_COUNT;
 }
 
 function beginString(c: Connection, line: usize, length: u32, at: usize, isTop: bool): void {
-  if (!readCount(c, line, length)) return;
+  const count = readCount(c, line, length);
+  if (count == INVALID_COUNT) return;
   if (count < 0) {
     endElement(c, isTop ? MISS : DONE, 0, 0, at);
     return;
@@ -149,18 +151,19 @@ function beginString(c: Connection, line: usize, length: u32, at: usize, isTop: 
 }
 
 function beginElements(c: Connection, type: u32, line: usize, length: u32, at: usize, isTop: bool): void {
-  if (!readCount(c, line, length)) return;
+  const count = readCount(c, line, length);
+  if (count == INVALID_COUNT) return;
   if (count < 0) {
     endElement(c, isTop ? MISS : DONE, 0, 0, at);
     return;
   }
   c.elements += type == MAP || type == ATTRIBUTES ? count * 2 : count;
-  // Attributes inside of a reply are no element of it: what they belong to follows.
+  // Nested attributes do not count as an element. The element that they describe follows.
   if (type == ATTRIBUTES && !isTop) return;
   endElement(c, DONE, 0, 0, at);
 }
 
-/** An element is over; with the last one, so is the reply. A push is none, nor are the attributes before a reply. */
+/** Ends an element; the last one ends the reply. Pushes and top-level attributes are not replies. */
 function endElement(c: Connection, outcome: u32, text: usize, length: u32, at: usize): void {
   if (--c.elements != 0) return;
   if (c.first == PUSH || c.first == ATTRIBUTES) return;

@@ -1,14 +1,14 @@
-/** Looks at a value while it comes in, piece by piece: is it what it says that it is? */
+/** Checks a value against its own header while its chunks arrive (--verify). */
 import { Connection, entryAt } from "../connection";
 import { VERIFIED_LEAST } from "../layout";
 import { isVerified } from "../run";
 import { isReading } from "../settle";
 import { isFiller, tagOf } from "../values";
 
-/** The length of a value whose end only the protocol tells: then its own word for it counts. */
+/** The protocol gives no length in advance, so the length in the value's header is used. */
 export const LENGTH_UNKNOWN: u64 = 0xffffffff;
 
-/** Before a value's first byte; `bytes` is its length. */
+/** Call before a value's first byte. `bytes` is its length. */
 export function beginValue(c: Connection, bytes: u64): void {
   if (!isVerified || c.head == c.sent || !isReading(entryAt(c, c.head))) return;
   c.isChecked = true;
@@ -29,7 +29,7 @@ export function feedValue(c: Connection, at: usize, bytes: u32): void {
   c.valueBytes += bytes;
 }
 
-/** The header is key, version, length, tag (values.ts): the words that follow one another in the connection. */
+/** The header (key, version, length, tag; see values.ts) is copied onto four consecutive fields of Connection. */
 @inline
 function headerOf(c: Connection): usize {
   return changetype<usize>(c) + offsetof<Connection>("valueKey");

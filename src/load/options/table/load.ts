@@ -1,21 +1,21 @@
-/** Options of how much is sent, and when. */
+/** Options that control how much is sent, and when. */
 import { readCount, readDuration, readRate } from '../../plan/quantity.js';
 import { LEAST_SECONDS, MOST_SECONDS, readRamp, readSteps } from '../../plan/schedule.js';
 import { UsageError } from '../../plan/usage-error.js';
 import { oneOf, single } from '../option.js';
 
 const MOST_CONNECTIONS = 60_000;
-/** A UDP request's number has 16 bits. */
+/** A UDP request id has 16 bits. */
 const MOST_PIPELINE = 65_535;
 
-/** Of every command that sends. */
+/** Shared by a run and a sweep. */
 export const COMMON_LOAD = {
   pipeline: single(
     {
       names: ['pipeline'],
       short: 'P',
       argument: '<n>',
-      summary: 'requests under way on a connection, at most; few HTTP servers take more than 1',
+      summary: 'maximum in-flight requests per connection; few HTTP servers support more than 1',
       default: '1; open loop: redis, memcached 1024, UDP 64, http 1',
     },
     (text) => readCount(text, 1, MOST_PIPELINE),
@@ -28,7 +28,7 @@ export const COMMON_LOAD = {
     {
       names: ['warmup', 'warm-up'],
       argument: '<time>',
-      summary: 'not measured, at the beginning: connections, caches and compilers get ready',
+      summary: 'unmeasured time at the start, to warm up connections, caches and compilers',
       default: '1s; 0s with --requests',
     },
     (text) => readDuration(text, 0, 3600),
@@ -37,7 +37,7 @@ export const COMMON_LOAD = {
     {
       names: ['arrivals'],
       argument: '<poisson|constant>',
-      summary: 'open loop: at random as independent users, or evenly spaced',
+      summary: 'open loop: random arrivals, as from independent users, or evenly spaced ones',
       default: 'poisson',
     },
     'poisson',
@@ -47,7 +47,7 @@ export const COMMON_LOAD = {
     {
       names: ['pacing'],
       argument: '<spin|sleep>',
-      summary: 'open loop: wait for the next request awake (exact, takes a core a thread) or asleep (good to 1 ms)',
+      summary: 'open loop: busy-wait between requests (precise, one core per thread) or sleep (accurate to 1 ms)',
       default: 'spin if there are more cores than threads',
     },
     'spin',
@@ -57,21 +57,20 @@ export const COMMON_LOAD = {
     {
       names: ['seed'],
       argument: '<n>',
-      summary: 'of all that is drawn, for runs that can be repeated',
-      default: 'random; reports say it',
+      summary: 'random seed, for repeatable runs',
+      default: 'random; shown in reports',
     },
     (text) => readCount(text, 0, 2 ** 32 - 1),
   ),
 };
 
-/** Of a single run. */
 export const RUN_LOAD = {
   connections: single(
     {
       names: ['connections', 'clients'],
       short: 'c',
       argument: '<n>',
-      summary: 'connections of all threads',
+      summary: 'total number of connections',
       default: '50',
     },
     (text) => readCount(text, 1, MOST_CONNECTIONS),
@@ -90,19 +89,19 @@ export const RUN_LOAD = {
       names: ['requests'],
       short: 'n',
       argument: '<n>',
-      summary: 'measured requests of all connections, in place of a duration',
+      summary: 'total number of measured requests, instead of a duration',
     },
     (text) => readCount(text, 1, 1e12),
   ),
   rate: single(
-    { names: ['rate', 'rate-limiting'], argument: '<n>', summary: 'open loop: requests a second of all connections' },
+    { names: ['rate', 'rate-limiting'], argument: '<n>', summary: 'open loop: total requests per second' },
     (text) => readRate(text),
   ),
   ramp: single(
     {
       names: ['ramp'],
       argument: '<from:to:time>',
-      summary: 'open loop: a rate that changes in a straight line, such as 1k:50k:30s',
+      summary: 'open loop: a rate that changes linearly, such as 1k:50k:30s',
     },
     readRamp,
   ),
@@ -110,20 +109,19 @@ export const RUN_LOAD = {
     {
       names: ['steps'],
       argument: '<r,r,...:time>',
-      summary: 'open loop: rates one after the other, such as 10k,20k,40k:10s (each 10 s)',
+      summary: 'open loop: a sequence of rates, such as 10k,20k,40k:10s (each 10 s)',
     },
     readSteps,
   ),
 };
 
-/** Of a sweep. */
 export const SWEEP_LOAD = {
   connections: single(
     {
       names: ['connections', 'clients'],
       short: 'c',
       argument: '<n,n,...>',
-      summary: 'closed loop: numbers of connections; steps of --rates use the most of them',
+      summary: 'closed loop: connection counts; the --rates steps use the highest',
       default: '1,2,4,8,16,32,64',
     },
     readConnections,
@@ -133,7 +131,7 @@ export const SWEEP_LOAD = {
       names: ['rates'],
       argument: '<r,r,...|from:to:steps>',
       summary: 'open loop: rates to offer, such as 10k,20k,40k or 10k:100k:10',
-      default: 'chosen from what the closed loop reached',
+      default: 'derived from the closed-loop throughput',
     },
     readRates,
   ),

@@ -1,4 +1,4 @@
-/** Options of what comes out. */
+/** Options for objectives and output. */
 import { readObjectives } from '../../plan/objective.js';
 import { UsageError } from '../../plan/usage-error.js';
 import { flag, repeatable, single } from '../option.js';
@@ -9,7 +9,7 @@ export const OBJECTIVES = {
       names: ['slo'],
       argument: '<objective>',
       summary:
-        "what must hold, else the exit code is 99: 'p99<2ms,errors<0.1%,throughput>50k'; also mean, max, any percentile",
+        "objectives, with exit code 99 if one is missed: 'p99<2ms,errors<0.1%,throughput>50k'; also mean, max, any percentile",
     },
     readObjectives,
   ),
@@ -28,13 +28,13 @@ export const HLOG_FILE = {
 
 export const HTML_FILE = {
   html: single(
-    { names: ['html'], argument: '<file>', summary: 'write a page with tables and plots, all in one file' },
+    { names: ['html'], argument: '<file>', summary: 'write a self-contained HTML report with tables and charts' },
     readPath,
   ),
 };
 
 export const QUIET = {
-  quiet: flag({ names: ['quiet'], short: 'q', summary: 'only the final line' }),
+  quiet: flag({ names: ['quiet'], short: 'q', summary: 'print only the summary line' }),
 };
 
 function readPath(text: string): string {

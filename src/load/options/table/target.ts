@@ -1,4 +1,4 @@
-/** Options that say which server, and how to talk to it. */
+/** Options for the server's address, authentication and TLS. */
 import { readCount, readDuration } from '../../plan/quantity.js';
 import { flag, oneOf, single } from '../option.js';
 
@@ -6,11 +6,11 @@ const text = (value: string) => value;
 
 export const TARGET = {
   host: single(
-    { names: ['host'], short: 'h', argument: '<host>', summary: 'in place of a URL: a Redis server here' },
+    { names: ['host'], short: 'h', argument: '<host>', summary: 'host of a Redis server, instead of a URL' },
     text,
   ),
   port: single(
-    { names: ['port'], short: 'p', argument: '<port>', summary: 'in place of a URL: the port of a Redis server' },
+    { names: ['port'], short: 'p', argument: '<port>', summary: 'port of a Redis server, instead of a URL' },
     (value) => readCount(value, 1, 65535),
   ),
   user: single({ names: ['user'], argument: '<name>', summary: 'user to log in as; also in the URL' }, text),
@@ -19,7 +19,7 @@ export const TARGET = {
       names: ['password'],
       short: 'a',
       argument: '<password>',
-      summary: 'better in RINGSHARD_LOAD_PASSWORD or a file: others can see command lines',
+      summary: 'visible to other users; prefer RINGSHARD_LOAD_PASSWORD or --password-file',
       secret: true,
     },
     text,
@@ -38,23 +38,23 @@ export const TARGET = {
     '2',
     '3',
   ),
-  tls: flag({ names: ['tls'], summary: 'with -h and -p: over TLS, as rediss:// does' }),
+  tls: flag({ names: ['tls'], summary: 'with -h and -p: use TLS, like rediss://' }),
   caFile: single(
-    { names: ['cacert'], argument: '<file>', summary: "TLS: who may have signed the server's certificate (PEM)" },
+    { names: ['cacert'], argument: '<file>', summary: "TLS: CA certificates to verify the server with (PEM)" },
     text,
   ),
-  insecure: flag({ names: ['insecure'], summary: 'TLS: takes any certificate' }),
-  certFile: single({ names: ['cert'], argument: '<file>', summary: 'TLS: a certificate of our own (PEM)' }, text),
-  keyFile: single({ names: ['key'], argument: '<file>', summary: 'TLS: its key (PEM)' }, text),
+  insecure: flag({ names: ['insecure'], summary: 'TLS: skip certificate verification' }),
+  certFile: single({ names: ['cert'], argument: '<file>', summary: 'TLS: client certificate (PEM)' }, text),
+  keyFile: single({ names: ['key'], argument: '<file>', summary: 'TLS: client private key (PEM)' }, text),
   serverName: single(
-    { names: ['sni'], argument: '<name>', summary: 'TLS: whom the certificate is for', default: 'the host' },
+    { names: ['sni'], argument: '<name>', summary: 'TLS: server name to send and verify', default: 'the host' },
     text,
   ),
   timeout: single(
     {
       names: ['timeout'],
       argument: '<time>',
-      summary: 'after which a request counts as unanswered',
+      summary: 'how long to wait for a reply',
       default: '5s; UDP 1s',
     },
     (value) => readDuration(value, 0.001, 3600),

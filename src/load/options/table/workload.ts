@@ -1,4 +1,4 @@
-/** Options of what is sent: operations, keys, values. */
+/** Workload options: operations, keys, values. */
 import { readDistribution } from '../../plan/distribution.js';
 import { PRESETS } from '../../plan/presets.js';
 import { readCount, readDuration, readWeight } from '../../plan/quantity.js';
@@ -35,7 +35,7 @@ export const OPERATIONS = {
       short: 't',
       argument: '<name,...>',
       summary:
-        "redis-benchmark's tests (get, set, incr, lpush, hset, zadd ...), mixed evenly and not one after the other",
+        "redis-benchmark's tests (get, set, incr, lpush, hset, zadd ...), run as an even mix, not in sequence",
     },
     (text) => text.toLowerCase().split(','),
   ),
@@ -43,7 +43,7 @@ export const OPERATIONS = {
     {
       names: ['command'],
       argument: '<template>',
-      summary: "what to send, such as 'ZADD board {int:0:1000} {key}'; repeat it for a mix",
+      summary: "command to send, such as 'ZADD board {int:0:1000} {key}'; repeat it for a mix",
     },
     (text) => [text],
   ),
@@ -51,7 +51,7 @@ export const OPERATIONS = {
     {
       names: ['command-ratio'],
       argument: '<weight>',
-      summary: 'how much of the mix the --command before it is',
+      summary: 'weight of the preceding --command',
       default: '1',
     },
     (text) => [readWeight(text)],
@@ -62,11 +62,11 @@ export const OPERATIONS = {
   ),
   verify: flag({
     names: ['verify'],
-    summary: 'values prove that they are the right ones; wrong, stale or lost ones fail the run',
+    summary: 'check the values read; wrong, stale, missing or lost ones fail the run',
   }),
   allowMisses: flag({
     names: ['allow-misses'],
-    summary: 'with --verify: what was stored may be gone (evicted, expired)',
+    summary: 'with --verify: accept missing keys (evicted, expired)',
   }),
 };
 
@@ -86,21 +86,21 @@ export const KEYS = {
       names: ['distribution', 'key-pattern'],
       argument: '<name>',
       summary:
-        "which keys: uniform, zipf:0.99, latest:0.99, hotspot:0.2:0.8 (20 % of the keys, 80 % of the requests), sequential; or memtier's R:R, S:S, Z:Z",
+        "key distribution: uniform, zipf:0.99, latest:0.99, hotspot:0.2:0.8 (20 % of the keys, 80 % of the requests), sequential; or memtier's R:R, S:S, Z:Z",
       default: 'uniform',
     },
     readDistribution,
   ),
   keyPrefix: single(
-    { names: ['key-prefix'], argument: '<text>', summary: 'keys are this and a number', default: 'key:' },
+    { names: ['key-prefix'], argument: '<text>', summary: 'text before the key number', default: 'key:' },
     readPrefix,
   ),
   keyDigits: single(
-    { names: ['key-digits'], argument: '<n>', summary: 'digits of the number, zeros in front', default: '12' },
+    { names: ['key-digits'], argument: '<n>', summary: 'width of the zero-padded key number', default: '12' },
     (text) => readCount(text, 1, MOST_DIGITS),
   ),
-  preload: flag({ names: ['preload'], summary: 'store every key once before the run; usual with YCSB and --verify' }),
-  noPreload: flag({ names: ['no-preload'], summary: 'do not, even with YCSB' }),
+  preload: flag({ names: ['preload'], summary: 'store every key once before the run; the default with YCSB and --verify' }),
+  noPreload: flag({ names: ['no-preload'], summary: 'skip the preload, even with YCSB' }),
 };
 
 export const VALUES = {
@@ -115,7 +115,7 @@ export const VALUES = {
     readValueSizes,
   ),
   ttl: single(
-    { names: ['ttl'], argument: '<time>', summary: 'stored values expire after it, in whole seconds', default: 'none' },
+    { names: ['ttl'], argument: '<time>', summary: 'TTL of written values, in whole seconds', default: 'none' },
     readTtl,
   ),
 };
@@ -134,7 +134,7 @@ function readRatio(text: string): { readonly sets: number; readonly gets: number
   return ratio;
 }
 
-/** memcached counts longer times from 1970. */
+/** memcached reads a larger value as a Unix time. */
 const MOST_TTL = 30 * 24 * 3600;
 
 function readTtl(text: string): number {

@@ -1,49 +1,49 @@
-/** What a chart shows, as data: made here, drawn by the page's script. */
+/** Chart descriptions as plain data. script.ts draws them in the browser. */
 
-/** How figures are written on an axis and in the legend. Latencies are microseconds, shares 0 to 1. */
+/** Number format of an axis and the legend. Latencies are microseconds; shares range from 0 to 1. */
 type Unit = 'latency' | 'rate' | 'share' | 'seconds' | 'count' | 'percentile';
 
-/** Names of colours in the page's style. */
+/** CSS variables in style.ts. */
 export type Colour = 'blue' | 'amber' | 'red' | 'grey' | 'violet' | 'green';
 
 export interface Line {
   readonly label: string;
   readonly colour: Colour;
-  /** Measured points, a line, a dashed line (a model, or what was asked for). */
+  /** Dashes are for a model or the offered rate. */
   readonly form: 'points' | 'line' | 'dashes';
   readonly fill?: boolean;
   readonly x: readonly number[];
   readonly y: readonly (number | undefined)[];
 }
 
-/** A vertical line at an x, with a word. */
+/** A labelled vertical line. */
 export interface Mark {
   readonly x: number;
   readonly label: string;
   readonly colour: Colour;
-  /** The word stands at the bottom, where the lines leave room. */
+  /** Put the label at the bottom, clear of the curves. */
   readonly low?: boolean;
 }
 
 export interface Chart {
   readonly id: string;
   readonly title: string;
-  /** One sentence: what to see in it; also read to who can't see it. */
+  /** A one-sentence caption, also used for screen readers. */
   readonly note: string;
   readonly x: { readonly label: string; readonly unit: Unit };
   readonly y: { readonly label: string; readonly unit: Unit; readonly log: boolean };
   readonly lines: readonly Line[];
   readonly marks?: readonly Mark[];
-  /** What the x axis has to take in besides the points. */
+  /** Extra values that the x axis must include. */
   readonly reach?: readonly number[];
   /** Charts of a group share the cursor. */
   readonly group?: string;
   readonly wide?: boolean;
-  /** What is said when no line has a point. */
+  /** Text shown if there is no data. */
   readonly empty?: string;
 }
 
-/** As the drawing library wants it: one ascending x for all lines, null where a line has no point. */
+/** uPlot's data format: one ascending x array for all lines, with null where a line has no point. */
 export interface Aligned {
   readonly x: readonly number[];
   readonly y: readonly (readonly (number | null)[])[];
@@ -58,7 +58,7 @@ export function align(lines: readonly Line[], log: boolean): Aligned {
   return { x, y };
 }
 
-/** What the page's script is given. */
+/** The chart's JSON for script.ts. */
 export function drawingOf({ id, x, y, lines, marks = [], reach = [], group }: Chart): object {
   return {
     id,

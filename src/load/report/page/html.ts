@@ -1,4 +1,4 @@
-/** HTML whose every hole is escaped, unless it is HTML already. */
+/** An HTML template tag that escapes every interpolated value except Html instances. */
 
 export class Html {
   readonly text: string;
@@ -14,12 +14,12 @@ export function html(parts: TemplateStringsArray, ...holes: Hole[]): Html {
   return new Html(parts.reduce((text, part, at) => text + textOf(holes[at - 1]) + part));
 }
 
-/** Data for a script of the page: nothing in it can end the element. */
+/** JSON for a <script> element, escaped so that it cannot close the element. */
 export function json(data: unknown): Html {
   return new Html(JSON.stringify(data).replace(/[<>&\u2028\u2029]/g, unicodeEscape));
 }
 
-/** Text that is trusted: our own styles and scripts, never what came from outside. */
+/** Unescaped text. Use it only for bundled styles and scripts, never for external input. */
 export function raw(text: string): Html {
   return new Html(text);
 }

@@ -1,6 +1,6 @@
 /**
- * The page's own script: draws each chart's data with uPlot, in the style's colours, again when the width or the colour
- * scheme changes. Plain JavaScript in a string, because it runs in a browser; it sees the data only through JSON.
+ * The report's browser script, as plain JavaScript in a string. It reads the charts from embedded JSON, draws them with
+ * uPlot, and redraws them when the width or the colour scheme changes.
  */
 export const SCRIPT = `
 'use strict';
@@ -29,7 +29,7 @@ const WRITE = {
 
 const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();
 
-/** Whole nines, as many as have room for their words. */
+/** Ticks at 90, 99, 99.9 and so on, thinned out so that the labels fit. */
 function splitsOfNines(plot, axis, min, max) {
   const room = Math.max(1, Math.ceil((max - min) / (plot.bbox.width / devicePixelRatio / 58)));
   const splits = [];
@@ -37,7 +37,7 @@ function splitsOfNines(plot, axis, min, max) {
   return splits;
 }
 
-/** Round figures on a logarithmic axis: the fewer powers of ten it spans, the more steps between. */
+/** Ticks of a logarithmic axis. The fewer decades it spans, the more ticks each gets. */
 function splitsOfLog(plot, axis, min, max) {
   const powers = Math.log10(max / min);
   if (powers < 0.7) return evenSteps(min, max);
@@ -78,7 +78,7 @@ function axisOf(side, { label, unit }, log, width) {
     values: (plot, splits) => splits.map((value) => WRITE[unit](value)),
   };
   if (unit === 'percentile') axis.splits = splitsOfNines;
-  // The library leaves out figures of a logarithmic axis by a rule for splits of its own.
+  // uPlot's default filter assumes its own ticks, and would hide labels of ours.
   if (log) Object.assign(axis, { splits: splitsOfLog, filter: (plot, splits) => splits });
   return axis;
 }
@@ -94,7 +94,7 @@ function seriesOf({ label, colour: name, form, fill }, unit) {
   return series;
 }
 
-/** Vertical lines with a word each; words one below the other, on the side where there is room. */
+/** Draws labelled vertical lines. Labels are stacked, on the side with more space. */
 function drawMarks(plot, marks) {
   const { ctx, bbox } = plot;
   const ratio = devicePixelRatio;
@@ -131,13 +131,13 @@ function rangeOfX(reach) {
   return (plot, min, max) => {
     if (min === null) return [0, 1];
     if (min === max) return [Math.min(0, min), max + 1];
-    // A part of the chart that was chosen with the pointer is shown as chosen.
+    // Leave a range that the user has zoomed to unchanged.
     const whole = min === plot.data[0][0] && max === plot.data[0][plot.data[0].length - 1];
     return whole ? [Math.min(min, ...reach), Math.max(max, ...reach)] : [min, max];
   };
 }
 
-/** Words of marks need room above the points. */
+/** Leaves headroom for the labels of marks. */
 function rangeOfY(log, unit, marks) {
   const above = marks.some((mark) => !mark.low) ? 4 : 1.35;
   return (plot, min, max) => {

@@ -1,4 +1,4 @@
-/** A whole page, in one file that needs no network: head, style, charts' data and scripts. */
+/** Assembles a self-contained HTML page with inline style, chart data and scripts. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Chart, drawingOf } from './chart.js';
@@ -8,7 +8,7 @@ import { STYLE } from './style.js';
 
 const require = createRequire(import.meta.url);
 
-/** Everything is in the page, so the browser may refuse all else. */
+/** Everything is inline, so the policy blocks all external resources. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:";
 
 export interface Page {
@@ -16,7 +16,7 @@ export interface Page {
   readonly header: Html;
   readonly body: Html;
   readonly footer: Html;
-  /** Those whose figures the body has. */
+  /** The charts that `body` has <figure> elements for. */
   readonly charts: readonly Chart[];
 }
 
@@ -46,7 +46,7 @@ export function pageText({ title, header, body, footer, charts }: Page): string 
 `.text;
 }
 
-/** A chart's place in the body. */
+/** The element that a chart is drawn into, with its caption. */
 function figure(chart: Chart): Html {
   const { id, title, note, wide } = chart;
   const plot = hasPoints(chart)

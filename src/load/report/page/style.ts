@@ -1,4 +1,4 @@
-/** The style of every page: calm, light and dark, from 400 pixels up. */
+/** The style sheet of all reports: light and dark, for widths from 400 pixels. */
 export const STYLE = `
 :root {
   color-scheme: light dark;

@@ -1,4 +1,4 @@
-/** Counters, whatever happens to requests. */
+/** Counters stay consistent under random failures. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAIL_RESET } from '../../../../src/load/engine/layout.js';
@@ -9,7 +9,7 @@ import { countCommands } from './requests.js';
 const SEED = 61;
 const CONNECTIONS = 3;
 
-/** A run in which anything may happen at any time; how its requests were counted. */
+/** Simulates random sends, replies and resets. Returns the counters of each operation. */
 function play(seed: number): Counts[] {
   const draw = random(seed);
   const isOpen = draw() < 0.5;
@@ -47,7 +47,7 @@ function play(seed: number): Counts[] {
   return [0, 1, 2].map((operation) => harness.counts(operation));
 }
 
-describe('whatever happens', () => {
+describe('under random failures', () => {
   it('every request that was sent succeeds or fails, once', () => {
     let all = 0;
     fc.assert(
@@ -55,7 +55,7 @@ describe('whatever happens', () => {
         const [get, set, modify] = play(seed) as [Counts, Counts, Counts];
         expect([get.sent, set.sent]).toEqual([get.succeeded + get.failed, set.succeeded + set.failed]);
         expect([get.hits + get.misses, set.hits + set.misses]).toEqual([get.succeeded, 0]);
-        // The second half of some was never sent.
+        // Some never got to send their write.
         expect(modify.sent).toBeGreaterThanOrEqual(modify.succeeded + modify.failed);
         expect(modify.hits + modify.misses).toBeGreaterThanOrEqual(modify.succeeded);
         all += get.sent + set.sent + modify.sent;

@@ -1,4 +1,4 @@
-/** A closed loop: which requests are begun when and where, and how they are counted. */
+/** The closed loop: when requests start and how they are counted. */
 import { describe, expect, it } from 'vitest';
 import {
   EVENT_BROKEN,
@@ -16,7 +16,7 @@ import { countCommands, parseCommands } from './requests.js';
 const MISS = '$-1\r\n';
 
 describe('a closed loop', () => {
-  it('begins a batch when the one before has been answered', () => {
+  it('starts a batch once the previous one is answered', () => {
     const harness = new Harness({ pipeline: 3 });
     expect(countCommands(harness.fill())).toBe(3);
     expect(harness.fill()).toHaveLength(0);
@@ -27,7 +27,7 @@ describe('a closed loop', () => {
     expect(countCommands(harness.fill())).toBe(3);
   });
 
-  it('begins nothing on a connection that is not there, is blocked, or after the end', () => {
+  it('starts nothing on a closed or blocked connection, or after the end', () => {
     const harness = new Harness({}, 0, { closed: true });
     expect(harness.fill()).toHaveLength(0);
     harness.exports.opened(0, 0, 0, 0);
@@ -53,7 +53,7 @@ describe('a closed loop', () => {
     expect(harness.counts()).toMatchObject({ sent: 10, succeeded: 10, misses: 10, failed: 0 });
   });
 
-  it('counts and times what lies in the measured time only', () => {
+  it('counts and times only requests in the measured period', () => {
     const harness = new Harness({});
     harness.exports.measure(1000, 2000, Number.POSITIVE_INFINITY);
     for (const time of [500, 999, 1000, 1999, 2000, 5000]) {
@@ -83,7 +83,7 @@ describe('a closed loop', () => {
 });
 
 describe('a read-modify-write', () => {
-  it('is one request of two, timed as one', () => {
+  it('is two requests, counted and timed as one', () => {
     const harness = new Harness({ workload: { operations: [MODIFY] } });
     const read = harness.fill(100);
     harness.receive(MISS, 300);
@@ -102,7 +102,7 @@ describe('a read-modify-write', () => {
     expect(harness.exports.outstanding()).toBe(0);
   });
 
-  it('ends with a read that fails', () => {
+  it('skips the write if the read fails', () => {
     const harness = new Harness({ workload: { operations: [MODIFY] } });
     harness.fill();
     harness.receive('-ERR no\r\n');
@@ -130,7 +130,7 @@ describe('requests without a reply', () => {
   });
 });
 
-describe('storing keys before the run', () => {
+describe('the preload', () => {
   function preloading(changes: Changes, thread = 0): Harness {
     const harness = new Harness(changes, thread);
     beginRun(harness.engine, harness.plan, true);
@@ -139,7 +139,7 @@ describe('storing keys before the run', () => {
     return harness;
   }
 
-  it('stores each key once over all threads, also after a break', () => {
+  it('stores each key once across threads, even after a reset', () => {
     const keys = new Set<string>();
     for (const thread of [0, 1, 2]) {
       const harness = preloading({ threads: 3, workload: { keys: 1000 } }, thread);
@@ -148,7 +148,7 @@ describe('storing keys before the run', () => {
         const commands = parseCommands(harness.fill());
         if (commands.length === 0) break;
         if (i === 1) {
-          // Nobody knows whether these were stored: they are stored again.
+          // These writes may not have taken effect, so they are repeated.
           harness.exports.dropped(0, FAIL_RESET, 0);
           harness.exports.opened(0, 0, 0, 0);
           continue;
@@ -167,7 +167,7 @@ describe('storing keys before the run', () => {
     expect(keys.size).toBe(1000);
   });
 
-  it('tells of keys that could not be stored', () => {
+  it('reports keys that could not be stored', () => {
     const harness = preloading({ workload: { keys: 2 } });
     harness.fill();
     harness.receive('+OK\r\n-OOM full\r\n');
@@ -176,8 +176,8 @@ describe('storing keys before the run', () => {
   });
 });
 
-describe('a reply that nobody asked for', () => {
-  it('breaks the connection off', () => {
+describe('an unsolicited reply', () => {
+  it('is a protocol error', () => {
     const harness = new Harness({});
     expect(harness.receive('+OK\r\n')).toBe(EVENT_BROKEN);
   });

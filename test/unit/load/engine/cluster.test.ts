@@ -6,7 +6,7 @@ import { countCommands, parseCommands } from './requests.js';
 
 const MISS = '$-1\r\n';
 
-describe('a cluster', () => {
+describe('cluster routing', () => {
   const NODES = 3;
 
   function slotOf(harness: Harness, key: string): number {
@@ -14,7 +14,7 @@ describe('a cluster', () => {
     return harness.exports.slotOf(harness.engine.keep(bytes), bytes.length);
   }
 
-  /** A connection to each of three nodes, which have every third slot. */
+  /** One connection to each of three nodes. Each node serves every third slot. */
   function cluster(changes: Changes = {}): Harness {
     const harness = new Harness({ connections: NODES, pipeline: 4, ...changes, target: { cluster: true } }, 0, {
       closed: true,
@@ -28,7 +28,7 @@ describe('a cluster', () => {
     return harness;
   }
 
-  it('has slots by CRC16, and by what braces tell', () => {
+  it('computes slots with CRC16 and hash tags', () => {
     const harness = new Harness({});
     const known: [string, number][] = [
       ['123456789', 0x31c3],
@@ -45,7 +45,7 @@ describe('a cluster', () => {
     for (const [key, slot] of known) expect(slotOf(harness, key), key).toBe(slot);
   });
 
-  it('gets requests where their keys are', () => {
+  it('sends each request to the node of its key', () => {
     const harness = cluster();
     for (let i = 0; i < NODES; i++) {
       const commands = parseCommands(harness.fill(0, i));
@@ -59,7 +59,7 @@ describe('a cluster', () => {
     expect(opened.counts().sent).toBe(100);
   });
 
-  it('is asked again when a key has moved, and the request counts once', () => {
+  it('retries a redirected request and counts it once', () => {
     for (const text of ['MOVED 5 10.0.0.1:7', 'ASK 5 10.0.0.1:7', 'TRYAGAIN multiple keys']) {
       const harness = cluster({ pipeline: 1, requests: 1 });
       harness.fill();
@@ -73,7 +73,7 @@ describe('a cluster', () => {
     }
   });
 
-  it('gets every key in sequence, each once a round', () => {
+  it('visits every sequential key once per round', () => {
     const harness = cluster({ workload: { operations: [SET], keys: 60, distribution: { kind: 'sequential' } } });
     const rounds = new Map<string, number>();
     for (let i = 0; i < 60; i++) {
@@ -86,7 +86,7 @@ describe('a cluster', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(3);
   });
 
-  it('gets every inserted key, however fast its nodes are', () => {
+  it('inserts distinct, dense keys when nodes differ in speed', () => {
     const harness = cluster({ workload: { operations: [INSERT], keys: 10 } });
     const inserted: number[] = [];
     const random = [0, 0, 0, 1, 2, 0, 1, 1, 2, 2, 1, 2];
@@ -101,7 +101,7 @@ describe('a cluster', () => {
     expect(Math.max(...inserted)).toBeLessThan(600);
   });
 
-  it('lets requests wait for a node that is away, without those of others', () => {
+  it('queues requests for a disconnected node without blocking the others', () => {
     const harness = cluster(openLoop(1000, { pipeline: 1000 }));
     harness.exports.dropped(2, FAIL_RESET, 0);
     const sent = [...harness.begin(500_000).values()].reduce((sum, bytes) => sum + countCommands(bytes), 0);
@@ -112,7 +112,7 @@ describe('a cluster', () => {
     expect(countCommands(harness.begin(500_000).get(2))).toBe(500 - sent);
   });
 
-  it('has places for so many, and begins no more', () => {
+  it('stops starting requests when the waiting queue is full', () => {
     const harness = cluster(openLoop(1_000_000, { pipeline: 4 }));
     for (let i = 0; i < NODES; i++) harness.exports.dropped(i, FAIL_RESET, 0);
     harness.beginOnly(200_000);

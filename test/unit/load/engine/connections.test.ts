@@ -7,7 +7,7 @@ import { countCommands } from './requests.js';
 const MISS = '$-1\r\n';
 
 describe('a connection that breaks', () => {
-  it('loses what was sent, and hands on what was not', () => {
+  it('loses sent requests and requeues unsent ones', () => {
     const harness = new Harness({ connections: 2, pipeline: 10, requests: 10 });
     harness.exports.fill(0, 0);
     const sent = countCommands(harness.build(0, harness.room + 40));
@@ -21,7 +21,7 @@ describe('a connection that breaks', () => {
     expect(harness.counts()).toMatchObject({ sent: 10, succeeded: 11 - sent, failed: sent - 1 });
   });
 
-  it('forgets half a reply', () => {
+  it('discards a partial reply', () => {
     const harness = new Harness({});
     for (const half of ['$5\r\nab', '*3\r\n:1\r\n', '-ER', '|1\r\n+x']) {
       harness.fill();
@@ -34,7 +34,7 @@ describe('a connection that breaks', () => {
     expect(harness.counts()).toMatchObject({ misses: 4, failed: 4, bytesReceived: 20 });
   });
 
-  it('after an announcement loses nothing', () => {
+  it('loses nothing after Connection: close', () => {
     const harness = new Harness({ protocol: 'http', pipeline: 3, requests: 3 });
     harness.fill();
     harness.receive('HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n');
@@ -45,7 +45,7 @@ describe('a connection that breaks', () => {
     expect(harness.counts()).toMatchObject({ sent: 3, succeeded: 3, failed: 0 });
   });
 
-  it('is prepared before it gets requests', () => {
+  it('completes its handshake before it takes requests', () => {
     const harness = new Harness({}, 0, { closed: true });
     harness.exports.opened(0, 0, 2, 0);
     expect(harness.fill()).toHaveLength(0);

@@ -1,4 +1,4 @@
-/** Requests and replies in datagrams, which come in any order, twice, late or never. */
+/** UDP requests with reordered, duplicate, late and lost replies. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAIL_PROTOCOL, FAIL_TIMEOUT, FAIL_WRONG, HISTOGRAM_LATENCY } from '../../../../src/load/engine/layout.js';
@@ -17,7 +17,7 @@ function datagrams({ exports }: Harness) {
   return { sent, lost, duplicates, late, strange };
 }
 
-/** Ids of what there is to write now. */
+/** Builds all pending datagrams and returns their ids. */
 function send(harness: Harness, time = 0): number[] {
   harness.exports.fill(0, time);
   const ids: number[] = [];
@@ -52,7 +52,7 @@ describe('datagrams', () => {
     expect(datagrams(harness)).toEqual({ sent: 1, lost: 0, duplicates: 2, late: 0, strange: 0 });
   });
 
-  it('that are lost are given up, and late when they come all the same', () => {
+  it('count as lost after the timeout, and as late if they still arrive', () => {
     const harness = udp({ pipeline: 2 });
     const [a = 0, b = 0] = send(harness);
     harness.datagram(b, MISS);
@@ -68,7 +68,7 @@ describe('datagrams', () => {
     expect(send(harness, TIMEOUT + 2)).toHaveLength(2);
   });
 
-  it('that nobody asked for are strange', () => {
+  it('that match no request count as strange', () => {
     const harness = udp();
     harness.datagram(5, MISS);
     const [id = 0] = send(harness);
@@ -97,14 +97,14 @@ describe('datagrams', () => {
     expect(harness.counts()).toMatchObject({ sent: 2, succeeded: 1, failed: 1, misses: 1 });
   });
 
-  it('with errors are errors', () => {
+  it('with an error reply fail their request', () => {
     const harness = udp();
     harness.datagram(send(harness)[0] ?? 0, 'SERVER_ERROR out of memory\r\n');
     expect(harness.counts()).toMatchObject({ failed: 1 });
     expect(harness.failures[0]?.text).toBe('SERVER_ERROR out of memory');
   });
 
-  it('have numbers that begin again after 65535', () => {
+  it('have ids that wrap around after 65535', () => {
     const harness = udp({ pipeline: 1000 });
     const seen: number[] = [];
     while (seen.length < 70_000) {
@@ -117,8 +117,8 @@ describe('datagrams', () => {
     expect(datagrams(harness)).toMatchObject({ lost: 0, duplicates: 0, late: 0, strange: 0 });
   });
 
-  it('wait for the oldest one when its place comes round again', () => {
-    // A closed loop begins no batch while one is under way.
+  it('wait when the slots wrap around to a pending request', () => {
+    // Needs an open loop, because a closed loop starts no batch while one is in flight.
     const open = udp({
       pipeline: 1000,
       load: { kind: 'open', arrivals: 'constant', phases: [{ from: 1e6, to: 1e6, seconds: 1000 }] },
@@ -141,7 +141,7 @@ describe('datagrams', () => {
     expect(open.build(0, open.room).readUInt16BE(0)).toBe(8192);
   });
 
-  it('of a read-modify-write are two', () => {
+  it('are separate for the read and the write of a read-modify-write', () => {
     const harness = udp({ workload: { operations: [MODIFY] } });
     const [read = 0] = send(harness);
     harness.datagram(read, MISS, 100);
@@ -163,7 +163,7 @@ describe('datagrams', () => {
     const value = Buffer.from(set.subarray(-34, -2));
     harness.datagram(set.readUInt16BE(0), 'STORED\r\n');
     const [again = 0] = send(harness);
-    // Half a value, and then the whole one with a byte that is wrong.
+    // A truncated value, then a complete one with a corrupted byte.
     harness.datagram(again, Buffer.concat([Buffer.from('VALUE key:000000 0 32\r\n'), value.subarray(0, 20)]));
     const [last = 0] = send(harness);
     value[31] = (value[31] ?? 0) ^ 1;
@@ -191,7 +191,7 @@ describe('datagrams', () => {
   });
 });
 
-/** A run over a network that loses, repeats and delays what is sent. */
+/** Simulates a network that loses, duplicates and delays datagrams. */
 function play(seed: number): { harness: Harness; received: number; time: number } {
   const draw = random(seed);
   const harness = udp({ pipeline: 1 + Math.floor(draw() * 50), seed });

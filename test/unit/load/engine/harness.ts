@@ -1,4 +1,4 @@
-/** The load engine in a plan's clothes, without sockets: what it would write, and what it makes of bytes that it reads. */
+/** Drives the load engine from a plan without sockets: collects its output and feeds it replies. */
 import { readFileSync } from 'node:fs';
 import {
   COUNT_BYTES_RECEIVED,
@@ -39,7 +39,7 @@ export const SET: Operation = { name: 'set', kind: 'write', weight: 1 };
 export const MODIFY: Operation = { name: 'modify', kind: 'modify', weight: 1 };
 export const INSERT: Operation = { name: 'insert', kind: 'insert', weight: 1 };
 
-/** A command of words as a template has them. */
+/** A command operation from template words. */
 export function command(...words: string[]): Operation {
   return { name: words[0] ?? '', kind: 'command', weight: 1, words: words.map(parseWord) };
 }
@@ -97,7 +97,7 @@ export class Harness {
   readonly #outAt: number;
   readonly #outBytes: number;
 
-  /** Prepared for the plan; measuring from time 0 on, with all connections open unless `closed`. */
+  /** Measures from time 0. All connections are open unless `closed` is set. */
   constructor(changes: Changes, thread = 0, { closed = false } = {}) {
     this.plan = planOf(changes);
     this.engine = newEngine((failure) => this.failures.push(failure));
@@ -121,7 +121,7 @@ export class Harness {
     return this.exports.fill(connection, time) === 0 ? Buffer.alloc(0) : this.build(connection);
   }
 
-  /** At most `most` bytes of what there is to write; without it, all, however often it takes. */
+  /** Builds pending requests: at most `most` bytes in one call, or all of them if it is omitted. */
   build(connection = 0, most?: number): Buffer {
     const parts: Buffer[] = [];
     do {
@@ -132,27 +132,27 @@ export class Harness {
     return Buffer.concat(parts);
   }
 
-  /** Open loop: begins what is due; what is written then, by connection. */
+  /** Open loop: starts the due requests and returns their bytes by connection. */
   begin(time: number): Map<number, Buffer> {
     const dirty = Array.from({ length: this.exports.begin(time) }, (_, i) => this.exports.dirty(i));
     this.exports.forgetDirty();
     return new Map(dirty.map((connection) => [connection, this.build(connection)]));
   }
 
-  /** Open loop: begins what is due, and writes nothing of it. */
+  /** Open loop: starts the due requests without building them. */
   beginOnly(time: number): void {
     const count = this.exports.begin(time);
     for (let i = 0; i < count; i++) this.exports.dirty(i);
     this.exports.forgetDirty();
   }
 
-  /** Returns events. `behind`: what lies in memory behind what is read. */
-  receive(bytes: Buffer | string, time = 0, connection = 0, behind = 0x0a): number {
+  /** Returns EVENT_... bits. The memory after the input is filled with `padding`. */
+  receive(bytes: Buffer | string, time = 0, connection = 0, padding = 0x0a): number {
     const data = Buffer.from(bytes as string);
     let events = 0;
     for (let at = 0; at < data.length && events === 0; at += READ_BYTES) {
       const piece = data.subarray(at, at + READ_BYTES);
-      this.engine.bytes.fill(behind, this.#readAt, this.#readAt + Math.min(READ_BYTES, piece.length + 64));
+      this.engine.bytes.fill(padding, this.#readAt, this.#readAt + Math.min(READ_BYTES, piece.length + 64));
       this.engine.bytes.set(piece, this.#readAt);
       events = this.exports.received(connection, this.#readAt, piece.length, time);
     }
@@ -179,7 +179,7 @@ export class Harness {
     };
   }
 
-  /** Pairs of cell and count, which are cleared. */
+  /** Returns a histogram's pairs of cell and count, and clears it. */
   drain(operation: number, which: number): [number, number][] {
     const scratch = this.exports.allocate(this.exports.cellCount() * 8) >>> 0;
     const pairs = this.exports.drainHistogram(operation, which, scratch);
@@ -190,12 +190,12 @@ export class Harness {
   }
 }
 
-/** An engine that nothing has been laid out in yet. */
+/** An uninitialised engine. */
 export function newEngine(onFailed: (failure: Failure) => void = () => {}): LoadEngine {
   return new LoadEngine(module, (_connection, kind, _operation, text) => onFailed({ kind, text }));
 }
 
-/** The requests that a closed loop begins with. */
+/** The first batch of a closed loop, as text. */
 export function textOf(changes: Changes, thread = 0): string {
   return new Harness(changes, thread).fill().toString('latin1');
 }
@@ -205,7 +205,7 @@ export function only(operation: Operation, rest: Changes['workload'] = {}): Chan
   return { operations: [operation], keys: 1, ...rest };
 }
 
-/** Arrivals at so many a second, evenly. */
+/** Constant arrivals at `rate` per second. */
 export function openLoop(rate: number, rest: Changes = {}): Changes {
   return { load: { kind: 'open', arrivals: 'constant', phases: [{ from: rate, to: rate, seconds: 1000 }] }, ...rest };
 }

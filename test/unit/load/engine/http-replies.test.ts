@@ -11,7 +11,7 @@ const BODY = fc.oneof(
   fc.constantFrom('', '\r\n\r\n', '0\r\n\r\n', 'HTTP/1.1 200 OK\r\n\r\n').map((text) => Buffer.from(text)),
   fc.nat(3000).map((n) => Buffer.alloc(n, 'v')),
 );
-/** Fields that say nothing of the body, some of them only just. */
+/** Fields that do not affect the body's framing, including near misses. */
 const FIELD = fc.constantFrom(
   'Server: x',
   'X-Content-Length: 99',
@@ -107,9 +107,9 @@ const REPLY: fc.Arbitrary<Reply> = fc.oneof(
 
 describe('HTTP responses', () => {
   const reader = new Reader('http');
-  const elsewhere = new Reader('http', { behind: 0x30 });
+  const elsewhere = new Reader('http', { padding: 0x30 });
 
-  it('are the same however they are cut', () => {
+  it('parse the same however they are split', () => {
     expectSameHoweverCut(reader, elsewhere, REPLY, SEED);
   });
 
@@ -121,7 +121,7 @@ describe('HTTP responses', () => {
     ['a status with letters', 'HTTP/1.1 2x0 OK\r\n'],
     ['a status below 100', 'HTTP/1.1 099 OK\r\n'],
     ['a negative status', 'HTTP/1.1 -12 OK\r\n'],
-    ['a length that is none', 'HTTP/1.1 200 OK\r\nContent-Length: many\r\n\r\n'],
+    ['a non-numeric length', 'HTTP/1.1 200 OK\r\nContent-Length: many\r\n\r\n'],
     ['a negative length', 'HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n'],
     ['two lengths', 'HTTP/1.1 200 OK\r\nContent-Length: 5, 6\r\n\r\n'],
     ['two lengths in two fields', 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\n'],
@@ -129,9 +129,9 @@ describe('HTTP responses', () => {
     ['a chunk without a size', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n\r\n'],
     ['a chunk size with other letters', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5x\r\nabcde\r\n'],
     ['a chunk size above 64 bits', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n10000000000000005\r\n'],
-    ['a chunk that goes on', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabcdef\r\n'],
+    ['a chunk longer than its size', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabcdef\r\n'],
     ['a response too many', 'HTTP/1.1 204 OK\r\n\r\n'.repeat(13)],
-  ])('break off with %s', (_, text) => {
+  ])('cause a protocol error with %s', (_, text) => {
     const bytes = Buffer.from(text);
     expect(isBroken(reader.read(bytes))).toBe(true);
     expect(isBroken(reader.read(bytes, [...bytes.keys()]))).toBe(true);
@@ -157,7 +157,7 @@ describe('HTTP responses', () => {
     expect(reader.read(refused, [], { ends: true })).toMatchObject({ failed: 1, texts: ['503'] });
   });
 
-  it('to HEAD have no body, whatever they say', () => {
+  it('to HEAD have no body, regardless of their header', () => {
     const head = new Reader('http', { operation: command('HEAD', '/x') });
     const bytes = Buffer.from('HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n'.repeat(3));
     const chunked = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'.repeat(3));
@@ -168,7 +168,7 @@ describe('HTTP responses', () => {
     }
   });
 
-  it('of 404 mean that a write or a command has failed', () => {
+  it('with status 404 fail a write or a command', () => {
     const bytes = Buffer.from('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n');
     for (const operation of [SET, command('GET', '/typo')]) {
       expect(new Reader('http', { operation }).read(bytes)).toMatchObject({ failed: 1, misses: 0, texts: ['404'] });
@@ -180,7 +180,7 @@ describe('HTTP responses', () => {
     expect(reader.read(bytes)).toMatchObject({ hits: 1, bytes: bytes.length });
   });
 
-  it('that are garbage do no harm', () => {
+  it('made of random garbage parse consistently', () => {
     const words = [
       'HTTP/1.1 200 OK\r\n',
       'HTTP/1.1 ',

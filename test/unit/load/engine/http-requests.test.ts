@@ -12,7 +12,7 @@ describe('HTTP requests', () => {
     return requests[0] as (typeof requests)[0];
   }
 
-  it('of a get and a put', () => {
+  it('encode a GET and a PUT', () => {
     const get = request({ workload: only(GET) });
     expect(get.line).toBe('GET /v1/keys/key:000000 HTTP/1.1');
     expect(Object.fromEntries(get.fields)).toMatchObject({ host: 'h:1' });
@@ -26,13 +26,13 @@ describe('HTTP requests', () => {
     );
   });
 
-  it('say how long to keep a value', () => {
+  it('carry the TTL in the query', () => {
     expect(request({ workload: only(SET, { ttl: 9 }) }).line).toBe('PUT /v1/keys/key:000000?ttl=9 HTTP/1.1');
     const target = { path: '/x?k={key}' };
     expect(request({ target, workload: only(SET, { ttl: 9 }) }).line).toBe('PUT /x?k=key:000000&ttl=9 HTTP/1.1');
   });
 
-  it('name the host and who asks', () => {
+  it('have Host and Authorization fields', () => {
     const fields = (target: Changes['target']) =>
       request({ ...(target ? { target } : {}), workload: only(GET) }).fields;
     expect(fields({ host: '::1', port: 8080 }).get('host')).toBe('[::1]:8080');
@@ -41,7 +41,7 @@ describe('HTTP requests', () => {
     expect(Buffer.from(authorization.replace(/^Basic /, ''), 'base64').toString()).toBe('ada:pä:ss');
   });
 
-  it('carry what a command says', () => {
+  it('follow a command template', () => {
     const body = '{"key": "{key:base64}", "value": "{value:3:base64}"}';
     const put = request({ workload: only(command('PUT', '/v3/kv/put', body)) });
     expect(put.line).toBe('PUT /v3/kv/put HTTP/1.1');

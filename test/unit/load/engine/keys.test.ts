@@ -33,7 +33,7 @@ describe('scramble', () => {
     expect(Math.max(...images)).toBe(n - 1);
   });
 
-  it('takes neighbours apart', () => {
+  it('spreads adjacent ranks over the key space', () => {
     const { scramble } = newEngine().exports;
     const n = 100_000;
     const images = Array.from({ length: 1000 }, (_, i) => Number(scramble(BigInt(i), BigInt(n))));
@@ -50,11 +50,11 @@ describe('uniform keys', () => {
       new Array<number>(97).fill(1),
     );
     expect(chi).toBeLessThan(criticalChi(96));
-    // Too good is not random either.
+    // A fit that is too good would not be random either.
     expect(chi).toBeGreaterThan(40);
   });
 
-  it('reach beyond 32 bits of product', () => {
+  it('stay uniform over four billion keys', () => {
     const n = 4_000_000_000;
     const { drawKey } = engineWith(KEYS_UNIFORM, n);
     const tenths = tally(10, 20_000, () => Math.floor((Number(drawKey()) / n) * 10));
@@ -62,14 +62,14 @@ describe('uniform keys', () => {
   });
 });
 
-describe('ranks by Zipf', () => {
-  it.each([0.01, 0.5, 0.99, 1, 1.2, 2, 5])('have their shares with exponent %d', (exponent) => {
+describe('Zipf ranks', () => {
+  it.each([0.01, 0.5, 0.99, 1, 1.2, 2, 5])('follow the distribution with exponent %d', (exponent) => {
     const n = 40;
     const { exports } = newEngine();
     exports.seedRandom(SEED);
     exports.initZipf(exponent);
     const seen = tally(n, 100_000, () => Number(exports.zipfRank(BigInt(n))));
-    // Of cells with few the statistic says too much: the last ones go together.
+    // Merge the tail, because chi-square is unreliable for small expected counts.
     const shares = zipfShares(n, exponent);
     const total = shares.reduce((a, b) => a + b);
     let used = shares.findIndex((share) => (share / total) * 100_000 < 20);
@@ -78,7 +78,7 @@ describe('ranks by Zipf', () => {
     expect(chiSquare(rest(seen), rest(shares))).toBeLessThan(criticalChi(used));
   });
 
-  it('have their shares among a million', () => {
+  it('follow the distribution for a million keys', () => {
     const n = 1_000_000;
     const { exports } = newEngine();
     exports.seedRandom(SEED);
@@ -102,7 +102,7 @@ describe('ranks by Zipf', () => {
     }
   });
 
-  it('become keys that are scattered', () => {
+  it('are scrambled into keys', () => {
     const exports = engineWith(KEYS_ZIPF, 50, 1.2);
     const shares = new Array<number>(50).fill(0);
     zipfShares(50, 1.2).forEach((share, rank) => {
@@ -120,7 +120,7 @@ describe('the latest keys', () => {
     expect(chiSquare(seen.reverse(), zipfShares(40, 0.99))).toBeLessThan(criticalChi(39));
   });
 
-  it('are inserted ones when there are some', () => {
+  it('include inserted keys', () => {
     const harness = new Harness({
       workload: { operations: [INSERT], keys: 10, distribution: { kind: 'latest', exponent: 2 } },
     });
@@ -141,7 +141,7 @@ describe('a hot spot', () => {
     [100, 1, 0.3],
     [100, 0.5, 0],
     [100, 0.5, 1],
-  ])('of %d keys has a share of %d with %d of the operations', (n, keys, operations) => {
+  ])('among %d keys gives %d of the keys %d of the operations', (n, keys, operations) => {
     const exports = engineWith(KEYS_HOTSPOT, n, keys, operations);
     const hot = Math.max(1, Math.round(keys * n));
     const shares = new Array<number>(n).fill(hot === n ? 1 : (1 - operations) / (n - hot));
@@ -159,7 +159,7 @@ describe('sequential keys', () => {
     [10, 3],
     [1, 1],
     [7, 7],
-  ])('%d of %d threads come once in each round', (keys, threads) => {
+  ])('visit %d keys once per round with %d threads', (keys, threads) => {
     const all: number[] = [];
     for (let thread = 0; thread < threads; thread++) {
       const { drawKey } = engineWith(KEYS_SEQUENTIAL, keys, 0, 0, thread, threads);
@@ -183,12 +183,12 @@ const DISTRIBUTIONS: [string, number, number, number][] = [
 ];
 
 describe.each(DISTRIBUTIONS)('with %s keys', (_, kind, a, b) => {
-  it('one key is always the same', () => {
+  it('a single key is always drawn', () => {
     const { drawKey } = engineWith(kind, 1, a, b);
     expect(tally(1, 100, () => Number(drawKey()))).toEqual([100]);
   });
 
-  it('threads that own keys share none and leave none out', () => {
+  it('thread partitions are disjoint and cover all keys', () => {
     const owners = new Map<number, number>();
     for (let thread = 0; thread < 3; thread++) {
       const { drawKey } = engineWith(kind, 20, a, b, thread, 3, 1);
@@ -200,14 +200,14 @@ describe.each(DISTRIBUTIONS)('with %s keys', (_, kind, a, b) => {
     expect([...owners.keys()].sort((x, y) => x - y)).toEqual(Array.from({ length: 20 }, (__, i) => i));
   });
 
-  it('a thread without a key of its own draws one that there is', () => {
+  it('a thread with an empty partition draws a valid key', () => {
     const { drawKey } = engineWith(kind, 3, a, b, 5, 8);
     tally(3, 100, () => Number(drawKey()));
   });
 });
 
-describe('what is drawn', () => {
-  it('the same seed draws the same, another thread something else', () => {
+describe('random draws', () => {
+  it('repeat with the same seed and differ between threads', () => {
     const draws = (thread: number) => {
       const { exports } = new Harness(
         {
@@ -229,7 +229,7 @@ describe('what is drawn', () => {
 });
 
 describe('inserted keys', () => {
-  it('of all threads are new, whatever the number of keys', () => {
+  it('are new and unique across threads', () => {
     const seen = new Set<string>();
     for (let thread = 0; thread < 3; thread++) {
       const harness = new Harness({ threads: 3, pipeline: 50, workload: { operations: [INSERT], keys: 10 } }, thread);
@@ -245,7 +245,7 @@ describe('inserted keys', () => {
 });
 
 describe('scans', () => {
-  it('read keys that there are, round the end', () => {
+  it('wrap around at the end of the key space', () => {
     const scan = { name: 'scan', kind: 'scan', weight: 1, scanLength: 5 } as const;
     for (let thread = 0; thread < 4; thread++) {
       const harness = new Harness({ threads: 4, pipeline: 200, workload: { operations: [scan], keys: 10 } }, thread);
@@ -262,7 +262,7 @@ describe('scans', () => {
 });
 
 describe('operations', () => {
-  it('come by their weights', () => {
+  it('are drawn by weight', () => {
     const weights = [50, 30, 0, 19.5, 0.5];
     const { exports } = new Harness({
       workload: { operations: weights.map((weight, i) => ({ ...SET, name: `set-${i}`, weight })) },
@@ -272,7 +272,7 @@ describe('operations', () => {
     expect(chiSquare(seen, weights)).toBeLessThan(criticalChi(3));
   });
 
-  it('of one kind are always that', () => {
+  it('yield the only operation if there is just one', () => {
     const { exports } = new Harness({});
     expect(tally(1, 100, () => exports.drawOperation())).toEqual([100]);
   });
@@ -290,7 +290,7 @@ describe('value sizes', () => {
     expect(chiSquare(seen, new Array<number>(31).fill(1))).toBeLessThan(criticalChi(30));
   });
 
-  it('come by the weights of a list', () => {
+  it('are drawn by weight from a list', () => {
     const entries = [
       { bytes: 64, weight: 90 },
       { bytes: 0, weight: 9 },

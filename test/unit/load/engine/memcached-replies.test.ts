@@ -65,9 +65,9 @@ const REPLY: fc.Arbitrary<Reply> = fc.oneof(
 
 describe("memcached's replies", () => {
   const reader = new Reader('memcached');
-  const elsewhere = new Reader('memcached', { behind: 0x45 });
+  const elsewhere = new Reader('memcached', { padding: 0x45 });
 
-  it('are the same however they are cut', () => {
+  it('parse the same however they are split', () => {
     expectSameHoweverCut(reader, elsewhere, REPLY, SEED);
   });
 
@@ -76,16 +76,16 @@ describe("memcached's replies", () => {
     ['a Redis error', "-ERR unknown command 'get'\r\n"],
     ['a Redis status', '+OK\r\n'],
     ['a web server', 'HTTP/1.1 400 Bad Request\r\n'],
-    ['small letters', 'stored\r\n'],
+    ['lower case', 'stored\r\n'],
     ['a value without a length', 'VALUE k 0\r\n'],
     ['a value with a blank for its length', 'VALUE k 0 \r\n'],
     ['a value with a negative length', 'VALUE k 0 -1\r\n'],
     ['a value with letters in its length', 'VALUE k 0 12abc\r\n'],
     ['a length above 64 bits', 'VALUE k 0 99999999999999999999\r\n'],
     ['a meta value without a length', 'VA \r\n'],
-    ['a value that goes on', 'VALUE k 0 3\r\nabcdef\r\nEND\r\n'],
+    ['a value longer than its length', 'VALUE k 0 3\r\nabcdef\r\nEND\r\n'],
     ['a reply too many', 'STORED\r\n'.repeat(13)],
-  ])('break off with %s', (_, text) => {
+  ])('cause a protocol error with %s', (_, text) => {
     const bytes = Buffer.from(text);
     expect(isBroken(reader.read(bytes))).toBe(true);
     expect(isBroken(reader.read(bytes, [...bytes.keys()]))).toBe(true);
@@ -96,14 +96,14 @@ describe("memcached's replies", () => {
     expect(reader.read(value)).toMatchObject({ hits: 1, bytes: value.length, events: 0 });
   });
 
-  it('that are cut off leave nothing behind', () => {
+  it('that are truncated leave no state for the next connection', () => {
     for (const text of ['VALUE k 0 5\r\nabc', 'VALUE k 0 1\r\nx\r\n', 'STO']) {
       expect(reader.read(Buffer.from(text))).toMatchObject({ hits: 0, misses: 0, failed: 0, events: 0 });
     }
     expect(reader.read(Buffer.from('END\r\n'))).toMatchObject({ misses: 1, bytes: 5 });
   });
 
-  it('that are garbage do no harm', () => {
+  it('made of random garbage parse consistently', () => {
     const words = [
       'VALUE ',
       'k 0 3\r\nabc\r\n',

@@ -7,14 +7,14 @@ import { command, GET, Harness, only, SET, textOf } from './harness.js';
 describe("memcached's requests", () => {
   const memcached = { protocol: 'memcached' } as const;
 
-  it('of a get and a set', () => {
+  it('encode a get and a set', () => {
     expect(textOf({ ...memcached, workload: only(GET) })).toBe('get key:000000\r\n');
     const workload = only(SET, { values: { kind: 'fixed', bytes: 5 } });
     expect(textOf({ ...memcached, workload })).toMatch(/^set key:000000 0 0 5\r\n.{5}\r\n$/s);
     expect(textOf({ ...memcached, workload: { ...workload, ttl: 60 } })).toMatch(/^set key:000000 0 60 5\r\n/);
   });
 
-  it('have dates for long times to live', () => {
+  it('use a Unix time for a TTL above 30 days', () => {
     const texts = [30 * 24 * 3600, 30 * 24 * 3600 + 1].map((ttl) => {
       const harness = new Harness({ ...memcached });
       const writer = new ProgramWriter(harness.engine, { prefix: Buffer.from('k'), digits: 1 }, { least: 1, most: 1 });
@@ -30,7 +30,7 @@ describe("memcached's requests", () => {
     expect(texts[1]).toContain(' 0 1802592001 ');
   });
 
-  it('of a scan', () => {
+  it('encode a scan as a multi-key get', () => {
     const scan = { name: 'scan', kind: 'scan', weight: 1, scanLength: 4 } as const;
     const lines = textOf({ ...memcached, pipeline: 40, workload: { operations: [scan], keys: 9 } })
       .split('\r\n')
@@ -49,11 +49,11 @@ describe("memcached's requests", () => {
     [['cas', '{key}', '0', '0', '{int:7:7}', '{value:3}'], /^cas key:000000 0 0 3 7\r\n.{3}\r\n$/s],
     [['mg', '{key}', 'v', 't'], /^mg key:000000 v t\r\n$/],
     [['stats'], /^stats\r\n$/],
-  ] as const)('of %j', (words, expected) => {
+  ] as const)('encode %j', (words, expected) => {
     expect(textOf({ ...memcached, workload: only(command(...words)) })).toMatch(expected);
   });
 
-  it('in a datagram have a header each', () => {
+  it('have a frame header over UDP', () => {
     const harness = new Harness({ protocol: 'memcached-udp', pipeline: 2, workload: only(GET) });
     harness.exports.fill(0, 0);
     const text = (id: number) => `\0${String.fromCharCode(id)}\0\0\0\x01\0\0get key:000000\r\n`;

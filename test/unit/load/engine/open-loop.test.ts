@@ -1,4 +1,4 @@
-/** An open loop: requests are begun when they are due. */
+/** The open loop: requests start when they are due. */
 import { describe, expect, it } from 'vitest';
 import {
   FAIL_RESET,
@@ -14,7 +14,7 @@ const MISS = '$-1\r\n';
 const SECOND = 1e6;
 
 describe('an open loop', () => {
-  it('sends what is due, to its connections in turn', () => {
+  it('sends due requests round-robin over its connections', () => {
     const harness = new Harness(openLoop(1000, { connections: 4, pipeline: 10 }));
     expect(harness.begin(400).size).toBe(0);
     const first = harness.begin(4000);
@@ -22,7 +22,7 @@ describe('an open loop', () => {
     expect(harness.exports.nextDue()).toBe(4500);
   });
 
-  it('counts latency from the time that was meant, and service from the time of sending', () => {
+  it('measures latency from the due time, and service time from the send time', () => {
     const harness = new Harness(openLoop(1000, { connections: 1, pipeline: 10 }));
     harness.begin(2000);
     harness.receive(MISS.repeat(2), 2300);
@@ -37,7 +37,7 @@ describe('an open loop', () => {
     ]);
   });
 
-  it('does not call late what found no connection in time', () => {
+  it('does not count waiting for a connection as lateness', () => {
     const harness = new Harness(openLoop(1000, { connections: 1, pipeline: 1 }));
     expect(countCommands(harness.begin(500).get(0))).toBe(1);
     expect(harness.drain(0, HISTOGRAM_LATENESS)).toEqual([[0, 1]]);
@@ -50,7 +50,7 @@ describe('an open loop', () => {
     expect(harness.drain(0, HISTOGRAM_LATENCY).map(([, count]) => count)).toEqual([1, 1]);
   });
 
-  it('goes on when a connection is there again', () => {
+  it('resumes when a connection reopens or unblocks', () => {
     const harness = new Harness(openLoop(1000, { connections: 1, pipeline: 4 }));
     harness.begin(1000);
     harness.exports.dropped(0, FAIL_RESET, 1500);
@@ -64,21 +64,21 @@ describe('an open loop', () => {
     expect(countCommands(harness.begin(6000).get(0))).toBe(2);
   });
 
-  it('hands on what a broken connection has not sent', () => {
+  it('requeues the unsent requests of a broken connection', () => {
     const harness = new Harness(openLoop(1000, { connections: 2, pipeline: 8 }));
     harness.beginOnly(10_000);
     harness.exports.dropped(0, FAIL_RESET, 10_000);
     expect(countCommands(harness.build(1))).toBe(5);
     expect(countCommands(harness.begin(10_000).get(1))).toBe(3);
     expect(harness.counts()).toMatchObject({ sent: 8, failed: 0 });
-    // The others wait, and run into their time limit.
+    // The other two wait and time out.
     expect(harness.exports.outstanding()).toBe(10);
     harness.begin(10_000 + 1.1 * SECOND);
     expect(harness.counts().failed).toBe(2);
     expect(harness.failures.map(({ kind }) => kind)).toEqual([FAIL_TIMEOUT, FAIL_TIMEOUT]);
   });
 
-  it('begins no more than was asked for, and nothing after the end', () => {
+  it('stops at the request limit and at the end of the run', () => {
     const harness = new Harness(openLoop(1000, { connections: 1, pipeline: 100, requests: 7 }));
     expect(countCommands(harness.begin(50_000).get(0))).toBe(7);
     const other = new Harness(openLoop(1000, { pipeline: 100 }));

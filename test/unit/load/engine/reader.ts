@@ -1,4 +1,4 @@
-/** Feeds replies to the engine, in one piece or in many, and tells what it made of them. */
+/** Feeds replies to the engine, whole or in chunks, and returns the resulting counts. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { EVENT_BROKEN, FAIL_PROTOCOL, FAIL_RESET } from '../../../../src/load/engine/layout.js';
@@ -6,11 +6,11 @@ import type { Protocol } from '../../../../src/load/plan/target.js';
 import type { Operation } from '../../../../src/load/plan/workload.js';
 import { GET, Harness } from './harness.js';
 
-/** What is known of a reply: its bytes, and how its request turns out; undefined for what is no reply (a push). */
+/** A reply and its expected outcome. The outcome is undefined for a push. */
 export interface Reply {
   readonly bytes: Buffer;
   readonly outcome: 'hit' | 'miss' | 'error' | undefined;
-  /** Of an error. */
+  /** The expected error text. */
   readonly text?: string;
 }
 
@@ -19,7 +19,7 @@ export interface Reading {
   readonly misses: number;
   readonly failed: number;
   readonly bytes: number;
-  /** Texts of failures, those of broken protocol in angle brackets. */
+  /** Failure texts. Protocol errors are in angle brackets. */
   readonly texts: readonly string[];
   readonly events: number;
 }
@@ -28,15 +28,15 @@ const UNDER_WAY = 12;
 
 export class Reader {
   readonly harness: Harness;
-  /** What lies in memory behind the bytes that are read: it must not matter. */
-  readonly #behind: number;
+  /** Fills the memory after the input. It must not affect the result. */
+  readonly #padding: number;
 
-  constructor(protocol: Protocol, { behind = 0x0a, operation = GET }: { behind?: number; operation?: Operation } = {}) {
+  constructor(protocol: Protocol, { padding = 0x0a, operation = GET }: { padding?: number; operation?: Operation } = {}) {
     this.harness = new Harness({ protocol, pipeline: UNDER_WAY, workload: { operations: [operation] } });
-    this.#behind = behind;
+    this.#padding = padding;
   }
 
-  /** Requests are under way; reads the bytes, cut at these places; then all is as before. */
+  /** Sends a batch, parses `bytes` split at the offsets `cuts`, then resets the connection. */
   read(bytes: Buffer, cuts: readonly number[] = [], { ends = false } = {}): Reading {
     const { harness } = this;
     const before = harness.counts();
@@ -46,7 +46,7 @@ export class Reader {
     let at = 0;
     for (const cut of [...cuts, bytes.length]) {
       if (cut <= at || events !== 0) continue;
-      events = harness.receive(bytes.subarray(at, cut), 0, 0, this.#behind);
+      events = harness.receive(bytes.subarray(at, cut), 0, 0, this.#padding);
       at = cut;
     }
     if (ends) harness.exports.receivedEnd(0, 0);
@@ -65,7 +65,6 @@ export class Reader {
   }
 }
 
-/** What should be made of replies. */
 function expectedOf(replies: readonly Reply[]): Reading {
   const count = (outcome: Reply['outcome']) => replies.filter((reply) => reply.outcome === outcome).length;
   return {
@@ -78,10 +77,10 @@ function expectedOf(replies: readonly Reply[]): Reading {
   };
 }
 
-/** Places to cut so many bytes at: everywhere, or anywhere. */
+/** Split offsets: either dense or a few random ones. */
 function cutsOf(length: number): fc.Arbitrary<readonly number[]> {
   if (length === 0) return fc.constant([]);
-  // What is long is not cut everywhere: that would take too long.
+  // Limit the number of splits, to keep long inputs fast.
   const step = Math.ceil(length / 1500);
   const everywhere = Array.from({ length: Math.ceil(length / step) }, (_, i) => i * step);
   return fc.oneof(
@@ -90,7 +89,7 @@ function cutsOf(length: number): fc.Arbitrary<readonly number[]> {
   );
 }
 
-/** Replies, and places to cut them. */
+/** Sequences of replies with split offsets. */
 function streams(
   reply: fc.Arbitrary<Reply>,
 ): fc.Arbitrary<{ replies: Reply[]; bytes: Buffer; cuts: readonly number[] }> {
@@ -101,8 +100,8 @@ function streams(
 }
 
 /**
- * Replies are understood the same in one piece and in many, and whatever lies in memory behind them: `elsewhere` has
- * something else there than `reader`.
+ * Checks that parsing depends neither on how the input is split nor on the memory after it. The two readers must have
+ * different padding.
  */
 export function expectSameHoweverCut(
   reader: Reader,
@@ -123,7 +122,7 @@ export function expectSameHoweverCut(
 
 export const isBroken = ({ events }: Reading): boolean => (events & EVENT_BROKEN) !== 0;
 
-/** Bytes that look a little like the protocol's, or not at all. */
+/** A random mix of protocol fragments and arbitrary bytes. */
 export function garbage(words: readonly string[]): fc.Arbitrary<Buffer> {
   const piece = fc.oneof(
     { weight: 4, arbitrary: fc.constantFrom(...words).map((word) => Buffer.from(word, 'latin1')) },

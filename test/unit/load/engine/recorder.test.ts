@@ -8,7 +8,7 @@ import { Harness } from './harness.js';
 const HOUR = 3_600_000_000;
 
 describe('the recorder', () => {
-  it('has the cells that reports have', () => {
+  it('uses the same cells as result/cells.ts', () => {
     const harness = new Harness({});
     expect(harness.exports.cellCount()).toBe(CELLS);
     const expected = new Map<number, number>();
@@ -22,7 +22,7 @@ describe('the recorder', () => {
     expect(harness.drain(0, HISTOGRAM_LATENCY)).toEqual([...expected]);
   });
 
-  it('takes any time, whole or not', () => {
+  it('truncates fractions and clamps out-of-range values', () => {
     const harness = new Harness({});
     const cells = (value: number) => {
       harness.exports.record(0, HISTOGRAM_LATENCY, value);
@@ -37,7 +37,7 @@ describe('the recorder', () => {
     expect(cells(Number.NaN)).toEqual([[0, 1]]);
   });
 
-  it('keeps histograms apart, and clears what it hands out', () => {
+  it('keeps histograms separate and clears them when drained', () => {
     const harness = new Harness({});
     const draw = random(3);
     const sums = [0, 0, 0, 0];

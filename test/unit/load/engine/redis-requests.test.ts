@@ -4,7 +4,7 @@ import { GET, Harness, MODIFY, only, SET, textOf } from './harness.js';
 import { parseCommands } from './requests.js';
 
 describe('Redis requests', () => {
-  it('of a get and a set', () => {
+  it('encode a GET and a SET', () => {
     expect(textOf({ workload: only(GET) })).toBe('*2\r\n$3\r\nGET\r\n$10\r\nkey:000000\r\n');
     const set = textOf({ workload: only(SET, { values: { kind: 'fixed', bytes: 5 } }) });
     expect(set).toMatch(/^\*3\r\n\$3\r\nSET\r\n\$10\r\nkey:000000\r\n\$5\r\n.{5}\r\n$/s);
@@ -12,7 +12,7 @@ describe('Redis requests', () => {
     expect(expiring[0]?.map(String).filter((_, i) => i !== 2)).toEqual(['SET', 'key:000000', 'EX', '60']);
   });
 
-  it('of a scan name neighbours', () => {
+  it('encode a scan as an MGET of consecutive keys', () => {
     const scan = { name: 'scan', kind: 'scan', weight: 1, scanLength: 3 } as const;
     const harness = new Harness({ pipeline: 100, workload: { operations: [scan], keys: 10 } });
     const lengths = new Set<number>();
@@ -27,14 +27,14 @@ describe('Redis requests', () => {
     expect([...lengths].sort()).toEqual([1, 2, 3]);
   });
 
-  it('of a read-modify-write are two, one after the other', () => {
+  it('encode a read-modify-write as a GET, then a SET', () => {
     const harness = new Harness({ workload: only(MODIFY) });
     expect(String(parseCommands(harness.fill())[0]?.[0])).toBe('GET');
     harness.receive('$1\r\nx\r\n');
     expect(String(parseCommands(harness.build())[0]?.[0])).toBe('SET');
   });
 
-  it('have keys of any number', () => {
+  it('support key numbers above 2^31', () => {
     const workload = only(GET, { keys: 4_000_000_000, keyDigits: 12, keyPrefix: '' });
     const harness = new Harness({ pipeline: 200, workload });
     const keys = parseCommands(harness.fill()).map(([, key]) => String(key));
@@ -55,15 +55,15 @@ describe('Redis requests', () => {
     if (bytes > 1000) expect(new Set(words?.[2]?.subarray(0, 1000)).size).toBeGreaterThan(200);
   });
 
-  it('have values of different bytes', () => {
+  it('vary the contents of values', () => {
     const harness = new Harness({ pipeline: 50, workload: { operations: [SET], keys: 1000 } });
     const values = parseCommands(harness.fill()).map(([, , value]) => value?.toString('hex'));
     expect(new Set(values).size).toBeGreaterThan(45);
   });
 });
 
-describe('a region that is filled', () => {
-  it('holds whole requests, and goes on where it ended', () => {
+describe('a full write buffer', () => {
+  it('holds only whole requests, and the next one continues the stream', () => {
     const changes = {
       pipeline: 50,
       workload: { operations: [SET], keys: 50, distribution: { kind: 'sequential' } },

@@ -1,4 +1,4 @@
-/** Strict readers of requests, as servers are. They throw at anything that is not as it should be. */
+/** Strict request parsers that throw on malformed input. */
 
 /** Redis commands: arrays of bulk strings. */
 export function parseCommands(bytes: Buffer): Buffer[][] {
@@ -65,7 +65,7 @@ export function countCommands(bytes: Buffer | undefined): number {
   return bytes === undefined ? 0 : parseCommands(bytes).length;
 }
 
-/** A reply with a value, or with none. */
+/** A bulk string reply, or the null reply. */
 export function bulk(content: Buffer | undefined): Buffer {
   if (content === undefined) return Buffer.from('$-1\r\n');
   return Buffer.concat([Buffer.from(`$${content.length}\r\n`), content, Buffer.from('\r\n')]);

@@ -1,4 +1,4 @@
-/** Replies of the Redis protocol, in both of its versions. */
+/** RESP2 and RESP3 replies. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { expectSameHoweverCut, garbage, isBroken, Reader, type Reply } from './reader.js';
@@ -74,9 +74,9 @@ const REPLY: fc.Arbitrary<Reply> = fc
 
 describe('RESP replies', () => {
   const reader = new Reader('redis');
-  const elsewhere = new Reader('redis', { behind: 0x2d });
+  const elsewhere = new Reader('redis', { padding: 0x2d });
 
-  it('are the same however they are cut', () => {
+  it('parse the same however they are split', () => {
     expectSameHoweverCut(reader, elsewhere, REPLY, SEED);
   });
 
@@ -124,11 +124,11 @@ describe('RESP replies', () => {
     ['a length above 64 bits', '$99999999999999999999\r\n'],
     ['a length of 2^64', '*18446744073709551616\r\n'],
     ['a map that is too large', '%9223372036854775807\r\n'],
-    ['more elements than there can be', '*4294967296\r\n'],
+    ['too many elements', '*4294967296\r\n'],
     ['a long row of digits', `$${'0'.repeat(3000)}1\r\n`],
-    ['a string that goes on', '$3\r\nabcdef\r\n'],
+    ['a string longer than its length', '$3\r\nabcdef\r\n'],
     ['a reply too many', '+OK\r\n'.repeat(13)],
-  ])('break off with %s', (_, text) => {
+  ])('cause a protocol error with %s', (_, text) => {
     const bytes = Buffer.from(text);
     const whole = reader.read(bytes);
     expect(isBroken(whole)).toBe(true);
@@ -145,15 +145,15 @@ describe('RESP replies', () => {
     expect(reader.read(value)).toMatchObject({ hits: 1, bytes: value.length });
   });
 
-  it('that are cut off are none', () => {
+  it('that are truncated are not counted', () => {
     for (const text of ['$5\r\nabc', '*3\r\n:1\r\n', '+OK', '|1\r\n+a\r\n']) {
       expect(reader.read(Buffer.from(text))).toMatchObject({ hits: 0, misses: 0, failed: 0, events: 0 });
     }
-    // And leave nothing behind for the connection that follows.
+    // They leave no state for the next connection.
     expect(reader.read(Buffer.from('$-1\r\n'))).toMatchObject({ misses: 1, bytes: 5 });
   });
 
-  it('that are garbage do no harm', () => {
+  it('made of random garbage parse consistently', () => {
     const words = [
       '$',
       '*',

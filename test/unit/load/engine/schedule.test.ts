@@ -16,7 +16,7 @@ function scheduleOf(phases: readonly Phase[], options: Options = {}, thread = 0)
   return new Harness({ ...rest, load: { kind: 'open', arrivals, phases } }, thread).exports;
 }
 
-/** All arrivals, at most so many, in microseconds. */
+/** Arrival times in microseconds, up to `most` of them. */
 function arrivalsOf(exports: ReturnType<typeof scheduleOf>, most = 1_000_000): number[] {
   const times: number[] = [];
   while (times.length < most && exports.nextDue() < 1e300) {
@@ -46,13 +46,13 @@ describe('constant arrivals', () => {
     [7, 3, 4],
     [123_457, 1, 2],
     [0.5, 10, 1],
-  ])('at %d a second for %d s from %d threads lie evenly', (rate, seconds, threads) => {
+  ])('at %d per second for %d s from %d threads are evenly spaced', (rate, seconds, threads) => {
     const all = Array.from({ length: threads }, (_, thread) =>
       arrivalsOf(scheduleOf([steady(rate, seconds)], { threads }, thread)),
     );
     for (const times of all) expectSorted(times);
     const merged = all.flat().sort((a, b) => a - b);
-    // Exactly as many as were asked for: none lies on the end.
+    // The count is exact, because no arrival falls on the end of the phase.
     expect(merged).toHaveLength(rate * seconds);
     const gap = 1e6 / rate;
     const most = gaps(merged).reduce((worst, found) => Math.max(worst, Math.abs(found / gap - 1)), 0);
@@ -61,7 +61,7 @@ describe('constant arrivals', () => {
     expect(merged.at(-1)).toBeLessThan(seconds * 1e6);
   });
 
-  it('follow steps, and phases without any', () => {
+  it('follow steps, including those with rate 0', () => {
     const phases = [steady(10, 1), steady(0, 5), steady(100, 2), steady(0, 1), steady(1, 3)];
     const times = arrivalsOf(scheduleOf(phases));
     expectSorted(times);
@@ -74,7 +74,7 @@ describe('constant arrivals', () => {
     [1000, 0, 4],
     [10, 500, 3],
     [500, 10, 3],
-  ])('of a ramp from %d to %d within %d s are where the integral says', (from, to, seconds) => {
+  ])('of a ramp from %d to %d in %d s match the integral', (from, to, seconds) => {
     const times = arrivalsOf(scheduleOf([{ from, to, seconds }]));
     expectSorted(times);
     expect(times.length).toBe(Math.round(((from + to) / 2) * seconds));
@@ -86,7 +86,7 @@ describe('constant arrivals', () => {
     expect(Math.max(...off)).toBeLessThan(1e-5);
   });
 
-  it('of a ramp up, a plateau and a ramp down to nothing are all there', () => {
+  it('add up over a ramp up, a plateau and a ramp down to 0', () => {
     const phases = [{ from: 0, to: 700, seconds: 3 }, steady(700, 3), { from: 700, to: 0, seconds: 3 }];
     for (const threads of [1, 3, 7]) {
       const all = Array.from({ length: threads }, (_, thread) => arrivalsOf(scheduleOf(phases, { threads }, thread)));
@@ -98,7 +98,7 @@ describe('constant arrivals', () => {
     }
   });
 
-  it('begin with the first rate while warming up', () => {
+  it('use the initial rate during the warm-up', () => {
     const times = arrivalsOf(scheduleOf([{ from: 100, to: 300, seconds: 1 }], { warmup: 2 }));
     expect(times.filter((time) => time < 2e6)).toHaveLength(200);
     expect(times.filter((time) => time >= 2e6)).toHaveLength(200);
@@ -111,7 +111,7 @@ describe('constant arrivals', () => {
     expect(times.at(-1)).toBeCloseTo(604_799.5e6, 0);
   });
 
-  it('go on for ever when nobody says until when', () => {
+  it('continue in an infinite phase', () => {
     const times = arrivalsOf(scheduleOf([steady(1000, Number.POSITIVE_INFINITY)]), 5000);
     expect(times).toHaveLength(5000);
     expect(times.at(-1)).toBeCloseTo(4_999_500, 3);
@@ -122,7 +122,7 @@ describe('constant arrivals', () => {
     expect(arrivalsOf(scheduleOf([steady(0, Number.POSITIVE_INFINITY)]))).toEqual([]);
   });
 
-  it('are over once the schedule has been ended', () => {
+  it('stop when the run ends', () => {
     const exports = scheduleOf([steady(10, 10)]);
     exports.endRun();
     expect(exports.nextDue()).toBe(Number.POSITIVE_INFINITY);
@@ -151,7 +151,7 @@ describe('Poisson arrivals', () => {
     ).toBeLessThan(2.7);
   });
 
-  it('have gaps that do not depend on the one before', () => {
+  it('have uncorrelated gaps', () => {
     const all = gaps(arrivalsOf(scheduleOf([steady(1000, 20)], { arrivals: 'poisson', seed: 4 })));
     const mean = all.reduce((a, b) => a + b) / all.length;
     const covariance = all.slice(1).reduce((sum, gap, i) => sum + (gap - mean) * ((all[i] ?? 0) - mean), 0);
@@ -159,7 +159,7 @@ describe('Poisson arrivals', () => {
     expect(Math.abs(covariance / variance) * Math.sqrt(all.length)).toBeLessThan(4.75);
   });
 
-  it('of all threads together are Poisson counts', () => {
+  it('give Poisson-distributed counts across threads', () => {
     const threads = 3;
     const seconds = 4000;
     const counts = new Array<number>(seconds).fill(0);
@@ -178,7 +178,7 @@ describe('Poisson arrivals', () => {
     expect(chiSquare(seen, shares)).toBeLessThan(criticalChi(most));
   });
 
-  it('of a ramp thicken as it rises', () => {
+  it('follow the rate of a ramp', () => {
     const seconds = 10;
     const times = arrivalsOf(scheduleOf([{ from: 0, to: 4000, seconds }], { arrivals: 'poisson', seed: 6 }));
     expectSorted(times);
@@ -195,7 +195,7 @@ describe('Poisson arrivals', () => {
   });
 });
 
-describe('what is due until a time', () => {
+describe('dueUntil', () => {
   it('is the integral of the rates', () => {
     const { dueUntil } = scheduleOf([steady(100, 1), steady(0, 2), { from: 0, to: 200, seconds: 2 }], { threads: 2 });
     const expected: [number, number][] = [
@@ -219,7 +219,7 @@ describe('what is due until a time', () => {
     });
   });
 
-  it('grows for ever with a phase without end', () => {
+  it('keeps growing in an infinite phase', () => {
     expect(scheduleOf([steady(10, Number.POSITIVE_INFINITY)]).dueUntil(1e9)).toBeCloseTo(10_000, 6);
   });
 });

@@ -1,4 +1,4 @@
-/** Tests of goodness of fit. Critical values are for a chance of about one in a million: seeds are fixed all the same. */
+/** Goodness-of-fit tests. Critical values are for p = 1e-6 or so, although the seeds are fixed. */
 
 /** Pearson's statistic; cells whose expectation is 0 must be empty. */
 export function chiSquare(seen: readonly number[], shares: readonly number[]): number {
@@ -17,7 +17,7 @@ export function criticalChi(freedom: number): number {
   return freedom * (1 - part + 4.75 * Math.sqrt(part)) ** 3;
 }
 
-/** Kolmogorov's distance between a sample and a distribution, times the root of its size; above 2.7 once in a million. */
+/** The Kolmogorov-Smirnov distance times sqrt(n). It exceeds 2.7 with p = 1e-6. */
 export function kolmogorov(sample: readonly number[], distribution: (x: number) => number): number {
   const sorted = Float64Array.from(sample).sort();
   const n = sorted.length;
@@ -29,7 +29,7 @@ export function kolmogorov(sample: readonly number[], distribution: (x: number) 
   return most * Math.sqrt(n);
 }
 
-/** Counts of 0 to n - 1. */
+/** Counts how often each of 0 to n - 1 is drawn. */
 export function tally(n: number, draws: number, draw: () => number): number[] {
   const seen = new Array<number>(n).fill(0);
   for (let i = 0; i < draws; i++) {

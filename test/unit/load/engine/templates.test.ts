@@ -1,4 +1,4 @@
-/** What the places of a command become in each request. */
+/** Expansion of template placeholders. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation, Segment, Word } from '../../../../src/load/plan/workload.js';
@@ -9,7 +9,7 @@ import { parseCommands } from './requests.js';
 
 const SEED = 41;
 
-describe('places of a template', () => {
+describe('template placeholders', () => {
   function words(template: readonly string[], changes: Changes = {}, thread = 0): string[][] {
     const workload = { keys: 50, ...changes.workload, operations: [command(...template)] };
     const bytes = new Harness({ pipeline: 100, ...changes, workload }, thread).fill();
@@ -26,7 +26,7 @@ describe('places of a template', () => {
     [-4_294_967_300, -4_294_967_290],
     [0, 4_294_967_295],
     [1, 4_294_967_296],
-  ])('whole numbers from %d to %d', (least, most) => {
+  ])('integers from %d to %d', (least, most) => {
     const numbers = words(['X', `{int:${least}:${most}}`]).map(([, text]) => text ?? '');
     for (const text of numbers) {
       expect(text).toMatch(/^(0|-?[1-9]\d*)$/);
@@ -39,14 +39,14 @@ describe('places of a template', () => {
     else expect(Math.max(...numbers.map(Number)) - Math.min(...numbers.map(Number))).toBeGreaterThan(spread * 0.8);
   });
 
-  it('sequences are never the same, in no thread', () => {
+  it('sequence numbers are unique across threads', () => {
     const all = [0, 1, 2].flatMap((thread) => words(['X', '{sequence}', 'n{sequence}'], { threads: 3 }, thread));
     const numbers = all.flatMap(([, one, two]) => [Number(one), Number(two?.slice(1))]);
     expect(new Set(numbers).size).toBe(600);
     expect(Math.max(...numbers)).toBe(599);
   });
 
-  it('base64 is what it stands for', () => {
+  it('base64 decodes to the key or value', () => {
     for (const bytes of [0, 1, 2, 3, 4, 100, 70_000]) {
       const changes = { workload: { keys: 1, keyPrefix: 'käse-', values: { kind: 'fixed', bytes } } } as const;
       for (const [, key = '', value = '', twice = ''] of words(
@@ -98,7 +98,7 @@ const WORDS = fc.array(fc.array(SEGMENT, { minLength: 1, maxLength: 4 }), { minL
 
 const FIXED = 333;
 
-/** What the word's bytes look like, as Latin-1; segments are told apart by bars. */
+/** A pattern for the word's bytes as Latin-1, with `|` between segments. */
 function pattern(word: Word): RegExp {
   return new RegExp(`^${word.map(patternOf).join('\\|')}$`, 's');
 }
@@ -132,7 +132,7 @@ function barred(word: Word): Word {
 }
 
 describe('any template', () => {
-  it('makes a command with the right lengths, in its room', () => {
+  it('produces a well-formed command within its size bound', () => {
     fc.assert(
       fc.property(WORDS, (words) => {
         const operation: Operation = { name: 'X', kind: 'command', weight: 1, words: words.map(barred) };
@@ -154,7 +154,7 @@ describe('any template', () => {
   });
 });
 
-/** Builds the one request that is due with exactly this room, and sees to it that nothing behind is touched. */
+/** Builds one request into a buffer of exactly this size, and checks that it does not overrun. */
 function buildWithin(harness: Harness, room: number): Buffer {
   const { exports, engine } = harness;
   const at = exports.allocate(room + 256) >>> 0;

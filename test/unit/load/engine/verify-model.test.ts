@@ -1,4 +1,4 @@
-/** --verify: no server that works is accused. */
+/** --verify has no false positives against a model of a correct server. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAIL_MISSING, FAIL_RESET, FAIL_STALE, FAIL_WRONG } from '../../../../src/load/engine/layout.js';
@@ -7,7 +7,7 @@ import { type Changes, GET, Harness, INSERT, MODIFY, SET } from './harness.js';
 import { bulk, parseCommands } from './requests.js';
 
 const SEED = 51;
-const ACCUSATIONS: readonly number[] = [FAIL_MISSING, FAIL_STALE, FAIL_WRONG];
+const VIOLATIONS: readonly number[] = [FAIL_MISSING, FAIL_STALE, FAIL_WRONG];
 
 interface Request {
   readonly name: string;
@@ -17,8 +17,8 @@ interface Request {
 }
 
 /**
- * A server that executes each request at once, at any time between its arrival and its reply; the requests of a
- * connection in order, those of different ones in any. Writes of a connection that broke may still happen.
+ * Executes each request atomically at some time between its arrival and its reply: in order per connection, in any
+ * order across connections. Writes from a broken connection may still take effect.
  */
 class Server {
   readonly store = new Map<string, Buffer>();
@@ -49,7 +49,7 @@ class Server {
     return Buffer.from('+OK\r\n');
   }
 
-  /** The replies that may leave now, some of them. */
+  /** Dequeues a random number of finished replies. */
   replies(connection: number): Buffer {
     const queue = this.arrived[connection] ?? [];
     const leaving: Buffer[] = [];
@@ -70,7 +70,7 @@ class Server {
 
 const CONNECTIONS = 4;
 
-function simulate(seed: number, lies = false): { accused: number; checked: number } {
+function simulate(seed: number, rollsBack = false): { violations: number; checked: number } {
   const draw = random(seed);
   const changes: Changes = {
     seed,
@@ -98,14 +98,14 @@ function simulate(seed: number, lies = false): { accused: number; checked: numbe
       harness.exports.opened(connection, 0, 0, step);
     } else {
       server.executeOrphan();
-      if (lies) rollBack(server, past, draw);
+      if (rollsBack) rollBack(server, past, draw);
     }
   }
-  const accused = harness.failures.filter(({ kind }) => ACCUSATIONS.includes(kind)).length;
-  return { accused, checked: harness.exports.checkedValues() };
+  const violations = harness.failures.filter(({ kind }) => VIOLATIONS.includes(kind)).length;
+  return { violations, checked: harness.exports.checkedValues() };
 }
 
-/** The canary: the server goes back to what a key was some time ago. */
+/** The canary: rolls a key back to an old value. */
 function rollBack(server: Server, past: Buffer[], draw: () => number): void {
   const old = past[0];
   const key = 'key:000001';
@@ -114,13 +114,13 @@ function rollBack(server: Server, past: Buffer[], draw: () => number): void {
   if (old !== undefined && draw() < 0.5) server.store.set(key, old);
 }
 
-describe('a server that works', () => {
-  it('is never accused', () => {
+describe('verification against a model server', () => {
+  it('reports no violation for a correct server', () => {
     let checked = 0;
     fc.assert(
       fc.property(fc.nat(2 ** 31), (seed) => {
         const result = simulate(seed);
-        expect(result.accused).toBe(0);
+        expect(result.violations).toBe(0);
         checked += result.checked;
       }),
       { seed: SEED, numRuns: 30 },
@@ -128,9 +128,9 @@ describe('a server that works', () => {
     expect(checked).toBeGreaterThan(1000);
   });
 
-  it('would be, if it went back in time', () => {
-    let accused = 0;
-    for (let seed = 0; seed < 15; seed++) accused += simulate(seed, true).accused;
-    expect(accused).toBeGreaterThan(10);
+  it('detects a server that rolls values back', () => {
+    let violations = 0;
+    for (let seed = 0; seed < 15; seed++) violations += simulate(seed, true).violations;
+    expect(violations).toBeGreaterThan(10);
   });
 });

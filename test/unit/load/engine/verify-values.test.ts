@@ -1,10 +1,10 @@
-/** --verify: what a read may find, and what is wrong with it. */
+/** --verify: which read results pass, and how failures are classified. */
 import { describe, expect, it } from 'vitest';
 import { FAIL_MISSING, FAIL_STALE, FAIL_WRONG } from '../../../../src/load/engine/layout.js';
 import { type Changes, GET, Harness, SET } from './harness.js';
 import { bulk, parseCommands } from './requests.js';
 
-/** One connection, one request at a time; values by key, as they were written. */
+/** Plays the server for one connection without pipelining, and records the written values by key. */
 class Conversation {
   readonly harness: Harness;
   readonly written = new Map<string, Buffer[]>();
@@ -17,7 +17,7 @@ class Conversation {
     });
   }
 
-  /** Goes on until the next request is such a one; returns its key. What is asked before is answered well. */
+  /** Answers requests correctly until a matching one arrives. Returns its key and leaves it unanswered. */
   until(name: 'GET' | 'SET', key?: string): string {
     for (let i = 0; i < 1000; i++) {
       const [[is, asked, value] = []] = parseCommands(this.harness.fill());
@@ -45,7 +45,7 @@ class Conversation {
     return this.written.get(key)?.at(-1) as Buffer;
   }
 
-  /** What is said of it: kinds of failures. */
+  /** Delivers a reply and returns the FAIL_... codes that it causes. */
   reply(bytes: Buffer): number[] {
     const { failures } = this.harness;
     failures.length = 0;
@@ -65,8 +65,8 @@ class Conversation {
   }
 }
 
-describe('what a read finds', () => {
-  it('is the last value, or nobody minds', () => {
+describe('the result of a read', () => {
+  it('passes if it is the last acknowledged value', () => {
     const talk = new Conversation();
     talk.write();
     for (let i = 0; i < 100; i++) expect(talk.read((key) => talk.acknowledged(key))).toEqual([]);
@@ -82,7 +82,7 @@ describe('what a read finds', () => {
     expect(talk.harness.counts().failed).toBe(1);
   });
 
-  it('must not be gone', () => {
+  it('must not be missing', () => {
     const talk = new Conversation();
     talk.write();
     expect(talk.read(undefined)).toEqual([FAIL_MISSING]);
@@ -101,7 +101,7 @@ describe('what a read finds', () => {
     expect(talk.read((key) => talk.acknowledged(key), 'key:000000')).toEqual([]);
   });
 
-  it('must be whole, to the last bit', () => {
+  it('must not have a flipped bit', () => {
     const talk = new Conversation();
     talk.write();
     for (let i = 0; i < 100; i++) {
@@ -121,7 +121,7 @@ describe('what a read finds', () => {
     expect(talk.reply(bulk(talk.last('key:000000').subarray(0, length)))).toEqual([FAIL_WRONG]);
   });
 
-  it('must not be longer, or something else', () => {
+  it('must not be longer, or of another type', () => {
     const talk = new Conversation();
     talk.write();
     talk.until('GET');
@@ -132,7 +132,7 @@ describe('what a read finds', () => {
     }
   });
 
-  it('must not come from the future', () => {
+  it('must not have a version that was never issued', () => {
     const ahead = new Conversation({ seed: 5 });
     for (let i = 0; i < 20; i++) ahead.write();
     const talk = new Conversation({ seed: 5 });
@@ -150,13 +150,13 @@ describe('what a read finds', () => {
     expect(talk.reply(bulk(other.last('key:000000')))).toEqual([FAIL_WRONG]);
   });
 
-  it('is anybody’s guess before the first write is acknowledged', () => {
+  it('is not checked before the first write is acknowledged', () => {
     const talk = new Conversation({ workload: { operations: [GET, { ...SET, weight: 0.0001 }] } });
     expect(talk.read(Buffer.from('what another run has left'))).toEqual([]);
     expect(talk.read(undefined)).toEqual([]);
   });
 
-  it('may be either side of a write that was refused', () => {
+  it('may be the old or the new value after a rejected write', () => {
     const talk = new Conversation();
     talk.write();
     for (const find of [(key: string) => talk.acknowledged(key), (key: string) => talk.last(key)]) {

@@ -1,4 +1,4 @@
-/** --verify: values are looked at in every protocol, however their bytes come. */
+/** --verify checks values in every protocol, however they are split. */
 import { describe, expect, it } from 'vitest';
 import { FAIL_WRONG } from '../../../../src/load/engine/layout.js';
 import type { Protocol } from '../../../../src/load/plan/target.js';
@@ -60,7 +60,7 @@ describe.each([
     return harness.failures.map(({ kind }) => kind);
   }
 
-  it('a value is looked at however it is cut', () => {
+  it('a value is verified however it is split', () => {
     const { length } = replyOf(Buffer.alloc(100));
     for (let size = 1; size <= length; size += size < 20 ? 1 : 13) {
       expect(failuresOf(false, size), `pieces of ${size}`).toEqual([]);
@@ -70,7 +70,7 @@ describe.each([
 });
 
 describe('a response that ends with its connection', () => {
-  it('is looked at as well', () => {
+  it('is verified too', () => {
     for (const spoil of [false, true]) {
       const workload = { operations: [MODIFY], keys: 1, verify: true, values: { kind: 'fixed', bytes: 100 } } as const;
       const harness = new Harness({ protocol: 'http', workload });

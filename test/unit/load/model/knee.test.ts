@@ -24,17 +24,17 @@ describe('findKnee', () => {
     ['10- 20- 30-', undefined],
     // Order does not matter.
     ['40- 10+ 35+ 30+ 37-', 35],
-    // A lower rate that was not held is an end, unless the two next higher ones were.
+    // A failed rate ends the search, unless the next two higher rates were sustained.
     ['10+ 20- 30+ 40-', 10],
     ['10+ 20- 30+ 40+ 50-', 40],
     ['10- 20+ 30+ 40-', 30],
     ['10+ 20- 30- 40+ 50+', 10],
-    // Once.
+    // Only one failure is ignored.
     ['10+ 20- 30+ 40+ 50- 60+ 70+', 40],
-    // Held at the second try.
+    // One success in two tries is enough.
     ['10+ 20- 20+ 30-', 20],
     ['10+ 20+ 20- 30-', 20],
-  ])('of %s it is %s', (text, expected) => {
+  ])('for %s is %s', (text, expected) => {
     expect(findKnee(steps(text))?.offered).toBe(expected);
   });
 
@@ -42,11 +42,11 @@ describe('findKnee', () => {
     expect(findKnee(steps('10+ 20+ 20-'))?.sustained).toBe(true);
   });
 
-  it('knows none without steps', () => {
+  it('is undefined without steps', () => {
     expect(findKnee([])).toBeUndefined();
   });
 
-  it('tells which rate is the next that was not held, and which was excused', () => {
+  it('finds the next failed rate, and the rate ignored as noise', () => {
     expect(lowestNotHeldAbove(steps('10- 20+ 30+ 40- 50-'), 30)).toBe(40);
     expect(lowestNotHeldAbove(steps('10- 20+'), 0)).toBe(10);
     expect(lowestNotHeldAbove(steps('10+ 20- 20+'), 10)).toBeUndefined();
@@ -56,7 +56,7 @@ describe('findKnee', () => {
 });
 
 describe('shortfallAllowed', () => {
-  it('is one percent, or what chance explains with few requests', () => {
+  it('is 1 %, or the sampling error for few requests', () => {
     expect(shortfallAllowed(1_000_000, 'poisson')).toBe(0.01);
     expect(shortfallAllowed(10_000, 'poisson')).toBeCloseTo(0.03, 10);
     expect(shortfallAllowed(10_000, 'constant')).toBe(0.01);

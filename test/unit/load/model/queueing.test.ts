@@ -8,7 +8,7 @@ function curve(base: number, wait: number, capacity: number, rates = RATES) {
   return rates.map((rate) => ({ rate, response: responseAt({ base, wait, capacity }, rate) }));
 }
 
-/** Mean time in an M/M/1 system of this load, service time 1: Lindley's recursion over so many customers. */
+/** Simulates an M/M/1 queue with service time 1 by Lindley's recursion. Returns the mean response time. */
 function simulatedResponse(random: Random, load: number, customers: number): number {
   const exponential = () => -Math.log((random.word() + 1) / 2 ** 32);
   let waiting = 0;
@@ -27,7 +27,7 @@ describe('fitQueueing', () => {
     [250, 10, 91_000],
     [0, 50, 120_000],
     [80, 400, 200_000],
-  ])('finds exactly what made the curve: base %d, wait %d, capacity %d', (base, wait, capacity) => {
+  ])('recovers exact parameters: base %d, wait %d, capacity %d', (base, wait, capacity) => {
     const fit = fitQueueing(curve(base, wait, capacity));
     expect(fit?.base).toBeCloseTo(base, 2);
     expect(fit?.wait).toBeCloseTo(wait, 2);
@@ -61,21 +61,21 @@ describe('fitQueueing', () => {
     expect(fit?.rSquared).toBeGreaterThan(0.98);
   });
 
-  it('keeps the capacity above every rate that was kept up with', () => {
+  it('keeps the capacity above every measured rate', () => {
     const points = curve(50, 5, 90_100);
     expect(fitQueueing(points)?.capacity).toBeGreaterThan(90_000);
     const cliff = RATES.map((rate) => ({ rate, response: rate === 90_000 ? 50_000 : 50 }));
     expect(fitQueueing(cliff)?.capacity).toBeGreaterThan(90_000);
   });
 
-  it('says nothing of a response time that tells no end', () => {
+  it('returns no fit for response times without an asymptote', () => {
     expect(fitQueueing(RATES.map((rate) => ({ rate, response: 100 })))).toBeUndefined();
     expect(fitQueueing(RATES.map((rate, i) => ({ rate, response: 100 + (i % 2) })))).toBeUndefined();
     expect(fitQueueing(RATES.map((rate) => ({ rate, response: 50 + rate / 1000 })))).toBeUndefined();
     expect(fitQueueing(RATES.map((rate) => ({ rate, response: 1e6 / rate })))).toBeUndefined();
   });
 
-  it('asks for four different rates with replies', () => {
+  it('needs four distinct rates with replies', () => {
     const points = curve(100, 100, 95_000);
     expect(fitQueueing([])).toBeUndefined();
     expect(fitQueueing(points.slice(0, 3))).toBeUndefined();

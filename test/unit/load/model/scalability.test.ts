@@ -14,7 +14,7 @@ function curve(law: Law, connections = CONNECTIONS, noise: (n: number) => number
   return connections.map((n) => ({ connections: n, throughput: throughputAt(law, n) * noise(n) }));
 }
 
-/** Up to `share` above or below. */
+/** Random factors within 1 ± `share`. */
 function noiseOf(seed: number, share: number): () => number {
   const random = new Random(seed);
   return () => 1 + share * (random.below(2001) / 1000 - 1);
@@ -27,7 +27,7 @@ describe('fitScalability', () => {
     { lambda: 3.5, sigma: 0.01, kappa: 1e-6 },
     { lambda: 250_000, sigma: 0, kappa: 0.001 },
     { lambda: 60_000, sigma: 0.4, kappa: 0 },
-  ])('finds exactly what made the curve: %j', (law) => {
+  ])('recovers exact parameters: %j', (law) => {
     const fit = fitScalability(curve(law));
     expect(fit?.lambda).toBeCloseTo(law.lambda, 3);
     expect(fit?.sigma).toBeCloseTo(law.sigma, 7);
@@ -35,14 +35,14 @@ describe('fitScalability', () => {
     expect(fit?.rSquared).toBeCloseTo(1, 9);
   });
 
-  it('puts the peak where the law has it', () => {
+  it('puts the peak at sqrt((1 - sigma) / kappa)', () => {
     const fit = fitScalability(curve({ lambda: 10_000, sigma: 0.05, kappa: 0.0005 }));
     const peak = Math.sqrt(0.95 / 0.0005);
     expect(fit?.peakConnections).toBeCloseTo(peak, 3);
     expect(fit?.peakThroughput).toBeCloseTo(throughputAt({ lambda: 10_000, sigma: 0.05, kappa: 0.0005 }, peak), 2);
   });
 
-  it('finds it through noise of 3 %', () => {
+  it('recovers the parameters despite 3 % noise', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const law = { lambda: 20_000, sigma: 0.08, kappa: 0.0004 };
       const fit = fitScalability(curve(law, CONNECTIONS, noiseOf(seed, 0.03)));
@@ -66,19 +66,19 @@ describe('fitScalability', () => {
     }
   });
 
-  it('calls straight scaling unbounded: no peak, and no more than was measured', () => {
+  it('reports no peak for linear scaling, and does not extrapolate', () => {
     const fit = fitScalability(curve({ lambda: 1000, sigma: 0, kappa: 0 }));
     expect(fit).toMatchObject({ sigma: 0, kappa: 0, peakConnections: null });
     expect(fit?.peakThroughput).toBeCloseTo(128_000, 3);
   });
 
-  it('gives the asymptote when only contention is there', () => {
+  it('gives the asymptote when kappa is 0', () => {
     const fit = fitScalability(curve({ lambda: 1000, sigma: 0.1, kappa: 0 }));
     expect(fit?.peakConnections).toBeNull();
     expect(fit?.peakThroughput).toBeCloseTo(10_000, 2);
   });
 
-  it('never has negative costs, even where the server gets better with connections', () => {
+  it('keeps sigma and kappa non-negative for superlinear scaling', () => {
     const fit = fitScalability([1, 2, 4, 8].map((n) => ({ connections: n, throughput: 100 * n ** 1.2 })));
     expect(fit).toMatchObject({ sigma: 0, kappa: 0 });
     expect(fit?.lambda).toBeGreaterThan(100);
@@ -95,18 +95,18 @@ describe('fitScalability', () => {
     [0.6, 0.9],
     [1.5, 0],
     [1.5, 0.01],
-  ])('has its peak at one connection when every further one costs: sigma %d, kappa %d', (sigma, kappa) => {
+  ])('peaks at one connection when throughput only falls: sigma %d, kappa %d', (sigma, kappa) => {
     const fit = fitScalability(curve({ lambda: 4000, sigma, kappa }));
     expect(fit?.peakConnections).toBe(1);
     expect(fit?.peakThroughput).toBeCloseTo(4000, 3);
   });
 
-  it('stays finite when the data wants no constant term', () => {
+  it('stays finite when the linearised constant term is 0', () => {
     const fit = fitScalability([10, 20, 40, 80].map((n) => ({ connections: n, throughput: 1e5 / (n * n) })));
     expect(Object.values(fit ?? {}).every((value) => Number.isFinite(value))).toBe(true);
   });
 
-  it('asks for three numbers of connections with replies', () => {
+  it('needs three distinct connection counts with replies', () => {
     const point = { connections: 4, throughput: 100 };
     expect(fitScalability([])).toBeUndefined();
     expect(fitScalability([point])).toBeUndefined();

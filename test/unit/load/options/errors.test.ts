@@ -1,4 +1,4 @@
-/** Every complaint is one line that names what is wrong. */
+/** Every usage error is one line that names the problem. */
 import { expect, it } from 'vitest';
 import { errorOf, parse } from './parse.js';
 
@@ -51,7 +51,7 @@ it.each<[string | string[], string]>([
   ['redis://h --arrivals poisson', '--arrivals is for an open loop: give --rate, --ramp or --steps too'],
   ['redis://h --pacing spin', '--pacing is for an open loop: give --rate, --ramp or --steps too'],
   ['redis://h -c 1000 -P 10k', '10000000 requests under way are too many for a thread'],
-  // What is sent.
+  // The workload.
   ['redis://h --workload ycsb', "invalid value 'ycsb' for --workload: expected get, set, mixed, ycsb-a"],
   ['redis://h --workload get --ratio 1:1', '--workload and --ratio exclude each other: give one of them'],
   ['redis://h --mix mix -t get', '-t and --mix exclude each other: give one of them'],
@@ -106,7 +106,7 @@ it.each<[string | string[], string]>([
   expect(error).not.toMatch(/[\n\r]/);
 });
 
-it('verifies neither one path nor without values', () => {
+it('rejects --verify for a fixed HTTP path', () => {
   expect(errorOf('http://h/x', '--verify')).toMatch(/^ringshard load: --verify /);
 });
 

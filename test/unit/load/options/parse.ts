@@ -1,4 +1,4 @@
-/** Command lines of `ringshard load` in a machine that is always the same. */
+/** Parses command lines of `ringshard load` in a fixed, fake environment. */
 import { parseLoad } from '../../../../src/load/options/parse.js';
 import type { LoadRequest } from '../../../../src/load/options/request.js';
 import type { Plan } from '../../../../src/load/plan/plan.js';
@@ -21,7 +21,7 @@ export function parse(args: readonly string[], variables: Record<string, string>
   return parseLoad(args, { variables, readFile, cores, randomSeed: () => SEED });
 }
 
-/** Of a run or a sweep. */
+/** The plan of a run or a sweep. */
 export function planOf(...args: readonly string[]): Plan {
   const request = parse(args);
   if (request.kind !== 'run' && request.kind !== 'sweep') throw new Error(JSON.stringify(request));

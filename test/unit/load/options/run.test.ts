@@ -44,7 +44,7 @@ it('has defaults for everything but the target', () => {
   });
 });
 
-it("understands redis-benchmark's letters", () => {
+it("accepts redis-benchmark's short options", () => {
   const args = '-h 10.0.0.1 -p 7000 -a pw -c 20 -n 1000 -d 3 -P 16 -r 500 -t get,set,lpush -q'.split(' ');
   expect(parse(args)).toMatchObject({
     plan: {
@@ -118,7 +118,7 @@ it.each<[string, object]>([
   expect(planOf(URL, ...args.split(' '))).toMatchObject(plan);
 });
 
-it('writes files', () => {
+it('accepts output files', () => {
   expect(parse([URL, '--json', 'a', '--hlog', 'b', '--html', 'c', '-q'])).toMatchObject({
     output: { json: 'a', hlog: 'b', html: 'c', quiet: true },
   });
@@ -151,7 +151,7 @@ describe('passwords', () => {
     expect(passwordOf(args, VARIABLES)).toBe(password);
   });
 
-  it('are in no URL that is shown', () => {
+  it('are removed from the displayed URL', () => {
     expect(JSON.stringify({ ...planOf('redis://u:hunter2@h').target, password: '' })).not.toContain('hunter2');
   });
 });

@@ -11,7 +11,7 @@ describe('sweep', () => {
     expect(parse(['sweep', URL])).not.toHaveProperty('sweep.rates');
   });
 
-  it('steps where it is told', () => {
+  it('accepts connection counts, rates and a step time', () => {
     const args = '-c 8,2,2,4 --rates 10k:50k:3 --step 2s --arrivals constant --slo p99<1ms --html x'.split(' ');
     expect(parse(['sweep', URL, ...args])).toMatchObject({
       sweep: { connections: [2, 4, 8], rates: [10_000, 30_000, 50_000], stepSeconds: 2 },

@@ -49,7 +49,7 @@ describe('presets', () => {
     expect(namesAndWeights(URL, '--workload', name)).toEqual(operations);
   });
 
-  it('of YCSB store 1000 bytes before the run, and ask by Zipf', () => {
+  it('for YCSB default to a preload, 1000-byte values and Zipf', () => {
     for (const name of PRESETS.keys()) {
       if (!name.startsWith('ycsb')) continue;
       const kind = name === 'ycsb-d' ? 'latest' : 'zipf';
@@ -69,14 +69,14 @@ describe('presets', () => {
     expect(planOf(URL, '--workload', 'ycsb-e').workload.operations[0]).toMatchObject({ scanLength: 100 });
   });
 
-  it('have names that differ', () => {
+  it('have unique operation names', () => {
     for (const { operations } of PRESETS.values()) {
       expect(new Set(operations.map(({ name }) => name)).size).toBe(operations.length);
     }
   });
 });
 
-it('drops what a ratio leaves out', () => {
+it('drops an operation with ratio 0', () => {
   expect(namesAndWeights(URL, '--ratio', '0:3')).toEqual([['get', 'read', 3]]);
   expect(namesAndWeights(URL, '--ratio', '1:0')).toEqual([['set', 'write', 1]]);
 });
@@ -117,7 +117,7 @@ it("takes redis-benchmark's tests, each once", () => {
   ]);
 });
 
-it('verifies what it has stored', () => {
+it('preloads by default with --verify', () => {
   expect(planOf(URL, '--verify')).toMatchObject({ preload: true, workload: { verify: true, allowMisses: false } });
   expect(planOf(URL, '--verify', '--allow-misses', '--no-preload', '--ttl', '60')).toMatchObject({
     preload: false,
@@ -126,7 +126,7 @@ it('verifies what it has stored', () => {
 });
 
 describe('http', () => {
-  it('has an API of keys', () => {
+  it('uses get and set for a path with {key}', () => {
     expect(namesAndWeights('http://h')).toEqual([
       ['get', 'read', 1],
       ['set', 'write', 1],
@@ -134,7 +134,7 @@ describe('http', () => {
     expect(namesAndWeights('http://h/x/{key}', '--workload', 'get')).toEqual([['get', 'read', 1]]);
   });
 
-  it('asks for one path if there is no key in it', () => {
+  it('sends a fixed GET for a path without {key}', () => {
     expect(planOf('http://h/ping?x=1').workload.operations).toEqual([
       {
         name: 'GET',
@@ -145,7 +145,7 @@ describe('http', () => {
     ]);
   });
 
-  it('has commands of its own', () => {
+  it('accepts command templates', () => {
     const [operation] = planOf('http://h', '--command', 'PUT /kv {"k": "{key:base64}"}').workload.operations;
     expect(operation).toMatchObject({ name: 'PUT' });
     expect(operation?.words?.[2]).toEqual([

@@ -4,7 +4,7 @@ import type { Protocol } from '../../../../src/load/plan/target.js';
 import type { Operation } from '../../../../src/load/plan/workload.js';
 import { messageOf } from './message-of.js';
 
-/** The words with places in braces, so that a table can show them. */
+/** The words as text, with placeholders in angle brackets. */
 function shown({ words = [] }: Operation): string[] {
   return words.map((word) => word.map((part) => (part.kind === 'text' ? part.text : `<${part.kind}>`)).join(''));
 }

@@ -4,7 +4,7 @@ import { planOf, SEED, URL } from '../options/parse.js';
 
 const settings = (...args: readonly string[]) => settingsOf(planOf(...args));
 
-it('tells a plan in words', () => {
+it('describes a plan', () => {
   expect(settings('redis://u:pw@h/2', '--ttl', '60')).toEqual({
     target: 'redis://u@h:6379/2',
     protocol: 'redis',
@@ -33,9 +33,9 @@ it.each([
   ['--ramp 0:100:2m', 'ramp 0/s to 100/s in 2m', 50],
   ['--steps 1k,2k,4k:10s', 'steps 1 k/s, 2 k/s, 4 k/s of 10s each', 7000 / 3],
 ])('%s', (args, schedule, offered) => {
-  const told = settings(URL, ...args.split(' '));
-  expect(told).toMatchObject({ load: 'open loop', arrivals: 'poisson', schedule });
-  expect(told.offered).toBeCloseTo(offered);
+  const described = settings(URL, ...args.split(' '));
+  expect(described).toMatchObject({ load: 'open loop', arrivals: 'poisson', schedule });
+  expect(described.offered).toBeCloseTo(offered);
 });
 
 it.each([
@@ -50,15 +50,15 @@ it.each([
   ['--command PING', { distribution: 'no keys', values: 'no values', operations: 'PING 100 %' }],
   ['--ratio 1:2', { operations: 'get 66.7 %, set 33.3 %' }],
   ['--resp 3 --cluster', { protocol: 'redis cluster, RESP3' }],
-])('%s', (args, told) => {
-  expect(settings(URL, ...args.split(' '))).toMatchObject(told);
+])('%s', (args, described) => {
+  expect(settings(URL, ...args.split(' '))).toMatchObject(described);
 });
 
-it('has no schedule where each step of a sweep has its own', () => {
-  const told = settings('sweep', URL);
-  expect(told).toMatchObject({ load: 'open loop', arrivals: 'poisson' });
-  expect(told).not.toHaveProperty('schedule');
-  expect(told).not.toHaveProperty('offered');
+it('omits the schedule for a sweep', () => {
+  const described = settings('sweep', URL);
+  expect(described).toMatchObject({ load: 'open loop', arrivals: 'poisson' });
+  expect(described).not.toHaveProperty('schedule');
+  expect(described).not.toHaveProperty('offered');
 });
 
 it('names UDP', () => {

@@ -1,4 +1,4 @@
-/** What a call complains of. */
+/** The message of the UsageError that a call throws. */
 import { UsageError } from '../../../../src/load/plan/usage-error.js';
 
 export function messageOf(call: () => unknown): string {

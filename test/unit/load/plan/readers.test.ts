@@ -1,4 +1,4 @@
-/** What the command line writes for quantities, distributions, sizes, schedules and objectives. */
+/** Parsers for quantities, distributions, sizes, schedules and objectives. */
 import { describe, expect, it } from 'vitest';
 import { readDistribution } from '../../../../src/load/plan/distribution.js';
 import { readObjectives } from '../../../../src/load/plan/objective.js';
@@ -16,7 +16,7 @@ describe('quantities', () => {
     ['1g', 1e9],
   ])('count %s', (text, value) => expect(readCount(text, 1, 1e9)).toBe(value));
 
-  it.each(['', '0', '1.5', '2g', '-1', '1e3', '0x10', ' 1'])('no count: %j', (text) =>
+  it.each(['', '0', '1.5', '2g', '-1', '1e3', '0x10', ' 1'])('invalid count: %j', (text) =>
     expect(messageOf(() => readCount(text, 1, 1e9))).toBe('expected a whole number from 1 to 1000000000'),
   );
 
@@ -27,7 +27,7 @@ describe('quantities', () => {
     ['0.5', 0.5],
   ])('rate %s', (text, value) => expect(readRate(text)).toBe(value));
 
-  it.each(['0', '-1', '1e9', 'fast', '200m'])('no rate: %j', (text) =>
+  it.each(['0', '-1', '1e9', 'fast', '200m'])('invalid rate: %j', (text) =>
     expect(messageOf(() => readRate(text))).toContain('expected requests a second'),
   );
 
@@ -40,7 +40,7 @@ describe('quantities', () => {
     ['250us', 0.00025],
   ])('duration %s', (text, value) => expect(readDuration(text, 0, 1e5)).toBe(value));
 
-  it.each(['', 's', '-1s', '10 s', '10x', '3h'])('no duration: %j', (text) =>
+  it.each(['', 's', '-1s', '10 s', '10x', '3h'])('invalid duration: %j', (text) =>
     expect(messageOf(() => readDuration(text, 0.1, 3600))).toBe(
       'expected a duration such as 500ms, 10s or 2m, from 100ms to 1h',
     ),
@@ -87,7 +87,7 @@ describe('distributions', () => {
     ['hotspot:0:1', 'expected a share'],
     ['hotspot:0.2:1.5', 'expected a share'],
     ['S:R', "of memtier's key patterns there are"],
-  ])('not %j', (text, message) => expect(messageOf(() => readDistribution(text))).toContain(message));
+  ])('rejects %j', (text, message) => expect(messageOf(() => readDistribution(text))).toContain(message));
 });
 
 describe('value sizes', () => {
@@ -121,7 +121,7 @@ describe('value sizes', () => {
     ['1:2:3', "'1:2:3' is no size with a weight"],
     ['1:0,2:0', 'one of the weights must be above 0'],
     ['1:x', 'expected a weight'],
-  ])('not %j', (text, message) => expect(messageOf(() => readValueSizes(text))).toContain(message));
+  ])('rejects %j', (text, message) => expect(messageOf(() => readValueSizes(text))).toContain(message));
 });
 
 describe('schedules', () => {
@@ -136,7 +136,7 @@ describe('schedules', () => {
     expect(meanRate(steps)).toBe(2000);
   });
 
-  it('has room for a number of requests, whatever chance does', () => {
+  it('lasts long enough for a given number of random arrivals', () => {
     for (const [requests, threads] of [
       [1, 1],
       [100, 4],
@@ -144,7 +144,7 @@ describe('schedules', () => {
     ] as const) {
       const [phase] = steadyUntil(1000, requests, threads);
       const mean = (phase?.seconds ?? 0) * (1000 / threads);
-      // Chernoff's bound of the logarithm of the chance that fewer are due.
+      // Chernoff bound on -log of the probability that too few requests are due.
       const least = requests / threads;
       expect(mean - least + least * Math.log(least / mean)).toBeGreaterThan(15);
     }
@@ -191,5 +191,5 @@ describe('objectives', () => {
     ['errors<0.1', "'0.1': expected a share in percent, such as 0.1%"],
     ['errors<101%', 'expected a share in percent'],
     ['p99<2ms,', 'in quotes'],
-  ])('not %j', (text, message) => expect(messageOf(() => readObjectives(text))).toContain(message));
+  ])('rejects %j', (text, message) => expect(messageOf(() => readObjectives(text))).toContain(message));
 });

@@ -28,7 +28,7 @@ it.each([
   expect(parseTarget(url)).toMatchObject(target);
 });
 
-it('has a user only where there is one', () => {
+it('omits the user name if the URL has none', () => {
   expect(parseTarget('redis://h')).not.toHaveProperty('username');
   expect(parseTarget('redis://:p@h')).not.toHaveProperty('username');
 });

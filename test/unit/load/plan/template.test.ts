@@ -7,7 +7,7 @@ import { messageOf } from './message-of.js';
 const text = (value: string): Segment => ({ kind: 'text', text: value });
 const key: Segment = { kind: 'key' };
 
-describe('places', () => {
+describe('placeholders', () => {
   it.each<[string, Segment[]]>([
     ['', [text('')]],
     ['plain', [text('plain')]],
@@ -45,7 +45,7 @@ describe('braces', () => {
   });
 
   it('leaves JSON as it is', () => {
-    // Braces inside of strings are another matter.
+    // Braces inside JSON strings may need escaping, so none are generated.
     const json = fc.json({ stringUnit: fc.constantFrom('a', ' ', ':', '[', 'é') });
     fc.assert(
       fc.property(json, (document) => {
@@ -54,7 +54,7 @@ describe('braces', () => {
     );
   });
 
-  it('can write any text', () => {
+  it('can escape any text', () => {
     const texts = fc.string({ unit: fc.constantFrom('{', '}', '"', 'key', ':', ' ', 'a', 'é') });
     fc.assert(
       fc.property(
@@ -74,7 +74,7 @@ describe('braces', () => {
   });
 });
 
-/** Writes texts so that they stand for themselves: braces twice, but for those that close nothing. */
+/** Escapes literal text by doubling braces, except unmatched closing ones. */
 function quoter(): (literal: string) => string {
   let depth = 0;
   return (literal) =>

@@ -16,7 +16,7 @@ describe('the histogram log', () => {
   const { result, intervals } = sampleOutcome({ seconds: 4 });
   const log = histogramLog(intervals, result.startedAt);
 
-  it('begins as format 1.3 says, and has no empty line', () => {
+  it('has a format 1.3 header and no empty line', () => {
     const start = '1795271400.000';
     expect(log.split('\n').slice(0, 5)).toEqual([
       '#[Histogram log format version 1.3]',
@@ -43,7 +43,7 @@ describe('the histogram log', () => {
     expect(Math.abs(max - (found[2]?.maxValue ?? 0) / 1e6)).toBeLessThanOrEqual(max / 1000);
   });
 
-  it('is read by the public reader: the same times, tags and latencies', () => {
+  it('round-trips times, tags and latencies through HistogramLogReader', () => {
     const found = read(log);
     expect(listTags(log)).toEqual(['get', 'set']);
     found.forEach((histogram, at) => {
@@ -57,7 +57,7 @@ describe('the histogram log', () => {
     expect(all.p9999).toBe(result.totals.latency.p9999);
   });
 
-  it('keeps tags in one piece, and can be empty', () => {
+  it('replaces separators in tags, and can be empty', () => {
     const [first] = intervals;
     if (first === undefined) throw new Error('no interval');
     const odd = histogramLog([{ ...first, operation: 'ZADD board, 1\n2' }], result.startedAt);

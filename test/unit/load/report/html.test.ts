@@ -5,14 +5,14 @@ import { align } from '../../../../src/load/report/page/chart.js';
 import { html, json, raw } from '../../../../src/load/report/page/html.js';
 
 describe('HTML', () => {
-  it('escapes what is put in, but not HTML', () => {
+  it('escapes interpolated values except Html', () => {
     expect(html`<a title="${'"<&\''}">${html`<b>${1}</b>`}${undefined}${raw('<i>')}</a>`.text).toBe(
       '<a title="&#34;&#60;&#38;&#39;"><b>1</b><i></a>',
     );
     expect(html`${[html`<li>`, html`</li>`]}`.text).toBe('<li></li>');
   });
 
-  it('holds data that can end no element, and is still that data', () => {
+  it('embeds JSON losslessly, without closing the script element', () => {
     const data = { text: '</script><!-- & \u2028', list: [1, null] };
     const { text } = json(data);
     expect(text).not.toMatch(/[<>&\u2028]/);

@@ -56,7 +56,7 @@ describe('pages', () => {
     ['failed sweep', sweepPage({ ...sweep, end: 'failed', failure: HOSTILE, scaling: [], steps: [] })],
   ]);
 
-  it.each([...pages])('%s: is whole, well formed and asks for nothing', (_name, page) => {
+  it.each([...pages])('%s: is well formed and self-contained', (_name, page) => {
     expect(page.startsWith('<!doctype html>')).toBe(true);
     expect(unbalanced(page)).toEqual([]);
     const outside = page.replace(/<script>[\s\S]*?<\/script>/g, '');
@@ -69,7 +69,7 @@ describe('pages', () => {
     for (const text of scripts(page)) expect(() => new Script(text)).not.toThrow();
   });
 
-  it.each([...pages])('%s: has data for each chart and a place for it', (_name, page) => {
+  it.each([...pages])('%s: has data and an element for each chart', (_name, page) => {
     for (const { id, lines, data } of drawings(page)) {
       expect(page).toContain(`id="${id}"`);
       expect(data.y).toHaveLength(lines.length);
@@ -89,7 +89,7 @@ describe('pages', () => {
     expect(percentiles?.data.y[0]?.[at99]).toBeCloseTo(run.operations[0]?.latency.p99 ?? 0, 3);
   });
 
-  it('tell hostile text as text', () => {
+  it('escape hostile text', () => {
     const page = pages.get('hostile run') ?? '';
     expect(page).toContain(
       'OOM used memory &#62; &#39;maxmemory&#39;. &#60;/script&#62;&#60;img src=x onerror=alert(1)&#62;',
@@ -97,7 +97,7 @@ describe('pages', () => {
     expect(drawings(page).find(({ id }) => id === 'percentiles')?.lines[0]?.label).toBe(HOSTILE);
   });
 
-  it('say of a failed run that it failed, without figures that look good', () => {
+  it('flag a failed run and show no misleading numbers', () => {
     const page = pages.get('failed run') ?? '';
     expect(page).toContain('The run failed');
     expect(page).toContain('There is no successful reply');
@@ -115,7 +115,7 @@ describe('pages', () => {
     expect(sweepPage(without)).toContain('No offered rate was sustained');
   });
 
-  it('draw no ceiling that does not exist', () => {
+  it('mark no peak if the model has none', () => {
     const { scalability } = sweep;
     if (scalability === undefined) throw new Error('the sample has no fit');
     const page = sweepPage({ ...sweep, scalability: { ...scalability, kappa: 0, peakConnections: null } });

@@ -1,4 +1,4 @@
-/** Chance from a seed: Mulberry32. */
+/** Seeded random numbers (Mulberry32). */
 export function random(seed: number): () => number {
   let state = seed;
   return () => {
@@ -9,7 +9,7 @@ export function random(seed: number): () => number {
   };
 }
 
-/** Of the standard normal distribution. */
+/** A standard normal sample. */
 export function normal(draw: () => number): number {
   return Math.sqrt(-2 * Math.log(1 - draw())) * Math.cos(2 * Math.PI * draw());
 }

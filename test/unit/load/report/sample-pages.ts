@@ -1,4 +1,4 @@
-/** Every kind of page, of sample results: for scripts/look-report.mjs. */
+/** A sample of every kind of HTML report, for previewing them in a browser. */
 import { comparePage, runPage, sweepPage } from '../../../../src/load/report/index.js';
 import { deadResult, sampleResult } from './sample.js';
 import { sampleSweep } from './sample-sweep.js';

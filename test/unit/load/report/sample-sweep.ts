@@ -1,4 +1,4 @@
-/** A sweep that looks like a real one, from a seed: measured points scatter about known models. */
+/** A realistic, seeded sweep result whose points scatter around known models. */
 import type { RateStep, ScalingPoint, Summary, SweepResult } from '../../../../src/load/sweep/result.js';
 import { random } from './random.js';
 import { STARTED, sampleResult } from './sample.js';

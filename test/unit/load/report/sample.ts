@@ -1,4 +1,4 @@
-/** Results that look like real ones, from a seed: for tests of tables and pages, and for looking at pages. */
+/** Realistic, seeded run results for testing and previewing reports. */
 import { CELLS, indexOf, sparseOf } from '../../../../src/load/result/cells.js';
 import { addCells, type Histogram, latencyOf, microsAt, newHistogram } from '../../../../src/load/result/histogram.js';
 import type { IntervalCells } from '../../../../src/load/result/interval.js';
@@ -19,7 +19,7 @@ export interface SampleOptions {
   readonly median?: number;
   readonly rate?: number;
   readonly open?: boolean;
-  /** Second in which the server stands still for a while. */
+  /** The second in which the server stalls. */
   readonly stallAt?: number;
   readonly errors?: boolean;
 }
@@ -30,7 +30,7 @@ const DEFAULTS = { seed: 1, seconds: 60, median: 180, rate: 84_000, open: true, 
 
 export const STARTED = Date.UTC(2026, 10, 21, 14, 30);
 
-/** Latencies that are drawn each second and operation; each stands for as many as the rate asks. */
+/** Latency samples per second and operation. They are weighted to match the rate. */
 const DRAWS = 4000;
 const NAMES = ['get', 'set'] as const;
 
@@ -189,7 +189,7 @@ function settingsOf({ open, rate, seconds, errors }: Wanted): Settings {
   };
 }
 
-/** The example tries what a server could do to a page. */
+/** An error reply that attempts HTML injection. */
 export const HOSTILE = "OOM used memory > 'maxmemory'. </script><img src=x onerror=alert(1)>";
 
 function errorsOf(failed: number): ErrorCount[] {

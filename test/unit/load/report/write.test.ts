@@ -13,14 +13,14 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkWritable, ReportError, writeReport } from '../../../../src/load/report/index.js';
 
-describe('files of reports', () => {
+describe('report files', () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'ringshard-report-'));
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('are written whole, and nothing else is left', () => {
+  it('are replaced without leaving temporary files', () => {
     const path = join(folder, 'a.json');
     checkWritable(path);
     expect(readdirSync(folder)).toEqual([]);
@@ -38,7 +38,7 @@ describe('files of reports', () => {
     expect(readdirSync(folder)).toEqual(['a.json']);
   });
 
-  it('are written where a link leads to', () => {
+  it('are written through symbolic links', () => {
     mkdirSync(join(folder, 'real'));
     writeFileSync(join(folder, 'real', 'a.json'), 'old');
     symlinkSync(join(folder, 'real', 'a.json'), join(folder, 'link.json'));
@@ -46,7 +46,7 @@ describe('files of reports', () => {
     expect(readFileSync(join(folder, 'real', 'a.json'), 'utf8')).toBe('new');
   });
 
-  it('are refused in one line that names them', () => {
+  it('fail with a one-line error that names the path', () => {
     const complaint = (path: string, action: (path: string) => void) => {
       try {
         action(path);

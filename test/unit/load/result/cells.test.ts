@@ -7,21 +7,21 @@ import { random } from '../report/random.js';
 const HOUR = 3_600_000_000;
 
 describe('cells', () => {
-  it('counts up to 2047 exactly', () => {
+  it('are exact up to 2047', () => {
     for (const value of [0, 1, 1023, 1024, 2047]) {
       expect(indexOf(value)).toBe(value);
       expect([lowestOf(value), medianOf(value), highestOf(value)]).toEqual([value, value, value]);
     }
   });
 
-  it('lie one after the other without a gap', () => {
+  it('are contiguous', () => {
     for (let index = 1; index < CELLS; index++) {
       if (lowestOf(index) !== highestOf(index - 1) + 1) expect.fail(`gap before cell ${index}`);
     }
     expect(highestOf(CELLS - 1)).toBeGreaterThanOrEqual(HOUR);
   });
 
-  it('know which values they count, to three digits', () => {
+  it('bound their values to three significant digits', () => {
     const draw = random(11);
     for (let i = 0; i < 2000; i++) {
       const value = Math.floor(2 ** (draw() * Math.log2(HOUR)));
@@ -34,7 +34,7 @@ describe('cells', () => {
     }
   });
 
-  it('are those of the public HdrHistogram', () => {
+  it('match the indexes of hdr-histogram-js', () => {
     const model = Object.create(newHistogram(), {}) as JsHistogram;
     expect(model).toBeInstanceOf(JsHistogram);
     const draw = random(12);
@@ -44,7 +44,7 @@ describe('cells', () => {
     }
   });
 
-  it('take what is out of range for the nearest', () => {
+  it('clamp out-of-range values', () => {
     expect(indexOf(10 * HOUR)).toBe(indexOf(HOUR));
     expect(indexOf(-1)).toBe(0);
   });

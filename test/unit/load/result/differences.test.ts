@@ -8,7 +8,7 @@ describe('noise', () => {
   const runOf = (draw: () => number, mean: number, spread: number, seconds = 60) =>
     Array.from({ length: seconds }, () => mean + spread * normal(draw));
 
-  it('lets alike runs be alike, nearly always', () => {
+  it('rarely reports a change between equivalent runs', () => {
     const draw = random(21);
     let wrong = 0;
     for (let i = 0; i < 500; i++) {
@@ -17,20 +17,20 @@ describe('noise', () => {
     expect(wrong).toBeLessThanOrEqual(15);
   });
 
-  it('sees a change that stands out', () => {
+  it('detects a significant change', () => {
     const draw = random(22);
     expect(changeOf(runOf(draw, 100, 5), runOf(draw, 120, 5))).toBe('more');
     expect(changeOf(runOf(draw, 120, 5), runOf(draw, 100, 5))).toBe('less');
     expect(changeOf(runOf(draw, 100, 80), runOf(draw, 104, 80))).toBe('none');
   });
 
-  it('takes no small change for one, however steady the runs are', () => {
+  it('ignores a change below 2 %, however steady the runs are', () => {
     expect(changeOf(Array(60).fill(100), Array(60).fill(101))).toBe('none');
     expect(changeOf(Array(60).fill(100), Array(60).fill(110))).toBe('more');
     expect(changeOf(Array(60).fill(0), Array(60).fill(0))).toBe('none');
   });
 
-  it('is not swayed by one bad second, and can tell of runs of ten', () => {
+  it('is robust against an outlier, and works for ten-second runs', () => {
     const draw = random(23);
     const worse = runOf(draw, 115, 5);
     worse[30] = 100_000;
@@ -62,7 +62,7 @@ describe('two results', () => {
     expect(ratio).toBeCloseTo(after.totals.throughput / before.totals.throughput, 9);
   });
 
-  it('are within noise of themselves, and figures without seconds are not judged', () => {
+  it('are within noise if identical, with no verdict for metrics without a series', () => {
     const same = verdicts();
     expect(same.get('p99')).toBe('noise');
     expect(same.get('errors')).toBe('noise');
@@ -71,7 +71,7 @@ describe('two results', () => {
     expect(compareResults(before, before).remarks).toEqual([]);
   });
 
-  it('are not judged when one of them failed, and it has no latencies', () => {
+  it('get no verdict if one run failed', () => {
     const { differences, remarks } = compareResults(before, deadResult());
     expect(differences.every(({ verdict }) => verdict === 'unknown')).toBe(true);
     expect(differences.find(({ name }) => name === 'p99')?.after).toBeUndefined();
@@ -79,7 +79,7 @@ describe('two results', () => {
     expect(remarks.join('\n')).toContain('no successful reply');
   });
 
-  it('say which settings are not the same', () => {
+  it('get a remark for each differing setting', () => {
     const other = { ...before, settings: { ...before.settings, connections: 100 } };
     expect(compareResults(before, other).remarks).toEqual(['The settings differ in connections: 50 → 100']);
   });

@@ -15,13 +15,13 @@ function complaint(text: string): string {
 describe('the JSON document', () => {
   const full = sampleResult({ seconds: 2, errors: true });
 
-  it('is read as it was written', () => {
+  it('round-trips', () => {
     for (const result of [full, deadResult(), sampleResult({ seconds: 1, open: false })]) {
       expect(parseDocument(JSON.stringify(result), 'a.json')).toEqual(result);
     }
   });
 
-  it('is refused in one line when it is something else', () => {
+  it('is rejected in one line for a wrong format or version', () => {
     expect(complaint('{')).toBe('a.json is not JSON');
     expect(complaint('[]')).toBe('a.json is not a document of ringshard load');
     expect(complaint('null')).toBe('a.json is not a document of ringshard load');
@@ -33,7 +33,7 @@ describe('the JSON document', () => {
     );
   });
 
-  it('is refused in one line that says where it is damaged', () => {
+  it('is rejected in one line that names the damaged field', () => {
     const without = { ...full, totals: undefined };
     expect(complaint(JSON.stringify(without))).toMatch(/^a\.json is damaged: totals: .*$/);
     const latency = { ...full.totals.latency, histogram: 'AAAA' };
@@ -41,7 +41,7 @@ describe('the JSON document', () => {
     expect(complaint(JSON.stringify(broken))).toBe('a.json is damaged: totals.latency.histogram: is no HdrHistogram');
   });
 
-  it('may have what a later version adds', () => {
+  it('may have unknown fields', () => {
     expect(parseDocument(JSON.stringify({ ...full, extra: 1 }), 'a.json')).toEqual(full);
   });
 });

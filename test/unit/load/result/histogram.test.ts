@@ -23,7 +23,7 @@ function near(actual: number, expected: number): void {
 }
 
 describe('histogram', () => {
-  it('says what sorted values say, to three digits', () => {
+  it('matches exact statistics to three digits', () => {
     const draw = random(5);
     const values = Array.from({ length: 30_000 }, () => Math.floor(20 * Math.exp(8 * draw()))).sort((a, b) => a - b);
     const latency = latencyOf(histogramOf(cellsOf(values)));
@@ -63,7 +63,7 @@ describe('histogram', () => {
     near(microsAt(both, 100), 3_600_000_000);
   });
 
-  it('survives being written and read, with more than 2^32 of a kind', () => {
+  it('round-trips through its encoding, with counts above 2^32', () => {
     const histogram = newHistogram();
     addCells(histogram, Uint32Array.of(indexOf(100), 4_294_967_295));
     addCells(histogram, Uint32Array.of(indexOf(100), 4_294_967_295, indexOf(90_000), 1));

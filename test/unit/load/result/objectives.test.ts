@@ -29,7 +29,7 @@ describe('objectives', () => {
     expect(one('p99.999', '<', 1).measured).toBeGreaterThanOrEqual(totals.latency.p9999);
   });
 
-  it('compare as they say', () => {
+  it('apply each comparison operator', () => {
     const { throughput } = totals;
     expect(one('throughput', '<', throughput).met).toBe(false);
     expect(one('throughput', '<=', throughput).met).toBe(true);
@@ -52,7 +52,7 @@ describe('objectives', () => {
     expect(evaluate([objective('p50', '<', 1e9)], timeouts)[0]?.met).toBe(false);
   });
 
-  it('take all for failed when nothing succeeded', () => {
+  it('use an error share of 1 when nothing succeeded', () => {
     expect(errorShare({ succeeded: 0, failed: 0 })).toBe(1);
     expect(errorShare({ succeeded: 3, failed: 1 })).toBe(0.25);
   });

@@ -1,4 +1,4 @@
-/** Seconds, totals and failures out of what several threads report; and what their own figures say. */
+/** Merging of thread reports, and the generator's self-check. */
 import { describe, expect, it } from 'vitest';
 import {
   COUNT_FAILED,
@@ -16,14 +16,14 @@ import type { FailureCount, Interval } from '../../../../src/load/worker/message
 
 const NONE = new Uint32Array(0);
 
-interface Told {
+interface IntervalSpec {
   /** Seconds. */
   readonly from: number;
   readonly to: number;
-  /** Of the first operation. */
+  /** Counts of the first operation. */
   readonly succeeded?: number;
   readonly failed?: number;
-  /** Microseconds of all of them. */
+  /** Latency of every request, in microseconds. */
   readonly latency?: number;
   readonly lateness?: Uint32Array;
   readonly isDrain?: boolean;
@@ -33,7 +33,7 @@ interface Told {
   readonly busy?: number;
 }
 
-function interval({ from, to, succeeded = 0, failed = 0, latency = 100, ...rest }: Told): Interval {
+function interval({ from, to, succeeded = 0, failed = 0, latency = 100, ...rest }: IntervalSpec): Interval {
   const counts = new Float64Array(COUNTS);
   counts[COUNT_SENT] = succeeded + failed;
   counts[COUNT_SUCCEEDED] = succeeded;
@@ -72,7 +72,7 @@ function collect(threads: number, isOpenLoop = false) {
 }
 
 describe('the collector', () => {
-  it('puts a second together when all threads have told of it', () => {
+  it('emits a second once all threads have reported it', () => {
     const { collector, ends, points } = collect(3);
     collector.add(0, interval({ from: 0, to: 1.001, succeeded: 10, latency: 100 }));
     collector.add(0, interval({ from: 1.001, to: 2.001, succeeded: 1 }));
@@ -87,13 +87,13 @@ describe('the collector', () => {
     expect(collector.series).toHaveLength(1);
   });
 
-  it('keeps seconds together when a thread stood still over one of them', () => {
+  it('keeps seconds aligned when a stalled thread skips one', () => {
     const { collector, ends } = collect(2);
     for (let second = 0; second < 5; second++) {
       collector.add(0, interval({ from: second + 0.001, to: second + 1.001, succeeded: 10 }));
     }
     collector.add(1, interval({ from: 0, to: 1.003, succeeded: 1 }));
-    // Its second and third are one, and end late.
+    // One late interval covers seconds 2 and 3.
     collector.add(1, interval({ from: 1.003, to: 3.6, succeeded: 2 }));
     collector.add(1, interval({ from: 3.6, to: 4.001, succeeded: 3 }));
     collector.add(1, interval({ from: 4.001, to: 5.001, succeeded: 4 }));
@@ -117,7 +117,7 @@ describe('the collector', () => {
     expect(collector.series.at(-1)?.seconds).toBeCloseTo(0.25, 9);
   });
 
-  it('makes no point of a thread that ends where a second does', () => {
+  it('emits no point for an empty last interval', () => {
     const { collector } = collect(1);
     collector.add(0, interval({ from: 0, to: 1, succeeded: 1 }));
     collector.add(0, interval({ from: 1, to: 1 }));
@@ -126,7 +126,7 @@ describe('the collector', () => {
     expect(collector.results(1).totals).toMatchObject({ succeeded: 1, throughput: 1 });
   });
 
-  it('shows the warm-up and does not keep it', () => {
+  it('reports the warm-up as progress but not in the series', () => {
     const { collector, points } = collect(1, true);
     for (const [from, to] of [
       [-2.5, -1.499],
@@ -141,14 +141,14 @@ describe('the collector', () => {
     expect(collector).toMatchObject({ stalls: 1, longestStall: 100, busy: [10] });
   });
 
-  it('takes a run that is over in a moment for a run', () => {
+  it('does not mistake a very short run for warm-up', () => {
     const { collector, points } = collect(1);
     collector.add(0, interval({ from: 0, to: 0.01, succeeded: 10 }));
     expect(points).toMatchObject([[{ seconds: 0.01, succeeded: 10 }, false]]);
     expect(collector.results(0.01).totals.throughput).toBeCloseTo(1000);
   });
 
-  it('counts what came after the end, but not for the rate', () => {
+  it('counts replies after the end, but not towards throughput', () => {
     const { collector } = collect(1);
     collector.add(0, interval({ from: 0, to: 2, succeeded: 100 }));
     collector.add(0, interval({ from: 2, to: 2.5, succeeded: 7, failed: 3, isDrain: true }));
@@ -164,7 +164,7 @@ describe('the collector', () => {
     expect(totals).not.toHaveProperty('service');
   });
 
-  it('keeps latencies of each second and operation for the log', () => {
+  it('keeps latencies per second and operation for the histogram log', () => {
     const { collector } = collect(2);
     collector.startMs = 1_000_000;
     collector.add(0, interval({ from: 0, to: 1, succeeded: 3, latency: 50 }));
@@ -186,7 +186,7 @@ describe('the collector', () => {
     expect(collector.failureCount).toBe(15);
   });
 
-  it('has nothing to say of nothing', () => {
+  it('returns zeros without reports', () => {
     const { collector } = collect(1);
     collector.end(0);
     expect(collector.results(0).totals).toMatchObject({ sent: 0, throughput: 0 });
@@ -194,16 +194,16 @@ describe('the collector', () => {
   });
 });
 
-describe("the generator's verdict on itself", () => {
-  function verdict(told: Partial<Told>, { isOpenLoop = true, threads = 1 } = {}) {
+describe("the generator's self-check", () => {
+  function verdict(spec: Partial<IntervalSpec>, { isOpenLoop = true, threads = 1 } = {}) {
     const { collector } = collect(threads, isOpenLoop);
-    collector.add(0, interval({ from: 0, to: 10, succeeded: 1000, latency: 500, ...told }));
+    collector.add(0, interval({ from: 0, to: 10, succeeded: 1000, latency: 500, ...spec }));
     for (let thread = 0; thread < threads; thread++) collector.end(thread);
     const { totals } = collector.results(10);
     return generatorOf({ collector, totals, seconds: 10, isOpenLoop, cpuMicros: 4000 });
   }
 
-  it('finds nothing wrong with a good one', () => {
+  it('passes a healthy run', () => {
     const generator = verdict({ busy: 5e6, stalls: 2, stall: 200, failed: 1000 });
     expect(generator).toMatchObject({
       cpuPerRequest: 2,
@@ -215,18 +215,18 @@ describe("the generator's verdict on itself", () => {
     });
   });
 
-  it('is that a late one is not valid', () => {
+  it('marks a run invalid if requests were sent late', () => {
     const late = { lateness: Uint32Array.of(indexOf(3000), 20) };
     const generator = verdict(late);
     expect(generator.valid).toBe(false);
     expect(generator.warnings.join()).toContain('fell behind');
     expect(verdict(late, { isOpenLoop: false })).toMatchObject({ valid: true, warnings: [] });
-    // Beside latencies of a second, three milliseconds are nothing.
+    // 3 ms of lateness is negligible next to latencies of 1 s.
     expect(verdict({ ...late, latency: 1e6 }).valid).toBe(true);
     expect(verdict({ lateness: Uint32Array.of(indexOf(900), 20) }).valid).toBe(true);
   });
 
-  it('warns of a thread that had no time, whatever the others did', () => {
+  it('warns if any one thread is saturated', () => {
     const generator = verdict({ busy: 9.8e6 }, { threads: 4 });
     expect(generator.utilization).toBeCloseTo(0.98, 9);
     expect(generator.warnings.join()).toContain('98 %');
@@ -238,7 +238,7 @@ describe("the generator's verdict on itself", () => {
     expect(verdict({ stall: 400, succeeded: 0 }).warnings).toEqual([]);
   });
 
-  it('divides by nothing when nothing was asked', () => {
+  it('does not divide by zero without requests', () => {
     expect(verdict({ succeeded: 0 })).toMatchObject({ cpuPerRequest: 0 });
   });
 });

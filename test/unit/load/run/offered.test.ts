@@ -1,4 +1,4 @@
-/** What a schedule asks for between two times. */
+/** The number of requests scheduled between two times. */
 import { describe, expect, it } from 'vitest';
 import type { Phase } from '../../../../src/load/plan/plan.js';
 import { offeredBetween } from '../../../../src/load/run/offered.js';
@@ -9,7 +9,7 @@ const PHASES: readonly Phase[] = [
   { from: 0, to: 200, seconds: 4 },
 ];
 
-describe('requests that are offered', () => {
+describe('offered requests', () => {
   it.each([
     [0, 2, 200],
     [0.5, 1.25, 75],
@@ -26,13 +26,13 @@ describe('requests that are offered', () => {
     expect(offeredBetween(PHASES, from, to)).toBeCloseTo(expected, 9);
   });
 
-  it('of the seconds add up to those of the whole', () => {
+  it('add up across intervals', () => {
     let sum = 0;
     for (let at = 0; at < 9; at += 0.3) sum += offeredBetween(PHASES, at, Math.min(9, at + 0.3));
     expect(sum).toBeCloseTo(600, 6);
   });
 
-  it('of a phase without end go on', () => {
+  it('are finite for part of an infinite phase', () => {
     expect(offeredBetween([{ from: 5, to: 5, seconds: Number.POSITIVE_INFINITY }], 10, 12)).toBeCloseTo(10, 9);
   });
 });

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Target } from '../../../../src/load/plan/target.js';
 import { findServer } from '../../../../src/load/run/probe.js';
 
-it('finds a server until it is told to stop, and leaves nothing behind', async () => {
+it('probes a server, honours an abort, and leaks no listeners', async () => {
   const server = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');

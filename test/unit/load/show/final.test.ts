@@ -39,7 +39,7 @@ describe('the final report', () => {
     expect(hasColors({}, {})).toBe(false);
   });
 
-  it('says of a failed run that it failed, and has dashes for latencies', () => {
+  it('flags a failed run and shows dashes for latencies', () => {
     const report = text(deadResult());
     expect(firstLine(deadResult())).toMatch(/^FAILED: connect ECONNREFUSED/);
     expect(report).toMatch(/^all( +–){7}$/m);
@@ -53,7 +53,7 @@ describe('the final report', () => {
     expect(text(silent)).toMatch(/^all( +–){7}$/m);
   });
 
-  it('is loud about a generator that fell behind', () => {
+  it('flags a run as invalid if the generator fell behind', () => {
     const generator = { ...good.generator, valid: false, warnings: ['a thread did not keep up'] };
     const invalid: LoadResult = { ...good, generator };
     expect(firstLine(invalid)).toMatch(/^INVALID: /);
@@ -71,7 +71,7 @@ describe('the final report', () => {
     expect(firstLine(bad)).toMatch(/^WRONG REPLIES: /);
   });
 
-  it('lets no server write to the terminal', () => {
+  it('escapes control characters from the server', () => {
     const example = `${HOSTILE}\u001b[2J\nsecond line`;
     const evil: LoadResult = {
       ...good,
@@ -84,7 +84,7 @@ describe('the final report', () => {
 });
 
 describe('the comparison', () => {
-  it('is a table with verdicts and what to be careful of', () => {
+  it('is a table with verdicts and caveats', () => {
     const before = sampleResult({ seed: 3, open: false, seconds: 20 });
     const after = sampleResult({ seed: 4, open: false, seconds: 20, median: 300, rate: 50_000 });
     const table = compareText(before, after, { colors: false });

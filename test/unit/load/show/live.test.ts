@@ -19,7 +19,7 @@ class Screen extends Writable {
     done();
   }
 
-  /** What was written, a line for each time that the cursor went to the left; without colours. */
+  /** The output without escape sequences. A cursor move to column 1 becomes a line break. */
   get plain(): string {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one
     return this.text.replaceAll('\u001b[1G', '\n').replace(/\u001b(\[[0-9;?]*[a-zA-Z]|[78])/g, '');
@@ -91,7 +91,7 @@ describe('the live view', () => {
     expect(plain).toMatch(/run +█+░+ 51% {2}31 s of 60 s {2}29 s left {2}7 errors/);
   });
 
-  it('takes the time left of requests from the pace', () => {
+  it('extrapolates the remaining time from the progress so far', () => {
     vi.useFakeTimers();
     const screen = new Screen(true);
     let now = 0;
@@ -104,7 +104,7 @@ describe('the live view', () => {
     expect(screen.plain).toMatch(/preload .* 25% {2}250 of 1,000 requests {2}30 s left/);
   });
 
-  it('leaves the cursor where the report can follow', () => {
+  it('clears the bar on stop and writes nothing more', () => {
     const screen = new Screen(true);
     const shown = open(screen);
     shown.show(running(1));

@@ -10,8 +10,8 @@ import {
   shareText,
 } from '../../../../src/load/show/numbers.js';
 
-describe('figures for people', () => {
-  it('are latencies with three digits', () => {
+describe('number formatting', () => {
+  it('formats latencies with three digits', () => {
     expect([0, 0.5, 9.99, 123, 999.4, 999.6, 1234, 12_340, 999_600, 61e6].map(latencyText)).toEqual([
       '0 µs',
       '0.50 µs',
@@ -28,7 +28,7 @@ describe('figures for people', () => {
     expect(latencyText(Number.NaN)).toBe('–');
   });
 
-  it('are rates', () => {
+  it('formats rates', () => {
     expect([0, 950, 999.9, 45_612, 1_234_567].map(rateText)).toEqual([
       '0/s',
       '950/s',
@@ -38,7 +38,7 @@ describe('figures for people', () => {
     ]);
   });
 
-  it('are shares, of which none that is above zero reads as zero, and none below one as all', () => {
+  it('formats shares without rounding to 0 or 100 %', () => {
     expect([0, 1e-9, 0.0012, 0.5, 0.99999, 1].map(shareText)).toEqual([
       '0 %',
       '<0.001 %',
@@ -49,7 +49,7 @@ describe('figures for people', () => {
     ]);
   });
 
-  it('are counts, bytes, times and ratios', () => {
+  it('formats counts, bytes, durations and ratios', () => {
     expect(countText(2_739_120)).toBe('2,739,120');
     expect([plural(0, 'error'), plural(1, 'error'), plural(1200, 'error')]).toEqual([
       '0 errors',

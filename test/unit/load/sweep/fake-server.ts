@@ -1,22 +1,22 @@
-/** A server that exists only as formulas, behind the interface of a run: an M/M/1 queue of known capacity. */
+/** A fake `runPlan` that computes its results from formulas: an M/M/1 queue of known capacity. */
 import type { Plan } from '../../../../src/load/plan/plan.js';
 import type { LoadResult } from '../../../../src/load/result/result.js';
 import type { Outcome, Watch } from '../../../../src/load/run/watch.js';
 import { Random } from '../../../support/random.js';
 
 export interface FakeServer {
-  /** Requests a second that it can do in the open loop. */
+  /** Maximum open-loop rate, in requests per second. */
   readonly capacity: number;
-  /** Of the closed loop's throughput. */
+  /** Scalability parameters of the closed loop. */
   readonly law?: { readonly lambda: number; readonly sigma: number; readonly kappa: number };
-  /** Changes the result of the run with this number (from 0). */
+  /** Can modify each result. `run` counts from 0. */
   readonly onRun?: (result: LoadResult, plan: Plan, run: number) => LoadResult;
   /** Share of requests lost above half the capacity. */
   readonly loss?: number;
 }
 
 const LAW = { lambda: 10_000, sigma: 0.08, kappa: 0.0005 };
-/** p99 of an exponential distribution over its mean. */
+/** Ratio of p99 to mean for an exponential distribution. */
 const P99 = Math.log(100);
 
 export class FakeRuns {
@@ -36,7 +36,7 @@ export class FakeRuns {
     return { result: signal.aborted ? { ...changed, end: 'interrupted', seconds: 0 } : changed, intervals: [] };
   };
 
-  /** Rates of the open-loop runs, in the order of time. */
+  /** Rates of the open-loop runs, in the order of execution. */
   get rates(): number[] {
     return this.plans.flatMap(({ load }) => (load.kind === 'open' ? [load.phases[0]?.from ?? 0] : []));
   }
@@ -56,10 +56,10 @@ export class FakeRuns {
   #open(plan: Plan, rate: number): LoadResult {
     const { capacity, loss = 0 } = this.#server;
     const seconds = plan.duration ?? 0;
-    // What comes varies, by chance, within one standard deviation of a Poisson process.
-    const chance = ((this.#random.below(2001) - 1000) / 1000) * Math.sqrt(rate / seconds);
+    // Vary the arrivals within one standard deviation of a Poisson process.
+    const jitter = ((this.#random.below(2001) - 1000) / 1000) * Math.sqrt(rate / seconds);
     const lost = rate > capacity / 2 ? loss : 0;
-    const throughput = Math.min(capacity, (rate + chance) * (1 - lost));
+    const throughput = Math.min(capacity, (rate + jitter) * (1 - lost));
     // In overload the queue grows as long as the run lasts.
     const mean = rate < capacity ? 1e6 / (capacity - rate) : 5000 + (1e6 * seconds * (1 - capacity / rate)) / 2;
     return resultOf(plan, { throughput, mean, lost });

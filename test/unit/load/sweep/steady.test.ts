@@ -12,23 +12,23 @@ function rates(...steps: Judged[]): number[] {
   return steadyPoints(steps).map(({ rate }) => rate);
 }
 
-it('takes every rate that was kept up with while none was too high', () => {
+it('keeps every rate if the server never saturated', () => {
   expect(rates(judged(100, 100), judged(200, 199))).toEqual([100, 200]);
 });
 
-it('leaves out what is overload, and what may be', () => {
+it('drops rates in or near overload', () => {
   expect(rates(judged(100, 100), judged(940, 940), judged(955, 950), judged(1000, 950))).toEqual([100, 940]);
 });
 
-it('keeps what was held by a server that collapses in overload', () => {
+it('keeps lower rates when throughput collapses in overload', () => {
   expect(rates(judged(100, 100), judged(800, 800), judged(900, 900), judged(1000, 500))).toEqual([100, 800]);
 });
 
-it('does not take a generator that falls short for a server that does', () => {
+it('does not mistake a slow generator for a saturated server', () => {
   expect(rates(judged(100, 100), judged(200, 200, false), judged(300, 150, false))).toEqual([100, 200]);
 });
 
-it('prefers the time from sending', () => {
+it('prefers the response time measured from sending', () => {
   const late = judged(100, 100, false);
   const points = steadyPoints([{ ...late, step: { ...late.step, response: 7 } }]);
   expect(points).toEqual([{ rate: 100, response: 7 }]);

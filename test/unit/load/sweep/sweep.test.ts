@@ -46,11 +46,11 @@ describe('runSweep', () => {
     within(result.queueing?.capacity, 95_000, 0.001);
     within(result.queueing?.base, 1e6 / 95_000, 0.02);
     expect(result.queueing?.rSquared).toBeGreaterThan(0.99);
-    // Not by those response times that grow with the length of a step.
+    // The fit holds although some steps were in overload.
     expect(result.steps.filter(({ latency }) => latency.mean > 5000).length).toBeGreaterThan(2);
   });
 
-  it('reports the steps by growing rate, each as good or bad as it was', async () => {
+  it('reports the steps by ascending rate, each with its verdict', async () => {
     const { result } = await sweep({ capacity: 95_000 });
     const offered = result.steps.map((step) => step.offered);
     expect(offered).toEqual(offered.toSorted((a, b) => a - b));
@@ -81,14 +81,14 @@ describe('runSweep', () => {
     expect(result.settings).toMatchObject({ load: 'open loop', arrivals: 'constant', connections: 50, threads: 2 });
   });
 
-  it('takes a throughput for the answer, not for what every rate has to reach', async () => {
+  it('does not apply a throughput objective to the steps', async () => {
     const objective: Objective = { text: 'throughput>80k', metric: 'throughput', comparison: '>', limit: 80_000 };
     const { result } = await sweep({ capacity: 95_000 }, { objectives: [objective] });
     within(result.knee?.offered, 95_000, 0.025);
     expect(result.objectives).toEqual([]);
   });
 
-  it('stops adding connections when the throughput has fallen for good', async () => {
+  it('stops adding connections after a lasting drop in throughput', async () => {
     const law = { lambda: 10_000, sigma: 0.02, kappa: 0.01 };
     const { result, runs } = await sweep({ capacity: 95_000, law });
     // The peak is at ten.
@@ -97,7 +97,7 @@ describe('runSweep', () => {
     expect(result.scalability?.peakConnections).toBeCloseTo(Math.sqrt(98), 3);
   });
 
-  it('tells of each step as it begins and ends', async () => {
+  it('reports the start and end of each step', async () => {
     const runs = new FakeRuns({ capacity: 95_000 });
     const started: StepStart[] = [];
     const done: StepDone[] = [];
@@ -113,8 +113,8 @@ describe('runSweep', () => {
   });
 });
 
-describe('rates that are given', () => {
-  it('are tried, and the way between the last good and the first bad is halved', async () => {
+describe('explicit rates', () => {
+  it('are tried in order, followed by a bisection', async () => {
     const rates = [10_000, 50_000, 90_000, 130_000, 170_000];
     const { result, runs } = await sweep({ capacity: 95_000 }, {}, { connections: [], rates });
     expect(runs.connections).toEqual([]);
@@ -126,7 +126,7 @@ describe('rates that are given', () => {
     expect(result.scalability).toBeUndefined();
   });
 
-  it('are the end of it when all are sustained', async () => {
+  it('end the sweep if all are sustained', async () => {
     const rates = [10_000, 20_000];
     const { result, runs } = await sweep({ capacity: 95_000 }, {}, { connections: [], rates });
     expect(runs.rates).toEqual(rates);
@@ -146,7 +146,7 @@ describe('rates that are given', () => {
 });
 
 describe('noise and limits', () => {
-  it('tries again what chance may have spoilt', async () => {
+  it('retries a narrow failure', async () => {
     let spoilt = 0;
     const onRun = (result: LoadResult, plan: Plan): LoadResult => {
       if (plan.load.kind === 'closed' || spoilt > 0 || result.totals.throughput < 60_000) return result;
@@ -159,7 +159,7 @@ describe('noise and limits', () => {
     within(result.knee?.offered, 95_000, 0.025);
   });
 
-  it('calls a rate sustained in spite of a late generator, and names it where one was not', async () => {
+  it('mentions a late generator only for failed rates', async () => {
     const onRun = (result: LoadResult): LoadResult => ({
       ...result,
       generator: { ...result.generator, valid: false, warnings: ['the generator fell behind'] },
@@ -171,7 +171,7 @@ describe('noise and limits', () => {
     for (const { reason } of missed) expect(reason).toMatch(/^the generator fell behind; achieved only/);
   });
 
-  it('counts lost datagrams, and does not sustain what loses too many', async () => {
+  it('counts lost datagrams and fails a rate with too much loss', async () => {
     const target = { ...planOf().target, protocol: 'memcached-udp' } as const;
     const { result } = await sweep({ capacity: 100_000, loss: 0.005 }, { target });
     within(result.knee?.offered, 50_000, 0.03);
@@ -180,21 +180,21 @@ describe('noise and limits', () => {
     expect(lossy.every(({ loss }) => Math.abs(loss - 0.005) < 1e-4)).toBe(true);
   });
 
-  it('leaves the judgement about errors to an objective that speaks of them', async () => {
+  it('lets an errors objective override the default error limit', async () => {
     const target = { ...planOf().target, protocol: 'memcached-udp' } as const;
     const objectives: Objective[] = [{ text: 'errors<1%', metric: 'errors', comparison: '<', limit: 0.01 }];
     const { result } = await sweep({ capacity: 100_000, loss: 0.005 }, { target, objectives });
     within(result.knee?.offered, 100_000, 0.025);
   });
 
-  it('does not sustain wrong replies', async () => {
+  it('fails a rate with wrong replies', async () => {
     const verification = { checked: 10, wrong: 1, stale: 0, missing: 0, lost: 0, passed: false };
     const { result } = await sweep({ capacity: 95_000, onRun: (r) => ({ ...r, verification }) });
     expect(result.knee).toBeUndefined();
     expect(result.steps.every(({ reason }) => reason?.includes('wrong replies'))).toBe(true);
   });
 
-  it('gives up climbing at a limit', async () => {
+  it('limits the number of rate increases', async () => {
     const { result } = await sweep({ capacity: Number.MAX_SAFE_INTEGER });
     expect(result.end).toBe('complete');
     expect(result.knee).toEqual(result.steps.at(-1));
@@ -209,21 +209,21 @@ describe('noise and limits', () => {
     expect(result.queueing).toBeDefined();
   });
 
-  it('comes to an end with a server of one request a second', async () => {
+  it('terminates for a capacity of one request per second', async () => {
     const law = { lambda: 1, sigma: 1, kappa: 0 };
     const { result } = await sweep({ capacity: 1, law });
     expect(result.end).toBe('complete');
   });
 });
 
-describe('a sweep that can not go on', () => {
+describe('a sweep with a failing step', () => {
   const failing = (from: number, to = 1000) => ({
     capacity: 95_000,
     onRun: (result: LoadResult, _plan: Plan, run: number): LoadResult =>
       run >= from && run < to ? { ...result, end: 'failed', failure: 'connection refused' } : result,
   });
 
-  it('has failed at the first step', async () => {
+  it('fails at the first step', async () => {
     const { result, runs } = await sweep(failing(0));
     expect(runs.plans).toHaveLength(1);
     expect(result).toMatchObject({ end: 'failed', failure: 'at 1 connection: connection refused' });
@@ -231,14 +231,14 @@ describe('a sweep that can not go on', () => {
     expect(result).not.toHaveProperty('knee');
   });
 
-  it('goes on with the rates when it was only too many connections, and says so', async () => {
+  it('continues with the rates after a scaling failure, and reports it', async () => {
     const { result } = await sweep(failing(7, 8));
     expect(result).toMatchObject({ end: 'complete', failure: 'at 128 connections: connection refused' });
     expect(result.scaling).toHaveLength(7);
     within(result.knee?.offered, 95_000, 0.025);
   });
 
-  it('reports what was measured when the server is gone while rates grow', async () => {
+  it('keeps earlier measurements if a rate step fails', async () => {
     const { result, runs } = await sweep(failing(9 + 5));
     expect(runs.plans).toHaveLength(9 + 6);
     expect(result.end).toBe('failed');
@@ -249,7 +249,7 @@ describe('a sweep that can not go on', () => {
     expect(result.queueing).toBeDefined();
   });
 
-  it('fails when no request succeeds, and says what the server said', async () => {
+  it("fails with the server's error if no request succeeds", async () => {
     const onRun = (result: LoadResult): LoadResult => ({
       ...result,
       totals: { ...result.totals, succeeded: 0, throughput: 0, failed: 10 },
@@ -267,7 +267,7 @@ describe('Ctrl-C', () => {
     const controller = new AbortController();
     const onRun = (result: LoadResult, _plan: Plan, run: number): LoadResult => {
       if (run !== atRun) return result;
-      // The run ends by itself when it sees the signal; the fake server must not make its own of it.
+      // Abort asynchronously, so that FakeRuns does not override this result.
       queueMicrotask(() => controller.abort());
       return { ...result, end: 'interrupted', seconds: secondsOfIt };
     };
@@ -276,7 +276,7 @@ describe('Ctrl-C', () => {
     return { result, runs };
   }
 
-  it('in the first part leaves the points so far, and their model', async () => {
+  it('during scaling keeps the points so far, and their model', async () => {
     const { result, runs } = await interrupted(5, 1);
     expect(runs.plans).toHaveLength(6);
     expect(result).toMatchObject({ end: 'interrupted', steps: [] });
@@ -285,11 +285,11 @@ describe('Ctrl-C', () => {
     expect(result).not.toHaveProperty('failure');
   });
 
-  it('late in a step leaves that one too', async () => {
+  it('late in a step keeps that step too', async () => {
     expect((await interrupted(5, 3)).result.scaling).toHaveLength(6);
   });
 
-  it('in the second part leaves both models and the knee so far', async () => {
+  it('during the rates keeps both models and the knee so far', async () => {
     const { result, runs } = await interrupted(9 + 5, 1);
     expect(runs.plans).toHaveLength(9 + 6);
     expect(result.end).toBe('interrupted');
@@ -308,7 +308,7 @@ describe('Ctrl-C', () => {
     expect(result.scaling).toHaveLength(1);
   });
 
-  it('before the first step has a report even so', async () => {
+  it('before the first step still gives a report', async () => {
     const controller = new AbortController();
     controller.abort();
     const runs = new FakeRuns({ capacity: 95_000 });

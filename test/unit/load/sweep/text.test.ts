@@ -42,7 +42,7 @@ function result(changes: Partial<SweepResult> = {}): SweepResult {
 }
 
 const text = (changes: Partial<SweepResult> = {}) => sweepText(result(changes), { colors: false });
-/** The words of the line that begins with these. */
+/** The cells of the row that begins with `start`. */
 const line = (of: string, start: string) =>
   of
     .split('\n')
@@ -51,19 +51,19 @@ const line = (of: string, start: string) =>
     .split(/ {2,}/);
 
 describe('the report of a sweep', () => {
-  it('has measured beside modelled', () => {
+  it('shows measured and modelled values side by side', () => {
     const all = text({ scaling: [...SCALING, point(32, { throughput: 60_000 })] });
     expect(line(all, '32')?.slice(0, 3)).toEqual(['32', '60.0 k/s', '159 k/s']);
     expect(line(all, '81.0 k/s')?.slice(0, 4)).toEqual(['81.0 k/s', '81.0 k/s', '339 µs', '339 µs']);
     expect(line(all, '81.0 k/s')?.at(-1)).toBe('knee');
   });
 
-  it('says why a rate was not sustained, and that the model has no end there', () => {
+  it('shows why a rate failed, and an infinite model value above the capacity', () => {
     expect(line(text(), '100 k/s')?.[4]).toBe('∞');
     expect(line(text(), '100 k/s')?.at(-1)).toBe('achieved only 94.0 k/s');
   });
 
-  it('says what was found', () => {
+  it('summarises the knee and the models', () => {
     const all = text({ objectives: ['p99<2ms'] });
     expect(all).toContain('knee: 81.0 k/s with p99<2ms (mean 339 µs, p99 1.30 ms)\n');
     expect(all).toContain('ceiling about 169 k/s at 49 connections; one connection alone 10.0 k/s, contention 2.00 %');
@@ -79,7 +79,7 @@ describe('the report of a sweep', () => {
     expect(line(lossy, '110 k/s')?.at(-1)).toBe('2.00 %');
   });
 
-  it('claims no knee that it has not seen', () => {
+  it('reports a missing knee, or a lower bound, as such', () => {
     const { knee, ...none } = result();
     expect(sweepText(none, { colors: false })).toContain('knee: none, no rate was sustained\n');
     const open = text({ steps: STEPS.slice(0, 4) });
@@ -102,7 +102,7 @@ describe('the report of a sweep', () => {
     expect(text({ scalability: { lambda: 10_000, rSquared: 1, ...fit } })).toContain(words);
   });
 
-  it('begins with how it ended', () => {
+  it('starts with the failure or interruption', () => {
     expect(text({ end: 'failed', failure: 'at 10 k/s: refused' })).toMatch(/^FAILED: at 10 k\/s: refused\n/);
     expect(text({ end: 'interrupted' })).toMatch(/^INTERRUPTED: /);
     expect(text({ failure: 'at 128 connections: refused' })).toMatch(
@@ -110,7 +110,7 @@ describe('the report of a sweep', () => {
     );
   });
 
-  it('lets nothing through that a terminal would obey', () => {
+  it('escapes control characters', () => {
     const steps = [...STEPS, step(120_000, { sustained: false, reason: 'bad \u001b[2J' })];
     expect(text({ steps, end: 'failed', failure: '\u001b[31m\n' })).not.toContain('\u001b');
   });
@@ -126,7 +126,7 @@ describe('warnings', () => {
       .split('\n')
       .filter((row) => row.startsWith('warning: '));
 
-  it('tell when a model does not describe what was measured', () => {
+  it('flag a poorly fitting model', () => {
     const wild = SCALING.map((p, i) => ({ ...p, throughput: i % 2 === 0 ? 20_000 : 60_000 }));
     const scalability = fitScalability(wild);
     expect(scalability?.rSquared).toBeLessThan(0.8);
@@ -136,14 +136,14 @@ describe('warnings', () => {
     expect(warnings({ queueing })[0]).toMatch(/the queueing model does not describe this: R² 0\.30/);
   });
 
-  it('do not call a flat curve badly described because R² is low there', () => {
+  it('ignore a low R² for a flat curve', () => {
     const flat = SCALING.map((p, i) => ({ ...p, throughput: 50_000 + 100 * (i % 2) }));
     const scalability = fitScalability(flat);
     expect(scalability?.rSquared).toBeLessThan(0.8);
     expect(warnings({ scaling: flat, ...(scalability === undefined ? {} : { scalability }) })).toEqual([]);
   });
 
-  it('tell a guess from a finding', () => {
+  it('flag a far extrapolation', () => {
     const scalability = {
       lambda: 10_000,
       sigma: 0,
@@ -170,14 +170,14 @@ describe('warnings', () => {
     ]);
   });
 
-  it('tell which failure was taken for noise', () => {
+  it('name the failed rate that was ignored as noise', () => {
     const steps = STEPS.map((s) => (s.offered === 40_000 ? { ...s, sustained: false, reason: 'p99' } : s));
     expect(warnings({ steps })).toEqual(['warning: 40.0 k/s was not sustained but higher rates were: taken for noise']);
   });
 });
 
 describe('the line of a step', () => {
-  it('tells what came of it', () => {
+  it('shows its outcome', () => {
     expect(stepLine({ kind: 'scaling', point: point(1, { errors: 3 }) })).toBe(
       '1 connection: 10.0 k/s, p99 1.30 ms, 3 errors',
     );

@@ -1,4 +1,4 @@
-/** How failures are told apart. */
+/** Classification of failures. */
 import { describe, expect, it } from 'vitest';
 import { FAIL_MOVED, FAIL_PROTOCOL, FAIL_REPLY, FAIL_TIMEOUT } from '../../../../src/load/engine/layout.js';
 import { Failures } from '../../../../src/load/worker/failures.js';
@@ -26,7 +26,7 @@ describe('failures', () => {
     expect(failures.take()).toEqual([]);
   });
 
-  it('have no code where the server has said nothing, and say so', () => {
+  it('have no code without an error reply, and get a default text', () => {
     const failures = new Failures();
     failures.addCode(FAIL_TIMEOUT, '', 1);
     failures.addCode(FAIL_PROTOCOL, '<html> what', 2);
@@ -38,7 +38,7 @@ describe('failures', () => {
     ]);
   });
 
-  it('of a server that makes up codes stay few, over the whole run', () => {
+  it('are limited in their number of distinct codes over the whole run', () => {
     const failures = new Failures();
     const codes = new Set<string>();
     let count = 0;

@@ -9,18 +9,18 @@ import { SlotMap } from '../../../../src/load/worker/slot-map.js';
 import { StallMeter } from '../../../../src/load/worker/stalls.js';
 import { GET, newEngine, planOf } from '../engine/harness.js';
 
-describe('the first words on a connection', () => {
+describe('the handshake', () => {
   const text = (target: Parameters<typeof planOf>[0]['target'], protocol: 'redis' | 'http' = 'redis') => {
     const { bytes, requests } = handshakeOf(planOf({ protocol, target: target ?? {} }).target);
     return { text: bytes.toString(), requests };
   };
 
-  it('are none where none are needed', () => {
+  it('is empty if none is needed', () => {
     expect(text({})).toEqual({ text: '', requests: 0 });
     expect(text({ username: 'ada', password: 'x' }, 'http')).toEqual({ text: '', requests: 0 });
   });
 
-  it('are those that the URL asks for', () => {
+  it('has the commands that the target needs', () => {
     expect(text({ password: 'pä', username: 'ada', resp: 3, database: 2 })).toEqual({
       text: '*3\r\n$4\r\nAUTH\r\n$3\r\nada\r\n$3\r\npä\r\n*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n2\r\n',
       requests: 3,
@@ -29,8 +29,8 @@ describe('the first words on a connection', () => {
   });
 });
 
-describe('regions for requests', () => {
-  it('are as large as the largest request, and used again', () => {
+describe('write buffer regions', () => {
+  it('fit the largest request and are reused', () => {
     const pool = new OutPool(newEngine(), 1_000_000);
     expect(pool.size).toBe(1_000_000);
     const first = pool.keep();
@@ -44,13 +44,13 @@ describe('regions for requests', () => {
   });
 });
 
-describe('the map of slots', () => {
+describe('the slot map', () => {
   const nodes = [
     { host: '10.0.0.1', port: 1 },
     { host: '::1', port: 2 },
   ];
 
-  it('follows a server that sends us elsewhere, if it is known', () => {
+  it('applies MOVED for known nodes only', () => {
     const engine = newEngine();
     const map = new SlotMap(engine);
     map.set(new Uint16Array(16_384).fill(1));
@@ -67,15 +67,15 @@ describe('the map of slots', () => {
   });
 });
 
-describe('what the engine is prepared for', () => {
-  it('are verified keys that each thread has one of', () => {
+describe('prepare', () => {
+  it('needs at least one key per thread for verification', () => {
     const plan = planOf({ threads: 4, connections: 4, workload: { keys: 3, verify: true } });
     expect(() => prepare(newEngine(), plan, 0, 1, 0)).toThrow("4 threads can't verify 3 keys");
     const unverified = planOf({ threads: 4, connections: 4, workload: { keys: 3 } });
     expect(prepare(newEngine(), unverified, 3, 1, 0).operations).toBe(2);
   });
 
-  it('are so many operations', () => {
+  it('accepts at most 63 operations', () => {
     const operations = Array.from({ length: 64 }, (_, i) => ({ ...GET, name: `get-${i}` }));
     expect(() => prepare(newEngine(), planOf({ workload: { operations } }), 0, 1, 0)).toThrow(/63/);
     expect(prepare(newEngine(), planOf({ workload: { operations: operations.slice(1) } }), 0, 1, 0).operations).toBe(
@@ -84,7 +84,7 @@ describe('what the engine is prepared for', () => {
   });
 });
 
-describe('with a clock that stands still', () => {
+describe('with fake timers', () => {
   beforeEach(() => {
     vi.useFakeTimers({
       toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'clearImmediate', 'setInterval', 'clearInterval'],
@@ -94,7 +94,7 @@ describe('with a clock that stands still', () => {
     vi.useRealTimers();
   });
 
-  it('a pacer calls once, for the last time that was asked for', () => {
+  it('a pacer fires once, for the latest delay', () => {
     let calls = 0;
     const pacer = new Pacer(false, () => calls++);
     pacer.after(3000);
@@ -111,7 +111,7 @@ describe('with a clock that stands still', () => {
     expect(calls).toBe(1);
   });
 
-  it('a pacer that spins wakes up before the time, and goes round', () => {
+  it('a spinning pacer wakes early, then polls', () => {
     let calls = 0;
     const pacer = new Pacer(true, () => calls++);
     pacer.after(10_000);
@@ -124,7 +124,7 @@ describe('with a clock that stands still', () => {
     expect(calls).toBe(2);
   });
 
-  it('a pacer looks once a second, however long there is nothing to do', () => {
+  it('a pacer fires after at most one second', () => {
     for (const spins of [false, true]) {
       let calls = 0;
       const pacer = new Pacer(spins, () => calls++);
@@ -135,7 +135,7 @@ describe('with a clock that stands still', () => {
     }
   });
 
-  it('a thread that stood still is noticed', () => {
+  it('the stall meter detects stalls', () => {
     const now = vi.spyOn(performance, 'now');
     let at = 0;
     now.mockImplementation(() => at);
