@@ -15,7 +15,7 @@ export function allocate(bytes: usize): usize {
 }
 
 /** Allocates zeroed memory. Fresh memory is zero already, and stays non-resident as long as it is not written. */
-export function allocateClear(bytes: usize): usize {
+export function allocateZeroed(bytes: usize): usize {
   return allocate(bytes);
 }
 
@@ -129,7 +129,7 @@ export function writePadded(to: usize, n: u64, digits: u32): void {
 }
 
 /** A number with more digits may be too large for 64 bits. */
-const DIGITS_MOST: usize = 18;
+const DIGITS_MAX: usize = 18;
 
 /** Second result of `parseDecimal`: the address after the number, or its start if it is missing or too long. */
 export let parsedTo: usize = 0;
@@ -147,7 +147,7 @@ export function parseDecimal(at: usize, end: usize): i64 {
     n = n * 10 + digit;
     at++;
   }
-  if (at == first || at - first > DIGITS_MOST) return 0;
+  if (at == first || at - first > DIGITS_MAX) return 0;
   parsedTo = at;
   return negative ? -n : n;
 }

@@ -7,7 +7,7 @@
  *
  * These counters only increase; a request's index in the queue is its number & mask.
  */
-import { allocateClear } from "./base";
+import { allocateZeroed } from "./base";
 
 /** Entry flag: the request was due within the measured period. */
 export const MEASURED: u8 = 1;
@@ -18,7 +18,7 @@ export const PRELOAD: u8 = 4;
 /** A handshake request (AUTH, HELLO, SELECT), written by the host. */
 export const SETUP: u8 = 8;
 /** Already counted as sent, so a retry does not count it again. */
-export const BEGUN: u8 = 16;
+export const COUNTED: u8 = 16;
 
 @unmanaged
 export class Entry {
@@ -28,7 +28,7 @@ export class Entry {
   key: u32;
   version: u32;
   /** The key's floor (for a read) or clean version (for a write) at send time. See verify.ts. */
-  mark: u32;
+  baseVersion: u32;
   scan: u16;
   operation: u8;
   flags: u8;
@@ -64,7 +64,7 @@ export class Connection {
   lineLength: u32;
   /** Bytes of the current reply in earlier reads, and its start address in this read. */
   bytes: u32;
-  mark: usize;
+  replyStart: usize;
 
   // Value verification (wire/value.ts): state, progress, and the four words of the value's header.
   isChecked: bool;
@@ -73,33 +73,33 @@ export class Connection {
   valueLength: u32;
   valueKey: u32;
   valueVersion: u32;
-  valueSays: u32;
+  valueHeaderLength: u32;
   valueTag: u32;
 
   // Datagrams (datagram.ts).
   slots: usize;
   nextId: u32;
   oldestId: u32;
-  flying: u32;
+  datagramsInFlight: u32;
 }
 
 /** Buffer size for a line that spans reads. A longer line is truncated. */
-export const LINE_KEPT: u32 = 1024;
+export const LINE_BUFFER_SIZE: u32 = 1024;
 
 let connections: usize = 0;
 export let connectionCount: u32 = 0;
 
 export function initConnections(count: u32, pipeline: u32): void {
   connectionCount = count;
-  connections = allocateClear(count * offsetof<Connection>());
-  let places: u32 = 16;
-  while (places < pipeline + 8) places <<= 1;
+  connections = allocateZeroed(count * offsetof<Connection>());
+  let capacity: u32 = 16;
+  while (capacity < pipeline + 8) capacity <<= 1;
   for (let i: u32 = 0; i < count; i++) {
     const c = connectionAt(i);
     c.number = i;
-    c.entries = allocateClear(places * ENTRY_SIZE);
-    c.mask = places - 1;
-    c.line = allocateClear(LINE_KEPT);
+    c.entries = allocateZeroed(capacity * ENTRY_SIZE);
+    c.mask = capacity - 1;
+    c.line = allocateZeroed(LINE_BUFFER_SIZE);
   }
 }
 
@@ -115,8 +115,8 @@ export function entryAt(c: Connection, number: u32): Entry {
 
 /** Number of unanswered requests, including those not yet written. */
 @inline
-export function underWay(c: Connection): u32 {
-  return c.tail - c.head + c.flying;
+export function inFlight(c: Connection): u32 {
+  return c.tail - c.head + c.datagramsInFlight;
 }
 
 /** Appends an entry. The caller ensures that the queue has space. */

@@ -6,7 +6,7 @@
  * Replies may be reordered, duplicated, late or lost. The last SLOTS requests of each socket are tracked, so that every
  * reply can be classified.
  */
-import { allocateClear } from "./base";
+import { allocateZeroed } from "./base";
 import { Connection, ENTRY_SIZE, Entry, entryAt } from "./connection";
 import { FAIL_TIMEOUT } from "./layout";
 import { readMemcached } from "./wire/memcached";
@@ -23,7 +23,7 @@ const SLOT_STATE: usize = ENTRY_SIZE + 4;
 const FREE: u32 = 0;
 const PENDING: u32 = 1;
 const ANSWERED: u32 = 2;
-const GIVEN_UP: u32 = 3;
+const LOST: u32 = 3;
 
 export let datagramsSent: f64 = 0;
 export let lostCount: f64 = 0;
@@ -32,7 +32,7 @@ export let lateCount: f64 = 0;
 export let strangeCount: f64 = 0;
 
 export function initDatagrams(c: Connection): void {
-  c.slots = allocateClear(SLOTS * SLOT_SIZE);
+  c.slots = allocateZeroed(SLOTS * SLOT_SIZE);
 }
 
 @inline
@@ -42,7 +42,7 @@ function slotOf(c: Connection, id: u32): usize {
 
 /** Writes the next request's datagram. Returns its end address, or `out` if nothing can be sent. */
 export function buildDatagram(c: Connection, out: usize): usize {
-  if (c.sent == c.tail || c.flying >= SLOTS / 2) return out;
+  if (c.sent == c.tail || c.datagramsInFlight >= SLOTS / 2) return out;
   const id = c.nextId & 0xffff;
   const slot = slotOf(c, id);
   // The slots have wrapped around, and the oldest request still occupies this one.
@@ -57,7 +57,7 @@ export function buildDatagram(c: Connection, out: usize): usize {
   store<u32>(slot, id, SLOT_ID);
   store<u32>(slot, PENDING, SLOT_STATE);
   c.head = c.sent;
-  c.flying++;
+  c.datagramsInFlight++;
   datagramsSent++;
   return end;
 }
@@ -76,7 +76,7 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
     return;
   }
   store<u32>(slot, ANSWERED, SLOT_STATE);
-  c.flying--;
+  c.datagramsInFlight--;
   // The parser matches a reply to the head of the queue, so make this request the head temporarily.
   const head = c.head;
   const tail = c.tail;
@@ -85,7 +85,7 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
   c.sent = tail + 1;
   c.tail = tail + 1;
   memory.copy(changetype<usize>(entryAt(c, tail)), slot, ENTRY_SIZE);
-  c.mark = at;
+  c.replyStart = at;
   c.bytes = <u32>HEADER;
   readMemcached(c, at, end);
   const isSettled = c.head == tail + 1;
@@ -102,7 +102,7 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
   if (!isSettled) {
     // Truncated or malformed.
     strangeCount++;
-    giveUp(c, slot);
+    countLost(c, slot);
   }
 }
 
@@ -118,15 +118,15 @@ export function expireDatagrams(c: Connection): void {
     const slot = slotOf(c, c.oldestId & 0xffff);
     if (load<u32>(slot, SLOT_STATE) == PENDING) {
       if (changetype<Entry>(slot).sent + timeout > now) return;
-      c.flying--;
-      giveUp(c, slot);
+      c.datagramsInFlight--;
+      countLost(c, slot);
     }
     c.oldestId++;
   }
 }
 
-function giveUp(c: Connection, slot: usize): void {
-  store<u32>(slot, GIVEN_UP, SLOT_STATE);
+function countLost(c: Connection, slot: usize): void {
+  store<u32>(slot, LOST, SLOT_STATE);
   lostCount++;
   lose(c, changetype<Entry>(slot), FAIL_TIMEOUT);
 }

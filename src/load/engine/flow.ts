@@ -1,26 +1,26 @@
 /** Starts requests (open loop: on schedule; closed loop: when a connection is idle) and serialises them. */
 import {
-  BEGUN, Connection, connectionAt, connectionCount, Entry, entryAt, MEASURED, PRELOAD, push, SECOND, underWay,
+  COUNTED, Connection, connectionAt, connectionCount, Entry, entryAt, MEASURED, PRELOAD, push, SECOND, inFlight,
 } from "./connection";
-import { allocateClear, randomBelow } from "./base";
+import { allocateZeroed, randomBelow } from "./base";
 import {
-  cursor as sequence, drawKey, goOnFrom, insertedFrom, isSequential, keyAt, newKey, noteInserted, placeCount,
+  cursor as sequence, drawKey, setCursor, insertedFrom, isSequential, keyAt, newKey, recordInsert, partitionSize,
 } from "./keys/draw";
 import { nodeOfKey } from "./keys/slot";
 import {
   COUNT_BYTES_SENT, COUNT_SENT, FAIL_TIMEOUT, HISTOGRAM_LATENESS, KIND_INSERT, KIND_SCAN,
 } from "./layout";
-import { drawOperation, kindOf, lengthOf, programOf, roomOf, scanOf } from "./operation";
+import { drawOperation, kindOf, lengthOf, programOf, maxBytesOf, scanOf } from "./operation";
 import { keyBytes, keyLength, runProgram } from "./program";
 import { add, record } from "./recorder";
 import {
-  giveRequestBack, isClustered, isMeasured, isOpenLoop, isStopped, isVerified, now, pipeline, preloadOperation, requestsLeft,
-  takeRequest, timeout,
+  refundRequest, isClustered, isMeasured, isOpenLoop, isStopped, isVerified, now, pipeline, preloadOperation,
+  requestsLeft, takeRequest, timeout,
 } from "./run";
 import { advanceSchedule, nextArrival } from "./schedule";
-import { hasRoom, isReading, isWriting, lose, noteFull, roomSince } from "./settle";
+import { hasCapacity, isReading, isWriting, lose, setFull, capacitySince } from "./settle";
 import { beginWrite, floorOf } from "./verify";
-import { isWaitingFull, noteUnsent, takeWaiting, waitAgain, waitingCount } from "./waiting";
+import { isWaitingFull, countUnsent, takeWaiting, requeue, waitingCount } from "./waiting";
 
 /** Cluster: how many keys of other nodes are skipped before the search for a key of this node stops. */
 const TRIES: u32 = 512;
@@ -41,10 +41,10 @@ let dirty: usize = 0;
 export let dirtyCount: u32 = 0;
 
 export function initFlow(): void {
-  cursors = allocateClear(NODES_MAX * 8);
-  insertCursors = allocateClear(NODES_MAX * 8);
-  fullNodes = allocateClear(NODES_MAX * 4);
-  dirty = allocateClear(connectionCount * 4);
+  cursors = allocateZeroed(NODES_MAX * 8);
+  insertCursors = allocateZeroed(NODES_MAX * 8);
+  fullNodes = allocateZeroed(NODES_MAX * 4);
+  dirty = allocateZeroed(connectionCount * 4);
 }
 
 export function startPreload(): void {
@@ -68,12 +68,12 @@ function isFor(c: Connection, key: u64): bool {
 /** The node's next key to insert. With a cursor each, nodes do not wait for one another and skip no key. */
 function newKeyOf(node: u32): u64 {
   const at = insertCursors + (<usize>node << 3);
-  let place = max(load<u64>(at), insertedFrom);
+  let index = max(load<u64>(at), insertedFrom);
   let tries: u32 = TRIES;
-  while (nodeOf(keyAt(place)) != node && --tries != 0) place++;
-  if (tries != 0) noteInserted(place);
-  store<u64>(at, place + 1);
-  return keyAt(place);
+  while (nodeOf(keyAt(index)) != node && --tries != 0) index++;
+  if (tries != 0) recordInsert(index);
+  store<u64>(at, index + 1);
+  return keyAt(index);
 }
 
 const ANY_NODE: u32 = u32.MAX_VALUE;
@@ -93,7 +93,7 @@ function draw(e: Entry, intended: f64, node: u32): void {
   }
 }
 
-function noteDirty(c: Connection): void {
+function setDirty(c: Connection): void {
   if (c.isDirty) return;
   c.isDirty = true;
   store<u32>(dirty + <usize>(dirtyCount++ << 2), c.number);
@@ -111,54 +111,54 @@ export function clearDirty(): void {
 
 /** Closed loop: queues the next requests once all are answered. Returns whether there is anything to write. */
 export function fill(c: Connection): bool {
-  if (!c.isOpen || c.isBlocked || isStopped || underWay(c) != 0) return c.sent != c.tail;
-  let room = pipeline;
-  for (let waiting = waitingCount(); waiting != 0 && room != 0; waiting--) {
+  if (!c.isOpen || c.isBlocked || isStopped || inFlight(c) != 0) return c.sent != c.tail;
+  let capacity = pipeline;
+  for (let waiting = waitingCount(); waiting != 0 && capacity != 0; waiting--) {
     const e = takeWaiting();
     if (!isFor(c, e.key)) {
-      waitAgain(e);
+      requeue(e);
       continue;
     }
     memory.copy(changetype<usize>(push(c)), changetype<usize>(e), offsetof<Entry>());
-    room--;
+    capacity--;
   }
-  if (preloading) fillPreload(c, room);
-  else fillDrawn(c, room);
+  if (preloading) fillPreload(c, capacity);
+  else fillDrawn(c, capacity);
   return c.sent != c.tail;
 }
 
-function fillDrawn(c: Connection, room: u32): void {
+function fillDrawn(c: Connection, capacity: u32): void {
   if (!isClustered || !isSequential()) {
-    fillTrying(c, room);
+    fillWithNodeKeys(c, capacity);
     return;
   }
   const at = cursors + (<usize>c.node << 3);
-  goOnFrom(load<u64>(at));
-  fillTrying(c, room);
+  setCursor(load<u64>(at));
+  fillWithNodeKeys(c, capacity);
   store<u64>(at, sequence);
 }
 
-function fillTrying(c: Connection, room: u32): void {
+function fillWithNodeKeys(c: Connection, capacity: u32): void {
   let tries: u32 = TRIES;
-  while (room != 0 && requestsLeft > 0) {
+  while (capacity != 0 && requestsLeft > 0) {
     const e = push(c);
     draw(e, now, isClustered ? c.node : ANY_NODE);
     if (isFor(c, e.key)) {
-      room--;
+      capacity--;
       continue;
     }
     c.tail--;
-    if ((e.flags & MEASURED) != 0) giveRequestBack();
+    if ((e.flags & MEASURED) != 0) refundRequest();
     if (--tries == 0) return;
   }
 }
 
-function fillPreload(c: Connection, room: u32): void {
+function fillPreload(c: Connection, capacity: u32): void {
   const at = cursors + (<usize>c.node << 3);
-  let place = load<u64>(at);
-  const places = placeCount();
-  while (room != 0 && place < places) {
-    const key = keyAt(place++);
+  let index = load<u64>(at);
+  const keys = partitionSize();
+  while (capacity != 0 && index < keys) {
+    const key = keyAt(index++);
     if (!isFor(c, key)) continue;
     const e = push(c);
     e.operation = <u8>preloadOperation;
@@ -166,9 +166,9 @@ function fillPreload(c: Connection, room: u32): void {
     e.key = <u32>key;
     e.scan = 0;
     e.flags = PRELOAD;
-    room--;
+    capacity--;
   }
-  store<u64>(at, place);
+  store<u64>(at, index);
 }
 
 /** Finds a connection with pipeline capacity, round-robin. Returns null if there is none. */
@@ -176,14 +176,14 @@ function findConnection(node: u32): Connection | null {
   for (let i: u32 = 0; i < connectionCount; i++) {
     if (++cursor >= connectionCount) cursor = 0;
     const c = connectionAt(cursor);
-    if (c.isOpen && !c.isBlocked && underWay(c) < pipeline && (!isClustered || c.node == node)) return c;
+    if (c.isOpen && !c.isBlocked && inFlight(c) < pipeline && (!isClustered || c.node == node)) return c;
   }
   return null;
 }
 
 /** Open loop: starts the requests that are due. Returns the number of dirty connections. */
 export function begin(): u32 {
-  placeWaiting();
+  assignWaiting();
   while (nextArrival <= now && !isStopped && requestsLeft > 0) {
     if (isClustered ? !beginRouted() : !beginNext()) break;
   }
@@ -191,16 +191,16 @@ export function begin(): u32 {
 }
 
 function beginNext(): bool {
-  const c = hasRoom ? findConnection(0) : null;
+  const c = hasCapacity ? findConnection(0) : null;
   if (c == null) {
-    noteFull();
+    setFull();
     return false;
   }
   const e = push(c);
   draw(e, nextArrival, ANY_NODE);
   // Time spent waiting for a free connection does not count as generator lateness.
-  if ((e.flags & MEASURED) != 0) record(0, HISTOGRAM_LATENESS, now - Math.max(nextArrival, roomSince));
-  noteDirty(c);
+  if ((e.flags & MEASURED) != 0) record(0, HISTOGRAM_LATENESS, now - Math.max(nextArrival, capacitySince));
+  setDirty(c);
   advanceSchedule();
   return true;
 }
@@ -210,21 +210,21 @@ let drawn: Entry = changetype<Entry>(0);
 /** Cluster: routes by key. A request for a full node is queued, so that it does not block those for other nodes. */
 function beginRouted(): bool {
   if (isWaitingFull()) return false;
-  if (changetype<usize>(drawn) == 0) drawn = changetype<Entry>(allocateClear(offsetof<Entry>()));
+  if (changetype<usize>(drawn) == 0) drawn = changetype<Entry>(allocateZeroed(offsetof<Entry>()));
   draw(drawn, nextArrival, ANY_NODE);
   const c = findConnection(nodeOf(drawn.key));
   if (c == null) {
-    waitAgain(drawn);
+    requeue(drawn);
   } else {
     memory.copy(changetype<usize>(push(c)), changetype<usize>(drawn), offsetof<Entry>());
     if ((drawn.flags & MEASURED) != 0) record(0, HISTOGRAM_LATENESS, now - nextArrival);
-    noteDirty(c);
+    setDirty(c);
   }
   advanceSchedule();
   return true;
 }
 
-function placeWaiting(): void {
+function assignWaiting(): void {
   pass++;
   for (let waiting = waitingCount(); waiting != 0; waiting--) {
     const e = takeWaiting();
@@ -235,13 +235,13 @@ function placeWaiting(): void {
     if (c == null) store<u32>(full, pass);
     if (c != null) {
       memory.copy(changetype<usize>(push(c)), changetype<usize>(e), offsetof<Entry>());
-      noteDirty(c);
+      setDirty(c);
     } else if (e.intended + timeout < now && (e.flags & PRELOAD) == 0) {
       e.sent = e.intended;
-      noteBegun(e);
+      countSent(e);
       lose(connectionAt(0), e, FAIL_TIMEOUT);
     } else {
-      waitAgain(e);
+      requeue(e);
     }
   }
 }
@@ -250,10 +250,10 @@ function placeWaiting(): void {
 export function drain(): u32 {
   for (let waiting = waitingCount(); waiting != 0; waiting--) {
     const e = takeWaiting();
-    if ((e.flags & BEGUN) != 0) waitAgain(e);
-    else if (isOpenLoop && (e.flags & MEASURED) != 0) noteUnsent();
+    if ((e.flags & COUNTED) != 0) requeue(e);
+    else if (isOpenLoop && (e.flags & MEASURED) != 0) countUnsent();
   }
-  placeWaiting();
+  assignWaiting();
   return dirtyCount;
 }
 
@@ -261,16 +261,16 @@ export function drain(): u32 {
 export function build(c: Connection, out: usize, end: usize): usize {
   while (c.sent != c.tail) {
     const e = entryAt(c, c.sent);
-    if (out + roomOf(e.operation) > end) break;
+    if (out + maxBytesOf(e.operation) > end) break;
     out = write(e, out);
     c.sent++;
   }
   return out;
 }
 
-function noteBegun(e: Entry): void {
-  if ((e.flags & (BEGUN | MEASURED)) == MEASURED) add(e.operation, COUNT_SENT, 1);
-  e.flags |= BEGUN;
+function countSent(e: Entry): void {
+  if ((e.flags & (COUNTED | MEASURED)) == MEASURED) add(e.operation, COUNT_SENT, 1);
+  e.flags |= COUNTED;
 }
 
 /** Writes one request, stamps its send time and counts it as sent. Returns the end address. */
@@ -280,13 +280,13 @@ export function write(e: Entry, out: usize): usize {
   e.sent = now;
   if (isVerified) {
     if (isReading(e)) {
-      e.mark = floorOf(e.key);
+      e.baseVersion = floorOf(e.key);
     } else if (isWriting(e)) {
       beginWrite(e);
     }
   }
   const after = runProgram(programOf(operation, second), lengthOf(operation, second), out, e.key, e.version, e.scan);
-  noteBegun(e);
+  countSent(e);
   if ((e.flags & MEASURED) != 0) add(operation, COUNT_BYTES_SENT, <f64>(after - out));
   return after;
 }

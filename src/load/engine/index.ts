@@ -8,7 +8,7 @@
  */
 import { allocate, seedRandom } from "./base";
 import {
-  Connection, connectionAt, connectionCount, entryAt, initConnections, push, SETUP, underWay,
+  Connection, connectionAt, connectionCount, entryAt, initConnections, push, SETUP, inFlight,
 } from "./connection";
 import {
   buildDatagram, datagramsSent, duplicateCount, expireDatagrams, initDatagrams, isAwaited, lateCount, lostCount,
@@ -21,9 +21,9 @@ import { FAIL_TIMEOUT, PROTOCOL_DATAGRAM, PROTOCOL_HTTP, PROTOCOL_MEMCACHED } fr
 import { initRecorder } from "./recorder";
 import { isOpenLoop, isStopped, now, protocol, requestsLeft, setNow, stop, timeout } from "./run";
 import { endSchedule, nextArrival } from "./schedule";
-import { lose, noteRoom, preloaded } from "./settle";
+import { lose, setHasCapacity, preloaded } from "./settle";
 import { checked } from "./verify";
-import { initWaiting, unsent, waitAgain, waitingCount } from "./waiting";
+import { initWaiting, unsent, requeue, waitingCount } from "./waiting";
 import { endHttp, readHttp } from "./wire/http";
 import { readMemcached } from "./wire/memcached";
 import { readResp } from "./wire/resp";
@@ -43,10 +43,10 @@ export { drawValueSize, initValues, setValueList, setValueRange } from "./values
 export { initVerify } from "./verify";
 
 /** Allocates the connections, each with a queue for the deepest pipeline. Call after `initRun`. */
-export function initConnectionsFor(connections: u32, pipelineMost: u32): void {
-  initConnections(connections, pipelineMost);
+export function initConnectionsFor(connections: u32, maxPipeline: u32): void {
+  initConnections(connections, maxPipeline);
   initFlow();
-  initWaiting(connections * pipelineMost);
+  initWaiting(connections * maxPipeline);
   if (protocol == PROTOCOL_DATAGRAM) {
     for (let i: u32 = 0; i < connections; i++) initDatagrams(connectionAt(i));
   }
@@ -67,7 +67,7 @@ export function opened(number: u32, node: u32, setup: u32, time: f64): void {
     e.sent = time;
     c.sent++;
   }
-  noteRoom();
+  setHasCapacity();
 }
 
 /** Whether the connection is open and its handshake complete. */
@@ -82,7 +82,7 @@ export function setNode(number: u32, node: u32): void {
 
 export function setBlocked(number: u32, blocked: bool): void {
   connectionAt(number).isBlocked = blocked;
-  if (!blocked) noteRoom();
+  if (!blocked) setHasCapacity();
 }
 
 /**
@@ -97,7 +97,7 @@ export function dropped(number: u32, why: u32, time: f64): u32 {
   while (c.head != c.sent) lost += u32(lose(c, entryAt(c, c.head++), why));
   while (c.head != c.tail) {
     const e = entryAt(c, c.head++);
-    if ((e.flags & SETUP) == 0) waitAgain(e);
+    if ((e.flags & SETUP) == 0) requeue(e);
   }
   c.sent = c.tail;
   c.mode = 0;
@@ -123,11 +123,11 @@ export function received(number: u32, at: usize, length: u32, time: f64): u32 {
   setNow(time);
   const c = connectionAt(number);
   const end = at + length;
-  c.mark = at;
+  c.replyStart = at;
   if (protocol == PROTOCOL_MEMCACHED) readMemcached(c, at, end);
   else if (protocol == PROTOCOL_HTTP) readHttp(c, at, end);
   else readResp(c, at, end);
-  c.bytes += <u32>(end - c.mark);
+  c.bytes += <u32>(end - c.replyStart);
   const events = c.events;
   c.events = 0;
   return events;
@@ -180,9 +180,9 @@ export function forgetDirty(): void {
 }
 
 /** Writes a connection's queued requests to `out`. Returns their length in bytes. */
-export function build(number: u32, out: usize, room: u32): u32 {
+export function build(number: u32, out: usize, capacity: u32): u32 {
   const c = connectionAt(number);
-  const end = protocol == PROTOCOL_DATAGRAM ? buildDatagram(c, out) : buildRequests(c, out, out + room);
+  const end = protocol == PROTOCOL_DATAGRAM ? buildDatagram(c, out) : buildRequests(c, out, out + capacity);
   return <u32>(end - out);
 }
 
@@ -205,7 +205,7 @@ export function findTimedOut(from: u32, time: f64): i32 {
 /** Number of requests that have started but are not settled. */
 export function outstanding(): f64 {
   let sum: f64 = waitingCount();
-  for (let i: u32 = 0; i < connectionCount; i++) sum += underWay(connectionAt(i));
+  for (let i: u32 = 0; i < connectionCount; i++) sum += inFlight(connectionAt(i));
   return sum;
 }
 
@@ -217,7 +217,7 @@ export function nextDue(): f64 {
   return isStopped ? Infinity : nextArrival;
 }
 
-export function leftRequests(): f64 {
+export function remainingRequests(): f64 {
   return requestsLeft;
 }
 

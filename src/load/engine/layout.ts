@@ -51,14 +51,14 @@ export const VALUE_DRAWN: u32 = 0xffffffff;
 export const OPERATION_SIZE: u32 = 40;
 export const OPERATION_KIND: u32 = 0;
 /** Cumulative weight: a random u32 selects the first operation whose threshold is above it. */
-export const OPERATION_BELOW: u32 = 4;
+export const OPERATION_THRESHOLD: u32 = 4;
 export const OPERATION_PROGRAM: u32 = 8;
 export const OPERATION_LENGTH: u32 = 12;
 /** The second request of KIND_MODIFY. */
 export const OPERATION_PROGRAM_2: u32 = 16;
 export const OPERATION_LENGTH_2: u32 = 20;
 /** Upper bound of the request's size in bytes. */
-export const OPERATION_ROOM: u32 = 24;
+export const OPERATION_MAX_BYTES: u32 = 24;
 export const OPERATION_SCAN: u32 = 28;
 /** HTTP: the reply has no body, whatever its header says (HEAD). */
 export const OPERATION_BODILESS: u32 = 32;
@@ -106,4 +106,4 @@ export const PHASE_TO: u32 = 24;
 /** Total requests due in earlier phases. */
 export const PHASE_BEFORE: u32 = 32;
 
-export const VERIFIED_LEAST: u32 = 16;
+export const VALUE_HEADER_SIZE: u32 = 16;

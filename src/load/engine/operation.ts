@@ -1,8 +1,8 @@
 /** The table of the workload's operations: weighted selection, and the program that writes each request. */
-import { allocateClear, random64 } from "./base";
+import { allocateZeroed, random64 } from "./base";
 import {
-  OPERATION_BELOW, OPERATION_BODILESS, OPERATION_KIND, OPERATION_LENGTH, OPERATION_LENGTH_2, OPERATION_PROGRAM,
-  OPERATION_PROGRAM_2, OPERATION_ROOM, OPERATION_SCAN, OPERATION_SIZE, OPERATIONS_MAX,
+  OPERATION_THRESHOLD, OPERATION_BODILESS, OPERATION_KIND, OPERATION_LENGTH, OPERATION_LENGTH_2, OPERATION_PROGRAM,
+  OPERATION_PROGRAM_2, OPERATION_MAX_BYTES, OPERATION_SCAN, OPERATION_SIZE, OPERATIONS_MAX,
 } from "./layout";
 
 let table: usize = 0;
@@ -10,7 +10,7 @@ let drawn: u32 = 0;
 
 /** Returns the table for the host to fill. Only the first `count` entries are drawn; the preload's write follows. */
 export function initOperations(count: u32): usize {
-  table = allocateClear(OPERATIONS_MAX * OPERATION_SIZE);
+  table = allocateZeroed(OPERATIONS_MAX * OPERATION_SIZE);
   drawn = count;
   return table;
 }
@@ -24,7 +24,7 @@ export function drawOperation(): u32 {
   if (drawn == 1) return 0;
   const word = <u32>(random64() >> 32);
   let operation: u32 = 0;
-  while (operation < drawn - 1 && word >= load<u32>(at(operation), OPERATION_BELOW)) operation++;
+  while (operation < drawn - 1 && word >= load<u32>(at(operation), OPERATION_THRESHOLD)) operation++;
   return operation;
 }
 
@@ -44,8 +44,8 @@ export function lengthOf(operation: u32, second: bool): u32 {
 }
 
 @inline
-export function roomOf(operation: u32): u32 {
-  return load<u32>(at(operation), OPERATION_ROOM);
+export function maxBytesOf(operation: u32): u32 {
+  return load<u32>(at(operation), OPERATION_MAX_BYTES);
 }
 
 @inline

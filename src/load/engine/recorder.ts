@@ -2,7 +2,7 @@
  * Histograms and counters of each operation. Cells follow HdrHistogram's layout for a unit of 1 µs and three
  * significant digits: 2048 sub-buckets in the first bucket, 1024 in each further one.
  */
-import { allocateClear } from "./base";
+import { allocateZeroed } from "./base";
 import { COUNTS, HISTOGRAMS, OPERATIONS_MAX } from "./layout";
 
 /** One hour. */
@@ -13,8 +13,8 @@ let cells: usize = 0;
 let counters: usize = 0;
 
 export function initRecorder(operations: u32): void {
-  cells = allocateClear(<usize>operations * HISTOGRAMS * CELLS * 4);
-  counters = allocateClear(OPERATIONS_MAX * COUNTS * 8);
+  cells = allocateZeroed(<usize>operations * HISTOGRAMS * CELLS * 4);
+  counters = allocateZeroed(OPERATIONS_MAX * COUNTS * 8);
 }
 
 @inline

@@ -18,11 +18,11 @@ export let timeout: f64 = 0;
 export let preloadOperation: u32 = OPERATIONS_MAX;
 
 export function initRun(
-  ofProtocol: u32, requestsUnderWay: u32, openLoop: bool, clustered: bool, verified: bool, misses: bool,
+  ofProtocol: u32, pipelineDepth: u32, openLoop: bool, clustered: bool, verified: bool, misses: bool,
   timeoutMicros: f64, preload: u32,
 ): void {
   protocol = ofProtocol;
-  pipeline = requestsUnderWay;
+  pipeline = pipelineDepth;
   isOpenLoop = openLoop;
   isClustered = clustered;
   isVerified = verified;
@@ -58,7 +58,7 @@ export function takeRequest(): void {
   requestsLeft--;
 }
 
-export function giveRequestBack(): void {
+export function refundRequest(): void {
   requestsLeft++;
 }
 

@@ -10,7 +10,7 @@ import { keyBytes, keyLength } from "./program";
 import { add, record } from "./recorder";
 import { allowsMisses, isClustered, isOpenLoop, isVerified, now, reportFailure } from "./run";
 import { countChecked, issuedOf, settleWrite } from "./verify";
-import { waitAgain } from "./waiting";
+import { requeue } from "./waiting";
 
 /** Outcomes of a reply. */
 export const DONE: u32 = 0;
@@ -20,16 +20,16 @@ export const ERROR: u32 = 2;
 /** Number of answered preload writes, including failed ones. */
 export let preloaded: f64 = 0;
 /** Whether a connection may have gained capacity since all were last found full, and when that happened. */
-export let hasRoom: bool = true;
-export let roomSince: f64 = 0;
+export let hasCapacity: bool = true;
+export let capacitySince: f64 = 0;
 
-export function noteFull(): void {
-  hasRoom = false;
+export function setFull(): void {
+  hasCapacity = false;
 }
 
-export function noteRoom(): void {
-  if (!hasRoom) roomSince = now;
-  hasRoom = true;
+export function setHasCapacity(): void {
+  if (!hasCapacity) capacitySince = now;
+  hasCapacity = true;
 }
 
 @inline
@@ -46,7 +46,7 @@ export function isWriting(e: Entry): bool {
 
 /** Settles an answered request. `e` is already dequeued and is only read here. `text` is the error message, if any. */
 export function settle(c: Connection, e: Entry, outcome: u32, text: usize, length: u32, bytes: u32): void {
-  noteRoom();
+  setHasCapacity();
   const operation: u32 = e.operation;
   // Fast path.
   if (e.flags == MEASURED && outcome != ERROR && !isVerified && kindOf(operation) != KIND_MODIFY) {
@@ -59,15 +59,15 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
     return;
   }
   if (outcome == ERROR && isClustered && isRedirection(text, length)) {
-    if (isVerified && isWriting(e)) settleWrite(e.key, e.mark, false);
+    if (isVerified && isWriting(e)) settleWrite(e.key, e.baseVersion, false);
     reportFailure(c.number, FAIL_MOVED, operation, text, length);
-    waitAgain(e);
+    requeue(e);
     return;
   }
   let failure: i32 = outcome == ERROR ? <i32>FAIL_REPLY : -1;
   if (isVerified) {
-    if (isWriting(e)) settleWrite(e.key, e.mark, outcome != ERROR);
-    else if (outcome != ERROR && isReading(e)) failure = verdict(c, e, outcome);
+    if (isWriting(e)) settleWrite(e.key, e.baseVersion, outcome != ERROR);
+    else if (outcome != ERROR && isReading(e)) failure = verifyRead(c, e, outcome);
   }
   if ((e.flags & PRELOAD) != 0) {
     preloaded++;
@@ -85,7 +85,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
   }
   if (kindOf(operation) == KIND_MODIFY && (e.flags & SECOND) == 0) {
     if ((e.flags & MEASURED) != 0) count(operation, true, outcome, bytes);
-    goOn(c, e);
+    queueWrite(c, e);
     return;
   }
   if ((e.flags & MEASURED) != 0) succeed(e, outcome, bytes);
@@ -107,21 +107,21 @@ function count(operation: u32, isRead: bool, outcome: u32, bytes: u32): void {
 }
 
 /** Queues the write of a read-modify-write. */
-function goOn(c: Connection, e: Entry): void {
+function queueWrite(c: Connection, e: Entry): void {
   const second = push(c);
   memory.copy(changetype<usize>(second), changetype<usize>(e), offsetof<Entry>());
   second.flags = e.flags | SECOND;
 }
 
 /** Verifies the result of a read. Returns a FAIL_... code, or -1 if it is correct. */
-function verdict(c: Connection, e: Entry, outcome: u32): i32 {
+function verifyRead(c: Connection, e: Entry, outcome: u32): i32 {
   countChecked();
   // No write was acknowledged before this read was sent, so a miss or a value from an earlier run is fine.
-  if (e.mark == 0) return -1;
+  if (e.baseVersion == 0) return -1;
   if (outcome == MISS) return allowsMisses ? -1 : <i32>FAIL_MISSING;
   if (!c.isChecked || !c.isIntact || c.valueBytes != c.valueLength || c.valueKey != e.key) return <i32>FAIL_WRONG;
   if (c.valueVersion > issuedOf(e.key)) return <i32>FAIL_WRONG;
-  return c.valueVersion < e.mark ? <i32>FAIL_STALE : -1;
+  return c.valueVersion < e.baseVersion ? <i32>FAIL_STALE : -1;
 }
 
 /**
@@ -129,10 +129,10 @@ function verdict(c: Connection, e: Entry, outcome: u32): i32 {
  * host reports connection errors, because it knows their cause.
  */
 export function lose(c: Connection, e: Entry, why: u32): bool {
-  noteRoom();
+  setHasCapacity();
   if ((e.flags & SETUP) != 0) return false;
   if ((e.flags & PRELOAD) != 0) {
-    waitAgain(e);
+    requeue(e);
     return false;
   }
   if (why == FAIL_TIMEOUT) reportFailure(c.number, why, e.operation, 0, 0);

@@ -4,7 +4,7 @@
  *   | key u32 | version u32 | bytes u32 | tag u32 | pool bytes, from an offset derived from the tag |
  */
 import { allocate, copyLoose, mix, random64, randomBelow } from "./base";
-import { VERIFIED_LEAST } from "./layout";
+import { VALUE_HEADER_SIZE } from "./layout";
 
 /** A power of two. */
 const POOL: u32 = 65536;
@@ -66,7 +66,7 @@ export function writeVerified(to: usize, bytes: u32, key: u64, version: u32): vo
   store<u32>(to, version, 4);
   store<u32>(to, bytes, 8);
   store<u32>(to, tag, 12);
-  copyPool(to + VERIFIED_LEAST, tag & (POOL - 1), bytes - VERIFIED_LEAST);
+  copyPool(to + VALUE_HEADER_SIZE, tag & (POOL - 1), bytes - VALUE_HEADER_SIZE);
 }
 
 export function tagOf(key: u64, version: u32, bytes: u32): u32 {
@@ -74,8 +74,8 @@ export function tagOf(key: u64, version: u32, bytes: u32): u32 {
 }
 
 /** Whether the `bytes` bytes at `at` match a value with that tag, from `offset` within the value on. */
-export function isFiller(at: usize, bytes: u32, offset: u32, tag: u32): bool {
-  let from = (tag + offset - VERIFIED_LEAST) & (POOL - 1);
+export function matchesPool(at: usize, bytes: u32, offset: u32, tag: u32): bool {
+  let from = (tag + offset - VALUE_HEADER_SIZE) & (POOL - 1);
   while (bytes != 0) {
     const run = min(bytes, POOL);
     if (memory.compare(at, pool + from, run) != 0) return false;

@@ -10,24 +10,24 @@
  * that begins later: the floor rises to c + 1. This accepts every order of concurrent writes, so there are no false
  * positives. A write that is never answered stays in flight forever, because it may take effect at any time.
  */
-import { allocateClear } from "./base";
+import { allocateZeroed } from "./base";
 import { Entry } from "./connection";
-import { placeOf } from "./keys/draw";
+import { keyIndex } from "./keys/draw";
 
 const ISSUED: usize = 0;
 const CLEAN: usize = 4;
 const FLOOR: usize = 8;
-const UNDER_WAY: usize = 12;
+const IN_FLIGHT: usize = 12;
 const SIZE: usize = 16;
 
 let table: usize = 0;
-let places: u64 = 0;
+let capacity: u64 = 0;
 
 export let checked: f64 = 0;
 
 export function initVerify(count: f64): void {
-  places = <u64>count;
-  table = allocateClear(<usize>places * SIZE);
+  capacity = <u64>count;
+  table = allocateZeroed(<usize>capacity * SIZE);
 }
 
 export function countChecked(): void {
@@ -37,8 +37,8 @@ export function countChecked(): void {
 /** Address of a key's state, or 0 if the key is not tracked (inserted beyond the table). */
 @inline
 function entryOf(key: u64): usize {
-  const place = placeOf(key);
-  return place < places ? table + <usize>place * SIZE : 0;
+  const index = keyIndex(key);
+  return index < capacity ? table + <usize>index * SIZE : 0;
 }
 
 /** Assigns the key's next version to a write, and stores the clean version that `settleWrite` will need. */
@@ -48,20 +48,20 @@ export function beginWrite(e: Entry): void {
     e.version = 1;
     return;
   }
-  e.mark = load<u32>(entry, CLEAN);
-  store<u32>(entry, load<u32>(entry, UNDER_WAY) + 1, UNDER_WAY);
+  e.baseVersion = load<u32>(entry, CLEAN);
+  store<u32>(entry, load<u32>(entry, IN_FLIGHT) + 1, IN_FLIGHT);
   e.version = load<u32>(entry, ISSUED) + 1;
   store<u32>(entry, e.version, ISSUED);
 }
 
 /** Records the reply to a write. `tookEffect` is false for an error reply. */
-export function settleWrite(key: u64, markOfWrite: u32, tookEffect: bool): void {
+export function settleWrite(key: u64, cleanAtSend: u32, tookEffect: bool): void {
   const entry = entryOf(key);
   if (entry == 0) return;
-  const left = load<u32>(entry, UNDER_WAY) - 1;
-  store<u32>(entry, left, UNDER_WAY);
+  const left = load<u32>(entry, IN_FLIGHT) - 1;
+  store<u32>(entry, left, IN_FLIGHT);
   if (left == 0) store<u32>(entry, load<u32>(entry, ISSUED), CLEAN);
-  if (tookEffect && markOfWrite + 1 > load<u32>(entry, FLOOR)) store<u32>(entry, markOfWrite + 1, FLOOR);
+  if (tookEffect && cleanAtSend + 1 > load<u32>(entry, FLOOR)) store<u32>(entry, cleanAtSend + 1, FLOOR);
 }
 
 export function floorOf(key: u64): u32 {

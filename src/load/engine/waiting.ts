@@ -5,9 +5,9 @@
 import { allocate } from "./base";
 import { ENTRY_SIZE, Entry } from "./connection";
 
-const PLACES_LEAST: u32 = 65536;
+const CAPACITY_MIN: u32 = 65536;
 /** A power of two. */
-let places: u32 = PLACES_LEAST;
+let capacity: u32 = CAPACITY_MIN;
 let queue: usize = 0;
 let head: u32 = 0;
 let tail: u32 = 0;
@@ -16,9 +16,9 @@ export let unsent: f64 = 0;
 
 /** Allocates space for at least `requests` entries. */
 export function initWaiting(requests: u32): void {
-  places = PLACES_LEAST;
-  while (places < requests) places <<= 1;
-  queue = allocate(places * ENTRY_SIZE);
+  capacity = CAPACITY_MIN;
+  while (capacity < requests) capacity <<= 1;
+  queue = allocate(capacity * ENTRY_SIZE);
 }
 
 export function waitingCount(): u32 {
@@ -26,23 +26,23 @@ export function waitingCount(): u32 {
 }
 
 export function isWaitingFull(): bool {
-  return tail - head == places;
+  return tail - head == capacity;
 }
 
-export function waitAgain(e: Entry): void {
+export function requeue(e: Entry): void {
   if (isWaitingFull()) {
-    noteUnsent();
+    countUnsent();
     return;
   }
   memory.copy(changetype<usize>(at(tail++)), changetype<usize>(e), offsetof<Entry>());
 }
 
-export function noteUnsent(): void {
+export function countUnsent(): void {
   unsent++;
 }
 
 function at(number: u32): Entry {
-  return changetype<Entry>(queue + <usize>(number & (places - 1)) * ENTRY_SIZE);
+  return changetype<Entry>(queue + <usize>(number & (capacity - 1)) * ENTRY_SIZE);
 }
 
 /** Dequeues the oldest entry. It is valid until the next enqueue. */

@@ -13,8 +13,8 @@ export function rSquared(measured: readonly number[], modelled: readonly number[
     total += (value - mean) ** 2;
   });
   // Tolerance for rounding errors between equal values.
-  const nothing = measured.length * (mean * 1e-9) ** 2;
-  if (total <= nothing) return residual <= nothing ? 1 : 0;
+  const tolerance = measured.length * (mean * 1e-9) ** 2;
+  if (total <= tolerance) return residual <= tolerance ? 1 : 0;
   return 1 - residual / total;
 }
 

@@ -5,7 +5,7 @@ import type { RateStep } from '../sweep/result.js';
 interface Rate {
   readonly offered: number;
   /** The last sustained step at this rate. One success is enough. */
-  readonly held: RateStep | undefined;
+  readonly sustainedStep: RateStep | undefined;
 }
 
 /**
@@ -15,31 +15,31 @@ interface Rate {
 export function findKnee(steps: readonly RateStep[]): RateStep | undefined {
   const rates = byRate(steps);
   let knee: RateStep | undefined;
-  let excused = false;
+  let hasIgnored = false;
   for (let i = 0; i < rates.length; i++) {
-    const held = rates[i]?.held;
-    if (held !== undefined) knee = held;
-    else if (!excused && rates[i + 1]?.held && rates[i + 2]?.held) excused = true;
+    const sustainedStep = rates[i]?.sustainedStep;
+    if (sustainedStep !== undefined) knee = sustainedStep;
+    else if (!hasIgnored && rates[i + 1]?.sustainedStep && rates[i + 2]?.sustainedStep) hasIgnored = true;
     else break;
   }
   return knee;
 }
 
 /** The lowest rate above `rate` that was tried and not sustained. */
-export function lowestNotHeldAbove(steps: readonly RateStep[], rate: number): number | undefined {
-  return byRate(steps).find(({ offered, held }) => offered > rate && held === undefined)?.offered;
+export function lowestFailedAbove(steps: readonly RateStep[], rate: number): number | undefined {
+  return byRate(steps).find(({ offered, sustainedStep }) => offered > rate && sustainedStep === undefined)?.offered;
 }
 
 /** The failed rate below the knee that was ignored as noise. */
-export function excusedRate(steps: readonly RateStep[]): number | undefined {
+export function ignoredRate(steps: readonly RateStep[]): number | undefined {
   const knee = findKnee(steps)?.offered ?? 0;
-  return byRate(steps).find(({ offered, held }) => offered < knee && held === undefined)?.offered;
+  return byRate(steps).find(({ offered, sustainedStep }) => offered < knee && sustainedStep === undefined)?.offered;
 }
 
 function byRate(steps: readonly RateStep[]): readonly Rate[] {
   const offered = [...new Set(steps.map((step) => step.offered))].sort((a, b) => a - b);
   return offered.map((rate) => ({
     offered: rate,
-    held: steps.findLast((step) => step.offered === rate && step.sustained),
+    sustainedStep: steps.findLast((step) => step.offered === rate && step.sustained),
   }));
 }

@@ -46,17 +46,20 @@ export function fitQueueing(measured: readonly ResponsePoint[]): QueueingFit | u
 
 /** Infinite at and above the capacity. */
 export function responseAt(fit: Pick<QueueingFit, 'base' | 'wait' | 'capacity'>, rate: number): number {
-  return rate < fit.capacity ? fit.base + fit.wait * crowding(rate, fit.capacity) : Number.POSITIVE_INFINITY;
+  return rate < fit.capacity ? fit.base + fit.wait * requestsInSystem(rate, fit.capacity) : Number.POSITIVE_INFINITY;
 }
 
 /** u / (1 - u): the mean number of requests in an M/M/1 system. */
-function crowding(rate: number, capacity: number): number {
+function requestsInSystem(rate: number, capacity: number): number {
   return rate / (capacity - rate);
 }
 
 /** For a fixed capacity the fit is linear in base and wait. Residuals are relative: R(x) / R - 1. */
 function fitWith(points: readonly ResponsePoint[], capacity: number): NonNegativeFit {
-  const columns = [points.map((p) => 1 / p.response), points.map((p) => crowding(p.rate, capacity) / p.response)];
+  const columns = [
+    points.map((p) => 1 / p.response),
+    points.map((p) => requestsInSystem(p.rate, capacity) / p.response),
+  ];
   const target = points.map(() => 1);
   return nonNegativeLeastSquares(columns, target);
 }

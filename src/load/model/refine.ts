@@ -5,7 +5,7 @@ export interface Curve {
   /** The model's error at each point. */
   residuals(parameters: readonly number[]): number[];
   /** The Jacobian: for each parameter, the partial derivatives of the residuals. */
-  slopes(parameters: readonly number[]): number[][];
+  jacobian(parameters: readonly number[]): number[][];
 }
 
 const ROUNDS_MAX = 200;
@@ -47,10 +47,10 @@ function step(
   residuals: readonly number[],
   damping: number,
 ): readonly number[] | undefined {
-  const slopes = curve.slopes(at);
-  const free = at.map((_, i) => i).filter((i) => (at[i] ?? 0) > 0 || dot(slopes[i] ?? [], residuals) < 0);
+  const jacobian = curve.jacobian(at);
+  const free = at.map((_, i) => i).filter((i) => (at[i] ?? 0) > 0 || dot(jacobian[i] ?? [], residuals) < 0);
   const moves = leastSquares(
-    free.map((i) => slopes[i] ?? []),
+    free.map((i) => jacobian[i] ?? []),
     residuals.map((residual) => -residual),
     damping,
   );

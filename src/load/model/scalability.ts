@@ -27,7 +27,7 @@ export function fitScalability(measured: readonly ThroughputPoint[]): Scalabilit
   const most = Math.max(...points.map((p) => p.connections));
   const start = linearised(points);
   const [lambda = 0, sigma, kappa] = refine(curveThrough(points), start);
-  const terms = withoutTraces(sigma ?? 0, kappa ?? 0, most);
+  const terms = dropNegligibleTerms(sigma ?? 0, kappa ?? 0, most);
   const throughputs = points.map((p) => p.throughput);
   const modelled = points.map((p) => throughputAt({ lambda, ...terms }, p.connections));
   return { lambda, ...terms, ...peakOf(lambda, terms, most), rSquared: rSquared(throughputs, modelled) };
@@ -68,7 +68,7 @@ function curveThrough(points: readonly ThroughputPoint[]): Curve {
   return {
     residuals: ([lambda = 0, sigma = 0, kappa = 0]) =>
       points.map((p) => throughputAt({ lambda, sigma, kappa }, p.connections) / p.throughput - 1),
-    slopes: ([lambda = 0, sigma = 0, kappa = 0]) => {
+    jacobian: ([lambda = 0, sigma = 0, kappa = 0]) => {
       const shares = points.map((p) => throughputAt({ lambda, sigma, kappa }, p.connections) / p.throughput);
       const slower = points.map((p, i) => -(shares[i] ?? 0) / slowdown({ sigma, kappa }, p.connections));
       return [
@@ -80,7 +80,7 @@ function curveThrough(points: readonly ThroughputPoint[]): Curve {
   };
 }
 
-function withoutTraces(sigma: number, kappa: number, most: number): Terms {
+function dropNegligibleTerms(sigma: number, kappa: number, most: number): Terms {
   const whole = slowdown({ sigma, kappa }, most);
   return {
     sigma: sigma * (most - 1) < TERM_MIN * whole ? 0 : sigma,

@@ -12,6 +12,6 @@ const SHORTFALL_MAX = 0.5;
  * its square root, that of a constant schedule by one.
  */
 export function shortfallAllowed(requests: number, arrivals: 'poisson' | 'constant'): number {
-  const chance = (arrivals === 'poisson' ? DEVIATIONS * Math.sqrt(requests) : 1) / requests;
-  return Math.min(SHORTFALL_MAX, Math.max(SHORTFALL_MIN, chance));
+  const samplingError = (arrivals === 'poisson' ? DEVIATIONS * Math.sqrt(requests) : 1) / requests;
+  return Math.min(SHORTFALL_MAX, Math.max(SHORTFALL_MIN, samplingError));
 }

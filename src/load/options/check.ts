@@ -1,24 +1,24 @@
 /** Rejects option combinations that cannot work or would mislead the user. */
 import {
-  LEAST_VERIFIED_BYTES,
-  MOST_DATAGRAM_REQUEST,
-  MOST_OPERATIONS,
-  MOST_UNDER_WAY,
-  MOST_VERIFIED_KEYS,
-  mostCommandBytes,
-  mostDatagramValue,
+  MAX_DATAGRAM_REQUEST,
+  MAX_IN_FLIGHT,
+  MAX_OPERATIONS,
+  MAX_VERIFIED_KEYS,
+  MIN_VERIFIED_BYTES,
+  maxCommandBytes,
+  maxDatagramValue,
 } from '../plan/limits.js';
 import type { Plan } from '../plan/plan.js';
 import { KEYS_PATH } from '../plan/target-url.js';
 import { UsageError } from '../plan/usage-error.js';
 import { sizeRange } from '../plan/value-sizes.js';
 import type { Workload } from '../plan/workload.js';
-import { MOST_KEY_BYTES } from './table/workload.js';
+import { MAX_KEY_BYTES } from './table/workload.js';
 import type { CommonValues } from './table.js';
 import { isFixedPath } from './workload-of.js';
 
 /** Inserts extend the key range. This many digits are enough for any key number. */
-const LEAST_INSERT_DIGITS = 10;
+const MIN_INSERT_DIGITS = 10;
 
 export function checkPlan(plan: Plan, values: CommonValues): void {
   if (plan.threads > plan.connections) {
@@ -26,15 +26,15 @@ export function checkPlan(plan: Plan, values: CommonValues): void {
       `${plan.threads} threads can't share ${plan.connections} connections: give --connections more`,
     );
   }
-  const underWay = Math.ceil(plan.connections / plan.threads) * plan.pipeline;
-  if (underWay > MOST_UNDER_WAY) {
+  const inFlight = Math.ceil(plan.connections / plan.threads) * plan.pipeline;
+  if (inFlight > MAX_IN_FLIGHT) {
     throw new UsageError(
-      `${underWay} requests under way are too many for a thread: give a smaller --pipeline or more --threads`,
+      `${inFlight} requests under way are too many for a thread: give a smaller --pipeline or more --threads`,
     );
   }
   const { length } = plan.workload.operations;
-  if (length > MOST_OPERATIONS)
-    throw new UsageError(`${length} different commands are too many: at most ${MOST_OPERATIONS}`);
+  if (length > MAX_OPERATIONS)
+    throw new UsageError(`${length} different commands are too many: at most ${MAX_OPERATIONS}`);
   checkKeys(plan);
   checkVerify(plan, values);
   checkValues(plan, values);
@@ -47,12 +47,12 @@ function checkKeys({ target, workload }: Plan): void {
   const digits = String(keys - 1).length;
   if (keyDigits < digits)
     throw new UsageError(`${keys} keys need ${digits} digits: --key-digits ${keyDigits} is too few`);
-  if (keyDigits < LEAST_INSERT_DIGITS && workload.operations.some(({ kind }) => kind === 'insert')) {
-    throw new UsageError(`inserted keys need --key-digits of at least ${LEAST_INSERT_DIGITS}`);
+  if (keyDigits < MIN_INSERT_DIGITS && workload.operations.some(({ kind }) => kind === 'insert')) {
+    throw new UsageError(`inserted keys need --key-digits of at least ${MIN_INSERT_DIGITS}`);
   }
   if (target.protocol === 'redis') return;
-  if (keyBytes(workload) > MOST_KEY_BYTES && target.protocol !== 'http') {
-    throw new UsageError(`memcached's keys have at most ${MOST_KEY_BYTES} bytes: give a shorter --key-prefix`);
+  if (keyBytes(workload) > MAX_KEY_BYTES && target.protocol !== 'http') {
+    throw new UsageError(`memcached's keys have at most ${MAX_KEY_BYTES} bytes: give a shorter --key-prefix`);
   }
   const safe = target.protocol === 'http' ? /^[\w.~:@!$&'()*+,;=/-]*$/ : /^[!-~]*$/;
   if (!safe.test(keyPrefix))
@@ -76,13 +76,11 @@ function checkVerify({ workload, preload, threads }: Plan, values: CommonValues)
     );
   }
   const { least } = sizeRange(workload.values);
-  if (least < LEAST_VERIFIED_BYTES) {
-    throw new UsageError(`--verify needs values of at least ${LEAST_VERIFIED_BYTES} bytes, not ${least}`);
+  if (least < MIN_VERIFIED_BYTES) {
+    throw new UsageError(`--verify needs values of at least ${MIN_VERIFIED_BYTES} bytes, not ${least}`);
   }
-  if (workload.keys / threads > MOST_VERIFIED_KEYS) {
-    throw new UsageError(
-      `--verify can follow ${MOST_VERIFIED_KEYS} keys a thread: give fewer --keys or more --threads`,
-    );
+  if (workload.keys / threads > MAX_VERIFIED_KEYS) {
+    throw new UsageError(`--verify can follow ${MAX_VERIFIED_KEYS} keys a thread: give fewer --keys or more --threads`);
   }
   if (workload.allowMisses) return;
   if (!preload)
@@ -96,14 +94,14 @@ function checkValues({ target, workload, preload }: Plan, values: CommonValues):
   if (values.ttl !== undefined && !writes)
     throw new UsageError('--ttl is for sets and --preload; a command has its own words for it');
   if (target.protocol !== 'memcached-udp') return;
-  const most = mostDatagramValue(keyBytes(workload));
+  const most = maxDatagramValue(keyBytes(workload));
   const { most: largest } = sizeRange(workload.values);
   if (writes && largest > most) {
     throw new UsageError(`a request must fit into one datagram: over UDP values have at most ${most} bytes`);
   }
   for (const { name, words = [] } of workload.operations) {
-    const bytes = mostCommandBytes(words, keyBytes(workload), largest);
-    if (bytes > MOST_DATAGRAM_REQUEST) {
+    const bytes = maxCommandBytes(words, keyBytes(workload), largest);
+    if (bytes > MAX_DATAGRAM_REQUEST) {
       throw new UsageError(`a request must fit into one datagram: ${name} may have ${bytes} bytes, which is too much`);
     }
   }

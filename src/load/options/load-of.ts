@@ -8,8 +8,8 @@ import type { LoadEnvironment } from './environment.js';
 import type { CommonValues, RunValues } from './table.js';
 import { refuseTogether } from './values.js';
 
-const USUAL_SECONDS = 10;
-export const USUAL_WARMUP = 1;
+const DEFAULT_SECONDS = 10;
+export const DEFAULT_WARMUP = 1;
 
 type Extent = Pick<Plan, 'load' | 'warmup'> & { readonly duration?: number; readonly requests?: number };
 
@@ -19,14 +19,14 @@ export function extentOf(values: RunValues): Extent {
   refuseTogether(values, ['requests', '--requests'], ['duration', '--duration']);
   const { requests, duration } = values;
   const load = loadOf(values);
-  const warmup = values.warmup ?? (requests === undefined ? USUAL_WARMUP : 0);
+  const warmup = values.warmup ?? (requests === undefined ? DEFAULT_WARMUP : 0);
   if (requests !== undefined) return { load, warmup, requests };
   const phases = values.ramp ?? values.steps;
-  return { load, warmup, duration: phases === undefined ? (duration ?? USUAL_SECONDS) : totalSeconds(phases) };
+  return { load, warmup, duration: phases === undefined ? (duration ?? DEFAULT_SECONDS) : totalSeconds(phases) };
 }
 
 function loadOf(values: RunValues): Load {
-  const { rate, requests, ramp, steps, duration = USUAL_SECONDS } = values;
+  const { rate, requests, ramp, steps, duration = DEFAULT_SECONDS } = values;
   const arrivals = values.arrivals ?? 'poisson';
   const phases = ramp ?? steps;
   if (phases !== undefined) {

@@ -5,7 +5,7 @@ import { checkPlan } from './check.js';
 import { type GivenOption, readCommandLine } from './command-line.js';
 import type { LoadEnvironment } from './environment.js';
 import { COMPARE_TEXT, RUN_TEXT, SWEEP_TEXT } from './help.js';
-import { extentOf, pacingOf, pipelineOf, USUAL_WARMUP } from './load-of.js';
+import { DEFAULT_WARMUP, extentOf, pacingOf, pipelineOf } from './load-of.js';
 import type { LoadRequest, Output } from './request.js';
 import {
   COMPARE_GROUPS,
@@ -20,12 +20,12 @@ import { targetOf } from './target-of.js';
 import { valuesOf } from './values.js';
 import { workloadOf } from './workload-of.js';
 
-const USUAL_CONNECTIONS = 50;
-const USUAL_SCALING = [1, 2, 4, 8, 16, 32, 64];
-const USUAL_STEP_SECONDS = 5;
-const USUAL_TIMEOUT = 5;
+const DEFAULT_CONNECTIONS = 50;
+const DEFAULT_SCALING = [1, 2, 4, 8, 16, 32, 64];
+const DEFAULT_STEP_SECONDS = 5;
+const DEFAULT_TIMEOUT = 5;
 /** Shorter, because a lost datagram is never retransmitted. */
-const USUAL_UDP_TIMEOUT = 1;
+const DEFAULT_UDP_TIMEOUT = 1;
 
 export function parseLoad(args: readonly string[], environment: LoadEnvironment): LoadRequest {
   const [first, ...rest] = args;
@@ -47,7 +47,7 @@ function parseRun(args: readonly string[], environment: LoadEnvironment): LoadRe
   const values = valuesOf<RunValues>(line.options);
   const common = commonOf(line.operands[0], values, line.options, environment);
   const extent = extentOf(values);
-  const connections = values.connections ?? USUAL_CONNECTIONS;
+  const connections = values.connections ?? DEFAULT_CONNECTIONS;
   const plan: Plan = {
     ...common,
     ...extent,
@@ -66,15 +66,15 @@ function parseSweep(args: readonly string[], environment: LoadEnvironment): Load
   const line = readCommandLine(SWEEP_TEXT, SWEEP_GROUPS, args);
   if (line.kind === 'help') return line;
   const values = valuesOf<SweepValues>(line.options);
-  const connections = values.connections ?? USUAL_SCALING;
+  const connections = values.connections ?? DEFAULT_SCALING;
   const most = Math.max(...connections);
-  const stepSeconds = values.step ?? USUAL_STEP_SECONDS;
+  const stepSeconds = values.step ?? DEFAULT_STEP_SECONDS;
   const common = commonOf(line.operands[0], values, line.options, environment);
   const plan: Plan = {
     ...common,
     load: { kind: 'open', arrivals: values.arrivals ?? 'poisson', phases: [] },
     duration: stepSeconds,
-    warmup: values.warmup ?? USUAL_WARMUP,
+    warmup: values.warmup ?? DEFAULT_WARMUP,
     connections: most,
     pipeline: pipelineOf(values, 'closed', common.target.protocol, most),
   };
@@ -107,7 +107,7 @@ function commonOf(
     target,
     ...workloadOf(target, values, given, environment),
     threads: values.threads ?? 1,
-    timeout: values.timeout ?? (target.protocol === 'memcached-udp' ? USUAL_UDP_TIMEOUT : USUAL_TIMEOUT),
+    timeout: values.timeout ?? (target.protocol === 'memcached-udp' ? DEFAULT_UDP_TIMEOUT : DEFAULT_TIMEOUT),
     seed: values.seed ?? environment.randomSeed(),
     pacing: pacingOf(values, environment),
     objectives: values.objectives ?? [],

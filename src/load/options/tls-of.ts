@@ -1,6 +1,6 @@
 /** Builds the TLS settings. Certificate and key files are read and validated here, before any connection is made. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { TlsTerms } from '../plan/target.js';
+import type { TlsSettings } from '../plan/target.js';
 import { UsageError } from '../plan/usage-error.js';
 import type { LoadEnvironment } from './environment.js';
 import type { CommonValues } from './table.js';
@@ -20,7 +20,7 @@ export function tlsOf(
   isSecure: boolean,
   values: TlsValues,
   environment: Pick<LoadEnvironment, 'readFile'>,
-): TlsTerms | undefined {
+): TlsSettings | undefined {
   if (!isSecure) {
     const given = NAMES.find(([key]) => values[key] !== undefined)?.[1];
     if (given !== undefined) throw new UsageError(`${given} is for TLS: give a URL such as rediss:// or https://`);

@@ -12,9 +12,9 @@ import { listOf } from './option.js';
 import type { CommonValues } from './table.js';
 import { refuseTogether } from './values.js';
 
-const USUAL_KEYS = 100_000;
-const USUAL_DIGITS = 12;
-const USUAL_BYTES = 64;
+const DEFAULT_KEYS = 100_000;
+const DEFAULT_DIGITS = 12;
+const DEFAULT_BYTES = 64;
 
 /** The workload, and whether its keys are preloaded. */
 export interface WorkloadPlan {
@@ -33,11 +33,11 @@ export function workloadOf(
   const verify = values.verify === true;
   const workload: Workload = {
     operations: preset.operations,
-    keys: values.keys ?? USUAL_KEYS,
+    keys: values.keys ?? DEFAULT_KEYS,
     keyPrefix: values.keyPrefix ?? 'key:',
-    keyDigits: values.keyDigits ?? USUAL_DIGITS,
+    keyDigits: values.keyDigits ?? DEFAULT_DIGITS,
     distribution: values.distribution ?? preset.distribution ?? { kind: 'uniform' },
-    values: values.values ?? preset.values ?? { kind: 'fixed', bytes: USUAL_BYTES },
+    values: values.values ?? preset.values ?? { kind: 'fixed', bytes: DEFAULT_BYTES },
     ...(values.ttl === undefined ? {} : { ttl: values.ttl }),
     verify,
     allowMisses: values.allowMisses === true,

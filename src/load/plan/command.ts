@@ -14,12 +14,12 @@ import { UsageError } from './usage-error.js';
 import type { Operation, Word } from './workload.js';
 
 /** Commands after which one reply per request is no longer guaranteed. */
-const NO_REDIS_REQUESTS: ReadonlySet<string> = new Set(
+const UNSUPPORTED_REDIS: ReadonlySet<string> = new Set(
   'MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE SYNC PSYNC QUIT HELLO RESET'.split(
     ' ',
   ),
 );
-const NO_MEMCACHED_REQUESTS: ReadonlySet<string> = new Set(['quit', 'watch', 'shutdown']);
+const UNSUPPORTED_MEMCACHED: ReadonlySet<string> = new Set(['quit', 'watch', 'shutdown']);
 /** memcached commands that take a data block. */
 const STORING: ReadonlySet<string> = new Set(['set', 'add', 'replace', 'append', 'prepend', 'cas', 'ms']);
 
@@ -66,7 +66,7 @@ function splitHttp(text: string): string[] {
 const CHECKS: Readonly<Record<Protocol, (name: string, words: readonly Word[]) => void>> = {
   redis: (name, words) => {
     const noReply = name.toUpperCase() === 'CLIENT' && textOf(words[1])?.toUpperCase() === 'REPLY';
-    if (noReply || NO_REDIS_REQUESTS.has(name.toUpperCase()))
+    if (noReply || UNSUPPORTED_REDIS.has(name.toUpperCase()))
       throw new UsageError(`${name}: does not answer once a request`);
   },
   memcached: checkMemcached,
@@ -79,7 +79,7 @@ const CHECKS: Readonly<Record<Protocol, (name: string, words: readonly Word[]) =
 };
 
 function checkMemcached(name: string, words: readonly Word[]): void {
-  if (NO_MEMCACHED_REQUESTS.has(name) || words.some((word) => textOf(word) === 'noreply')) {
+  if (UNSUPPORTED_MEMCACHED.has(name) || words.some((word) => textOf(word) === 'noreply')) {
     throw new UsageError(`${name}: does not answer once a request`);
   }
   const last = words.at(-1) as Word;

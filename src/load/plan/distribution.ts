@@ -4,8 +4,8 @@ import { UsageError } from './usage-error.js';
 import type { KeyDistribution } from './workload.js';
 
 /** As in YCSB. */
-const USUAL_EXPONENT = 0.99;
-const MOST_EXPONENT = 5;
+const DEFAULT_EXPONENT = 0.99;
+const MAX_EXPONENT = 5;
 
 const EXPECTED = 'expected uniform, zipf[:0.99], latest[:0.99], hotspot[:0.2:0.8] or sequential';
 
@@ -30,10 +30,10 @@ const MEMTIER: ReadonlyMap<string, string> = new Map([
 
 function exponentOf(details: readonly string[]): number {
   const [text, more] = details;
-  const exponent = text === undefined ? USUAL_EXPONENT : readDecimal(text);
+  const exponent = text === undefined ? DEFAULT_EXPONENT : readDecimal(text);
   if (exponent === undefined || more !== undefined) throw new UsageError(EXPECTED);
-  if (exponent === 0 || exponent > MOST_EXPONENT) {
-    throw new UsageError(`expected an exponent above 0, at most ${MOST_EXPONENT}`);
+  if (exponent === 0 || exponent > MAX_EXPONENT) {
+    throw new UsageError(`expected an exponent above 0, at most ${MAX_EXPONENT}`);
   }
   return exponent;
 }

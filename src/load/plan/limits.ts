@@ -3,17 +3,17 @@ import type { Protocol } from './target.js';
 import type { Segment, Word } from './workload.js';
 
 /** 65535 minus the IP and UDP headers. */
-const MOST_DATAGRAM_BYTES = 65_507;
+const MAX_DATAGRAM_BYTES = 65_507;
 /** memcached's UDP frame header. */
 const FRAME_HEADER_BYTES = 8;
 /** `set `, ` 0 `, ten digits of expiry, a space, five digits of length, and two line ends. */
 const SET_LINE_BYTES = 4 + 3 + 10 + 1 + 5 + 4;
 
-export const MOST_DATAGRAM_REQUEST = MOST_DATAGRAM_BYTES - FRAME_HEADER_BYTES;
+export const MAX_DATAGRAM_REQUEST = MAX_DATAGRAM_BYTES - FRAME_HEADER_BYTES;
 
 /** The largest value whose `set` fits into a datagram. */
-export function mostDatagramValue(keyBytes: number): number {
-  return MOST_DATAGRAM_REQUEST - SET_LINE_BYTES - keyBytes;
+export function maxDatagramValue(keyBytes: number): number {
+  return MAX_DATAGRAM_REQUEST - SET_LINE_BYTES - keyBytes;
 }
 
 /** A number in decimal, with its sign. */
@@ -22,7 +22,7 @@ const NUMBER_BYTES = 21;
 const BLOCK_BYTES = 1 + 8 + 4;
 
 /** Upper bound of the size of a memcached command. */
-export function mostCommandBytes(words: readonly Word[], keyBytes: number, valueBytes: number): number {
+export function maxCommandBytes(words: readonly Word[], keyBytes: number, valueBytes: number): number {
   const lengthOf = (segment: Segment): number => {
     if (segment.kind === 'text') return Buffer.byteLength(segment.text);
     if (segment.kind === 'int' || segment.kind === 'sequence') return NUMBER_BYTES;
@@ -36,17 +36,17 @@ export function mostCommandBytes(words: readonly Word[], keyBytes: number, value
 export function openLoopPipeline(protocol: Protocol, connectionsPerThread: number): number {
   if (protocol === 'http') return 1;
   const usual = protocol === 'memcached-udp' ? 64 : 1024;
-  return Math.min(usual, Math.floor(MOST_UNDER_WAY / connectionsPerThread));
+  return Math.min(usual, Math.floor(MAX_IN_FLIGHT / connectionsPerThread));
 }
 
 /** Per thread. Each in-flight request takes up to two 32-byte entries of the load engine's 4 GiB. */
-export const MOST_UNDER_WAY = 8_000_000;
+export const MAX_IN_FLIGHT = 8_000_000;
 
 /** Per thread. Tracking a key's versions takes 16 bytes of the load engine's memory. */
-export const MOST_VERIFIED_KEYS = 100_000_000;
+export const MAX_VERIFIED_KEYS = 100_000_000;
 
 /** Size of a verified value's header. */
-export const LEAST_VERIFIED_BYTES = 16;
+export const MIN_VERIFIED_BYTES = 16;
 
 /** The load engine's operation table has 64 entries. The rest are reserved for requests before the run. */
-export const MOST_OPERATIONS = 60;
+export const MAX_OPERATIONS = 60;

@@ -30,13 +30,13 @@ export function readCount(text: string, least: number, most: number): number {
 /** Requests per second: `5000`, `50k`, `0.5`, `50k/s`. */
 export function readRate(text: string, least = Number.MIN_VALUE): number {
   const value = scaled(text.replace(/\/s$/, ''));
-  if (value === undefined || value < least || value > MOST_RATE) {
+  if (value === undefined || value < least || value > MAX_RATE) {
     throw new UsageError('expected requests a second, such as 500, 50k or 1.5m');
   }
   return value;
 }
 
-const MOST_RATE = 100e6;
+const MAX_RATE = 100e6;
 
 /** Returns seconds, which is also the default unit. */
 export function readDuration(text: string, least: number, most: number): number {
@@ -50,8 +50,8 @@ export function readDuration(text: string, least: number, most: number): number 
 }
 
 /** Parses a duration such as `2ms`. Returns undefined if it is invalid, or lacks a unit and there is no default. */
-export function microseconds(text: string, plain?: string): number | undefined {
-  const [, digits, unit = plain] = /^(\d+(?:\.\d+)?)(us|ms|s|m|h)?$/.exec(text) ?? [];
+export function microseconds(text: string, defaultUnit?: string): number | undefined {
+  const [, digits, unit = defaultUnit] = /^(\d+(?:\.\d+)?)(us|ms|s|m|h)?$/.exec(text) ?? [];
   const factor = unit === undefined ? undefined : TIME_UNITS.get(unit);
   return digits === undefined || factor === undefined ? undefined : Number(digits) * factor;
 }
@@ -84,11 +84,11 @@ export function readShare(text: string): number {
 /** A non-negative weight within a mix. */
 export function readWeight(text: string): number {
   const value = readDecimal(text);
-  if (value === undefined || value > MOST_WEIGHT) throw new UsageError('expected a weight, such as 70');
+  if (value === undefined || value > MAX_WEIGHT) throw new UsageError('expected a weight, such as 70');
   return value;
 }
 
-const MOST_WEIGHT = 1e9;
+const MAX_WEIGHT = 1e9;
 
 /** A non-negative decimal without exponent, or undefined if invalid. */
 export function readDecimal(text: string): number | undefined {

@@ -3,8 +3,8 @@ import type { Phase } from './plan.js';
 import { readDuration, readRate } from './quantity.js';
 import { UsageError } from './usage-error.js';
 
-export const LEAST_SECONDS = 0.1;
-export const MOST_SECONDS = 7 * 24 * 3600;
+export const MIN_SECONDS = 0.1;
+export const MAX_SECONDS = 7 * 24 * 3600;
 
 /** Parses `from:to:time`. */
 export function readRamp(text: string): readonly Phase[] {
@@ -51,5 +51,5 @@ export function meanRate(phases: readonly Phase[]): number {
 }
 
 function secondsOf(text: string): number {
-  return readDuration(text, LEAST_SECONDS, MOST_SECONDS);
+  return readDuration(text, MIN_SECONDS, MAX_SECONDS);
 }

@@ -44,7 +44,7 @@ export function parseTarget(text: string): UrlTarget {
   if (scheme === undefined) throw new UsageError(`unknown scheme ${schemeName}:// (there are ${SUPPORTED})`);
   const [, authority = '', tail = ''] = /^([^/?#]*)(.*)$/s.exec(rest) ?? [];
   const at = authority.lastIndexOf('@');
-  const { host, port } = placeOf(authority.slice(at + 1), scheme.port);
+  const { host, port } = parseHostPort(authority.slice(at + 1), scheme.port);
   const { protocol, cluster = false, isSecure = false } = scheme;
   const user = at < 0 ? {} : userOf(authority.slice(0, at), protocol);
   const { database, path } = protocol === 'http' ? { database: 0, path: pathOf(tail) } : databaseOf(tail, protocol);
@@ -66,12 +66,12 @@ function hintFor(text: string): string {
   return `did you mean redis://${plain[1] ?? '127.0.0.1'}${plain[2] ?? ''}?`;
 }
 
-function placeOf(text: string, usualPort: number): { host: string; port: number } {
+function parseHostPort(text: string, defaultPort: number): { host: string; port: number } {
   const [, name, digits] = /^(\[[^\]]*\]|[^:]*)(?::(\d*))?$/.exec(text) ?? [];
   if (name === undefined)
     throw new UsageError("the URL's host and port can't be read (IPv6 addresses are in brackets)");
   if (name === '') throw new UsageError('the URL names no host');
-  const port = digits === undefined ? usualPort : Number(digits);
+  const port = digits === undefined ? defaultPort : Number(digits);
   if (digits === '' || port < 1 || port > 65535)
     throw new UsageError("the URL's port must be a number from 1 to 65535");
   // Let the URL class validate host names and IP addresses.

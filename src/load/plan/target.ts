@@ -3,7 +3,7 @@
 export type Protocol = 'redis' | 'memcached' | 'memcached-udp' | 'http';
 
 /** Server verification and client certificate. Certificates and keys are PEM text. */
-export interface TlsTerms {
+export interface TlsSettings {
   /** Skip verification of the server's certificate. */
   readonly insecure: boolean;
   /** Trusted CA certificates; Node's defaults if undefined. */
@@ -19,7 +19,7 @@ export interface Target {
   readonly host: string;
   readonly port: number;
   /** Undefined: the connection is not encrypted. */
-  readonly tls?: TlsTerms;
+  readonly tls?: TlsSettings;
   /** As given, without the password; for reports. */
   readonly url: string;
   readonly username?: string;

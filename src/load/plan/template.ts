@@ -15,7 +15,7 @@ import { readBytes } from './quantity.js';
 import { UsageError } from './usage-error.js';
 import type { Segment, Word } from './workload.js';
 
-export const MOST_VALUE_BYTES = 16 * 1024 ** 2;
+export const MAX_VALUE_BYTES = 16 * 1024 ** 2;
 
 /** In order: `{{`, a literal `{`, a placeholder (captured), an unclosed `{`, closing braces, text. */
 const TOKENS = /\{\{|\{(?=["'\s}]|$)|\{([^{}]+)\}|\{[^{}]+|\}+|[^{}]+/g;
@@ -33,7 +33,7 @@ export function parseWord(text: string): Word {
     }
     if (literal !== '') segments.push({ kind: 'text', text: literal });
     literal = '';
-    segments.push(placeOf(inside));
+    segments.push(parsePlaceholder(inside));
   }
   if (literal !== '' || segments.length === 0) segments.push({ kind: 'text', text: literal });
   return segments;
@@ -72,26 +72,26 @@ export function textOf(word: Word | undefined): string | undefined {
   return only?.kind === 'text' && more.length === 0 ? only.text : undefined;
 }
 
-function placeOf(inside: string): Segment {
+function parsePlaceholder(inside: string): Segment {
   const [name = '', ...details] = inside.split(':');
-  const place = PLACES.get(name);
-  if (place === undefined) {
-    const near = nearest(name, PLACES.keys());
+  const placeholder = PLACEHOLDERS.get(name);
+  if (placeholder === undefined) {
+    const near = nearest(name, PLACEHOLDERS.keys());
     const all = 'there are {key} {value} {int:0:9} {sequence}, and {{ for a brace';
     throw new UsageError(`unknown '{${inside}}' (${near === undefined ? all : `did you mean {${near}}?`})`);
   }
-  const segment = place.read(details);
-  if (segment === undefined) throw new UsageError(`'{${inside}}': expected ${place.form}`);
+  const segment = placeholder.read(details);
+  if (segment === undefined) throw new UsageError(`'{${inside}}': expected ${placeholder.form}`);
   return segment;
 }
 
-interface Place {
+interface Placeholder {
   /** Parses the colon-separated parameters after the name. Returns undefined if they are invalid. */
   read(details: readonly string[]): Segment | undefined;
   readonly form: string;
 }
 
-const PLACES: ReadonlyMap<string, Place> = new Map([
+const PLACEHOLDERS: ReadonlyMap<string, Placeholder> = new Map([
   ['key', { read: readKey, form: '{key} or {key:base64}' }],
   ['value', { read: readValue, form: '{value}, {value:100} or {value:base64}' }],
   ['int', { read: readInt, form: '{int:0:1000}, the least number first' }],
@@ -108,7 +108,7 @@ function readValue(details: readonly string[]): Segment | undefined {
   const sized = /^\d/.test(first);
   const coding = sized ? details.slice(1) : details;
   if (coding.length > 0 && !isBase64(coding)) return undefined;
-  const bytes = sized ? { bytes: readBytes(first, 0, MOST_VALUE_BYTES) } : {};
+  const bytes = sized ? { bytes: readBytes(first, 0, MAX_VALUE_BYTES) } : {};
   return { kind: 'value', ...bytes, ...(coding.length > 0 ? { base64: true } : {}) };
 }
 

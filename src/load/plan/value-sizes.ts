@@ -1,6 +1,6 @@
 /** Parses value sizes: `64`, `1kb`, `64-1024`, `64:90,1kb:9,16kb:1`. */
 import { readBytes, readWeight } from './quantity.js';
-import { MOST_VALUE_BYTES } from './template.js';
+import { MAX_VALUE_BYTES } from './template.js';
 import { UsageError } from './usage-error.js';
 import type { ValueSizes } from './workload.js';
 
@@ -36,5 +36,5 @@ function listOf(parts: readonly string[]): ValueSizes {
 }
 
 function bytesOf(text: string): number {
-  return readBytes(text, 0, MOST_VALUE_BYTES);
+  return readBytes(text, 0, MAX_VALUE_BYTES);
 }

@@ -2,7 +2,7 @@
 import { type Comparison, compareResults, type Verdict } from '../result/differences.js';
 import { decodeHistogram } from '../result/histogram.js';
 import type { LoadResult, SeriesPoint } from '../result/result.js';
-import { figureText, NOISE_NOTE, VERDICTS } from '../show/compare.js';
+import { metricText, NOISE_NOTE, VERDICTS } from '../show/compare.js';
 import { durationText, ratioText } from '../show/numbers.js';
 import { latencyMeaning, machinePairs, type Pair, settingsPairs } from '../show/settings.js';
 import type { Chart, Colour, Line } from './page/chart.js';
@@ -39,8 +39,8 @@ function differencesTable({ differences }: Comparison): Html {
   const rows = differences.map(({ name, unit, before, after, ratio, verdict }) => ({
     cells: [
       name,
-      figureText(unit, before),
-      figureText(unit, after),
+      metricText(unit, before),
+      metricText(unit, after),
       ratioText(ratio),
       html`<span class="${MOODS[verdict]}">${VERDICTS[verdict]}</span>`,
     ],

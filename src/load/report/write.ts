@@ -12,9 +12,9 @@ export function checkWritable(path: string): void {
   attempt(path, () => {
     const { file, special } = destination(path);
     if (special) return;
-    const trial = neighbour(file);
-    closeSync(openSync(trial, 'wx'));
-    rmSync(trial);
+    const temporary = temporaryPath(file);
+    closeSync(openSync(temporary, 'wx'));
+    rmSync(temporary);
   });
 }
 
@@ -26,12 +26,12 @@ export function writeReport(path: string, text: string): void {
       writeFileSync(file, text);
       return;
     }
-    const trial = neighbour(file);
+    const temporary = temporaryPath(file);
     try {
-      writeFileSync(trial, text, { flag: 'wx' });
-      renameSync(trial, file);
+      writeFileSync(temporary, text, { flag: 'wx' });
+      renameSync(temporary, file);
     } catch (error) {
-      rmSync(trial, { force: true });
+      rmSync(temporary, { force: true });
       throw error;
     }
   });
@@ -46,7 +46,7 @@ function destination(path: string): { file: string; special: boolean } {
   return found.isFile() ? { file: realpathSync(path), special: false } : { file: path, special: true };
 }
 
-function neighbour(file: string): string {
+function temporaryPath(file: string): string {
   return join(dirname(file), `.${basename(file)}.${process.pid}.tmp`);
 }
 

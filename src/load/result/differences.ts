@@ -22,7 +22,7 @@ export interface Comparison {
   readonly remarks: readonly string[];
 }
 
-interface Figure {
+interface ComparedMetric {
   readonly name: string;
   readonly unit: Difference['unit'];
   readonly better: 'more' | 'less';
@@ -31,7 +31,7 @@ interface Figure {
   readonly second?: (point: SeriesPoint) => number | undefined;
 }
 
-const FIGURES: readonly Figure[] = [
+const METRICS: readonly ComparedMetric[] = [
   {
     name: 'throughput',
     unit: 'rate',
@@ -46,62 +46,62 @@ const FIGURES: readonly Figure[] = [
     of: ({ totals }) => errorShare(totals),
     second: (point) => (point.succeeded + point.failed === 0 ? undefined : errorShare(point)),
   },
-  latencyFigure('mean', (latency) => latency.mean),
-  latencyFigure(
+  latencyMetric('mean', (latency) => latency.mean),
+  latencyMetric(
     'p50',
     (latency) => latency.p50,
     (point) => point.p50,
   ),
-  latencyFigure('p90', (latency) => latency.p90),
-  latencyFigure(
+  latencyMetric('p90', (latency) => latency.p90),
+  latencyMetric(
     'p99',
     (latency) => latency.p99,
     (point) => point.p99,
   ),
-  latencyFigure(
+  latencyMetric(
     'p99.9',
     (latency) => latency.p999,
     (point) => point.p999,
   ),
-  latencyFigure('p99.99', (latency) => latency.p9999),
-  latencyFigure('max', (latency) => latency.max),
+  latencyMetric('p99.99', (latency) => latency.p9999),
+  latencyMetric('max', (latency) => latency.max),
 ];
 
 export function compareResults(before: LoadResult, after: LoadResult): Comparison {
   const judgeable = [before, after].every(({ end, generator }) => end !== 'failed' && generator.valid);
-  const differences = FIGURES.map((figure) => difference(figure, before, after, judgeable));
+  const differences = METRICS.map((metric) => difference(metric, before, after, judgeable));
   return { differences, remarks: remarksOn(before, after) };
 }
 
-function latencyFigure(
+function latencyMetric(
   name: string,
   of: (latency: Latency) => number,
   second?: (point: SeriesPoint) => number,
-): Figure {
-  const figure: Figure = {
+): ComparedMetric {
+  const metric: ComparedMetric = {
     name,
     unit: 'latency',
     better: 'less',
     of: ({ totals }) => (totals.succeeded > 0 && totals.latency.count > 0 ? of(totals.latency) : undefined),
   };
-  if (second === undefined) return figure;
-  return { ...figure, second: (point) => (point.succeeded > 0 ? second(point) : undefined) };
+  if (second === undefined) return metric;
+  return { ...metric, second: (point) => (point.succeeded > 0 ? second(point) : undefined) };
 }
 
-function difference(figure: Figure, before: LoadResult, after: LoadResult, judgeable: boolean): Difference {
-  const a = figure.of(before);
-  const b = figure.of(after);
+function difference(metric: ComparedMetric, before: LoadResult, after: LoadResult, judgeable: boolean): Difference {
+  const a = metric.of(before);
+  const b = metric.of(after);
   return {
-    name: figure.name,
-    unit: figure.unit,
+    name: metric.name,
+    unit: metric.unit,
     ...(a !== undefined && { before: a }),
     ...(b !== undefined && { after: b }),
     ...(a !== undefined && b !== undefined && a > 0 && { ratio: b / a }),
-    verdict: judgeable && a !== undefined && b !== undefined ? verdict(figure, before, after, b - a) : 'unknown',
+    verdict: judgeable && a !== undefined && b !== undefined ? verdict(metric, before, after, b - a) : 'unknown',
   };
 }
 
-function verdict({ second, better }: Figure, before: LoadResult, after: LoadResult, total: number): Verdict {
+function verdict({ second, better }: ComparedMetric, before: LoadResult, after: LoadResult, total: number): Verdict {
   if (second === undefined) return 'unknown';
   const change = changeOf(secondsOf(before, second), secondsOf(after, second));
   if (change === 'unknown') return 'unknown';
@@ -111,7 +111,7 @@ function verdict({ second, better }: Figure, before: LoadResult, after: LoadResu
 }
 
 /** The per-second values, without a last interval shorter than half a second. */
-function secondsOf({ series }: LoadResult, second: NonNullable<Figure['second']>): number[] {
+function secondsOf({ series }: LoadResult, second: NonNullable<ComparedMetric['second']>): number[] {
   return series.flatMap((point) => (point.seconds < 0.5 ? [] : (second(point) ?? [])));
 }
 

@@ -16,7 +16,7 @@ import type { FailureCount, Interval } from '../worker/messages.js';
 
 const SECOND = 1e6;
 /** A warm-up interval may end this many microseconds into the measured period. */
-const NEAR = 50_000;
+const WARMUP_TOLERANCE_US = 50_000;
 
 /** Totals of one operation over the measured period. */
 interface Tally {
@@ -92,7 +92,7 @@ export class Collector {
     this.addFailures(interval.failures);
     this.#tally(interval);
     if (interval.isDrain) return;
-    if (!isOfWarmup(interval.from, interval.to)) {
+    if (!isWarmupInterval(interval.from, interval.to)) {
       this.busy[thread] = (this.busy[thread] ?? 0) + interval.busy;
       this.stalls += interval.stalls;
       this.longestStall = Math.max(this.longestStall, interval.stall);
@@ -133,7 +133,7 @@ export class Collector {
   #emitSecond(intervals: readonly Interval[]): void {
     const to = Math.max(...intervals.map((interval) => interval.to));
     const begin = Math.min(...intervals.map((interval) => interval.from));
-    const isWarmup = isOfWarmup(begin, to);
+    const isWarmup = isWarmupInterval(begin, to);
     const from = isWarmup ? begin : Math.max(begin, 0);
     const all = newHistogram();
     let succeeded = 0;
@@ -211,13 +211,13 @@ export class Collector {
 }
 
 /** `from < 0` matters for a run without warm-up that ends within the tolerance. */
-function isOfWarmup(from: number, to: number): boolean {
-  return from < 0 && to <= NEAR;
+function isWarmupInterval(from: number, to: number): boolean {
+  return from < 0 && to <= WARMUP_TOLERANCE_US;
 }
 
 /** The second that an interval belongs to: 1 is the first measured one, 0 the last of the warm-up. */
 function secondOf({ from, to }: Interval): number {
   // An interval starts on a full second, or after it if the thread was late.
   const second = Math.floor((from + 1) / SECOND) + 1;
-  return second <= 0 && to > NEAR ? 1 : second;
+  return second <= 0 && to > WARMUP_TOLERANCE_US ? 1 : second;
 }

@@ -6,19 +6,19 @@ import { Dialer } from '../worker/dialer.js';
 import type { Address } from '../worker/messages.js';
 
 /** How long to wait after the TLS handshake for the server to reject the connection. */
-const SECOND_THOUGHT_MS = 100;
+const TLS_REJECTION_WAIT_MS = 100;
 
 /** The run cannot start. The message is one line. */
 export class CannotRun extends Error {}
 
 /** Limits a wait for the server. */
-export interface Patience {
+export interface WaitLimit {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
 /** Resolves the host name. For TCP, returns the first address that accepts a connection. */
-export async function findServer({ host, port, protocol, tls }: Target, patience: Patience): Promise<Address> {
+export async function findServer({ host, port, protocol, tls }: Target, waitLimit: WaitLimit): Promise<Address> {
   const isUdp = protocol === 'memcached-udp';
   let addresses: string[];
   try {
@@ -34,7 +34,7 @@ export async function findServer({ host, port, protocol, tls }: Target, patience
   for (const address of addresses) {
     const found = { host: address, port, name: host };
     try {
-      await knock(found, dialer, patience);
+      await tryConnect(found, dialer, waitLimit);
       return found;
     } catch (error) {
       failure = error;
@@ -43,7 +43,7 @@ export async function findServer({ host, port, protocol, tls }: Target, patience
   throw new CannotRun(`can't connect to ${host}:${port}: ${connectionFailure(failure)}`);
 }
 
-function knock(address: Address, dialer: Dialer, { timeoutMs, signal }: Patience): Promise<void> {
+function tryConnect(address: Address, dialer: Dialer, { timeoutMs, signal }: WaitLimit): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = dialer.dialUntil(signal, address);
     const fail = (error: Error) => {
@@ -65,7 +65,7 @@ function knock(address: Address, dialer: Dialer, { timeoutMs, signal }: Patience
     // In TLS 1.3 a server rejects a bad or missing client certificate only after the client's handshake completes.
     socket.on('secureConnect', () => {
       socket.on('close', () => fail(new Error('the server wants a certificate (--cert, --key), or another one')));
-      setTimeout(done, SECOND_THOUGHT_MS);
+      setTimeout(done, TLS_REJECTION_WAIT_MS);
     });
   });
 }

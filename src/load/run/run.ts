@@ -7,19 +7,19 @@ import { evaluate } from '../result/objectives.js';
 import type { LoadResult } from '../result/result.js';
 import type { FailureCount, Report, Summary, Topology } from '../worker/messages.js';
 import { Collector } from './collector.js';
-import { Crew } from './crew.js';
 import { Findings } from './findings.js';
+import { checkGenerator } from './generator-check.js';
+import type { Outcome, Progress, RunObserver } from './observer.js';
 import { offeredBetween } from './offered.js';
 import { CannotRun, findServer } from './probe.js';
 import { findTopology, singleNode } from './topology.js';
-import { generatorOf } from './verdict.js';
-import type { Outcome, Progress, Watch } from './watch.js';
+import { WorkerThreads } from './worker-threads.js';
 
 const CONNECT_MS = 5000;
 /** Delay from the `run` message to the first request, so that all threads start together. */
 const LEAD_MS = 20;
 /** The preload fails after this long without progress, or after two timeouts if that is longer. */
-const PRELOAD_PATIENCE_MS = 5000;
+const PRELOAD_STALL_MS = 5000;
 
 const INTERRUPTED = 'interrupted before the measured time began';
 
@@ -36,19 +36,19 @@ export function checkOpenFiles({ connections, threads }: Plan, limit = openFiles
   );
 }
 
-export async function runPlan(plan: Plan, watch: Watch): Promise<Outcome> {
-  const run = new Run(plan, watch);
-  return run.go();
+export async function runPlan(plan: Plan, observer: RunObserver): Promise<Outcome> {
+  const run = new Run(plan, observer);
+  return run.execute();
 }
 
 class Run {
   readonly #plan: Plan;
-  readonly #watch: Watch;
+  readonly #observer: RunObserver;
   readonly #collector: Collector;
   readonly #summaries: Summary[] = [];
   readonly #startedAt = new Date();
   #topology: Topology | undefined;
-  #crew: Crew | undefined;
+  #workers: WorkerThreads | undefined;
   #cpu = { user: 0, system: 0 };
   #cpuMicros = 0;
   /** Each thread's report for the current step. */
@@ -58,9 +58,9 @@ class Run {
   #lastProgress = 0;
   #isInterrupted = false;
 
-  constructor(plan: Plan, watch: Watch) {
+  constructor(plan: Plan, observer: RunObserver) {
     this.#plan = plan;
-    this.#watch = watch;
+    this.#observer = observer;
     const { load } = plan;
     this.#collector = new Collector({
       operations: plan.workload.operations.map(({ name }) => name),
@@ -71,39 +71,39 @@ class Run {
     });
   }
 
-  async go(): Promise<Outcome> {
+  async execute(): Promise<Outcome> {
     // Before the measurement there is no run to stop, so an interrupt rejects the pending wait.
-    let giveUp: (error: Error) => void = () => {};
+    let rejectWait: (error: Error) => void = () => {};
     const interrupted = new Promise<never>((_, reject) => {
-      giveUp = reject;
+      rejectWait = reject;
     });
     interrupted.catch(() => {});
     const stop = () => {
       this.#isInterrupted = true;
-      this.#crew?.order({ type: 'stop' });
+      this.#workers?.broadcast({ type: 'stop' });
       if (this.#isMeasuring) return;
-      giveUp(new CannotRun(INTERRUPTED));
+      rejectWait(new CannotRun(INTERRUPTED));
       this.#onStep?.(new CannotRun(INTERRUPTED));
     };
-    this.#watch.signal.addEventListener('abort', stop, { once: true });
+    this.#observer.signal.addEventListener('abort', stop, { once: true });
     let failure: string | undefined;
     try {
-      if (this.#watch.signal.aborted) throw new CannotRun(INTERRUPTED);
+      if (this.#observer.signal.aborted) throw new CannotRun(INTERRUPTED);
       await Promise.race([this.#getReady(), interrupted]);
       await this.#measure();
     } catch (error) {
       failure = error instanceof Error ? error.message : String(error);
       if (!(error instanceof CannotRun)) failure = `the load generator has failed: ${failure}`;
     } finally {
-      this.#watch.signal.removeEventListener('abort', stop);
-      await this.#crew?.end();
+      this.#observer.signal.removeEventListener('abort', stop);
+      await this.#workers?.end();
     }
     return this.#outcome(failure);
   }
 
   #isMeasuring = false;
   /** A topology refresh is in progress. */
-  #isAsking = false;
+  #isRefreshing = false;
 
   async #getReady(): Promise<void> {
     checkOpenFiles(this.#plan);
@@ -112,21 +112,21 @@ class Run {
   }
 
   #progress(progress: Omit<Progress, 'errors'>): void {
-    this.#watch.onProgress?.({ ...progress, errors: this.#collector.failureCount });
+    this.#observer.onProgress?.({ ...progress, errors: this.#collector.failureCount });
   }
 
   async #connect(): Promise<void> {
     const { target, connections, timeout } = this.#plan;
     const timeoutMs = Math.min(CONNECT_MS, timeout * 1000);
     this.#progress({ phase: 'connect', done: 0, total: connections, unit: 'connections' });
-    const patience = { timeoutMs, signal: this.#watch.signal };
-    const address = await findServer(target, patience);
-    const topology = target.cluster ? await findTopology(target, [address], patience) : singleNode(address);
+    const waitLimit = { timeoutMs, signal: this.#observer.signal };
+    const address = await findServer(target, waitLimit);
+    const topology = target.cluster ? await findTopology(target, [address], waitLimit) : singleNode(address);
     if (this.#isInterrupted) throw new CannotRun(INTERRUPTED);
     checkConnections(this.#plan, topology);
     this.#topology = topology;
     const reports = await this.#step('connected', () => {
-      this.#crew = new Crew({
+      this.#workers = new WorkerThreads({
         plan: this.#plan,
         topology,
         onReport: (thread, report) => this.#onReport(thread, report),
@@ -151,14 +151,14 @@ class Run {
     const total = this.#plan.workload.keys;
     this.#progress({ phase: 'preload', done: 0, total, unit: 'requests' });
     this.#lastProgress = performance.now();
-    const patience = Math.max(PRELOAD_PATIENCE_MS, 2 * this.#plan.timeout * 1000);
+    const waitLimit = Math.max(PRELOAD_STALL_MS, 2 * this.#plan.timeout * 1000);
     const watchdog = setInterval(() => {
-      if (performance.now() - this.#lastProgress > patience) {
+      if (performance.now() - this.#lastProgress > waitLimit) {
         this.#onStep?.(new CannotRun(`storing the keys got stuck at ${this.#storedKeys()} of ${total}`));
       }
     }, 100);
     try {
-      const reports = await this.#step('preloaded', () => this.#crew?.order({ type: 'preload' }));
+      const reports = await this.#step('preloaded', () => this.#workers?.broadcast({ type: 'preload' }));
       const failures = reports.flatMap((report) => (report.type === 'preloaded' ? report.failures : []));
       const refused = failures.filter(({ kind }) => kind === 'preload');
       const count = refused.reduce((sum, failure) => sum + failure.count, 0);
@@ -185,7 +185,7 @@ class Run {
       warmup === 0 ? undefined : setTimeout(() => (this.#cpu = process.cpuUsage()), LEAD_MS + warmup * 1000);
     this.#progress({ phase: warmup > 0 ? 'warm-up' : 'run', done: 0, ...this.#extent(warmup > 0) });
     try {
-      await this.#step('ended', () => this.#crew?.order({ type: 'run', at }));
+      await this.#step('ended', () => this.#workers?.broadcast({ type: 'run', at }));
     } finally {
       clearTimeout(timer);
     }
@@ -243,7 +243,7 @@ class Run {
         });
         return;
       case 'moved':
-        void this.#findAgain();
+        void this.#refreshTopology();
         return;
       case 'ended':
         this.#collector.end(thread);
@@ -254,22 +254,22 @@ class Run {
   }
 
   /** Reads the cluster's topology again and sends it to the threads. */
-  async #findAgain(): Promise<void> {
+  async #refreshTopology(): Promise<void> {
     const known = this.#topology;
-    if (known === undefined || this.#isAsking) return;
-    this.#isAsking = true;
+    if (known === undefined || this.#isRefreshing) return;
+    this.#isRefreshing = true;
     try {
       this.#topology = await findTopology(this.#plan.target, known.nodes, {
         timeoutMs: CONNECT_MS,
-        signal: this.#watch.signal,
+        signal: this.#observer.signal,
       });
     } catch {
       // The threads will request another refresh.
       return;
     } finally {
-      this.#isAsking = false;
+      this.#isRefreshing = false;
     }
-    this.#crew?.order({ type: 'topology', topology: this.#topology });
+    this.#workers?.broadcast({ type: 'topology', topology: this.#topology });
   }
 
   #outcome(failure: string | undefined): Outcome {
@@ -278,7 +278,7 @@ class Run {
     const seconds = this.#seconds();
     const { totals, operations } = collector.results(seconds);
     const isOpenLoop = load.kind === 'open';
-    const generator = generatorOf({ collector, totals, seconds, isOpenLoop, cpuMicros: this.#cpuMicros });
+    const generator = checkGenerator({ collector, totals, seconds, isOpenLoop, cpuMicros: this.#cpuMicros });
     const findings = new Findings(this.#plan, collector.failures, this.#summaries);
     const why = failure ?? findings.whyFailed(totals);
     const ended = why !== undefined && !(this.#isInterrupted && failure === undefined) ? 'failed' : 'complete';

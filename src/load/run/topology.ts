@@ -3,13 +3,13 @@ import type { Target } from '../plan/target.js';
 import { Dialer } from '../worker/dialer.js';
 import { commandText, handshakeOf } from '../worker/handshake.js';
 import type { Address, Topology } from '../worker/messages.js';
-import { CannotRun, type Patience } from './probe.js';
+import { CannotRun, type WaitLimit } from './probe.js';
 
 const SLOTS = 16384;
 /** Marks a slot that no node serves. */
-const NOBODY = 0xffff;
+const NO_NODE = 0xffff;
 /** Size limit of the reply, in bytes. */
-const REPLY_MOST = 4 * 1024 * 1024;
+const REPLY_MAX = 4 * 1024 * 1024;
 
 /** Without a cluster: one node. */
 export function singleNode(address: Address): Topology {
@@ -17,11 +17,11 @@ export function singleNode(address: Address): Topology {
 }
 
 /** Asks the nodes one after the other until one answers. */
-export async function findTopology(target: Target, known: readonly Address[], patience: Patience): Promise<Topology> {
+export async function findTopology(target: Target, known: readonly Address[], waitLimit: WaitLimit): Promise<Topology> {
   let failure: Error | undefined;
   for (const address of known) {
     try {
-      return parseNodes(await askNodes(target, address, patience), address);
+      return parseNodes(await askNodes(target, address, waitLimit), address);
     } catch (error) {
       failure = error as Error;
     }
@@ -29,7 +29,7 @@ export async function findTopology(target: Target, known: readonly Address[], pa
   throw new CannotRun(`can't read the cluster's nodes: ${failure?.message ?? 'no node is known'}`);
 }
 
-function askNodes(target: Target, address: Address, { timeoutMs, signal }: Patience): Promise<string> {
+function askNodes(target: Target, address: Address, { timeoutMs, signal }: WaitLimit): Promise<string> {
   const { bytes, requests } = handshakeOf({ ...target, database: 0, resp: 2 });
   return new Promise((resolve, reject) => {
     const socket = new Dialer(target.tls).dialUntil(signal, address);
@@ -45,17 +45,17 @@ function askNodes(target: Target, address: Address, { timeoutMs, signal }: Patie
     socket.on('close', () => end(() => reject(new Error('the server closed the connection'))));
     socket.on('data', (data) => {
       text += data;
-      const reply = replyBehind(text, requests);
+      const reply = replyAfter(text, requests);
       if (reply instanceof Error) end(() => reject(reply));
       else if (reply !== undefined) end(() => resolve(reply));
-      else if (text.length > REPLY_MOST) end(() => reject(new Error('a reply that is too long')));
+      else if (text.length > REPLY_MAX) end(() => reject(new Error('a reply that is too long')));
     });
     socket.write(Buffer.concat([bytes, Buffer.from(commandText(['CLUSTER', 'NODES']))]));
   });
 }
 
 /** The bulk string that follows `lines` one-line replies, or undefined if it is incomplete. */
-function replyBehind(text: string, lines: number): string | Error | undefined {
+function replyAfter(text: string, lines: number): string | Error | undefined {
   let at = 0;
   for (; lines >= 0; lines--) {
     const end = text.indexOf('\r\n', at);
@@ -79,7 +79,7 @@ export function parseNodes(text: string, asked: Address): Topology {
   const nodes: Address[] = [];
   // Each node lists the cluster in a different order. Sorting keeps node indexes stable.
   const lines = text.split('\n').sort();
-  const slots = new Uint16Array(SLOTS).fill(NOBODY);
+  const slots = new Uint16Array(SLOTS).fill(NO_NODE);
   for (const line of lines) {
     const [, where = '', flags = '', , , , , , ...ranges] = line.trim().split(' ');
     const states = flags.split(',');
@@ -91,7 +91,7 @@ export function parseNodes(text: string, asked: Address): Topology {
     for (const [first, last] of served) slots.fill(nodes.length, first, last + 1);
     nodes.push({ host: address[1] || asked.host, port: Number(address[2]) });
   }
-  const covered = slots.reduce((sum, node) => sum + Number(node !== NOBODY), 0);
+  const covered = slots.reduce((sum, node) => sum + Number(node !== NO_NODE), 0);
   if (covered < SLOTS) throw new Error(`the cluster serves only ${covered} of ${SLOTS} slots`);
   return { nodes, slots };
 }

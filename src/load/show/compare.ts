@@ -23,8 +23,8 @@ export function compareText(before: LoadResult, after: LoadResult, options: Text
   const head = ['', 'before', 'after', 'ratio', ''].map((name) => colors.bold(name));
   const rows = differences.map((difference) => [
     difference.name,
-    figureText(difference.unit, difference.before),
-    figureText(difference.unit, difference.after),
+    metricText(difference.unit, difference.before),
+    metricText(difference.unit, difference.after),
     ratioText(difference.ratio),
     verdictText(difference.verdict, colors),
   ]);
@@ -41,7 +41,7 @@ export function compareText(before: LoadResult, after: LoadResult, options: Text
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-export function figureText(unit: Difference['unit'], value: number | undefined): string {
+export function metricText(unit: Difference['unit'], value: number | undefined): string {
   if (unit === 'latency') return latencyText(value);
   return unit === 'rate' ? rateText(value) : shareText(value);
 }

@@ -3,7 +3,7 @@
  * lines. It writes to its own stream, which leaves standard output to the report.
  */
 import { MultiBar, type SingleBar } from 'cli-progress';
-import type { Progress } from '../run/watch.js';
+import type { Progress } from '../run/observer.js';
 import { durationText, plural } from './numbers.js';
 import { amount, headRow, secondLine, secondRow } from './seconds.js';
 import { type Colors, colorsOf, hasColors } from './table.js';

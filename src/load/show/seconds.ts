@@ -1,6 +1,6 @@
 /** Formats one second of progress, as a table row for a terminal or as a plain line. */
 import type { SeriesPoint } from '../result/result.js';
-import type { Progress } from '../run/watch.js';
+import type { Progress } from '../run/observer.js';
 import { countText, durationText, latencyText, NONE, plural, rateText } from './numbers.js';
 import type { Colors } from './table.js';
 

@@ -1,8 +1,8 @@
 /** Runs the steps of a sweep and detects when it must stop. */
 import type { Plan } from '../plan/plan.js';
 import type { LoadResult } from '../result/result.js';
-import type { RunPlan } from '../run/watch.js';
-import type { SweepWatch } from './watch.js';
+import type { RunPlan } from '../run/observer.js';
+import type { SweepObserver } from './observer.js';
 
 /** How a phase of the sweep ended. */
 export interface PhaseEnd {
@@ -16,13 +16,13 @@ const PARTIAL_MIN = 0.5;
 export class StepRunner {
   readonly #plan: Plan;
   readonly #run: RunPlan;
-  readonly #watch: SweepWatch;
+  readonly #observer: SweepObserver;
   #first: LoadResult | undefined;
 
-  constructor(plan: Plan, run: RunPlan, watch: SweepWatch) {
+  constructor(plan: Plan, run: RunPlan, observer: SweepObserver) {
     this.#plan = plan;
     this.#run = run;
-    this.#watch = watch;
+    this.#observer = observer;
   }
 
   /** The first step's result, even if it failed. It supplies the sweep's settings and machine. */
@@ -32,14 +32,14 @@ export class StepRunner {
 
   /** Always false before the first step, which is needed for its settings and handles the abort signal itself. */
   get interrupted(): boolean {
-    return this.#first !== undefined && this.#watch.signal.aborted;
+    return this.#first !== undefined && this.#observer.signal.aborted;
   }
 
   /** Only the first step gets the plan's preload and full warm-up. */
   async run(step: Plan): Promise<LoadResult> {
     const { preload, warmup } = this.#plan;
     const plan = this.#first === undefined ? { ...step, preload, warmup: Math.max(warmup, step.warmup) } : step;
-    const { result } = await this.#run(plan, this.#watch);
+    const { result } = await this.#run(plan, this.#observer);
     this.#first ??= result;
     return result;
   }

@@ -2,10 +2,10 @@
 import type { Plan } from '../plan/plan.js';
 import type { LoadResult } from '../result/result.js';
 import { plural } from '../show/numbers.js';
+import type { SweepObserver } from './observer.js';
 import { closedStep } from './plans.js';
 import { type ScalingPoint, summaryOf } from './result.js';
 import { endingOf, isUsable, type PhaseEnd, type StepRunner } from './runner.js';
-import type { SweepWatch } from './watch.js';
 
 /** Stop after this many consecutive steps below this share of the best throughput. The decline is clear by then. */
 const FALLEN_STEPS = 3;
@@ -20,18 +20,18 @@ export async function measureScaling(
   connections: readonly number[],
   seconds: number,
   runner: StepRunner,
-  watch: SweepWatch,
+  observer: SweepObserver,
 ): Promise<Scaling> {
   const points: ScalingPoint[] = [];
   for (const count of connections) {
     if (runner.interrupted) return { points, end: 'interrupted' };
     if (hasFallen(points)) break;
-    watch.onStart?.({ kind: 'scaling', connections: count });
+    observer.onStart?.({ kind: 'scaling', connections: count });
     const result = await runner.run(closedStep(plan, count, seconds));
     if (isUsable(result, seconds)) {
       const point = pointOf(count, result);
       points.push(point);
-      watch.onStep?.({ kind: 'scaling', point });
+      observer.onStep?.({ kind: 'scaling', point });
     }
     const where = `at ${plural(count, 'connection')}`;
     const ending = endingOf(result, where) ?? unanswered(result, where);

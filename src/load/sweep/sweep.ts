@@ -8,14 +8,14 @@ import { fitScalability } from '../model/scalability.js';
 import type { SweepSettings } from '../options/request.js';
 import type { Plan } from '../plan/plan.js';
 import type { LoadResult, Settings } from '../result/result.js';
-import type { RunPlan } from '../run/watch.js';
+import type { RunPlan } from '../run/observer.js';
+import type { SweepObserver } from './observer.js';
 import { arrivalsOf, stepObjectives } from './plans.js';
 import { RateSearch } from './rates.js';
 import type { SweepResult } from './result.js';
 import { type PhaseEnd, StepRunner } from './runner.js';
 import { bestThroughput, measureScaling, type Scaling } from './scaling.js';
 import { steadyPoints } from './steady.js';
-import type { SweepWatch } from './watch.js';
 
 /**
  * A failed step ends the sweep, except that the rate steps still follow a failed scaling step if some throughput was
@@ -25,15 +25,15 @@ export async function runSweep(
   plan: Plan,
   settings: SweepSettings,
   run: RunPlan,
-  watch: SweepWatch,
+  observer: SweepObserver,
 ): Promise<{ readonly result: SweepResult }> {
-  const runner = new StepRunner(plan, run, watch);
+  const runner = new StepRunner(plan, run, observer);
   const rates = settings.rates?.length === 0 ? undefined : settings.rates;
-  const search = new RateSearch(plan, settings.stepSeconds, runner, watch);
+  const search = new RateSearch(plan, settings.stepSeconds, runner, observer);
   const connections = connectionsOf(plan, settings, rates);
-  const scaling = await measureScaling(plan, connections, settings.stepSeconds, runner, watch);
+  const scaling = await measureScaling(plan, connections, settings.stepSeconds, runner, observer);
   const best = bestThroughput(scaling.points);
-  const ending = goesOn(scaling, best) ? await search.search(rates, best) : scaling;
+  const ending = shouldSearchRates(scaling, best) ? await search.search(rates, best) : scaling;
   if (runner.first === undefined) throw new Error('a sweep without a step');
   return { result: assemble(plan, scaling, search, ending, runner.first) };
 }
@@ -43,7 +43,7 @@ function connectionsOf(plan: Plan, { connections }: SweepSettings, rates: readon
   return connections.length === 0 && rates === undefined ? [plan.connections] : connections;
 }
 
-function goesOn({ points, end }: Scaling, best: number): boolean {
+function shouldSearchRates({ points, end }: Scaling, best: number): boolean {
   return end === 'complete' ? best > 0 || points.length === 0 : end === 'failed' && best > 0;
 }
 

@@ -4,10 +4,10 @@ import { throughputAt } from '../model/scalability.js';
 import type { TextOptions } from '../show/final.js';
 import { countText, latencyText, NONE, plural, rateText, shareText } from '../show/numbers.js';
 import { type Colors, colorsOf, columns, printable } from '../show/table.js';
+import type { StepDone } from './observer.js';
 import type { QueueingFit, RateStep, SweepResult } from './result.js';
 import { findings } from './sentences.js';
 import { warningsOf } from './warnings.js';
-import type { StepDone } from './watch.js';
 
 export function sweepText(result: SweepResult, options: TextOptions): string {
   const colors = colorsOf(options.colors);

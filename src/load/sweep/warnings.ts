@@ -1,6 +1,6 @@
 /** One-line warnings about the reliability of a sweep's results. */
 import { relativeDeviation } from '../model/goodness.js';
-import { excusedRate } from '../model/knee.js';
+import { ignoredRate } from '../model/knee.js';
 import { responseAt } from '../model/queueing.js';
 import { throughputAt } from '../model/scalability.js';
 import { plural, rateText, shareText } from '../show/numbers.js';
@@ -56,9 +56,9 @@ function generatorWarnings({ scaling, steps }: SweepResult): string[] {
 }
 
 function rateWarnings({ steps }: SweepResult): string[] {
-  const excused = excusedRate(steps);
-  if (excused === undefined) return [];
-  return [`${rateText(excused)} was not sustained but higher rates were: taken for noise`];
+  const ignored = ignoredRate(steps);
+  if (ignored === undefined) return [];
+  return [`${rateText(ignored)} was not sustained but higher rates were: taken for noise`];
 }
 
 function queueWarnings({ queueing: fit, steps, knee }: SweepResult): string[] {

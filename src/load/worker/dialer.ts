@@ -7,17 +7,17 @@ import {
   type TcpSocketConnectOpts,
 } from 'node:net';
 import { checkServerIdentity, connect as connectSecure, createSecureContext, type SecureContext } from 'node:tls';
-import type { TlsTerms } from '../plan/target.js';
+import type { TlsSettings } from '../plan/target.js';
 import type { Address } from './messages.js';
 
 type DialOptions = Pick<SocketConstructorOpts & TcpSocketConnectOpts, 'noDelay' | 'onread'>;
 
 export class Dialer {
-  readonly #tls: TlsTerms | undefined;
+  readonly #tls: TlsSettings | undefined;
   /** Shared by all connections, so that certificates are parsed once. */
   readonly #context: SecureContext | undefined;
 
-  constructor(tls: TlsTerms | undefined) {
+  constructor(tls: TlsSettings | undefined) {
     this.#tls = tls;
     if (tls !== undefined) this.#context = createSecureContext({ ca: tls.ca, cert: tls.cert, key: tls.key });
   }

@@ -29,26 +29,28 @@ const KINDS: Readonly<Record<number, FailureKind>> = {
 };
 
 /** Kinds whose text is an error reply. */
-const SAID: ReadonlySet<FailureKind> = new Set(['reply', 'moved', 'setup', 'preload']);
+const ERROR_REPLY_KINDS: ReadonlySet<FailureKind> = new Set(['reply', 'moved', 'setup', 'preload']);
 /** Texts for failures that come without one. */
-const UNSAID: { readonly [K in FailureKind]?: string } = {
+const DEFAULT_TEXTS: { readonly [K in FailureKind]?: string } = {
   timeout: 'no reply in time',
   protocol: 'a reply that nobody asked for',
 };
 
 /** The server chooses the codes, so their number is capped. Further codes are counted as `others` of their kind. */
-const CODES_MOST = 50;
+const CODES_MAX = 50;
 const CODE_LENGTH = 32;
 
 export class Failures {
   readonly #counts = new Map<string, { -readonly [K in keyof FailureCount]: FailureCount[K] }>();
   /** The distinct pairs of kind and code so far. */
-  readonly #apart = new Set<string>();
+  readonly #knownCodes = new Set<string>();
 
   /** Counts a failure from the engine (FAIL_...). `at`: microseconds since the measured period began. */
   addCode(number: number, text: string, at: number): void {
     const kind = KINDS[number] ?? 'protocol';
-    this.add(kind, text || (UNSAID[kind] ?? ''), at, { word: SAID.has(kind) ? (/^[\w-]+/.exec(text)?.[0] ?? '') : '' });
+    this.add(kind, text || (DEFAULT_TEXTS[kind] ?? ''), at, {
+      word: ERROR_REPLY_KINDS.has(kind) ? (/^[\w-]+/.exec(text)?.[0] ?? '') : '',
+    });
   }
 
   /** `word` is the code within the kind, such as ECONNRESET. */
@@ -62,9 +64,9 @@ export class Failures {
 
   #codeOf(kind: FailureKind, word: string): string {
     const key = `${kind} ${word}`;
-    if (word === '' || this.#apart.has(key)) return word;
-    if (this.#apart.size === CODES_MOST) return 'others';
-    this.#apart.add(key);
+    if (word === '' || this.#knownCodes.has(key)) return word;
+    if (this.#knownCodes.size === CODES_MAX) return 'others';
+    this.#knownCodes.add(key);
     return word;
   }
 

@@ -6,8 +6,8 @@ import { performance } from 'node:perf_hooks';
 import { FAIL_MOVED, FAIL_TIMEOUT } from '../engine/layout.js';
 import type { Plan } from '../plan/plan.js';
 import { Failures } from './failures.js';
-import { connectionsOf, Fleet, type FleetOwner } from './fleet.js';
 import type { Link } from './link.js';
+import { connectionsOf, LinkPool, type LinkPoolOwner } from './link-pool.js';
 import { LoadEngine } from './load-engine.js';
 import { Measurements } from './measurements.js';
 import type { Report, Topology, WorkerTask } from './messages.js';
@@ -17,19 +17,19 @@ import { StallMeter } from './stalls.js';
 
 const SECOND = 1e6;
 /** Interval of the checks for timeouts and for the end of a phase. */
-const LOOK_MS = 10;
+const POLL_MS = 10;
 /** How long a stopped run waits for outstanding replies. */
 const STOP_US = 0.5 * SECOND;
 /** A run with --requests aborts once the server is unresponsive for this long, or for two timeouts if longer. */
-const PATIENCE_US = 5 * SECOND;
+const UNRESPONSIVE_US = 5 * SECOND;
 
 type Phase = 'connect' | 'preload' | 'idle' | 'run' | 'drain' | 'ended';
 
-export class Generator implements FleetOwner {
+export class Generator implements LinkPoolOwner {
   readonly #task: WorkerTask;
   readonly #report: (report: Report) => void;
   readonly #engine: LoadEngine;
-  readonly #fleet: Fleet;
+  readonly #pool: LinkPool;
   readonly #failures = new Failures();
   readonly #stalls: StallMeter;
   readonly #pacer: Pacer;
@@ -52,8 +52,8 @@ export class Generator implements FleetOwner {
   /** When the server last replied, or was connected with no request outstanding. */
   #aliveAt = 0;
   #gaveUp = false;
-  #look: NodeJS.Timeout | undefined;
-  #begin: NodeJS.Timeout | undefined;
+  #pollTimer: NodeJS.Timeout | undefined;
+  #startTimer: NodeJS.Timeout | undefined;
 
   constructor(task: WorkerTask, report: (report: Report) => void) {
     this.#task = task;
@@ -61,8 +61,8 @@ export class Generator implements FleetOwner {
     const { plan, thread, module } = task;
     this.#engine = new LoadEngine(module, (_connection, kind, _operation, text) => this.#onFailed(kind, text));
     const engine = this.#engine;
-    const { room } = prepare(engine, plan, thread, connectionsOf(plan, thread), Date.now() / 1000);
-    this.#fleet = new Fleet({ engine, task, failures: this.#failures, owner: this, room });
+    const { maxRequestBytes } = prepare(engine, plan, thread, connectionsOf(plan, thread), Date.now() / 1000);
+    this.#pool = new LinkPool({ engine, task, failures: this.#failures, owner: this, maxRequestBytes });
     this.#measurements = new Measurements(engine, plan.workload.operations.length);
     const spins = plan.load.kind === 'open' && plan.pacing === 'spin';
     this.#stalls = new StallMeter(spins);
@@ -71,12 +71,12 @@ export class Generator implements FleetOwner {
 
   /** Opens all connections; reports when each has been tried once. */
   connect(): void {
-    this.#look = setInterval(() => this.#lookAfter(), LOOK_MS);
-    this.#fleet.open();
+    this.#pollTimer = setInterval(() => this.#poll(), POLL_MS);
+    this.#pool.open();
   }
 
   setTopology(topology: Topology): void {
-    this.#fleet.setTopology(topology);
+    this.#pool.setTopology(topology);
   }
 
   /** Stores every key once. */
@@ -93,7 +93,7 @@ export class Generator implements FleetOwner {
     const { plan, thread } = this.#task;
     const { exports } = this.#engine;
     this.#phase = 'idle';
-    this.#begin = setTimeout(
+    this.#startTimer = setTimeout(
       () => {
         this.#zeroMs = performance.timeOrigin + performance.now();
         this.#measureFrom = plan.warmup * SECOND;
@@ -136,7 +136,7 @@ export class Generator implements FleetOwner {
   }
 
   #fillAll(): void {
-    for (const link of this.#fleet.links) this.#fill(link);
+    for (const link of this.#pool.links) this.#fill(link);
   }
 
   #fill(link: Link, now = this.time()): void {
@@ -165,7 +165,7 @@ export class Generator implements FleetOwner {
   onTried(): void {
     if (this.#phase !== 'connect') return;
     this.#phase = 'idle';
-    this.#report({ type: 'connected', open: this.#fleet.openCount, failures: this.#failures.take() });
+    this.#report({ type: 'connected', open: this.#pool.openCount, failures: this.#failures.take() });
   }
 
   onMoved(): void {
@@ -175,7 +175,7 @@ export class Generator implements FleetOwner {
   /** The engine's callback for a failed request. */
   #onFailed(kind: number, text: string): void {
     this.#failures.addCode(kind, text, this.sinceMeasured());
-    if (kind === FAIL_MOVED) this.#fleet.follow(text);
+    if (kind === FAIL_MOVED) this.#pool.follow(text);
   }
 
   /** Open loop: sends the requests that are due and schedules the next turn. */
@@ -184,7 +184,7 @@ export class Generator implements FleetOwner {
     const { exports } = this.#engine;
     const now = this.time();
     const count = exports.begin(now);
-    this.#fleet.flushDirty(count);
+    this.#pool.flushDirty(count);
     if (count > 0 || !this.#wasIdle) this.#stalls.addBusy(now - this.#lastTurn);
     this.#wasIdle = true;
     this.#lastTurn = now;
@@ -194,28 +194,28 @@ export class Generator implements FleetOwner {
     this.#pacer.after(Math.max(0, wait));
   }
 
-  #lookAfter(): void {
+  #poll(): void {
     const now = this.time();
-    this.#giveUpLate(now);
-    if (this.#phase === 'preload') this.#lookAtPreload();
-    else if (this.#phase === 'run') this.#lookAtRun(now);
-    else if (this.#phase === 'drain') this.#lookAtDrain(now);
+    this.#expireRequests(now);
+    if (this.#phase === 'preload') this.#pollPreload();
+    else if (this.#phase === 'run') this.#pollRun(now);
+    else if (this.#phase === 'drain') this.#pollDrain(now);
   }
 
   /** Fails timed-out requests and replaces their TCP connections. */
-  #giveUpLate(now: number): void {
+  #expireRequests(now: number): void {
     const { exports } = this.#engine;
     for (let i = exports.findTimedOut(0, now); i >= 0; i = exports.findTimedOut(i + 1, now)) {
-      this.#fleet.links[i]?.abandon(FAIL_TIMEOUT);
+      this.#pool.links[i]?.abandon(FAIL_TIMEOUT);
     }
     if (this.#task.plan.target.protocol !== 'memcached-udp') return;
     if (this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop)) this.#fillAll();
   }
 
-  #lookAtPreload(): void {
+  #pollPreload(): void {
     const { exports } = this.#engine;
     const keys = exports.preloadedKeys();
-    if (keys === this.#placeCount()) {
+    if (keys === this.#partitionSize()) {
       this.#phase = 'idle';
       this.#report({ type: 'preloaded', failures: this.#failures.take() });
     } else if (keys !== this.#preloadReported) {
@@ -228,37 +228,37 @@ export class Generator implements FleetOwner {
   }
 
   /** Number of keys that this thread preloads. */
-  #placeCount(): number {
+  #partitionSize(): number {
     const { plan, thread } = this.#task;
     const { keys } = plan.workload;
     return Math.floor(keys / plan.threads) + Number(keys % plan.threads > thread);
   }
 
-  #lookAtRun(now: number): void {
+  #pollRun(now: number): void {
     const { exports } = this.#engine;
     if (!this.#isOpenLoop) {
       // Send the requests that are waiting for a connection to their node.
-      this.#fleet.flushDirty(exports.begin(now));
+      this.#pool.flushDirty(exports.begin(now));
       if (now >= this.#boundary) this.#onBoundary(now);
     }
     if (this.#phase !== 'run') return;
-    const isSent = exports.leftRequests() <= 0;
+    const isSent = exports.remainingRequests() <= 0;
     const isOver = this.#isOpenLoop && this.#measureTo === Number.POSITIVE_INFINITY && exports.nextDue() > 1e300;
     if ((isSent || isOver) && exports.outstanding() === 0) {
-      this.#snapshot(Math.max(this.#intervalFrom, this.#lastReply), false);
+      this.#reportInterval(Math.max(this.#intervalFrom, this.#lastReply), false);
       this.#end();
-    } else if (this.#isAwayForGood(now)) {
+    } else if (this.#isUnresponsive(now)) {
       this.#gaveUp = true;
       this.#beginDrain(now);
     }
   }
 
   /** Without this check, a run with --requests against a dead server would never end. */
-  #isAwayForGood(now: number): boolean {
+  #isUnresponsive(now: number): boolean {
     const { requests, timeout } = this.#task.plan;
     if (requests === undefined) return false;
-    if (this.#fleet.openCount > 0 && this.#engine.exports.outstanding() === 0) this.#aliveAt = now;
-    return now - this.#aliveAt > Math.max(PATIENCE_US, 2 * timeout * SECOND);
+    if (this.#pool.openCount > 0 && this.#engine.exports.outstanding() === 0) this.#aliveAt = now;
+    return now - this.#aliveAt > Math.max(UNRESPONSIVE_US, 2 * timeout * SECOND);
   }
 
   #onBoundary(now: number): void {
@@ -266,7 +266,7 @@ export class Generator implements FleetOwner {
       this.#beginDrain(now);
       return;
     }
-    this.#snapshot(now, false);
+    this.#reportInterval(now, false);
     // Intervals are aligned to the start of the warm-up, then to the start of the measured period.
     this.#boundary += SECOND;
     if (this.#intervalFrom < this.#measureFrom) this.#boundary = Math.min(this.#boundary, this.#measureFrom);
@@ -279,10 +279,10 @@ export class Generator implements FleetOwner {
     this.#pacer.stop();
     this.#unsent = this.#countUnsent(now);
     this.#engine.exports.endRun();
-    this.#snapshot(now, false);
+    this.#reportInterval(now, false);
     this.#phase = 'drain';
-    this.#drainUntil = now + this.#task.plan.timeout * SECOND + 2 * LOOK_MS * 1000;
-    this.#lookAtDrain(now);
+    this.#drainUntil = now + this.#task.plan.timeout * SECOND + 2 * POLL_MS * 1000;
+    this.#pollDrain(now);
   }
 
   /** Number of measured requests that were due by now but have not started. */
@@ -294,15 +294,15 @@ export class Generator implements FleetOwner {
     return Math.round(exports.dueUntil(end) - exports.dueUntil(Math.max(exports.nextDue(), this.#measureFrom)));
   }
 
-  #lookAtDrain(now: number): void {
+  #pollDrain(now: number): void {
     const { exports } = this.#engine;
-    this.#fleet.flushDirty(exports.drain(now));
+    this.#pool.flushDirty(exports.drain(now));
     if (exports.outstanding() !== 0 && now < this.#drainUntil) return;
-    this.#snapshot(now, true);
+    this.#reportInterval(now, true);
     this.#end();
   }
 
-  #snapshot(now: number, isDrain: boolean): void {
+  #reportInterval(now: number, isDrain: boolean): void {
     const { longest, count, busy } = this.#stalls.take();
     this.#report({
       type: 'interval',
@@ -322,11 +322,11 @@ export class Generator implements FleetOwner {
   #end(): void {
     if (this.#phase === 'ended') return;
     this.#phase = 'ended';
-    clearInterval(this.#look);
-    clearTimeout(this.#begin);
+    clearInterval(this.#pollTimer);
+    clearTimeout(this.#startTimer);
     this.#stalls.stop();
     this.#pacer.stop();
-    this.#fleet.close();
+    this.#pool.close();
     const { exports } = this.#engine;
     this.#report({
       type: 'ended',

@@ -16,7 +16,7 @@ export interface LoadEngineExports {
     timeoutMicros: number,
     preloadOperation: number,
   ): void;
-  initConnectionsFor(connections: number, pipelineMost: number): void;
+  initConnectionsFor(connections: number, maxPipeline: number): void;
   initKeys(kind: number, keys: number, a: number, b: number, thread: number, threads: number, own: number): void;
   initProgram(
     prefixBytes: number,
@@ -57,14 +57,14 @@ export interface LoadEngineExports {
   drain(time: number): number;
   dirty(i: number): number;
   forgetDirty(): void;
-  build(connection: number, out: number, room: number): number;
+  build(connection: number, out: number, capacity: number): number;
   hasUnbuilt(connection: number): number;
   findTimedOut(from: number, time: number): number;
 
   outstanding(): number;
   preloadedKeys(): number;
   nextDue(): number;
-  leftRequests(): number;
+  remainingRequests(): number;
   checkedValues(): number;
   unsentRequests(): number;
   datagramCount(which: number): number;
@@ -92,7 +92,7 @@ export type OnFailed = (connection: number, kind: number, operation: number, tex
  */
 const PAGES = 65536;
 /** Error texts are truncated to this many bytes. */
-const TEXT_MOST = 200;
+const TEXT_MAX = 200;
 
 /** Compiles the module, which the build puts beside the program. */
 export function compileLoadEngine(): WebAssembly.Module {
@@ -121,7 +121,7 @@ export class LoadEngine {
   }
 
   #text(at: number, length: number): string {
-    return this.bytes.toString('latin1', at, at + Math.min(length, TEXT_MOST));
+    return this.bytes.toString('latin1', at, at + Math.min(length, TEXT_MAX));
   }
 
   /** Copies bytes into the engine's memory permanently. Returns their address. */

@@ -25,7 +25,7 @@ export interface WorkerTask {
   readonly port: MessagePort;
 }
 
-export type Order =
+export type WorkerCommand =
   | { readonly type: 'preload' }
   /** `at`: milliseconds since 1970 when the warm-up begins. */
   | { readonly type: 'run'; readonly at: number }

@@ -12,16 +12,16 @@ import {
   KIND_READ,
   KIND_SCAN,
   KIND_WRITE,
-  OPERATION_BELOW,
   OPERATION_BODILESS,
   OPERATION_KIND,
   OPERATION_LENGTH,
   OPERATION_LENGTH_2,
+  OPERATION_MAX_BYTES,
   OPERATION_PROGRAM,
   OPERATION_PROGRAM_2,
-  OPERATION_ROOM,
   OPERATION_SCAN,
   OPERATION_SIZE,
+  OPERATION_THRESHOLD,
   OPERATIONS_MAX,
   PHASE_BEFORE,
   PHASE_FROM,
@@ -39,7 +39,7 @@ import type { Target } from '../plan/target.js';
 import { sizeRange } from '../plan/value-sizes.js';
 import type { KeyDistribution, Operation, OperationKind, ValueSizes, Workload } from '../plan/workload.js';
 import type { LoadEngine } from './load-engine.js';
-import { type KeyForm, type Program, ProgramWriter } from './program-writer.js';
+import { type KeyFormat, type Program, ProgramWriter } from './program-writer.js';
 import type { Wire } from './wire.js';
 import { httpWire } from './wire-http.js';
 import { memcachedWire } from './wire-memcached.js';
@@ -63,7 +63,7 @@ const KINDS: Readonly<Record<OperationKind, number>> = {
 
 const WORD = 2 ** 32;
 /** Extra entries in the version table for keys that a verified run inserts. */
-const INSERTS_MOST = 1_000_000;
+const INSERTS_MAX = 1_000_000;
 
 /** Pipeline depth during the preload. */
 const PRELOAD_PIPELINE: Readonly<Record<Target['protocol'], number>> = {
@@ -75,7 +75,7 @@ const PRELOAD_PIPELINE: Readonly<Record<Target['protocol'], number>> = {
 
 export interface Prepared {
   /** Upper bound of a request's size. */
-  readonly room: number;
+  readonly maxRequestBytes: number;
   /** Number of operations, including the preload's write. */
   readonly operations: number;
 }
@@ -102,11 +102,11 @@ export function prepare(
   const prefix = Buffer.from(keyPrefix);
   const at = exports.initProgram(prefix.length, keyDigits, Number(verify), largestOf(workload), thread, threads) >>> 0;
   engine.bytes.set(prefix, at);
-  if (verify) exports.initVerify(Math.ceil(keys / threads) + (hasInserts(workload) ? INSERTS_MOST : 0));
-  const room = setOperations(engine, plan, { prefix, digits: keyDigits }, nowSeconds);
+  if (verify) exports.initVerify(Math.ceil(keys / threads) + (hasInserts(workload) ? INSERTS_MAX : 0));
+  const maxRequestBytes = setOperations(engine, plan, { prefix, digits: keyDigits }, nowSeconds);
   const operations = workload.operations.length + 1;
   exports.initRecorder(Math.max(operations, HISTOGRAMS));
-  return { room, operations };
+  return { maxRequestBytes, operations };
 }
 
 /** Configures the engine for the planned run, or for the preload. */
@@ -154,14 +154,14 @@ function setValues({ exports, words }: LoadEngine, values: ValueSizes, seed: num
     return;
   }
   const at = (exports.setValueList(values.entries.length) >>> 0) >>> 2;
-  for (const [i, below] of limitsOf(values.entries).entries()) {
-    words[at + 2 * i] = below;
+  for (const [i, threshold] of thresholdsOf(values.entries).entries()) {
+    words[at + 2 * i] = threshold;
     words[at + 2 * i + 1] = (values.entries[i] as { bytes: number }).bytes;
   }
 }
 
 /** Converts weights to cumulative thresholds for a random u32. */
-function limitsOf(weighted: readonly { readonly weight: number }[]): number[] {
+function thresholdsOf(weighted: readonly { readonly weight: number }[]): number[] {
   const total = weighted.reduce((sum, { weight }) => sum + weight, 0);
   let sum = 0;
   return weighted.map(({ weight }) => {
@@ -185,12 +185,12 @@ function wireOf({ target, workload }: Plan, nowSeconds: number): Wire {
 }
 
 /** Writes the operation table. Returns the upper bound of a request's size. */
-function setOperations(engine: LoadEngine, plan: Plan, key: KeyForm, nowSeconds: number): number {
+function setOperations(engine: LoadEngine, plan: Plan, key: KeyFormat, nowSeconds: number): number {
   const { operations } = plan.workload;
   const values = sizeRange(plan.workload.values);
   if (operations.length >= OPERATIONS_MAX) throw new Error(`more than ${OPERATIONS_MAX - 1} operations`);
   const wire = wireOf(plan, nowSeconds);
-  const limits = limitsOf(operations);
+  const thresholds = thresholdsOf(operations);
   const table = engine.exports.initOperations(operations.length) >>> 0;
   const write = (writes: (writer: ProgramWriter) => void): Program => {
     const writer = new ProgramWriter(engine, key, values);
@@ -208,16 +208,16 @@ function setOperations(engine: LoadEngine, plan: Plan, key: KeyForm, nowSeconds:
       else wire.write(writer);
     });
     const second = kind === 'modify' ? write((writer) => wire.write(writer)) : undefined;
-    const room = Math.max(first.room, second?.room ?? 0);
-    most = Math.max(most, room);
+    const maxRequestBytes = Math.max(first.maxRequestBytes, second?.maxRequestBytes ?? 0);
+    most = Math.max(most, maxRequestBytes);
     const fields: [number, number][] = [
       [OPERATION_KIND, KINDS[kind]],
-      [OPERATION_BELOW, limits[i] ?? 0],
+      [OPERATION_THRESHOLD, thresholds[i] ?? 0],
       [OPERATION_PROGRAM, first.address],
       [OPERATION_LENGTH, first.length],
       [OPERATION_PROGRAM_2, second?.address ?? 0],
       [OPERATION_LENGTH_2, second?.length ?? 0],
-      [OPERATION_ROOM, room],
+      [OPERATION_MAX_BYTES, maxRequestBytes],
       [OPERATION_SCAN, scanLength],
       [OPERATION_BODILESS, Number(wire.isBodiless(words))],
     ];

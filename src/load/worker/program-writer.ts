@@ -19,11 +19,11 @@ import type { Segment } from '../plan/workload.js';
 import type { LoadEngine } from './load-engine.js';
 
 /** Decimal digits of a 64-bit number, with sign. */
-const NUMBER_MOST = 21;
+const NUMBER_MAX = 21;
 /** Extra bytes for a length prefix and for copies that overrun. */
 const SLOP = 96;
 
-export interface KeyForm {
+export interface KeyFormat {
   readonly prefix: Buffer;
   readonly digits: number;
 }
@@ -37,7 +37,7 @@ export interface ValueRange {
 export interface Program {
   readonly address: number;
   readonly length: number;
-  readonly room: number;
+  readonly maxRequestBytes: number;
 }
 
 interface Instruction {
@@ -49,13 +49,13 @@ interface Instruction {
 
 export class ProgramWriter {
   readonly #engine: LoadEngine;
-  readonly #key: KeyForm;
+  readonly #key: KeyFormat;
   readonly #values: ValueRange;
   readonly #instructions: Instruction[] = [];
   #text: Buffer[] = [];
-  #room = SLOP;
+  #maxRequestBytes = SLOP;
 
-  constructor(engine: LoadEngine, key: KeyForm, values: ValueRange) {
+  constructor(engine: LoadEngine, key: KeyFormat, values: ValueRange) {
     this.#engine = engine;
     this.#key = key;
     this.#values = values;
@@ -84,7 +84,7 @@ export class ProgramWriter {
   valueLength(bytes = this.#fixedBytes): this {
     // A constant length is emitted as plain text.
     return bytes === undefined
-      ? this.#add(WRITE_VALUE_LENGTH, VALUE_DRAWN, 0, 0, NUMBER_MOST)
+      ? this.#add(WRITE_VALUE_LENGTH, VALUE_DRAWN, 0, 0, NUMBER_MAX)
       : this.text(String(bytes));
   }
 
@@ -103,14 +103,14 @@ export class ProgramWriter {
       case 'value':
         return this.value(segment.bytes, segment.base64);
       case 'int':
-        return this.#add(WRITE_INT, 0, segment.least, segment.most, NUMBER_MOST);
+        return this.#add(WRITE_INT, 0, segment.least, segment.most, NUMBER_MAX);
       case 'sequence':
-        return this.#add(WRITE_SEQUENCE, 0, 0, 0, NUMBER_MOST);
+        return this.#add(WRITE_SEQUENCE, 0, 0, 0, NUMBER_MAX);
     }
   }
 
   /** Prefixes the output of `write` with its length. `end` (WRITE_END_...) selects the format. */
-  measured(end: number, write: () => void): this {
+  lengthPrefixed(end: number, write: () => void): this {
     this.#add(WRITE_BEGIN, 0, 0, 0, SLOP);
     write();
     return this.#add(end, 0, 0, 0, SLOP);
@@ -121,10 +121,10 @@ export class ProgramWriter {
     return this.#add(code, 0, 0, 0, keys * (this.keyLength + overhead) + SLOP);
   }
 
-  #add(code: number, a: number, x: number, y: number, room: number): this {
+  #add(code: number, a: number, x: number, y: number, maxBytes: number): this {
     this.#flush();
     this.#instructions.push({ code, a, x, y });
-    this.#room += room;
+    this.#maxRequestBytes += maxBytes;
     return this;
   }
 
@@ -134,7 +134,7 @@ export class ProgramWriter {
     this.#text = [];
     if (text.length === 0) return;
     this.#instructions.push({ code: WRITE_TEXT, a: this.#engine.keep(text), x: text.length, y: 0 });
-    this.#room += text.length;
+    this.#maxRequestBytes += text.length;
   }
 
   end(): Program {
@@ -149,7 +149,7 @@ export class ProgramWriter {
       doubles[(at + INSTRUCTION_X) >>> 3] = x;
       doubles[(at + INSTRUCTION_Y) >>> 3] = y;
     }
-    return { address, length, room: this.#room };
+    return { address, length, maxRequestBytes: this.#maxRequestBytes };
   }
 }
 

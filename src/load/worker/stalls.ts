@@ -8,7 +8,7 @@ const TICK_MS = 5;
 /** The timer resolution. It is subtracted from a tick's delay; a remainder above it counts as a stall. */
 const TOLERANCE_US = 1000;
 
-export interface StallFigures {
+export interface StallStatistics {
   /** Microseconds. */
   readonly longest: number;
   readonly count: number;
@@ -49,15 +49,15 @@ export class StallMeter {
     this.#busy += micros;
   }
 
-  take(): StallFigures {
+  take(): StallStatistics {
     const loop = performance.eventLoopUtilization();
     const active = (loop.active - this.#loop.active) * 1000;
     this.#loop = loop;
-    const figures = { longest: this.#longest, count: this.#count, busy: this.#spins ? this.#busy : active };
+    const statistics = { longest: this.#longest, count: this.#count, busy: this.#spins ? this.#busy : active };
     this.#longest = 0;
     this.#count = 0;
     this.#busy = 0;
-    return figures;
+    return statistics;
   }
 
   stop(): void {

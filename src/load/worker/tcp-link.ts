@@ -9,15 +9,15 @@ import type { Handshake } from './handshake.js';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
 import type { Address } from './messages.js';
-import type { OutPool } from './out-pool.js';
+import type { WritePool } from './write-pool.js';
 
-const PAUSE_LEAST_MS = 10;
-const PAUSE_MOST_MS = 1000;
+const BACKOFF_MIN_MS = 10;
+const BACKOFF_MAX_MS = 1000;
 const NOTHING = new Uint8Array(0);
 
 export interface TcpOptions {
   readonly engine: LoadEngine;
-  readonly pool: OutPool;
+  readonly pool: WritePool;
   readonly owner: LinkOwner;
   /** Address and size of the read buffer in the engine's memory. */
   readonly readAt: number;
@@ -36,7 +36,7 @@ export class TcpLink implements Link {
   #isConnected = false;
   #isBlocked = false;
   #isClosed = false;
-  #pause = PAUSE_LEAST_MS;
+  #backoffMs = BACKOFF_MIN_MS;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(number: number, node: number, address: Address, options: TcpOptions) {
@@ -84,7 +84,7 @@ export class TcpLink implements Link {
     const events = engine.exports.received(this.number, readAt, length, owner.time());
     if (events === 0) {
       // Reset the backoff.
-      this.#pause = PAUSE_LEAST_MS;
+      this.#backoffMs = BACKOFF_MIN_MS;
       owner.onReceived(this);
     } else if ((events & EVENT_BROKEN) !== 0) {
       this.abandon(FAIL_PROTOCOL);
@@ -99,7 +99,7 @@ export class TcpLink implements Link {
     const { engine, owner } = this.#options;
     engine.exports.closed(this.number, owner.time());
     owner.onReceived(this);
-    this.#letGo();
+    this.#destroySocket();
     if (!this.#isClosed) this.open();
   }
 
@@ -131,7 +131,7 @@ export class TcpLink implements Link {
     this.#isBlocked = true;
     engine.exports.setBlocked(this.number, 1);
     socket.write(NOTHING, (error) => {
-      pool.giveBack(region);
+      pool.release(region);
       // With an error, the socket is about to be closed.
       if (socket !== this.#socket || error) return;
       this.#isBlocked = false;
@@ -147,7 +147,7 @@ export class TcpLink implements Link {
     const error = given ?? new Error('the server closed the connection');
     const wasReady = engine.exports.isReady(this.number) !== 0;
     const lost = this.#isConnected ? engine.exports.dropped(this.number, FAIL_RESET, owner.time()) : 0;
-    this.#letGo();
+    this.#destroySocket();
     if (wasReady) owner.onLost(this, error, lost);
     else owner.onRefused(this, error);
     this.#retry();
@@ -155,15 +155,15 @@ export class TcpLink implements Link {
 
   #retry(): void {
     if (this.#isClosed) return;
-    this.#timer = setTimeout(() => this.open(), this.#pause);
-    this.#pause = Math.min(PAUSE_MOST_MS, this.#pause * 2);
+    this.#timer = setTimeout(() => this.open(), this.#backoffMs);
+    this.#backoffMs = Math.min(BACKOFF_MAX_MS, this.#backoffMs * 2);
   }
 
   abandon(why: number): void {
     const { engine, owner } = this.#options;
     const wasReady = engine.exports.isReady(this.number) !== 0;
     const lost = engine.exports.dropped(this.number, why, owner.time());
-    this.#letGo();
+    this.#destroySocket();
     if (!wasReady) {
       owner.onRefused(this, new Error('no proper answer to what prepares the connection (AUTH, HELLO, SELECT)'));
       this.#retry();
@@ -175,7 +175,7 @@ export class TcpLink implements Link {
     }
   }
 
-  #letGo(): void {
+  #destroySocket(): void {
     const socket = this.#socket;
     this.#socket = undefined;
     this.#isConnected = false;
@@ -196,13 +196,13 @@ export class TcpLink implements Link {
     }
     clearTimeout(this.#timer);
     engine.exports.closed(this.number, owner.time());
-    this.#letGo();
+    this.#destroySocket();
     this.open();
   }
 
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.#letGo();
+    this.#destroySocket();
   }
 }

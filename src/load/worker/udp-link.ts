@@ -3,16 +3,16 @@ import { createSocket, type Socket } from 'node:dgram';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
 import type { Address } from './messages.js';
-import type { OutPool } from './out-pool.js';
+import type { WritePool } from './write-pool.js';
 
 const HEADER = 8;
 /** Socket buffer size, large enough that a burst of replies is not dropped on this side. */
 const BUFFER_BYTES = 4 * 1024 * 1024;
 /** Limit on replies under reassembly. The oldest is evicted first. */
-const PARTIAL_MOST = 1024;
+const PARTIAL_MAX = 1024;
 
-interface Partial {
-  readonly pieces: (Buffer | undefined)[];
+interface PartialReply {
+  readonly fragments: (Buffer | undefined)[];
   missing: number;
   /** Microseconds since the run began. */
   readonly since: number;
@@ -20,7 +20,7 @@ interface Partial {
 
 export interface UdpOptions {
   readonly engine: LoadEngine;
-  readonly pool: OutPool;
+  readonly pool: WritePool;
   readonly owner: LinkOwner;
   readonly readAt: number;
   readonly readBytes: number;
@@ -32,7 +32,7 @@ export class UdpLink implements Link {
   readonly number: number;
   readonly #options: UdpOptions;
   readonly #address: Address;
-  readonly #partial = new Map<number, Partial>();
+  readonly #partial = new Map<number, PartialReply>();
   #socket: Socket | undefined;
 
   constructor(number: number, address: Address, options: UdpOptions) {
@@ -76,21 +76,21 @@ export class UdpLink implements Link {
     owner.onReceived(this);
   }
 
-  #collect(id: number, place: number, count: number, body: Buffer): void {
+  #collect(id: number, sequence: number, count: number, body: Buffer): void {
     const now = this.#options.owner.time();
     let partial = this.#partial.get(id);
     // Request ids wrap around, so fragments may remain from an earlier, incomplete reply.
-    if (partial === undefined || partial.pieces.length !== count || now - partial.since > this.#options.timeout) {
-      partial = { pieces: Array.from({ length: count }, () => undefined), missing: count, since: now };
+    if (partial === undefined || partial.fragments.length !== count || now - partial.since > this.#options.timeout) {
+      partial = { fragments: Array.from({ length: count }, () => undefined), missing: count, since: now };
       this.#partial.delete(id);
       this.#partial.set(id, partial);
-      if (this.#partial.size > PARTIAL_MOST) this.#partial.delete(this.#partial.keys().next().value as number);
+      if (this.#partial.size > PARTIAL_MAX) this.#partial.delete(this.#partial.keys().next().value as number);
     }
-    if (place >= count || partial.pieces[place] !== undefined) return;
-    partial.pieces[place] = Buffer.from(body);
+    if (sequence >= count || partial.fragments[sequence] !== undefined) return;
+    partial.fragments[sequence] = Buffer.from(body);
     if (--partial.missing !== 0) return;
     this.#partial.delete(id);
-    this.#receive(id, Buffer.concat(partial.pieces as Buffer[]));
+    this.#receive(id, Buffer.concat(partial.fragments as Buffer[]));
   }
 
   #receive(id: number, body: Buffer): void {

@@ -26,7 +26,7 @@ export function httpWire(target: Target, ttl: number | undefined): Wire {
   const head = fields.map((field) => `${field}\r\n`).join('');
   const path = pathOf(target.path);
   const writePath: Word =
-    ttl === undefined ? path : [...path, { kind: 'text', text: `${mark(target.path)}ttl=${ttl}` }];
+    ttl === undefined ? path : [...path, { kind: 'text', text: `${querySeparator(target.path)}ttl=${ttl}` }];
   return {
     read: (writer) => writeRequest(writer, [GET, path], head),
     write: (writer) => writeRequest(writer, [PUT, writePath, VALUE], head),
@@ -36,7 +36,7 @@ export function httpWire(target: Target, ttl: number | undefined): Wire {
   };
 }
 
-function mark(path: string): string {
+function querySeparator(path: string): string {
   return path.includes('?') ? '&' : '?';
 }
 
@@ -68,7 +68,7 @@ function writeRequest(writer: ProgramWriter, words: readonly Word[], head: strin
     writer.text('Content-Length: ').valueLength(only.bytes).text('\r\n\r\n').value(only.bytes);
     return;
   }
-  writer.measured(WRITE_END_BODY, () => {
+  writer.lengthPrefixed(WRITE_END_BODY, () => {
     for (const segment of body) writer.segment(segment);
   });
 }

@@ -6,10 +6,10 @@ import type { ProgramWriter } from './program-writer.js';
 import type { Wire } from './wire.js';
 
 /** memcached reads a larger exptime as a Unix time (doc/protocol.txt, "Expiration times"). */
-const RELATIVE_MOST = 30 * 24 * 3600;
+const RELATIVE_MAX = 30 * 24 * 3600;
 
 export function memcachedWire(ttl: number | undefined, nowSeconds: number): Wire {
-  const exptime = ttl === undefined ? 0 : ttl > RELATIVE_MOST ? Math.floor(nowSeconds) + ttl : ttl;
+  const exptime = ttl === undefined ? 0 : ttl > RELATIVE_MAX ? Math.floor(nowSeconds) + ttl : ttl;
   return {
     read: (writer) => writer.text('get ').key().text('\r\n'),
     write: (writer) => writer.text('set ').key().text(` 0 ${exptime} `).valueLength().text('\r\n').value().text('\r\n'),
@@ -25,20 +25,20 @@ function writeCommand(writer: ProgramWriter, words: readonly Word[]): void {
   const [only] = last;
   const hasData = words.length > 1 && last.length === 1 && only?.kind === 'value';
   const line = hasData ? words.slice(0, -1) : words;
-  const isMeasured = hasData && only.base64 === true;
-  const lengthAt = hasData && !isMeasured ? placeOfLength(line) : -1;
+  const isLengthPrefixed = hasData && only.base64 === true;
+  const lengthAt = hasData && !isLengthPrefixed ? lengthPosition(line) : -1;
   for (const [i, word] of line.entries()) {
     if (i > 0) writer.text(' ');
     for (const segment of word) writer.segment(segment);
     if (hasData && i + 1 === lengthAt) writer.text(' ').valueLength(only.bytes);
   }
-  if (isMeasured) writer.measured(WRITE_END_LINE, () => writer.segment(only));
+  if (isLengthPrefixed) writer.lengthPrefixed(WRITE_END_LINE, () => writer.segment(only));
   else if (hasData) writer.text('\r\n').value(only.bytes).text('\r\n');
   else writer.text('\r\n');
 }
 
 /** Number of words before the length: `ms key LENGTH flags`, `cas key flags exptime LENGTH unique`, otherwise all. */
-function placeOfLength(line: readonly Word[]): number {
+function lengthPosition(line: readonly Word[]): number {
   const name = textOf(line[0]);
   return name === 'ms' ? Math.min(2, line.length) : name === 'cas' ? Math.min(4, line.length) : line.length;
 }

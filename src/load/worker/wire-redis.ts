@@ -38,7 +38,7 @@ function writeArgument(writer: ProgramWriter, word: Word): void {
   } else if (word.length === 1 && only?.kind === 'value' && only.base64 !== true) {
     writer.text('$').valueLength(only.bytes).text('\r\n').value(only.bytes).text('\r\n');
   } else {
-    writer.measured(WRITE_END_RESP, () => {
+    writer.lengthPrefixed(WRITE_END_RESP, () => {
       for (const segment of word) writer.segment(segment);
     });
   }

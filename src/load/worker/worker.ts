@@ -1,6 +1,6 @@
 /** Entry point of a load generator thread: a Piscina task that resolves when its run ends. */
 import { Generator } from './generator.js';
-import type { Order, WorkerTask } from './messages.js';
+import type { WorkerCommand, WorkerTask } from './messages.js';
 
 export default function runWorker(task: WorkerTask): Promise<void> {
   const { port } = task;
@@ -11,12 +11,12 @@ export default function runWorker(task: WorkerTask): Promise<void> {
       port.close();
       resolve();
     });
-    port.on('message', (order: Order) => {
+    port.on('message', (command: WorkerCommand) => {
       try {
-        if (order.type === 'preload') generator.preload();
-        else if (order.type === 'run') generator.run(order.at);
-        else if (order.type === 'stop') generator.stop();
-        else generator.setTopology(order.topology);
+        if (command.type === 'preload') generator.preload();
+        else if (command.type === 'run') generator.run(command.at);
+        else if (command.type === 'stop') generator.stop();
+        else generator.setTopology(command.topology);
       } catch (error) {
         reject(error);
       }

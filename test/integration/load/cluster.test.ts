@@ -1,13 +1,13 @@
 /** Cluster routing, including slot migration and node outages. */
 import { describe, expect, it } from 'vitest';
-import { PretendCluster } from '../../support/load/pretend-cluster.js';
+import { FakeCluster } from '../../support/load/fake-cluster.js';
 import { RespServer } from '../../support/load/resp-server.js';
-import { errorsOf, flawsOf, load, loadWhile } from '../../support/load/runs.js';
+import { errorsOf, inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { waitFor } from '../../support/wait.js';
 
 const started = useStarted();
-const urlOf = ({ first }: PretendCluster) => `redis+cluster://127.0.0.1:${first.port}`;
+const urlOf = ({ first }: FakeCluster) => `redis+cluster://127.0.0.1:${first.port}`;
 const LOOPS = [
   { loop: 'closed', args: [] },
   { loop: 'open', args: ['--rate', 2000] },
@@ -15,10 +15,10 @@ const LOOPS = [
 
 describe('cluster', () => {
   it.each(LOOPS)('$loop loop: every request goes to the node that serves its slot', async ({ args }) => {
-    const cluster = await started(new PretendCluster());
+    const cluster = await started(new FakeCluster());
     const { first, second } = cluster;
     const result = await load(urlOf(cluster), '-n', 1000, '-c', 4, '-T', 2, '-r', 300, '--preload', ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(result.totals).toMatchObject({ sent: 1000, succeeded: 1000, misses: 0 });
     expect(first.requests + second.requests).toBe(1300);
@@ -30,7 +30,7 @@ describe('cluster', () => {
   });
 
   it.each(LOOPS)('$loop loop: slots that move are followed', async ({ args }) => {
-    const cluster = await started(new PretendCluster());
+    const cluster = await started(new FakeCluster());
     const { first, second } = cluster;
     const requests = () => first.requests + second.requests;
     const redirections = () => first.redirected + second.redirected;
@@ -45,26 +45,26 @@ describe('cluster', () => {
         await waitFor(() => requests() > before + 500);
       }
     });
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.totals.failed).toBe(0);
     expect(errorsOf(result, 'moved')).toBeGreaterThan(0);
     expect(requests()).toBeLessThanOrEqual(result.totals.sent + redirections());
   });
 
   it('--verify passes while slots move', async () => {
-    const cluster = await started(new PretendCluster());
+    const cluster = await started(new FakeCluster());
     const { first, second } = cluster;
     const run = load(urlOf(cluster), '-n', 5000, '-c', 4, '-r', 50, '--verify', '--allow-misses', '-P', 4);
     await waitFor(() => first.requests + second.requests > 500);
     cluster.border = 12000;
     const result = await run;
     expect(second.redirected).toBeGreaterThan(0);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.verification).toMatchObject({ wrong: 0, stale: 0, missing: 0, lost: 0, passed: true });
   });
 
   it.each(LOOPS)('$loop loop: a node goes away and comes back', async ({ args }) => {
-    const cluster = await started(new PretendCluster());
+    const cluster = await started(new FakeCluster());
     const { first, second } = cluster;
     const result = await loadWhile([urlOf(cluster), '-c', 4, '-T', 2, '--timeout', '500ms', ...args], async (seen) => {
       await waitFor(() => second.requests > 100);
@@ -77,12 +77,12 @@ describe('cluster', () => {
       await second.start();
       await waitFor(() => second.requests > before.second + 50 && first.requests > before.first);
     });
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(errorsOf(result, 'refused')).toBeGreaterThan(0);
   });
 
   it('fewer connections than nodes are refused', async () => {
-    const cluster = await started(new PretendCluster());
+    const cluster = await started(new FakeCluster());
     const result = await load(urlOf(cluster), '-n', 10, '-c', 2, '-T', 2);
     expect(result).toMatchObject({
       end: 'failed',

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { HttpServer } from '../../support/load/http-server.js';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
 import { RespServer } from '../../support/load/resp-server.js';
-import { errorsOf, flawsOf, load } from '../../support/load/runs.js';
+import { errorsOf, inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { UdpServer } from '../../support/load/udp-server.js';
 
@@ -25,7 +25,7 @@ describe('counts', () => {
     const server = await SERVERS[given.protocol]();
     const url = `${given.protocol}://127.0.0.1:${server.port}`;
     const result = await load(url, '-n', 601, '-c', 4, '-T', given.threads, '--keys', 50, ...given.loop);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('complete');
     expect(result.errors).toEqual([]);
     expect(result.totals).toMatchObject({ sent: 601, succeeded: 601, failed: 0 });
@@ -45,7 +45,7 @@ describe('counts', () => {
     expect(stored).toBe(1001);
     expect(server.store.size).toBe(1001);
     expect(result.totals).toMatchObject({ sent: 300, hits: 300, misses: 0 });
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
   });
 
   it.each(PROTOCOLS)('%s: the same seed gives the same keys', async (protocol) => {
@@ -64,7 +64,7 @@ describe('counts', () => {
     const server = await SERVERS[protocol]();
     const args = ['--duration', '300ms', '--rate', 1000, '--arrivals', 'constant', '-c', 2] as const;
     const result = await load(`${protocol}://127.0.0.1:${server.port}`, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.totals.succeeded).toBe(server.requests);
     expect(result.totals.sent + errorsOf(result, 'unsent')).toBe(300);
     expect(result.seconds).toBeGreaterThanOrEqual(0.3);
@@ -86,7 +86,7 @@ describe('counts', () => {
       '--duration',
       '500ms',
     );
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.totals.sent).toBe(500);
     expect(server.requests).toBe(1000);
   });

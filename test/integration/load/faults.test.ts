@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
 import { RespServer } from '../../support/load/resp-server.js';
-import { errorsOf, flawsOf, load, loadWhile } from '../../support/load/runs.js';
+import { errorsOf, inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import type { TcpServer } from '../../support/load/tcp-server.js';
 import { waitFor } from '../../support/wait.js';
@@ -28,7 +28,7 @@ describe('replies', () => {
     const server = await started(create());
     server.faults.errorEvery = 10;
     const result = await load(`${protocol}://127.0.0.1:${server.port}`, '-n', 500, '-c', 4);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('complete');
     expect(result.totals).toMatchObject({ sent: 500, succeeded: 450, failed: 50 });
     const code = protocol === 'redis' ? 'ERR' : 'SERVER_ERROR';
@@ -51,7 +51,7 @@ describe('replies', () => {
       '-r',
       20,
     );
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(result.totals.succeeded).toBe(50);
   });
@@ -60,7 +60,7 @@ describe('replies', () => {
     const server = await started(create());
     server.faults.garbageAfter = 50;
     const result = await load(`${protocol}://127.0.0.1:${server.port}`, '-n', 300, '-c', 1, '-P', 4);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('complete');
     expect(result.totals.failed).toBeGreaterThanOrEqual(5);
     if (protocol === 'redis') expect(errorsOf(result, 'protocol')).toBe(result.totals.failed);
@@ -92,7 +92,7 @@ describe('connections', () => {
     const server = await started(new RespServer());
     server.faults.resetAfter = 50;
     const result = await load(urlOf(server), '-n', 400, '-c', 2, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('complete');
     expect(result.totals.sent).toBe(400);
     expect(result.totals.failed).toBeGreaterThanOrEqual(6);
@@ -103,7 +103,7 @@ describe('connections', () => {
     const server = await started(new RespServer());
     server.faults.closeAfter = 50;
     const result = await load(urlOf(server), '-n', 400, '-c', 2, '-P', 1, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('complete');
     expect(result.totals.sent).toBe(400);
     expect(server.accepted).toBeGreaterThanOrEqual(8);
@@ -117,7 +117,7 @@ describe('connections', () => {
       const before = server.requests;
       await waitFor(() => server.requests >= before + 10);
     });
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(server.accepted).toBeGreaterThanOrEqual(4);
     // Only requests in flight on a closed connection fail.
     expect(result.totals.failed).toBeLessThanOrEqual(errorsOf(result, 'reset'));
@@ -139,7 +139,7 @@ describe('connections', () => {
       awaySeconds = (performance.now() - from) / 1000;
       await waitFor(() => server.requests > before + 50);
     });
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors.find(({ kind }) => kind === 'refused')).toMatchObject({ code: 'ECONNREFUSED' });
     // The backoff doubles from 10 ms to 1 s.
     expect(errorsOf(result, 'refused')).toBeLessThan(4 * (9 + awaySeconds));
@@ -151,7 +151,7 @@ describe('connections', () => {
     await waitFor(() => server.requests > 50);
     await server.stop();
     const result = await run;
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('failed');
     expect(result.failure).toMatch(/the server went away after \d+ of 1000000 requests/);
   });
@@ -181,7 +181,7 @@ describe('an unresponsive server', () => {
     const server = await started(new RespServer());
     server.faults.silent = true;
     const result = await load(urlOf(server), '-n', 6, '-c', 2, '-P', 1, '--timeout', '200ms', ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('failed');
     expect(result.failure).toContain('no request succeeded: no reply in time');
     expect(result.totals).toMatchObject({ sent: 6, succeeded: 0, failed: 6 });
@@ -196,7 +196,7 @@ describe('an unresponsive server', () => {
       server.faults.silent = true;
       await waitFor(() => seen.errors > 0);
     });
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.totals.succeeded).toBeGreaterThan(0);
     expect(errorsOf(result, 'timeout')).toBe(result.totals.failed);
     expect(result.totals.failed).toBeGreaterThan(0);

@@ -1,8 +1,8 @@
 /** HTTP server behaviour: Content-Length, chunked bodies, connection close, interim responses, errors. */
 import { describe, expect, it } from 'vitest';
-import { OldHttpServer } from '../../support/load/http-1-0-server.js';
+import { Http10Server } from '../../support/load/http-1-0-server.js';
 import { HttpServer } from '../../support/load/http-server.js';
-import { flawsOf, load } from '../../support/load/runs.js';
+import { inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 
 const started = useStarted();
@@ -13,7 +13,7 @@ describe('http', () => {
     const server = await started(new HttpServer());
     server.isChunked = isChunked;
     const result = await load(urlOf(server), '-n', 500, '-c', 4, '-r', 50, '--verify', '-d', '16-5000');
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(result.verification).toMatchObject({ passed: true });
     expect(result.verification?.checked).toBeGreaterThan(100);
@@ -32,16 +32,16 @@ describe('http', () => {
     const server = await started(new HttpServer());
     server.closeEvery = closeEvery;
     const result = await load(urlOf(server), '-n', 300, '-c', 3, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(result.totals).toMatchObject({ sent: 300, succeeded: 300 });
     expect(server.accepted).toBeGreaterThanOrEqual(Math.floor(300 / closeEvery));
   });
 
   it('HTTP/1.0: the end of the connection is the end of the body', async () => {
-    const server = await started(new OldHttpServer());
+    const server = await started(new Http10Server());
     const result = await load(`${urlOf(server)}/page`, '-n', 50, '-c', 2);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(result.totals.succeeded).toBe(50);
     expect(server.requests).toBe(50);
@@ -62,7 +62,7 @@ describe('http', () => {
     const server = await started(new HttpServer());
     server.faults.errorEvery = 5;
     const result = await load(urlOf(server), '-n', 100, '-c', 2);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.totals).toMatchObject({ succeeded: 80, failed: 20 });
     expect(result.errors).toMatchObject([{ kind: 'reply', code: '503', count: 20 }]);
   });
@@ -71,7 +71,7 @@ describe('http', () => {
     const server = await started(new HttpServer());
     server.faults.silent = true;
     const result = await load(urlOf(server), '-n', 4, '-c', 2, '--timeout', '200ms');
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result).toMatchObject({ end: 'failed', totals: { succeeded: 0, failed: 4 } });
   });
 });

@@ -1,7 +1,7 @@
 /** Large values, deep pipelines, many connections, more threads than cores, a server that reads slowly. */
 import { describe, expect, it } from 'vitest';
 import { RespServer } from '../../support/load/resp-server.js';
-import { flawsOf, load } from '../../support/load/runs.js';
+import { inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 
 const started = useStarted();
@@ -16,7 +16,7 @@ describe('large loads', () => {
   ])('$what', async ({ args, requests }) => {
     const server = await started(new RespServer());
     const result = await load(`redis://127.0.0.1:${server.port}`, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(result.totals.succeeded).toBe(requests);
     expect(server.store.reads + server.store.writes).toBeGreaterThanOrEqual(requests);
@@ -27,7 +27,7 @@ describe('large loads', () => {
     Object.assign(server.faults, { stall: 300, stallAfter: 40, pausesReading: true });
     const args = ['-n', 120, '-c', 2, '-P', 16, '-d', '200kb', '-r', 5, '--workload', 'set'] as const;
     const result = await load(`redis://127.0.0.1:${server.port}`, ...args, ...loop);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.errors).toEqual([]);
     expect(server.store.writes).toBe(120);
     expect(result.totals.latency.max).toBeGreaterThan(200_000);

@@ -1,7 +1,7 @@
 /** Open-loop schedules, and coordinated omission: an open loop exposes a server stall that a closed loop hides. */
 import { describe, expect, it } from 'vitest';
 import { RespServer } from '../../support/load/resp-server.js';
-import { countAbove, flawsOf, load, planOf, runPlan } from '../../support/load/runs.js';
+import { countAbove, inconsistenciesOf, load, planOf, runPlan } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 
 const started = useStarted();
@@ -25,7 +25,7 @@ describe('a server that stalls for 100 ms', () => {
       const rate = ['-n', 2 * RATE, '--rate', RATE, '--arrivals', 'constant'] as const;
       const outcome = await runPlan(planOf(`redis://127.0.0.1:${port}`, ...args, ...rate, ...pipeline));
       const { totals } = outcome.result;
-      expect(flawsOf(outcome.result)).toEqual([]);
+      expect(inconsistenciesOf(outcome.result)).toEqual([]);
       expect(totals).toMatchObject({ sent: 2 * RATE, failed: 0 });
       // Arrivals are spread evenly over the stall, so half wait longer than half of it. A busy machine adds more.
       expect(countAbove(outcome, STALL_MS / 2)).toBeGreaterThan(40);
@@ -57,7 +57,7 @@ describe('schedules', () => {
     const server = await started(new RespServer());
     const url = `redis://127.0.0.1:${server.port}`;
     const result = await load(url, ...args, '--arrivals', 'constant', '-T', 2, '-c', 4);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(Math.abs(result.totals.sent - total)).toBeLessThanOrEqual(2);
     expect(server.requests).toBe(result.totals.sent);
   });
@@ -65,7 +65,7 @@ describe('schedules', () => {
   it('Poisson arrivals: within five standard deviations of the integral', async () => {
     const server = await started(new RespServer());
     const result = await load(`redis://127.0.0.1:${server.port}`, '--ramp', '500:1500:2s', '-T', 2);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(Math.abs(result.totals.sent - 2000)).toBeLessThan(5 * Math.sqrt(2000));
     expect(server.requests).toBe(result.totals.sent);
   });
@@ -84,7 +84,7 @@ describe('schedules', () => {
     server.faults.stallAfter = 100;
     const args = ['--rate', 1000, '--arrivals', 'constant', '-c', 2, '-P', 1, '--duration', '1s'] as const;
     const result = await load(`redis://127.0.0.1:${server.port}`, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     const unsent = result.errors.find(({ kind }) => kind === 'unsent')?.count ?? 0;
     expect(Math.abs(result.totals.sent + unsent - 1000)).toBeLessThanOrEqual(1);
     expect(unsent).toBeGreaterThan(800);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LoadResult } from '../../../src/load/result/result.js';
 import { isInstalled, joinCluster, memcached, redisServer } from '../../support/load/real-servers.js';
-import { errorsOf, flawsOf, load, loadWhile } from '../../support/load/runs.js';
+import { errorsOf, inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { RawClient } from '../../support/raw-client.js';
 import { useServers } from '../../support/servers.js';
@@ -13,7 +13,7 @@ const servers = useServers();
 const WITH = ['-c', 4, '-T', 2, '-r', 200] as const;
 
 function expectGood(result: LoadResult): void {
-  expect(flawsOf(result)).toEqual([]);
+  expect(inconsistenciesOf(result)).toEqual([]);
   expect(result.errors).toEqual([]);
   expect(result.end).toBe('complete');
 }
@@ -94,7 +94,7 @@ describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is
       const { succeeded } = seen;
       await waitFor(() => seen.succeeded > succeeded);
     });
-    expect(flawsOf(broken)).toEqual([]);
+    expect(inconsistenciesOf(broken)).toEqual([]);
     expect(broken.totals.failed).toBeGreaterThan(0);
   });
 });

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
-import { flawsOf, load } from '../../support/load/runs.js';
+import { inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useTls } from '../../support/tls.js';
 
 const { world, start } = useTls();
@@ -17,7 +17,7 @@ describe('over TLS', () => {
       ['-P', 4, '-d', '20000'],
     ]) {
       const result = await load(server.url, ...ca, ...WITH, '--verify', ...more);
-      expect(flawsOf(result)).toEqual([]);
+      expect(inconsistenciesOf(result)).toEqual([]);
       expect(result.errors).toEqual([]);
       expect(result.verification).toMatchObject({ passed: true });
       expect(result.settings.protocol).toBe('redis, TLS');

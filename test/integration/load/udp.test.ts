@@ -1,7 +1,7 @@
 /** Lost, duplicate, late, unmatched and multi-datagram replies. */
 import { describe, expect, it } from 'vitest';
 import type { LoadResult } from '../../../src/load/result/result.js';
-import { errorsOf, flawsOf, load } from '../../support/load/runs.js';
+import { errorsOf, inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { UdpServer } from '../../support/load/udp-server.js';
 
@@ -19,7 +19,7 @@ describe('datagrams', () => {
     const server = await started(new UdpServer());
     Object.assign(server.faults, { loseEvery: 101, twiceEvery: 50, strangeEvery: 67 });
     const result = await load(urlOf(server), '-n', 600, '-c', 8, '--timeout', '600ms', ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('complete');
     expect(server.requests).toBe(600);
     const { sent, lost, duplicates, late, strange } = result.datagrams as Datagrams;
@@ -41,7 +41,7 @@ describe('datagrams', () => {
     const server = await started(new UdpServer());
     server.faults.lateEvery = 50;
     const result = await load(urlOf(server), '-n', 200, '-c', 2, '-P', 1, '--timeout', '300ms');
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(server.held).toBe(4);
     expect(server.late).toBeGreaterThanOrEqual(2);
     expect(result.datagrams?.lost).toBeGreaterThanOrEqual(server.held);
@@ -53,7 +53,7 @@ describe('datagrams', () => {
     Object.assign(server.faults, { pieces: 400, loseEvery: 250 });
     const args = ['-n', 600, '-c', 2, '-r', 20, '-d', '16-5000', '--verify', '--timeout', '500ms'] as const;
     const result = await load(urlOf(server), ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.verification).toMatchObject({ wrong: 0, stale: 0, missing: 0 });
     expect(result.datagrams?.lost).toBe(result.totals.failed);
   });
@@ -62,7 +62,7 @@ describe('datagrams', () => {
     const server = await started(new UdpServer());
     await server.stop();
     const result = await load(urlOf(server), '--duration', '300ms', '-c', 2, '--timeout', '100ms');
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.end).toBe('failed');
     expect(result.totals.succeeded).toBe(0);
     expect(result.errors.map(({ kind }) => kind)).toContain('timeout');

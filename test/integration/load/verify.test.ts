@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
 import { RespServer } from '../../support/load/resp-server.js';
-import { errorsOf, flawsOf, load } from '../../support/load/runs.js';
+import { errorsOf, inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { UdpServer } from '../../support/load/udp-server.js';
 
@@ -22,7 +22,7 @@ describe('a correct server', () => {
   ])('passes $args', async ({ args }) => {
     const server = await started(new RespServer());
     const result = await load(`redis://127.0.0.1:${server.port}`, ...FEW, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.verification).toMatchObject({ wrong: 0, stale: 0, missing: 0, lost: 0, passed: true });
     expect(result.verification?.checked).toBeGreaterThan(1000);
   });
@@ -33,7 +33,7 @@ describe('a correct server', () => {
     udp.faults.pieces = 150;
     for (const url of [`memcached://127.0.0.1:${tcp.port}`, `memcached+udp://127.0.0.1:${udp.port}`]) {
       const result = await load(url, ...FEW);
-      expect(flawsOf(result)).toEqual([]);
+      expect(inconsistenciesOf(result)).toEqual([]);
       expect(result.verification).toMatchObject({ passed: true });
     }
   });
@@ -42,7 +42,7 @@ describe('a correct server', () => {
     const server = await started(new RespServer());
     server.faults.resetAfter = 200;
     const result = await load(`redis://127.0.0.1:${server.port}`, ...FEW, '-P', 4);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     // Lost requests still fail the verification.
     expect(result.verification).toMatchObject({ wrong: 0, stale: 0, missing: 0, passed: false });
     expect(result.verification?.lost).toBe(errorsOf(result, 'reset'));
@@ -61,7 +61,7 @@ describe('a faulty server', () => {
     const args = ['-n', 2000, '-c', 1, '-r', 20, '--verify', '--ratio', '1:1'] as const;
     Object.assign(server.faults, faults);
     const result = await load(url, ...args);
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     const { verification } = result;
     expect(verification?.passed).toBe(false);
     expect(verification?.[field]).toBeGreaterThan(3);
@@ -74,7 +74,7 @@ describe('a faulty server', () => {
     const server = await started(new UdpServer());
     server.faults.loseEvery = 500;
     const result = await load(`memcached+udp://127.0.0.1:${server.port}`, ...FEW, '--timeout', '200ms');
-    expect(flawsOf(result)).toEqual([]);
+    expect(inconsistenciesOf(result)).toEqual([]);
     expect(result.verification).toMatchObject({ wrong: 0, stale: 0, missing: 0, passed: false });
     expect(result.verification?.lost).toBe(result.datagrams?.lost);
   });

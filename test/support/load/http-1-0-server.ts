@@ -1,7 +1,7 @@
 /** An HTTP/1.0 server without keep-alive: closing the connection ends the body. */
 import { type Framed, TcpServer } from './tcp-server.js';
 
-export class OldHttpServer extends TcpServer<string> {
+export class Http10Server extends TcpServer<string> {
   constructor() {
     super();
     this.faults.closeAfter = 1;

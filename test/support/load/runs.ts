@@ -4,7 +4,7 @@ import { parseLoad } from '../../../src/load/options/parse.js';
 import type { Plan } from '../../../src/load/plan/plan.js';
 import { medianOf } from '../../../src/load/result/cells.js';
 import type { ErrorCount, LoadResult } from '../../../src/load/result/result.js';
-import type { Outcome, Watch } from '../../../src/load/run/watch.js';
+import type { Outcome, RunObserver } from '../../../src/load/run/observer.js';
 import { soon } from '../wait.js';
 
 /** The plan of a command line. */
@@ -23,18 +23,18 @@ const RUN = new URL('../../../dist/load/run/run.js', import.meta.url).href;
 /** Only a run that hangs takes longer. */
 const DEADLINE_MS = 110_000;
 /** A long default timeout, so that a busy machine does not make requests fail. */
-const PATIENCE = ['--timeout', '100s'];
+const LONG_TIMEOUT = ['--timeout', '100s'];
 
-export async function runPlan(plan: Plan, watch: Partial<Watch> = {}): Promise<Outcome> {
+export async function runPlan(plan: Plan, observer: Partial<RunObserver> = {}): Promise<Outcome> {
   const { runPlan: run } = (await import(RUN)) as typeof import('../../../src/load/run/run.js');
-  return soon(run(plan, { signal: new AbortController().signal, ...watch }), DEADLINE_MS);
+  return soon(run(plan, { signal: new AbortController().signal, ...observer }), DEADLINE_MS);
 }
 
 /** Runs a command line, without warm-up unless it specifies one. */
 export async function load(...args: readonly (string | number)[]): Promise<LoadResult> {
   const warmup = args.includes('--warmup') || args.includes('-n') ? [] : ['--warmup', '0'];
-  const patience = args.includes('--timeout') ? [] : PATIENCE;
-  return (await runPlan(planOf(...args, ...warmup, ...patience))).result;
+  const timeout = args.includes('--timeout') ? [] : LONG_TIMEOUT;
+  return (await runPlan(planOf(...args, ...warmup, ...timeout))).result;
 }
 
 /** Progress of a run, updated every second. */
@@ -50,8 +50,8 @@ export async function loadWhile(
 ): Promise<LoadResult> {
   const seen: Seen = { errors: 0, succeeded: 0 };
   const stop = new AbortController();
-  const patience = args.includes('--timeout') ? [] : PATIENCE;
-  const run = runPlan(planOf(...args, '--duration', '1h', '--warmup', 0, ...patience), {
+  const timeout = args.includes('--timeout') ? [] : LONG_TIMEOUT;
+  const run = runPlan(planOf(...args, '--duration', '1h', '--warmup', 0, ...timeout), {
     signal: stop.signal,
     onProgress({ errors, point }) {
       seen.errors = errors;
@@ -76,11 +76,11 @@ export function errorsOf({ errors }: LoadResult, kind: ErrorCount['kind']): numb
 }
 
 /** Lists inconsistencies between a result's counts. */
-export function flawsOf(result: LoadResult): string[] {
+export function inconsistenciesOf(result: LoadResult): string[] {
   const { totals, operations, series } = result;
-  const flaws: string[] = [];
+  const inconsistencies: string[] = [];
   const expect = (what: string, got: number, wanted: number) => {
-    if (got !== wanted) flaws.push(`${what}: ${got} instead of ${wanted}`);
+    if (got !== wanted) inconsistencies.push(`${what}: ${got} instead of ${wanted}`);
   };
   // An interrupted run does not wait for all replies.
   const answered = totals.succeeded + totals.failed;
@@ -95,8 +95,8 @@ export function flawsOf(result: LoadResult): string[] {
   const timeouts = errorsOf(result, 'timeout');
   expect('latencies', totals.latency.count, totals.succeeded + Math.min(timeouts, totals.failed));
   const inSeries = series.reduce((sum, { succeeded }) => sum + succeeded, 0);
-  if (inSeries > totals.succeeded) flaws.push(`${inSeries} in the series, ${totals.succeeded} in all`);
-  return flaws;
+  if (inSeries > totals.succeeded) inconsistencies.push(`${inSeries} in the series, ${totals.succeeded} in all`);
+  return inconsistencies;
 }
 
 /** Number of measured requests that took longer than `ms`. */

@@ -24,7 +24,7 @@ export class Store {
   }
 
   /** Resets the statistics and keeps the data. */
-  forgetCounts(): void {
+  resetCounts(): void {
     this.reads = 0;
     this.writes = 0;
     this.hits = 0;

@@ -14,7 +14,7 @@ let threads: u64 = 1;
 let thread: u64 = 0;
 let owned: bool = false;
 /** Number of keys in this thread's partition, including inserts. */
-let places: u64 = 1;
+let partitionKeys: u64 = 1;
 let hotKeys: f64 = 0;
 let hotShare: f64 = 0;
 /** Next index of the sequential distribution. */
@@ -29,9 +29,9 @@ export function initKeys(kind: u32, count: f64, a: f64, b: f64, ownThread: u32, 
   thread = ownThread;
   threads = ofThreads;
   owned = own || kind == KEYS_LATEST;
-  places = keys / threads + <u64>(keys % threads > thread);
+  partitionKeys = keys / threads + <u64>(keys % threads > thread);
   cursor = 0;
-  insertedFrom = places;
+  insertedFrom = partitionKeys;
   if (kind == KEYS_ZIPF || kind == KEYS_LATEST) initZipf(a);
   hotKeys = a;
   hotShare = b;
@@ -39,17 +39,17 @@ export function initKeys(kind: u32, count: f64, a: f64, b: f64, ownThread: u32, 
 
 export function drawKey(): u64 {
   // With more threads than keys the partition may be empty. The thread then draws from all keys.
-  const own = places != 0;
+  const own = partitionKeys != 0;
   if (distribution == KEYS_SEQUENTIAL) {
-    const place = cursor++;
-    if (cursor >= (own ? places : keys)) cursor = 0;
-    return own ? keyAt(place) : place;
+    const index = cursor++;
+    if (cursor >= (own ? partitionKeys : keys)) cursor = 0;
+    return own ? keyAt(index) : index;
   }
-  if (owned && own) return keyAt(drawPlace(places));
-  return drawPlace(keys);
+  if (owned && own) return keyAt(drawIndex(partitionKeys));
+  return drawIndex(keys);
 }
 
-function drawPlace(n: u64): u64 {
+function drawIndex(n: u64): u64 {
   if (distribution == KEYS_ZIPF) return scramble(zipfRank(n), n);
   if (distribution == KEYS_LATEST) return n - 1 - zipfRank(n);
   if (distribution == KEYS_HOTSPOT) return drawHot(n);
@@ -67,35 +67,35 @@ export function isSequential(): bool {
   return distribution == KEYS_SEQUENTIAL;
 }
 
-export function goOnFrom(place: u64): void {
-  cursor = place;
+export function setCursor(index: u64): void {
+  cursor = index;
 }
 
 /** The next key to insert. */
 export function newKey(): u64 {
-  return keyAt(places++);
+  return keyAt(partitionKeys++);
 }
 
-export function noteInserted(place: u64): void {
-  places = max(places, place + 1);
-}
-
-@inline
-export function keyAt(place: u64): u64 {
-  return place * threads + thread;
+export function recordInsert(index: u64): void {
+  partitionKeys = max(partitionKeys, index + 1);
 }
 
 @inline
-export function placeOf(key: u64): u64 {
+export function keyAt(index: u64): u64 {
+  return index * threads + thread;
+}
+
+@inline
+export function keyIndex(key: u64): u64 {
   return key / threads;
 }
 
 /** Number of keys in this thread's partition. */
-export function placeCount(): u64 {
-  return places;
+export function partitionSize(): u64 {
+  return partitionKeys;
 }
 
 /** Size of the key space, extended by this thread's inserts only. */
 export function keyCount(): u64 {
-  return places == 0 ? keys : max(keys, keyAt(places - 1) + 1);
+  return partitionKeys == 0 ? keys : max(keys, keyAt(partitionKeys - 1) + 1);
 }

@@ -1,6 +1,7 @@
 /**
- * Zipf's law over 1 to n by rejection-inversion: W. Hörmann and G. Derflinger, "Rejection-inversion to generate variates
- * from monotone discrete distributions", ACM TOMACS 6(3), 1996. Constant time for any exponent above 0; n may change.
+ * Zipf's law over 1 to n by rejection-inversion: W. Hörmann and G. Derflinger, "Rejection-inversion to generate
+ * variates from monotone discrete distributions", ACM TOMACS 6(3), 1996.
+ * Constant time for any exponent above 0; n may change.
  */
 import { randomUnit } from "../base";
 

@@ -5,7 +5,7 @@ import { EVENT_CLOSING } from "../layout";
 import { isBodiless } from "../operation";
 import { DONE, ERROR, isReading, MISS } from "../settle";
 import { lineAt, lineLength, takeLine } from "./line";
-import { breakOff, endReply } from "./reply";
+import { protocolError, endReply } from "./reply";
 import { beginValue, feedValue, LENGTH_UNKNOWN } from "./value";
 
 /** Parser modes: the part expected next. */
@@ -26,7 +26,7 @@ const CLOSES: u32 = 4;
 export function readHttp(c: Connection, at: usize, end: usize): void {
   while (at < end && c.events == 0) {
     if (c.mode == BODY || c.mode == CHUNK || c.mode == UNTIL_END) {
-      at = passBody(c, at, end);
+      at = consumeBody(c, at, end);
       continue;
     }
     at = takeLine(c, at, end);
@@ -42,16 +42,16 @@ export function readHttp(c: Connection, at: usize, end: usize): void {
 /** EOF ends a body that has no length. */
 export function endHttp(c: Connection): void {
   if (c.mode != UNTIL_END) return;
-  c.mark = 0;
+  c.replyStart = 0;
   c.flags |= CLOSES;
   endResponse(c, 0);
 }
 
-function passBody(c: Connection, at: usize, end: usize): usize {
+function consumeBody(c: Connection, at: usize, end: usize): usize {
   if (c.mode == UNTIL_END) {
     if (c.isChecked) feedValue(c, at, <u32>(end - at));
-    c.bytes += <u32>(end - c.mark);
-    c.mark = end;
+    c.bytes += <u32>(end - c.replyStart);
+    c.replyStart = end;
     return end;
   }
   const bytes = min<u64>(c.left, <u64>(end - at));
@@ -72,7 +72,7 @@ function onStatus(c: Connection, line: usize, length: u32): void {
   const isStatus = length >= 12 && (load<u64>(line) & 0xffffffffffffff) == 0x2e312f50545448;
   c.status = isStatus ? <u32>parseDecimal(line + 9, line + 12) : 0;
   if (c.status < 100 || c.status > 999) {
-    breakOff(c, line, min<u32>(length, 64));
+    protocolError(c, line, min<u32>(length, 64));
     return;
   }
   c.flags = load<u8>(line + 7) == 0x30 ? CLOSES : 0;
@@ -84,14 +84,14 @@ function onStatus(c: Connection, line: usize, length: u32): void {
 function isNamed(line: usize, length: u32, name: string): bool {
   const letters: u32 = name.length;
   if (length <= letters || load<u8>(line + letters) != 0x3a) return false;
-  return hasLetters(line, name);
+  return matchesIgnoringCase(line, name);
 }
 
-function hasLetters(at: usize, word: string): bool {
+function matchesIgnoringCase(at: usize, word: string): bool {
   for (let i: u32 = 0; i < <u32>word.length; i++) {
     const letter: u32 = load<u8>(at + i);
-    const small = letter - 0x41 < 26 ? letter | 0x20 : letter;
-    if (small != <u32>word.charCodeAt(i)) return false;
+    const lower = letter - 0x41 < 26 ? letter | 0x20 : letter;
+    if (lower != <u32>word.charCodeAt(i)) return false;
   }
   return true;
 }
@@ -99,7 +99,7 @@ function hasLetters(at: usize, word: string): bool {
 /** Whether a field's value contains a word. */
 function contains(line: usize, length: u32, from: u32, word: string): bool {
   for (let i = from; i + <u32>word.length <= length; i++) {
-    if (hasLetters(line + i, word)) return true;
+    if (matchesIgnoringCase(line + i, word)) return true;
   }
   return false;
 }
@@ -123,19 +123,19 @@ function onField(c: Connection, line: usize, length: u32, at: usize): void {
 
 function readLength(c: Connection, line: usize, length: u32): void {
   const end = line + length;
-  const at = passBlanks(line + 15, end);
+  const at = skipBlanks(line + 15, end);
   const bytes = parseDecimal(at, end);
-  const isNumber = parsedTo != at && passBlanks(parsedTo, end) == end && bytes >= 0;
+  const isNumber = parsedTo != at && skipBlanks(parsedTo, end) == end && bytes >= 0;
   // With conflicting lengths the end of the response is unknown (RFC 9112, 6.3).
   if (!isNumber || ((c.flags & HAS_LENGTH) != 0 && c.left != <u64>bytes)) {
-    breakOff(c, line, min<u32>(length, 64));
+    protocolError(c, line, min<u32>(length, 64));
     return;
   }
   c.left = bytes;
   c.flags |= HAS_LENGTH;
 }
 
-function passBlanks(at: usize, end: usize): usize {
+function skipBlanks(at: usize, end: usize): usize {
   while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;
   return at;
 }
@@ -170,7 +170,7 @@ function onChunkSize(c: Connection, line: usize, length: u32): void {
   }
   const next: u32 = digits < length ? load<u8>(line + digits) : 0x3b;
   if (digits == 0 || digits > 15 || (next != 0x3b && next != 0x20 && next != 0x09)) {
-    breakOff(c, line, min<u32>(length, 64));
+    protocolError(c, line, min<u32>(length, 64));
     return;
   }
   c.left = size;
@@ -178,7 +178,7 @@ function onChunkSize(c: Connection, line: usize, length: u32): void {
 }
 
 function onChunkEnd(c: Connection, line: usize, length: u32): void {
-  if (length != 0) breakOff(c, line, min<u32>(length, 64));
+  if (length != 0) protocolError(c, line, min<u32>(length, 64));
   c.mode = CHUNK_SIZE;
 }
 

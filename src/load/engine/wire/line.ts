@@ -1,5 +1,5 @@
 /** Splits input into lines that end in CR LF or LF. A line may span reads. */
-import { Connection, LINE_KEPT } from "../connection";
+import { Connection, LINE_BUFFER_SIZE } from "../connection";
 
 /** Further results of `takeLine` (AssemblyScript has no multi-value return): the line without its terminator. */
 export let lineAt: usize = 0;
@@ -10,11 +10,11 @@ export function takeLine(c: Connection, at: usize, end: usize): usize {
   let feed = at;
   while (feed < end && load<u8>(feed) != 0x0a) feed++;
   if (feed == end) {
-    keep(c, at, end);
+    bufferLine(c, at, end);
     return 0;
   }
   if (c.lineLength != 0) {
-    keep(c, at, feed);
+    bufferLine(c, at, feed);
     lineAt = c.line;
     lineLength = c.lineLength;
     c.lineLength = 0;
@@ -27,8 +27,8 @@ export function takeLine(c: Connection, at: usize, end: usize): usize {
 }
 
 /** Appends to the connection's line buffer, truncating when it is full. */
-export function keep(c: Connection, at: usize, end: usize): void {
-  const bytes = min(<u32>(end - at), LINE_KEPT - c.lineLength);
+export function bufferLine(c: Connection, at: usize, end: usize): void {
+  const bytes = min(<u32>(end - at), LINE_BUFFER_SIZE - c.lineLength);
   memory.copy(c.line + c.lineLength, at, bytes);
   c.lineLength += bytes;
 }

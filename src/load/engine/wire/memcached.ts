@@ -3,7 +3,7 @@ import { parseDecimal, parsedTo } from "../base";
 import { Connection } from "../connection";
 import { DONE, ERROR, MISS } from "../settle";
 import { lineAt, lineLength, takeLine } from "./line";
-import { breakOff, endReply } from "./reply";
+import { protocolError, endReply } from "./reply";
 import { beginValue, feedValue } from "./value";
 
 /** Parser modes: a line; a value followed by more lines; a value that ends the reply (meta). */
@@ -14,7 +14,7 @@ const LAST_VALUE: u32 = 2;
 export function readMemcached(c: Connection, at: usize, end: usize): void {
   while (at < end && c.events == 0) {
     if (c.mode != LINE) {
-      at = passValue(c, at, end);
+      at = consumeValue(c, at, end);
       continue;
     }
     at = takeLine(c, at, end);
@@ -23,14 +23,14 @@ export function readMemcached(c: Connection, at: usize, end: usize): void {
   }
 }
 
-function passValue(c: Connection, at: usize, end: usize): usize {
+function consumeValue(c: Connection, at: usize, end: usize): usize {
   const bytes = min<u64>(c.left, <u64>(end - at));
   if (c.isChecked && c.left > 2) feedValue(c, at, <u32>min<u64>(bytes, c.left - 2));
   c.left -= bytes;
   at += <usize>bytes;
   if (c.left != 0) return at;
   if (load<u8>(at - 1) != 0x0a) {
-    breakOff(c, 0, 0);
+    protocolError(c, 0, 0);
     return at;
   }
   const isLast = c.mode == LAST_VALUE;
@@ -64,7 +64,7 @@ function onLine(c: Connection, line: usize, length: u32, at: usize): void {
     // bytes flags*
     beginData(c, line, length, 0, LAST_VALUE);
   } else if (!isReply(line, length)) {
-    breakOff(c, line, min<u32>(length, 64));
+    protocolError(c, line, min<u32>(length, 64));
   } else if (!begins(line, length, "STAT ") && !begins(line, length, "ITEM ")) {
     const outcome = outcomeOf(c, line, length);
     c.found = 0;
@@ -104,7 +104,7 @@ function beginData(c: Connection, line: usize, length: u32, words: u32, mode: u3
   }
   const bytes = parseDecimal(min(at, end), end);
   if (parsedTo <= at || bytes < 0 || (parsedTo < end && load<u8>(parsedTo) != 0x20)) {
-    breakOff(c, line, min<u32>(length, 64));
+    protocolError(c, line, min<u32>(length, 64));
     return;
   }
   beginValue(c, bytes);

@@ -6,12 +6,12 @@ import { settle } from "../settle";
 
 /** `at` is the reply's end address. */
 export function endReply(c: Connection, outcome: u32, text: usize, length: u32, at: usize): void {
-  const bytes = c.bytes + <u32>(at - c.mark);
+  const bytes = c.bytes + <u32>(at - c.replyStart);
   c.bytes = 0;
-  c.mark = at;
+  c.replyStart = at;
   if (c.head == c.sent) {
     // A reply without a request, such as `-ERR max number of clients reached`.
-    breakOff(c, text, length);
+    protocolError(c, text, length);
     return;
   }
   const e: Entry = entryAt(c, c.head);
@@ -21,7 +21,7 @@ export function endReply(c: Connection, outcome: u32, text: usize, length: u32, 
 }
 
 /** Reports a protocol error and flags the connection as broken. */
-export function breakOff(c: Connection, text: usize, length: u32): void {
+export function protocolError(c: Connection, text: usize, length: u32): void {
   reportFailure(c.number, FAIL_PROTOCOL, 0, text, length);
   c.events |= EVENT_BROKEN;
 }

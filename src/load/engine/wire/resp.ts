@@ -6,29 +6,29 @@ import { parseDecimal, parsedTo } from "../base";
 import { Connection } from "../connection";
 import { isVerified } from "../run";
 import { DONE, ERROR, MISS } from "../settle";
-import { keep, lineAt, lineLength, takeLine } from "./line";
-import { breakOff, endReply } from "./reply";
+import { bufferLine, lineAt, lineLength, takeLine } from "./line";
+import { protocolError, endReply } from "./reply";
 import { beginValue, feedValue } from "./value";
 
 /** Parser modes: a line, or the bytes of a bulk string with its CR LF. */
 const LINE: u32 = 0;
 const BYTES: u32 = 1;
 
-const LONG_ERROR: u32 = 0x21;
+const BULK_ERROR: u32 = 0x21;
 const ATTRIBUTES: u32 = 0x7c;
 const PUSH: u32 = 0x3e;
 const MAP: u32 = 0x25;
 /** A larger length or element count is a protocol error. */
-const COUNT_MOST: i64 = 0xffffffff;
+const COUNT_MAX: i64 = 0xffffffff;
 
 export function readResp(c: Connection, at: usize, end: usize): void {
   while (at < end && c.events == 0) {
     if (c.mode == BYTES) {
-      at = passBytes(c, at, end);
+      at = consumeBytes(c, at, end);
       continue;
     }
     if (c.elements == 0 && c.lineLength == 0 && !isVerified) {
-      const next = endOfWhole(at, end);
+      const next = endOfSimpleReply(at, end);
       if (next != 0) {
         endReply(c, DONE, 0, 0, next);
         at = next;
@@ -50,7 +50,7 @@ const OK_MASK: u64 = 0xffffffffff;
  * parsed line by line. It may read past `end` (into SLACK), but those bytes never affect the result.
  */
 @inline
-function endOfWhole(at: usize, end: usize): usize {
+function endOfSimpleReply(at: usize, end: usize): usize {
   if ((load<u64>(at) & OK_MASK) == OK_LINE) return at + 5 <= end ? at + 5 : 0;
   if (load<u8>(at) != 0x24) return 0;
   let digit: u32 = <u32>load<u8>(at, 1) - 0x30;
@@ -68,19 +68,19 @@ function endOfWhole(at: usize, end: usize): usize {
   return next <= end && load<u16>(next - 2) == 0x0a0d ? next : 0;
 }
 
-function passBytes(c: Connection, at: usize, end: usize): usize {
+function consumeBytes(c: Connection, at: usize, end: usize): usize {
   const bytes = min<u64>(c.left, <u64>(end - at));
   if (c.left > 2) {
     const content = <u32>min<u64>(bytes, c.left - 2);
     if (c.isChecked) feedValue(c, at, content);
     // Keep the text of a bulk error.
-    else if (c.first == LONG_ERROR) keep(c, at, at + content);
+    else if (c.first == BULK_ERROR) bufferLine(c, at, at + content);
   }
   c.left -= bytes;
   at += <usize>bytes;
   if (c.left != 0) return at;
   if (load<u8>(at - 1) != 0x0a) {
-    breakOff(c, 0, 0);
+    protocolError(c, 0, 0);
     return at;
   }
   c.mode = LINE;
@@ -124,7 +124,7 @@ function onLine(c: Connection, line: usize, length: u32, at: usize): void {
       beginElements(c, type, line, length, at, isTop);
       break;
     default:
-      breakOff(c, line, min<u32>(length, 64));
+      protocolError(c, line, min<u32>(length, 64));
   }
 }
 
@@ -133,8 +133,8 @@ const INVALID_COUNT: i64 = -2;
 /** The length or element count after the type byte; -1 for null. Returns INVALID_COUNT after a protocol error. */
 function readCount(c: Connection, line: usize, length: u32): i64 {
   const count = parseDecimal(line + 1, line + length);
-  if (parsedTo != line + 1 && parsedTo == line + length && count >= -1 && count <= COUNT_MOST) return count;
-  breakOff(c, line, min<u32>(length, 64));
+  if (parsedTo != line + 1 && parsedTo == line + length && count >= -1 && count <= COUNT_MAX) return count;
+  protocolError(c, line, min<u32>(length, 64));
   return INVALID_COUNT;
 }
 
@@ -145,7 +145,7 @@ function beginString(c: Connection, line: usize, length: u32, at: usize, isTop: 
     endElement(c, isTop ? MISS : DONE, 0, 0, at);
     return;
   }
-  if (isTop && c.first != LONG_ERROR) beginValue(c, count);
+  if (isTop && c.first != BULK_ERROR) beginValue(c, count);
   c.left = count + 2;
   c.mode = BYTES;
 }
@@ -167,6 +167,6 @@ function beginElements(c: Connection, type: u32, line: usize, length: u32, at: u
 function endElement(c: Connection, outcome: u32, text: usize, length: u32, at: usize): void {
   if (--c.elements != 0) return;
   if (c.first == PUSH || c.first == ATTRIBUTES) return;
-  if (c.first == LONG_ERROR) outcome = ERROR;
+  if (c.first == BULK_ERROR) outcome = ERROR;
   endReply(c, outcome, text, length, at);
 }

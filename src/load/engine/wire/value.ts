@@ -1,9 +1,9 @@
 /** Checks a value against its own header while its chunks arrive (--verify). */
 import { Connection, entryAt } from "../connection";
-import { VERIFIED_LEAST } from "../layout";
+import { VALUE_HEADER_SIZE } from "../layout";
 import { isVerified } from "../run";
 import { isReading } from "../settle";
-import { isFiller, tagOf } from "../values";
+import { matchesPool, tagOf } from "../values";
 
 /** The protocol gives no length in advance, so the length in the value's header is used. */
 export const LENGTH_UNKNOWN: u64 = 0xffffffff;
@@ -12,20 +12,20 @@ export const LENGTH_UNKNOWN: u64 = 0xffffffff;
 export function beginValue(c: Connection, bytes: u64): void {
   if (!isVerified || c.head == c.sent || !isReading(entryAt(c, c.head))) return;
   c.isChecked = true;
-  c.isIntact = bytes >= VERIFIED_LEAST && bytes <= LENGTH_UNKNOWN;
+  c.isIntact = bytes >= VALUE_HEADER_SIZE && bytes <= LENGTH_UNKNOWN;
   c.valueBytes = 0;
   c.valueLength = <u32>bytes;
 }
 
 export function feedValue(c: Connection, at: usize, bytes: u32): void {
   if (!c.isChecked || !c.isIntact) return;
-  while (bytes != 0 && c.valueBytes < VERIFIED_LEAST) {
+  while (bytes != 0 && c.valueBytes < VALUE_HEADER_SIZE) {
     store<u8>(headerOf(c) + c.valueBytes, load<u8>(at++));
     bytes--;
-    if (++c.valueBytes == VERIFIED_LEAST) endHeader(c);
+    if (++c.valueBytes == VALUE_HEADER_SIZE) endHeader(c);
   }
   if (bytes == 0 || !c.isIntact) return;
-  if (!isFiller(at, bytes, c.valueBytes, c.valueTag)) c.isIntact = false;
+  if (!matchesPool(at, bytes, c.valueBytes, c.valueTag)) c.isIntact = false;
   c.valueBytes += bytes;
 }
 
@@ -36,7 +36,7 @@ function headerOf(c: Connection): usize {
 }
 
 function endHeader(c: Connection): void {
-  if (c.valueLength == <u32>LENGTH_UNKNOWN) c.valueLength = c.valueSays;
-  if (c.valueSays != c.valueLength) c.isIntact = false;
+  if (c.valueLength == <u32>LENGTH_UNKNOWN) c.valueLength = c.valueHeaderLength;
+  if (c.valueHeaderLength != c.valueLength) c.isIntact = false;
   else if (c.valueTag != tagOf(c.valueKey, c.valueVersion, c.valueLength)) c.isIntact = false;
 }

@@ -1,12 +1,12 @@
 /** Options that control how much is sent, and when. */
 import { readCount, readDuration, readRate } from '../../plan/quantity.js';
-import { LEAST_SECONDS, MOST_SECONDS, readRamp, readSteps } from '../../plan/schedule.js';
+import { MAX_SECONDS, MIN_SECONDS, readRamp, readSteps } from '../../plan/schedule.js';
 import { UsageError } from '../../plan/usage-error.js';
 import { oneOf, single } from '../option.js';
 
-const MOST_CONNECTIONS = 60_000;
+const MAX_CONNECTIONS = 60_000;
 /** A UDP request id has 16 bits. */
-const MOST_PIPELINE = 65_535;
+const MAX_PIPELINE = 65_535;
 
 /** Shared by a run and a sweep. */
 export const COMMON_LOAD = {
@@ -18,7 +18,7 @@ export const COMMON_LOAD = {
       summary: 'maximum in-flight requests per connection; few HTTP servers support more than 1',
       default: '1; open loop: redis, memcached 1024, UDP 64, http 1',
     },
-    (text) => readCount(text, 1, MOST_PIPELINE),
+    (text) => readCount(text, 1, MAX_PIPELINE),
   ),
   threads: single(
     { names: ['threads'], short: 'T', argument: '<n>', summary: 'threads that share the connections', default: '1' },
@@ -73,7 +73,7 @@ export const RUN_LOAD = {
       summary: 'total number of connections',
       default: '50',
     },
-    (text) => readCount(text, 1, MOST_CONNECTIONS),
+    (text) => readCount(text, 1, MAX_CONNECTIONS),
   ),
   duration: single(
     {
@@ -82,7 +82,7 @@ export const RUN_LOAD = {
       summary: 'measured time, after the warm-up',
       default: '10s',
     },
-    (text) => readDuration(text, LEAST_SECONDS, MOST_SECONDS),
+    (text) => readDuration(text, MIN_SECONDS, MAX_SECONDS),
   ),
   requests: single(
     {
@@ -137,14 +137,14 @@ export const SWEEP_LOAD = {
   ),
   step: single(
     { names: ['step', 'step-time'], argument: '<time>', summary: 'measured time of each step', default: '5s' },
-    (text) => readDuration(text, LEAST_SECONDS, 3600),
+    (text) => readDuration(text, MIN_SECONDS, 3600),
   ),
 };
 
-const MOST_STEPS = 200;
+const MAX_STEPS = 200;
 
 function readConnections(text: string): readonly number[] {
-  return ascending(text.split(',').map((one) => readCount(one, 1, MOST_CONNECTIONS)));
+  return ascending(text.split(',').map((one) => readCount(one, 1, MAX_CONNECTIONS)));
 }
 
 function readRates(text: string): readonly number[] {
@@ -152,12 +152,12 @@ function readRates(text: string): readonly number[] {
   if (to === undefined) return ascending(text.split(',').map((one) => readRate(one)));
   if (count === undefined || more !== undefined)
     throw new UsageError('expected rates (10k,20k) or from:to:steps (10k:100k:10)');
-  const [first, last, steps] = [readRate(from), readRate(to), readCount(count, 2, MOST_STEPS)];
+  const [first, last, steps] = [readRate(from), readRate(to), readCount(count, 2, MAX_STEPS)];
   if (first >= last) throw new UsageError(`${from} is not less than ${to}`);
   return Array.from({ length: steps }, (_, i) => first + ((last - first) * i) / (steps - 1));
 }
 
 function ascending(numbers: readonly number[]): readonly number[] {
-  if (numbers.length > MOST_STEPS) throw new UsageError(`expected at most ${MOST_STEPS} steps`);
+  if (numbers.length > MAX_STEPS) throw new UsageError(`expected at most ${MAX_STEPS} steps`);
   return [...new Set(numbers)].sort((a, b) => a - b);
 }

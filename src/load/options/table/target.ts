@@ -40,7 +40,7 @@ export const TARGET = {
   ),
   tls: flag({ names: ['tls'], summary: 'with -h and -p: use TLS, like rediss://' }),
   caFile: single(
-    { names: ['cacert'], argument: '<file>', summary: "TLS: CA certificates to verify the server with (PEM)" },
+    { names: ['cacert'], argument: '<file>', summary: 'TLS: CA certificates to verify the server with (PEM)' },
     text,
   ),
   insecure: flag({ names: ['insecure'], summary: 'TLS: skip certificate verification' }),

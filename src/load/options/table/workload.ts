@@ -6,10 +6,10 @@ import { UsageError } from '../../plan/usage-error.js';
 import { readValueSizes } from '../../plan/value-sizes.js';
 import { flag, listOf, repeatable, single } from '../option.js';
 
-const MOST_KEYS = 1e9;
-const MOST_DIGITS = 20;
+const MAX_KEYS = 1e9;
+const MAX_DIGITS = 20;
 /** memcached's longest key. */
-export const MOST_KEY_BYTES = 250;
+export const MAX_KEY_BYTES = 250;
 
 export const OPERATIONS = {
   workload: single(
@@ -34,8 +34,7 @@ export const OPERATIONS = {
       names: ['tests'],
       short: 't',
       argument: '<name,...>',
-      summary:
-        "redis-benchmark's tests (get, set, incr, lpush, hset, zadd ...), run as an even mix, not in sequence",
+      summary: "redis-benchmark's tests (get, set, incr, lpush, hset, zadd ...), run as an even mix, not in sequence",
     },
     (text) => text.toLowerCase().split(','),
   ),
@@ -79,7 +78,7 @@ export const KEYS = {
       summary: 'number of keys',
       default: '100k',
     },
-    (text) => readCount(text, 1, MOST_KEYS),
+    (text) => readCount(text, 1, MAX_KEYS),
   ),
   distribution: single(
     {
@@ -97,9 +96,12 @@ export const KEYS = {
   ),
   keyDigits: single(
     { names: ['key-digits'], argument: '<n>', summary: 'width of the zero-padded key number', default: '12' },
-    (text) => readCount(text, 1, MOST_DIGITS),
+    (text) => readCount(text, 1, MAX_DIGITS),
   ),
-  preload: flag({ names: ['preload'], summary: 'store every key once before the run; the default with YCSB and --verify' }),
+  preload: flag({
+    names: ['preload'],
+    summary: 'store every key once before the run; the default with YCSB and --verify',
+  }),
   noPreload: flag({ names: ['no-preload'], summary: 'skip the preload, even with YCSB' }),
 };
 
@@ -135,16 +137,15 @@ function readRatio(text: string): { readonly sets: number; readonly gets: number
 }
 
 /** memcached reads a larger value as a Unix time. */
-const MOST_TTL = 30 * 24 * 3600;
+const MAX_TTL = 30 * 24 * 3600;
 
 function readTtl(text: string): number {
-  const seconds = readDuration(text, 1, MOST_TTL);
+  const seconds = readDuration(text, 1, MAX_TTL);
   if (!Number.isInteger(seconds)) throw new UsageError('expected whole seconds');
   return seconds;
 }
 
 function readPrefix(text: string): string {
-  if (Buffer.byteLength(text) > MOST_KEY_BYTES - 1)
-    throw new UsageError(`expected at most ${MOST_KEY_BYTES - 1} bytes`);
+  if (Buffer.byteLength(text) > MAX_KEY_BYTES - 1) throw new UsageError(`expected at most ${MAX_KEY_BYTES - 1} bytes`);
   return text;
 }

@@ -8,10 +8,10 @@ export class Html {
   }
 }
 
-type Hole = Html | string | number | undefined | readonly Html[];
+type Interpolation = Html | string | number | undefined | readonly Html[];
 
-export function html(parts: TemplateStringsArray, ...holes: Hole[]): Html {
-  return new Html(parts.reduce((text, part, at) => text + textOf(holes[at - 1]) + part));
+export function html(parts: TemplateStringsArray, ...values: Interpolation[]): Html {
+  return new Html(parts.reduce((text, part, at) => text + textOf(values[at - 1]) + part));
 }
 
 /** JSON for a <script> element, escaped so that it cannot close the element. */
@@ -24,11 +24,11 @@ export function raw(text: string): Html {
   return new Html(text);
 }
 
-function textOf(hole: Hole): string {
-  if (hole === undefined) return '';
-  if (hole instanceof Html) return hole.text;
-  if (Array.isArray(hole)) return hole.map((part: Html) => part.text).join('');
-  return String(hole).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+function textOf(value: Interpolation): string {
+  if (value === undefined) return '';
+  if (value instanceof Html) return value.text;
+  if (Array.isArray(value)) return value.map((part: Html) => part.text).join('');
+  return String(value).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
 function unicodeEscape(character: string): string {

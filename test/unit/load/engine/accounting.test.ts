@@ -24,7 +24,8 @@ function play(seed: number): Counts[] {
   const send = (c: number, time: number) => {
     if (isOpen) harness.beginOnly(time);
     else harness.exports.fill(c, time);
-    waiting[c] = (waiting[c] ?? 0) + countCommands(harness.build(c, draw() < 0.3 ? harness.room : undefined));
+    waiting[c] =
+      (waiting[c] ?? 0) + countCommands(harness.build(c, draw() < 0.3 ? harness.maxRequestBytes : undefined));
   };
   const answer = (c: number, time: number) => {
     const replies = Math.floor(draw() * ((waiting[c] ?? 0) + 1));
@@ -32,14 +33,14 @@ function play(seed: number): Counts[] {
     expect(harness.receive(texts.join(''), time, c)).toBe(0);
     waiting[c] = (waiting[c] ?? 0) - replies;
   };
-  const breakOff = (c: number, time: number) => {
+  const reset = (c: number, time: number) => {
     harness.exports.dropped(c, FAIL_RESET, time);
     if (draw() < 0.5) harness.exports.opened(c, 0, 0, time);
     waiting[c] = 0;
   };
   for (let step = 0; step < 300; step++) {
     const action = draw();
-    const act = action < 0.4 ? send : action < 0.9 ? answer : breakOff;
+    const act = action < 0.4 ? send : action < 0.9 ? answer : reset;
     act(Math.floor(draw() * CONNECTIONS), step * 10_000);
   }
   harness.exports.endRun();

@@ -49,7 +49,7 @@ describe('a closed loop', () => {
       harness.receive(MISS.repeat(sent));
     }
     expect(batches).toEqual([4, 4, 2, 0, 0]);
-    expect(harness.exports.leftRequests()).toBe(0);
+    expect(harness.exports.remainingRequests()).toBe(0);
     expect(harness.counts()).toMatchObject({ sent: 10, succeeded: 10, misses: 10, failed: 0 });
   });
 

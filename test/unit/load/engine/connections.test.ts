@@ -10,7 +10,7 @@ describe('a connection that breaks', () => {
   it('loses sent requests and requeues unsent ones', () => {
     const harness = new Harness({ connections: 2, pipeline: 10, requests: 10 });
     harness.exports.fill(0, 0);
-    const sent = countCommands(harness.build(0, harness.room + 40));
+    const sent = countCommands(harness.build(0, harness.maxRequestBytes + 40));
     expect(sent).toBeGreaterThan(0);
     expect(sent).toBeLessThan(10);
     harness.receive(MISS);

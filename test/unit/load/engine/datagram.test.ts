@@ -22,7 +22,7 @@ function send(harness: Harness, time = 0): number[] {
   harness.exports.fill(0, time);
   const ids: number[] = [];
   while (harness.exports.hasUnbuilt(0) !== 0) {
-    const bytes = harness.build(0, harness.room);
+    const bytes = harness.build(0, harness.maxRequestBytes);
     if (bytes.length === 0) break;
     if (bytes.readUInt16BE(2) !== 0 || bytes.readUInt32BE(4) !== 0x10000) throw new Error(bytes.toString('hex'));
     ids.push(bytes.readUInt16BE(0));
@@ -129,7 +129,7 @@ describe('datagrams', () => {
       for (let i = 0; i < count; i++) open.exports.dirty(i);
       open.exports.forgetDirty();
       for (;;) {
-        const bytes = open.build(0, open.room);
+        const bytes = open.build(0, open.maxRequestBytes);
         if (bytes.length === 0) break;
         sent++;
         const id = bytes.readUInt16BE(0);
@@ -138,7 +138,7 @@ describe('datagrams', () => {
     }
     expect(sent).toBe(8192);
     open.datagram(0, MISS, 20_100);
-    expect(open.build(0, open.room).readUInt16BE(0)).toBe(8192);
+    expect(open.build(0, open.maxRequestBytes).readUInt16BE(0)).toBe(8192);
   });
 
   it('are separate for the read and the write of a read-modify-write', () => {
@@ -146,7 +146,7 @@ describe('datagrams', () => {
     const [read = 0] = send(harness);
     harness.datagram(read, MISS, 100);
     expect(harness.exports.outstanding()).toBe(1);
-    const bytes = harness.build(0, harness.room);
+    const bytes = harness.build(0, harness.maxRequestBytes);
     expect(bytes.toString('latin1', 8)).toMatch(/^set /);
     harness.datagram(bytes.readUInt16BE(0), 'STORED\r\n', 300);
     expect(harness.counts()).toMatchObject({ sent: 1, succeeded: 1, misses: 1, hits: 0 });
@@ -159,7 +159,7 @@ describe('datagrams', () => {
     const harness = udp({ workload: { operations: [MODIFY], keys: 1, verify: true } });
     const [read = 0] = send(harness);
     harness.datagram(read, MISS);
-    const set = harness.build(0, harness.room);
+    const set = harness.build(0, harness.maxRequestBytes);
     const value = Buffer.from(set.subarray(-34, -2));
     harness.datagram(set.readUInt16BE(0), 'STORED\r\n');
     const [again = 0] = send(harness);
@@ -195,17 +195,17 @@ describe('datagrams', () => {
 function play(seed: number): { harness: Harness; received: number; time: number } {
   const draw = random(seed);
   const harness = udp({ pipeline: 1 + Math.floor(draw() * 50), seed });
-  const flying: number[] = [];
+  const datagramsInFlight: number[] = [];
   let time = 0;
   let received = 0;
   for (let step = 0; step < 200; step++) {
     time += draw() * 50_000;
     harness.exports.findTimedOut(0, time);
-    flying.push(...send(harness, time));
-    for (let i = Math.floor(draw() * 20); i > 0 && flying.length > 0; i--) {
-      const at = Math.floor(draw() * flying.length);
-      const id = flying[at] ?? 0;
-      if (draw() < 0.9) flying.splice(at, 1);
+    datagramsInFlight.push(...send(harness, time));
+    for (let i = Math.floor(draw() * 20); i > 0 && datagramsInFlight.length > 0; i--) {
+      const at = Math.floor(draw() * datagramsInFlight.length);
+      const id = datagramsInFlight[at] ?? 0;
+      if (draw() < 0.9) datagramsInFlight.splice(at, 1);
       if (draw() < 0.1) continue;
       harness.datagram(id, MISS, time);
       received++;

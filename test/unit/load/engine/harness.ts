@@ -91,7 +91,7 @@ export function planOf({ protocol = 'redis', target, workload, ...rest }: Change
 export class Harness {
   readonly engine: LoadEngine;
   readonly plan: Plan;
-  readonly room: number;
+  readonly maxRequestBytes: number;
   readonly failures: Failure[] = [];
   readonly #readAt: number;
   readonly #outAt: number;
@@ -102,9 +102,9 @@ export class Harness {
     this.plan = planOf(changes);
     this.engine = newEngine((failure) => this.failures.push(failure));
     const { connections, requests = Number.POSITIVE_INFINITY } = this.plan;
-    this.room = prepare(this.engine, this.plan, thread, connections, 0).room;
+    this.maxRequestBytes = prepare(this.engine, this.plan, thread, connections, 0).maxRequestBytes;
     this.#readAt = this.exports.allocate(READ_BYTES) >>> 0;
-    this.#outBytes = Math.max(1 << 18, this.room);
+    this.#outBytes = Math.max(1 << 18, this.maxRequestBytes);
     this.#outAt = this.exports.allocate(this.#outBytes) >>> 0;
     beginRun(this.engine, this.plan, false);
     setSchedule(this.engine, this.plan, thread);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EVENT_CLOSING } from '../../../../src/load/engine/layout.js';
 import { command, SET } from './harness.js';
-import { expectSameHoweverCut, garbage, isBroken, Reader, type Reply } from './reader.js';
+import { expectSameForAnySplit, garbage, isBroken, Reader, type Reply } from './reader.js';
 
 const SEED = 33;
 const BODY = fc.oneof(
@@ -107,10 +107,10 @@ const REPLY: fc.Arbitrary<Reply> = fc.oneof(
 
 describe('HTTP responses', () => {
   const reader = new Reader('http');
-  const elsewhere = new Reader('http', { padding: 0x30 });
+  const otherPadding = new Reader('http', { padding: 0x30 });
 
   it('parse the same however they are split', () => {
-    expectSameHoweverCut(reader, elsewhere, REPLY, SEED);
+    expectSameForAnySplit(reader, otherPadding, REPLY, SEED);
   });
 
   it.each([
@@ -197,7 +197,7 @@ describe('HTTP responses', () => {
       fc.property(garbage(words), (bytes) => {
         const whole = reader.read(bytes, [], { ends: true });
         const cuts = [...bytes.keys()].filter((i) => i % 7 === 0);
-        expect(elsewhere.read(bytes, [], { ends: true })).toEqual(whole);
+        expect(otherPadding.read(bytes, [], { ends: true })).toEqual(whole);
         expect({ ...reader.read(bytes, cuts, { ends: true }), texts: [] }).toEqual({ ...whole, texts: [] });
       }),
       { seed: SEED, numRuns: 600 },

@@ -1,7 +1,7 @@
 /** Replies of memcached's text protocol. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { expectSameHoweverCut, garbage, isBroken, Reader, type Reply } from './reader.js';
+import { expectSameForAnySplit, garbage, isBroken, Reader, type Reply } from './reader.js';
 
 const SEED = 32;
 const KEY = fc.string({ unit: fc.constantFrom(...'abcXYZ0123:-END'), minLength: 1, maxLength: 250 });
@@ -65,10 +65,10 @@ const REPLY: fc.Arbitrary<Reply> = fc.oneof(
 
 describe("memcached's replies", () => {
   const reader = new Reader('memcached');
-  const elsewhere = new Reader('memcached', { padding: 0x45 });
+  const otherPadding = new Reader('memcached', { padding: 0x45 });
 
   it('parse the same however they are split', () => {
-    expectSameHoweverCut(reader, elsewhere, REPLY, SEED);
+    expectSameForAnySplit(reader, otherPadding, REPLY, SEED);
   });
 
   it.each([
@@ -125,7 +125,7 @@ describe("memcached's replies", () => {
           bytes,
           [...bytes.keys()].filter((i) => i % 7 === 0),
         );
-        expect(elsewhere.read(bytes)).toEqual(whole);
+        expect(otherPadding.read(bytes)).toEqual(whole);
         expect({ ...pieces, texts: [] }).toEqual({ ...whole, texts: [] });
       }),
       { seed: SEED, numRuns: 600 },

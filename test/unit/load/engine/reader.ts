@@ -24,15 +24,18 @@ export interface Reading {
   readonly events: number;
 }
 
-const UNDER_WAY = 12;
+const IN_FLIGHT = 12;
 
 export class Reader {
   readonly harness: Harness;
   /** Fills the memory after the input. It must not affect the result. */
   readonly #padding: number;
 
-  constructor(protocol: Protocol, { padding = 0x0a, operation = GET }: { padding?: number; operation?: Operation } = {}) {
-    this.harness = new Harness({ protocol, pipeline: UNDER_WAY, workload: { operations: [operation] } });
+  constructor(
+    protocol: Protocol,
+    { padding = 0x0a, operation = GET }: { padding?: number; operation?: Operation } = {},
+  ) {
+    this.harness = new Harness({ protocol, pipeline: IN_FLIGHT, workload: { operations: [operation] } });
     this.#padding = padding;
   }
 
@@ -93,7 +96,7 @@ function cutsOf(length: number): fc.Arbitrary<readonly number[]> {
 function streams(
   reply: fc.Arbitrary<Reply>,
 ): fc.Arbitrary<{ replies: Reply[]; bytes: Buffer; cuts: readonly number[] }> {
-  return fc.array(reply, { minLength: 1, maxLength: UNDER_WAY }).chain((replies) => {
+  return fc.array(reply, { minLength: 1, maxLength: IN_FLIGHT }).chain((replies) => {
     const bytes = Buffer.concat(replies.map((one) => one.bytes));
     return cutsOf(bytes.length).map((cuts) => ({ replies, bytes, cuts }));
   });
@@ -103,9 +106,9 @@ function streams(
  * Checks that parsing depends neither on how the input is split nor on the memory after it. The two readers must have
  * different padding.
  */
-export function expectSameHoweverCut(
+export function expectSameForAnySplit(
   reader: Reader,
-  elsewhere: Reader,
+  otherPadding: Reader,
   reply: fc.Arbitrary<Reply>,
   seed: number,
 ): void {
@@ -114,7 +117,7 @@ export function expectSameHoweverCut(
       const expected = expectedOf(replies);
       expect(reader.read(bytes)).toEqual(expected);
       expect(reader.read(bytes, cuts)).toEqual(expected);
-      expect(elsewhere.read(bytes, cuts)).toEqual(expected);
+      expect(otherPadding.read(bytes, cuts)).toEqual(expected);
     }),
     { seed, numRuns: 100 },
   );

@@ -72,7 +72,7 @@ describe('a full write buffer', () => {
     const harness = new Harness(changes);
     harness.exports.fill(0, 0);
     const parts: Buffer[] = [];
-    for (let most = harness.room; harness.exports.hasUnbuilt(0) !== 0; most += 100) {
+    for (let most = harness.maxRequestBytes; harness.exports.hasUnbuilt(0) !== 0; most += 100) {
       const part = harness.build(0, most);
       expect(part.length).toBeGreaterThan(0);
       parseCommands(part);

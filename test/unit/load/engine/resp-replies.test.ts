@@ -1,7 +1,7 @@
 /** RESP2 and RESP3 replies. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { expectSameHoweverCut, garbage, isBroken, Reader, type Reply } from './reader.js';
+import { expectSameForAnySplit, garbage, isBroken, Reader, type Reply } from './reader.js';
 
 const SEED = 31;
 const LINE = fc.string({ unit: fc.constantFrom(...'abc XYZ-_:$*+0'), maxLength: 40 });
@@ -74,10 +74,10 @@ const REPLY: fc.Arbitrary<Reply> = fc
 
 describe('RESP replies', () => {
   const reader = new Reader('redis');
-  const elsewhere = new Reader('redis', { padding: 0x2d });
+  const otherPadding = new Reader('redis', { padding: 0x2d });
 
   it('parse the same however they are split', () => {
-    expectSameHoweverCut(reader, elsewhere, REPLY, SEED);
+    expectSameForAnySplit(reader, otherPadding, REPLY, SEED);
   });
 
   it.each([
@@ -179,7 +179,7 @@ describe('RESP replies', () => {
           bytes,
           [...bytes.keys()].filter((i) => i % 7 === 0),
         );
-        expect(elsewhere.read(bytes)).toEqual(whole);
+        expect(otherPadding.read(bytes)).toEqual(whole);
         expect({ ...pieces, texts: [] }).toEqual({ ...whole, texts: [] });
         expect(whole.hits + whole.misses + whole.failed).toBeLessThanOrEqual(12);
       }),

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation, Segment, Word } from '../../../../src/load/plan/workload.js';
-import { type KeyForm, ProgramWriter } from '../../../../src/load/worker/program-writer.js';
+import { type KeyFormat, ProgramWriter } from '../../../../src/load/worker/program-writer.js';
 import { redisWire } from '../../../../src/load/worker/wire-redis.js';
 import { type Changes, command, Harness } from './harness.js';
 import { parseCommands } from './requests.js';
@@ -137,11 +137,11 @@ describe('any template', () => {
       fc.property(WORDS, (words) => {
         const operation: Operation = { name: 'X', kind: 'command', weight: 1, words: words.map(barred) };
         const harness = new Harness({ workload: { operations: [operation], values: { kind: 'fixed', bytes: FIXED } } });
-        const key: KeyForm = { prefix: Buffer.from('key:'), digits: 6 };
+        const key: KeyFormat = { prefix: Buffer.from('key:'), digits: 6 };
         const writer = new ProgramWriter(harness.engine, key, { least: FIXED, most: FIXED });
         redisWire(undefined).command(writer, operation.words ?? []);
-        const { room } = writer.end();
-        const bytes = buildWithin(harness, room);
+        const { maxRequestBytes } = writer.end();
+        const bytes = buildWithin(harness, maxRequestBytes);
         const [parts = [], ...more] = parseCommands(bytes);
         expect(more).toEqual([]);
         expect(parts).toHaveLength(words.length);
@@ -155,14 +155,16 @@ describe('any template', () => {
 });
 
 /** Builds one request into a buffer of exactly this size, and checks that it does not overrun. */
-function buildWithin(harness: Harness, room: number): Buffer {
+function buildWithin(harness: Harness, maxRequestBytes: number): Buffer {
   const { exports, engine } = harness;
-  const at = exports.allocate(room + 256) >>> 0;
-  engine.bytes.fill(0xa5, at, at + room + 256);
+  const at = exports.allocate(maxRequestBytes + 256) >>> 0;
+  engine.bytes.fill(0xa5, at, at + maxRequestBytes + 256);
   exports.fill(0, 0);
-  const length = exports.build(0, at, room);
+  const length = exports.build(0, at, maxRequestBytes);
   expect(length).toBeGreaterThan(0);
-  expect(length).toBeLessThanOrEqual(room);
-  expect(engine.bytes.slice(at + room, at + room + 256).every((byte) => byte === 0xa5)).toBe(true);
+  expect(length).toBeLessThanOrEqual(maxRequestBytes);
+  expect(engine.bytes.slice(at + maxRequestBytes, at + maxRequestBytes + 256).every((byte) => byte === 0xa5)).toBe(
+    true,
+  );
   return Buffer.from(engine.bytes.slice(at, at + length));
 }

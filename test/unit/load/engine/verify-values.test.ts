@@ -5,7 +5,7 @@ import { type Changes, GET, Harness, SET } from './harness.js';
 import { bulk, parseCommands } from './requests.js';
 
 /** Plays the server for one connection without pipelining, and records the written values by key. */
-class Conversation {
+class ScriptedServer {
   readonly harness: Harness;
   readonly written = new Map<string, Buffer[]>();
 
@@ -67,26 +67,26 @@ class Conversation {
 
 describe('the result of a read', () => {
   it('passes if it is the last acknowledged value', () => {
-    const talk = new Conversation();
-    talk.write();
-    for (let i = 0; i < 100; i++) expect(talk.read((key) => talk.acknowledged(key))).toEqual([]);
-    expect(talk.harness.counts()).toMatchObject({ failed: 0 });
+    const server = new ScriptedServer();
+    server.write();
+    for (let i = 0; i < 100; i++) expect(server.read((key) => server.acknowledged(key))).toEqual([]);
+    expect(server.harness.counts()).toMatchObject({ failed: 0 });
   });
 
   it('must not be older than a write that was acknowledged', () => {
-    const talk = new Conversation();
-    const old = talk.write();
-    talk.write();
-    expect(talk.read(old)).toEqual([FAIL_STALE]);
-    expect(talk.read((key) => talk.acknowledged(key))).toEqual([]);
-    expect(talk.harness.counts().failed).toBe(1);
+    const server = new ScriptedServer();
+    const old = server.write();
+    server.write();
+    expect(server.read(old)).toEqual([FAIL_STALE]);
+    expect(server.read((key) => server.acknowledged(key))).toEqual([]);
+    expect(server.harness.counts().failed).toBe(1);
   });
 
   it('must not be missing', () => {
-    const talk = new Conversation();
-    talk.write();
-    expect(talk.read(undefined)).toEqual([FAIL_MISSING]);
-    const lenient = new Conversation({ workload: { allowMisses: true } });
+    const server = new ScriptedServer();
+    server.write();
+    expect(server.read(undefined)).toEqual([FAIL_MISSING]);
+    const lenient = new ScriptedServer({ workload: { allowMisses: true } });
     const old = lenient.write();
     lenient.write();
     expect(lenient.read(undefined)).toEqual([]);
@@ -94,79 +94,79 @@ describe('the result of a read', () => {
   });
 
   it("must not be another key's", () => {
-    const talk = new Conversation({ workload: { keys: 2 } });
-    talk.write('key:000000');
-    talk.write('key:000001');
-    expect(talk.read(() => talk.acknowledged('key:000001'), 'key:000000')).toEqual([FAIL_WRONG]);
-    expect(talk.read((key) => talk.acknowledged(key), 'key:000000')).toEqual([]);
+    const server = new ScriptedServer({ workload: { keys: 2 } });
+    server.write('key:000000');
+    server.write('key:000001');
+    expect(server.read(() => server.acknowledged('key:000001'), 'key:000000')).toEqual([FAIL_WRONG]);
+    expect(server.read((key) => server.acknowledged(key), 'key:000000')).toEqual([]);
   });
 
   it('must not have a flipped bit', () => {
-    const talk = new Conversation();
-    talk.write();
+    const server = new ScriptedServer();
+    server.write();
     for (let i = 0; i < 100; i++) {
-      const spoil = (key: string) => {
-        const value = Buffer.from(talk.acknowledged(key));
+      const corrupt = (key: string) => {
+        const value = Buffer.from(server.acknowledged(key));
         value[i] = (value[i] ?? 0) ^ (1 << (i % 8));
         return value;
       };
-      expect(talk.read(spoil), `byte ${i}`).toEqual([FAIL_WRONG]);
+      expect(server.read(corrupt), `byte ${i}`).toEqual([FAIL_WRONG]);
     }
   });
 
   it.each([0, 1, 15, 16, 17, 99])('must not be cut to %d bytes', (length) => {
-    const talk = new Conversation();
-    talk.write();
-    talk.until('GET');
-    expect(talk.reply(bulk(talk.last('key:000000').subarray(0, length)))).toEqual([FAIL_WRONG]);
+    const server = new ScriptedServer();
+    server.write();
+    server.until('GET');
+    expect(server.reply(bulk(server.last('key:000000').subarray(0, length)))).toEqual([FAIL_WRONG]);
   });
 
   it('must not be longer, or of another type', () => {
-    const talk = new Conversation();
-    talk.write();
-    talk.until('GET');
-    expect(talk.reply(bulk(Buffer.concat([talk.last('key:000000'), Buffer.from('x')])))).toEqual([FAIL_WRONG]);
+    const server = new ScriptedServer();
+    server.write();
+    server.until('GET');
+    expect(server.reply(bulk(Buffer.concat([server.last('key:000000'), Buffer.from('x')])))).toEqual([FAIL_WRONG]);
     for (const other of ['+OK\r\n', ':1\r\n', '*1\r\n$1\r\nx\r\n']) {
-      talk.until('GET');
-      expect(talk.reply(Buffer.from(other))).toEqual([FAIL_WRONG]);
+      server.until('GET');
+      expect(server.reply(Buffer.from(other))).toEqual([FAIL_WRONG]);
     }
   });
 
   it('must not have a version that was never issued', () => {
-    const ahead = new Conversation({ seed: 5 });
+    const ahead = new ScriptedServer({ seed: 5 });
     for (let i = 0; i < 20; i++) ahead.write();
-    const talk = new Conversation({ seed: 5 });
-    talk.write();
-    talk.until('GET');
-    expect(talk.reply(bulk(ahead.last('key:000000')))).toEqual([FAIL_WRONG]);
+    const server = new ScriptedServer({ seed: 5 });
+    server.write();
+    server.until('GET');
+    expect(server.reply(bulk(ahead.last('key:000000')))).toEqual([FAIL_WRONG]);
   });
 
   it('must not come from another run', () => {
-    const other = new Conversation({ seed: 6 });
+    const other = new ScriptedServer({ seed: 6 });
     other.write();
-    const talk = new Conversation({ seed: 5 });
-    talk.write();
-    talk.until('GET');
-    expect(talk.reply(bulk(other.last('key:000000')))).toEqual([FAIL_WRONG]);
+    const server = new ScriptedServer({ seed: 5 });
+    server.write();
+    server.until('GET');
+    expect(server.reply(bulk(other.last('key:000000')))).toEqual([FAIL_WRONG]);
   });
 
   it('is not checked before the first write is acknowledged', () => {
-    const talk = new Conversation({ workload: { operations: [GET, { ...SET, weight: 0.0001 }] } });
-    expect(talk.read(Buffer.from('what another run has left'))).toEqual([]);
-    expect(talk.read(undefined)).toEqual([]);
+    const server = new ScriptedServer({ workload: { operations: [GET, { ...SET, weight: 0.0001 }] } });
+    expect(server.read(Buffer.from('what another run has left'))).toEqual([]);
+    expect(server.read(undefined)).toEqual([]);
   });
 
   it('may be the old or the new value after a rejected write', () => {
-    const talk = new Conversation();
-    talk.write();
-    for (const find of [(key: string) => talk.acknowledged(key), (key: string) => talk.last(key)]) {
+    const server = new ScriptedServer();
+    server.write();
+    for (const find of [(key: string) => server.acknowledged(key), (key: string) => server.last(key)]) {
       for (let tested = false; !tested; ) {
-        const key = talk.until('SET');
-        const refused = talk.last(key);
-        expect(talk.reply(Buffer.from('-OOM full\r\n'))).toHaveLength(1);
-        const failures = talk.read(find, key);
+        const key = server.until('SET');
+        const refused = server.last(key);
+        expect(server.reply(Buffer.from('-OOM full\r\n'))).toHaveLength(1);
+        const failures = server.read(find, key);
         // Another write may have come between the two.
-        tested = talk.last(key) === refused;
+        tested = server.last(key) === refused;
         expect(failures).toEqual([]);
       }
     }

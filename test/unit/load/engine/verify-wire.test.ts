@@ -51,9 +51,9 @@ describe.each([
     return { harness, value };
   }
 
-  function failuresOf(spoil: boolean, size: number): number[] {
+  function failuresOf(corrupt: boolean, size: number): number[] {
     const { harness, value } = readerOf();
-    if (spoil) value[50] = (value[50] ?? 0) ^ 1;
+    if (corrupt) value[50] = (value[50] ?? 0) ^ 1;
     const bytes = replyOf(value);
     for (let at = 0; at < bytes.length; at += size) expect(harness.receive(bytes.subarray(at, at + size))).toBe(0);
     expect(harness.exports.checkedValues()).toBe(2);
@@ -71,7 +71,7 @@ describe.each([
 
 describe('a response that ends with its connection', () => {
   it('is verified too', () => {
-    for (const spoil of [false, true]) {
+    for (const corrupt of [false, true]) {
       const workload = { operations: [MODIFY], keys: 1, verify: true, values: { kind: 'fixed', bytes: 100 } } as const;
       const harness = new Harness({ protocol: 'http', workload });
       harness.fill();
@@ -79,10 +79,10 @@ describe('a response that ends with its connection', () => {
       const value = Buffer.from(harness.build().subarray(-100));
       harness.receive('HTTP/1.1 204 No Content\r\n\r\n');
       harness.fill();
-      if (spoil) value[99] = (value[99] ?? 0) ^ 1;
+      if (corrupt) value[99] = (value[99] ?? 0) ^ 1;
       harness.receive(Buffer.concat([Buffer.from('HTTP/1.0 200 OK\r\n\r\n'), value]));
       harness.exports.receivedEnd(0, 0);
-      expect(harness.failures.map(({ kind }) => kind)).toEqual(spoil ? [FAIL_WRONG] : []);
+      expect(harness.failures.map(({ kind }) => kind)).toEqual(corrupt ? [FAIL_WRONG] : []);
     }
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { excusedRate, findKnee, lowestNotHeldAbove } from '../../../../src/load/model/knee.js';
+import { findKnee, ignoredRate, lowestFailedAbove } from '../../../../src/load/model/knee.js';
 import { shortfallAllowed } from '../../../../src/load/model/sustained.js';
 import type { RateStep } from '../../../../src/load/sweep/result.js';
 
@@ -47,11 +47,11 @@ describe('findKnee', () => {
   });
 
   it('finds the next failed rate, and the rate ignored as noise', () => {
-    expect(lowestNotHeldAbove(steps('10- 20+ 30+ 40- 50-'), 30)).toBe(40);
-    expect(lowestNotHeldAbove(steps('10- 20+'), 0)).toBe(10);
-    expect(lowestNotHeldAbove(steps('10+ 20- 20+'), 10)).toBeUndefined();
-    expect(excusedRate(steps('10+ 20- 30+ 40+ 50-'))).toBe(20);
-    expect(excusedRate(steps('10+ 20+ 30-'))).toBeUndefined();
+    expect(lowestFailedAbove(steps('10- 20+ 30+ 40- 50-'), 30)).toBe(40);
+    expect(lowestFailedAbove(steps('10- 20+'), 0)).toBe(10);
+    expect(lowestFailedAbove(steps('10+ 20- 20+'), 10)).toBeUndefined();
+    expect(ignoredRate(steps('10+ 20- 30+ 40+ 50-'))).toBe(20);
+    expect(ignoredRate(steps('10+ 20+ 30-'))).toBeUndefined();
   });
 });
 

@@ -9,7 +9,7 @@ import type {
   SeriesPoint,
   Settings,
 } from '../../../../src/load/result/result.js';
-import type { Outcome } from '../../../../src/load/run/watch.js';
+import type { Outcome } from '../../../../src/load/run/observer.js';
 import { normal, random } from './random.js';
 
 export interface SampleOptions {

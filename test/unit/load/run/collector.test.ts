@@ -11,7 +11,7 @@ import {
 import { indexOf } from '../../../../src/load/result/cells.js';
 import type { SeriesPoint } from '../../../../src/load/result/result.js';
 import { Collector } from '../../../../src/load/run/collector.js';
-import { generatorOf } from '../../../../src/load/run/verdict.js';
+import { checkGenerator } from '../../../../src/load/run/generator-check.js';
 import type { FailureCount, Interval } from '../../../../src/load/worker/messages.js';
 
 const NONE = new Uint32Array(0);
@@ -200,7 +200,7 @@ describe("the generator's self-check", () => {
     collector.add(0, interval({ from: 0, to: 10, succeeded: 1000, latency: 500, ...spec }));
     for (let thread = 0; thread < threads; thread++) collector.end(thread);
     const { totals } = collector.results(10);
-    return generatorOf({ collector, totals, seconds: 10, isOpenLoop, cpuMicros: 4000 });
+    return checkGenerator({ collector, totals, seconds: 10, isOpenLoop, cpuMicros: 4000 });
   }
 
   it('passes a healthy run', () => {

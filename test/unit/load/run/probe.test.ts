@@ -11,17 +11,17 @@ it('probes a server, honours an abort, and leaks no listeners', async () => {
   const { port } = server.address() as AddressInfo;
   const target = { host: '127.0.0.1', port, protocol: 'redis' } as Target;
   const abort = new AbortController();
-  const patience = { timeoutMs: 60_000, signal: abort.signal };
+  const waitLimit = { timeoutMs: 60_000, signal: abort.signal };
   for (let i = 0; i < 3; i++) {
     const [[socket]] = await Promise.all([
       once(server, 'connection') as Promise<[Socket]>,
-      findServer(target, patience),
+      findServer(target, waitLimit),
     ]);
     if (!socket.closed) await once(socket, 'close');
   }
   expect(getEventListeners(abort.signal, 'abort')).toEqual([]);
   abort.abort();
-  await expect(findServer(target, patience)).rejects.toThrow(
+  await expect(findServer(target, waitLimit)).rejects.toThrow(
     `can't connect to 127.0.0.1:${port}: This operation was aborted`,
   );
 });

@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { SeriesPoint } from '../../../../src/load/result/result.js';
-import type { Progress } from '../../../../src/load/run/watch.js';
+import type { Progress } from '../../../../src/load/run/observer.js';
 import { LiveView } from '../../../../src/load/show/index.js';
 
 class Screen extends Writable {

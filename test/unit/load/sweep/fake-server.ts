@@ -1,7 +1,7 @@
 /** A fake `runPlan` that computes its results from formulas: an M/M/1 queue of known capacity. */
 import type { Plan } from '../../../../src/load/plan/plan.js';
 import type { LoadResult } from '../../../../src/load/result/result.js';
-import type { Outcome, Watch } from '../../../../src/load/run/watch.js';
+import type { Outcome, RunObserver } from '../../../../src/load/run/observer.js';
 import { Random } from '../../../support/random.js';
 
 export interface FakeServer {
@@ -28,7 +28,7 @@ export class FakeRuns {
     this.#server = server;
   }
 
-  readonly run = async (plan: Plan, { signal }: Watch): Promise<Outcome> => {
+  readonly run = async (plan: Plan, { signal }: RunObserver): Promise<Outcome> => {
     const number = this.plans.push(plan) - 1;
     if (number > 200) throw new Error('the sweep does not end');
     const result = plan.load.kind === 'closed' ? this.#closed(plan) : this.#open(plan, plan.load.phases[0]?.from ?? 0);

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { SweepSettings } from '../../../../src/load/options/request.js';
 import type { Objective, Plan } from '../../../../src/load/plan/plan.js';
 import type { LoadResult } from '../../../../src/load/result/result.js';
+import type { StepDone, StepStart } from '../../../../src/load/sweep/observer.js';
 import { runSweep } from '../../../../src/load/sweep/sweep.js';
-import type { StepDone, StepStart } from '../../../../src/load/sweep/watch.js';
 import { FakeRuns, type FakeServer, planOf } from './fake-server.js';
 
 const SETTINGS: SweepSettings = { connections: [1, 2, 4, 8, 16, 32, 64, 128, 256], stepSeconds: 4 };
@@ -11,8 +11,8 @@ const P99_BELOW_1MS: Objective = { text: 'p99<1ms', metric: 'p99', comparison: '
 
 async function sweep(server: FakeServer, plan: Partial<Plan> = {}, settings: Partial<SweepSettings> = {}) {
   const runs = new FakeRuns(server);
-  const watch = { signal: new AbortController().signal };
-  const { result } = await runSweep(planOf(plan), { ...SETTINGS, ...settings }, runs.run, watch);
+  const observer = { signal: new AbortController().signal };
+  const { result } = await runSweep(planOf(plan), { ...SETTINGS, ...settings }, runs.run, observer);
   return { result, runs };
 }
 
@@ -301,8 +301,8 @@ describe('Ctrl-C', () => {
   it('between two steps starts no other', async () => {
     const controller = new AbortController();
     const runs = new FakeRuns({ capacity: 95_000 });
-    const watch = { signal: controller.signal, onStep: () => controller.abort() };
-    const { result } = await runSweep(planOf(), SETTINGS, runs.run, watch);
+    const observer = { signal: controller.signal, onStep: () => controller.abort() };
+    const { result } = await runSweep(planOf(), SETTINGS, runs.run, observer);
     expect(runs.plans).toHaveLength(1);
     expect(result).toMatchObject({ end: 'interrupted', settings: { connections: 50 } });
     expect(result.scaling).toHaveLength(1);

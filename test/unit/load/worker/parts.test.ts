@@ -2,11 +2,11 @@
 import { performance } from 'node:perf_hooks';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { handshakeOf } from '../../../../src/load/worker/handshake.js';
-import { OutPool } from '../../../../src/load/worker/out-pool.js';
 import { Pacer } from '../../../../src/load/worker/pacing.js';
 import { prepare } from '../../../../src/load/worker/prepare.js';
 import { SlotMap } from '../../../../src/load/worker/slot-map.js';
 import { StallMeter } from '../../../../src/load/worker/stalls.js';
+import { WritePool } from '../../../../src/load/worker/write-pool.js';
 import { GET, newEngine, planOf } from '../engine/harness.js';
 
 describe('the handshake', () => {
@@ -31,16 +31,16 @@ describe('the handshake', () => {
 
 describe('write buffer regions', () => {
   it('fit the largest request and are reused', () => {
-    const pool = new OutPool(newEngine(), 1_000_000);
+    const pool = new WritePool(newEngine(), 1_000_000);
     expect(pool.size).toBe(1_000_000);
     const first = pool.keep();
     const second = pool.keep();
     expect(new Set([first, second, pool.current]).size).toBe(3);
     expect(Math.abs(first - second)).toBeGreaterThanOrEqual(pool.size);
-    pool.giveBack(first);
+    pool.release(first);
     pool.keep();
     expect(pool.current).toBe(first);
-    expect(new OutPool(newEngine(), 10).size).toBeGreaterThan(100_000);
+    expect(new WritePool(newEngine(), 10).size).toBeGreaterThan(100_000);
   });
 });
 

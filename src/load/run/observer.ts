@@ -15,7 +15,7 @@ export interface Progress {
   readonly errors: number;
 }
 
-export interface Watch {
+export interface RunObserver {
   /** Stops the run. The measurements so far are still reported. */
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
@@ -28,4 +28,4 @@ export interface Outcome {
 }
 
 /** The type of `runPlan` (run.ts). A server fault never throws; it gives a result with `end: 'failed'`. */
-export type RunPlan = (plan: Plan, watch: Watch) => Promise<Outcome>;
+export type RunPlan = (plan: Plan, observer: RunObserver) => Promise<Outcome>;

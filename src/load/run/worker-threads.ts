@@ -4,9 +4,9 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import type { Plan } from '../plan/plan.js';
 import { compileLoadEngine } from '../worker/load-engine.js';
-import type { Order, Report, Topology, WorkerTask } from '../worker/messages.js';
+import type { Report, Topology, WorkerCommand, WorkerTask } from '../worker/messages.js';
 
-export interface CrewOptions {
+export interface WorkerThreadsOptions {
   readonly plan: Plan;
   readonly topology: Topology;
   readonly onReport: (thread: number, report: Report) => void;
@@ -14,12 +14,12 @@ export interface CrewOptions {
   readonly onFailure: (error: Error) => void;
 }
 
-export class Crew {
+export class WorkerThreads {
   readonly #piscina: Piscina;
   readonly #ports: MessagePort[] = [];
   readonly #running: Promise<void>[] = [];
 
-  constructor({ plan, topology, onReport, onFailure }: CrewOptions) {
+  constructor({ plan, topology, onReport, onFailure }: WorkerThreadsOptions) {
     const { threads } = plan;
     this.#piscina = new Piscina({
       filename: new URL('../worker/worker.js', import.meta.url).href,
@@ -40,8 +40,8 @@ export class Crew {
     }
   }
 
-  order(order: Order): void {
-    for (const port of this.#ports) port.postMessage(order);
+  broadcast(command: WorkerCommand): void {
+    for (const port of this.#ports) port.postMessage(command);
   }
 
   /** Terminates the threads. */

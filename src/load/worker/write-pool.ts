@@ -6,7 +6,7 @@ import type { LoadEngine } from './load-engine.js';
 
 const REGION = 256 * 1024;
 
-export class OutPool {
+export class WritePool {
   readonly #engine: LoadEngine;
   readonly #free: number[] = [];
   /** Bytes of a region. */
@@ -14,9 +14,9 @@ export class OutPool {
   /** The region that the next requests are written to. */
   current: number;
 
-  constructor(engine: LoadEngine, requestMost: number) {
+  constructor(engine: LoadEngine, maxRequestBytes: number) {
     this.#engine = engine;
-    this.size = Math.max(REGION, requestMost);
+    this.size = Math.max(REGION, maxRequestBytes);
     this.current = this.#allocate();
   }
 
@@ -31,7 +31,7 @@ export class OutPool {
     return kept;
   }
 
-  giveBack(region: number): void {
+  release(region: number): void {
     this.#free.push(region);
   }
 }

@@ -1,5 +1,5 @@
 /** Progress callbacks and cancellation of a sweep. */
-import type { Watch } from '../run/watch.js';
+import type { RunObserver } from '../run/observer.js';
 import type { RateStep, ScalingPoint } from './result.js';
 
 export type StepStart =
@@ -12,7 +12,7 @@ export type StepDone =
   | { readonly kind: 'rate'; readonly step: RateStep };
 
 /** `signal` stops the whole sweep. `onProgress` reports on the current step. */
-export interface SweepWatch extends Watch {
+export interface SweepObserver extends RunObserver {
   readonly onStart?: (step: StepStart) => void;
   readonly onStep?: (step: StepDone) => void;
 }

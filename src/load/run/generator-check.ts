@@ -10,7 +10,7 @@ const LATE_US = 1000;
 const LATE_SHARE = 0.1;
 const STALL_SHARE = 0.5;
 
-export interface Circumstances {
+export interface RunMeasurements {
   readonly collector: Collector;
   readonly totals: OperationResult;
   readonly seconds: number;
@@ -18,7 +18,7 @@ export interface Circumstances {
   readonly cpuMicros: number;
 }
 
-export function generatorOf({ collector, totals, seconds, isOpenLoop, cpuMicros }: Circumstances): Generator {
+export function checkGenerator({ collector, totals, seconds, isOpenLoop, cpuMicros }: RunMeasurements): Generator {
   const requests = totals.succeeded + totals.failed;
   const utilization = seconds > 0 ? Math.min(1, Math.max(...collector.busy) / (seconds * 1e6)) : 0;
   const lateness = latencyOf(collector.lateness);

@@ -7,18 +7,18 @@ import { handshakeOf } from './handshake.js';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
 import type { Address, Topology, WorkerTask } from './messages.js';
-import { OutPool } from './out-pool.js';
 import { SlotMap } from './slot-map.js';
 import { TcpLink } from './tcp-link.js';
 import { UdpLink } from './udp-link.js';
+import { WritePool } from './write-pool.js';
 
 const READ_BYTES = 256 * 1024;
 /** Connect timeout, unless the plan's timeout is shorter. A timeout counts as a refused connection. */
 const CONNECT_MS = 5000;
 /** Minimum interval between topology refreshes. */
-const ASK_MS = 200;
+const REFRESH_MS = 200;
 
-export interface FleetOwner {
+export interface LinkPoolOwner {
   /** Microseconds since the run began and, below, since the measured period began. */
   time(): number;
   sinceMeasured(): number;
@@ -30,17 +30,17 @@ export interface FleetOwner {
   onMoved(): void;
 }
 
-export interface FleetOptions {
+export interface LinkPoolOptions {
   readonly engine: LoadEngine;
   readonly task: WorkerTask;
   readonly failures: Failures;
-  readonly owner: FleetOwner;
+  readonly owner: LinkPoolOwner;
   /** Bytes of the largest request. */
-  readonly room: number;
+  readonly maxRequestBytes: number;
 }
 
-export class Fleet implements LinkOwner {
-  readonly #options: FleetOptions;
+export class LinkPool implements LinkOwner {
+  readonly #options: LinkPoolOptions;
   readonly #slots: SlotMap;
   readonly #links: Link[] = [];
   readonly #open = new Set<number>();
@@ -48,7 +48,7 @@ export class Fleet implements LinkOwner {
   #topology: Topology;
   #movedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(options: FleetOptions) {
+  constructor(options: LinkPoolOptions) {
     this.#options = options;
     this.#topology = options.task.topology;
     this.#slots = new SlotMap(options.engine);
@@ -64,9 +64,9 @@ export class Fleet implements LinkOwner {
   }
 
   open(): void {
-    const { engine, task, room } = this.#options;
+    const { engine, task, maxRequestBytes } = this.#options;
     const { plan, thread } = task;
-    const pool = new OutPool(engine, room);
+    const pool = new WritePool(engine, maxRequestBytes);
     const readAt = engine.exports.allocate(READ_BYTES) >>> 0;
     const shared = { engine, pool, owner: this, readAt, readBytes: READ_BYTES };
     const udp = { ...shared, timeout: plan.timeout * 1e6 };
@@ -101,7 +101,7 @@ export class Fleet implements LinkOwner {
   /** Handles a redirection reply. */
   follow(text: string): void {
     this.#slots.follow(text, this.#topology.nodes);
-    this.#noteMoved();
+    this.#requestRefresh();
   }
 
   /** Flushes the `count` connections on the engine's dirty list. */
@@ -121,24 +121,24 @@ export class Fleet implements LinkOwner {
 
   onReceived(link: Link): void {
     const { engine, owner } = this.#options;
-    if (!this.#open.has(link.number) && engine.exports.isReady(link.number) !== 0) this.#noteOpen(link);
+    if (!this.#open.has(link.number) && engine.exports.isReady(link.number) !== 0) this.#setOpen(link);
     owner.onReceived(link);
   }
 
   onOpen(link: Link): void {
-    this.#noteOpen(link);
+    this.#setOpen(link);
     this.#options.owner.onOpen(link);
   }
 
   onRefused(link: Link, { message, code = '' }: NodeJS.ErrnoException): void {
     this.#options.failures.add('refused', message || code, this.#options.owner.sinceMeasured(), { word: code });
-    this.#noteAway(link);
+    this.#setClosed(link);
   }
 
   onLost(link: Link, { message, code = '' }: NodeJS.ErrnoException, requests: number): void {
     const count = Math.max(1, requests);
     this.#options.failures.add('reset', message, this.#options.owner.sinceMeasured(), { word: code, count });
-    this.#noteAway(link);
+    this.#setClosed(link);
   }
 
   onBroken(link: Link, requests: number): void {
@@ -146,27 +146,27 @@ export class Fleet implements LinkOwner {
     const count = requests - 1;
     const text = 'requests behind a reply that could not be read';
     if (count > 0) this.#options.failures.add('protocol', text, this.#options.owner.sinceMeasured(), { count });
-    this.#noteAway(link);
+    this.#setClosed(link);
   }
 
-  #noteOpen(link: Link): void {
+  #setOpen(link: Link): void {
     this.#open.add(link.number);
-    this.#noteTried(link);
+    this.#setTried(link);
   }
 
-  #noteAway(link: Link): void {
+  #setClosed(link: Link): void {
     this.#open.delete(link.number);
-    this.#noteMoved();
-    this.#noteTried(link);
+    this.#requestRefresh();
+    this.#setTried(link);
   }
 
-  #noteTried(link: Link): void {
+  #setTried(link: Link): void {
     this.#tried.add(link.number);
     if (this.#tried.size === this.#links.length) this.#options.owner.onTried();
   }
 
-  #noteMoved(): void {
-    if (!this.#options.task.plan.target.cluster || performance.now() - this.#movedAt < ASK_MS) return;
+  #requestRefresh(): void {
+    if (!this.#options.task.plan.target.cluster || performance.now() - this.#movedAt < REFRESH_MS) return;
     this.#movedAt = performance.now();
     this.#options.owner.onMoved();
   }

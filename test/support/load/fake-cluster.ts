@@ -4,7 +4,7 @@ import { RespServer } from './resp-server.js';
 
 const SLOTS = 16384;
 
-export class PretendCluster implements ClusterMap {
+export class FakeCluster implements ClusterMap {
   readonly first = new RespServer();
   readonly second = new RespServer();
   /** The first node serves the slots below this. */
