@@ -1,6 +1,7 @@
 /** Reads what a request brings, up to a limit. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import { Problem } from './problem.js';
 
@@ -24,7 +25,7 @@ export function expectBody(req: IncomingMessage, res: ServerResponse): void {
 export function readBody(
   req: IncomingMessage,
   limit: number,
-  { slices }: Pick<ServerParts, 'slices'>,
+  { slices }: Pick<SchedulingParts, 'slices'>,
 ): Promise<Buffer> {
   const announced = req.headers['content-length'];
   if (announced !== undefined && Number(announced) > limit) return Promise.reject(tooLarge(limit));

@@ -1,23 +1,47 @@
 /** What the parts of the HTTP service share. */
+
 import type { User } from '../acceptor/acl/user.js';
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { ClientParts } from '../acceptor/clients/parts.js';
+import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Connection } from '../acceptor/connection/connection.js';
+import type { Environment } from '../acceptor/environment.js';
 import { LocalClient } from '../acceptor/in-process/local-client.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { Lifecycle } from '../acceptor/lifecycle.js';
+import type { PersistenceParts } from '../acceptor/persistence.js';
+import type { PubSubParts } from '../acceptor/pubsub/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { StatsParts } from '../acceptor/stats/parts.js';
+import type { TlsParts } from '../acceptor/tls/parts.js';
+import type { TrackingParts } from '../acceptor/tracking/parts.js';
 import { Listeners } from './channels/listeners.js';
 import { Tickets } from './channels/tickets.js';
 import { Problem } from './problem.js';
+
+/** /metrics and the dashboard report on every part of the server. */
+export type HttpParts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts &
+  TlsParts &
+  PersistenceParts;
 
 /** Keys and messages have connections of their own, which longer work does not hold up. */
 export type Lane = 'keys' | 'commands' | 'channels';
 
 export class HttpContext {
-  readonly server: ServerParts;
+  readonly server: HttpParts;
   readonly listeners: Listeners;
   readonly tickets = new Tickets();
   readonly #clients = new Map<string, LocalClient>();
   readonly #own = new Set<LocalClient>();
 
-  constructor(server: ServerParts) {
+  constructor(server: HttpParts) {
     this.server = server;
     this.listeners = new Listeners(server);
     server.access.onChanged((user, isGone) => isGone && this.tickets.forget(user));

@@ -1,9 +1,11 @@
 /** What every request has to pass: the name it was sent to, the page it comes from, who sends it. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Access } from '../acceptor/acl/access.js';
 import type { User } from '../acceptor/acl/user.js';
+import type { Access } from '../acceptor/clients/access.js';
 import { isLoopback } from '../acceptor/clients/client.js';
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { ClientParts } from '../acceptor/clients/parts.js';
+import type { Environment } from '../acceptor/environment.js';
 import { type Command, commandByFullName } from '../commands/table.js';
 import { hostName, isKnownHost } from './hosts.js';
 import { credentialsOf } from './password.js';
@@ -21,7 +23,7 @@ const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
  * stands for the name and the password of its user.
  */
 export function passGate(
-  { access, config }: ServerParts,
+  { access, config }: Environment & ClientParts,
   req: IncomingMessage,
   res: ServerResponse,
   target: Target,

@@ -1,6 +1,15 @@
 /** /livez, /readyz, /healthz: for whoever decides whether the server is restarted, or given work. */
-import type { ServerParts } from '../acceptor/commands/context.js';
+
+import type { ClientParts } from '../acceptor/clients/parts.js';
+import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { Lifecycle } from '../acceptor/lifecycle.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { StatsParts } from '../acceptor/stats/parts.js';
 import { VERSION } from '../version.js';
+
+type Parts = Environment & Lifecycle & RequestParts & SchedulingParts & ClientParts & StatsParts & ClusterParts;
 
 interface Health {
   readonly status: number;
@@ -13,14 +22,17 @@ export function liveness(): Health {
 }
 
 /** Whether requests are answered; with `noLeader` also when that takes until there is a leader. */
-export function readiness(server: ServerParts, noLeader = false): Health {
+export function readiness(server: Parts, noLeader = false): Health {
   const status = statusOf(server, noLeader);
   const { missing = '' } = server.cluster.status ?? {};
   const reason = status === 'no leader' && missing !== '' ? { reason: missing } : {};
   return { status: status === 'ok' ? 200 : 503, body: { status, ...reason } };
 }
 
-function statusOf({ isStopping, gate, cluster }: ServerParts, noLeader: boolean): string {
+function statusOf(
+  { isStopping, gate, cluster }: Lifecycle & SchedulingParts & ClusterParts,
+  noLeader: boolean,
+): string {
   if (isStopping()) return 'stopping';
   if (gate.isBroken) return 'log failed';
   if (noLeader) return 'ok';
@@ -32,7 +44,7 @@ function statusOf({ isStopping, gate, cluster }: ServerParts, noLeader: boolean)
 }
 
 /** The same with some figures. */
-export function health(server: ServerParts): Health {
+export function health(server: Parts): Health {
   const { status, body } = readiness(server);
   const { since, elapsed, counters, config, clients, ports, recoveries } = server;
   return {

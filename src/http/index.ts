@@ -1,11 +1,11 @@
 /** HTTP: REST, metrics and health over the same keys. A client of the acceptor, as those over TCP are. */
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { HttpParts } from './context.js';
 import { HttpService } from './service.js';
 
 export type { HttpService } from './service.js';
 
 /** Starts the service. If the usual port is taken and nobody has asked for it by name, it goes on without that. */
-export async function startHttp(server: ServerParts): Promise<HttpService> {
+export async function startHttp(server: HttpParts): Promise<HttpService> {
   const service = new HttpService(server);
   try {
     await service.listen();

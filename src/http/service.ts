@@ -1,15 +1,17 @@
 /** The HTTP service: listens, has limits, hands requests to the router, and ends in order. */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
-import type { ServerParts } from '../acceptor/commands/context.js';
 import type { Connection } from '../acceptor/connection/connection.js';
-import { type Address, isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
+import type { Address } from '../acceptor/lifecycle.js';
+import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import type { TlsDoor } from '../acceptor/tls/door.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
 import { expectBody } from './body.js';
+import type { HttpParts } from './context.js';
 import { HttpContext } from './context.js';
 import { Problem, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
@@ -26,7 +28,7 @@ const TOO_MANY = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry
 const ENDING = 'the server is ending';
 
 export class HttpService {
-  readonly #server: ServerParts;
+  readonly #server: HttpParts;
   readonly #context: HttpContext;
   readonly #router: Router;
   readonly #upgrades: Upgrades;
@@ -43,7 +45,7 @@ export class HttpService {
   /** Answers that have not been sent in full. Those behind them on the same connection are not begun. */
   readonly #open = new Set<ServerResponse>();
 
-  constructor(server: ServerParts) {
+  constructor(server: HttpParts) {
     this.#server = server;
     this.#context = new HttpContext(server);
     this.#router = new Router(this.#context);

@@ -1,11 +1,14 @@
 /** What a change of an option while the server runs brings with it. */
-import type { ServerParts } from '../acceptor/commands/context.js';
+
+import type { ClientParts } from '../acceptor/clients/parts.js';
+import type { Environment } from '../acceptor/environment.js';
 import { atOnce } from '../acceptor/scheduling/slices.js';
+import type { StatsParts } from '../acceptor/stats/parts.js';
 import { formatMemory, SHARD_MAX_BYTES } from '../config/index.js';
 import { roomForClients } from './memories.js';
 
 /** What CONFIG SET changes beyond what is looked up when it is needed. */
-export function watchOptions({ config, access, slowLog, stats }: ServerParts): void {
+export function watchOptions({ config, access, slowLog, stats }: Environment & ClientParts & StatsParts): void {
   const most = roomForClients(config.current);
   config.on('maxclients', (count) => {
     if (count > most) throw new Error(`the server can't handle so many clients: at most ${most}, or a restart`);

@@ -21,6 +21,12 @@ export interface Memories {
   readonly shards: readonly Engine[];
 }
 
+interface AcceptorCapacity {
+  readonly connections: number;
+  /** For incomplete requests of all clients together. */
+  readonly bytes: number;
+}
+
 /** Clients for which there is room. */
 export function roomForClients({ maxclients }: Config): number {
   return Math.max(maxclients, CLIENTS_MAX);
@@ -31,7 +37,16 @@ export function hashKey(seed: string): HashKey {
   return [bytes.readBigInt64LE(0), bytes.readBigInt64LE(8)];
 }
 
-export function makeMemories(module: WebAssembly.Module, config: LiveConfig, key: HashKey, now: number): Memories {
+export function makeMemories(
+  module: WebAssembly.Module,
+  config: LiveConfig,
+  key: HashKey,
+  now: number,
+  { connections, bytes }: AcceptorCapacity = {
+    connections: roomForClients(config.current) + SPARE_CONNECTIONS,
+    bytes: ACCEPTOR_BYTES,
+  },
+): Memories {
   const { shards: count } = config.current;
   const all: WebAssembly.Memory[] = [];
   try {
@@ -40,10 +55,8 @@ export function makeMemories(module: WebAssembly.Module, config: LiveConfig, key
     throw new Error(`too little address space for ${count} shards: each reserves 4 GiB`);
   }
   const [acceptor, ...shards] = all.slice(0, -1).map((memory) => new Engine(module, memory)) as [Engine, ...Engine[]];
-  const most = roomForClients(config.current);
-  const connections = most + SPARE_CONNECTIONS;
-  if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, ACCEPTOR_BYTES / PAGE, ...key) === 0) {
-    throw new Error(`too little memory for ${most} clients`);
+  if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, bytes / PAGE, ...key) === 0) {
+    throw new Error(`too little memory for ${roomForClients(config.current)} clients`);
   }
   acceptor.writeTables();
   for (const [i, shard] of shards.entries()) {

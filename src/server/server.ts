@@ -2,10 +2,13 @@
  * The composition root: makes the memories and the threads, and what serves clients on them; starts and stops all that. The
  * one file that sees every folder.
  */
+
+import { randomBytes } from 'node:crypto';
+import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
-import type { HowToEnd, ServerParts } from '../acceptor/commands/context.js';
+import type { Address, HowToEnd, Lifecycle } from '../acceptor/lifecycle.js';
 import type { MemcachedCommands } from '../acceptor/memcached/commands.js';
-import type { Address } from '../acceptor/sockets/listen-on.js';
+import type { Replication } from '../acceptor/replicated/replication.js';
 import { Listeners } from '../acceptor/sockets/listeners.js';
 import { hasLog, type LiveConfig } from '../config/index.js';
 import type { HttpService } from '../http/index.js';
@@ -23,7 +26,7 @@ import { initShard } from './shard-settings.js';
 import { Shutdown } from './shutdown.js';
 import { SpareMemory } from './spare-memory.js';
 import { Supervisor } from './supervisor.js';
-import { makeParts } from './wiring.js';
+import { type ServerParts, wire } from './wiring/index.js';
 
 /** Clients that come while a file is loaded are told so only if that takes a while. */
 const SHORT_FILE_BYTES = 16 * 1024 ** 2;
@@ -32,7 +35,7 @@ const SHORT_FILE_MS = 60_000;
 /** How often clients are reviewed. */
 const REVIEW_MS = 100;
 
-export type { Address } from '../acceptor/sockets/listen-on.js';
+export type { Address } from '../acceptor/lifecycle.js';
 
 export interface ServerOptions {
   readonly config: LiveConfig;
@@ -138,24 +141,20 @@ export class Server {
     const { now, shown, elapsed } = this.clock;
     const { acceptor: engine } = memories;
     const isLogged = hasLog(config.current);
-    const { parts, snapshots, memcached, tellShards } = makeParts({
-      config,
-      log,
+    const replication = (): Replication | undefined => this.#keeper?.durability?.replication;
+    const { parts, snapshots, memcached, tellShards } = wire({
+      environment: { config, log, now, shown, elapsed },
+      lifecycle: this.#lifecycle(),
       module,
       memories,
-      now,
-      shown,
-      elapsed,
-      listeners: () => this.listeners,
-      replication: () => this.#keeper?.durability?.replication,
-      // Shards are told something before it is there.
+      cores: availableParallelism(),
+      traffic: () => this.listeners.traffic,
+      udpCounts: () => this.listeners.udp.counts,
+      replication,
+      consensus: replication,
+      // The shards get their first settings before the log switch exists.
       keepsLog: () => (this.#keeper === undefined ? isLogged : this.#keeper.durability !== undefined),
       logKeeping: () => this.#keeper,
-      purge: () => this.#spareMemory.purge(),
-      recoveries: () => this.supervisor,
-      isStopping: () => this.#stopping !== undefined,
-      shutDown: (how) => this.#endBySelf(0, undefined, how),
-      abortShutDown: () => this.#shutdown.abort(),
     });
     const { dispatcher, internal, acceptor, ports, keyNotes, gate } = parts;
     this.parts = parts;
@@ -213,6 +212,7 @@ export class Server {
     });
     this.#shutdown = new Shutdown({
       server: this.parts,
+      saves: snapshots.saves,
       udp: this.listeners.udp,
       http: () => this.#http,
       durability: () => this.#keeper.durability,
@@ -223,6 +223,20 @@ export class Server {
       },
     });
     this.#reviews = setInterval(() => this.#review(), REVIEW_MS);
+  }
+
+  #lifecycle(): Lifecycle {
+    return {
+      since: this.clock.elapsed(),
+      runId: randomBytes(20).toString('hex'),
+      addresses: () => this.listeners.addresses,
+      tlsAddresses: () => this.listeners.tlsAddresses,
+      isStopping: () => this.isStopping,
+      recoveries: () => this.supervisor,
+      shutDown: (how) => this.#endBySelf(0, undefined, how),
+      abortShutDown: () => this.#shutdown.abort(),
+      purge: () => this.#spareMemory.purge(),
+    };
   }
 
   /** From now on only clients from outside keep the process alive. */
@@ -272,7 +286,7 @@ export class Server {
     this.parts.cluster.review(shown(now()));
     this.parts.redirects.review();
     this.parts.replication()?.evictor.review();
-    this.parts.saves.review();
+    this.#snapshots.saves.review();
     this.#spareMemory.review();
   }
 

@@ -7,12 +7,17 @@
  *
  * When the data can't be saved, the server goes on as if nobody had asked it to end: the memory is the only place that has it.
  */
+
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../acceptor/clients/client.js';
-import type { HowToEnd, ServerParts } from '../acceptor/commands/context.js';
+import type { ClientParts } from '../acceptor/clients/parts.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { HowToEnd } from '../acceptor/lifecycle.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import type { HttpService } from '../http/index.js';
+import type { Saves } from '../snapshot/save/saves.js';
 import type { Durability } from './durability/durability.js';
 import { isInChange } from './durability/without-changes.js';
 
@@ -23,7 +28,8 @@ const CLIENTS_PART = 0.9;
 const LOOK_MS = 5;
 
 export interface ShutdownParts {
-  readonly server: ServerParts;
+  readonly server: RequestParts & SchedulingParts & ClientParts;
+  readonly saves: Saves;
   readonly udp: UdpListener;
   readonly http: () => HttpService | undefined;
   readonly durability: () => Durability | undefined;
@@ -85,13 +91,13 @@ export class Shutdown {
 
   /** Gives up the save that would have been the last thing before the end; false if it has not begun, or the server must end. */
   abort(): boolean {
-    return this.#mayStay && this.#isHolding && this.#parts.server.saves.abort();
+    return this.#mayStay && this.#isHolding && this.#parts.saves.abort();
   }
 
   /** `handedOver`: others need not wait for an election. */
   async #closeLog(durability: Durability, saves: boolean, handedOver: Promise<void> | undefined): Promise<void> {
     // The log has all that the file would have.
-    if (saves) await this.#parts.server.saves.saveLast().catch(() => {});
+    if (saves) await this.#parts.saves.saveLast().catch(() => {});
     await handedOver;
     await durability.stop();
     this.#isLogClosed = true;
@@ -100,7 +106,7 @@ export class Shutdown {
 
   /** Saves all that clients have been told is done. The reason if that can't be done. */
   async #save(soon: number): Promise<string | undefined> {
-    const { clients, dispatcher, saves } = this.#parts.server;
+    const { clients, dispatcher } = this.#parts.server;
     this.isKeeping = true;
     await this.#finish(soon);
     this.#holdChanges(true);
@@ -111,7 +117,7 @@ export class Shutdown {
     // Reads go on meanwhile.
     for (const { connection } of clients) connection.startReading();
     try {
-      await saves.saveLast();
+      await this.#parts.saves.saveLast();
       return undefined;
     } catch (error) {
       return (error as Error).message;
@@ -163,7 +169,7 @@ export class Shutdown {
   /** Gives clients time to take their replies; then all are gone. */
   async #part(until: number): Promise<void> {
     const { udp, server } = this.#parts;
-    const { clients, pause, saves } = server;
+    const { clients, pause } = server;
     pause.end();
     this.#stopReading();
     const http = this.#parts.http();
@@ -175,7 +181,7 @@ export class Shutdown {
     udp.close();
     for (const { connection } of clients) connection.socket.destroy();
     await web;
-    await saves.stop();
+    await this.#parts.saves.stop();
   }
 
   /** Parts from those who have all that they are owed. Whether somebody has not. */

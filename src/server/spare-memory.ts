@@ -6,9 +6,14 @@
  *   2  pages in use are copied, in slices: nobody runs the engine on them meanwhile
  *   3  in one go: what is before them is copied, with the ring, everybody looks at the new memory, and the thread begins anew
  */
+
 import { performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { Lifecycle } from '../acceptor/lifecycle.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { CONTROL, HEAP, PAGE, PAGE_ENTRY, PAGES, REQUESTS } from '../engine/layout/memory.js';
 import { KIND_FREE, KIND_MASK, KIND_RUN, NUMBER_SHIFT } from '../engine/layout/page.js';
@@ -36,7 +41,10 @@ const SLICE_MS = 0.5;
 const SLICE_BYTES = 256 * 1024;
 
 export interface SpareMemoryOptions {
-  readonly server: Pick<ServerParts, 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'>;
+  readonly server: Pick<
+    Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts,
+    'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'
+  >;
   readonly pool: ShardPool;
   /** By number, as everybody else gets them: the shards' are exchanged. */
   readonly memories: WebAssembly.Memory[];

@@ -2,9 +2,14 @@
  * Snapshots for the log: what the consensus thread asks of the main thread. Snapshots are written and read as SAVE does it; here is what
  * is special about them: their moment is a place in the log, and shards that are given one had other data before.
  */
+
 import { setTimeout as after } from 'node:timers/promises';
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
 import { eachSender } from '../acceptor/replicated/batches.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { TrackingParts } from '../acceptor/tracking/parts.js';
 import { commandId } from '../commands/table.js';
 import { BATCH_FLAGS, BATCH_LOGGED } from '../engine/layout/batch.js';
 import {
@@ -23,6 +28,8 @@ import { readHead } from './load/head.js';
 import { assertBegun } from './save/save.js';
 import { type Snapshots, tellOfDoubles } from './snapshots.js';
 
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts;
+
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
 /** How often it is looked whether shards are done with something, in milliseconds. */
 const LOOK_MS = 2;
@@ -32,7 +39,7 @@ class DoubtfulSnapshot extends Error {}
 
 export interface LogSnapshotsOptions {
   readonly holdMemories: (on: boolean) => Promise<void>;
-  readonly server: ServerParts;
+  readonly server: Parts;
   readonly module: WebAssembly.Module;
   readonly post: (message: ToConsensus) => void;
   readonly images: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast'>;

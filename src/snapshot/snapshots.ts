@@ -2,11 +2,17 @@
  * Puts saving and loading into a server: what goes into the file, where that lies, and how all shards begin at the same
  * moment.
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ServerParts } from '../acceptor/commands/context.js';
+import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { StatsParts } from '../acceptor/stats/parts.js';
 import { commandId } from '../commands/table.js';
 import { snapshotMemory } from '../config/index.js';
+import type { Logger } from '../logger/index.js';
 import { readSharedState, STATE_FIELD } from '../message/shared-state.js';
 import { VERSION } from '../version.js';
 import type { Engine } from '../wasm/engine.js';
@@ -26,7 +32,7 @@ const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
 const FRESH_FIELD = 'ringshard-fresh';
 
 type Parts = Pick<
-  ServerParts,
+  Environment & RequestParts & SchedulingParts & StatsParts & ClusterParts,
   'config' | 'log' | 'ports' | 'internal' | 'counters' | 'gate' | 'longChanges' | 'now' | 'shown' | 'replication'
 >;
 
@@ -270,7 +276,7 @@ function sum<T>(all: readonly T[], of: (each: T) => number): number {
 }
 
 /** The shards have each key once, whatever the file had. */
-export function tellOfDoubles(log: Pick<ServerParts['log'], 'warning'>, { path, doubles }: LoadedSnapshot): void {
+export function tellOfDoubles(log: Pick<Logger, 'warning'>, { path, doubles }: LoadedSnapshot): void {
   if (doubles === 0) return;
   const message = 'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operations.md)';
   log.warning(message, { file: path, keys: doubles });

@@ -2,54 +2,34 @@
  * The server without sockets and threads: the acceptor's real parts, and the shards' duty cycles, which are stepped
  * here, one after the other. With a seed and a clock that stands still, everything happens again as it did.
  */
+
 import { setImmediate as untilImmediate } from 'node:timers/promises';
-import { Access } from '../../src/acceptor/acl/access.js';
-import { AclLog } from '../../src/acceptor/acl/acl-log.js';
-import { Users } from '../../src/acceptor/acl/users.js';
-import { Blocked } from '../../src/acceptor/clients/blocked.js';
-import { Clients } from '../../src/acceptor/clients/clients.js';
-import { Pause } from '../../src/acceptor/clients/pause.js';
-import { Cluster } from '../../src/acceptor/cluster/cluster.js';
-import { Redirects } from '../../src/acceptor/cluster/redirects.js';
-import type { ServerParts } from '../../src/acceptor/commands/context.js';
-import { HANDLERS } from '../../src/acceptor/commands/index.js';
-import { spread } from '../../src/acceptor/commands/multi-shard/spread.js';
-import { CommandRouter } from '../../src/acceptor/commands/router.js';
-import { GATHER_ROOM, Gatherer } from '../../src/acceptor/connection/gather.js';
-import { HASH_ROOM, InternalRequests } from '../../src/acceptor/internal/internal-requests.js';
-import { shardChanges } from '../../src/acceptor/internal/shard-changes.js';
-import { KeyNotes } from '../../src/acceptor/key-events/key-notes.js';
-import { MemcachedCommands } from '../../src/acceptor/memcached/commands.js';
-import type { Replication } from '../../src/acceptor/replicated/replication.js';
-import { Gate } from '../../src/acceptor/scheduling/gate.js';
-import { LongChanges } from '../../src/acceptor/scheduling/long-changes.js';
-import { atOnce, Slices } from '../../src/acceptor/scheduling/slices.js';
-import { ShardPort } from '../../src/acceptor/shards/shard-port.js';
-import { ClientMemory } from '../../src/acceptor/stats/client-memory.js';
-import { CommandStats } from '../../src/acceptor/stats/command-stats.js';
-import { Counters } from '../../src/acceptor/stats/counters.js';
-import { LatencyMonitor } from '../../src/acceptor/stats/latency-monitor.js';
-import { SlowLog } from '../../src/acceptor/stats/slow-log.js';
-import type { Tracking } from '../../src/acceptor/tracking/tracking.js';
-import { Acceptor, READ_BYTES } from '../../src/acceptor/turn/acceptor.js';
-import { Dispatcher } from '../../src/acceptor/turn/dispatcher.js';
+import type { Access } from '../../src/acceptor/clients/access.js';
+import type { Clients } from '../../src/acceptor/clients/clients.js';
+import type { Redirects } from '../../src/acceptor/cluster/redirects.js';
+import type { InternalRequests } from '../../src/acceptor/internal/internal-requests.js';
+import type { Gate } from '../../src/acceptor/scheduling/gate.js';
+import type { LongChanges } from '../../src/acceptor/scheduling/long-changes.js';
+import { atOnce } from '../../src/acceptor/scheduling/slices.js';
+import type { ShardPort } from '../../src/acceptor/shards/shard-port.js';
+import type { CommandStats } from '../../src/acceptor/stats/command-stats.js';
+import type { Acceptor } from '../../src/acceptor/turn/acceptor.js';
+import type { Dispatcher } from '../../src/acceptor/turn/dispatcher.js';
 import { type ConfigOptions, configOf, LiveConfig } from '../../src/config/index.js';
 import { CONN_AUTHENTICATED } from '../../src/engine/layout/connection.js';
 import { Logger } from '../../src/logger/index.js';
 import type { ConsensusStatus } from '../../src/message/consensus.js';
-import { SLOW_NOTES } from '../../src/message/slow.js';
-import { applyToAcceptor, initShard, watchSettings } from '../../src/server/shard-settings.js';
+import { makeMemories } from '../../src/server/memories.js';
+import { wire } from '../../src/server/wiring/index.js';
 import { DutyCycle } from '../../src/shard/duty-cycle.js';
-import type { Saves } from '../../src/snapshot/save/saves.js';
-import { Engine, type HashKey, reserveMemory } from '../../src/wasm/engine.js';
+import type { Engine, HashKey } from '../../src/wasm/engine.js';
 import { compileEngine } from './engine.js';
 import { FakeClock } from './fake-clock.js';
 import { type Arg, request } from './resp.js';
 import { TestClient } from './test-client.js';
 
 /** Enough for a test, little enough that the acceptor's limit can be reached by one. */
-const ACCEPTOR_PAGES = 128 * 1024;
-const CONNECTIONS = 64;
+const CAPACITY = { connections: 64, bytes: 512 * 1024 ** 2 };
 const KEY: HashKey = [0x0123456789abcdefn, -0x0123456789abcdefn];
 const NO_DATAGRAMS = { received: 0, malformed: 0, refused: 0, shortened: 0, dropped: 0 };
 /** Rounds in which all of a test's work must end. */
@@ -95,117 +75,49 @@ export class Stack {
   }: StackOptions = {}) {
     const { now } = clock;
     const config = new LiveConfig(configOf({ shards: 1, dispatch: 'direct', maxmemory: '256mb', ...options }).config);
-    const { shards: count, dispatch } = config.current;
-    const memories = Array.from({ length: count + 1 }, reserveMemory);
-    const [engine, ...shards] = memories.map((memory) => new Engine(compileEngine(), memory)) as [Engine, ...Engine[]];
-    engine.exports.initAcceptor(count, CONNECTIONS, READ_BYTES, ACCEPTOR_PAGES, ...hashKey);
-    engine.writeTables();
-    for (const [i, shard] of shards.entries()) {
-      initShard(shard, i, config, hashKey, now());
-      shard.writeTables();
-    }
-    applyToAcceptor(config, engine);
-
-    const takeRoom = (bytes: number) => engine.exports.takeRoom(bytes) >>> 0;
-    const ports = shards.map((shard, i) => new ShardPort(i, shard));
-    for (const port of ports) port.setSlowThreshold(slowFrom);
+    const module = compileEngine();
+    const memories = makeMemories(module, config, hashKey, now(), CAPACITY);
     const log = new Logger({ level: 'nothing', write: () => {} });
-    const users = new Users(config);
-    const clients = new Clients(config, users, log, now);
-    const dispatcher: Dispatcher = new Dispatcher({
-      engine,
-      ports,
-      gatherer: new Gatherer(engine, takeRoom(GATHER_ROOM)),
-      dispatch,
+    const { parts } = wire({
+      environment: { config, log, now, shown: (at) => at, elapsed: now },
+      lifecycle: {
+        since: now(),
+        runId: '0'.repeat(40),
+        addresses: () => [{ host: '127.0.0.1', port: 6379 }],
+        tlsAddresses: () => [],
+        isStopping: () => false,
+        recoveries: () => ({ restarts: 0, emptied: 0 }),
+        shutDown: needsServer,
+        abortShutDown: needsServer,
+        purge: needsServer,
+      },
+      module,
+      memories,
       cores,
-      now,
-      connection: (id) => acceptor.connections[id],
-      onInternal: (reply) => {
-        if (reply.exchange !== SLOW_NOTES) internal.onReply(reply);
-      },
-    });
-    const internal = new InternalRequests(engine, dispatcher, takeRoom(HASH_ROOM));
-    const acceptor: Acceptor = new Acceptor({
-      engine,
-      dispatcher,
-      commands: {
-        run: (connection, asked) => (connection.isMemcached ? memcached : router).run(connection, asked),
-        runQuickly: () => false,
-        gathered: () => 0,
-        runGathered: () => {},
-      },
-      outputPause: () => config.current.clientOutputPause,
-      onBroken: () => {},
-    });
-    const access = new Access({ acceptor, users, log: new AclLog(() => 128, now), describe: () => 'test' });
-    const blocked = new Blocked();
-    const stats = new CommandStats(ports, engine, (command) => internal.calls(command));
-    const gate = new Gate(engine);
-    this.longChanges = new LongChanges(shardChanges({ gate, internal, ports }));
-    const pretended = (): Replication | undefined =>
-      status === undefined
-        ? undefined
-        : ({ status: status(), isRecovered: true, clusterId: 'c'.repeat(40) } as Replication);
-    const addresses = () => [{ host: '127.0.0.1', port: 6379 }];
-    const cluster = new Cluster({ config, replication: pretended, addresses, tlsAddresses: () => [] });
-    const redirects = new Redirects({ config, cluster, clients, records: acceptor.records });
-    const parts: Partial<ServerParts> = {
-      gate,
-      cluster,
-      redirects,
+      traffic: () => ({ in: 0, out: 0, reads: 0 }),
+      udpCounts: () => NO_DATAGRAMS,
       replication: () => undefined,
-      config,
-      log,
-      acceptor,
-      dispatcher,
-      internal,
-      ports,
-      clients,
-      clientMemory: new ClientMemory(clients, acceptor),
-      access,
-      now,
-      shown: (at: number) => at,
-      elapsed: now,
-      since: now(),
-      runId: '0'.repeat(40),
-      stats,
-      counters: new Counters(ports, engine, clients, stats, () => ({ in: 0, out: 0, reads: 0 })),
-      slowLog: new SlowLog(() => 0),
-      latency: new LatencyMonitor(() => 0),
-      pause: new Pause({
-        blocked,
-        now,
-        onChange: (mode) => {
-          gate.set({ isPaused: mode !== undefined });
-          acceptor.holdAll(mode === 'all');
-        },
-      }),
-      blocked,
-      longChanges: this.longChanges,
-      slices: new Slices(),
-      keyNotes: new KeyNotes([], () => {}),
-      tracking: { forgetAll: () => {} } as Tracking,
-      saves: { emptied: async () => {} } as unknown as Saves,
-      isStopping: () => false,
-    };
-    const router = new CommandRouter(parts as ServerParts, HANDLERS, spread);
-    const memcached = new MemcachedCommands(parts as ServerParts, () => NO_DATAGRAMS);
-    watchSettings(config, internal, engine, { notify: () => 0, keepsLog: () => false });
+      consensus: () => status && { status: status(), isRecovered: true, clusterId: 'c'.repeat(40) },
+      keepsLog: () => false,
+      logKeeping: needsServer,
+    });
+    for (const port of parts.ports) port.setSlowThreshold(slowFrom);
 
     this.clock = clock;
-    this.engine = engine;
-    this.shards = shards;
-    this.ports = ports;
-    this.dispatcher = dispatcher;
-    this.internal = internal;
-    this.acceptor = acceptor;
     this.config = config;
-    this.cycles = shards.map((shard) => new DutyCycle(shard, memories, clock));
-    this.access = access;
-    this.#known = clients;
-    this.redirects = redirects;
-    this.gate = gate;
-    this.stats = stats;
+    this.engine = memories.acceptor;
+    this.shards = memories.shards;
+    this.cycles = memories.shards.map((shard) => new DutyCycle(shard, memories.all, clock));
+    this.#known = parts.clients;
+    this.ports = parts.ports;
+    this.dispatcher = parts.dispatcher;
+    this.internal = parts.internal;
+    this.acceptor = parts.acceptor;
+    this.access = parts.access;
+    this.longChanges = parts.longChanges;
+    this.redirects = parts.redirects;
+    this.gate = parts.gate;
+    this.stats = parts.stats;
     this.#asker = this.connect();
   }
 
@@ -313,4 +225,8 @@ function isBusy({ connection, socket, hasUnsent }: TestClient): boolean {
   if (socket.isSlow && connection.isHeld) return false;
   if (hasUnsent || connection.input !== undefined) return true;
   return !socket.isSlow && (connection.isHeld || connection.output.pending !== 0);
+}
+
+function needsServer(): never {
+  throw new Error('this needs a real server, not a Stack');
 }

@@ -1,12 +1,13 @@
 /** What is known of a client beside its connection: what CLIENT LIST tells and CLIENT SETNAME changes. */
+
 import type { Command } from '../../commands/table.js';
 import { textOf } from '../acl/latin1.js';
 import { DEFAULT_USER } from '../acl/user.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
 import type { RespSubscriber } from '../pubsub/resp-subscriber.js';
-import type { TrackingState } from '../tracking/tracking.js';
 import type { IdleWatch } from './idle.js';
+import type { TrackingState } from './tracking-state.js';
 
 /** In place of an address and a port. */
 const IN_PROCESS = 'in-process:0';

@@ -7,9 +7,12 @@ import type { ConsensusStatus } from '../../message/consensus.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Replication } from '../replicated/replication.js';
 
+/** The consensus thread's latest report. */
+export type ConsensusView = Pick<Replication, 'status' | 'isRecovered' | 'clusterId'>;
+
 export interface ClusterOptions {
   readonly config: LiveConfig;
-  readonly replication: () => Replication | undefined;
+  readonly replication: () => ConsensusView | undefined;
   /** Where it takes clients, without TLS and with it. */
   readonly addresses: () => readonly HostPort[];
   readonly tlsAddresses: () => readonly HostPort[];

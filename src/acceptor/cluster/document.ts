@@ -1,8 +1,9 @@
 /** The cluster, the log and the nodes in one document: what RAFT STATUS, HTTP, the dashboard and `ringshard cluster` tell. */
+
 import { hostPortText } from '../../message/client-address.js';
 import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
-import type { ServerParts } from '../commands/context.js';
 import type { Asker } from './cluster.js';
+import type { ClusterParts } from './parts.js';
 
 export interface NodeDocument {
   readonly name: string;
@@ -55,7 +56,7 @@ export interface ClusterDocument {
 }
 
 /** Undefined without a log, and before the consensus thread has said anything. */
-export function clusterDocument({ cluster, replication }: ServerParts, asker?: Asker): ClusterDocument | undefined {
+export function clusterDocument({ cluster, replication }: ClusterParts, asker?: Asker): ClusterDocument | undefined {
   const log = replication();
   const status = log?.status;
   const topology = cluster.topology(asker);
@@ -106,7 +107,7 @@ export function clusterDocument({ cluster, replication }: ServerParts, asker?: A
 }
 
 /** Why there is no document. */
-export function whyUnknown({ replication }: Pick<ServerParts, 'replication'>): string {
+export function whyUnknown({ replication }: Pick<ClusterParts, 'replication'>): string {
   return replication() === undefined ? 'ERR this server keeps no log' : 'LOADING this node is opening its log';
 }
 

@@ -1,7 +1,7 @@
 /** HELP of every command that has subcommands: it is written from the command table. */
 import { commandHelp } from '../../commands/command-docs.js';
 import { type Command, PUBLIC_COMMANDS } from '../../commands/table.js';
-import type { Handler, Handlers } from './context.js';
+import type { Handler, Handlers } from '../handler.js';
 
 function helpOf(command: Command): Handler {
   return () => commandHelp(command);

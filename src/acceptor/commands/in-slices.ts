@@ -1,7 +1,11 @@
 /** Commands whose work grows with what there is: others go on meanwhile. */
-import type { Steps } from '../scheduling/slices.js';
-import type { Answer, CommandContext, Handler } from './context.js';
 
-export function inSlices(work: (context: CommandContext) => Steps<Answer>): Handler {
+import type { Answer, CommandContext, Handler } from '../handler.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
+import type { Steps } from '../scheduling/slices.js';
+
+export function inSlices<Parts>(
+  work: (context: CommandContext<Parts>) => Steps<Answer>,
+): Handler<Parts & SchedulingParts> {
   return (context) => context.server.slices.run(work(context), context);
 }

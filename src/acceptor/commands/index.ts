@@ -1,4 +1,17 @@
 /** All commands that the acceptor answers itself. */
+
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import type { Environment } from '../environment.js';
+import type { Handlers } from '../handler.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { Lifecycle } from '../lifecycle.js';
+import type { PersistenceParts } from '../persistence.js';
+import type { PubSubParts } from '../pubsub/parts.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
+import type { StatsParts } from '../stats/parts.js';
+import type { TlsParts } from '../tls/parts.js';
+import type { TrackingParts } from '../tracking/parts.js';
 import { ACL_HANDLERS } from './acl/index.js';
 import { CLIENT_HANDLERS } from './client/client.js';
 import { CONNECTION_HANDLERS } from './client/connection.js';
@@ -9,7 +22,6 @@ import { CLUSTER_CHANGE_HANDLERS } from './cluster/change.js';
 import { CLUSTER_CLIENT_HANDLERS } from './cluster/client.js';
 import { CLUSTER_SHOW_HANDLERS } from './cluster/show.js';
 import { CLUSTER_SLOT_HANDLERS } from './cluster/slots.js';
-import type { Handlers } from './context.js';
 import { DEBUG_HANDLERS } from './debug/index.js';
 import { LATENCY_HANDLERS } from './diagnostics/latency.js';
 import { MEMORY_HANDLERS } from './diagnostics/memory.js';
@@ -26,7 +38,19 @@ import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
 import { SERVER_HANDLERS } from './server/server.js';
 
-export const HANDLERS: Handlers = {
+type Parts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts &
+  TlsParts &
+  PersistenceParts;
+
+export const HANDLERS: Handlers<Parts> = {
   ...CONNECTION_HANDLERS,
   ...CLIENT_HANDLERS,
   ...CLIENT_KILL_HANDLERS,

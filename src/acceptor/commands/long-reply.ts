@@ -1,10 +1,12 @@
 /** Replies that grow with what there is: they are written while they are put together, and nothing is kept but their bytes. */
+
 import type { Value } from '../../message/value.js';
 import { mapHead, RespWriter, verbatimHead } from '../connection/resp.js';
+import { type CommandContext, Pieces } from '../handler.js';
+import type { RequestParts } from '../internal/parts.js';
 import type { Steps } from '../scheduling/slices.js';
-import { type CommandContext, Pieces } from './context.js';
 
-function writerFor({ server, connection }: CommandContext): RespWriter {
+function writerFor({ server, connection }: CommandContext<RequestParts>): RespWriter {
   return new RespWriter(server.acceptor.records.protocol(connection));
 }
 
@@ -13,7 +15,7 @@ export class LongArray {
   readonly #writer: RespWriter;
   #count = 0;
 
-  constructor(context: CommandContext) {
+  constructor(context: CommandContext<RequestParts>) {
     this.#writer = writerFor(context);
   }
 
@@ -28,7 +30,11 @@ export class LongArray {
 }
 
 /** An array with a value for each of these, however many there are. */
-export function* arrayOf<T>(context: CommandContext, items: Iterable<T>, toValue: (item: T) => Value): Steps<Pieces> {
+export function* arrayOf<T>(
+  context: CommandContext<RequestParts>,
+  items: Iterable<T>,
+  toValue: (item: T) => Value,
+): Steps<Pieces> {
   const values = new LongArray(context);
   for (const item of items) {
     values.add(toValue(item));
@@ -42,7 +48,7 @@ export class LongMap {
   readonly #writer: RespWriter;
   #count = 0;
 
-  constructor(context: CommandContext) {
+  constructor(context: CommandContext<RequestParts>) {
     this.#writer = writerFor(context);
   }
 
@@ -62,7 +68,7 @@ export class LongMap {
 export class LongText {
   readonly #writer: RespWriter;
 
-  constructor(context: CommandContext) {
+  constructor(context: CommandContext<RequestParts>) {
     this.#writer = writerFor(context);
   }
 

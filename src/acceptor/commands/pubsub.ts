@@ -1,24 +1,23 @@
 /** Publish and subscribe. */
+
 import { matchesGlob } from '../../base/glob.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
 import type { Client } from '../clients/client.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, NO_REPLY } from '../handler.js';
+import type { RequestParts } from '../internal/parts.js';
 import type { Name } from '../pubsub/delivery.js';
+import type { PubSubParts } from '../pubsub/parts.js';
 import type { TopicKind } from '../pubsub/registry.js';
 import { RespSubscriber } from '../pubsub/resp-subscriber.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
 import { wrongArguments } from './arguments.js';
-import {
-  type Answer,
-  type CommandContext,
-  type Handler,
-  type Handlers,
-  NO_REPLY,
-  type ServerParts,
-} from './context.js';
 import { inSlices } from './in-slices.js';
 import { LongArray } from './long-reply.js';
+
+type Parts = RequestParts & SchedulingParts & PubSubParts;
 
 /** Commands that a subscribed client may use in RESP2. */
 const ALLOWED: ReadonlySet<string> = new Set([
@@ -34,12 +33,12 @@ const ALLOWED: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether a client must not use a command because it listens to channels. */
-export function isRefusedToSubscriber({ acceptor }: ServerParts, client: Client, command: string): boolean {
+export function isRefusedToSubscriber({ acceptor }: RequestParts, client: Client, command: string): boolean {
   return (acceptor.records.flags(client.connection) & CONN_SUBSCRIBED) !== 0 && !ALLOWED.has(command);
 }
 
 /** PING of a subscribed client in RESP2. */
-export function pongToSubscriber({ args }: CommandContext): Answer {
+export function pongToSubscriber({ args }: CommandContext<Parts>): Answer {
   if (args.length > 1) return new Failure("ERR wrong number of arguments for 'ping' command");
   return ['pong', args[0] ?? ''];
 }
@@ -49,21 +48,21 @@ function nameOf(bytes: Uint8Array): Name {
 }
 
 /** A client as a subscriber. Brings what the subscriber knows of the connection up to date. */
-function subscriberOf({ server, client, connection }: CommandContext): RespSubscriber {
+function subscriberOf({ server, client, connection }: CommandContext<Parts>): RespSubscriber {
   client.subscriber ??= new RespSubscriber(connection, server.posts);
   client.subscriber.isResp3 = server.acceptor.records.protocol(connection) === PROTOCOL_RESP3;
   return client.subscriber;
 }
 
 /** A client's protocol, or what it is subscribed to, has changed: with it what it may do, and how it is told. */
-export function updateSubscriber({ acceptor }: ServerParts, { connection, subscriber, isSubscribed }: Client): void {
+export function updateSubscriber({ acceptor }: RequestParts, { connection, subscriber, isSubscribed }: Client): void {
   if (subscriber === undefined) return;
   subscriber.isResp3 = acceptor.records.protocol(connection) === PROTOCOL_RESP3;
   acceptor.records.setFlag(connection, CONN_SUBSCRIBED, isSubscribed && !subscriber.isResp3);
 }
 
 /** Ends all subscriptions of a client, who is not told. */
-export function* endSubscriptions(server: ServerParts, client: Client): Steps<void> {
+export function* endSubscriptions(server: Parts, client: Client): Steps<void> {
   if (client.subscriber === undefined) return;
   yield* server.pubsub.endAll(client.subscriber);
   updateSubscriber(server, client);
@@ -75,8 +74,8 @@ function countOf({ subscriptions }: RespSubscriber, kind: TopicKind): number {
   return kind === 'shard' ? shard.size : channel.size + pattern.size;
 }
 
-function subscribing(kind: TopicKind): Handler {
-  return inSlices(function* (context) {
+function subscribing(kind: TopicKind): Handler<Parts> {
+  return inSlices<Parts>(function* (context) {
     const { server, client, connection, command, args } = context;
     const subscriber = subscriberOf(context);
     for (const arg of args) {
@@ -93,8 +92,8 @@ function subscribing(kind: TopicKind): Handler {
 }
 
 /** Without arguments it ends all subscriptions of its kind. */
-function unsubscribing(kind: TopicKind): Handler {
-  return inSlices(function* (context) {
+function unsubscribing(kind: TopicKind): Handler<Parts> {
+  return inSlices<Parts>(function* (context) {
     const { server, client, command, args } = context;
     const subscriber = subscriberOf(context);
     const names = args.length === 0 ? [...subscriber.subscriptions[kind].keys()] : args;
@@ -110,18 +109,18 @@ function unsubscribing(kind: TopicKind): Handler {
   });
 }
 
-function publish({ server, args: [channel, payload] }: CommandContext): Answer {
+function publish({ server, args: [channel, payload] }: CommandContext<Parts>): Answer {
   const bytes = payload as Uint8Array;
   return server.publisher.publish(nameOf(channel as Uint8Array), bytes, 0, bytes.length);
 }
 
-function spublish({ server, args: [channel, payload] }: CommandContext): Answer {
+function spublish({ server, args: [channel, payload] }: CommandContext<Parts>): Answer {
   const bytes = payload as Uint8Array;
   return server.publisher.publishToShard(nameOf(channel as Uint8Array), bytes, 0, bytes.length);
 }
 
-function listing(kind: TopicKind): Handler {
-  return inSlices(function* (context) {
+function listing(kind: TopicKind): Handler<Parts> {
+  return inSlices<Parts>(function* (context) {
     const { server, command, args } = context;
     const [pattern, ...more] = args;
     if (more.length !== 0) return wrongArguments('pubsub', command.name.slice('pubsub|'.length));
@@ -136,8 +135,8 @@ function listing(kind: TopicKind): Handler {
   });
 }
 
-function counting(kind: TopicKind): Handler {
-  return inSlices(function* (context) {
+function counting(kind: TopicKind): Handler<Parts> {
+  return inSlices<Parts>(function* (context) {
     const { server, args } = context;
     const counts = new LongArray(context);
     for (const name of args) {
@@ -149,7 +148,7 @@ function counting(kind: TopicKind): Handler {
   });
 }
 
-export const PUBSUB_HANDLERS: Handlers = {
+export const PUBSUB_HANDLERS: Handlers<Parts> = {
   subscribe: subscribing('channel'),
   unsubscribe: unsubscribing('channel'),
   psubscribe: subscribing('pattern'),

@@ -1,6 +1,6 @@
 /** Keeps secrets out of the slow log. */
 import { isSecret } from '../../config/index.js';
-import type { CommandContext } from './context.js';
+import type { CommandContext } from '../handler.js';
 
 const REDACTED = '(redacted)';
 

@@ -1,6 +1,8 @@
 /** Between a client and the requests that are made of shards for it. */
+
+import { type CommandContext, Pieces } from '../handler.js';
 import type { CallOptions, InternalResult } from '../internal/internal-requests.js';
-import { type CommandContext, Pieces } from './context.js';
+import type { RequestParts } from '../internal/parts.js';
 
 /** The reply of a shard as it is to be sent. */
 export function piecesOf(result: InternalResult): Pieces {
@@ -29,7 +31,7 @@ export function optionsOf({
   server,
   connection,
   isLogged = false,
-}: CommandContext): Required<Omit<CallOptions, 'force'>> {
+}: CommandContext<RequestParts>): Required<Omit<CallOptions, 'force'>> {
   const { records } = server.acceptor;
   return { database: records.database(connection), protocol: records.protocol(connection), logged: isLogged };
 }

@@ -2,6 +2,7 @@
  * Requests that the framer leaves to the acceptor: its own commands, commands over keys of several shards, and
  * requests that are wrong.
  */
+
 import { performance } from 'node:perf_hooks';
 import { requestText } from '../../commands/command-docs.js';
 import { type Command, commandById, subcommandByName } from '../../commands/table.js';
@@ -20,21 +21,21 @@ import { SLOW_FRAME_MAX } from '../../message/slow.js';
 import { Failure } from '../../message/value.js';
 import { refusalOf } from '../acl/check.js';
 import type { Client } from '../clients/client.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../connection/connection.js';
 import { encodeReply } from '../connection/resp.js';
+import type { Environment } from '../environment.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, NO_REPLY, Pieces } from '../handler.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { PubSubParts } from '../pubsub/parts.js';
 import { QuickPublish } from '../pubsub/quick-publish.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
 import { isRefusal } from '../stats/command-stats.js';
+import type { StatsParts } from '../stats/parts.js';
 import { wordsOfNote } from '../stats/slow-log.js';
+import type { TrackingParts } from '../tracking/parts.js';
 import type { LocalCommands, LocalReply, LocalRequest } from '../turn/acceptor-requests.js';
-import {
-  type Answer,
-  type CommandContext,
-  type Handler,
-  type Handlers,
-  NO_REPLY,
-  Pieces,
-  type ServerParts,
-} from './context.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
@@ -52,15 +53,25 @@ interface Resolved {
   readonly request: Pick<LocalRequest, 'args' | 'frame'>;
 }
 
-export class CommandRouter implements LocalCommands {
-  readonly #server: ServerParts;
-  readonly #handlers: Handlers;
-  readonly #spread: Handler;
+type RouterParts = Environment &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts;
+
+/** `Parts` also has whatever the handlers use. */
+export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
+  readonly #server: Parts;
+  readonly #handlers: Handlers<Parts>;
+  readonly #spread: Handler<Parts>;
   readonly #unknown: UnknownCommands;
   #quick: QuickPublish | undefined;
 
   /** `spread` answers commands of the engine that need more than one shard. */
-  constructor(server: ServerParts, handlers: Handlers, spread: Handler) {
+  constructor(server: Parts, handlers: Handlers<Parts>, spread: Handler<Parts>) {
     this.#server = server;
     this.#handlers = handlers;
     this.#spread = spread;
@@ -188,7 +199,7 @@ export class CommandRouter implements LocalCommands {
   }
 
   /** Commands that need several shards go through the log like all others, if there is one. */
-  readonly #overShards: Handler = async (context) => {
+  readonly #overShards: Handler<Parts> = async (context) => {
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
     if (context.command.flags.has('write')) return replication.change(context);
@@ -201,7 +212,7 @@ export class CommandRouter implements LocalCommands {
   };
 
   /** Runs a handler, and counts and times it. */
-  #measure(handler: Handler, context: CommandContext): Answer | Promise<Answer> {
+  #measure(handler: Handler<Parts>, context: CommandContext<Parts>): Answer | Promise<Answer> {
     const start = performance.now();
     let answer: Answer | Promise<Answer>;
     try {
@@ -227,7 +238,7 @@ export class CommandRouter implements LocalCommands {
   }
 
   /** `outcome`: the answer, or what was thrown. */
-  #note(context: CommandContext, start: number, outcome: unknown): void {
+  #note(context: CommandContext<Parts>, start: number, outcome: unknown): void {
     const { command, client } = context;
     const failed = outcome instanceof Error || outcome instanceof Failure;
     if (outcome instanceof Failure && isRefusal(outcome.text)) {
@@ -238,7 +249,7 @@ export class CommandRouter implements LocalCommands {
     this.#noteTime(command, client, micros, failed, () => this.#slowWords(context));
   }
 
-  #slowWords(context: CommandContext): SlowWords {
+  #slowWords(context: CommandContext<Parts>): SlowWords {
     const { command, frame } = context;
     if (frame === undefined) return { words: [...command.name.split('|'), ...redact(context)] };
     const { bytes } = this.#server.acceptor.engine;
@@ -257,7 +268,7 @@ export class CommandRouter implements LocalCommands {
     slowLog.add({ at: Math.floor(at / 1000), micros, address, name }, kept, missing);
   }
 
-  #context(connection: Connection, { command, request }: Resolved): CommandContext {
+  #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
     const client = this.#server.clients.of(connection);
     client.lastLocal = command;
     let words: readonly string[] | undefined;

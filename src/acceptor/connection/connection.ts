@@ -2,14 +2,13 @@
  * One client: its socket, the exchanges that it is owed replies for, and the input that has to wait. Replies leave in
  * the order of the requests, whichever way each of them took.
  */
+
 import { isAfter } from '../../base/serial-number.js';
 import { copyOf } from '../../wasm/copy.js';
 import type { User } from '../acl/user.js';
-import type { Posts } from '../pubsub/posts.js';
-import type { DeferredBatch } from '../replicated/log-lane.js';
 import { letGo, type Reference } from '../shards/reference.js';
 import type { ClientSocket } from './client-socket.js';
-import type { Exchange, Part } from './exchange.js';
+import type { DeferredBatch, Exchange, Part } from './exchange.js';
 import type { Gatherer } from './gather.js';
 import { Output } from './output.js';
 import type { Text } from './slab.js';
@@ -264,7 +263,7 @@ export class Connection {
   }
 
   /** Sends a text with others (posts.ts), or before whatever is sent until then: a message, or a short reply. */
-  post(text: Text, posts: Posts): void {
+  post(text: Text, posts: { note(connection: Connection): void }): void {
     if (!this.#isSilent() && this.output.post(text)) posts.note(this);
   }
 

@@ -66,3 +66,9 @@ export class Exchange {
     else this.#high &= ~(1 << (shard - 32));
   }
 }
+
+/** A batch for the log that waits for reads of its connection. */
+export interface DeferredBatch {
+  readonly shard: number;
+  readonly bytes: Uint8Array;
+}

@@ -7,10 +7,10 @@ import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { LOCAL_PAUSED, LOCAL_REFUSED } from '../../engine/layout/connection.js';
 import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
 import { Failure } from '../../message/value.js';
-import { type Answer, Pieces, type ServerParts } from '../commands/context.js';
 import { piecesOf } from '../commands/replies.js';
 import type { Connection } from '../connection/connection.js';
-import type { UdpCounts } from '../sockets/udp/listener.js';
+import { type Answer, Pieces } from '../handler.js';
+import type { UdpCounts } from '../stats/counters.js';
 import type { LocalCommands, LocalReply, LocalRequest } from '../turn/acceptor-requests.js';
 import { binaryCommand, refuseBinary } from './binary.js';
 import { Flusher } from './flush.js';
@@ -34,7 +34,7 @@ function inText(answer: Answer): LocalReply {
 export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
   readonly parts: MemcachedParts;
 
-  constructor(server: ServerParts, udp: () => UdpCounts) {
+  constructor(server: MemcachedParts['server'], udp: () => UdpCounts) {
     this.parts = { server, flusher: new Flusher(server), baseline: new Baseline(server.ports), udp };
   }
 

@@ -1,8 +1,15 @@
 /** flush_all: empties the database of memcached's clients, now or at some time. A later one takes an earlier one's place. */
+
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
-import type { ServerParts } from '../commands/context.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import type { Environment } from '../environment.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { PersistenceParts } from '../persistence.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & PersistenceParts;
 
 const FLUSHDB = commandId('flushdb');
 const DATABASE = 0;
@@ -10,14 +17,14 @@ const DATABASE = 0;
 const RELATIVE_MAX_SECONDS = 30 * 24 * 3600;
 
 export class Flusher {
-  readonly #server: ServerParts;
+  readonly #server: Parts;
   #timer: NodeJS.Timeout | undefined;
   /** When it is due, by the clock that nobody sets. */
   #due = 0;
   /** How often it was asked for. */
   calls = 0;
 
-  constructor(server: ServerParts) {
+  constructor(server: Parts) {
     this.#server = server;
   }
 

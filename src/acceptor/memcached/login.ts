@@ -1,5 +1,5 @@
 /** Name and password, as memcached's protocols give them: bytes, one character each. */
-import type { ServerParts } from '../commands/context.js';
+import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
 
 export interface Login {
@@ -22,6 +22,6 @@ export function readPlain(data: Uint8Array): Login | undefined {
 }
 
 /** Lets a client in whose name and password are right. */
-export function logIn({ access }: ServerParts, connection: Connection, { user, password }: Login): boolean {
+export function logIn({ access }: ClientParts, connection: Connection, { user, password }: Login): boolean {
   return access.logIn(connection, user, Buffer.from(password, 'latin1'), 'memcached');
 }

@@ -1,12 +1,29 @@
 /** What the commands of memcached's protocols act on. */
-import type { ServerParts } from '../commands/context.js';
+
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../connection/connection.js';
-import type { UdpCounts } from '../sockets/udp/listener.js';
+import type { Environment } from '../environment.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { Lifecycle } from '../lifecycle.js';
+import type { PersistenceParts } from '../persistence.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
+import type { UdpCounts } from '../stats/counters.js';
+import type { StatsParts } from '../stats/parts.js';
 import type { Flusher } from './flush.js';
 import type { Baseline } from './stats/baseline.js';
 
+type Parts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  StatsParts &
+  ClusterParts &
+  PersistenceParts;
+
 export interface MemcachedParts {
-  readonly server: ServerParts;
+  readonly server: Parts;
   readonly flusher: Flusher;
   readonly baseline: Baseline;
   readonly udp: () => UdpCounts;

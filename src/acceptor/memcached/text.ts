@@ -1,6 +1,7 @@
 /** Lines of memcached's text protocol that are no business of the engine's. The words are memcached's own. */
-import type { ServerParts } from '../commands/context.js';
+
 import type { Connection } from '../connection/connection.js';
+import type { Environment } from '../environment.js';
 import type { LocalReply } from '../turn/acceptor-requests.js';
 import { metadump } from './metadump.js';
 import { numberOf } from './number.js';
@@ -133,7 +134,7 @@ function cacheMemlimit(parts: MemcachedParts, connection: Connection, words: rea
   return isQuiet(words) ? undefined : answer;
 }
 
-function setLimit({ config, log }: ServerParts, megabytes: number): string {
+function setLimit({ config, log }: Environment, megabytes: number): string {
   if (megabytes < 8) return 'MEMLIMIT_TOO_SMALL cannot set maxbytes to less than 8m';
   if (megabytes > 1_000_000_000) return 'MEMLIMIT_ADJUST_FAILED input value is megabytes not bytes';
   try {

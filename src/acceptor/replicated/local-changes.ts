@@ -3,6 +3,7 @@
  * when one has been committed, and the shards have run all that comes before it, every node makes it as a server without
  * a log would, with nothing else of the log in between.
  */
+
 import { setTimeout as after } from 'node:timers/promises';
 import { COMMANDS, type Command } from '../../commands/table.js';
 import { textOfBytes } from '../../config/index.js';
@@ -18,9 +19,11 @@ import {
 import { Failure } from '../../message/value.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Client } from '../clients/client.js';
-import type { Answer, Handler, ServerParts } from '../commands/context.js';
+import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
+import type { Answer, CommandContext } from '../handler.js';
 import { LocalConnection } from '../in-process/local-connection.js';
+import type { RequestParts } from '../internal/parts.js';
 import { LOOK_MS } from '../shards/committed.js';
 
 /** In whose name, and in which protocol, a change is answered. */
@@ -36,9 +39,9 @@ interface Pending {
 }
 
 export interface LocalChangesOptions {
-  readonly server: ServerParts;
+  readonly server: RequestParts & ClientParts;
   /** Makes a change, whatever command it is. */
-  readonly handler: Handler;
+  readonly handler: (change: Omit<CommandContext, 'server'>) => Answer | Promise<Answer>;
   /** Proposes an entry's data. */
   readonly propose: (data: Uint8Array) => void;
   /** Whether the shards have run all that the log has brought; idle ones do it now. */
@@ -94,7 +97,6 @@ export class LocalChanges {
     let words: readonly string[] | undefined;
     const frame = command.spec.split === undefined ? 0 : this.#writeFrame(command, framedArguments(data));
     const context = {
-      server,
       connection,
       client: pending?.client ?? client,
       command,

@@ -6,26 +6,22 @@
  * A request for the log also waits for reads of its connection that were asked for before and have not been answered:
  * shards have no order between their two rings.
  */
+
 import type { Refused, ToConsensus } from '../../message/consensus.js';
 import { EntryWriter } from '../../message/entry-writer.js';
 import { ENTRY_KIND, LOG_BATCHES, readSections } from '../../message/log-entry.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
-import type { Exchange } from '../connection/exchange.js';
+import type { DeferredBatch, Exchange } from '../connection/exchange.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import type { LogRoute } from '../turn/log-route.js';
 import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from './batches.js';
 import { ParkedReads } from './parked-reads.js';
 import { Proposals } from './proposals.js';
 import { StagedReads } from './staged-reads.js';
-
-/** A batch for the log that waits for reads of its connection. */
-export interface DeferredBatch {
-  readonly shard: number;
-  readonly bytes: Uint8Array;
-}
 
 export interface LogLaneOptions {
   /** The acceptor's. */
@@ -49,7 +45,7 @@ export interface LogLaneOptions {
   readonly failInternal: (exchange: number, error: Buffer) => void;
 }
 
-export class LogLane {
+export class LogLane implements LogRoute {
   readonly proposals: Proposals;
   readonly reads: ParkedReads;
   readonly #stagedReads: StagedReads;

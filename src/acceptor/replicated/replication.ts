@@ -1,4 +1,5 @@
 /** The log as the acceptor sees it: its lane, its local changes, what the consensus thread tells and is told. */
+
 import type { Command } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import type {
@@ -15,19 +16,28 @@ import { isWhole } from '../../message/frames.js';
 import type { FramedArguments } from '../../message/local-change.js';
 import { ENTRY_KIND, LOG_LOCAL } from '../../message/log-entry.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
-import type { Answer, CommandContext, Handler, ServerParts } from '../commands/context.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { Environment } from '../environment.js';
+import type { Answer, CommandContext } from '../handler.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { PubSubParts } from '../pubsub/parts.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
+import type { StatsParts } from '../stats/parts.js';
 import { Broadcast } from './broadcast.js';
 import { Evictor } from './evictor.js';
+import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogLane } from './log-lane.js';
 import { noteRefused } from './refused-requests.js';
 
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & StatsParts;
+
 export interface ReplicationOptions {
-  readonly server: ServerParts;
+  readonly server: Parts;
   readonly lane: LaneMemory;
   readonly post: (message: ToConsensus) => void;
   /** Makes local changes. */
-  readonly handler: Handler;
+  readonly handler: LocalChangesOptions['handler'];
   /** All nodes work with what this says. False: this one can't, and the server ends. */
   readonly genesis: (genesis: Genesis) => boolean;
   readonly log: (line: LogLine) => void;

@@ -2,12 +2,13 @@
  * What the log has brought to a shard. As long as the shard is idle the acceptor runs it here: it has to be woken for the replies
  * anyway, and the shard's thread need not be. The commit ring is consumed by whoever owns the shard.
  */
+
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memory.js';
 import type { Flag } from '../../ring/flag.js';
 import { headOf, isEmpty, RingConsumer, type RingMemory } from '../../ring/ring.js';
 import { commitRing, commitsDone } from '../../ring/shard-rings.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { Deliver, ShardPort } from './shard-port.js';
+import type { Deliver, ShardView } from './shard-view.js';
 
 /** How long to wait before shards that are behind are looked at again, in milliseconds. */
 export const LOOK_MS = 1;
@@ -47,7 +48,7 @@ export class Committed {
    * Runs it on a shard that was borrowed, up to what only the shard's thread can do: fetch long values, work in slices. Throws
    * what the engine throws; then nobody may use the shard any more.
    */
-  run(port: ShardPort, nowMs: number, deliver: Deliver): void {
+  run(port: ShardView, nowMs: number, deliver: Deliver): void {
     const { exports } = port.engine;
     const ring = this.#ring;
     ring.follow();

@@ -3,12 +3,13 @@
  * in the shard's thread, and the same becomes of it: what was finished is delivered, the request in hand is lost, the
  * rest goes on; only a shard that was being changed has to be emptied, and then all that was brought to it is lost.
  */
+
 import { BATCH_SIZE } from '../../engine/layout/batch.js';
 import { ORDER_NONE, ORDER_TRAP } from '../../engine/layout/control.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE, STATS } from '../../engine/layout/memory.js';
 import { STAT_COMMANDS } from '../../engine/layout/stats.js';
 import { copyBytes } from '../../wasm/copy.js';
-import type { Deliver, LostBatch, ShardPort } from './shard-port.js';
+import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
 /** How a run has failed. */
 export interface DirectFailure {
@@ -19,10 +20,10 @@ export interface DirectFailure {
   readonly lost: readonly LostBatch[];
 }
 
-export type OnDirectFailure = (port: ShardPort, failure: DirectFailure) => void;
+export type OnDirectFailure = (port: ShardView, failure: DirectFailure) => void;
 
 export class DirectLane {
-  readonly #port: ShardPort;
+  readonly #port: ShardView;
   /** For tests of recovery: what the next run shall do before it begins (ORDER_...). */
   order: number = ORDER_NONE;
   /** Commands that were run this way. */
@@ -30,7 +31,7 @@ export class DirectLane {
   /** Word of the shard's count of commands; its low half is enough for differences. */
   readonly #counted = (STATS + STAT_COMMANDS) >> 2;
 
-  constructor(port: ShardPort) {
+  constructor(port: ShardView) {
     this.#port = port;
   }
 

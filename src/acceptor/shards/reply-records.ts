@@ -1,4 +1,5 @@
 /** Reading reply records where they lie (layout: engine/layout/reply.ts). */
+
 import {
   REFERENCE_ADDRESS,
   REFERENCE_AT,
@@ -11,12 +12,12 @@ import {
   REPLY_REFERENCES,
 } from '../../engine/layout/reply.js';
 import type { PlacedReference } from './reference.js';
-import type { ShardPort } from './shard-port.js';
+import type { ShardView } from './shard-view.js';
 
 const NONE: readonly PlacedReference[] = [];
 
 /** References of a record, in the order of their places. */
-export function readReferences(port: ShardPort, record: number): readonly PlacedReference[] {
+export function readReferences(port: ShardView, record: number): readonly PlacedReference[] {
   const { unsigned } = port.engine;
   const count = unsigned[(record + REPLY_REFERENCES) >> 2] as number;
   if (count === 0) return NONE;

@@ -2,6 +2,7 @@
  * A shard as the acceptor sees it: its rings, its doorbell, and an instance of the engine over its memory, for the time
  * that the acceptor borrows it.
  */
+
 import { BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_SIZE, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CONTROL } from '../../engine/layout/memory.js';
 import { REPLY_SIZE } from '../../engine/layout/reply.js';
@@ -28,17 +29,9 @@ import { Meter } from '../../wasm/meter.js';
 import { NoteTaker } from '../../wasm/note-taker.js';
 import { Committed } from './committed.js';
 import { DirectLane, type OnDirectFailure } from './direct-lane.js';
+import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
-/** Called with the byte offset of each reply record, in the shard's memory. */
-export type Deliver = (port: ShardPort, record: number) => void;
-
-/** Whose batch will not be answered. */
-export interface LostBatch {
-  readonly connection: number;
-  readonly exchange: number;
-}
-
-export class ShardPort {
+export class ShardPort implements ShardView {
   readonly shard: number;
   readonly engine: Engine;
   ownership!: Ownership;

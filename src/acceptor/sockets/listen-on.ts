@@ -1,10 +1,7 @@
 /** Listening on the addresses that an option names, whatever it is that listens. */
-import { type Config, listenAddresses } from '../../config/index.js';
 
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
+import { type Config, listenAddresses } from '../../config/index.js';
+import type { Address } from '../lifecycle.js';
 
 /** Listens on one address; resolves to the port. With port 0 the system chooses one. */
 export type Listen = (host: string, port: number) => Promise<number>;

@@ -2,17 +2,25 @@
  * Where clients come in: Redis's protocol and memcached's, each without TLS and with it, and memcached's over UDP. Options
  * say which of them there are.
  */
+
 import { ANY, AUTO, type Config } from '../../config/index.js';
 import { CONN_MEMCACHED, CONN_UNDECIDED } from '../../engine/layout/connection.js';
-import type { ServerParts } from '../commands/context.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import type { Environment } from '../environment.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { Address, Lifecycle } from '../lifecycle.js';
 import { refusalText } from '../memcached/refusal.js';
 import type { Steps } from '../scheduling/slices.js';
 import type { Traffic } from '../stats/counters.js';
-import { type Address, isTaken, listenOn } from './listen-on.js';
+import type { TlsParts } from '../tls/parts.js';
+import { isTaken, listenOn } from './listen-on.js';
 import { RejectedSockets } from './rejected-sockets.js';
 import { TcpListener, type TcpOptions } from './tcp.js';
 import { UdpGuard } from './udp/guard.js';
 import { UdpListener } from './udp/listener.js';
+
+type Parts = Environment & Lifecycle & RequestParts & ClientParts & ClusterParts & TlsParts;
 
 /** Where memcached's clients look for it. */
 const MEMCACHED_PORT = 11211;
@@ -27,7 +35,7 @@ interface Listener {
 }
 
 export class Listeners {
-  readonly #server: ServerParts;
+  readonly #server: Parts;
   readonly #resp: TcpListener;
   readonly #respTls: TcpListener;
   readonly #memcached: TcpListener;
@@ -39,7 +47,7 @@ export class Listeners {
   memcachedAddresses: readonly Address[] = [];
   memcachedTlsAddresses: readonly Address[] = [];
 
-  constructor(server: ServerParts) {
+  constructor(server: Parts) {
     const { config, acceptor, access, clients, blocked, redirects, tls, elapsed, isStopping } = server;
     const { users } = access;
     this.#server = server;

@@ -113,3 +113,16 @@ export class Counters {
     return sum;
   }
 }
+
+/** Datagrams by what has become of them. */
+export interface UdpCounts {
+  received: number;
+  /** Not memcached's, or only a part of a request. */
+  malformed: number;
+  /** Of addresses that are not served, or sent too much. */
+  refused: number;
+  /** Answered by an error, or by nothing, because the reply would have been too long. */
+  shortened: number;
+  /** There were too many at once. */
+  dropped: number;
+}

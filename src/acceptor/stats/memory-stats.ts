@@ -1,7 +1,9 @@
 /** What memory is used for, as INFO memory and MEMORY tell it. */
+
 import { PAGE } from '../../engine/layout/memory.js';
 import type { EngineExports } from '../../wasm/engine.js';
-import type { ServerParts } from '../commands/context.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { StatsParts } from './parts.js';
 
 /** Bytes of all shards together. */
 export interface MemoryStats {
@@ -17,7 +19,7 @@ export interface MemoryStats {
   readonly clients: number;
 }
 
-export function memoryStats(server: ServerParts): MemoryStats {
+export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
   return {
     used: server.counters.usedBytes,
     pages: sumOfShards(server, (exports) => exports.usedPages()) * PAGE,
@@ -29,6 +31,6 @@ export function memoryStats(server: ServerParts): MemoryStats {
 }
 
 /** A figure of all shards together. Engines give theirs as 32-bit words. */
-export function sumOfShards({ ports }: ServerParts, of: (exports: EngineExports) => number): number {
+export function sumOfShards({ ports }: RequestParts, of: (exports: EngineExports) => number): number {
   return ports.reduce((total, { engine }) => total + (of(engine.exports) >>> 0), 0);
 }

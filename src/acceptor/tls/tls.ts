@@ -24,7 +24,7 @@ export const TLS_OPTIONS = [
   'tls-session-cache-timeout',
 ] as const satisfies readonly OptionName[];
 
-export interface TlsParts {
+export interface TlsOptions {
   readonly config: LiveConfig;
   readonly log: Logger;
   readonly now: () => number;
@@ -32,12 +32,12 @@ export interface TlsParts {
 }
 
 export class Tls {
-  readonly #parts: TlsParts;
+  readonly #parts: TlsOptions;
   #settings: TlsSettings | undefined;
   readonly #doors: TlsDoor[] = [];
   readonly failures: TlsFailures;
 
-  constructor(parts: TlsParts) {
+  constructor(parts: TlsOptions) {
     this.#parts = parts;
     this.failures = new TlsFailures(parts.log, parts.now);
   }

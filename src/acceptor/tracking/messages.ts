@@ -1,8 +1,5 @@
 /** What clients that track keys are told, as protocol text. */
-import type { Name } from '../pubsub/delivery.js';
-
-/** Keys that have changed; null: all keys. */
-export type Keys = readonly Name[] | null;
+import type { Keys } from '../clients/tracking-state.js';
 
 const CHANNEL = '__redis__:invalidate';
 

@@ -5,6 +5,7 @@
  * What a client reads and a change of it may come close together. A client is told of the change behind the reply that
  * may hold the old value: what it is to be told waits until all has been answered that it had asked for by then.
  */
+
 import {
   CLASS_EVICTED,
   CLASS_EXPIRED,
@@ -15,37 +16,15 @@ import {
 } from '../../engine/layout/note.js';
 import type { KeyNote } from '../../message/notes.js';
 import type { Client } from '../clients/client.js';
-import type { Answering, Connection } from '../connection/connection.js';
+import type { Keys, TrackingMode, TrackingState } from '../clients/tracking-state.js';
+import type { Connection } from '../connection/connection.js';
 import { wholeOf } from '../connection/slab.js';
 import type { NoteReader } from '../key-events/key-notes.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { Posts } from '../pubsub/posts.js';
-import { brokenRedirectText, invalidationText, type Keys } from './messages.js';
+import { brokenRedirectText, invalidationText } from './messages.js';
 import { Prefixes } from './prefixes.js';
 import { TrackingTable } from './table.js';
-
-/** How a client wants to be told. */
-export interface TrackingMode {
-  /** Number of the client that is told instead; 0: itself. */
-  readonly redirect: number;
-  readonly broadcast: boolean;
-  /** Only what is read right behind CLIENT CACHING YES; or all but what is read behind CLIENT CACHING NO. */
-  readonly optIn: boolean;
-  readonly optOut: boolean;
-  /** Not of what it has changed itself. */
-  readonly noLoop: boolean;
-}
-
-export interface TrackingState extends TrackingMode {
-  /** Of a client that is told of all keys that begin so. */
-  readonly prefixes: Set<Name>;
-  /** CLIENT CACHING was called, and the command that it is about has not come yet. */
-  caching: boolean;
-  /** There was something to tell a client that has gone. */
-  isBroken: boolean;
-  /** What it is told when something has been answered, in order. */
-  readonly waiting: { readonly keys: Keys; readonly behind: Answering }[];
-}
 
 export interface TrackingOptions {
   readonly posts: Posts;

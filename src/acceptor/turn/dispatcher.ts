@@ -7,13 +7,14 @@
  *
  * Replies come back in the order of the requests (connection.ts).
  */
+
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { Gatherer } from '../connection/gather.js';
-import type { LogLane } from '../replicated/log-lane.js';
 import type { DirectFailure, OnDirectFailure } from '../shards/direct-lane.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { AwaitedReplies } from './awaited-replies.js';
+import type { LogRoute } from './log-route.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { StagedExchanges } from './staged-exchanges.js';
 import { TurnVolume } from './turn-volume.js';
@@ -48,7 +49,7 @@ export class Dispatcher {
   readonly dispatch: Dispatch;
   readonly #handsOver: boolean;
   /** The way of what changes data, if there is a log. */
-  log: LogLane | undefined;
+  log: LogRoute | undefined;
   readonly awaited: AwaitedReplies;
   readonly #staged: StagedExchanges;
   readonly #volume = new TurnVolume();
@@ -218,13 +219,13 @@ export class Dispatcher {
     }
   }
 
-  readonly #onFailure = (port: ShardPort, failure: DirectFailure): void => {
+  readonly #onFailure: OnDirectFailure = ({ shard }, failure) => {
     this.#staged.openLost(failure.lost);
-    this.onDirectFailure?.(port, failure);
+    this.onDirectFailure?.(this.ports[shard] as ShardPort, failure);
   };
 
   /** Called when the engine has failed on a shard that was borrowed. */
-  onDirectFailure: OnDirectFailure | undefined;
+  onDirectFailure: ((port: ShardPort, failure: DirectFailure) => void) | undefined;
 
   /** Sends a batch for the acceptor itself, or one that is too large for staging. */
   send(port: ShardPort, batch: Uint8Array): void {

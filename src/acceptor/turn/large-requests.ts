@@ -2,6 +2,7 @@
  * Requests that are too large for staging. Each travels alone: its frame stays in the acceptor's memory, from where the
  * shard fetches it slice by slice (shard/loader.ts); or it is proposed for the log, if it changes data and there is one.
  */
+
 import { commandById } from '../../commands/table.js';
 import { BATCH_TRACK, FRAME_COMMAND, FRAME_HASH, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CONN_TRACKED } from '../../engine/layout/connection.js';
@@ -18,9 +19,9 @@ import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';
-import type { LogLane } from '../replicated/log-lane.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { Dispatcher } from './dispatcher.js';
+import type { LogRoute } from './log-route.js';
 
 /** Whose a batch is until its header is written. */
 const NOBODY: BatchHeader = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: 0 };
@@ -85,7 +86,7 @@ export class LargeRequests {
     log.proposals.publish();
   }
 
-  #propose(log: LogLane, connection: Connection, frame: number, shard: number, muted: boolean): void {
+  #propose(log: LogRoute, connection: Connection, frame: number, shard: number, muted: boolean): void {
     const { exports, bytes } = this.#engine;
     const batch = isWhole(bytes, frame) ? batchOfFrame(bytes, frame) : this.#gather(frame);
     exports.releaseRequest(frame);

@@ -1,4 +1,5 @@
 /** Takes what shards have answered, record by record (engine/layout/reply.ts), to the connections that are owed it. */
+
 import {
   REPLY_BYTES,
   REPLY_CONNECTION,
@@ -16,7 +17,7 @@ import type { Gatherer } from '../connection/gather.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import { letGo } from '../shards/reference.js';
 import { readReferences } from '../shards/reply-records.js';
-import type { ShardPort } from '../shards/shard-port.js';
+import type { ShardView } from '../shards/shard-view.js';
 import type { TurnVolume } from './turn-volume.js';
 
 /** What one record brings for a request that the acceptor itself has made. */
@@ -51,7 +52,7 @@ export class ReplyDelivery {
   }
 
   /** Takes the record at that address in a shard's memory. */
-  readonly deliver = (port: ShardPort, record: number): void => {
+  readonly deliver = (port: ShardView, record: number): void => {
     const { unsigned, halves } = port.engine;
     const id = unsigned[(record + REPLY_CONNECTION) >> 2] as number;
     const exchangeId = unsigned[(record + REPLY_EXCHANGE) >> 2] as number;

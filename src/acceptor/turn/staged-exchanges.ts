@@ -3,10 +3,11 @@
  * areas of the shards. Those that will be answered later are opened when the turn ends; to open one costs something, and
  * most are answered before it is needed.
  */
+
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import { Exchange } from '../connection/exchange.js';
-import type { LostBatch } from '../shards/shard-port.js';
+import type { LostBatch } from '../shards/shard-view.js';
 import type { AwaitedReplies } from './awaited-replies.js';
 
 export interface StagedExchange {

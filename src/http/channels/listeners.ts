@@ -1,21 +1,25 @@
 /** All who listen over HTTP: they are written to at the end of a turn, looked after while they are there, and told to go. */
 
 import type { User } from '../../acceptor/acl/user.js';
-import type { ServerParts } from '../../acceptor/commands/context.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import type { Listener } from './listener.js';
+
+type Parts = Environment & ClientParts & PubSubParts;
 
 /** How often it is looked for those who do not read. */
 const REVIEW_MS = 1000;
 
 export class Listeners {
-  readonly #server: ServerParts;
+  readonly #server: Parts;
   readonly #all = new Set<Listener>();
   #waiting: Listener[] = [];
   #timer: NodeJS.Timeout | undefined;
   /** Seconds of reviews since the last heartbeat. */
   #sinceBeat = 0;
 
-  constructor(server: ServerParts) {
+  constructor(server: Parts) {
     this.#server = server;
     server.access.onChanged((user, isGone) => this.#reviewUser(user, isGone));
   }

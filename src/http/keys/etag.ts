@@ -1,7 +1,8 @@
 /** Entity tags: what a value's bytes are called, and the conditions that name them (RFC 9110, 8.8 and 13). */
+
 import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import type { ServerParts } from '../../acceptor/commands/context.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 
@@ -20,7 +21,7 @@ export function etagOf(value: Uint8Array): string | undefined {
 
 /** The same for values that may be long: others go on meanwhile. */
 export function tagOf(
-  { slices }: Pick<ServerParts, 'slices'>,
+  { slices }: Pick<SchedulingParts, 'slices'>,
   value: Uint8Array,
 ): string | undefined | Promise<string | undefined> {
   return value.byteLength <= PIECE || value.byteLength > TAGGED_MAX ? etagOf(value) : slices.run(hashed(value));

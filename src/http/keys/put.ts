@@ -1,8 +1,9 @@
 /** PUT of a key, POST for a key that must be new, DELETE; with conditions on what is there, as one step. */
 
-import type { ServerParts } from '../../acceptor/commands/context.js';
 import { type Change, compareAndSet, type Held } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { walkJson, withoutMark } from '../json/walk.js';
 import { Problem } from '../problem.js';
@@ -84,7 +85,7 @@ function expiryOf(ttl: string | null | undefined, held: Held, now: number): numb
 
 /** Throws if what a key holds does not meet the conditions. */
 export async function check(
-  server: ServerParts,
+  server: SchedulingParts & TrackingParts,
   held: Held,
   ifMatch: TagCondition | undefined,
   ifNone: TagCondition | undefined,

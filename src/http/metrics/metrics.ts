@@ -1,5 +1,7 @@
 /** /metrics: what INFO tells, under the names of redis_exporter, and what only this server has, as `ringshard_*`. */
-import type { ServerParts } from '../../acceptor/commands/context.js';
+
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import { CLIENTS } from '../../acceptor/commands/info/clients.js';
 import { CPU } from '../../acceptor/commands/info/cpu.js';
 import { MEMORY } from '../../acceptor/commands/info/memory.js';
@@ -8,17 +10,38 @@ import { REPLICATION } from '../../acceptor/commands/info/replication.js';
 import type { Fields } from '../../acceptor/commands/info/section.js';
 import { SERVER } from '../../acceptor/commands/info/server.js';
 import { STATS } from '../../acceptor/commands/info/stats.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { PersistenceParts } from '../../acceptor/persistence.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
+import type { TlsParts } from '../../acceptor/tls/parts.js';
+import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import type { Listeners } from '../channels/listeners.js';
 import { COUNTERS, GAUGES } from './names.js';
 import { addRaft } from './raft.js';
 import { MetricsText } from './text.js';
 
+type Parts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts &
+  TlsParts &
+  PersistenceParts;
+
 const MICROS = 1e6;
 
-export function* metricsText(server: ServerParts, listeners: Listeners): Steps<string> {
+export function* metricsText(server: Parts, listeners: Listeners): Steps<string> {
   const text = new MetricsText();
   text.add('gauge', 'redis_up', 'Whether the server answers', 1);
   const info: Record<string, string | number> = {};
@@ -46,7 +69,7 @@ function addField(text: MetricsText, kind: 'gauge' | 'counter', name: string, fi
 
 function addInstance(
   text: MetricsText,
-  { config, since, slowLog, now, shown, elapsed }: ServerParts,
+  { config, since, slowLog, now, shown, elapsed }: Environment & Lifecycle & StatsParts,
   info: Fields,
 ): void {
   const names = [
@@ -79,7 +102,7 @@ function addInstance(
   text.add('gauge', 'redis_last_slow_execution_duration_seconds', 'How long that one took', seconds);
 }
 
-function* addCommands(text: MetricsText, { stats }: ServerParts): Steps<void> {
+function* addCommands(text: MetricsText, { stats }: StatsParts): Steps<void> {
   const figures = [...stats.figures()].filter(([, { calls }]) => calls > 0);
   const each = function* (name: string, help: string, figureOf: (of: (typeof figures)[number][1]) => number) {
     for (const [cmd, of] of figures) text.add('counter', name, help, figureOf(of), { cmd });
@@ -98,7 +121,7 @@ function* addCommands(text: MetricsText, { stats }: ServerParts): Steps<void> {
   }
 }
 
-function addKeyspace(text: MetricsText, { config, ports }: ServerParts): void {
+function addKeyspace(text: MetricsText, { config, ports }: Environment & RequestParts): void {
   const sum = (of: (exports: (typeof ports)[number]['engine']['exports']) => number) =>
     ports.reduce((total, { engine }) => total + (of(engine.exports) >>> 0), 0);
   const databases = Array.from({ length: config.current.databases }, (_, i) => i);
@@ -117,7 +140,7 @@ function addKeyspace(text: MetricsText, { config, ports }: ServerParts): void {
   }
 }
 
-function addListeners(text: MetricsText, { counters }: ServerParts, listeners: Listeners): void {
+function addListeners(text: MetricsText, { counters }: StatsParts, listeners: Listeners): void {
   for (const kind of ['events', 'websocket'] as const) {
     const help = 'Connections over which somebody listens to channels over HTTP';
     text.add('gauge', 'ringshard_http_listeners', help, listeners.count(kind), { kind });
@@ -126,7 +149,7 @@ function addListeners(text: MetricsText, { counters }: ServerParts, listeners: L
   text.add('counter', 'ringshard_output_limit_disconnections_total', cutOff, counters.totals().outputLimitClosed);
 }
 
-function addRingshard(text: MetricsText, server: ServerParts): void {
+function addRingshard(text: MetricsText, server: Parts): void {
   const { config, dispatcher, ports, recoveries } = server;
   const { restarts, emptied } = recoveries();
   const add = (kind: 'gauge' | 'counter', name: string, help: string, value: number) =>
@@ -168,7 +191,7 @@ function addRingshard(text: MetricsText, server: ServerParts): void {
   each('counter', 'expired_total', 'Keys that have expired by shard', ({ expired }) => expired);
 }
 
-function addTls(text: MetricsText, { tls }: ServerParts): void {
+function addTls(text: MetricsText, { tls }: TlsParts): void {
   const name = (tail: string) => `ringshard_tls_${tail}`;
   text.add('counter', name('handshakes_total'), 'TLS handshakes that were finished', tls.handshakes);
   text.add('counter', name('sessions_resumed_total'), 'Those of them that took up an older session', tls.resumed);

@@ -1,9 +1,10 @@
 /** Metrics of the log and of the cluster; none without a log. */
+
 import { clusterDocument } from '../../acceptor/cluster/document.js';
-import type { ServerParts } from '../../acceptor/commands/context.js';
+import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import type { MetricsText } from './text.js';
 
-export function addRaft(text: MetricsText, server: ServerParts): void {
+export function addRaft(text: MetricsText, server: ClusterParts): void {
   const document = clusterDocument(server);
   if (document === undefined) return;
   const { log, snapshots, pending, nodes } = document;

@@ -1,16 +1,24 @@
 /** What the dashboard draws: counters as they are now; the page makes rates of them. */
+
+import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { clusterDocument } from '../../acceptor/cluster/document.js';
-import type { ServerParts } from '../../acceptor/commands/context.js';
+import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { memoryStats } from '../../acceptor/stats/memory-stats.js';
+import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { VERSION } from '../../version.js';
+
+type Parts = Environment & Lifecycle & RequestParts & ClientParts & StatsParts & ClusterParts;
 
 const SLOW_ENTRIES = 12;
 const WORD_MAX = 60;
 
-export function* dashboardFigures(server: ServerParts): Steps<object> {
+export function* dashboardFigures(server: Parts): Steps<object> {
   const { config, counters, clients, blocked, dispatcher, ports, stats, slowLog, since, now, shown, elapsed } = server;
   const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
   const time = now();

@@ -1,10 +1,12 @@
 /** What the dashboard shows of the hottest and biggest keys. Keys are base64: they may be any bytes. */
-import type { ServerParts } from '../../acceptor/commands/context.js';
+
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { hotKeys } from '../../acceptor/stats/top-keys/hot-keys.js';
 
 const SHOWN = 12;
 
-export async function topKeys(server: ServerParts): Promise<object> {
+export async function topKeys(server: RequestParts & StatsParts): Promise<object> {
   const { perSecond, sampledEvery, keys } = await hotKeys(server, SHOWN);
   const { looked, of, isWhole, keys: big } = server.bigKeys.report();
   return {

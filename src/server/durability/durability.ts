@@ -1,11 +1,22 @@
 /** Puts the log into a server: the consensus thread, its lane, and what all replicas must have in common. */
+
 import { join } from 'node:path';
-import type { Handler, ServerParts } from '../../acceptor/commands/context.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import { compareAndSetChange } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { Handler } from '../../acceptor/handler.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { PersistenceParts } from '../../acceptor/persistence.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { Replication } from '../../acceptor/replicated/replication.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
+import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { NUMBERED } from '../../commands/numbers.js';
 import type { Config } from '../../config/index.js';
 import { parsePeers } from '../../config/peers.js';
@@ -18,6 +29,17 @@ import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { Engine } from '../../wasm/engine.js';
 import { announcedAddress } from './announced-address.js';
 import { fsyncOf } from './stored-data.js';
+
+type Parts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts &
+  PersistenceParts;
 
 /** A node without a name is alone. */
 const ALONE = 'single';
@@ -34,7 +56,7 @@ const ANNOUNCED = [
 ] as const;
 
 export interface DurabilityOptions {
-  readonly server: ServerParts;
+  readonly server: Parts;
   readonly module: WebAssembly.Module;
   /** By number: the acceptor's, the shards', the consensus thread's. */
   readonly memories: readonly WebAssembly.Memory[];
@@ -52,7 +74,7 @@ export interface DurabilityOptions {
 export class Durability {
   readonly replication: Replication;
   readonly #consensus: Consensus;
-  readonly #server: ServerParts;
+  readonly #server: Parts;
   /** Other nodes can connect, if there are to be any. */
   readonly #isListening: Promise<void>;
   readonly #images: LogSnapshots;
@@ -72,7 +94,8 @@ export class Durability {
       lane: new LaneMemory(lane),
       post,
       cut: (args) => logSnapshots.cut(args),
-      handler: localChange,
+      // A spread would evaluate the lazy `args` and `words`.
+      handler: (change) => localChange(Object.assign(change, { server })),
       genesis: (genesis) => {
         const problem = problemWith(genesis, current);
         if (problem !== undefined) {
@@ -172,7 +195,7 @@ export class Durability {
   }
 }
 
-const localChange: Handler = (context) =>
+const localChange: Handler<Parts> = (context) =>
   context.command.name === '_compare-and-set' ? compareAndSetChange(context) : spread(context);
 
 function settingsOf(

@@ -2,8 +2,9 @@
  * Whether the server keeps a log: from its start on, or since CONFIG SET said so. Clients are served all the while. Where one begins
  * or ends, changes wait for a moment at which none is under way: each is in the log, or in the snapshot that it begins with.
  */
+
 import { join } from 'node:path';
-import type { LogKeeping } from '../../acceptor/commands/context.js';
+import type { LogKeeping } from '../../acceptor/persistence.js';
 import { hasLog, refusal } from '../../config/index.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { ServerClock } from '../clock.js';

@@ -1,12 +1,18 @@
 /** A moment at which nobody changes any data, while reads go on. */
+
 import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../../acceptor/clients/client.js';
-import type { ServerParts } from '../../acceptor/commands/context.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 
 /** How often it is looked whether that is so, in milliseconds. */
 const LOOK_MS = 1;
 
-type Parts = Pick<ServerParts, 'acceptor' | 'blocked' | 'clients' | 'dispatcher' | 'longChanges' | 'pause'>;
+type Parts = Pick<
+  RequestParts & SchedulingParts & ClientParts,
+  'acceptor' | 'blocked' | 'clients' | 'dispatcher' | 'longChanges' | 'pause'
+>;
 
 /**
  * Calls `act` when no change is under way, and `isReady` says yes. New ones wait until it has settled: what it does before it

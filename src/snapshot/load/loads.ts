@@ -1,17 +1,11 @@
 /** What is told of loading: the file that is being read, and the last one that was. */
+import type { Loading, LoadingStatus } from '../../acceptor/persistence.js';
 import type { LoadedSnapshot } from './load.js';
 import type { LoadProgress } from './messages.js';
 
-export interface LoadingStatus extends LoadProgress {
-  /** Milliseconds since 1970. */
-  readonly since: number;
-  /** What the rest may take, in seconds. */
-  readonly secondsLeft: number;
-}
-
 const NOTHING: LoadProgress = { bytes: 0, totalBytes: 0, keys: 0 };
 
-export class Loads {
+export class Loads implements Loading {
   readonly #now: () => number;
   #since = 0;
   #progress: LoadProgress | undefined;

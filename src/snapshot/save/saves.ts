@@ -2,6 +2,7 @@
  * The server's saves: SAVE, BGSAVE, and those that save points ask for; what is told of them. One at a time; the last good
  * file stays until the next one is whole.
  */
+import type { SaveProgress, Saving } from '../../acceptor/persistence.js';
 import { SnapshotError, type SnapshotFile } from '../file.js';
 import type { Progress } from './messages.js';
 
@@ -38,7 +39,7 @@ interface Current {
   readonly ended: Promise<unknown>;
 }
 
-export class Saves {
+export class Saves implements Saving {
   readonly #options: SavesOptions;
   #current: Current | undefined;
   #changesSaved: number;
@@ -71,12 +72,7 @@ export class Saves {
   }
 
   /** The save that is under way. */
-  get progress(): {
-    readonly ms: number;
-    readonly keys: number;
-    readonly keysInAll: number;
-    readonly extraBytes: number;
-  } {
+  get progress(): SaveProgress {
     const { now, extraBytes } = this.#options;
     if (this.#current === undefined) return { ms: -1, keys: 0, keysInAll: 0, extraBytes: 0 };
     const { since, keys, keysInAll } = this.#current;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Answer, CommandContext } from '../../../src/acceptor/commands/context.js';
 import { CONFIG_HANDLERS } from '../../../src/acceptor/commands/server/config.js';
+import type { Answer, CommandContext } from '../../../src/acceptor/handler.js';
 import { SerialQueue } from '../../../src/acceptor/scheduling/serial-queue.js';
 import { Slices } from '../../../src/acceptor/scheduling/slices.js';
 import { configOf, LiveConfig } from '../../../src/config/index.js';
@@ -11,7 +11,7 @@ const config = new LiveConfig(configOf({}).config);
 async function run(name: string, ...words: string[]): Promise<Answer> {
   const server = { config, log: { warning() {} }, slices: new Slices(), access: { changes: new SerialQueue() } };
   const context = { server, client: { isLocal: true }, words };
-  return CONFIG_HANDLERS[`config|${name}`]?.(context as unknown as CommandContext) ?? null;
+  return CONFIG_HANDLERS[`config|${name}`]?.(context as unknown as CommandContext<never>) ?? null;
 }
 
 describe('CONFIG', () => {

@@ -1,15 +1,21 @@
 /** Clients that must go because their user has gone, or may no longer listen to what it listens to. */
 
-import type { SomeUsers } from '../../acl/access.js';
 import { mayListen } from '../../acl/check.js';
 import type { User } from '../../acl/user.js';
+import type { SomeUsers } from '../../clients/access.js';
 import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { CommandContext } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { endClients } from '../client/end-client.js';
-import type { CommandContext } from '../context.js';
 
 /** `changed` has other rights now: its subscribers that would not be let in any more must go. The last step of a command. */
-export function* cutOff(context: CommandContext, gone: SomeUsers, changed?: User): Steps<void> {
+export function* cutOff(
+  context: CommandContext<RequestParts & ClientParts>,
+  gone: SomeUsers,
+  changed?: User,
+): Steps<void> {
   const mayBeForbidden = changed !== undefined && !changed.selectors.some(({ allChannels }) => allChannels);
   if (gone.size === 0 && !mayBeForbidden) return;
   yield* endClients(context, ({ connection: { user }, subscriber }) => {

@@ -1,13 +1,20 @@
 /** ACL LOAD and SAVE: users in a file of their own. */
+
 import { placeOf, systemErrorText } from '../../../config/index.js';
 import { replaceFile } from '../../../files/replace-file.js';
 import { Failure, OK } from '../../../message/value.js';
 import { formatAclFile } from '../../acl/acl-file.js';
 import { textOf } from '../../acl/latin1.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { changing } from './changing.js';
 import { cutOff } from './cut-off.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
 const NO_FILE = new Failure(
   'ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER ' +
@@ -16,7 +23,7 @@ const NO_FILE = new Failure(
 );
 
 /** Takes the users of the file, all of them or none. Clients of users who were there before are cut off. */
-function* load(context: CommandContext): Steps<Answer> {
+function* load(context: CommandContext<Parts>): Steps<Answer> {
   const { access, config, log } = context.server;
   if (config.current.aclfile === '') return NO_FILE;
   const users = yield* access.users.readFile();
@@ -31,7 +38,7 @@ function* load(context: CommandContext): Steps<Answer> {
   return OK;
 }
 
-function* save({ server: { access, config, log } }: CommandContext): Steps<Answer> {
+function* save({ server: { access, config, log } }: CommandContext<Parts>): Steps<Answer> {
   const { aclfile } = config.current;
   if (aclfile === '') return NO_FILE;
   const pieces = yield* formatAclFile(access.users.all);
@@ -46,4 +53,4 @@ function* save({ server: { access, config, log } }: CommandContext): Steps<Answe
   }
 }
 
-export const ACL_FILE_HANDLERS: Handlers = { 'acl|load': changing(load), 'acl|save': changing(save) };
+export const ACL_FILE_HANDLERS: Handlers<Parts> = { 'acl|load': changing(load), 'acl|save': changing(save) };

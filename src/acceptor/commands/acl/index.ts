@@ -1,11 +1,17 @@
 /** ACL: users and what they may do. */
-import type { Handlers } from '../context.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import { ACL_FILE_HANDLERS } from './file.js';
 import { ACL_LOG_HANDLERS } from './log.js';
 import { ACL_LOOK_HANDLERS } from './look.js';
 import { ACL_USER_HANDLERS } from './user.js';
 
-export const ACL_HANDLERS: Handlers = {
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
+
+export const ACL_HANDLERS: Handlers<Parts> = {
   ...ACL_LOOK_HANDLERS,
   ...ACL_USER_HANDLERS,
   ...ACL_LOG_HANDLERS,

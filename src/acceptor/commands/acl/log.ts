@@ -1,17 +1,24 @@
 /** ACL LOG: what was refused. */
+
 import { Double, OK, type Value } from '../../../message/value.js';
 import type { AclLogEntry } from '../../acl/acl-log.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { integerOf, wrongArguments } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf } from '../long-reply.js';
 import { bytesOf } from './look.js';
 
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
+
 const SHOWN = 10;
 const SECOND = 1000;
 
-function* log(context: CommandContext): Steps<Answer> {
+function* log(context: CommandContext<Parts>): Steps<Answer> {
   const { server, words } = context;
   const { access, now, shown } = server;
   if (words.length > 1) return wrongArguments('acl', 'log');
@@ -39,4 +46,4 @@ function describe(entry: AclLogEntry, now: number, shown: (at: number) => number
   ]);
 }
 
-export const ACL_LOG_HANDLERS: Handlers = { 'acl|log': inSlices(log) };
+export const ACL_LOG_HANDLERS: Handlers<Parts> = { 'acl|log': inSlices(log) };

@@ -1,4 +1,5 @@
 /** ACL CAT, DRYRUN, GENPASS, GETUSER, LIST, USERS and WHOAMI: they change nothing. */
+
 import { randomBytes } from 'node:crypto';
 import { latin1 } from '../../../commands/ascii.js';
 import { CATEGORIES } from '../../../commands/spec.js';
@@ -8,10 +9,15 @@ import { lineOf } from '../../acl/acl-file.js';
 import { refusalOf, refusalText } from '../../acl/check.js';
 import type { Selector } from '../../acl/selector.js';
 import type { User } from '../../acl/user.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Answer, CommandContext, Handler, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import { integerOf, wrongArguments } from '../arguments.js';
-import type { Answer, CommandContext, Handler, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf } from '../long-reply.js';
+
+type Parts = RequestParts & SchedulingParts & ClientParts;
 
 /** Longest part of a client's word that an error shows, as in Redis. */
 const SHOWN_MAX = 128;
@@ -25,7 +31,7 @@ export function bytesOf(text: string): Buffer {
 }
 
 /** The names of all categories, or of the commands of one. */
-function cat({ words }: CommandContext): Answer {
+function cat({ words }: CommandContext<Parts>): Answer {
   const [word] = words;
   if (word === undefined) return CATEGORIES;
   if (words.length > 1) return wrongArguments('acl', 'cat');
@@ -36,7 +42,7 @@ function cat({ words }: CommandContext): Answer {
     .map(({ name }) => name);
 }
 
-function genpass({ words }: CommandContext): Answer {
+function genpass({ words }: CommandContext<Parts>): Answer {
   if (words.length > 1) return wrongArguments('acl', 'genpass');
   const bits = words.length === 0 ? PASSWORD_BITS : integerOf(words[0]);
   if (bits <= 0 || bits > PASSWORD_BITS_MAX) {
@@ -59,7 +65,7 @@ function selectorFields(selector: Selector): [Value, Value][] {
   ];
 }
 
-function getuser({ server, args: [name] }: CommandContext): Answer {
+function getuser({ server, args: [name] }: CommandContext<Parts>): Answer {
   const user = server.access.users.get(latin1(name as Uint8Array));
   if (user === undefined) return null;
   const [root, ...more] = user.selectors;
@@ -82,7 +88,7 @@ function commandOf(words: readonly Uint8Array[]): { readonly command: Command; r
   return subcommand === undefined ? undefined : { command: subcommand, names: 2 };
 }
 
-function dryrun({ server, args: [name, ...request], words }: CommandContext): Answer {
+function dryrun({ server, args: [name, ...request], words }: CommandContext<Parts>): Answer {
   const user = server.access.users.get(latin1(name as Uint8Array));
   if (user === undefined) return new Failure(`ERR User '${words[0]}' not found`);
   const found = commandOf(request);
@@ -97,11 +103,11 @@ function dryrun({ server, args: [name, ...request], words }: CommandContext): An
 }
 
 /** A text for each user. */
-function listing(textOf: (user: User) => string): Handler {
+function listing(textOf: (user: User) => string): Handler<Parts> {
   return inSlices((context) => arrayOf(context, context.server.access.users.all, (user) => bytesOf(textOf(user))));
 }
 
-export const ACL_LOOK_HANDLERS: Handlers = {
+export const ACL_LOOK_HANDLERS: Handlers<Parts> = {
   'acl|cat': cat,
   'acl|dryrun': dryrun,
   'acl|genpass': genpass,

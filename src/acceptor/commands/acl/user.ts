@@ -1,12 +1,18 @@
 /** ACL SETUSER and DELUSER. */
+
 import { latin1 } from '../../../commands/ascii.js';
 import { Failure, OK } from '../../../message/value.js';
 import { textOf } from '../../acl/latin1.js';
 import { DEFAULT_USER, type User } from '../../acl/user.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { changing } from './changing.js';
 import { cutOff } from './cut-off.js';
+
+type Parts = RequestParts & SchedulingParts & ClientParts;
 
 /** Arguments that are read between two pauses. */
 const AT_ONCE = 256;
@@ -22,7 +28,7 @@ function* textsOf(args: readonly Uint8Array[]): Steps<readonly string[]> {
 }
 
 /** All rules take effect, or none. */
-function* setuser(context: CommandContext): Steps<Answer> {
+function* setuser(context: CommandContext<Parts>): Steps<Answer> {
   const { access } = context.server;
   const [name = '', ...rules] = yield* textsOf(context.args);
   const draft = yield* access.users.draft(name, rules);
@@ -33,7 +39,7 @@ function* setuser(context: CommandContext): Steps<Answer> {
   return OK;
 }
 
-function* deluser(context: CommandContext): Steps<Answer> {
+function* deluser(context: CommandContext<Parts>): Steps<Answer> {
   const { access } = context.server;
   const names = yield* textsOf(context.args);
   if (names.includes(DEFAULT_USER)) return new Failure("ERR The 'default' user cannot be removed");
@@ -48,4 +54,7 @@ function* deluser(context: CommandContext): Steps<Answer> {
   return gone.size;
 }
 
-export const ACL_USER_HANDLERS: Handlers = { 'acl|setuser': changing(setuser), 'acl|deluser': changing(deluser) };
+export const ACL_USER_HANDLERS: Handlers<Parts> = {
+  'acl|setuser': changing(setuser),
+  'acl|deluser': changing(deluser),
+};

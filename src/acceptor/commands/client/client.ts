@@ -1,22 +1,27 @@
 /** CLIENT: what a client says about itself, and how it wants to be treated. */
+
 import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../message/value.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { choice, integerOf, SYNTAX_ERROR, timeoutOf, wrongArguments } from '../arguments.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../context.js';
 import { BAD_NAME, isPrintableName } from './connection.js';
 
-function getname({ client }: CommandContext): Answer {
+type Parts = RequestParts & ClientParts;
+
+function getname({ client }: CommandContext<Parts>): Answer {
   return client.name === '' ? null : client.name;
 }
 
-function setname({ client, words }: CommandContext): Answer {
+function setname({ client, words }: CommandContext<Parts>): Answer {
   const [name = ''] = words;
   if (!isPrintableName(name)) return BAD_NAME;
   client.name = name;
   return OK;
 }
 
-function setinfo({ client, words }: CommandContext): Answer {
+function setinfo({ client, words }: CommandContext<Parts>): Answer {
   const [attribute = '', value = ''] = words;
   const name = attribute.toLowerCase();
   if (name !== 'lib-name' && name !== 'lib-ver') return new Failure(`ERR Unrecognized option '${attribute}'`);
@@ -28,19 +33,19 @@ function setinfo({ client, words }: CommandContext): Answer {
   return OK;
 }
 
-function noEvict({ client, words }: CommandContext): Answer {
+function noEvict({ client, words }: CommandContext<Parts>): Answer {
   client.noEvict = choice(words[0], 'on', 'off');
   return OK;
 }
 
-function noTouch({ server, client, connection, words }: CommandContext): Answer {
+function noTouch({ server, client, connection, words }: CommandContext<Parts>): Answer {
   client.noTouch = choice(words[0], 'on', 'off');
   server.acceptor.records.setFlag(connection, CONN_NO_TOUCH_FLAG, client.noTouch);
   return OK;
 }
 
 /** CLIENT REPLY. While requests are skipped each one has to be framed alone, so that its reply can be told apart. */
-function reply({ server, connection, words }: CommandContext): Answer {
+function reply({ server, connection, words }: CommandContext<Parts>): Answer {
   const mode = words[0]?.toLowerCase();
   const isOff = connection.muted && connection.skips === 0;
   if (mode === 'skip') {
@@ -57,7 +62,7 @@ function reply({ server, connection, words }: CommandContext): Answer {
   return mode === 'off' ? NO_REPLY : OK;
 }
 
-function pause({ server, words }: CommandContext): Answer {
+function pause({ server, words }: CommandContext<Parts>): Answer {
   if (words.length > 2) return wrongArguments('client', 'pause');
   const mode = words[1]?.toLowerCase() ?? 'all';
   if (mode !== 'write' && mode !== 'all') return new Failure('ERR CLIENT PAUSE mode must be WRITE or ALL');
@@ -65,12 +70,12 @@ function pause({ server, words }: CommandContext): Answer {
   return OK;
 }
 
-function unpause({ server }: CommandContext): Answer {
+function unpause({ server }: CommandContext<Parts>): Answer {
   server.pause.end();
   return OK;
 }
 
-function unblock({ server, words }: CommandContext): Answer {
+function unblock({ server, words }: CommandContext<Parts>): Answer {
   if (words.length > 2) return wrongArguments('client', 'unblock');
   const how = words[1]?.toLowerCase() ?? 'timeout';
   if (how !== 'timeout' && how !== 'error') {
@@ -80,7 +85,7 @@ function unblock({ server, words }: CommandContext): Answer {
   return target !== undefined && server.blocked.unblock(target, how) ? 1 : 0;
 }
 
-export const CLIENT_HANDLERS: Handlers = {
+export const CLIENT_HANDLERS: Handlers<Parts> = {
   'client|id': ({ client }) => client.id,
   'client|getname': getname,
   'client|setname': setname,

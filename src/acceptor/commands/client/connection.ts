@@ -1,21 +1,31 @@
 /** SELECT, AUTH, HELLO, QUIT, RESET. */
+
 import { latin1 } from '../../../commands/ascii.js';
 import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { CONN_AUTHENTICATED, CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
 import { Failure, OK, Status, type Value } from '../../../message/value.js';
 import { REDIS_VERSION } from '../../../version.js';
-import type { LoginWay } from '../../acl/access.js';
 import { DEFAULT_USER } from '../../acl/user.js';
+import type { LoginWay } from '../../clients/access.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { integerOf, readInteger } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { endSubscriptions, updateSubscriber } from '../pubsub.js';
 import { endTracking } from './tracking.js';
 
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & TrackingParts & ClusterParts;
+
 const WRONG_PASSWORD = new Failure('WRONGPASS invalid username-password pair or user is disabled.');
 
-function select({ server, connection, words }: CommandContext): Answer {
+function select({ server, connection, words }: CommandContext<Parts>): Answer {
   const [word = ''] = words;
   const database = integerOf(word);
   if (database < 0 || database >= server.config.current.databases) return new Failure('ERR DB index is out of range');
@@ -23,7 +33,7 @@ function select({ server, connection, words }: CommandContext): Answer {
   return OK;
 }
 
-function auth(context: CommandContext): Answer {
+function auth(context: CommandContext<Parts>): Answer {
   const { args } = context;
   if (args.length > 2) return new Failure('ERR syntax error');
   if (args.length === 1 && context.server.access.users.default.noPassword) {
@@ -39,7 +49,7 @@ function auth(context: CommandContext): Answer {
 
 /** The failure, if it is one. */
 function logIn(
-  { server, connection }: CommandContext,
+  { server, connection }: CommandContext<Parts>,
   user: string,
   password: Uint8Array,
   way: LoginWay,
@@ -60,7 +70,7 @@ interface HelloOptions {
   name?: string;
 }
 
-function readHello({ words, args }: CommandContext): HelloOptions | Failure {
+function readHello({ words, args }: CommandContext<Parts>): HelloOptions | Failure {
   const options: HelloOptions = {};
   for (let i = 1; i < words.length; i++) {
     const word = words[i]?.toLowerCase();
@@ -77,7 +87,7 @@ function readHello({ words, args }: CommandContext): HelloOptions | Failure {
   return options;
 }
 
-function hello(context: CommandContext): Answer {
+function hello(context: CommandContext<Parts>): Answer {
   const { server, connection, client, words } = context;
   const { acceptor } = server;
   const [version] = words;
@@ -115,13 +125,13 @@ function hello(context: CommandContext): Answer {
   ]);
 }
 
-function* quit({ server, client, connection }: CommandContext): Steps<Answer> {
+function* quit({ server, client, connection }: CommandContext<Parts>): Steps<Answer> {
   yield* endSubscriptions(server, client);
   connection.endAfterReply();
   return OK;
 }
 
-function* reset({ server, connection, client }: CommandContext): Steps<Answer> {
+function* reset({ server, connection, client }: CommandContext<Parts>): Steps<Answer> {
   const { acceptor, access } = server;
   yield* endSubscriptions(server, client);
   endTracking(server, client);
@@ -139,7 +149,7 @@ function* reset({ server, connection, client }: CommandContext): Steps<Answer> {
   return new Status('RESET');
 }
 
-export const CONNECTION_HANDLERS: Handlers = {
+export const CONNECTION_HANDLERS: Handlers<Parts> = {
   select,
   auth,
   hello,

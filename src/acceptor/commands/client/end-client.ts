@@ -1,10 +1,15 @@
 /** Ends clients' connections: at once, or if it is the one that has asked, when it has been told. */
+
 import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { CommandContext } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import type { CommandContext } from '../context.js';
+
+type Parts = RequestParts & ClientParts;
 
 /** Ends those of the clients that there are now which are meant; returns how many. Whoever comes meanwhile stays. */
-export function* endClients(context: CommandContext, isMeant: (client: Client) => boolean): Steps<number> {
+export function* endClients(context: CommandContext<Parts>, isMeant: (client: Client) => boolean): Steps<number> {
   const { server, client: self } = context;
   let ended = 0;
   let endsSelf = false;
@@ -20,7 +25,7 @@ export function* endClients(context: CommandContext, isMeant: (client: Client) =
   return ended;
 }
 
-function endClient({ server }: CommandContext, client: Client): void {
+function endClient({ server }: CommandContext<Parts>, client: Client): void {
   server.clients.close(client);
   server.acceptor.close(client.connection);
 }

@@ -1,13 +1,20 @@
 /** CLIENT KILL: by address, as it was at first, or by any number of filters that a client must all meet. */
+
 import { Failure, OK } from '../../../message/value.js';
 import { latin1Of } from '../../acl/latin1.js';
 import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { choice, integerOf, SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { endClients } from './end-client.js';
 import { clientType, typeOf } from './list.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
 type Filter = (client: Client) => boolean;
 
@@ -15,7 +22,7 @@ const NO_ID = new Failure('ERR client-id should be greater than 0');
 const NO_AGE = new Failure('ERR maxage is not an integer or out of range');
 
 /** Filters by their names; each takes one argument, and throws a Failure where that is wrong. */
-const FILTERS: Readonly<Record<string, (word: string, context: CommandContext) => Filter>> = {
+const FILTERS: Readonly<Record<string, (word: string, context: CommandContext<Parts>) => Filter>> = {
   id: (word) => {
     const id = integerOf(word, NO_ID, 1);
     return (client) => client.id === id;
@@ -41,7 +48,7 @@ const FILTERS: Readonly<Record<string, (word: string, context: CommandContext) =
   },
 };
 
-function readFilters(context: CommandContext): readonly Filter[] {
+function readFilters(context: CommandContext<Parts>): readonly Filter[] {
   const { words } = context;
   const filters: Filter[] = [];
   let choosesSelf = false;
@@ -56,7 +63,7 @@ function readFilters(context: CommandContext): readonly Filter[] {
   return choosesSelf ? filters : [...filters, (client) => client !== context.client];
 }
 
-function killAll(context: CommandContext, filters: readonly Filter[]): Steps<number> {
+function killAll(context: CommandContext<Parts>, filters: readonly Filter[]): Steps<number> {
   const { server, client: self } = context;
   return endClients(context, (client) => {
     if (!filters.every((meets) => meets(client))) return false;
@@ -65,11 +72,11 @@ function killAll(context: CommandContext, filters: readonly Filter[]): Steps<num
   });
 }
 
-function* kill(context: CommandContext): Steps<Answer> {
+function* kill(context: CommandContext<Parts>): Steps<Answer> {
   const { words } = context;
   if (words.length > 1) return yield* killAll(context, readFilters(context));
   const killed = yield* killAll(context, [(client) => client.address === words[0]]);
   return killed === 0 ? new Failure('ERR No such client') : OK;
 }
 
-export const CLIENT_KILL_HANDLERS: Handlers = { 'client|kill': inSlices(kill) };
+export const CLIENT_KILL_HANDLERS: Handlers<Parts> = { 'client|kill': inSlices(kill) };

@@ -1,15 +1,22 @@
 /** CLIENT LIST and CLIENT INFO: a line about each client, in the format of Redis 7.2. */
+
 import { commandById } from '../../../commands/table.js';
 import { Failure, Verbatim } from '../../../message/value.js';
 import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { Connection } from '../../connection/connection.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { Subscriptions } from '../../pubsub/registry.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { memoryOf } from '../../stats/client-memory.js';
 import { integerOf, SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers, ServerParts } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { LongText } from '../long-reply.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
 const NO_ID = new Failure('ERR Invalid client ID');
 
@@ -48,7 +55,7 @@ function descriptorOf({ connection }: Client): number {
 
 const NO_SUBSCRIPTIONS = new Subscriptions();
 
-function flagsOf({ blocked }: ServerParts, client: Client): string {
+function flagsOf({ blocked }: ClientParts, client: Client): string {
   const flags = [
     client.isSubscribed ? 'P' : '',
     client.tracking === undefined ? '' : 't',
@@ -63,13 +70,13 @@ function flagsOf({ blocked }: ServerParts, client: Client): string {
 }
 
 /** The command that it has sent last. */
-function lastCommandOf({ acceptor }: ServerParts, { connection, lastLocal }: Client): string {
+function lastCommandOf({ acceptor }: RequestParts, { connection, lastLocal }: Client): string {
   const command = commandById(acceptor.records.lastCommand(connection));
   if (command === undefined) return 'NULL';
   return lastLocal?.container === command.name ? lastLocal.name : command.name;
 }
 
-function lineOf(server: ServerParts, client: Client): string {
+function lineOf(server: Parts, client: Client): string {
   const { acceptor, elapsed } = server;
   const { connection, subscriber, tracking } = client;
   const { input, request, output } = memoryOf(acceptor, client);
@@ -88,12 +95,12 @@ function lineOf(server: ServerParts, client: Client): string {
 }
 
 /** The line of a connection; one that lives for a datagram has none. */
-export function describeConnection(server: ServerParts, connection: Connection): string {
+export function describeConnection(server: Parts, connection: Connection): string {
   const client = server.clients.find(connection);
   return client === undefined ? 'UDP' : lineOf(server, client).trimEnd();
 }
 
-function* wantedClients({ server, words }: CommandContext): Steps<readonly Client[]> {
+function* wantedClients({ server, words }: CommandContext<Parts>): Steps<readonly Client[]> {
   const { clients } = server;
   const [filter, ...values] = words;
   if (filter === undefined) return [...clients];
@@ -112,7 +119,7 @@ function* wantedClients({ server, words }: CommandContext): Steps<readonly Clien
   return found;
 }
 
-function* list(context: CommandContext): Steps<Answer> {
+function* list(context: CommandContext<Parts>): Steps<Answer> {
   const { server } = context;
   const text = new LongText(context);
   for (const client of yield* wantedClients(context)) {
@@ -123,8 +130,8 @@ function* list(context: CommandContext): Steps<Answer> {
   return text.end();
 }
 
-function info({ server, client }: CommandContext): Answer {
+function info({ server, client }: CommandContext<Parts>): Answer {
   return new Verbatim(lineOf(server, client));
 }
 
-export const CLIENT_LIST_HANDLERS: Handlers = { 'client|list': inSlices(list), 'client|info': info };
+export const CLIENT_LIST_HANDLERS: Handlers<Parts> = { 'client|list': inSlices(list), 'client|info': info };

@@ -4,9 +4,15 @@ import { commandId } from '../../../commands/table.js';
 import { CONN_SINGLE, CONN_TRACKED } from '../../../engine/layout/connection.js';
 import { Failure, OK, SetOf, type Value } from '../../../message/value.js';
 import type { Client } from '../../clients/client.js';
-import { nameOf, type TrackingMode } from '../../tracking/tracking.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { TrackingMode } from '../../clients/tracking-state.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
+import { nameOf } from '../../tracking/tracking.js';
 import { choice, integerOf, SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers, ServerParts } from '../context.js';
+
+type Parts = RequestParts & ClientParts & TrackingParts;
 
 const CLIENT = commandId('client');
 
@@ -16,7 +22,7 @@ interface Wanted extends TrackingMode {
 
 const FLAGS = { bcast: 'broadcast', optin: 'optIn', optout: 'optOut', noloop: 'noLoop' } as const;
 
-function readMode({ server, args, words }: CommandContext): Wanted {
+function readMode({ server, args, words }: CommandContext<Parts>): Wanted {
   const flags = { broadcast: false, optIn: false, optOut: false, noLoop: false };
   const prefixes: string[] = [];
   let redirect = 0;
@@ -31,7 +37,7 @@ function readMode({ server, args, words }: CommandContext): Wanted {
   return { redirect, ...flags, prefixes };
 }
 
-function readRedirect({ clients }: ServerParts, before: number, word: string | undefined): number {
+function readRedirect({ clients }: ClientParts, before: number, word: string | undefined): number {
   if (before !== 0) throw new Failure('ERR A client can only redirect to a single other client');
   const id = integerOf(word);
   if (clients.byId(id) === undefined) throw new Failure('ERR The client ID you want redirect to does not exist');
@@ -63,7 +69,7 @@ function overlap(own: readonly string[], wanted: readonly string[]): string | un
   return undefined;
 }
 
-function tracking(context: CommandContext): Answer {
+function tracking(context: CommandContext<Parts>): Answer {
   const { server, client, words } = context;
   const wanted = readMode(context);
   if (!choice(words[0], 'on', 'off')) {
@@ -78,19 +84,19 @@ function tracking(context: CommandContext): Answer {
   return OK;
 }
 
-export function endTracking(server: ServerParts, client: Client): void {
+export function endTracking(server: Parts, client: Client): void {
   server.tracking.disable(client);
   noteReads(server, client);
 }
 
 /** Has the engine note what the client's next command reads, or not. */
-function noteReads({ acceptor }: ServerParts, { connection, tracking: state }: Client): void {
+function noteReads({ acceptor }: RequestParts, { connection, tracking: state }: Client): void {
   const isOn = state !== undefined && !state.broadcast && (state.optIn ? state.caching : !state.caching);
   acceptor.records.setFlag(connection, CONN_TRACKED, isOn);
 }
 
 /** CLIENT CACHING is about the next command that is not CLIENT. Until that has come, requests are framed one by one. */
-function caching({ server, client, connection, words }: CommandContext): Answer {
+function caching({ server, client, connection, words }: CommandContext<Parts>): Answer {
   const state = client.tracking;
   if (state === undefined) return new Failure(`ERR ${NOT_TRACKING}`);
   const isYes = choice(words[0], 'yes', 'no');
@@ -132,7 +138,7 @@ function flagsOf({ tracking: state }: Client): string[] {
   return flags.filter(([isSet]) => isSet).map(([, name]) => name);
 }
 
-function trackinginfo({ client }: CommandContext): Answer {
+function trackinginfo({ client }: CommandContext<Parts>): Answer {
   const prefixes = [...(client.tracking?.prefixes ?? [])].sort();
   return new Map<Value, Value>([
     ['flags', new SetOf(flagsOf(client))],
@@ -141,7 +147,7 @@ function trackinginfo({ client }: CommandContext): Answer {
   ]);
 }
 
-export const CLIENT_TRACKING_HANDLERS: Handlers = {
+export const CLIENT_TRACKING_HANDLERS: Handlers<Parts> = {
   'client|tracking': tracking,
   'client|trackinginfo': trackinginfo,
   'client|caching': caching,

@@ -3,8 +3,9 @@
 import type { AdminAction } from '../../../message/consensus.js';
 import { Failure, OK, Status, Verbatim } from '../../../message/value.js';
 import { clusterDocument, whyUnknown } from '../../cluster/document.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inCluster, topologyFor } from './parts.js';
 
 const REFUSED = [
@@ -12,20 +13,20 @@ const REFUSED = [
   ...['replicate', 'reset', 'saveconfig', 'set-config-epoch', 'setslot'],
 ];
 
-function refused({ command }: CommandContext): Answer {
+function refused({ command }: CommandContext<ClusterParts>): Answer {
   const name = command.name.toUpperCase().replace('|', ' ');
   return new Failure(
     `ERR ${name} is not for this cluster: all nodes have all slots, and RAFT ADD and REMOVE say who is one`,
   );
 }
 
-async function administer({ server }: CommandContext, action: AdminAction): Promise<Answer> {
+async function administer({ server }: CommandContext<ClusterParts>, action: AdminAction): Promise<Answer> {
   const { error, later } = (await server.replication()?.administer(action)) ?? {};
   if (error !== undefined) return new Failure(error);
   return later === undefined ? OK : new Status(`LATER ${later}`);
 }
 
-function failover(context: CommandContext): Promise<Answer> | Answer {
+function failover(context: CommandContext<ClusterParts>): Promise<Answer> | Answer {
   const [option] = context.words;
   const word = option?.toLowerCase();
   if (context.words.length > 1 || (word !== undefined && word !== 'force' && word !== 'takeover')) return SYNTAX_ERROR;
@@ -35,7 +36,7 @@ function failover(context: CommandContext): Promise<Answer> | Answer {
   return administer(context, { action: 'transfer', target: self.name });
 }
 
-function add(context: CommandContext): Promise<Answer> | Answer {
+function add(context: CommandContext<ClusterParts>): Promise<Answer> | Answer {
   const [id = '', address = '', option] = context.words;
   if (context.words.length > 3 || (option !== undefined && option.toLowerCase() !== 'voter')) return SYNTAX_ERROR;
   if (!/^[A-Za-z0-9._-]{1,40}$/.test(id)) {
@@ -45,19 +46,19 @@ function add(context: CommandContext): Promise<Answer> | Answer {
   return administer(context, { action: 'add', id, address, asVoter: option !== undefined });
 }
 
-function status({ server, connection }: CommandContext): Answer {
+function status({ server, connection }: CommandContext<ClusterParts>): Answer {
   const document = clusterDocument(server, connection.socket);
   return document === undefined ? new Failure(whyUnknown(server)) : new Verbatim(JSON.stringify(document));
 }
 
-async function snapshot({ server }: CommandContext): Promise<Answer> {
+async function snapshot({ server }: CommandContext<ClusterParts>): Promise<Answer> {
   const log = server.replication();
   if (log === undefined) return new Failure('ERR this server keeps no log');
   const error = await log.snapshot();
   return error === undefined ? OK : new Failure(error);
 }
 
-export const CLUSTER_CHANGE_HANDLERS: Handlers = {
+export const CLUSTER_CHANGE_HANDLERS: Handlers<ClusterParts> = {
   ...inCluster({
     ...Object.fromEntries(REFUSED.map((name) => [`cluster|${name}`, refused])),
     'cluster|failover': failover,

@@ -1,10 +1,12 @@
 /** READONLY, READWRITE, ASKING: how a client of a cluster wants to be served. */
+
 import { OK } from '../../../message/value.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { inCluster, knowCluster } from './parts.js';
 
 function readStale(on: boolean) {
-  return (context: CommandContext): Answer => {
+  return (context: CommandContext<ClusterParts>): Answer => {
     context.connection.readsStale = on;
     knowCluster(context);
     return OK;
@@ -12,12 +14,12 @@ function readStale(on: boolean) {
 }
 
 /** No slot is ever on its way from one node to another, so nothing is asked differently. */
-function asking(context: CommandContext): Answer {
+function asking(context: CommandContext<ClusterParts>): Answer {
   knowCluster(context);
   return OK;
 }
 
-export const CLUSTER_CLIENT_HANDLERS: Handlers = inCluster({
+export const CLUSTER_CLIENT_HANDLERS: Handlers<ClusterParts> = inCluster({
   readonly: readStale(true),
   readwrite: readStale(false),
   asking,

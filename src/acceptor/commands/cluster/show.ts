@@ -1,19 +1,25 @@
 /** CLUSTER: what clients and operators look at. Formats and words are those of Redis 7.2. */
+
 import { endpointOf, otherEndpointsOf } from '../../../cluster/endpoint.js';
 import { infoText, nodeLine, nodesText } from '../../../cluster/nodes-text.js';
 import { SLOTS } from '../../../cluster/slots.js';
 import { type ClusterNode, replicasOf, type Topology } from '../../../cluster/topology.js';
 import { Failure, type Value, Verbatim } from '../../../message/value.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import { inCluster, knowCluster, topologyFor } from './parts.js';
 
-function nodes(context: CommandContext): Answer {
+type Parts = Environment & SchedulingParts & ClusterParts;
+
+function nodes(context: CommandContext<Parts>): Answer {
   knowCluster(context);
   return new Verbatim(nodesText(topologyFor(context), Math.floor(context.server.shown(context.server.now()))));
 }
 
 /** One range of all slots: the master first, then those that can stand in for it. */
-function slots(context: CommandContext): Answer {
+function slots(context: CommandContext<Parts>): Answer {
   knowCluster(context);
   const topology = topologyFor(context);
   const type = context.server.config.current.clusterPreferredEndpointType;
@@ -24,7 +30,7 @@ function slots(context: CommandContext): Answer {
   return [[0, SLOTS - 1, ...described]];
 }
 
-function shards(context: CommandContext): Answer {
+function shards(context: CommandContext<Parts>): Answer {
   knowCluster(context);
   const { nodes: all, master } = topologyFor(context);
   return [
@@ -35,7 +41,7 @@ function shards(context: CommandContext): Answer {
   ];
 }
 
-function describe(node: ClusterNode, isMaster: boolean, { server }: CommandContext): Value {
+function describe(node: ClusterNode, isMaster: boolean, { server }: CommandContext<Parts>): Value {
   const { id, host, address, isConnected, isSelf, offset } = node;
   const { port, tlsPort, hostname } = address;
   const isLoading = isSelf && server.gate.isLoading;
@@ -52,7 +58,7 @@ function describe(node: ClusterNode, isMaster: boolean, { server }: CommandConte
   ]);
 }
 
-function links(context: CommandContext): Answer {
+function links(context: CommandContext<Parts>): Answer {
   const { server } = context;
   const connected = topologyFor(context).nodes.filter(({ isSelf, isConnected }) => !isSelf && isConnected);
   return connected.map(
@@ -74,7 +80,7 @@ function nodeNamed(topology: Topology, id: string): ClusterNode {
   return node;
 }
 
-function replicas(context: CommandContext): Answer {
+function replicas(context: CommandContext<Parts>): Answer {
   const topology = topologyFor(context);
   const { master } = topology;
   if (nodeNamed(topology, context.words[0] as string) !== master)
@@ -84,11 +90,11 @@ function replicas(context: CommandContext): Answer {
 }
 
 /** This node says so, or nobody: the others' opinions are not asked for. */
-function countFailureReports(context: CommandContext): Answer {
+function countFailureReports(context: CommandContext<Parts>): Answer {
   return nodeNamed(topologyFor(context), context.words[0] as string).isConnected ? 0 : 1;
 }
 
-export const CLUSTER_SHOW_HANDLERS: Handlers = inCluster({
+export const CLUSTER_SHOW_HANDLERS: Handlers<Parts> = inCluster({
   'cluster|info': (context) => new Verbatim(infoText(topologyFor(context))),
   'cluster|myid': ({ server }) => server.cluster.ownId,
   'cluster|myshardid': ({ server }) => server.cluster.shardId,

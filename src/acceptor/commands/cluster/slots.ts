@@ -2,20 +2,25 @@
  * CLUSTER KEYSLOT, COUNTKEYSINSLOT, GETKEYSINSLOT. Keys are not kept by slot, so that the latter two look at all keys of
  * database 0, some thousand at a time.
  */
+
 import { SLOTS, slotOf } from '../../../cluster/slots.js';
 import { commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { parseReply } from '../../internal/parse-reply.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { shardOfCursor } from '../../shards/scan-cursor.js';
 import { integerOf } from '../arguments.js';
-import type { Answer, CommandContext, Handlers, ServerParts } from '../context.js';
 import { inCluster } from './parts.js';
+
+type Parts = RequestParts & ClusterParts;
 
 const SCAN = commandId('scan');
 const COUNT = [Buffer.from('COUNT'), Buffer.from('1000')];
 
 /** The keys of database 0, some at a time. A key may come twice while others are written. */
-async function* allKeys({ internal }: ServerParts): AsyncGenerator<Buffer> {
+async function* allKeys({ internal }: RequestParts): AsyncGenerator<Buffer> {
   let cursor = '0';
   do {
     const { payload } = await internal.call(shardOfCursor(BigInt(cursor)), SCAN, [Buffer.from(cursor), ...COUNT]);
@@ -33,14 +38,14 @@ function slotNumber(word: string | undefined, error: string): number {
   return slot;
 }
 
-async function countKeysInSlot({ server, words }: CommandContext): Promise<Answer> {
+async function countKeysInSlot({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const slot = slotNumber(words[0], 'ERR Invalid slot');
   let count = 0;
   for await (const key of allKeys(server)) if (slotOf(key) === slot) count++;
   return count;
 }
 
-async function getKeysInSlot({ server, words }: CommandContext): Promise<Answer> {
+async function getKeysInSlot({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const invalid = 'ERR Invalid slot or number of keys';
   const slot = slotNumber(words[0], invalid);
   const most = integerOf(words[1]);
@@ -53,7 +58,7 @@ async function getKeysInSlot({ server, words }: CommandContext): Promise<Answer>
   return [...found.values()];
 }
 
-export const CLUSTER_SLOT_HANDLERS: Handlers = inCluster({
+export const CLUSTER_SLOT_HANDLERS: Handlers<Parts> = inCluster({
   'cluster|keyslot': ({ args }) => slotOf(args[0] as Uint8Array),
   'cluster|countkeysinslot': countKeysInSlot,
   'cluster|getkeysinslot': getKeysInSlot,

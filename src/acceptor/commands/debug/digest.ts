@@ -1,11 +1,18 @@
 /** DEBUG DIGEST and DIGEST-VALUE: whether two servers, or one server at two times, hold the same. */
+
 import { createHash } from 'node:crypto';
 import { commandId } from '../../../commands/table.js';
 import { Failure, OK, Status } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext } from '../../handler.js';
 import { parseReply } from '../../internal/parse-reply.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { PlacedReference } from '../../shards/reference.js';
-import type { Answer, CommandContext } from '../context.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { type HeldKey, toHold, withHeld } from '../multi-shard/held.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 
 const KEYS = commandId('keys');
 const DIGEST_BYTES = 20;
@@ -31,7 +38,7 @@ export function keyDigest(database: number, held: Pick<HeldKey, 'key' | 'type' |
 }
 
 /** Forty zeros for an empty server. What others change meanwhile may be seen or not. */
-export async function digest(context: CommandContext): Promise<Answer> {
+export async function digest(context: CommandContext<Parts>): Promise<Answer> {
   const { databases } = context.server.config.current;
   const sum = Buffer.alloc(DIGEST_BYTES);
   for (let database = 0; database < databases; database++) {
@@ -41,7 +48,7 @@ export async function digest(context: CommandContext): Promise<Answer> {
   return new Status(sum.toString('hex'));
 }
 
-export async function digestValue(context: CommandContext, keys: readonly Uint8Array[]): Promise<Answer> {
+export async function digestValue(context: CommandContext<Parts>, keys: readonly Uint8Array[]): Promise<Answer> {
   const { internal } = context.server;
   return withHeld(
     context,
@@ -57,7 +64,7 @@ function addDigest(sum: Buffer, digest: Buffer): void {
 
 /** Calls `look` for every key of a database; what went wrong, if anything did. */
 async function forEachKey(
-  context: CommandContext,
+  context: CommandContext<Parts>,
   database: number,
   look: (held: HeldKey) => void,
 ): Promise<Answer | undefined> {
@@ -79,7 +86,7 @@ async function forEachKey(
 }
 
 async function keysOfShard(
-  { server }: CommandContext,
+  { server }: CommandContext<Parts>,
   shard: number,
   database: number,
 ): Promise<readonly Uint8Array[] | undefined> {

@@ -1,15 +1,22 @@
 /** DEBUG: the inside of the server, for tests. Only those whom `enable-debug-command` names may use it. */
+
 import { Failure, OK, Status } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { wrongArguments } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { SUBCOMMANDS } from './subcommands.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 
 const NOT_ALLOWED = new Failure(
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local ' +
     'connection, otherwise you need to set this option in the configuration file, and then restart the server.',
 );
 
-function debug(context: CommandContext): Answer | Promise<Answer> {
+function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const { server, client, words, args } = context;
   const allowed = server.config.current.enableDebugCommand;
   if (allowed !== 'yes' && !(allowed === 'local' && client.isLocal)) return NOT_ALLOWED;
@@ -30,4 +37,4 @@ function help(): Answer {
   return [...lines, 'HELP', '    Print this help.'].map((line) => new Status(line));
 }
 
-export const DEBUG_HANDLERS: Handlers = { debug };
+export const DEBUG_HANDLERS: Handlers<Parts> = { debug };

@@ -1,9 +1,14 @@
 /** DEBUG OBJECT, SDSLEN and other questions about the inside of a value. */
+
 import { commandId } from '../../../commands/table.js';
 import { Failure, Status, Verbatim } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext } from '../../handler.js';
 import { parseReply } from '../../internal/parse-reply.js';
-import type { Answer, CommandContext } from '../context.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { optionsOf } from '../replies.js';
+
+type Parts = Environment & RequestParts;
 
 const DEBUG_OBJECT = commandId('debug|object');
 const NO_KEY = new Failure('ERR no such key');
@@ -18,7 +23,10 @@ interface ValueFacts {
 }
 
 /** What a shard knows of the value at a key; undefined without the key. */
-async function factsOf({ server, ...context }: CommandContext, key: Uint8Array): Promise<ValueFacts | undefined> {
+async function factsOf(
+  { server, ...context }: CommandContext<Parts>,
+  key: Uint8Array,
+): Promise<ValueFacts | undefined> {
   const { database } = optionsOf({ server, ...context });
   const shard = server.internal.shardOf(key);
   const { payload } = await server.internal.call(shard, DEBUG_OBJECT, [key], { database });
@@ -42,7 +50,7 @@ export function serializedLength(encoding: string, bytes: number): number {
   return bytes < 16384 ? bytes + 2 : bytes + 5;
 }
 
-export async function object(context: CommandContext, key: Uint8Array): Promise<Answer> {
+export async function object(context: CommandContext<Parts>, key: Uint8Array): Promise<Answer> {
   const facts = await factsOf(context, key);
   if (facts === undefined) return NO_KEY;
   const { address, encoding, bytes, clock, idle } = facts;
@@ -53,7 +61,7 @@ export async function object(context: CommandContext, key: Uint8Array): Promise<
 }
 
 /** Keys and values lie in blocks without spare room of their own. */
-export async function sdslen(context: CommandContext, key: Uint8Array): Promise<Answer> {
+export async function sdslen(context: CommandContext<Parts>, key: Uint8Array): Promise<Answer> {
   const facts = await factsOf(context, key);
   if (facts === undefined) return NO_KEY;
   if (facts.encoding === 'int') return new Failure('ERR Not an sds encoded string.');
@@ -65,12 +73,12 @@ export async function sdslen(context: CommandContext, key: Uint8Array): Promise<
 }
 
 /** No value has the structure that is asked for: says so, in Redis's words. */
-export async function otherEncoding(context: CommandContext, key: Uint8Array, failure: string): Promise<Answer> {
+export async function otherEncoding(context: CommandContext<Parts>, key: Uint8Array, failure: string): Promise<Answer> {
   return (await factsOf(context, key)) === undefined ? NO_KEY : new Failure(failure);
 }
 
 /** How the keys of a database spread over the shards. */
-export function hashTableStats({ server }: CommandContext, database: number): Answer {
+export function hashTableStats({ server }: CommandContext<Parts>, database: number): Answer {
   if (database < 0 || database >= server.config.current.databases) return new Failure('ERR Out of range database');
   const lines = server.ports.map(({ shard, engine: { exports } }) => {
     const keys = exports.keysIn(database) >>> 0;

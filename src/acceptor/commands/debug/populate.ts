@@ -1,8 +1,10 @@
 /** DEBUG POPULATE: makes many keys. */
+
 import { commandId } from '../../../commands/table.js';
 import { Failure, OK } from '../../../message/value.js';
+import type { Answer, CommandContext } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { integerOf } from '../arguments.js';
-import type { Answer, CommandContext } from '../context.js';
 import { errorAmong, optionsOf } from '../replies.js';
 
 const SETNX = commandId('setnx');
@@ -11,7 +13,7 @@ const AT_ONCE = 1024;
 const NEGATIVE = new Failure('ERR value is out of range, must be positive');
 
 /** `count [prefix [size]]`: keys `key:0`, `key:1`... that are not there yet, with values of `size` bytes. */
-export async function populate(context: CommandContext, words: readonly string[]): Promise<Answer> {
+export async function populate(context: CommandContext<RequestParts>, words: readonly string[]): Promise<Answer> {
   const { internal } = context.server;
   const { database } = optionsOf(context);
   const [countWord, prefix = 'key', sizeWord = '0'] = words;

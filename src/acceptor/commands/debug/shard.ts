@@ -1,8 +1,10 @@
 /** DEBUG SHARD: makes a shard fail, to see how the server recovers. Not one of Redis's. */
+
 import { ORDER_THROW, ORDER_TRAP } from '../../../engine/layout/control.js';
 import { Failure, OK } from '../../../message/value.js';
+import type { Answer, CommandContext } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { integerOf, SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext } from '../context.js';
 
 const ORDERS: Readonly<Record<string, number>> = { throw: ORDER_THROW, trap: ORDER_TRAP };
 
@@ -10,7 +12,7 @@ const ORDERS: Readonly<Record<string, number>> = { throw: ORDER_THROW, trap: ORD
  * `number THROW|TRAP [DIRECT]`. THROW fails between two commands, TRAP as if in the middle of one that changes data.
  * With DIRECT it is not the shard's thread that fails but the acceptor, the next time that it runs requests on the shard.
  */
-export function failShard({ server }: CommandContext, words: readonly string[]): Answer {
+export function failShard({ server }: CommandContext<RequestParts>, words: readonly string[]): Answer {
   const [shard, how = '', where] = words;
   const port = server.ports[integerOf(shard)];
   const order = ORDERS[how.toLowerCase()];

@@ -1,19 +1,26 @@
 /** The subcommands of DEBUG: those of Redis's that its own tests use, as far as there is something to debug here. */
+
 import { commandId } from '../../../commands/table.js';
 import { ConfigError } from '../../../config/index.js';
 import { Failure, OK } from '../../../message/value.js';
 import { sleepThread } from '../../../ring/sleep.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { integerOf } from '../arguments.js';
-import type { Answer, CommandContext } from '../context.js';
 import { digest, digestValue } from './digest.js';
 import { hashTableStats, object, otherEncoding, sdslen } from './object.js';
 import { populate } from './populate.js';
 import { protocolReply } from './protocol.js';
 import { failShard } from './shard.js';
 
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
+
 /** Runs a subcommand; OK is answered for undefined. */
 type Run = (
-  context: CommandContext,
+  context: CommandContext<Parts>,
   words: readonly string[],
   args: readonly Uint8Array[],
 ) => Answer | Promise<Answer> | undefined;
@@ -38,18 +45,18 @@ function entry(name: string, [least, most]: readonly [number, number], usage: st
 const accept: Run = () => undefined;
 
 /** Nobody is served meanwhile by the acceptor, which is what callers want. */
-function sleep(_: CommandContext, [seconds = '']: readonly string[]): undefined {
+function sleep(_: CommandContext<Parts>, [seconds = '']: readonly string[]): undefined {
   const ms = Number.parseFloat(seconds) * 1000;
   if (ms > 0) sleepThread(ms);
 }
 
-async function setActiveExpire({ server }: CommandContext, [word]: readonly string[]): Promise<Answer> {
+async function setActiveExpire({ server }: CommandContext<Parts>, [word]: readonly string[]): Promise<Answer> {
   const on = Buffer.from(integerOf(word) === 0 ? '0' : '1');
   await Promise.all(server.ports.map(({ shard }) => server.internal.call(shard, ACTIVE_EXPIRE, [on])));
   return OK;
 }
 
-function rewriteConfig({ server }: CommandContext): Answer | undefined {
+function rewriteConfig({ server }: CommandContext<Parts>): Answer | undefined {
   try {
     server.config.rewrite({ force: true });
   } catch (error) {

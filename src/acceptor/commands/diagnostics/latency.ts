@@ -1,33 +1,38 @@
 /** LATENCY: what the latency monitor has seen, and how long commands take. */
+
 import { Failure, type Value, Verbatim } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { LatencySeries } from '../../stats/latency-monitor.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+import type { StatsParts } from '../../stats/parts.js';
 import { latencyReport } from './latency-doctor.js';
 import { latencyGraph } from './latency-graph.js';
 import { histograms } from './latency-histogram.js';
 
+type Parts = Environment & StatsParts;
+
 /** Events are named in lower case. */
-function seriesOf({ server, words }: CommandContext): LatencySeries | undefined {
+function seriesOf({ server, words }: CommandContext<Parts>): LatencySeries | undefined {
   return server.latency.events.get((words[0] as string).toLowerCase());
 }
 
-function history(context: CommandContext): Answer {
+function history(context: CommandContext<Parts>): Answer {
   return seriesOf(context)?.samples.map(({ at, ms }) => [at, ms]) ?? [];
 }
 
-function latest({ server }: CommandContext): Answer {
+function latest({ server }: CommandContext<Parts>): Answer {
   return [...server.latency.events].map(([event, { samples, worst }]): Value => {
     const last = samples.at(-1);
     return [event, last?.at ?? 0, last?.ms ?? 0, worst];
   });
 }
 
-function reset({ server, words }: CommandContext): Answer {
+function reset({ server, words }: CommandContext<Parts>): Answer {
   if (words.length === 0) return server.latency.reset();
   return words.reduce((count, event) => count + server.latency.reset(event), 0);
 }
 
-function graph(context: CommandContext): Answer {
+function graph(context: CommandContext<Parts>): Answer {
   const { server } = context;
   const series = seriesOf(context);
   const event = context.words[0] as string;
@@ -35,12 +40,12 @@ function graph(context: CommandContext): Answer {
   return new Verbatim(latencyGraph(event.toLowerCase(), series, server.shown(server.now())));
 }
 
-function doctor({ server }: CommandContext): Answer {
+function doctor({ server }: CommandContext<Parts>): Answer {
   const { latencyMonitorThreshold, slowlogLogSlowerThan } = server.config.current;
   return new Verbatim(latencyReport(server.latency.events, latencyMonitorThreshold, slowlogLogSlowerThan));
 }
 
-export const LATENCY_HANDLERS: Handlers = {
+export const LATENCY_HANDLERS: Handlers<Parts> = {
   'latency|history': history,
   'latency|latest': latest,
   'latency|reset': reset,

@@ -1,9 +1,16 @@
 /** MEMORY: what memory is used for. MEMORY USAGE is the engine's. */
+
 import { PAGE } from '../../../engine/layout/memory.js';
 import { Double, OK, type Value, Verbatim } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { Lifecycle } from '../../lifecycle.js';
 import { memoryStats } from '../../stats/memory-stats.js';
+import type { StatsParts } from '../../stats/parts.js';
 import { shardStats } from '../../stats/shard-stats.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+
+type Parts = Environment & Lifecycle & RequestParts & StatsParts;
 
 function ratio(part: number, whole: number): number {
   return whole === 0 ? 0 : part / whole;
@@ -14,7 +21,7 @@ function rounded(value: number): Double {
 }
 
 /** Redis's fields as far as there is such a thing here. */
-function stats({ server }: CommandContext): Answer {
+function stats({ server }: CommandContext<Parts>): Answer {
   const { used, pages, touched, peak, resident, clients } = memoryStats(server);
   const keys = server.ports.reduce((sum, port) => sum + shardStats(port, server.config.current.databases).keys, 0);
   return new Map<Value, Value>([
@@ -49,7 +56,7 @@ function stats({ server }: CommandContext): Answer {
 }
 
 /** A line for each shard. */
-function mallocStats({ server }: CommandContext): Answer {
+function mallocStats({ server }: CommandContext<Parts>): Answer {
   const lines = server.ports.map(({ shard, residentPages, engine: { exports } }) => {
     const used = exports.usedBytes();
     const pages = exports.usedPages() >>> 0;
@@ -62,7 +69,7 @@ function mallocStats({ server }: CommandContext): Answer {
 const SMALL = 5 * 1024 * 1024;
 const MUCH = 10 * 1024 * 1024;
 
-function doctor({ server }: CommandContext): Answer {
+function doctor({ server }: CommandContext<Parts>): Answer {
   const { used, pages, touched } = memoryStats(server);
   const spare = touched - pages;
   if (used < SMALL && spare < MUCH)
@@ -84,7 +91,7 @@ function doctor({ server }: CommandContext): Answer {
   return new Verbatim(remarks.map((remark) => `* ${remark}\n`).join(''));
 }
 
-export const MEMORY_HANDLERS: Handlers = {
+export const MEMORY_HANDLERS: Handlers<Parts> = {
   'memory|doctor': doctor,
   'memory|malloc-stats': mallocStats,
   'memory|purge': ({ server }) => server.purge().then(() => OK),

@@ -1,9 +1,14 @@
 /** HOTKEYS and BIGKEYS, which Redis does not have in this form: what is asked for most, and what takes most. */
+
 import { Double, type Value } from '../../../message/value.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { StatsParts } from '../../stats/parts.js';
 import { BIG_KEYS_MAX, BIG_KEYS_WAIT_MS } from '../../stats/top-keys/big-keys.js';
 import { HOT_KEYS_MAX, hotKeys } from '../../stats/top-keys/hot-keys.js';
 import { integerOf, SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+
+type Parts = RequestParts & StatsParts;
 
 const DEFAULT_COUNT = 10;
 
@@ -19,7 +24,7 @@ function rounded(value: number, digits: number): Double {
   return new Double(Number(value.toFixed(digits)));
 }
 
-async function hotkeys({ server, words }: CommandContext): Promise<Answer> {
+async function hotkeys({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const { perSecond, sampledEvery, keys } = await hotKeys(server, countOf(words, HOT_KEYS_MAX));
   return new Map<Value, Value>([
     ['per-second', rounded(perSecond, 3)],
@@ -41,7 +46,7 @@ async function hotkeys({ server, words }: CommandContext): Promise<Answer> {
   ]);
 }
 
-async function bigkeys({ server, words }: CommandContext): Promise<Answer> {
+async function bigkeys({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const count = countOf(words, BIG_KEYS_MAX);
   const { looked, of, isWhole, keys } = await server.bigKeys.fresh(BIG_KEYS_WAIT_MS);
   return new Map<Value, Value>([
@@ -63,4 +68,4 @@ async function bigkeys({ server, words }: CommandContext): Promise<Answer> {
   ]);
 }
 
-export const TOP_KEYS_HANDLERS: Handlers = { hotkeys, bigkeys };
+export const TOP_KEYS_HANDLERS: Handlers<Parts> = { hotkeys, bigkeys };

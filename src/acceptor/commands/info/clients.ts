@@ -1,8 +1,14 @@
 /** INFO clients. */
-import type { ServerParts } from '../context.js';
+
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields(server: ServerParts): Fields {
+type Parts = Environment & ClientParts & TrackingParts & StatsParts;
+
+function fields(server: Parts): Fields {
   const { clients, clientMemory, config, blocked, tracking } = server;
   const { mostInput, mostOutput } = clientMemory.current;
   return {
@@ -18,4 +24,4 @@ function fields(server: ServerParts): Fields {
   };
 }
 
-export const CLIENTS: Section = { names: ['clients'], title: 'Clients', isDefault: true, fields };
+export const CLIENTS: Section<Parts> = { names: ['clients'], title: 'Clients', isDefault: true, fields };

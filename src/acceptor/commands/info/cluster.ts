@@ -1,7 +1,8 @@
 /** INFO cluster. */
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Section } from './section.js';
 
-export const CLUSTER: Section = {
+export const CLUSTER: Section<ClusterParts> = {
   names: ['cluster'],
   title: 'Cluster',
   isDefault: true,

@@ -1,5 +1,7 @@
 /** INFO commandstats: calls and time of each command that was used, subcommands as `config|get`. */
+
 import type { CommandFigures } from '../../stats/command-stats.js';
+import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 import { ratio } from './units.js';
 
@@ -13,7 +15,7 @@ function textOf({ calls, micros, rejected, failed }: CommandFigures): string {
   return `calls=${calls},usec=${usec},usec_per_call=${ratio(micros, calls)},rejected_calls=${rejected},failed_calls=${failed}`;
 }
 
-export const COMMANDSTATS: Section = {
+export const COMMANDSTATS: Section<StatsParts> = {
   names: ['commandstats'],
   title: 'Commandstats',
   isDefault: false,

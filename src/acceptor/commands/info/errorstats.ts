@@ -1,4 +1,5 @@
 /** INFO errorstats: how often each kind of error was replied, by the error's first word. */
+import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 
 export function errorFields(errors: ReadonlyMap<string, number>): Fields {
@@ -6,7 +7,7 @@ export function errorFields(errors: ReadonlyMap<string, number>): Fields {
   return Object.fromEntries(codes.map((code) => [`errorstat_${code}`, `count=${errors.get(code)}`]));
 }
 
-export const ERRORSTATS: Section = {
+export const ERRORSTATS: Section<StatsParts> = {
   names: ['errorstats'],
   title: 'Errorstats',
   isDefault: true,

@@ -1,7 +1,19 @@
 /** INFO. */
+
 import { Verbatim } from '../../../message/value.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { Lifecycle } from '../../lifecycle.js';
+import type { PersistenceParts } from '../../persistence.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { TlsParts } from '../../tls/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { inSlices } from '../in-slices.js';
 import { CLIENTS } from './clients.js';
 import { CLUSTER } from './cluster.js';
@@ -20,8 +32,20 @@ import { type Fields, renderSections, type Section, selectSections } from './sec
 import { SERVER } from './server.js';
 import { STATS } from './stats.js';
 
+type Parts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts &
+  TlsParts &
+  PersistenceParts;
+
 /** In the order in which Redis shows them. */
-export const SECTIONS: readonly Section[] = [
+export const SECTIONS: readonly Section<Parts>[] = [
   SERVER,
   CLIENTS,
   MEMORY,
@@ -39,7 +63,7 @@ export const SECTIONS: readonly Section[] = [
   RAFT,
 ];
 
-function* info({ server, connection: { socket }, words }: CommandContext): Steps<Answer> {
+function* info({ server, connection: { socket }, words }: CommandContext<Parts>): Steps<Answer> {
   const sections: { readonly title: string; readonly fields: Fields }[] = [];
   for (const { title, fields } of selectSections(words, SECTIONS)) {
     sections.push({ title, fields: fields(server, socket) });
@@ -48,4 +72,4 @@ function* info({ server, connection: { socket }, words }: CommandContext): Steps
   return new Verbatim(renderSections(sections));
 }
 
-export const INFO_HANDLERS: Handlers = { info: inSlices(info) };
+export const INFO_HANDLERS: Handlers<Parts> = { info: inSlices(info) };

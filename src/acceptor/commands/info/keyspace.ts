@@ -1,8 +1,10 @@
 /** INFO keyspace: the databases that have keys. Nobody keeps an average of the times to live: it is told as 0. */
-import type { ServerParts } from '../context.js';
+
+import type { Environment } from '../../environment.js';
+import type { RequestParts } from '../../internal/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields({ config, ports }: ServerParts): Fields {
+function fields({ config, ports }: Environment & RequestParts): Fields {
   const found: Record<string, string> = {};
   for (let database = 0; database < config.current.databases; database++) {
     let keys = 0;
@@ -16,4 +18,9 @@ function fields({ config, ports }: ServerParts): Fields {
   return found;
 }
 
-export const KEYSPACE: Section = { names: ['keyspace'], title: 'Keyspace', isDefault: true, fields };
+export const KEYSPACE: Section<Environment & RequestParts> = {
+  names: ['keyspace'],
+  title: 'Keyspace',
+  isDefault: true,
+  fields,
+};

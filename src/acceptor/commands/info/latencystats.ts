@@ -1,6 +1,8 @@
 /** INFO latencystats: within how many microseconds which part of each command's calls was done. */
+
+import type { Environment } from '../../environment.js';
 import type { CommandFigures } from '../../stats/command-stats.js';
-import type { ServerParts } from '../context.js';
+import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 
 /** `percentiles` are numbers from 0 to 100. Commands that were never timed are left out. */
@@ -25,9 +27,14 @@ function percentile(histogram: readonly number[], p: number): number {
   return 0;
 }
 
-function fields({ config, stats }: ServerParts): Fields {
+function fields({ config, stats }: Environment & StatsParts): Fields {
   const { latencyTracking, latencyTrackingInfoPercentiles } = config.current;
   return latencyTracking ? latencyFields(stats.figures(), latencyTrackingInfoPercentiles) : {};
 }
 
-export const LATENCYSTATS: Section = { names: ['latencystats'], title: 'Latencystats', isDefault: false, fields };
+export const LATENCYSTATS: Section<Environment & StatsParts> = {
+  names: ['latencystats'],
+  title: 'Latencystats',
+  isDefault: false,
+  fields,
+};

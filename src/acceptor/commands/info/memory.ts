@@ -3,14 +3,19 @@
  * counts as overhead of the resident set. The allocator is the engine's: what it has handed out, the pages that this
  * lies in, and the pages that it has ever touched.
  */
+
 import { totalmem } from 'node:os';
 import { humanBytes } from '../../../base/human-bytes.js';
+import type { Environment } from '../../environment.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { type MemoryStats, memoryStats, sumOfShards } from '../../stats/memory-stats.js';
-import type { ServerParts } from '../context.js';
+import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 import { percentage, ratio } from './units.js';
 
-function fields(server: ServerParts): Fields {
+type Parts = Environment & RequestParts & StatsParts;
+
+function fields(server: Parts): Fields {
   const { config, counters } = server;
   const memory = memoryStats(server);
   const { used, peak, resident, clients } = memory;
@@ -77,4 +82,4 @@ function allocatorFields({ used, pages: active, touched, resident }: MemoryStats
   };
 }
 
-export const MEMORY: Section = { names: ['memory'], title: 'Memory', isDefault: true, fields };
+export const MEMORY: Section<Parts> = { names: ['memory'], title: 'Memory', isDefault: true, fields };

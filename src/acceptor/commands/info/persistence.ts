@@ -2,12 +2,26 @@
  * INFO persistence. The start of the server counts as the last save until there is one, as in Redis; nothing is forked: what
  * is said of copying on write is true of snapshots (engine/snapshot). What is told of the append-only file is true of the log.
  */
+
 import type { ConsensusStatus } from '../../../message/consensus.js';
-import type { Loads } from '../../../snapshot/load/loads.js';
-import type { ServerParts } from '../context.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Lifecycle } from '../../lifecycle.js';
+import type { Loading, PersistenceParts } from '../../persistence.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields({ saves, loads, gate, cluster, replication, logKeeping, shown }: ServerParts): Fields {
+type Parts = Environment & Lifecycle & SchedulingParts & ClusterParts & PersistenceParts;
+
+function fields({
+  saves,
+  loads,
+  gate,
+  cluster,
+  replication,
+  logKeeping,
+  shown,
+}: Environment & SchedulingParts & ClusterParts & PersistenceParts): Fields {
   const log = replication();
   const images = cluster.status?.snapshots;
   const { isWriting, problem } = logKeeping();
@@ -49,7 +63,7 @@ function fields({ saves, loads, gate, cluster, replication, logKeeping, shown }:
 }
 
 /** Those that Redis shows only while it loads a file. */
-function loadingFields({ current }: Loads): Fields {
+function loadingFields({ current }: Loading): Fields {
   if (current === undefined) return {};
   const { since, bytes, totalBytes, secondsLeft } = current;
   return {
@@ -75,4 +89,4 @@ function logFields(status: ConsensusStatus | undefined): Fields {
   };
 }
 
-export const PERSISTENCE: Section = { names: ['persistence'], title: 'Persistence', isDefault: true, fields };
+export const PERSISTENCE: Section<Parts> = { names: ['persistence'], title: 'Persistence', isDefault: true, fields };

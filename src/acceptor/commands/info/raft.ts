@@ -2,12 +2,13 @@
  * INFO raft, which Redis does not have: how this node and its log are doing, and a line about each other node. Empty
  * without a log.
  */
+
 import type { Asker } from '../../cluster/cluster.js';
 import { clusterDocument, type NodeDocument } from '../../cluster/document.js';
-import type { ServerParts } from '../context.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields(server: ServerParts, asker?: Asker): Fields {
+function fields(server: ClusterParts, asker?: Asker): Fields {
   const document = clusterDocument(server, asker);
   if (document === undefined) return {};
   const { log, snapshots, pending, nodes } = document;
@@ -58,4 +59,4 @@ function lineOf({ name, role, clientAddress, peerAddress, isConnected, match, la
   ].join(',');
 }
 
-export const RAFT: Section = { names: ['raft'], title: 'Raft', isDefault: false, fields };
+export const RAFT: Section<ClusterParts> = { names: ['raft'], title: 'Raft', isDefault: false, fields };

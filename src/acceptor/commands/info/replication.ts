@@ -2,13 +2,18 @@
  * INFO replication. The node of a cluster that leads is the master, the others are its replicas; offsets are positions in
  * the log, counted in entries. A server that is alone is a master whom nobody replicates from.
  */
+
 import type { ClusterNode, Topology } from '../../../cluster/topology.js';
 import type { ConsensusStatus } from '../../../message/consensus.js';
 import type { Asker } from '../../cluster/cluster.js';
-import type { ServerParts } from '../context.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Lifecycle } from '../../lifecycle.js';
 import type { Fields, Section } from './section.js';
 
-function fields(server: ServerParts, asker?: Asker): Fields {
+type Parts = Environment & Lifecycle & ClusterParts;
+
+function fields(server: Parts, asker?: Asker): Fields {
   const { config, runId, cluster } = server;
   const topology = cluster.isEnabled ? cluster.topology(asker) : undefined;
   const offset = cluster.status?.commitIndex ?? 0;
@@ -61,4 +66,4 @@ function replicaFields({ leader, self }: Topology, status: ConsensusStatus | und
   };
 }
 
-export const REPLICATION: Section = { names: ['replication'], title: 'Replication', isDefault: true, fields };
+export const REPLICATION: Section<Parts> = { names: ['replication'], title: 'Replication', isDefault: true, fields };

@@ -2,13 +2,25 @@
  * INFO ringshard, which Redis does not have: how requests reach the shards, and a line about each shard. Counters are
  * since the start; CONFIG RESETSTAT leaves them alone.
  */
+
 import { performance } from 'node:perf_hooks';
+import type { Environment } from '../../environment.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { Lifecycle } from '../../lifecycle.js';
 import { type ShardStats, shardStats } from '../../stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../tls/failures.js';
-import type { ServerParts } from '../context.js';
+import type { TlsParts } from '../../tls/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields({ config, dispatcher, ports, recoveries, tls }: ServerParts): Fields {
+type Parts = Environment & Lifecycle & RequestParts & TlsParts;
+
+function fields({
+  config,
+  dispatcher,
+  ports,
+  recoveries,
+  tls,
+}: Environment & Lifecycle & RequestParts & TlsParts): Fields {
   const { restarts, emptied } = recoveries();
   const { databases, shards } = config.current;
   const figures = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
@@ -60,4 +72,4 @@ function lineOf(figures: ShardStats): string {
   ].join(',');
 }
 
-export const RINGSHARD: Section = { names: ['ringshard'], title: 'Ringshard', isDefault: false, fields };
+export const RINGSHARD: Section<Parts> = { names: ['ringshard'], title: 'Ringshard', isDefault: false, fields };

@@ -1,18 +1,17 @@
 /** The sections of INFO: what one is, which ones a client asks for, and how they are written. */
 import type { Asker } from '../../cluster/cluster.js';
-import type { ServerParts } from '../context.js';
 
 /** Names and values in the order in which they are shown. */
 export type Fields = Readonly<Record<string, string | number>>;
 
-export interface Section {
+export interface Section<Parts = object> {
   /** Names, in lower case, by which clients may ask for it. */
   readonly names: readonly string[];
   readonly title: string;
   /** Shown to clients that ask for no section in particular. */
   readonly isDefault: boolean;
   /** `asker`: the client that asks, if there is one; other nodes have different ports for different clients. */
-  readonly fields: (server: ServerParts, asker?: Asker) => Fields;
+  readonly fields: (server: Parts, asker?: Asker) => Fields;
 }
 
 type Selectable = Pick<Section, 'names' | 'isDefault'>;

@@ -1,15 +1,28 @@
 /** INFO server: versions, the process, its address, its age. What a Node program has none of is left out. */
+
 import { machine, release, type } from 'node:os';
 import { resolve } from 'node:path';
 import { REDIS_VERSION, VERSION } from '../../../version.js';
-import type { ServerParts } from '../context.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Lifecycle } from '../../lifecycle.js';
 import type { Fields, Section } from './section.js';
 
 const DAY_SECONDS = 86400;
 /** Redis's clock of last uses has 24 bits of seconds. */
 const LRU_CLOCK_MASK = 2 ** 24 - 1;
 
-function fields({ config, cluster, runId, since, now, shown, elapsed, addresses, tlsAddresses }: ServerParts): Fields {
+function fields({
+  config,
+  cluster,
+  runId,
+  since,
+  now,
+  shown,
+  elapsed,
+  addresses,
+  tlsAddresses,
+}: Environment & Lifecycle & ClusterParts): Fields {
   const time = now();
   const uptime = Math.max(0, Math.floor((elapsed() - since) / 1000));
   const listening = [
@@ -47,4 +60,9 @@ function fields({ config, cluster, runId, since, now, shown, elapsed, addresses,
   };
 }
 
-export const SERVER: Section = { names: ['server'], title: 'Server', isDefault: true, fields };
+export const SERVER: Section<Environment & Lifecycle & ClusterParts> = {
+  names: ['server'],
+  title: 'Server',
+  isDefault: true,
+  fields,
+};

@@ -1,8 +1,11 @@
 /** INFO stats: counters since the start, or since the last CONFIG RESETSTAT. */
-import type { ServerParts } from '../context.js';
+
+import type { PubSubParts } from '../../pubsub/parts.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields({ counters, sampler, stats, pubsub, tracking }: ServerParts): Fields {
+function fields({ counters, sampler, stats, pubsub, tracking }: PubSubParts & TrackingParts & StatsParts): Fields {
   const totals = counters.totals();
   const { commandsPerSecond, bytesInPerSecond, bytesOutPerSecond } = sampler.rates;
   const errors = [...stats.errors().values()].reduce((sum, count) => sum + count, 0);
@@ -61,4 +64,9 @@ function kibibytes(bytes: number): string {
   return (bytes / 1024).toFixed(2);
 }
 
-export const STATS: Section = { names: ['stats'], title: 'Stats', isDefault: true, fields };
+export const STATS: Section<PubSubParts & TrackingParts & StatsParts> = {
+  names: ['stats'],
+  title: 'Stats',
+  isDefault: true,
+  fields,
+};

@@ -2,17 +2,26 @@
  * Looks at a key and changes it according to what was seen, in one step for everybody else: the key is held meanwhile
  * (engine/command/hold.ts), and commands on it wait.
  */
+
 import { createHash } from 'node:crypto';
 import type { Word } from '../../../commands/command-keys.js';
 import { type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext } from '../../handler.js';
 import type { LocalClient } from '../../in-process/local-client.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
 import type { InternalResult } from '../../internal/internal-requests.js';
+import type { RequestParts } from '../../internal/parts.js';
 import type { Replication } from '../../replicated/replication.js';
-import type { Answer, CommandContext, ServerParts } from '../context.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { optionsOf } from '../replies.js';
 import { type HeldKey, newToken, readHeld, toHold, withHeld } from './held.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & ClusterParts;
 
 const HOLD = commandId('_hold');
 const RELEASE = commandId('_release');
@@ -39,7 +48,7 @@ export type Held = Omit<HeldKey, 'shard' | 'key'>;
 
 /** Runs `decide` on what the key holds, which may take a while, and does what it says. Rejects with a `ReplyError` when that fails. */
 export async function compareAndSet(
-  server: ServerParts,
+  server: Parts,
   client: LocalClient,
   database: number,
   key: Uint8Array,
@@ -69,7 +78,7 @@ export async function compareAndSet(
 }
 
 async function changeHere(
-  { internal }: ServerParts,
+  { internal }: RequestParts,
   database: number,
   key: Uint8Array,
   decide: (held: Held) => Change | Promise<Change>,
@@ -96,7 +105,7 @@ async function changeHere(
  * the key still holds that; else it is decided anew.
  */
 async function changeThroughLog(
-  server: ServerParts,
+  server: Parts,
   log: Replication,
   client: LocalClient,
   database: number,
@@ -122,7 +131,7 @@ async function changeThroughLog(
   throw new ReplyError('TRYAGAIN the key is changed by others all the time');
 }
 
-async function look({ internal }: ServerParts, database: number, key: Uint8Array): Promise<Held> {
+async function look({ internal }: RequestParts, database: number, key: Uint8Array): Promise<Held> {
   const shard = internal.shardOf(key);
   const token = newToken();
   const result = await internal.call(shard, HOLD, [token, Buffer.from('1'), key], { database });
@@ -137,7 +146,7 @@ function digestOf({ type, expiry, value }: Held): Buffer {
 }
 
 /** `_compare-and-set key digest [expiry value]`: sets the key, or deletes it, if it holds what the digest says; 1 or 0. */
-export function compareAndSetChange(context: CommandContext): Promise<Answer> | Answer {
+export function compareAndSetChange(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const { server, args } = context;
   const [key, digest, expiry, value] = args as [Uint8Array, Uint8Array, Uint8Array?, Uint8Array?];
   return withHeld(context, [toHold(server.internal, key)], true, async ([held]) => {

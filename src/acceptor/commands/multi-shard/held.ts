@@ -3,6 +3,7 @@
  * keys are held on every shard (engine/command/hold.ts), so that nobody sees a half-done one; then they are looked at,
  * changed, and let go.
  */
+
 import { commandId } from '../../../commands/table.js';
 import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import {
@@ -15,12 +16,18 @@ import {
   NOTE_SET,
 } from '../../../engine/layout/note.js';
 import { Failure, OK } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext } from '../../handler.js';
 import type { InternalRequests, InternalResult } from '../../internal/internal-requests.js';
 import { parseReply } from '../../internal/parse-reply.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import { type PlacedReference, takeBytes } from '../../shards/reference.js';
-import type { Answer, CommandContext } from '../context.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { errorAmong, optionsOf, piecesOf } from '../replies.js';
 import { groupByShard, keysOf } from './keys-of.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 
 const HOLD = commandId('_hold');
 const RELEASE = commandId('_release');
@@ -69,7 +76,7 @@ function text(n: number | bigint): Buffer {
  * hold one key and then ask for another could wait for each other.
  */
 export function withHeld(
-  context: CommandContext,
+  context: CommandContext<Parts>,
   keys: readonly KeyToHold[],
   fetch: boolean,
   body: (held: readonly HeldKey[]) => Promise<Answer> | Answer,
@@ -81,7 +88,7 @@ export function withHeld(
 }
 
 async function holding(
-  context: CommandContext,
+  context: CommandContext<Parts>,
   keys: readonly KeyToHold[],
   fetch: boolean,
   body: (held: readonly HeldKey[]) => Promise<Answer> | Answer,
@@ -130,7 +137,7 @@ export function toHold(internal: InternalRequests, key: Uint8Array): KeyToHold {
   return { key, shard: internal.shardOf(key) };
 }
 
-export function rename(context: CommandContext): Promise<Answer> {
+export function rename(context: CommandContext<Parts>): Promise<Answer> {
   const { internal } = context.server;
   const options = { ...optionsOf(context), force: true };
   const onlyNew = context.command.name === 'renamenx';
@@ -149,18 +156,18 @@ export function rename(context: CommandContext): Promise<Answer> {
 }
 
 /** Tells what has become of a key: the shards do not, of what is done to keys that are held. */
-function tell({ server, connection }: CommandContext, event: number, key: Uint8Array, database: number): void {
+function tell({ server, connection }: CommandContext<Parts>, event: number, key: Uint8Array, database: number): void {
   server.keyNotes.tell({ event, database, connection: connection.id, key });
 }
 
 /** Keys were asked for that are not there. */
-function tellMisses(context: CommandContext, keys: readonly HeldKey[]): void {
+function tellMisses(context: CommandContext<Parts>, keys: readonly HeldKey[]): void {
   const { database } = optionsOf(context);
   for (const { key, type } of keys) if (type === 0) tell(context, NOTE_MISS, key, database);
 }
 
 /** An empty result is no key. */
-function tellOfBitop(context: CommandContext, { key, type }: HeldKey, isEmpty: boolean, database: number): void {
+function tellOfBitop(context: CommandContext<Parts>, { key, type }: HeldKey, isEmpty: boolean, database: number): void {
   if (!isEmpty && type === 0) tell(context, NOTE_NEW, key, database);
   if (!isEmpty) tell(context, NOTE_SET, key, database);
   else if (type !== 0) tell(context, NOTE_DEL, key, database);
@@ -168,7 +175,7 @@ function tellOfBitop(context: CommandContext, { key, type }: HeldKey, isEmpty: b
 
 /** Sets `target` to the value of `source`; the error if that fails. */
 async function put(
-  context: CommandContext,
+  context: CommandContext<Parts>,
   target: HeldKey,
   source: HeldKey,
   database: number,
@@ -179,7 +186,7 @@ async function put(
   return errorAmong([result]);
 }
 
-export function copy(context: CommandContext): Promise<Answer> | Answer {
+export function copy(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const { server, args, words } = context;
   const { database } = optionsOf(context);
   let target = database;
@@ -213,13 +220,13 @@ export function copy(context: CommandContext): Promise<Answer> | Answer {
   });
 }
 
-async function exists(context: CommandContext, { shard, key }: HeldKey, database: number): Promise<boolean> {
+async function exists(context: CommandContext<Parts>, { shard, key }: HeldKey, database: number): Promise<boolean> {
   const options = { ...optionsOf(context), database, protocol: PROTOCOL_RESP2, force: true };
   const { payload } = await context.server.internal.call(shard, EXISTS, [key], options);
   return payload.toString('latin1') !== ':0\r\n';
 }
 
-export function msetnx(context: CommandContext): Promise<Answer> | Answer {
+export function msetnx(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const { server, command, args } = context;
   const keys = args.filter((_, i) => i % 2 === 0).map((key) => toHold(server.internal, key));
   const options = { ...optionsOf(context), force: true };
@@ -245,7 +252,7 @@ export function msetnx(context: CommandContext): Promise<Answer> | Answer {
 
 const BITOPS = new Set(['and', 'or', 'xor', 'not']);
 
-export function bitop(context: CommandContext): Promise<Answer> | Answer {
+export function bitop(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const { server, args, words } = context;
   const operation = words[0]?.toLowerCase() ?? '';
   if (!BITOPS.has(operation)) return new Failure('ERR syntax error');
@@ -267,7 +274,7 @@ export function bitop(context: CommandContext): Promise<Answer> | Answer {
   });
 }
 
-export function lcs(context: CommandContext): Promise<Answer> {
+export function lcs(context: CommandContext<Parts>): Promise<Answer> {
   const { server, args } = context;
   const keys = args.slice(0, 2).map((key) => toHold(server.internal, key));
   return withHeld(context, keys, true, async (strings) => {

@@ -1,9 +1,9 @@
 /** Puts the replies of several shards to the parts of one MGET together. */
 import { copyBytes } from '../../../wasm/copy.js';
+import { Pieces } from '../../handler.js';
 import type { InternalResult } from '../../internal/internal-requests.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { PlacedReference, Reference } from '../../shards/reference.js';
-import { Pieces } from '../context.js';
 
 const [LF, CR, DOLLAR, MINUS, ZERO] = [0x0a, 0x0d, 0x24, 0x2d, 0x30];
 /** Fewer bytes are copied faster one by one than by a call. */

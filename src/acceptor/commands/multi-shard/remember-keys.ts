@@ -2,12 +2,15 @@
  * What a client that tracks keys reads with a command that the acceptor takes apart: the shards know only of requests
  * of nobody then. Before the command runs is early enough, as the client is told of changes behind its reply.
  */
+
 import { CONN_TRACKED } from '../../../engine/layout/connection.js';
+import type { CommandContext } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { nameOf } from '../../tracking/tracking.js';
-import type { CommandContext } from '../context.js';
 import { keysOf } from './keys-of.js';
 
-export function rememberKeys(context: CommandContext): void {
+export function rememberKeys(context: CommandContext<RequestParts & TrackingParts>): void {
   const { server, client, connection, command } = context;
   const { acceptor, tracking, internal } = server;
   if (client.tracking === undefined || !command.flags.has('readonly')) return;

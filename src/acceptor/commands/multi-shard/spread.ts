@@ -3,29 +3,38 @@
  * that one handler makes without waiting in between stand together in every shard's queue; that is what makes such a
  * command one step for everybody else.
  */
+
 import { Failure } from '../../../message/value.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../../handler.js';
 import { type InternalResult, NO_MEMORY } from '../../internal/internal-requests.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../context.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { PersistenceParts } from '../../persistence.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { TrackingParts } from '../../tracking/parts.js';
 import { errorAmong, optionsOf, piecesOf } from '../replies.js';
 import { Division } from './division.js';
 import { bitop, copy, lcs, msetnx, rename } from './held.js';
 import { keysOf } from './keys-of.js';
 import { mergeArrays } from './merge-arrays.js';
 
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & PersistenceParts;
+
 /** Asks all shards the same. */
-function askAll(context: CommandContext): Promise<InternalResult[]> {
+function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
   const { server, command, args } = context;
   const options = optionsOf(context);
   return Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
 }
 
 /** All shards say the same, or one an error. */
-async function allOk(context: CommandContext): Promise<Answer> {
+async function allOk(context: CommandContext<Parts>): Promise<Answer> {
   return okOf(await askAll(context));
 }
 
 /** FLUSHALL, FLUSHDB: clients that keep copies must forget them all, those of other databases too, as in Redis. */
-async function flush(context: CommandContext): Promise<Answer> {
+async function flush(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
   const results = await askAll(context);
   if (results.every(({ error }) => error === undefined)) server.tracking.forgetAll();
@@ -43,12 +52,12 @@ function sumOf(results: readonly InternalResult[]): Answer {
   return errorAmong(results) ?? results.reduce((total, result) => total + integerOf(result), 0);
 }
 
-async function dbsize(context: CommandContext): Promise<Answer> {
+async function dbsize(context: CommandContext<Parts>): Promise<Answer> {
   return sumOf(await askAll(context));
 }
 
 /** Each shard sends its keys without the array's first line. */
-async function keys(context: CommandContext): Promise<Answer> {
+async function keys(context: CommandContext<Parts>): Promise<Answer> {
   const results = await askAll(context);
   const error = errorAmong(results);
   if (error !== undefined) return error;
@@ -58,7 +67,7 @@ async function keys(context: CommandContext): Promise<Answer> {
 }
 
 /** A random key of a shard that is drawn by its share of the keys. */
-async function randomkey(context: CommandContext): Promise<Answer> {
+async function randomkey(context: CommandContext<Parts>): Promise<Answer> {
   const { server } = context;
   const { database } = optionsOf(context);
   const counts = server.ports.map((port) => port.engine.exports.keysIn(database) >>> 0);
@@ -82,7 +91,7 @@ function isNull(payload: Buffer): boolean {
 }
 
 /** DEL, UNLINK, EXISTS, TOUCH, MSET, MGET with more keys than the framer takes apart: each shard gets its own. */
-async function byShard(context: CommandContext): Promise<Answer> {
+async function byShard(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
   const { engine } = server.acceptor;
   const frame = context.frame ?? server.internal.writeFrame(command.id, context.args);
@@ -96,7 +105,7 @@ async function byShard(context: CommandContext): Promise<Answer> {
   }
 }
 
-async function runDivided(context: CommandContext, { shares, turns }: Division): Promise<Answer> {
+async function runDivided(context: CommandContext<Parts>, { shares, turns }: Division): Promise<Answer> {
   const { server, command, isLogged } = context;
   const { split } = command.spec;
   const options = optionsOf(context);
@@ -110,7 +119,7 @@ async function runDivided(context: CommandContext, { shares, turns }: Division):
   return errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, turns), context);
 }
 
-const SPREAD: Handlers = {
+const SPREAD: Handlers<Parts> = {
   dbsize,
   flushall: flush,
   flushdb: flush,
@@ -126,7 +135,7 @@ const SPREAD: Handlers = {
 };
 
 /** Runs any command of the engine, on the shards that it concerns. */
-export const spread: Handler = async (context) => {
+export const spread: Handler<Parts> = async (context) => {
   const { server, command } = context;
   if (command.spec.split !== undefined) return byShard(context);
   const { args } = context;

@@ -1,17 +1,22 @@
 /** COMMAND: what the command table says about the commands. */
+
 import { commandDocs } from '../../../commands/command-docs.js';
 import { commandCount, commandInfos, commandList } from '../../../commands/command-info.js';
 import { commandKeys } from '../../../commands/command-keys.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf, LongMap } from '../long-reply.js';
 
-function info(context: CommandContext): Steps<Answer> {
+type Parts = RequestParts & SchedulingParts;
+
+function info(context: CommandContext<Parts>): Steps<Answer> {
   return arrayOf(context, commandInfos(context.words), (one) => one);
 }
 
-function* docs(context: CommandContext): Steps<Answer> {
+function* docs(context: CommandContext<Parts>): Steps<Answer> {
   const all = new LongMap(context);
   for (const [name, one] of commandDocs(context.words)) {
     all.set(name, one);
@@ -20,7 +25,7 @@ function* docs(context: CommandContext): Steps<Answer> {
   return all.end();
 }
 
-export const COMMAND_HANDLERS: Handlers = {
+export const COMMAND_HANDLERS: Handlers<Parts> = {
   command: inSlices(info),
   'command|count': () => commandCount(),
   'command|docs': inSlices(docs),

@@ -1,13 +1,21 @@
 /** CONFIG: reads and changes options while the server runs. */
+
 import { isUtf8 } from 'node:buffer';
 import { bytesOfText, ConfigError } from '../../../config/index.js';
 import { Failure, OK } from '../../../message/value.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { PersistenceParts } from '../../persistence.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import type { StatsParts } from '../../stats/parts.js';
 import { SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 import { inSlices } from '../in-slices.js';
 
-function* get({ server, words }: CommandContext): Steps<Answer> {
+type Parts = Environment & SchedulingParts & ClientParts & StatsParts & PersistenceParts;
+
+function* get({ server, words }: CommandContext<Parts>): Steps<Answer> {
   // Each option once, under the name that the client has written first.
   const found = new Map<string, [string, string | Uint8Array]>();
   for (const pattern of words) {
@@ -27,7 +35,7 @@ function shown(text: string): string | Uint8Array {
   return isUtf8(bytes) ? text : bytes;
 }
 
-function set({ server, client, words }: CommandContext): Answer | Promise<Answer> {
+function set({ server, client, words }: CommandContext<Parts>): Answer | Promise<Answer> {
   if (words.length % 2 !== 0) return SYNTAX_ERROR;
   const pairs: [string, string][] = [];
   for (let i = 0; i < words.length; i += 2) pairs.push([words[i] as string, words[i + 1] as string]);
@@ -42,14 +50,14 @@ function set({ server, client, words }: CommandContext): Answer | Promise<Answer
 }
 
 /** What was counted is forgotten; the slow log, the latency monitor and the memory's peak are not, as in Redis. */
-function resetstat({ server }: CommandContext): Answer {
+function resetstat({ server }: CommandContext<Parts>): Answer {
   server.stats.reset();
   server.counters.reset();
   server.sampler.reset();
   return OK;
 }
 
-function rewrite({ server }: CommandContext): Answer {
+function rewrite({ server }: CommandContext<Parts>): Answer {
   const answer = orRefusal(() => server.config.rewrite());
   if (answer === OK) server.log.notice('CONFIG REWRITE executed with success.');
   else server.log.warning('CONFIG REWRITE failed');
@@ -71,7 +79,7 @@ function refused(error: unknown): Failure {
   throw error;
 }
 
-export const CONFIG_HANDLERS: Handlers = {
+export const CONFIG_HANDLERS: Handlers<Parts> = {
   'config|get': inSlices(get),
   // It may change the default user's password, and ACL SETUSER goes by the rules that there were when it began.
   'config|set': (context) => context.server.access.changes.run(() => set(context)),

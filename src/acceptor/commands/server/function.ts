@@ -1,7 +1,7 @@
 /** FUNCTION and MODULE: there are neither functions nor modules here, and an empty Redis would answer the same. */
 import { Failure, OK, type Value } from '../../../message/value.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { wrongArguments } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 
 const UNKNOWN_FLUSH = new Failure('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
 

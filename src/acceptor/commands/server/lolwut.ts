@@ -1,8 +1,10 @@
 /** LOLWUT: a drawing, and the version. */
+
 import { Verbatim } from '../../../message/value.js';
 import { REDIS_VERSION, VERSION } from '../../../version.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
 import { integerOf } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
 
 const WIDTH = 64;
 const HEIGHT = 15;
@@ -29,11 +31,11 @@ function pixel(x: number, y: number, shards: number, phase: number): string {
   return SHADES[Math.floor(turn * shards) % SHADES.length] as string;
 }
 
-function lolwut({ server, words }: CommandContext): Answer {
+function lolwut({ server, words }: CommandContext<RequestParts>): Answer {
   // Redis draws what an older version drew; there are none here.
   if (words[0]?.toLowerCase() === 'version' && words.length > 1) integerOf(words[1]);
   const drawing = drawRing(server.ports.length, Math.random());
   return new Verbatim(`${drawing}\nringshard ${VERSION}. Redis ver. ${REDIS_VERSION}\n`);
 }
 
-export const LOLWUT_HANDLERS: Handlers = { lolwut };
+export const LOLWUT_HANDLERS: Handlers<RequestParts> = { lolwut };

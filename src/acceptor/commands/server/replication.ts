@@ -9,9 +9,13 @@ import type { Topology } from '../../../cluster/topology.js';
 import type { WaitResult } from '../../../message/consensus.js';
 import { Failure, type Value } from '../../../message/value.js';
 import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import type { Replication } from '../../replicated/replication.js';
 import { integerOf, timeoutOf } from '../arguments.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY, type ServerParts } from '../context.js';
+
+type Parts = ClientParts & ClusterParts;
 
 const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 const NOBODY: Pick<WaitResult, 'replicas' | 'isLocal'> = { replicas: 0, isLocal: false };
@@ -20,7 +24,7 @@ type Reached = Pick<WaitResult, 'replicas' | 'isLocal'>;
 
 /** Waits until as many nodes have it; the client may be gone before, or be unblocked. */
 async function reached(
-  context: CommandContext,
+  context: CommandContext<Parts>,
   replicas: number,
   timeout: number,
 ): Promise<Reached | Failure | undefined> {
@@ -38,7 +42,7 @@ async function reached(
 /** The consensus thread's answer ends the client's wait. */
 async function ask(
   log: Replication,
-  { blocked }: ServerParts,
+  { blocked }: ClientParts,
   client: Client,
   replicas: number,
   timeout: number,
@@ -48,7 +52,7 @@ async function ask(
   return result;
 }
 
-async function wait(context: CommandContext): Promise<Answer> {
+async function wait(context: CommandContext<Parts>): Promise<Answer> {
   const replicas = integerOf(context.words[0]);
   const timeout = timeoutOf(context.words[1]);
   // Without a log there is nobody to ask.
@@ -58,7 +62,7 @@ async function wait(context: CommandContext): Promise<Answer> {
   return result instanceof Failure ? result : result.replicas;
 }
 
-async function waitaof(context: CommandContext): Promise<Answer> {
+async function waitaof(context: CommandContext<Parts>): Promise<Answer> {
   const [first, second, third] = context.words;
   const local = integerOf(first);
   if (local < 0 || local > 1) return new Failure('ERR value is out of range, value must between 0 and 1');
@@ -74,7 +78,7 @@ async function waitaof(context: CommandContext): Promise<Answer> {
   return result instanceof Failure ? result : [result.isLocal ? 1 : 0, result.replicas];
 }
 
-function role({ server, connection }: CommandContext): Answer {
+function role({ server, connection }: CommandContext<Parts>): Answer {
   const topology = server.cluster.isEnabled ? server.cluster.topology(connection.socket) : undefined;
   if (topology === undefined) return ['master', server.cluster.status?.commitIndex ?? 0, []];
   return topology.self.isLeader ? roleOfLeader(topology) : roleOfFollower(topology);
@@ -90,4 +94,4 @@ function roleOfFollower({ leader, self }: Topology): Value {
   return ['slave', leader?.host ?? '', leader?.port ?? 0, state, self.offset];
 }
 
-export const REPLICATION_HANDLERS: Handlers = { role, wait, waitaof };
+export const REPLICATION_HANDLERS: Handlers<Parts> = { role, wait, waitaof };

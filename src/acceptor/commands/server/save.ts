@@ -1,12 +1,18 @@
 /** SAVE, BGSAVE, LASTSAVE; BGREWRITEAOF. */
+
 import { Failure, OK, Status } from '../../../message/value.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { PersistenceParts } from '../../persistence.js';
 import { SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+
+type Parts = Environment & ClusterParts & PersistenceParts;
 
 const IN_PROGRESS = new Failure('ERR Background save already in progress');
 
 /** Answers when the file is in place. Unlike Redis, the server goes on serving others meanwhile. */
-async function save({ server }: CommandContext): Promise<Answer> {
+async function save({ server }: CommandContext<Parts>): Promise<Answer> {
   if (server.saves.isSaving) return IN_PROGRESS;
   try {
     await server.saves.save();
@@ -17,14 +23,14 @@ async function save({ server }: CommandContext): Promise<Answer> {
 }
 
 /** Nothing that is under way here keeps a save from beginning: SCHEDULE has nothing to wait for. */
-function bgsave({ server, words }: CommandContext): Answer {
+function bgsave({ server, words }: CommandContext<Parts>): Answer {
   if (words.length > 1 || (words.length === 1 && words[0]?.toLowerCase() !== 'schedule')) return SYNTAX_ERROR;
   if (server.saves.isSaving) return IN_PROGRESS;
   server.saves.save().catch(() => {});
   return new Status('Background saving started');
 }
 
-function lastsave({ server }: CommandContext): Answer {
+function lastsave({ server }: CommandContext<Parts>): Answer {
   return Math.floor(server.shown(server.saves.lastSave) / 1000);
 }
 
@@ -32,7 +38,7 @@ function lastsave({ server }: CommandContext): Answer {
  * What becomes of it is told by the log, and by INFO. Where no log is kept, one is written all the same, as by Redis: a server that
  * is started with `--appendonly yes` afterwards begins with this data.
  */
-function bgrewriteaof({ server }: CommandContext): Answer {
+function bgrewriteaof({ server }: CommandContext<Parts>): Answer {
   const log = server.replication();
   const keeping = server.logKeeping();
   if (keeping.isWriting || log?.status?.snapshots.isTaking === true) {
@@ -46,4 +52,4 @@ function bgrewriteaof({ server }: CommandContext): Answer {
   return new Status('Background append only file rewriting started');
 }
 
-export const SAVE_HANDLERS: Handlers = { save, bgsave, bgrewriteaof, lastsave };
+export const SAVE_HANDLERS: Handlers<Parts> = { save, bgsave, bgrewriteaof, lastsave };

@@ -1,14 +1,19 @@
 /** TIME, SHUTDOWN. */
+
 import { performance } from 'node:perf_hooks';
 import { Failure, OK } from '../../../message/value.js';
+import type { Environment } from '../../environment.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { Lifecycle } from '../../lifecycle.js';
 import { SYNTAX_ERROR } from '../arguments.js';
-import type { Answer, CommandContext, Handlers } from '../context.js';
+
+type Parts = Environment & Lifecycle;
 
 /** The finer clock goes on when the system's clock is set; from this difference on it is not used, in milliseconds. */
 const CLOCKS_DIFFER = 2;
 
 /** Seconds since 1970, and microseconds since then. */
-function time({ server }: CommandContext): Answer {
+function time({ server }: CommandContext<Parts>): Answer {
   const now = server.shown(server.now());
   const fine = performance.timeOrigin + performance.now();
   const micros = Math.floor((Math.abs(fine - now) < CLOCKS_DIFFER ? fine : now) * 1000);
@@ -21,7 +26,7 @@ const SHUTDOWN_OPTIONS = new Set(['save', 'nosave', 'now', 'force', 'abort']);
  * Ends the server, which saves before it does if there are save points (shutdown.ts), or as SAVE and NOSAVE say. NOW waits for no
  * client, FORCE ends also if the data can't be saved, ABORT gives up a save that is the last thing before the end.
  */
-async function shutdown({ server, words }: CommandContext): Promise<Answer> {
+async function shutdown({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const options = new Set(words.map((word) => word.toLowerCase()));
   for (const option of options) if (!SHUTDOWN_OPTIONS.has(option)) return SYNTAX_ERROR;
   const aborts = options.has('abort');
@@ -36,7 +41,7 @@ async function shutdown({ server, words }: CommandContext): Promise<Answer> {
   return new Failure('ERR Errors trying to SHUTDOWN. Check logs.');
 }
 
-export const SERVER_HANDLERS: Handlers = {
+export const SERVER_HANDLERS: Handlers<Parts> = {
   time,
   shutdown,
 };

@@ -75,3 +75,6 @@ export class Baseline {
 function countsOf(count: (name: keyof MemcachedCounts) => number): MemcachedCounts {
   return Object.fromEntries(NAMES.map((name) => [name, count(name)])) as MemcachedCounts;
 }
+
+/** Name and value. */
+export type Figure = readonly [name: string, value: string | number];

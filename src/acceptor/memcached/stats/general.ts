@@ -1,6 +1,6 @@
 import { MEMCACHED_VERSION } from '../../../commands/memcached-texts.js';
 import type { MemcachedParts } from '../parts.js';
-import type { Figure } from './index.js';
+import type { Figure } from './baseline.js';
 
 const MICROS_PER_SECOND = 1e6;
 

@@ -1,10 +1,9 @@
 /** What `stats` tells, by kind, in memcached's names. */
+
 import type { MemcachedParts } from '../parts.js';
+import type { Figure } from './baseline.js';
 import { general } from './general.js';
 import { connections, settings } from './server.js';
-
-/** Name and value. */
-export type Figure = readonly [name: string, value: string | number];
 
 /** Figures of a kind; undefined when there is none of that name. */
 export function statsOf(parts: MemcachedParts, kind: string): readonly Figure[] | undefined {

@@ -1,8 +1,9 @@
-import type { ServerParts } from '../../commands/context.js';
-import type { Figure } from './index.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../environment.js';
+import type { Figure } from './baseline.js';
 
 /** `stats settings`: those of memcached's settings that mean something here. */
-export function settings({ access, config }: ServerParts): readonly Figure[] {
+export function settings({ access, config }: Environment & ClientParts): readonly Figure[] {
   const { current } = config;
   return [
     ['maxbytes', current.maxmemory],
@@ -33,7 +34,7 @@ export function settings({ access, config }: ServerParts): readonly Figure[] {
 }
 
 /** `stats conns`: clients of memcached's protocols. */
-export function connections({ clients, elapsed }: ServerParts): readonly Figure[] {
+export function connections({ clients, elapsed }: Environment & ClientParts): readonly Figure[] {
   const time = elapsed();
   return [...clients]
     .filter(({ connection }) => connection.isMemcached)

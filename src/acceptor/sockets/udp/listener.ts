@@ -1,8 +1,10 @@
 /** memcached over UDP: one request a datagram, any number of datagrams a reply. */
+
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../engine/layout/connection.js';
 import { isLoopback } from '../../clients/client.js';
 import type { Connection } from '../../connection/connection.js';
+import type { UdpCounts } from '../../stats/counters.js';
 import { type Acceptor, READ_BYTES } from '../../turn/acceptor.js';
 import { datagramsOf, HEADER_BYTES, readHeader, sizeOfReply } from './datagram.js';
 import type { UdpGuard } from './guard.js';
@@ -27,19 +29,6 @@ const BUFFER_BYTES = 1024 * 1024;
 
 const SEVERAL = Buffer.from('SERVER_ERROR multi-packet request not supported\r\n');
 const TOO_LONG = Buffer.from('SERVER_ERROR too long\r\n');
-
-/** Datagrams by what has become of them. */
-export interface UdpCounts {
-  received: number;
-  /** Not memcached's, or only a part of a request. */
-  malformed: number;
-  /** Of addresses that are not served, or sent too much. */
-  refused: number;
-  /** Answered by an error, or by nothing, because the reply would have been too long. */
-  shortened: number;
-  /** There were too many at once. */
-  dropped: number;
-}
 
 export class UdpListener {
   readonly #options: UdpOptions;

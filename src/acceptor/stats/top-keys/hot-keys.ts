@@ -1,7 +1,8 @@
 /** The keys that are asked for most, of all shards. Each shard keeps a table of its own (engine/hot). */
+
 import { commandId } from '../../../commands/table.js';
-import type { ServerParts } from '../../commands/context.js';
 import { parseReply } from '../../internal/parse-reply.js';
+import type { RequestParts } from '../../internal/parts.js';
 
 interface HotKey {
   /** At most 128 bytes of it; `keyBytes` is its whole length. */
@@ -33,7 +34,7 @@ export const HOT_KEYS_MAX = 100;
 const HOT = commandId('_hot');
 const MILLI = 1000;
 
-export async function hotKeys({ internal, ports }: ServerParts, count: number): Promise<HotKeysReport> {
+export async function hotKeys({ internal, ports }: RequestParts, count: number): Promise<HotKeysReport> {
   const results = await Promise.all(ports.map(({ shard }) => internal.call(shard, HOT, [])));
   // A shard that was restarted meanwhile answers with an error, and has nothing to tell.
   const parsed = results.map(({ payload }) => parseReply(payload)).filter((reply) => Array.isArray(reply));

@@ -22,7 +22,7 @@ function hashOf(bytes: Buffer): string {
 
 /** A file that the real server has written. */
 function fixture(name: string): Buffer {
-  return readFileSync(new URL(`../../fixtures/${name}`, import.meta.url));
+  return readFileSync(new URL(`../../../fixtures/${name}`, import.meta.url));
 }
 
 const fromHex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');

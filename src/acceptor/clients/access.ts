@@ -6,16 +6,16 @@ import type { Word } from '../../commands/command-keys.js';
 import type { Command } from '../../commands/table.js';
 import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
+import type { AclLog } from '../acl/acl-log.js';
+import { type Refusal, refusalOf, refusalText } from '../acl/check.js';
+import { textOf } from '../acl/latin1.js';
+import { encodeRights } from '../acl/rights.js';
+import type { User } from '../acl/user.js';
+import type { Users } from '../acl/users.js';
 import type { Connection } from '../connection/connection.js';
 import { SerialQueue } from '../scheduling/serial-queue.js';
 import type { Steps } from '../scheduling/slices.js';
 import type { Acceptor } from '../turn/acceptor.js';
-import type { AclLog } from './acl-log.js';
-import { type Refusal, refusalOf, refusalText } from './check.js';
-import { textOf } from './latin1.js';
-import { encodeRights } from './rights.js';
-import type { User } from './user.js';
-import type { Users } from './users.js';
 
 export interface AccessOptions {
   readonly acceptor: Acceptor;

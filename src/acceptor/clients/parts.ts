@@ -1,0 +1,12 @@
+/** The parts that track connected clients, their users and what they wait for. */
+import type { Access } from './access.js';
+import type { Blocked } from './blocked.js';
+import type { Clients } from './clients.js';
+import type { Pause } from './pause.js';
+
+export interface ClientParts {
+  readonly clients: Clients;
+  readonly access: Access;
+  readonly pause: Pause;
+  readonly blocked: Blocked;
+}

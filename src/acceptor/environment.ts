@@ -1,0 +1,14 @@
+/** Configuration, server log and clocks: injected into every part of the main thread. */
+import type { LiveConfig } from '../config/index.js';
+import type { Logger } from '../logger/index.js';
+
+export interface Environment {
+  readonly config: LiveConfig;
+  readonly log: Logger;
+  /** Server time in Unix milliseconds. Keys expire by it. It never goes back, but may jump forward. */
+  readonly now: () => number;
+  /** Converts server time to wall-clock time, for display and for comparison with times from outside. */
+  readonly shown: (at: number) => number;
+  /** Monotonic milliseconds, for all durations and timeouts. */
+  readonly elapsed: () => number;
+}

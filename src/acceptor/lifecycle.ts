@@ -1,0 +1,40 @@
+/** The running server as a whole: its identity, addresses and shutdown. server/server.ts provides it. */
+
+export interface Lifecycle {
+  /** `elapsed()` at the start. */
+  readonly since: number;
+  /** 40 hexadecimal digits, new for each run. */
+  readonly runId: string;
+  /** RESP listening addresses, without and with TLS. */
+  readonly addresses: () => readonly Address[];
+  readonly tlsAddresses: () => readonly Address[];
+  readonly isStopping: () => boolean;
+  /** How many shards were restarted, and how many emptied, after a crash. */
+  readonly recoveries: () => Recoveries;
+  /** Stops the server as SIGTERM would. Resolves only if it keeps running because the data can't be saved. */
+  readonly shutDown: (how: HowToEnd) => Promise<void>;
+  /** Cancels a shutdown. Returns false if there is none that can still be cancelled. */
+  readonly abortShutDown: () => boolean;
+  /** Returns unused shard memory to the operating system. */
+  readonly purge: () => Promise<void>;
+}
+
+interface Recoveries {
+  readonly restarts: number;
+  readonly emptied: number;
+}
+
+/** What whoever ends the server may say of it. */
+export interface HowToEnd {
+  /** Whether all is saved in a file before; undefined: if there are save points. */
+  readonly saves?: boolean;
+  /** It ends also if the data can't be saved. */
+  readonly isForced?: boolean;
+  /** No client is waited for. */
+  readonly isHurried?: boolean;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}

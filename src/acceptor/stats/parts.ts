@@ -1,0 +1,19 @@
+/** The parts that collect statistics. */
+
+import type { ClientMemory } from './client-memory.js';
+import type { CommandStats } from './command-stats.js';
+import type { Counters } from './counters.js';
+import type { LatencyMonitor } from './latency-monitor.js';
+import type { Sampler } from './sampler.js';
+import type { SlowLog } from './slow-log.js';
+import type { BigKeys } from './top-keys/big-keys.js';
+
+export interface StatsParts {
+  readonly stats: CommandStats;
+  readonly counters: Counters;
+  readonly sampler: Sampler;
+  readonly slowLog: SlowLog;
+  readonly latency: LatencyMonitor;
+  readonly clientMemory: ClientMemory;
+  readonly bigKeys: BigKeys;
+}

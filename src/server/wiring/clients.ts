@@ -1,0 +1,41 @@
+/** Builds the client registry, access control and CLIENT PAUSE. */
+
+import { AclLog } from '../../acceptor/acl/acl-log.js';
+import { Users } from '../../acceptor/acl/users.js';
+import { Access } from '../../acceptor/clients/access.js';
+import { Blocked } from '../../acceptor/clients/blocked.js';
+import { Clients } from '../../acceptor/clients/clients.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import { Pause } from '../../acceptor/clients/pause.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
+
+/** `describe` returns a connection's CLIENT LIST line, for ACL LOG. */
+export function makeClientParts(
+  { config, log, now, elapsed, acceptor, gate }: Environment & RequestParts & SchedulingParts,
+  describe: (connection: Connection) => string,
+): ClientParts {
+  const users = new Users(config);
+  const clients = new Clients(config, users, log, elapsed);
+  clients.isLetIn = (connection) => (acceptor.records.flags(connection) & CONN_AUTHENTICATED) !== 0;
+  const access = new Access({
+    acceptor,
+    users,
+    log: new AclLog(() => config.current.acllogMaxLen, now),
+    describe,
+  });
+  config.describe('user', () => users.lines());
+  const blocked = new Blocked();
+  const pause = new Pause({
+    blocked,
+    now: elapsed,
+    onChange: (mode) => {
+      gate.set({ isPaused: mode !== undefined });
+      acceptor.holdAll(mode === 'all');
+    },
+  });
+  return { clients, access, pause, blocked };
+}

@@ -1,0 +1,144 @@
+/**
+ * Builds the parts of the main thread and connects them, for the server and for tests alike. Opens no socket and starts
+ * no thread: ../server.ts does that.
+ */
+
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { ConsensusView } from '../../acceptor/cluster/cluster.js';
+import { Cluster } from '../../acceptor/cluster/cluster.js';
+import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import { Redirects } from '../../acceptor/cluster/redirects.js';
+import { describeConnection } from '../../acceptor/commands/client/list.js';
+import { HANDLERS } from '../../acceptor/commands/index.js';
+import { spread } from '../../acceptor/commands/multi-shard/spread.js';
+import { CommandRouter } from '../../acceptor/commands/router.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { shardChanges } from '../../acceptor/internal/shard-changes.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import { MemcachedCommands } from '../../acceptor/memcached/commands.js';
+import type { LogKeeping, PersistenceParts } from '../../acceptor/persistence.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
+import type { Replication } from '../../acceptor/replicated/replication.js';
+import { Gate } from '../../acceptor/scheduling/gate.js';
+import { LongChanges } from '../../acceptor/scheduling/long-changes.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { Slices } from '../../acceptor/scheduling/slices.js';
+import type { Traffic, UdpCounts } from '../../acceptor/stats/counters.js';
+import type { StatsParts } from '../../acceptor/stats/parts.js';
+import { slowCommands } from '../../acceptor/stats/slow-commands.js';
+import type { TlsParts } from '../../acceptor/tls/parts.js';
+import { Tls } from '../../acceptor/tls/tls.js';
+import type { TrackingParts } from '../../acceptor/tracking/parts.js';
+import { Snapshots } from '../../snapshot/snapshots.js';
+import { watchOptions } from '../live-options.js';
+import type { Memories } from '../memories.js';
+import { watchSettings } from '../shard-settings.js';
+import { makeClientParts } from './clients.js';
+import { makeMessageParts } from './messages.js';
+import { makeRequestParts } from './requests.js';
+import { makeStatsParts } from './stats.js';
+
+/** All groups of parts. Only the composition root sees them together; every other module names the groups it uses. */
+export type ServerParts = Environment &
+  Lifecycle &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  StatsParts &
+  ClusterParts &
+  TlsParts &
+  PersistenceParts;
+
+/** The functions reach things that are built later, from the parts. */
+export interface WiringOptions {
+  readonly environment: Environment;
+  readonly lifecycle: Lifecycle;
+  readonly module: WebAssembly.Module;
+  readonly memories: Memories;
+  /** Threads that can run at the same time. */
+  readonly cores: number;
+  readonly traffic: () => Traffic;
+  readonly udpCounts: () => UdpCounts;
+  readonly replication: () => Replication | undefined;
+  readonly consensus: () => ConsensusView | undefined;
+  /** Whether writes go through the log now. */
+  readonly keepsLog: () => boolean;
+  readonly logKeeping: () => LogKeeping;
+}
+
+export interface Wiring {
+  readonly parts: ServerParts;
+  readonly snapshots: Snapshots;
+  readonly memcached: MemcachedCommands;
+  /** Sends the current settings to the shards. */
+  readonly tellShards: () => Promise<void>;
+}
+
+export function wire(options: WiringOptions): Wiring {
+  const { environment, lifecycle, module, memories, cores, replication, keepsLog, logKeeping } = options;
+  const { config, log } = environment;
+  const requestParts: RequestParts = makeRequestParts(environment, {
+    memories,
+    cores,
+    commands: {
+      run: (connection, request) => (connection.isMemcached ? memcached : router).run(connection, request),
+      runQuickly: (connection, frame) => router.runQuickly(connection, frame),
+      gathered: (connection) => router.gathered(connection),
+      runGathered: (connection, isLast) => router.runGathered(connection, isLast),
+    },
+    onBroken: (connection, error) => {
+      parts.stats.noteError(error);
+      log.verbose('a client has sent what is no request', {
+        address: clients.find(connection)?.address ?? 'UDP',
+        error,
+      });
+    },
+    onSlow: (note) => noteSlow(note),
+    onKeyNotes: (notes) => keyNotes.take(notes),
+  });
+  const { acceptor, internal, ports } = requestParts;
+  const gate = new Gate(acceptor.engine);
+  const longChanges = new LongChanges(shardChanges({ gate, internal, ports }));
+  const core = { ...environment, ...lifecycle, ...requestParts, gate, longChanges, slices: new Slices() };
+
+  const clientParts = makeClientParts(core, (connection) => describeConnection(parts, connection));
+  const messageParts = makeMessageParts({ ...core, ...clientParts }, () => void tellShards());
+  const statsParts = makeStatsParts({ ...core, ...clientParts }, options.traffic);
+  const { clients, blocked } = clientParts;
+  const { keyNotes, tracking, pubsub } = messageParts;
+  const cluster = new Cluster({ config, ...lifecycle, replication: options.consensus });
+  const snapshots = new Snapshots({ ...core, counters: statsParts.counters, replication }, module);
+  const parts: ServerParts = {
+    ...core,
+    ...clientParts,
+    ...messageParts,
+    ...statsParts,
+    replication,
+    cluster,
+    redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
+    tls: new Tls(environment),
+    saves: snapshots.saves,
+    loads: snapshots.loads,
+    logKeeping,
+  };
+
+  const router = new CommandRouter(parts, HANDLERS, spread);
+  const memcached = new MemcachedCommands(parts, options.udpCounts);
+  const noteSlow = slowCommands({
+    ...environment,
+    ...statsParts,
+    client: (id) => clients.find(acceptor.connections[id]),
+  });
+  clients.onClosed = (client) => {
+    blocked.end(client, 'closed');
+    tracking.disable(client);
+    if (client.subscriber !== undefined) void parts.slices.run(pubsub.endAll(client.subscriber));
+  };
+  const tellShards = watchSettings(config, internal, acceptor.engine, { notify: () => keyNotes.classes, keepsLog });
+  keyNotes.update();
+  watchOptions(parts);
+  return { parts, snapshots, memcached, tellShards };
+}

@@ -1,0 +1,45 @@
+/** Builds everything that pushes messages to clients: pub/sub, keyspace notifications and tracking. */
+
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { KeyNotes } from '../../acceptor/key-events/key-notes.js';
+import { KeyspaceNotifications } from '../../acceptor/key-events/notifications.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
+import { Posts } from '../../acceptor/pubsub/posts.js';
+import { Publisher } from '../../acceptor/pubsub/publisher.js';
+import { PubSubRegistry } from '../../acceptor/pubsub/registry.js';
+import type { TrackingParts } from '../../acceptor/tracking/parts.js';
+import { Tracking } from '../../acceptor/tracking/tracking.js';
+import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
+
+/** `updateShards` is called when the shards must report other classes of key events. */
+export function makeMessageParts(
+  { config, acceptor, dispatcher, clients }: Environment & RequestParts & ClientParts,
+  updateShards: () => void,
+): PubSubParts & TrackingParts {
+  const posts = new Posts((connection) => clients.reviewPosts(connection));
+  const pubsub = new PubSubRegistry(posts);
+  const publisher = new Publisher(pubsub);
+  const notifications = new KeyspaceNotifications(pubsub);
+  const tracking = new Tracking({
+    posts,
+    clientOf: (connection) => clients.find(connection),
+    connection: (id) => acceptor.connections[id],
+    clientById: (id) => clients.byId(id),
+    isResp3: ({ connection }) => acceptor.records.protocol(connection) === PROTOCOL_RESP3,
+    maxKeys: () => config.current.trackingTableMaxKeys,
+    onClasses: () => keyNotes.update(),
+  });
+  config.on('tracking-table-max-keys', () => queueMicrotask(() => tracking.trim()));
+  const keyNotes = new KeyNotes([notifications, tracking], () => {
+    dispatcher.awaited.listen('key notes', keyNotes.classes !== 0);
+    updateShards();
+  });
+  notifications.choose(config.current.notifyKeyspaceEvents);
+  config.on('notify-keyspace-events', (letters) => {
+    notifications.choose(letters);
+    keyNotes.update();
+  });
+  return { pubsub, publisher, posts, keyNotes, tracking };
+}

@@ -1,0 +1,53 @@
+/** Builds the path of a request: acceptor, dispatcher, and a port for each shard. */
+
+import { GATHER_ROOM, Gatherer } from '../../acceptor/connection/gather.js';
+import type { Environment } from '../../acceptor/environment.js';
+import { HASH_ROOM, InternalRequests } from '../../acceptor/internal/internal-requests.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { ShardPort } from '../../acceptor/shards/shard-port.js';
+import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
+import { Acceptor } from '../../acceptor/turn/acceptor.js';
+import { Dispatcher } from '../../acceptor/turn/dispatcher.js';
+import type { KeyNote } from '../../message/notes.js';
+import { KEY_NOTES, readNotes } from '../../message/notes.js';
+import type { SlowNote } from '../../message/slow.js';
+import { readSlowNote, SLOW_NOTES } from '../../message/slow.js';
+import type { Memories } from '../memories.js';
+
+interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken'> {
+  readonly memories: Memories;
+  readonly cores: number;
+  readonly onSlow: (note: SlowNote) => void;
+  readonly onKeyNotes: (notes: readonly KeyNote[]) => void;
+}
+
+export function makeRequestParts({ config, now }: Environment, options: RequestOptions): RequestParts {
+  const { memories, cores, commands, onBroken, onSlow, onKeyNotes } = options;
+  const { acceptor: engine } = memories;
+  const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
+  const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
+  // A borrowed shard reports through its port, a shard's thread through its reply ring.
+  for (const port of ports) {
+    port.onSlow = onSlow;
+    port.onKeyNotes = onKeyNotes;
+  }
+  const dispatcher: Dispatcher = new Dispatcher({
+    engine,
+    ports,
+    gatherer: new Gatherer(engine, allocate(GATHER_ROOM)),
+    dispatch: config.current.dispatch,
+    cores,
+    now,
+    connection: (id) => acceptor.connections[id],
+    onInternal: (reply) => {
+      const { exchange, part } = reply;
+      if (exchange === SLOW_NOTES) onSlow(readSlowNote(part.from.subarray(part.start, part.end)));
+      else if (exchange === KEY_NOTES) onKeyNotes(readNotes(part.from.subarray(part.start, part.end)));
+      else internal.onReply(reply);
+    },
+  });
+  const internal = new InternalRequests(engine, dispatcher, allocate(HASH_ROOM));
+  const outputPause = (): number => config.current.clientOutputPause;
+  const acceptor: Acceptor = new Acceptor({ engine, dispatcher, commands, outputPause, onBroken });
+  return { acceptor, dispatcher, internal, ports };
+}
