@@ -1,13 +1,13 @@
 /** What a shard does when it has time: steps of some ten microseconds. */
 import { adoptSome, pickVictim } from "./eviction/policy";
 import { overTarget } from "./eviction/room";
-import { freeGarbage } from "./keyspace/databases";
+import { freeGarbage } from "./keyspace/flush";
 import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
 import { STAT_EVICTED } from "./layout/stats";
 import { compactOne } from "./memory/compact";
-import { CAPTURING } from "./snapshot/copy-on-write";
 import { noteItem } from "./notify";
+import { CAPTURING } from "./snapshot/copy-on-write";
 import { state } from "./state";
 import { count } from "./stats";
 

@@ -3,12 +3,12 @@
  * depends on whose memory it is.
  */
 import { initWheel } from "./expiry/wheel";
+import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
 import { give, takeWork } from "./memory/heap";
 import { initPages } from "./memory/pages";
 import { initSlabs } from "./memory/slab";
-import { forgetSuspended } from "./job/suspended";
 import { checkState, state } from "./state";
 import { initConnections } from "./wire/connections";
 import { framer, initStaging } from "./wire/staging";
@@ -37,7 +37,7 @@ export { gather } from "./wire/gather";
 export {
   beginDivision, endDivision, fillShares, locateKeys, makeShares, shareFrame, turnsEnd, turnsOf,
 } from "./wire/divide";
-export { shardOfKey } from "./wire/route";
+export { shardOfKey } from "./wire/sharding";
 
 // A memory of the RDB codec's own.
 export { initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys } from "./snapshot/rdb/state";

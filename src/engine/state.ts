@@ -209,7 +209,21 @@ export const HOT_SIZE: u32 = HOT_PLACES * 168;
 /** The logical number that each physical database had at the snapshot's moment (engine/snapshot/copy-on-write.ts). */
 export const SNAPSHOT_MAP: u32 = HOT + HOT_SIZE;
 
-export const STATE_END: u32 = SNAPSHOT_MAP + DATABASE_COUNT;
+/** Space for one out-structure; see `outStructure`. */
+const OUT_STRUCTURE: u32 = SNAPSHOT_MAP + DATABASE_COUNT;
+const OUT_STRUCTURE_SIZE: u32 = 64;
+
+export const STATE_END: u32 = OUT_STRUCTURE + OUT_STRUCTURE_SIZE;
+
+/**
+ * An uninitialised structure that a command handler passes to a function with several results. AssemblyScript has no
+ * structures on the stack, so all of them share one address: a handler can use one at a time, until it returns.
+ */
+@inline
+export function outStructure<T>(): T {
+  if (offsetof<T>() > OUT_STRUCTURE_SIZE) ERROR("The structure exceeds OUT_STRUCTURE_SIZE.");
+  return changetype<T>(OUT_STRUCTURE);
+}
 
 export function checkState(): void {
   assert(STATE_END <= STATE + STATE_SIZE);

@@ -3,9 +3,23 @@
  * anything after white space behind.
  */
 
-/** What was read. */
-export let unsigned: u64 = 0;
-export let signed: i64 = 0;
+/** A global, because the number needs all 64 bits and the parser also returns whether it is valid. */
+let unsigned: u64 = 0;
+
+/** The result of the last successful `readCUnsigned`. */
+@inline
+export function parsedUnsigned(): u64 {
+  return unsigned;
+}
+
+/** A global for the same reason. */
+let signed: i64 = 0;
+
+/** The result of the last successful `readCSigned`. */
+@inline
+export function parsedSigned(): i64 {
+  return signed;
+}
 
 let magnitude: u64 = 0;
 let negative: bool = false;

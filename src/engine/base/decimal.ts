@@ -1,7 +1,13 @@
 /** Decimal integers as text, read as strictly as Redis does: no sign but '-', no leading zero, no space. */
 
-/** The number that `readSigned` read. */
-export let value: i64 = 0;
+/** A global, because the number needs all 64 bits and the parser also returns whether it is valid. */
+let value: i64 = 0;
+
+/** The result of the last successful `readSigned` or `readCursor`. */
+@inline
+export function parsedInteger(): i64 {
+  return value;
+}
 
 /** Reads all of the bytes as a 64-bit signed integer; false when they are anything else. */
 export function readSigned(at: usize, length: u32): bool {

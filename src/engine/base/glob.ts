@@ -1,4 +1,5 @@
 /** Redis's glob patterns: `*`, `?`, `[a-z]`, `[^a]`, and `\` before a character that stands for itself. */
+import { firstOf, Pair, pair, secondOf } from "./pair";
 
 /** More stars than this that have to be tried again are answered with no match, so that a pattern can't take for ever. */
 const TRIES_MAX: u32 = 1 << 20;
@@ -35,8 +36,9 @@ function match(pattern: usize, patternEnd: usize, text: usize, textEnd: usize): 
           ok = true;
           pattern++;
         } else if (c == 0x5b) {
-          ok = matchClass(pattern + 1, patternEnd, load<u8>(text));
-          pattern = classEnd;
+          const result = matchClass(pattern + 1, patternEnd, load<u8>(text));
+          ok = firstOf(result) != 0;
+          pattern = secondOf(result);
         } else {
           const literal = c == 0x5c && pattern + 1 < patternEnd;
           ok = load<u8>(literal ? pattern + 1 : pattern) == load<u8>(text);
@@ -55,10 +57,8 @@ function match(pattern: usize, patternEnd: usize, text: usize, textEnd: usize): 
   return false;
 }
 
-let classEnd: usize = 0;
-
 /** Whether a character is in the class that begins at `at`, behind its bracket; sets `classEnd` behind the other one. */
-function matchClass(at: usize, end: usize, c: u32): bool {
+function matchClass(at: usize, end: usize, c: u32): Pair {
   let found = false;
   const negated = at < end && load<u8>(at) == 0x5e;
   if (negated) at++;
@@ -88,6 +88,5 @@ function matchClass(at: usize, end: usize, c: u32): bool {
     }
     at++;
   }
-  classEnd = at;
-  return found != negated;
+  return pair(<u32>(found != negated), <u32>at);
 }

@@ -1,11 +1,17 @@
 /** Arguments as numbers. A function that fails has replied with Redis's error. */
-import { readSigned, value } from "../base/decimal";
+import { parsedInteger, readSigned } from "../base/decimal";
 import { NOT_AN_INTEGER } from "../generated/texts";
 import { argData, argLength } from "./context";
 import { error } from "./errors";
 
-/** The integer that `readInteger` read. */
-export let integerValue: i64 = 0;
+/** A global, because the number needs all 64 bits and the parser also returns whether it is valid. */
+let integerValue: i64 = 0;
+
+/** The result of the last successful `readInteger` or `isInteger`. */
+@inline
+export function lastInteger(): i64 {
+  return integerValue;
+}
 
 export function readInteger(arg: usize): bool {
   if (!isInteger(arg)) {
@@ -18,6 +24,6 @@ export function readInteger(arg: usize): bool {
 /** `readInteger` without a reply. */
 export function isInteger(arg: usize): bool {
   if (!readSigned(argData(arg), argLength(arg))) return false;
-  integerValue = value;
+  integerValue = parsedInteger();
   return true;
 }

@@ -2,7 +2,7 @@
 import { setPolicy } from "../eviction/policy";
 import { state } from "../state";
 import { ok } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { firstArg, nextArg } from "./context";
 
 export function configure(
@@ -23,7 +23,7 @@ let next: usize = 0;
 function number(): u32 {
   readInteger(next);
   next = nextArg(next);
-  return <u32>integerValue;
+  return <u32>lastInteger();
 }
 
 /** `_config pages target reserve policy byFrequency protoMaxBulk notify`. */

@@ -2,12 +2,12 @@
  * What a command handler sees. These are module variables, hence private to the thread that runs the engine, and they
  * mean something only while a command is being executed: nothing that must survive a call is kept here (engine/state.ts).
  */
+import { Root } from "../index/table";
+import { blobData } from "../keyspace/blob";
+import { physicalOf, rootOf } from "../keyspace/databases";
 import {
   ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_INDEX,
 } from "../layout/batch";
-import { Root } from "../index/table";
-import { physicalOf, rootOf } from "../keyspace/databases";
-import { blobData } from "../keyspace/blob";
 
 /** The frame being executed. */
 export let frame: usize = 0;

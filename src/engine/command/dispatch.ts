@@ -1,12 +1,15 @@
 /** From a command's number to its handler. */
 import * as C from "../generated/commands";
-import { PONG, WRONG_ARITY_PING } from "../generated/texts";
+import { parsedInteger, readSigned } from "../base/decimal";
 import { evictCommand, victimsCommand } from "../eviction/victims";
+import { PONG, WRONG_ARITY_PING } from "../generated/texts";
+import { isHalfMade } from "../job/half-made";
+import { loadCommand, reserveCommand } from "../snapshot/fill";
+import { getbit, setbit } from "../type/bits/bit";
+import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
-import { bitop } from "../type/bits/combine";
 import { bitpos } from "../type/bits/position";
-import { getbit, setbit } from "../type/bits/bit";
 import {
   binaryDelete, binaryDelta, binaryGet, binaryRefused, binaryStatus, binaryStore,
 } from "../type/memcached/binary";
@@ -18,29 +21,26 @@ import {
 } from "../type/memcached/text";
 import { decr, decrby, incr, incrby, incrbyfloat } from "../type/string/counter";
 import { dump } from "../type/string/dump";
-import { get, getdel, getex, getset, mgetPart, strlen } from "../type/string/get";
+import { get, getdel, getex, mgetPart, strlen } from "../type/string/get";
 import { lcs } from "../type/string/lcs";
 import { msetnx } from "../type/string/msetnx";
-import { psetex, set, setex, setnx } from "../type/string/put";
+import { getset, psetex, set, setex, setnx } from "../type/string/put";
 import { append, getrange, setrange } from "../type/string/range";
 import { restore } from "../type/string/restore";
-import { isHalfMade } from "../job/half-made";
 import { array, bulk, integer, text } from "../wire/resp";
-import { readSigned, value } from "../base/decimal";
-import { argc, argData, argLength, command, firstArg } from "./context";
 import { activeExpireCommand, configCommand } from "./configure";
+import { argc, argData, argLength, command, firstArg } from "./context";
 import { eachKey } from "./each-key";
 import { error, notLoaded } from "./errors";
 import { expireKey, persist, timeToLive } from "./expire";
 import { holdCommand, putCommand, releaseCommand, unpinCommand } from "./hold";
+import { hotCommand } from "./hot";
 import { dbsize, flushall, flushdb, randomkey, swapdb } from "./keyspace";
 import { debugObject, memoryUsage, objectEncoding, objectFreq, objectIdletime, objectRefcount } from "./object";
-import { hotCommand } from "./hot";
 import { copy, move, rename } from "./rename";
+import { biggest, keys, metadump, scan } from "./scan";
 import { goCommand } from "./settle";
 import { beginSnapshotCommand, endSnapshotCommand } from "./snapshot";
-import { loadCommand, reserveCommand } from "../snapshot/fill";
-import { biggest, keys, metadump, scan } from "./scan";
 import { typeCommand } from "./type";
 
 export function dispatch(): void {
@@ -171,5 +171,5 @@ function ping(): void {
 /** The first line of an array whose elements are replies of several shards. */
 function headerOfArray(): void {
   readSigned(argData(firstArg), argLength(firstArg));
-  array(<u32>value);
+  array(<u32>parsedInteger());
 }

@@ -11,11 +11,12 @@ import { mustWait, suspend } from "../job/suspended";
 import { dropBlob } from "../keyspace/blob";
 import {
   BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_FLAGS, BATCH_FORCE, BATCH_FRAMES, BATCH_GATHER, BATCH_HEADER, BATCH_LOGGED,
-  BATCH_REMOTE, BATCH_SILENT, BATCH_SIZE, FRAME_ARGC, FRAME_EXTERNALS, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN, FRAME_SIZE,
+  BATCH_REMOTE, BATCH_SILENT, BATCH_SIZE, FRAME_ARGC, FRAME_EXTERNALS, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN,
+  FRAME_SIZE,
 } from "../layout/batch";
 import {
-  GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN, REPLY_BYTES, REPLY_CONNECTION, REPLY_COUNT, REPLY_EXCHANGE,
-  REPLY_FLAGS, REPLY_GATHER, REPLY_HEADER, REPLY_LAST, REPLY_REFERENCES, REPLY_SIZE, REFERENCE_SIZE,
+  GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN, REFERENCE_SIZE, REPLY_BYTES, REPLY_CONNECTION, REPLY_COUNT,
+  REPLY_EXCHANGE, REPLY_FLAGS, REPLY_GATHER, REPLY_HEADER, REPLY_LAST, REPLY_REFERENCES, REPLY_SIZE,
 } from "../layout/reply";
 import { RING_PAD } from "../layout/ring";
 import { STAT_COMMANDS } from "../layout/stats";
@@ -25,9 +26,7 @@ import { countCall, countMany } from "../stats";
 import {
   AREA_MIN, endSpill, failed, hasSlack, moveOut, openArea, out, payloadBytes, references, referencesAt, rewind,
 } from "../wire/reply";
-import {
-  command, connection, enterFrame, freeze, isExternal, isTracked, nextArg, root,
-} from "./context";
+import { command, connection, enterFrame, freeze, isExternal, isTracked, nextArg, root } from "./context";
 import { dispatch } from "./dispatch";
 import { enterHeader } from "./enter";
 import { outOfMemory } from "./errors";
@@ -42,10 +41,24 @@ export const AREA_FULL: u32 = 1;
 export const SUSPENDED: u32 = 2;
 /** The next frame has been answered, but its keys stay held (command/hold.ts). */
 export const HOLDING: u32 = 3;
-export let cause: u32 = ENDED;
-/** The frame that `runFrames` came to, and how many are left with it. */
-export let restFrame: usize = 0;
-export let restFrames: u32 = 0;
+
+/** Result of `runFrames`: bits 0-31 the frame it stopped at, 32-47 frames left including that one, 48-63 the cause. */
+type Stop = u64;
+
+@inline
+export function stopFrame(stop: Stop): usize {
+  return <usize>stop;
+}
+
+@inline
+export function framesLeft(stop: Stop): u32 {
+  return <u32>(stop >> 32) & 0xffff;
+}
+
+@inline
+export function stopCause(stop: Stop): u32 {
+  return <u32>(stop >> 48);
+}
 
 /**
  * Executes the batches from `batches` to `end`, writing records from `area` to `areaEnd`. Returns the bytes of the
@@ -104,7 +117,10 @@ function runBatch(batch: usize, record: usize, areaEnd: usize): u32 {
     return closeRecord(batch, record, frames, REPLY_LAST);
   }
   openRecord(batch, record, areaEnd);
-  runFrames(frame, frames, flags);
+  const stop = runFrames(frame, frames, flags);
+  const cause = stopCause(stop);
+  const restFrame = stopFrame(stop);
+  let restFrames = framesLeft(stop);
   let replyFlags: u32 = REPLY_LAST;
   if (cause == AREA_FULL) {
     s.resumeFrame = <u32>restFrame;
@@ -144,14 +160,14 @@ export function openRecord(batch: usize, record: usize, areaEnd: usize): void {
 }
 
 /** Runs frames until they end or can't go on; see `cause`. */
-export function runFrames(frame: usize, frames: u32, flags: u32): void {
+export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
   const s = state();
   const gather = (flags & BATCH_GATHER) != 0;
   const fromLog = (flags & BATCH_LOGGED) != 0;
   const isSilent = (flags & BATCH_SILENT) != 0;
   const first = frame;
   const before = frames;
-  cause = ENDED;
+  let cause = ENDED;
   let untilPrefetch: u32 = 0;
   while (frames != 0) {
     if (untilPrefetch == 0 && frames > 1) {
@@ -189,8 +205,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32): void {
     if (s.hotNext > ran) s.hotNext -= ran;
     else lookAtSome(first, ran);
   }
-  restFrame = frame;
-  restFrames = frames;
+  return <u64>frame | (<u64>frames << 32) | (<u64>cause << 48);
 }
 
 /** Has those deal with a frame's keys who come first; false: it has to wait. */

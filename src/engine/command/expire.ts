@@ -1,45 +1,48 @@
 /** EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT; TTL, PTTL, EXPIRETIME, PEXPIRETIME; PERSIST. */
-import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../layout/note";
 import { GT, LT, NX, wordOf, XX } from "../base/words";
 import { makeRoom } from "../eviction/room";
 import { EXPIRE, EXPIREAT, PEXPIRE, PEXPIREAT, PEXPIRETIME, PTTL, TTL } from "../generated/commands";
 import {
-  INVALID_EXPIRE_EXPIRE, INVALID_EXPIRE_EXPIREAT, EXPIRE_GT_AND_LT, EXPIRE_NX_AND_OTHERS, INVALID_EXPIRE_PEXPIRE, INVALID_EXPIRE_PEXPIREAT,
-  UNSUPPORTED_OPTION,
+  EXPIRE_GT_AND_LT, EXPIRE_NX_AND_OTHERS, INVALID_EXPIRE_EXPIRE, INVALID_EXPIRE_EXPIREAT, INVALID_EXPIRE_PEXPIRE,
+  INVALID_EXPIRE_PEXPIREAT, UNSUPPORTED_OPTION,
 } from "../generated/texts";
-import { EXPIRED_NOW, expire, NO_MEMORY } from "../keyspace/expire";
+import { expire, EXPIRED_NOW, NO_MEMORY } from "../keyspace/expire";
 import { EXPIRY_FIELDS, expiryOf, flagsOf, itemBytes, VOLATILE } from "../keyspace/item";
-import { clearExpiry, noteChange, place } from "../keyspace/keys";
+import { clearExpiry, lastPlace, noteChange } from "../keyspace/keys";
+import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../layout/note";
 import { boolean, integer } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { ahead, argc, command, firstArg, hash, nextArg, now, root } from "./context";
 import { error, errorNaming, outOfMemory } from "./errors";
-import { ABSOLUTE, expiryTime, SECONDS, toMilliseconds } from "./expiry-option";
+import { ABSOLUTE, INVALID_TIME, SECONDS, toMilliseconds } from "./expiry-option";
 import { findKey, peekKey } from "./key";
 
-let onlyNew: bool = false;
-let onlyOld: bool = false;
-let onlyGreater: bool = false;
-let onlyLess: bool = false;
+// The options NX, XX, GT and LT, as flags.
+const IF_PERSISTENT: i32 = 1;
+const IF_VOLATILE: i32 = 2;
+const IF_LATER: i32 = 4;
+const IF_EARLIER: i32 = 8;
 
 export function expireKey(): void {
   const timeArg = nextArg(firstArg);
-  if (!readConditions(nextArg(timeArg))) return;
+  const conditions = readConditions(nextArg(timeArg));
+  if (conditions < 0) return;
   if (!readInteger(timeArg)) return;
   const unit = (command == EXPIRE || command == EXPIREAT ? SECONDS : 0)
     | (command == EXPIREAT || command == PEXPIREAT ? ABSOLUTE : 0);
-  if (!toMilliseconds(integerValue, unit)) {
+  const expiryTime = toMilliseconds(lastInteger(), unit);
+  if (expiryTime == INVALID_TIME) {
     error(invalidTime());
     return;
   }
   let item = findKey();
   // The item may have to move to a larger block; making room may give this very key up.
   if (item != 0 && expiryTime > now && makeRoom(itemBytes(item) + EXPIRY_FIELDS)) item = findKey();
-  if (item == 0 || !conditionsHold(item)) {
+  if (item == 0 || !conditionsHold(conditions, item, expiryTime)) {
     integer(0);
     return;
   }
-  const outcome = expire(item, place, hash, expiryTime);
+  const outcome = expire(item, lastPlace(), hash, expiryTime);
   if (outcome == NO_MEMORY) {
     outOfMemory();
     return;
@@ -54,41 +57,39 @@ function invalidTime(): u32 {
   return command == EXPIREAT ? INVALID_EXPIRE_EXPIREAT : INVALID_EXPIRE_PEXPIREAT;
 }
 
-function readConditions(arg: usize): bool {
-  onlyNew = false;
-  onlyOld = false;
-  onlyGreater = false;
-  onlyLess = false;
+/** Returns IF_... flags, or -1 after an error reply. */
+function readConditions(arg: usize): i32 {
+  let conditions = 0;
   for (let i: u32 = 2; i < argc; i++) {
     const word = wordOf(arg);
-    if (word == NX) onlyNew = true;
-    else if (word == XX) onlyOld = true;
-    else if (word == GT) onlyGreater = true;
-    else if (word == LT) onlyLess = true;
+    if (word == NX) conditions |= IF_PERSISTENT;
+    else if (word == XX) conditions |= IF_VOLATILE;
+    else if (word == GT) conditions |= IF_LATER;
+    else if (word == LT) conditions |= IF_EARLIER;
     else {
       errorNaming(UNSUPPORTED_OPTION, arg);
-      return false;
+      return -1;
     }
     arg = nextArg(arg);
   }
-  if (onlyNew && (onlyOld || onlyGreater || onlyLess)) {
+  if ((conditions & IF_PERSISTENT) != 0 && conditions != IF_PERSISTENT) {
     error(EXPIRE_NX_AND_OTHERS);
-    return false;
+    return -1;
   }
-  if (onlyGreater && onlyLess) {
+  if ((conditions & IF_LATER) != 0 && (conditions & IF_EARLIER) != 0) {
     error(EXPIRE_GT_AND_LT);
-    return false;
+    return -1;
   }
-  return true;
+  return conditions;
 }
 
 /** A key without a time to expire counts as one that expires never, which is later than any time. */
-function conditionsHold(item: usize): bool {
+function conditionsHold(conditions: i32, item: usize, expiryTime: i64): bool {
   const isVolatile = (flagsOf(item) & VOLATILE) != 0;
-  if (onlyNew && isVolatile) return false;
-  if (onlyOld && !isVolatile) return false;
-  if (onlyGreater && (!isVolatile || expiryTime <= expiryOf(item))) return false;
-  if (onlyLess && isVolatile && expiryTime >= expiryOf(item)) return false;
+  if ((conditions & IF_PERSISTENT) != 0 && isVolatile) return false;
+  if ((conditions & IF_VOLATILE) != 0 && !isVolatile) return false;
+  if ((conditions & IF_LATER) != 0 && (!isVolatile || expiryTime <= expiryOf(item))) return false;
+  if ((conditions & IF_EARLIER) != 0 && isVolatile && expiryTime >= expiryOf(item)) return false;
   return true;
 }
 

@@ -3,22 +3,28 @@
  * MSETNX, BITOP, LCS). The acceptor holds its keys on every shard, looks, changes, and lets go; whoever else wants
  * the keys waits. All shards get such requests in the same order, so two of them can't wait for each other.
  */
-import { JOB_HOLD, Job, startJob } from "../job/job";
-import { release, Suspended } from "../job/suspended";
+import { makeRoom } from "../eviction/room";
 import { hashOf } from "../index/hash";
+import { Job, JOB_HOLD, startJob } from "../job/job";
+import { release, Suspended } from "../job/suspended";
+import { dropBlob } from "../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE, typeOf } from "../keyspace/item";
 import { countChange, find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
-import { dropBlob } from "../keyspace/blob";
 import { state } from "../state";
-import { makeRoom } from "../eviction/room";
 import { putArgument } from "../type/string/put";
 import { itemSize, stringData, stringLength } from "../type/string/value";
 import { array, bulk, bulkOfBlob, integer, nil, ok } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, beQuiet, firstArg, hash, nextArg, root } from "./context";
 import { outOfMemory } from "./errors";
 import { findKey } from "./key";
+
+@unmanaged
+class HoldJob extends Job {
+  /** Identifies the hold to `_release`. */
+  token: i64;
+}
 
 /**
  * `_hold token fetch key...`: holds the keys until `_release token`. Replies with an array: for each key nil, or its
@@ -27,16 +33,16 @@ import { findKey } from "./key";
  */
 export function holdCommand(): void {
   if (!readInteger(firstArg)) return;
-  const token = integerValue;
+  const token = lastInteger();
   const fetchArg = nextArg(firstArg);
   if (!readInteger(fetchArg)) return;
-  const fetch = integerValue != 0;
-  const job = startJob(JOB_HOLD);
+  const fetch = lastInteger() != 0;
+  const job = startJob<HoldJob>(JOB_HOLD);
   if (job == null) {
     outOfMemory();
     return;
   }
-  job.x = token;
+  job.token = token;
   beQuiet();
   array(argc - 2);
   let key = nextArg(fetchArg);
@@ -73,8 +79,8 @@ export function releaseCommand(): void {
   let address = state().suspendedHead;
   while (address != 0) {
     const entry = changetype<Suspended>(address);
-    const job = changetype<Job>(entry.job);
-    if (entry.job != 0 && job.kind == JOB_HOLD && job.x == integerValue) {
+    const job = changetype<HoldJob>(entry.job);
+    if (entry.job != 0 && job.kind == JOB_HOLD && job.token == lastInteger()) {
       release(entry, previous);
       break;
     }
@@ -88,7 +94,7 @@ export function releaseCommand(): void {
 export function putCommand(): void {
   const expiryArg = nextArg(firstArg);
   if (!readInteger(expiryArg)) return;
-  const expiry = integerValue;
+  const expiry = lastInteger();
   const value = nextArg(expiryArg);
   if (!makeRoom(itemSize(argLength(firstArg), argLength(value), expiry != 0))) {
     outOfMemory();
@@ -103,7 +109,7 @@ export function putCommand(): void {
 export function unpinCommand(): void {
   let arg = firstArg;
   for (let i: u32 = 0; i < argc; i++) {
-    if (readInteger(arg)) dropBlob(<usize>integerValue);
+    if (readInteger(arg)) dropBlob(<usize>lastInteger());
     arg = nextArg(arg);
   }
   ok();

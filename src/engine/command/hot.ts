@@ -1,5 +1,7 @@
 /** `_hot`: what the table of hot keys says. */
-import { certainOf, fade, hotAt, hotDatabase, hotKey, hotKeyBytes, hotKeyLength, hotWindow, writesOf } from "../hot/table";
+import {
+  certainOf, fade, hotAt, hotDatabase, hotKey, hotKeyBytes, hotKeyLength, hotWindow, writesOf,
+} from "../hot/table";
 import { HOT_PLACES, state } from "../state";
 import { array, bulk, integer } from "../wire/resp";
 import { now } from "./context";

@@ -2,13 +2,14 @@
 import { ASYNC, SYNC, wordOf } from "../base/words";
 import { randomItemOf } from "../eviction/policy";
 import { DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE } from "../generated/texts";
-import { flush, swap } from "../keyspace/databases";
+import { swap } from "../keyspace/databases";
+import { flush } from "../keyspace/flush";
 import { expiryOf, flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
 import { STAT_DIRTY } from "../layout/stats";
 import { state } from "../state";
 import { countMany } from "../stats";
 import { bulk, integer, nil, ok } from "../wire/resp";
-import { integerValue, isInteger } from "./arguments";
+import { isInteger, lastInteger } from "./arguments";
 import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
 import { error, syntaxError } from "./errors";
 
@@ -47,12 +48,12 @@ export function swapdb(): void {
     error(INVALID_FIRST_DATABASE);
     return;
   }
-  const a = <u64>integerValue;
+  const a = <u64>lastInteger();
   if (!isInteger(nextArg(firstArg))) {
     error(INVALID_SECOND_DATABASE);
     return;
   }
-  const b = <u64>integerValue;
+  const b = <u64>lastInteger();
   if (a >= state().databases || b >= state().databases) {
     error(DATABASE_OUT_OF_RANGE);
     return;

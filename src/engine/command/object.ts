@@ -1,7 +1,7 @@
 /** What OBJECT, MEMORY USAGE and DEBUG OBJECT ask a shard; the acceptor reads their subcommands. */
 import { readSigned } from "../base/decimal";
 import { SAMPLES, wordOf } from "../base/words";
-import { ENCODING_EMBSTR, ENCODING_INT, ENCODING_RAW, LFU_SELECTED, LFU_NOT_SELECTED } from "../generated/texts";
+import { ENCODING_EMBSTR, ENCODING_INT, ENCODING_RAW, LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
 import {
   accessClock, blobOfItem, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf, RAW, SEPARATE,
 } from "../keyspace/item";
@@ -9,7 +9,7 @@ import { sizeOf } from "../memory/heap";
 import { state } from "../state";
 import { stringData, stringLength } from "../type/string/value";
 import { array, integer, nil, text } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { argc, clock, firstArg, nextArg } from "./context";
 import { error, syntaxError } from "./errors";
 import { inspectKey } from "./key";
@@ -76,8 +76,8 @@ function readSamples(): bool {
     return false;
   }
   if (!readInteger(nextArg(option))) return false;
-  if (integerValue < 0) syntaxError();
-  return integerValue >= 0;
+  if (lastInteger() < 0) syntaxError();
+  return lastInteger() >= 0;
 }
 
 /** `debug|object key`: address, encoding, bytes, clock of the last access, seconds since then; nil without the key. */

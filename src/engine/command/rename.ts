@@ -1,7 +1,6 @@
 /** RENAME, RENAMENX, COPY, MOVE within one shard. */
-import { NOTE_COPY_TO, NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_MISS, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO } from "../layout/note";
-import { DB, REPLACE, wordOf } from "../base/words";
 import { equalBytes } from "../base/bytes";
+import { DB, REPLACE, wordOf } from "../base/words";
 import { makeRoom } from "../eviction/room";
 import { COPY, RENAME } from "../generated/commands";
 import { DATABASE_OUT_OF_RANGE, NO_SUCH_KEY, SAME_OBJECT } from "../generated/texts";
@@ -10,13 +9,16 @@ import { insert, remove, Root } from "../index/table";
 import { dropBlob } from "../keyspace/blob";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { blobOfItem, flagsOf, SEPARATE, setDatabase, VOLATILE } from "../keyspace/item";
-import { countChange, find, noteChange, place, removeItem } from "../keyspace/keys";
+import { countChange, find, lastPlace, noteChange, removeItem } from "../keyspace/keys";
 import { copyItem, copySize, expiryOrNone, linkItem } from "../keyspace/link";
+import {
+  NOTE_COPY_TO, NOTE_MISS, NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO,
+} from "../layout/note";
 import { noteArgument, noteBytes, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
 import { state } from "../state";
 import { boolean, ok } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, command, database, firstArg, hash, logicalDatabase, nextArg, root } from "./context";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { findKey } from "./key";
@@ -72,7 +74,7 @@ export function rename(): void {
   if (result == -2) boolean(false);
   if (result != 1) return;
   const item = findKey();
-  if (item != 0) removeItem(root, place, hash, item);
+  if (item != 0) removeItem(root, lastPlace(), hash, item);
   noteChange(NOTE_RENAME_FROM);
   if (wanted(NOTE_RENAME_TO)) noteArgument(NOTE_RENAME_TO, target);
   if (command == RENAME) ok();
@@ -92,11 +94,11 @@ export function copy(): void {
       arg = nextArg(arg);
       i++;
       if (!readInteger(arg)) return;
-      if (<u64>integerValue >= state().databases) {
+      if (<u64>lastInteger() >= state().databases) {
         error(DATABASE_OUT_OF_RANGE);
         return;
       }
-      targetLogical = <u32>integerValue;
+      targetLogical = <u32>lastInteger();
     } else {
       syntaxError();
       return;
@@ -122,11 +124,11 @@ export function copy(): void {
 export function move(): void {
   const databaseArg = nextArg(firstArg);
   if (!readInteger(databaseArg)) return;
-  if (<u64>integerValue >= state().databases) {
+  if (<u64>lastInteger() >= state().databases) {
     error(DATABASE_OUT_OF_RANGE);
     return;
   }
-  const target = physicalOf(<u32>integerValue);
+  const target = physicalOf(<u32>lastInteger());
   if (target == database) {
     error(SAME_OBJECT);
     return;
@@ -142,7 +144,7 @@ export function move(): void {
     return;
   }
   findKey();
-  remove(root, place, hash);
+  remove(root, lastPlace(), hash);
   preserve(item);
   setDatabase(item, target);
   if ((flagsOf(item) & VOLATILE) != 0) {

@@ -6,12 +6,12 @@
  * A segment that has split since is gone on with in its first half and met again, whole, in its second; one that has
  * merged since (its depth is less than the cursor's) is begun anew. So a key that stays is returned at least once.
  */
-import { COUNT, MATCH, TYPE, wordOf } from "../base/words";
+import { parsedInteger, readCursor } from "../base/decimal";
 import { matchesGlob } from "../base/glob";
-import { readCursor, value } from "../base/decimal";
+import { COUNT, MATCH, TYPE, wordOf } from "../base/words";
 import { INVALID_CURSOR } from "../generated/texts";
-import { hashOf } from "../index/hash";
 import { placeAt, stashed, usedPlaces } from "../index/bucket";
+import { hashOf } from "../index/hash";
 import { touchItems } from "../index/prefetch";
 import { bucketAt, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, highOf, localDepth, nextPrefix, segmentOf } from "../index/table";
@@ -22,7 +22,7 @@ import { state } from "../state";
 import { dumpItem } from "../type/memcached/dump";
 import { numberLine } from "../wire/memcached/reply";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, firstArg, nextArg, now, root } from "./context";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { bytesOfItem } from "./object";
@@ -45,7 +45,6 @@ let pattern: usize = 0;
 let patternBytes: u32 = 0;
 /** Type that is wanted: 0 for any, one that no item has for an unknown name. */
 let wantedType: u32 = 0;
-let wantedCount: i64 = 0;
 /** Only items that take more bytes than this are wanted; 0: any. */
 let moreThan: u32 = 0;
 
@@ -54,9 +53,10 @@ export function scan(): void {
     error(INVALID_CURSOR);
     return;
   }
-  const cursor = <u64>value;
-  if (!readScanOptions()) return;
-  const limit = <u32>min<i64>(wantedCount, COUNT_MAX);
+  const cursor = <u64>parsedInteger();
+  const count = readScanOptions();
+  if (count == 0) return;
+  const limit = <u32>min<i64>(count, COUNT_MAX);
   listed = 0;
   seen = 0;
   const next = walk(cursor, limit);
@@ -69,7 +69,7 @@ export function scan(): void {
 /** `_biggest cursor count bytes`: the next cursor, and each item that takes more bytes, with what it takes. */
 export function biggest(): void {
   readInteger(nextArg(nextArg(firstArg)));
-  const next = walkAll(<u32>integerValue);
+  const next = walkAll(<u32>lastInteger());
   array(2);
   bulkInteger(<i64>next);
   array(listed);
@@ -90,9 +90,9 @@ export function metadump(): void {
 /** Lists items that take more than so many bytes, by the cursor and the count that a request begins with. */
 function walkAll(bytes: u32): u64 {
   readCursor(argData(firstArg), argLength(firstArg));
-  const cursor = <u64>value;
+  const cursor = <u64>parsedInteger();
   readInteger(nextArg(firstArg));
-  const limit = <u32>min<i64>(integerValue, COUNT_MAX);
+  const limit = <u32>min<i64>(lastInteger(), COUNT_MAX);
   pattern = 0;
   wantedType = 0;
   moreThan = bytes;
@@ -101,7 +101,8 @@ function walkAll(bytes: u32): u64 {
   return walk(cursor, limit);
 }
 
-function readScanOptions(): bool {
+/** Sets the filters and returns COUNT, or 0 after an error reply. */
+function readScanOptions(): i64 {
   pattern = 0;
   moreThan = 0;
   wantedType = 0;
@@ -111,16 +112,16 @@ function readScanOptions(): bool {
     const word = wordOf(arg);
     if (i + 1 == argc || (word != COUNT && word != MATCH && word != TYPE)) {
       syntaxError();
-      return false;
+      return 0;
     }
     arg = nextArg(arg);
     if (word == COUNT) {
-      if (!readInteger(arg)) return false;
-      if (integerValue < 1) {
+      if (!readInteger(arg)) return 0;
+      if (lastInteger() < 1) {
         syntaxError();
-        return false;
+        return 0;
       }
-      count = integerValue;
+      count = lastInteger();
     } else if (word == MATCH) {
       setPattern(arg);
     } else {
@@ -128,8 +129,7 @@ function readScanOptions(): bool {
     }
     arg = nextArg(arg);
   }
-  wantedCount = count;
-  return true;
+  return count;
 }
 
 function setPattern(arg: usize): void {
@@ -198,21 +198,26 @@ function replyKey(item: usize): void {
   bulk(keyOf(item), keyLength(item));
 }
 
-/** How many elements the last step of KEYS has written. */
-export let keysWritten: u32 = 0;
+@unmanaged
+export class KeysJob extends Job {
+  /** Hash prefix of the next segment. */
+  prefix: u32;
+  /** Array elements that the last step wrote. */
+  keysWritten: u32;
+}
 
 /** KEYS is always a job, which is at the prefix `x`. */
 export function keys(): void {
-  if (startJob(JOB_KEYS) == null) outOfMemory();
+  if (startJob<KeysJob>(JOB_KEYS) == null) outOfMemory();
 }
 
 /** Writes the keys of one segment; true when it was the last. */
-export function stepKeys(job: Job): bool {
-  keysWritten = 0;
+export function stepKeys(job: KeysJob): bool {
+  job.keysWritten = 0;
   wantedType = 0;
   moreThan = 0;
   setPattern(firstArg);
-  const prefix = <u32>job.x;
+  const prefix = job.prefix;
   const entry = entryOfPrefix(root, prefix);
   if (entry == 0) return true;
   const depth = localDepth(entry);
@@ -229,10 +234,10 @@ export function stepKeys(job: Job): bool {
       if (begun && <u32>hashOf(keyOf(item), keyLength(item)) < prefix) continue;
       if (!isWanted(item)) continue;
       replyKey(item);
-      keysWritten++;
+      job.keysWritten++;
     }
   }
   const next = nextPrefix(prefix, depth);
-  job.x = next;
+  job.prefix = next;
   return next == 0;
 }

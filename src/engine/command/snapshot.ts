@@ -2,7 +2,7 @@
 import { SNAPSHOT_UNFINISHED } from "../generated/texts";
 import { cut, endSnapshot } from "../snapshot/copy-on-write";
 import { ok } from "../wire/resp";
-import { integerValue, readInteger } from "./arguments";
+import { lastInteger, readInteger } from "./arguments";
 import { firstArg, nextArg, now } from "./context";
 import { error } from "./errors";
 
@@ -15,9 +15,9 @@ const MOST: i64 = 0x80000000;
  */
 export function beginSnapshotCommand(): void {
   if (!readInteger(firstArg)) return;
-  const image = <u32>integerValue;
+  const image = <u32>lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
-  if (cut(image, <u32>min(integerValue, MOST), now)) ok();
+  if (cut(image, <u32>min(lastInteger(), MOST), now)) ok();
   else error(SNAPSHOT_UNFINISHED);
 }
 

@@ -1,6 +1,6 @@
 /** For tests: whether the queues are as the items say. Builds without assertions have nothing of it. */
-import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { placeAt, usedPlaces } from "../index/bucket";
+import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { rootOf, USE_FREE } from "../keyspace/databases";
 import { POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";

@@ -1,7 +1,8 @@
 /** Makes room for data: what is garbage first, what has expired next, then what the policy gives up. */
+import { firstOf } from "../base/pair";
 import { nextDue } from "../expiry/wheel";
+import { freeGarbage } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
-import { freeGarbage } from "../keyspace/databases";
 import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
 import { POLICY_NONE } from "../layout/policy";
 import { STAT_EVICTED, STAT_EXPIRED } from "../layout/stats";
@@ -32,7 +33,7 @@ function reclaim(size: u32): bool {
   let victims: u32 = 0;
   const now = state().nowMs;
   while (victims < VICTIMS_MAX) {
-    const due = state().activeExpire != 0 ? nextDue(now, 64) : 0;
+    const due = state().activeExpire != 0 ? <usize>firstOf(nextDue(now, 64)) : 0;
     if (due != 0) {
       noteItem(NOTE_EXPIRED, due);
       removeByAddress(due);

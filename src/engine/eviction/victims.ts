@@ -2,20 +2,19 @@
  * Eviction when there is a log. Nobody gives a key up by himself then: the acceptor of the node that leads asks a shard
  * which ones could go, and has all replicas remove these (acceptor/replicated/evictor.ts).
  */
-import { logicalOf } from "../notify";
-import { readInteger, integerValue } from "../command/arguments";
+import { lastInteger, readInteger } from "../command/arguments";
 import { argc, argData, argLength, firstArg, nextArg, root } from "../command/context";
 import { listSoonest } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
 import { blobOfItem, databaseOf, flagsOf, keyLength, keyOf, SEPARATE, VOLATILE } from "../keyspace/item";
-import { countChange, find, place, removeItem } from "../keyspace/keys";
+import { countChange, find, lastPlace, removeItem } from "../keyspace/keys";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { NOTE_EVICTED } from "../layout/note";
 import { POLICY_NONE, POLICY_VOLATILE_TTL } from "../layout/policy";
 import { STAT_EVICTED } from "../layout/stats";
 import { sizeOf } from "../memory/heap";
-import { noteItem } from "../notify";
+import { logicalOf, noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
@@ -30,9 +29,9 @@ const LIST_MAX: u32 = SCRATCH_LIST_SIZE >> 2;
  */
 export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
-  const wanted = integerValue;
+  const wanted = lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
-  const most = <u32>min<i64>(integerValue, LIST_MAX);
+  const most = <u32>min<i64>(lastInteger(), LIST_MAX);
   const listed = state().policy == POLICY_VOLATILE_TTL ? listSoonest(SCRATCH_LIST, most) : listPicked(wanted, most);
   let bytes: i64 = 0;
   let taken: u32 = 0;
@@ -80,7 +79,7 @@ function listPicked(wanted: i64, most: u32): u32 {
 /** `_evict volatile key...`: gives keys up; with `volatile` 1 only those that expire. Replies with how many there were. */
 export function evictCommand(): void {
   if (!readInteger(firstArg)) return;
-  const onlyVolatile = integerValue != 0;
+  const onlyVolatile = lastInteger() != 0;
   let gone: u32 = 0;
   let key = nextArg(firstArg);
   for (let i: u32 = 1; i < argc; i++) {
@@ -88,7 +87,7 @@ export function evictCommand(): void {
     const item = find(root, argData(key), argLength(key), keyHash);
     if (item != 0 && (!onlyVolatile || (flagsOf(item) & VOLATILE) != 0)) {
       noteItem(NOTE_EVICTED, item);
-      removeItem(root, place, keyHash, item);
+      removeItem(root, lastPlace(), keyHash, item);
       count(STAT_EVICTED);
       countChange();
       gone++;

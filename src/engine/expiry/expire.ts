@@ -1,11 +1,12 @@
 /** Active expiry: frees keys whose time has come, in steps. */
+import { firstOf, secondOf } from "../base/pair";
 import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EXPIRED } from "../layout/note";
-import { noteItem } from "../notify";
 import { STAT_ACTIVE_EXPIRED, STAT_EXPIRED } from "../layout/stats";
+import { noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
-import { followJump, left, nextDue } from "./wheel";
+import { followJump, nextDue } from "./wheel";
 
 /** Spends up to `budget` steps; true when more is due now. */
 export function expireDue(nowMs: f64, budget: i32): bool {
@@ -18,9 +19,10 @@ export function expireDue(nowMs: f64, budget: i32): bool {
   s.nowMs = now;
   followJump(now);
   while (true) {
-    const item = nextDue(now, budget);
-    if (item == 0) return left <= 0;
-    budget = left;
+    const due = nextDue(now, budget);
+    const item: usize = firstOf(due);
+    budget = <i32>secondOf(due);
+    if (item == 0) return budget <= 0;
     s.changing = 1;
     noteItem(NOTE_EXPIRED, item);
     removeByAddress(item);

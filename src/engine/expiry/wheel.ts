@@ -12,6 +12,7 @@
  * Work is done in steps that the caller bounds: when time enters a slot of a higher level, its list is first detached
  * and then dealt out item by item; expired keys leave one by one. When time jumps, all lists are dealt out anew.
  */
+import { Pair, pair } from "../base/pair";
 import { expiryOf, HEADER, setWheelNext, setWheelPrevious, wheelNext, wheelPrevious } from "../keyspace/item";
 import { State, state, WHEEL, WHEEL_LEVELS, WHEEL_SLOTS } from "../state";
 
@@ -114,14 +115,11 @@ export function followJump(now: i64): void {
   s.wheelStale = WHEEL_SLOTS * WHEEL_LEVELS;
 }
 
-/** A step's result: how much of the budget is left, and the item that is due, if any. */
-export let left: i32 = 0;
-
 /**
  * Moves time towards `now`, spending `budget` steps at most. Returns an item that is due; the caller removes it and
  * calls again. 0 when nothing is due or the budget is spent.
  */
-export function nextDue(now: i64, budget: i32): usize {
+export function nextDue(now: i64, budget: i32): Pair {
   const s = state();
   const today = now >> TICK_SHIFT;
   while (true) {
@@ -150,15 +148,11 @@ export function nextDue(now: i64, budget: i32): usize {
       break;
     }
     const due = load<u32>(slot(0, <u32>(s.wheelTick & SLOT_MASK)));
-    if (due != 0) {
-      left = budget - 1;
-      return due;
-    }
+    if (due != 0) return pair(due, budget - 1);
     advance(s);
     budget--;
   }
-  left = budget;
-  return 0;
+  return pair(0, budget);
 }
 
 /** Takes the list that begins at `head`, to be dealt out. */

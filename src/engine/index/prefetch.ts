@@ -3,9 +3,9 @@
  * bucket and for its item; those of commands that follow each other don't depend on one another, so the processor can
  * fetch them at the same time if it sees the loads close together.
  */
+import { physicalOf, rootOf } from "../keyspace/databases";
 import { BATCH_DATABASE, BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_HASH, FRAME_SIZE } from "../layout/batch";
 import { RING_PAD } from "../layout/ring";
-import { physicalOf, rootOf } from "../keyspace/databases";
 import { matches, placeAt, usedPlaces } from "./bucket";
 import { bucketAt, fingerprintOf, homeIndex } from "./segment";
 import { entryOfPrefix, highOf, Root, segmentOf } from "./table";

@@ -11,13 +11,13 @@
  * A directory entry is the address of a page with the local depth in its low bits. Directories double when a segment
  * of full depth splits, and halve when none is left; segments merge with their buddy when both have become small.
  */
-import { PAGE, SCRATCH } from "../layout/memory";
-import { hashOf } from "./hash";
+import { equalBytes } from "../base/bytes";
 import { keyLength, keyOf } from "../keyspace/item";
+import { PAGE, SCRATCH } from "../layout/memory";
 import { give, takeRun } from "../memory/heap";
 import { state } from "../state";
-import { equalBytes } from "../base/bytes";
 import { matches, placeAt, stashed, usedPlaces } from "./bucket";
+import { hashOf } from "./hash";
 import {
   bucketAt, clearPlace, dropSegment, emptySegment, fingerprintOf, HOME_BUCKETS, homeIndex, itemCount, newSegment,
   placeOfItem, putInSegment, SEGMENT_BUCKETS,

@@ -3,18 +3,18 @@
  * need not have; nothing worse. It is rebuilt in order of arrival whenever something has finished, so that those who
  * wait go on first come, first served.
  */
+import { argData, argLength, nextArg } from "../command/context";
+import { hashOf } from "../index/hash";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/batch";
 import {
   COMMAND_FIRST, COMMAND_FLAGS, COMMAND_LAST, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_STEP,
 } from "../layout/command";
 import { LOCKS, LOCKS_SIZE } from "../layout/memory";
-import { argData, argLength, nextArg } from "../command/context";
-import { KEYS_AT_ONCE } from "../command/each-key";
-import { hashOf } from "../index/hash";
 import { takeWork } from "../memory/heap";
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
 import { keyCount } from "../wire/keys";
+import { KEYS_AT_ONCE } from "./long";
 
 /** Fewer keys are hashed again whenever the filter is rebuilt; of more, their places in it are kept. */
 const LISTED_LEAST: u32 = 8;

@@ -11,7 +11,6 @@ export const SLICE: u32 = 512 * 1024;
 
 export const JOB_EACH_KEY: u32 = 1;
 export const JOB_KEYS: u32 = 2;
-export const JOB_SCAN: u32 = 3;
 export const JOB_EDIT: u32 = 4;
 export const JOB_COUNT_BITS: u32 = 5;
 export const JOB_FIND_BIT: u32 = 6;
@@ -25,6 +24,10 @@ export const JOB_LOAD: u32 = 10;
 export const JOB_DUMP: u32 = 11;
 export const JOB_RESTORE: u32 = 12;
 
+/** Bytes allocated for a job of any kind, so that all jobs share one slab size class. */
+const JOB_SIZE: u32 = 56;
+
+/** The fields that all jobs have. Each kind extends this class. */
 @unmanaged
 export class Job {
   kind: u32;
@@ -32,15 +35,6 @@ export class Job {
   steps: u32;
   /** When it began, in milliseconds since 1970. */
   since: i64;
-  /** What they mean is said where the kind is implemented. */
-  a: u32;
-  b: u32;
-  c: u32;
-  d: u32;
-  e: u32;
-  f: u32;
-  x: i64;
-  y: i64;
 }
 
 @inline
@@ -49,13 +43,19 @@ export function isHold(job: usize): bool {
 }
 
 /** Makes the current command a job; null when there is no memory for it. */
-export function startJob(kind: u32): Job | null {
-  const block = takeWork(offsetof<Job>());
-  if (block == 0) return null;
-  memory.fill(block, 0, offsetof<Job>());
+@inline
+export function startJob<T extends Job>(kind: u32): T | null {
+  if (offsetof<T>() > JOB_SIZE) ERROR("The job's fields exceed JOB_SIZE.");
+  return changetype<T | null>(allocateJob(kind));
+}
+
+function allocateJob(kind: u32): usize {
+  const block = takeWork(JOB_SIZE);
+  if (block == 0) return 0;
+  memory.fill(block, 0, JOB_SIZE);
   const job = changetype<Job>(block);
   job.kind = kind;
   job.since = state().nowMs;
   state().startedJob = <u32>block;
-  return job;
+  return block;
 }

@@ -10,17 +10,43 @@ import { state } from "../state";
 import { Job, JOB_EACH_KEY } from "./job";
 import { DEALT_WITH, entryAt, hasMark, Roll } from "./roll";
 
-/** What such a job is at (`Job.d`): it has only been started; or it has no roll: its keys are held by the acceptor, or memory is full. */
+/** A command with more keys than this becomes a job. */
+export const KEYS_AT_ONCE: u32 = 1024;
+
+// Values of `EachKeyJob.phase`.
 export const STARTED: u32 = 0;
+/** Runs without a key table: the acceptor holds its keys, or there was no memory for one. */
 export const ALONE: u32 = 1;
-/** Enters its keys in its roll; has entered them, and waits to be told to begin; is not to begin at all. */
+/** Adds its keys to the key table. */
 export const ENTERING: u32 = 2;
+/** Waits for the acceptor's `_go`. */
 export const READY: u32 = 3;
+/** The acceptor has cancelled it before it began. */
 export const GIVEN_UP: u32 = 4;
-/** Has begun; the next key is held by somebody; there was no memory for a change. */
 export const BEGUN: u32 = 5;
+/** Another job is working on its next key. */
 export const HELD_UP: u32 = 6;
+/** A write ran out of memory. */
 export const FAILED: u32 = 7;
+
+@unmanaged
+export class EachKeyJob extends Job {
+  phase: u32;
+  /** The suspended batch that the job belongs to. */
+  batch: u32;
+  /** Offset of the next key in the frame. */
+  keyOffset: u32;
+  /** Keys from `keyOffset` on. */
+  keysLeft: u32;
+  /** Its key table (key-table.ts), or 0. */
+  roll: u32;
+  /** The next job that has begun, or 0. */
+  next: u32;
+  /** Sum of the per-key results: the reply of DEL, UNLINK, EXISTS and TOUCH. */
+  sum: i64;
+  /** MGET has written the header of its reply. */
+  hasArrayHeader: bool;
+}
 
 @inline
 export function isLong(job: usize): bool {
@@ -28,42 +54,42 @@ export function isLong(job: usize): bool {
 }
 
 /** Whether it can make a step. `isRescan`: what held it up may be over. */
-export function canStep(job: Job, isRescan: bool): bool {
-  if (job.d == READY) return false;
-  if (job.d < BEGUN) return true;
-  return state().firstLong == <u32>changetype<usize>(job) && (job.d != HELD_UP || isRescan);
+export function canStep(job: EachKeyJob, isRescan: bool): bool {
+  if (job.phase == READY) return false;
+  if (job.phase < BEGUN) return true;
+  return state().firstLong == <u32>changetype<usize>(job) && (job.phase != HELD_UP || isRescan);
 }
 
 /** From now on it counts as done. */
-export function beginLong(job: Job): void {
+export function beginLong(job: EachKeyJob): void {
   const s = state();
   const address = <u32>changetype<usize>(job);
-  job.d = BEGUN;
-  job.e = 0;
+  job.phase = BEGUN;
+  job.next = 0;
   if (s.firstLong == 0) {
     s.firstLong = address;
     return;
   }
-  let last = changetype<Job>(s.firstLong);
-  while (last.e != 0) last = changetype<Job>(last.e);
-  last.e = address;
+  let last = changetype<EachKeyJob>(s.firstLong);
+  while (last.next != 0) last = changetype<EachKeyJob>(last.next);
+  last.next = address;
 }
 
 /** It is over, whether or not it has come to all keys. `frame` is its request. */
-export function endLong(job: Job, frame: usize): void {
+export function endLong(job: EachKeyJob, frame: usize): void {
   const s = state();
   const address = <u32>changetype<usize>(job);
   if (s.firstLong == address) {
-    s.firstLong = job.e;
+    s.firstLong = job.next;
   } else {
     let before: usize = s.firstLong;
-    while (before != 0 && changetype<Job>(before).e != address) before = changetype<Job>(before).e;
-    if (before != 0) changetype<Job>(before).e = job.e;
+    while (before != 0 && changetype<EachKeyJob>(before).next != address) before = changetype<EachKeyJob>(before).next;
+    if (before != 0) changetype<EachKeyJob>(before).next = job.next;
   }
-  if (job.c == 0) return;
-  if (load<u16>(frame, FRAME_COMMAND) == MGET) dropKept(job.c);
-  give(job.c);
-  job.c = 0;
+  if (job.roll == 0) return;
+  if (load<u16>(frame, FRAME_COMMAND) == MGET) dropKept(job.roll);
+  give(job.roll);
+  job.roll = 0;
 }
 
 /** Values that were kept for the reply and have not been sent. */

@@ -7,8 +7,8 @@
 import { enterFrame } from "../command/context";
 import { outOfMemory } from "../command/errors";
 import {
-  AREA_FULL, cause, closeGathered, closeRecord, dropExternals, dropRecord, ENDED, HOLDING, openRecord, restFrame, restFrames,
-  runFrames,
+  AREA_FULL, closeGathered, closeRecord, dropExternals, dropRecord, ENDED, framesLeft, HOLDING, openRecord, runFrames,
+  stopCause, stopFrame,
 } from "../command/execute";
 import {
   BATCH_CONNECTION, BATCH_FLAGS, BATCH_FORCE, BATCH_GATHER, BATCH_SILENT, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE,
@@ -20,8 +20,8 @@ import { state } from "../state";
 import { AREA_MIN, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
 import { clearFilter } from "./filter";
 import { Job, JOB_EACH_KEY, JOB_HOLD, JOB_LOAD } from "./job";
-import { canStep } from "./long";
-import { isPart, isReady, partItems, stepJob } from "./step";
+import { canStep, EachKeyJob } from "./long";
+import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
 import { batchOf, hold, isAnyHeld, leave, mustWait, Suspended } from "./suspended";
 
 /**
@@ -77,7 +77,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
 function isRunning(entry: Suspended, isRescan: bool): bool {
   if (entry.job == 0) return false;
   const kind = changetype<Job>(entry.job).kind;
-  if (kind == JOB_EACH_KEY) return canStep(changetype<Job>(entry.job), isRescan);
+  if (kind == JOB_EACH_KEY) return canStep(changetype<EachKeyJob>(entry.job), isRescan);
   return kind != JOB_HOLD && kind != JOB_LOAD;
 }
 
@@ -97,18 +97,23 @@ function goOn(entry: Suspended, record: usize, areaEnd: usize): u32 {
   let answered: u32 = 0;
   let partFlag: u32 = 0;
   if (entry.job != 0) {
-    const done = step(entry, flags);
+    const result = step(entry, flags);
+    const done = (result & STEP_DONE) != 0;
+    const isPart = (result & STEP_PART) != 0;
     partFlag = isPart ? REPLY_PART : 0;
-    if (isPart) answered = partItems;
+    if (isPart) answered = partItems(result);
     else if (done) answered = 1;
     if (!done) {
       if ((flags & BATCH_SILENT) != 0) return dropRecord(record);
-      if (isReady) return closeRecord(batch, record, 0, REPLY_READY);
+      if ((result & STEP_READY) != 0) return closeRecord(batch, record, 0, REPLY_READY);
       return payloadBytes() == 0 && references == 0 ? 0 : closeRecord(batch, record, answered, partFlag);
     }
   }
   const frames = entry.frames;
-  runFrames(entry.frame, frames, flags);
+  const stop = runFrames(entry.frame, frames, flags);
+  const cause = stopCause(stop);
+  const restFrame = stopFrame(stop);
+  const restFrames = framesLeft(stop);
   if (cause == HOLDING) {
     answered += frames;
   } else {
@@ -135,7 +140,7 @@ function noteEnded(entry: Suspended, job: Job): void {
 }
 
 /** One step of a job; true when its command is finished, and the entry is at the frame behind it. */
-function step(entry: Suspended, flags: u32): bool {
+function step(entry: Suspended, flags: u32): u32 {
   const s = state();
   const gather = (flags & BATCH_GATHER) != 0;
   const start = out;
@@ -146,7 +151,7 @@ function step(entry: Suspended, flags: u32): bool {
   const job = changetype<Job>(entry.job);
   job.steps++;
   s.changing = 1;
-  const done = stepJob(job);
+  const result = stepJob(job);
   s.changing = 0;
   if (s.startedJob != 0) {
     // It had to begin anew.
@@ -154,7 +159,7 @@ function step(entry: Suspended, flags: u32): bool {
     give(entry.job);
     entry.job = s.startedJob;
     s.startedJob = 0;
-    return false;
+    return result & ~STEP_DONE;
   }
   if (failed) {
     rewind(gather ? start + GATHER_HEADER : start, referencesBefore);
@@ -165,12 +170,12 @@ function step(entry: Suspended, flags: u32): bool {
     if (out != start + GATHER_HEADER || references != referencesBefore) closeGathered(entry.frame, start);
     else moveOut(start);
   }
-  if (!done) return false;
+  if ((result & STEP_DONE) == 0) return result;
   noteEnded(entry, job);
   give(entry.job);
   entry.job = 0;
   if ((load<u32>(entry.frame, FRAME_JOIN) & FRAME_EXTERNALS) != 0) dropExternals(entry.frame);
   entry.frame += load<u32>(entry.frame, FRAME_SIZE);
   entry.frames--;
-  return true;
+  return result;
 }

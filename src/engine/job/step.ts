@@ -1,51 +1,62 @@
 /** From a job's kind to its step. */
+import { dispatch } from "../command/dispatch";
 import { stepEachKey } from "../command/each-key";
-import { keysWritten, stepKeys } from "../command/scan";
-import { stepBitop } from "../type/bits/combine";
-import { stepBitcount } from "../type/bits/count";
-import { stepBitpos } from "../type/bits/position";
-import { stepDump } from "../type/string/dump";
-import { stepEdit } from "../type/string/edit";
-import { stepLcs } from "../type/string/lcs";
-import { stepRestore } from "../type/string/restore";
+import { KeysJob, stepKeys } from "../command/scan";
+import { BitopJob, stepBitop } from "../type/bits/combine";
+import { BitcountJob, stepBitcount } from "../type/bits/count";
+import { BitposJob, stepBitpos } from "../type/bits/position";
+import { DumpJob, stepDump } from "../type/string/dump";
+import { EDIT_RERUN, EDIT_UNFINISHED, EditJob, stepEdit } from "../type/string/edit";
+import { LcsJob, stepLcs } from "../type/string/lcs";
+import { RestoreJob, stepRestore } from "../type/string/restore";
 import {
   Job, JOB_COMBINE_BITS, JOB_COUNT_BITS, JOB_DUMP, JOB_EACH_KEY, JOB_EDIT, JOB_FIND_BIT, JOB_KEYS, JOB_LCS, JOB_RESTORE,
 } from "./job";
-import { READY } from "./long";
+import { EachKeyJob, READY } from "./long";
 
-/** Elements that the step wrote of an array whose length only its end tells; 0 for other kinds. */
-export let partItems: u32 = 0;
-/** Whether the job's output is such an array. */
-export let isPart: bool = false;
+/** The step was the job's last. */
+export const STEP_DONE: u32 = 1;
+/** The job has no reply yet, but is ready to begin (BATCH_TOGETHER). */
+export const STEP_READY: u32 = 2;
+/** The step wrote part of an array whose length is known only at the end; see `partItems`. */
+export const STEP_PART: u32 = 4;
+const ITEMS_SHIFT: u32 = 3;
 
-/** Whether the job has nothing to say yet but that it is ready to begin (BATCH_TOGETHER). */
-export let isReady: bool = false;
+/** Array elements written by a step that returned STEP_PART. */
+@inline
+export function partItems(result: u32): u32 {
+  return result >> ITEMS_SHIFT;
+}
 
-/** Makes one step of a job; true when it was the last. */
-export function stepJob(job: Job): bool {
-  isPart = false;
-  partItems = 0;
-  isReady = false;
+/** Runs one step of a job. Returns STEP_... flags. */
+export function stepJob(job: Job): u32 {
   switch (job.kind) {
     case JOB_EACH_KEY: {
-      const done = stepEachKey(job);
-      isReady = job.d == READY;
-      return done;
+      const eachKey = changetype<EachKeyJob>(job);
+      const done = stepEachKey(eachKey);
+      return doneIf(done) | (eachKey.phase == READY ? STEP_READY : 0);
     }
-    case JOB_EDIT: return stepEdit(job);
-    case JOB_COUNT_BITS: return stepBitcount(job);
-    case JOB_FIND_BIT: return stepBitpos(job);
-    case JOB_COMBINE_BITS: return stepBitop(job);
-    case JOB_LCS: return stepLcs(job);
-    case JOB_DUMP: return stepDump(job);
-    case JOB_RESTORE: return stepRestore(job);
+    case JOB_EDIT: {
+      const outcome = stepEdit(changetype<EditJob>(job));
+      if (outcome == EDIT_RERUN) dispatch();
+      return doneIf(outcome != EDIT_UNFINISHED);
+    }
+    case JOB_COUNT_BITS: return doneIf(stepBitcount(changetype<BitcountJob>(job)));
+    case JOB_FIND_BIT: return doneIf(stepBitpos(changetype<BitposJob>(job)));
+    case JOB_COMBINE_BITS: return doneIf(stepBitop(changetype<BitopJob>(job)));
+    case JOB_LCS: return doneIf(stepLcs(changetype<LcsJob>(job)));
+    case JOB_DUMP: return doneIf(stepDump(changetype<DumpJob>(job)));
+    case JOB_RESTORE: return doneIf(stepRestore(changetype<RestoreJob>(job)));
     case JOB_KEYS: {
-      const done = stepKeys(job);
-      isPart = true;
-      partItems = keysWritten;
-      return done;
+      const keys = changetype<KeysJob>(job);
+      const done = stepKeys(keys);
+      return doneIf(done) | STEP_PART | (keys.keysWritten << ITEMS_SHIFT);
     }
   }
-  unreachable();
-  return true;
+  return unreachable();
+}
+
+@inline
+function doneIf(done: bool): u32 {
+  return done ? STEP_DONE : 0;
 }

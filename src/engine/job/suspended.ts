@@ -15,7 +15,7 @@ import {
   holdConnection, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, listKeys, releaseKeys, releaseListed,
 } from "./filter";
 import { isHold, Job, JOB_LOAD } from "./job";
-import { endLong, isLong } from "./long";
+import { EachKeyJob, endLong, isLong } from "./long";
 
 @unmanaged
 export class Suspended {
@@ -121,7 +121,7 @@ export function forgetSuspended(batch: usize): void {
     const entry = changetype<Suspended>(address);
     if (batchOf(entry) == batch) {
       if (entry.job != 0) {
-        if (isLong(entry.job)) endLong(changetype<Job>(entry.job), entry.frame);
+        if (isLong(entry.job)) endLong(changetype<EachKeyJob>(entry.job), entry.frame);
         give(entry.job);
       }
       leave(entry, previous);

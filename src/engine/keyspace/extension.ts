@@ -3,17 +3,12 @@
  * memory for it; one is added when somebody asks for a CAS id.
  */
 import { frameVersion } from "../command/context";
-import { forget, noteReplacement } from "../eviction/queues";
 import { hashOf } from "../index/hash";
-import { relink } from "../expiry/wheel";
-import { give, takeItemAnyway } from "../memory/heap";
-import { preserve } from "../snapshot/copy-on-write";
 import { state } from "../state";
-import {
-  blobOfItem, EXTENSION_FIELDS, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, itemBytes, SEPARATE,
-  setFlags, valueField, VOLATILE,
-} from "./item";
 import { blobData, blobLength } from "./blob";
+import {
+  blobOfItem, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, SEPARATE, valueField,
+} from "./item";
 
 /** Somebody has read the item. */
 export const FETCHED: u32 = 1;
@@ -30,7 +25,7 @@ export function hasExtension(item: usize): bool {
 }
 
 @inline
-function extensionOf(item: usize): usize {
+export function extensionOf(item: usize): usize {
   return item + HEADER + ((flagsOf(item) & HAS_EXPIRY_FIELDS) >> 2);
 }
 
@@ -95,24 +90,4 @@ export function noteCas(cas: u64): void {
 @inline
 export function renewCas(item: usize): void {
   if (hasExtension(item)) setCas(item, newCas());
-}
-
-/** Gives the item at `place` an extension. It moves; returns where it lies now, 0 when there is no memory. */
-export function addExtension(item: usize, place: usize): usize {
-  const size = itemBytes(item);
-  const fresh = takeItemAnyway(size + EXTENSION_FIELDS);
-  if (fresh == 0) return 0;
-  preserve(item);
-  forget(item);
-  const flags = flagsOf(item);
-  const before = <u32>(extensionOf(item) - item);
-  memory.copy(fresh, item, before);
-  memory.copy(fresh + before + EXTENSION_FIELDS, item + before, size - before);
-  setFlags(fresh, flags | HAS_EXTENSION);
-  setExtension(fresh, newCas(), 0, 0);
-  store<u32>(place, <u32>fresh);
-  if ((flags & VOLATILE) != 0) relink(fresh);
-  give(item);
-  noteReplacement(fresh, flags);
-  return fresh;
 }

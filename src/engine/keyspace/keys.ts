@@ -16,8 +16,14 @@ import {
   VOLATILE,
 } from "./item";
 
-/** Place of the key that was found last, or put into the index since. */
-export let place: usize = 0;
+/** A global: every lookup produces it, but only writes need it, often several calls further down. */
+let place: usize = 0;
+
+/** The index slot of the key that was last found or inserted. */
+@inline
+export function lastPlace(): usize {
+  return place;
+}
 
 /** A key that was not there has been put into the index: what follows may move or remove its item. */
 @inline

@@ -2,16 +2,16 @@
 import { clock } from "../command/context";
 import { noteNewItem, noteReplacement } from "../eviction/queues";
 import { insert, Root } from "../index/table";
-import { give, takeItemAnyway } from "../memory/heap";
 import { NOTE_NEW } from "../layout/note";
+import { give, takeItemAnyway } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
 import { shareBlob } from "./blob";
 import { disposeItem } from "./dispose";
 import {
-  blobOfItem, databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead, RAW, SEPARATE, setInlineLength,
-  TYPE_MASK, valueField, VOLATILE,
+  blobOfItem, databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead,
+  RAW, SEPARATE, setInlineLength, TYPE_MASK, valueField, VOLATILE,
 } from "./item";
-import { initExpiry, keepPlace, place } from "./keys";
+import { initExpiry, keepPlace, lastPlace } from "./keys";
 
 /** No time to expire. */
 export const NO_EXPIRY: i64 = 0;
@@ -23,7 +23,7 @@ export const NO_EXPIRY: i64 = 0;
 export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry: i64): bool {
   if (old != 0) {
     const flags = flagsOf(old);
-    store<u32>(place, <u32>fresh);
+    store<u32>(lastPlace(), <u32>fresh);
     disposeItem(root, old);
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
     noteReplacement(fresh, flags);

@@ -2,7 +2,7 @@
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
 import { entryOf, extendPages, givePages, hasPages, KIND_MASK, KIND_RUN, numberOf, pageOf, takePages } from "./pages";
-import { available, blockSize, classOf, giveBlock, ITEMS, SLAB_BLOCK_MAX, sizeClass, takeBlock, WORK } from "./slab";
+import { available, blockSize, classOf, giveBlock, ITEMS, sizeClass, SLAB_BLOCK_MAX, takeBlock, WORK } from "./slab";
 
 @inline
 function pagesFor(size: u32): u32 {

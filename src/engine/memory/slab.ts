@@ -11,9 +11,9 @@
  *
  *   free block     word 0 = 0 (an item's first word never is)   word 1 = next free block
  */
-import { PAGE, PAGE_SHIFT } from "../layout/memory";
+import { PAGE_SHIFT } from "../layout/memory";
 import { CLASS_COUNT, CLASS_ENTRY, CLASSES, state } from "../state";
-import { addressOf, entryOf, givePages, hasPages, KIND_MASK, KIND_RUN, KIND_SLAB, numberOf, pageOf, takePages } from "./pages";
+import { addressOf, entryOf, givePages, hasPages, KIND_RUN, KIND_SLAB, pageOf, takePages } from "./pages";
 
 export const SLAB_PAGES: u32 = 8;
 export const SLAB_SIZE: u32 = SLAB_PAGES << PAGE_SHIFT;

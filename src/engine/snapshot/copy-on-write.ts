@@ -10,16 +10,17 @@
  */
 import { copyBytes } from "../base/bytes";
 import { blobLength } from "../keyspace/blob";
-import {
-  blobOfItem, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, markOf, MARK, RAW, SEPARATE,
-  databaseOf, TYPE_MASK, valueField, VOLATILE,
-} from "../keyspace/item";
+import { physicalOf } from "../keyspace/databases";
 import { casOf, clientFlagsOf, FETCHED, marksOf } from "../keyspace/extension";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
-  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK, markOf, RAW,
+  SEPARATE, TYPE_MASK, valueField, VOLATILE,
+} from "../keyspace/item";
+import {
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED,
+  SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE,
+  SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
-import { physicalOf } from "../keyspace/databases";
 import { DATABASE_COUNT, SNAPSHOT_MAP, state } from "../state";
 import { canKeep, claimRecord, dropPieces, referTo } from "./pieces";
 

@@ -3,11 +3,11 @@
  * value. What was there under the same key goes; the answer is how often there was something. Nobody is told of any of it.
  */
 import { copyBytes } from "../base/bytes";
+import { lastInteger, readInteger } from "../command/arguments";
 import {
   adoptBlob, argc, argData, argLength, beQuiet, clock, database, firstArg, isExternal, nextArg, root, selectDatabase,
 } from "../command/context";
 import { outOfMemory } from "../command/errors";
-import { integerValue, readInteger } from "../command/arguments";
 import { makeRoom } from "../eviction/room";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
@@ -15,14 +15,15 @@ import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { noteCas, setExtension } from "../keyspace/extension";
 import {
-  EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE, setInlineLength,
-  TYPE_MASK, valueField,
+  EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
+  setInlineLength, TYPE_MASK, valueField,
 } from "../keyspace/item";
 import { findAnyway } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
 import {
-  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES,
-  SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import { takeItem, takeRun } from "../memory/heap";
 import { integer, ok } from "../wire/resp";
@@ -57,9 +58,9 @@ export function loadCommand(): void {
 /** `_reserve database keys`: so many will come. */
 export function reserveCommand(): void {
   if (!readInteger(firstArg)) return;
-  const database = <u32>integerValue;
+  const database = <u32>lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
-  reserve(rootOf(physicalOf(database)), <u32>integerValue);
+  reserve(rootOf(physicalOf(database)), <u32>lastInteger());
   ok();
 }
 

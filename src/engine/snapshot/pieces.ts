@@ -3,9 +3,12 @@
  * which they were filled (engine/layout/snapshot.ts). They lie beside the data: what they take, the limits are raised by, so that
  * nothing is given up or refused for them; and they take no more than they may.
  */
-import { blobLength, BLOB_HEADER, dropBlob, shareBlob } from "../keyspace/blob";
-import { SNAPSHOT_BLOB, SNAPSHOT_FLAGS, SNAPSHOT_KEY_BYTES, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER, SNAPSHOT_SIZE, PIECE_HEADER } from "../layout/snapshot";
+import { BLOB_HEADER, blobLength, dropBlob, shareBlob } from "../keyspace/blob";
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
+import {
+  PIECE_HEADER, SNAPSHOT_BLOB, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE,
+} from "../layout/snapshot";
 import { give, sizeOf, takeRun } from "../memory/heap";
 import { state } from "../state";
 

@@ -11,7 +11,7 @@ import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from 
 import { COMMAND_STEP } from "../layout/command";
 import { give, takeWork } from "../memory/heap";
 import { commandEntry } from "./commands";
-import { hashOfArgument, shardOf } from "./route";
+import { hashOfArgument, shardOf } from "./sharding";
 import { framer } from "./staging";
 
 /** What a step may take: bytes of arguments, and so many for each key beside them. */

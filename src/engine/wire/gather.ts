@@ -5,7 +5,7 @@
  *   list   for each shard: u32 next byte of its replies | u32 their end
  */
 import { copyBytes } from "../base/bytes";
-import { readSigned, value, writeSigned } from "../base/decimal";
+import { parsedInteger, readSigned, writeSigned } from "../base/decimal";
 import { JOIN_NONE, JOIN_SUM } from "../layout/batch";
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from "../layout/reply";
 
@@ -31,7 +31,7 @@ export function gather(list: usize, shards: u32, to: usize): usize {
         } else if (load<u8>(text) == 0x2d) {
           if (failure == 0) failure = at;
         } else if (join == JOIN_SUM && readSigned(text + 1, bytes - 3)) {
-          sum += value;
+          sum += parsedInteger();
         }
         at += (GATHER_HEADER + bytes + 3) & ~3;
         if (at == end) open--;

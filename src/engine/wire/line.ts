@@ -1,13 +1,14 @@
 /** Lines of the protocol: a mark, a number, CR LF. */
-import { readSigned, value } from "../base/decimal";
+import { parsedInteger, readSigned } from "../base/decimal";
+import { Pair, pair } from "../base/pair";
 
-/** What the last line said; `valid` is false when it was not a number. */
-export let number: i64 = 0;
-export let valid: bool = false;
+/** Stand-ins for a line's number. Both exceed every limit on counts and lengths. */
+export const LINE_NEGATIVE: u32 = 0xfffffffe;
+const LINE_INVALID: u32 = 0xffffffff;
 
 /** Reads the line that begins at `at`; returns where the next one begins, 0 when this one is not complete. */
 @inline
-export function readLine(at: usize, end: usize): usize {
+export function readLine(at: usize, end: usize): Pair {
   // Nearly all lines are a mark and one to four digits.
   let p = at + 1;
   if (p + 6 < end) {
@@ -19,21 +20,17 @@ export function readLine(at: usize, end: usize): usize {
         if (digit > 9) break;
         n = n * 10 + digit;
       }
-      if (load<u8>(p) == 0x0d) {
-        number = n;
-        valid = true;
-        return p + 2;
-      }
+      if (load<u8>(p) == 0x0d) return pair(<u32>p + 2, n);
     }
   }
   return readSlowly(at, end);
 }
 
-function readSlowly(at: usize, end: usize): usize {
+function readSlowly(at: usize, end: usize): Pair {
   let p = at + 1;
   while (p < end && load<u8>(p) != 0x0d) p++;
-  if (p + 1 >= end) return 0;
-  valid = readSigned(at + 1, <u32>(p - at - 1));
-  number = value;
-  return p + 2;
+  if (p + 1 >= end) return pair(0, 0);
+  const isValid = readSigned(at + 1, <u32>(p - at - 1)) && parsedInteger() < <i64>LINE_NEGATIVE;
+  if (!isValid) return pair(<u32>p + 2, LINE_INVALID);
+  return pair(<u32>p + 2, parsedInteger() < 0 ? LINE_NEGATIVE : <u32>parsedInteger());
 }

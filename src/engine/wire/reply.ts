@@ -6,7 +6,9 @@
  *           start            out      limit           end
  */
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, setBlobLength, shareBlob } from "../keyspace/blob";
-import { REFERENCE_ADDRESS, REFERENCE_AT, REFERENCE_BLOB, REFERENCE_LENGTH, REFERENCE_SIZE, REFERENCE_TEXT } from "../layout/reply";
+import {
+  REFERENCE_ADDRESS, REFERENCE_AT, REFERENCE_BLOB, REFERENCE_LENGTH, REFERENCE_SIZE, REFERENCE_TEXT,
+} from "../layout/reply";
 import { sizeOf, takeWork } from "../memory/heap";
 
 /** Longest string that is copied into the area. */

@@ -6,27 +6,28 @@
  *   - arguments that are complete, and what has arrived of the current one, wait in the request's block.
  */
 import { copyBytes } from "../base/bytes";
+import { firstOf, secondOf } from "../base/pair";
 import { COMMAND_ID } from "../layout/command";
 import {
   BROKEN_BIG_BULK_COUNT, BROKEN_BIG_COUNT, BROKEN_BIG_INLINE, BROKEN_BULK_LENGTH, BROKEN_EXPECTED_DOLLAR,
-  BROKEN_MULTIBULK_LENGTH, BROKEN_TOO_LARGE, BROKEN_UNAUTHENTICATED_BULK, BROKEN_UNAUTHENTICATED_MULTIBULK,
-  CONN_ARGC, CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BYTES_LEFT, CONN_COMMAND,
-  CONN_FLAGS, CONN_NO_ARGUMENT, CONN_SINGLE, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
+  BROKEN_MULTIBULK_LENGTH, BROKEN_TOO_LARGE, BROKEN_UNAUTHENTICATED_BULK, BROKEN_UNAUTHENTICATED_MULTIBULK, CONN_ARGC,
+  CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BYTES_LEFT, CONN_COMMAND, CONN_FLAGS, CONN_NO_ARGUMENT, CONN_SINGLE,
+  FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
 } from "../layout/connection";
 import { keepCarry, takeCarry } from "./carry";
 import { findCommand } from "./commands";
 import { frameInline, INLINE_BROKEN, INLINE_UNFINISHED } from "./inline";
-import { number, readLine, valid } from "./line";
-import { routeRequest } from "./route";
+import { LINE_NEGATIVE, readLine } from "./line";
 import {
   appendExternal, argumentRoom, beginExternal, beginRequest, closeExternal, EXTERNAL_MIN, isExternalOpen, keepRequest,
   moveWrite, requestKept, resumeRequest, writeArgument, writeAt,
 } from "./request";
+import { routeRequest } from "./route";
 import { beginFraming, closeBatches, framer } from "./staging";
 
 /** Longest line: an inline request, or a count. Redis's PROTO_INLINE_MAX_SIZE. */
 const LINE_MAX: u32 = 65536;
-const UNAUTHENTICATED_ARGUMENTS: i64 = 10;
+const UNAUTHENTICATED_ARGUMENTS: u32 = 10;
 const UNAUTHENTICATED_BYTES: u32 = 16384;
 /** A name up to this length is looked up where it lies. */
 const NAME_MAX: u32 = 64;
@@ -104,16 +105,18 @@ function isAuthenticated(connection: usize): bool {
 /** The line `*count`. A request without arguments is passed over, as Redis does. */
 @inline
 function readCount(connection: usize, end: usize): u32 {
-  const next = readLine(cursor, end);
+  const line = readLine(cursor, end);
+  const next: usize = firstOf(line);
   if (next == 0) return <u32>(end - cursor) > LINE_MAX ? fail(BROKEN_BIG_COUNT) : UNFINISHED;
-  if (!valid || number > <i64>framer().maxArguments) return fail(BROKEN_MULTIBULK_LENGTH);
+  const number: u32 = secondOf(line) == LINE_NEGATIVE ? 0 : secondOf(line);
+  if (number > framer().maxArguments) return fail(BROKEN_MULTIBULK_LENGTH);
   if (number > UNAUTHENTICATED_ARGUMENTS && !isAuthenticated(connection)) {
     return fail(BROKEN_UNAUTHENTICATED_MULTIBULK);
   }
   cursor = next;
-  if (number <= 0) return COMPLETE;
-  store<u32>(connection, <u32>number, CONN_ARGC);
-  store<u32>(connection, <u32>number, CONN_ARGS_LEFT);
+  if (number == 0) return COMPLETE;
+  store<u32>(connection, number, CONN_ARGC);
+  store<u32>(connection, number, CONN_ARGS_LEFT);
   store<u32>(connection, CONN_NO_ARGUMENT, CONN_BYTES_LEFT);
   beginRequest();
   return COMPLETE;
@@ -147,10 +150,11 @@ function readArgument(connection: usize, end: usize, left: u32): u32 {
     framer().brokenByte = load<u8>(at);
     return fail(BROKEN_EXPECTED_DOLLAR);
   }
-  const data = readLine(at, end);
+  const line = readLine(at, end);
+  const data: usize = firstOf(line);
   if (data == 0) return <u32>(end - at) > LINE_MAX ? fail(BROKEN_BIG_BULK_COUNT) : UNFINISHED;
-  if (!valid || <u64>number > <u64>framer().protoMaxBulk) return fail(BROKEN_BULK_LENGTH);
-  const length = <u32>number;
+  const length = secondOf(line);
+  if (length > framer().protoMaxBulk) return fail(BROKEN_BULK_LENGTH);
   const whole = data + length + 2 <= end;
   if (left == load<u32>(connection, CONN_ARGC)) {
     if (!whole && length <= NAME_MAX) return UNFINISHED;

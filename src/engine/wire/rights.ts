@@ -2,8 +2,8 @@
  * Whether a restricted user may send a request to the shards (layout/rights.ts). No is not the last word: the acceptor
  * is asked then, which knows rules that are not in the block.
  */
-import { argData, argLength, isExternal, nextArg } from "../command/context";
 import { matchesGlob } from "../base/glob";
+import { argData, argLength, isExternal, nextArg } from "../command/context";
 import { COMMAND_ACCESS_FIRST, COMMAND_ACCESS_REST, COMMAND_STEP } from "../layout/command";
 import { CONN_RIGHTS } from "../layout/connection";
 import {

@@ -2,29 +2,26 @@
  * Where a complete request goes: into the batch of the shard that owns its key; taken apart when its keys lie on
  * several shards; or to the acceptor, when it is none of the engine's business.
  */
+import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal, nextArg } from "../command/context";
-import { readCursor, value } from "../base/decimal";
-import { hashOf } from "../index/hash";
 import { FRAME_EXTERNALS, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN } from "../layout/batch";
 import {
   COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_CURSOR, COMMAND_FIRST, COMMAND_FLAGS, COMMAND_LAST, COMMAND_LOCAL,
-  COMMAND_NO_AUTH, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM,
-  COMMAND_STEP, COMMAND_WRITE,
+  COMMAND_NO_AUTH, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_STEP, COMMAND_WRITE,
 } from "../layout/command";
 import {
   CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED,
   CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_COMMAND, LOCAL_NO_AUTH, LOCAL_PAUSED,
   LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
 } from "../layout/connection";
-import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
-import { give, takeWork } from "../memory/heap";
 import { commandEntry } from "./commands";
-import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
-import { Framer, FRAME_MAX, framer, stage } from "./staging";
 import { keyCount } from "./keys";
 import { gatherMessage } from "./publish";
+import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
 import { mayRun } from "./rights";
+import { hashOfArgument, shardOf } from "./sharding";
 import { splitRequest } from "./split";
+import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Flags of a connection whose requests are looked at more closely: but for the first, none is set for most. */
@@ -120,38 +117,6 @@ function isEven(entry: usize, argc: u32): bool {
   return step < 2 || (argc - <u32>load<u8>(entry, COMMAND_FIRST)) % step == 0;
 }
 
-@inline
-export function shardOf(f: Framer, hash: u64): u32 {
-  return <u32>(((hash >> 32) * <u64>f.shards) >> 32);
-}
-
-/** The shard that the key of `length` bytes at `key` belongs to. */
-export function shardOfKey(key: usize, length: u32): u32 {
-  return shardOf(framer(), hashOf(key, length));
-}
-
-/** Hash of a key, also of one that lies in chunks. */
-export function hashOfArgument(key: usize): u64 {
-  if (!isExternal(key)) return hashOf(key + 4, argLength(key));
-  const length = argLength(key);
-  const whole = takeWork(length);
-  // Without memory for it the key goes to some shard, which won't have memory for it either.
-  if (whole == 0) return 0;
-  copyChunks(whole, load<u32>(key, 4));
-  const hash = hashOf(whole, length);
-  give(whole);
-  return hash;
-}
-
-function copyChunks(to: usize, chunk: usize): void {
-  while (chunk != 0) {
-    const used = load<u32>(chunk, CHUNK_USED);
-    memory.copy(to, chunk + CHUNK_HEADER, used);
-    to += used;
-    chunk = load<u32>(chunk, CHUNK_NEXT);
-  }
-}
-
 /** Whether one of the keys after the first belongs to another shard. `args` counts the arguments from `key` on. */
 function isSpread(f: Framer, entry: usize, key: usize, args: u32, shard: u32): bool {
   const step: u32 = load<u8>(entry, COMMAND_STEP);
@@ -165,7 +130,7 @@ function isSpread(f: Framer, entry: usize, key: usize, args: u32, shard: u32): b
 
 function shardOfCursor(f: Framer, cursor: usize): u32 {
   if (isExternal(cursor) || !readCursor(argData(cursor), argLength(cursor))) return 0;
-  const shard = <u32>value & ((1 << CURSOR_SHARD_BITS) - 1);
+  const shard = <u32>parsedInteger() & ((1 << CURSOR_SHARD_BITS) - 1);
   return shard < f.shards ? shard : 0;
 }
 

@@ -13,8 +13,8 @@ import {
 import { COMMAND_PART, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_SUM, COMMAND_STEP } from "../layout/command";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
 import { countMany } from "../stats";
+import { hashOfArgument, shardOf } from "./sharding";
 import { FRAME_MAX, Framer, stage } from "./staging";
-import { hashOfArgument, shardOf } from "./route";
 
 /** Stages the parts of a request for command `id`, whose first key is the argument `key`. */
 export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: usize, keys: u32): void {

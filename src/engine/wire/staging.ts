@@ -8,10 +8,10 @@ import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_EXCHANGE, BATCH_FLAGS, BATCH_FRAMES, BATCH_GATHER, BATCH_HEADER,
   BATCH_NO_TOUCH, BATCH_PROTOCOL, BATCH_SIZE, BATCH_TRACK,
 } from "../layout/batch";
+import { COMMAND_WRITE } from "../layout/command";
 import {
   CONN_DATABASE, CONN_EXCHANGE, CONN_FLAGS, CONN_NO_TOUCH_FLAG, CONN_PROTOCOL, CONN_TRACKED,
 } from "../layout/connection";
-import { COMMAND_WRITE } from "../layout/command";
 import { DIRECT_SIZE } from "../layout/memory";
 import { takeRun } from "../memory/heap";
 import { FRAMER } from "../state";

@@ -3,28 +3,32 @@
  * (`codecConsumed`), and takes the records of each shard when their room is full. Whether the file is whole is only known at
  * its end: nobody may be shown anything before.
  */
-import {
-  CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_LONG, DECODE_MORE, DECODE_SIZE,
-  DECODE_UNKNOWN,
-} from "../../layout/codec";
-import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
-  SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
-} from "../../layout/snapshot";
-import {
-  RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FREQ, RDB_FUNCTION2,
-  RDB_HASH_TEMPLATE, RDB_IDLE, RDB_KEY_META, RDB_MODULE_AUX, RDB_RESIZEDB, RDB_SELECTDB, RDB_SLOT_IMPORT, RDB_SLOT_INFO, RDB_STRING,
-} from "../../layout/rdb";
 import { copyBytes } from "../../base/bytes";
 import { hashOf } from "../../index/hash";
 import { TYPE_STRING } from "../../keyspace/item";
+import {
+  CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_LONG,
+  DECODE_MORE, DECODE_SIZE, DECODE_UNKNOWN,
+} from "../../layout/codec";
+import {
+  RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FREQ, RDB_FUNCTION2,
+  RDB_HASH_TEMPLATE, RDB_IDLE, RDB_KEY_META, RDB_MODULE_AUX, RDB_RESIZEDB, RDB_SELECTDB, RDB_SLOT_IMPORT, RDB_SLOT_INFO,
+  RDB_STRING,
+} from "../../layout/rdb";
+import {
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES,
+} from "../../layout/snapshot";
 import { mixBytes } from "./digest";
 import {
-  at, data, isDamaged, isShort, length, missing, openPiece, readByte, readBytes, readPlainLength, readString,
+  inputIsCorrupt, inputIsShort, inputShortfall, lastStringData, lastStringLength, openPiece, readByte, readBytes,
+  readPlainLength, readPosition, readString,
 } from "./read";
 import { countRecord, EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST, hashHead } from "./record";
 import {
-  beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT, TEMPLATE_LAYOUT,
+  beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT,
+  TEMPLATE_LAYOUT,
 } from "./skip";
 import { codec, PASSED, ROOMS } from "./state";
 
@@ -84,7 +88,7 @@ export function expiredKeys(): f64 {
 
 /** What the piece must be longer by at least. */
 export function missingBytes(): u32 {
-  return missing;
+  return inputShortfall();
 }
 
 /** Reads on; returns why it came to an end (DECODE_...). */
@@ -92,15 +96,15 @@ export function decode(from: usize, end: usize): u32 {
   const c = codec();
   openPiece(from, end);
   while (true) {
-    c.consumed = <u32>at;
-    if (c.step != 0 && !skip(end)) return isDamaged ? DECODE_DAMAGED : DECODE_MORE;
-    c.consumed = <u32>at;
+    c.consumed = <u32>readPosition();
+    if (c.step != 0 && !skip(end)) return inputIsCorrupt() ? DECODE_DAMAGED : DECODE_MORE;
+    c.consumed = <u32>readPosition();
     const reason = decodePart();
-    if (isShort) return DECODE_MORE;
-    if (isDamaged) return DECODE_DAMAGED;
+    if (inputIsShort()) return DECODE_MORE;
+    if (inputIsCorrupt()) return DECODE_DAMAGED;
     if (reason == DECODE_FULL || reason == DECODE_UNKNOWN) return reason;
     if (reason != DECODE_MORE) {
-      c.consumed = <u32>at;
+      c.consumed = <u32>readPosition();
       return reason;
     }
   }
@@ -110,7 +114,7 @@ export function decode(from: usize, end: usize): u32 {
 function decodePart(): u32 {
   const c = codec();
   const type = readByte();
-  if (isShort) return DECODE_MORE;
+  if (inputIsShort()) return DECODE_MORE;
   if (type == RDB_STRING) return decodeString();
   switch (type) {
     case RDB_EOF: return DECODE_END;
@@ -139,7 +143,7 @@ function decodePart(): u32 {
 function readSize(): u32 {
   const keys = readPlainLength();
   readPlainLength();
-  if (isShort || isDamaged) return DECODE_MORE;
+  if (inputIsShort() || inputIsCorrupt()) return DECODE_MORE;
   const c = codec();
   c.first = c.database;
   c.second = <u32>min<u64>(keys, u32.MAX_VALUE);
@@ -148,7 +152,7 @@ function readSize(): u32 {
 
 function selectDatabase(): u32 {
   const database = readPlainLength();
-  if (isShort || isDamaged) return DECODE_MORE;
+  if (inputIsShort() || inputIsCorrupt()) return DECODE_MORE;
   const c = codec();
   c.first = <u32>min<u64>(database, u32.MAX_VALUE);
   if (database >= c.databases) return DECODE_DATABASE;
@@ -195,24 +199,24 @@ function forgetAttributes(): void {
 
 function decodeAux(): u32 {
   if (!readString(CODEC_KEY)) return DECODE_MORE;
-  const name = data;
-  const nameBytes = length;
+  const name = lastStringData();
+  const nameBytes = lastStringLength();
   if (!readString(CODEC_VALUE)) return DECODE_MORE;
   const c = codec();
   if (
-    nameBytes == EXTENSION_NAME_BYTES && length == SNAPSHOT_EXTENSION && load<u64>(name) == EXTENSION_NAME
+    nameBytes == EXTENSION_NAME_BYTES && lastStringLength() == SNAPSHOT_EXTENSION && load<u64>(name) == EXTENSION_NAME
     && load<u8>(name, 8) == EXTENSION_NAME_LAST
   ) {
     c.isExtended = 1;
-    c.cas = load<u64>(data);
-    c.clientFlags = load<u32>(data, 8);
-    c.marks = load<u32>(data, 12);
+    c.cas = load<u64>(lastStringData());
+    c.clientFlags = load<u32>(lastStringData(), 8);
+    c.marks = load<u32>(lastStringData(), 12);
     return DECODE_MORE;
   }
   c.first = <u32>name;
   c.firstBytes = nameBytes;
-  c.second = <u32>data;
-  c.secondBytes = length;
+  c.second = <u32>lastStringData();
+  c.secondBytes = lastStringLength();
   return DECODE_AUX;
 }
 
@@ -225,8 +229,8 @@ function shardOf(key: usize, keyBytes: u32): u32 {
 
 function decodeString(): u32 {
   if (!readString(CODEC_KEY)) return DECODE_MORE;
-  const key = data;
-  const keyBytes = length;
+  const key = lastStringData();
+  const keyBytes = lastStringLength();
   if (!readString(CODEC_VALUE)) return DECODE_MORE;
   const c = codec();
   if (c.now != 0 && c.expiry != 0 && c.expiry < c.now) {
@@ -234,29 +238,29 @@ function decodeString(): u32 {
     forgetAttributes();
     return DECODE_MORE;
   }
-  const isLong = length >= LONG_VALUE;
+  const isLong = lastStringLength() >= LONG_VALUE;
   const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
-  const size = (base + (isLong ? 4 : length) + 7) & ~7;
+  const size = (base + (isLong ? 4 : lastStringLength()) + 7) & ~7;
   const shard = shardOf(key, keyBytes);
   const room = ROOMS + (shard << 3);
   const record: usize = load<u32>(room);
   c.shard = shard;
   c.firstBytes = size;
   if (record + size > load<u32>(room, 4)) return DECODE_FULL;
-  writeRecord(record, size, key, keyBytes, length);
-  const hash = mixBytes(hashHead(record), data, length);
+  writeRecord(record, size, key, keyBytes, lastStringLength());
+  const hash = mixBytes(hashHead(record), lastStringData(), lastStringLength());
   countRecord(hash);
   forgetAttributes();
   if (!isLong) {
-    copyBytes(record + base, data, length);
+    copyBytes(record + base, lastStringData(), lastStringLength());
     store<u32>(room, <u32>record + size);
     return DECODE_MORE;
   }
   // It is handed over by itself: what comes next takes its place.
   store<u8>(record, load<u8>(record, SNAPSHOT_FLAGS) | SNAPSHOT_BLOB, SNAPSHOT_FLAGS);
   c.first = <u32>record;
-  c.second = <u32>data;
-  c.secondBytes = length;
+  c.second = <u32>lastStringData();
+  c.secondBytes = lastStringLength();
   return DECODE_LONG;
 }
 

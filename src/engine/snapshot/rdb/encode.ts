@@ -5,10 +5,11 @@
  * What Redis has no word for, the fields of memcached's protocols, is an AUX field before the key: those who don't know
  * it pass over it.
  */
-import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
-} from "../../layout/snapshot";
 import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING } from "../../layout/rdb";
+import {
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+} from "../../layout/snapshot";
 import { crc64 } from "./crc64";
 import { mixBytes } from "./digest";
 import {

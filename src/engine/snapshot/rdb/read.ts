@@ -7,16 +7,14 @@ import { CODEC_STRING_MAX } from "../../layout/codec";
 import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LENGTH_64, RDB_LZF } from "../../layout/rdb";
 import { decompress } from "./lzf";
 
-/** Where the next byte is, and where the piece ends. */
-export let at: usize = 0;
+// The reader's state is in globals: every read updates it, and callers check for errors once, after several reads.
+let at: usize = 0;
 let pieceEnd: usize = 0;
-/** The piece is too short, and what is there can't be. */
-export let isShort: bool = false;
-export let isDamaged: bool = false;
-/** What is missing at least, when it is too short. */
-export let missing: u32 = 0;
+let isShort: bool = false;
+let isDamaged: bool = false;
+let missing: u32 = 0;
 /** readLength: instead of a length there was one of the special strings (RDB_INT8...), 0 if not. */
-export let special: u32 = 0;
+let special: u32 = 0;
 
 export function openPiece(from: usize, end: usize): void {
   at = from;
@@ -77,9 +75,8 @@ export function readPlainLength(): u64 {
   return length;
 }
 
-/** The string that `readString` read: in the piece, or, when it was a number or compressed, where it was told. */
-export let data: usize = 0;
-export let length: u32 = 0;
+let data: usize = 0;
+let length: u32 = 0;
 
 @inline
 function checkedLength(long: u64): u32 {
@@ -153,4 +150,39 @@ export function passString(): u64 {
   const bytes = readPlainLength();
   readPlainLength();
   return bytes;
+}
+
+/** Address of the next byte. */
+@inline
+export function readPosition(): usize {
+  return at;
+}
+
+/** Whether a read went past the end of the chunk. */
+@inline
+export function inputIsShort(): bool {
+  return isShort;
+}
+
+/** Whether a read found invalid data. */
+@inline
+export function inputIsCorrupt(): bool {
+  return isDamaged;
+}
+
+/** The minimum number of bytes that a short chunk lacks. */
+@inline
+export function inputShortfall(): u32 {
+  return missing;
+}
+
+/** The string last read: in the chunk, or in the caller's buffer if it was an integer or compressed. */
+@inline
+export function lastStringData(): usize {
+  return data;
+}
+
+@inline
+export function lastStringLength(): u32 {
+  return length;
 }

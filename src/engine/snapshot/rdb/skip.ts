@@ -10,7 +10,9 @@
  *
  * Redis and Valkey have given the same numbers to different things since they went separate ways.
  */
-import { at, damage, isDamaged, isShort, openPiece, passString, readByte, readBytes, readPlainLength } from "./read";
+import {
+  damage, inputIsCorrupt, inputIsShort, openPiece, passString, readByte, readBytes, readPlainLength, readPosition,
+} from "./read";
 import { codec, LOOPS, TEMPLATES, TEMPLATES_MAX } from "./state";
 
 const STRING: u16 = 0x53;
@@ -94,20 +96,20 @@ export function beginSkip(layout: string): void {
 
 @inline
 function isStopped(): bool {
-  return isShort || isDamaged;
+  return inputIsShort() || inputIsCorrupt();
 }
 
 /** Goes on from `at`; true when all of it has been passed. What is left begins at `codecConsumed`. */
 export function skip(end: usize): bool {
   const c = codec();
   while (true) {
-    c.consumed = <u32>at;
+    c.consumed = <u32>readPosition();
     if (c.bytesToSkip != 0) {
-      const count = min<u64>(c.bytesToSkip, end - at);
+      const count = min<u64>(c.bytesToSkip, end - readPosition());
       c.bytesToSkip -= count;
-      openPiece(at + <usize>count, end);
+      openPiece(readPosition() + <usize>count, end);
       if (c.bytesToSkip == 0) continue;
-      c.consumed = <u32>at;
+      c.consumed = <u32>readPosition();
       return false;
     }
     if (c.step == c.lastStep) {

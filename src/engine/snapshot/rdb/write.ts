@@ -1,6 +1,6 @@
 /** Lengths and strings, as Redis writes them to files and into DUMP's answers. */
 import { copyBytes } from "../../base/bytes";
-import { readSigned, value } from "../../base/decimal";
+import { parsedInteger, readSigned } from "../../base/decimal";
 import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LZF } from "../../layout/rdb";
 import { compress } from "./lzf";
 
@@ -31,7 +31,7 @@ export function writeLength(to: usize, length: u32): usize {
 /** Writes a number if the text is what that number looks like; 0 if not. */
 function writeInteger(to: usize, data: usize, length: u32): usize {
   if (!readSigned(data, length)) return 0;
-  const number = value;
+  const number = parsedInteger();
   if (number == <i8>number) {
     store<u8>(to, RDB_INT8);
     store<i8>(to, <i8>number, 1);

@@ -1,22 +1,19 @@
 /** SETBIT and GETBIT. */
-import { NOTE_SETBIT } from "../../layout/note";
-import { readSigned, value } from "../../base/decimal";
-import { integerValue, isInteger } from "../../command/arguments";
+import { parsedInteger, readSigned } from "../../base/decimal";
+import { isInteger, lastInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, nextArg } from "../../command/context";
 import { error, wrongType } from "../../command/errors";
 import { findKey, readKey } from "../../command/key";
 import { BIT_OFFSET, BIT_VALUE } from "../../generated/texts";
 import { noteChange } from "../../keyspace/keys";
+import { NOTE_SETBIT } from "../../layout/note";
 import { state } from "../../state";
 import { integer } from "../../wire/resp";
 import { lengthen } from "../string/edit";
 import { isString, stringData, stringLength } from "../string/value";
 
-/** The offset that `readBitOffset` read. */
-export let bitOffset: i64 = 0;
-
 /** Reads an offset in bits; with `width` also `#n`, the n-th field of that width. */
-export function readBitOffset(arg: usize, width: u32): bool {
+export function readBitOffset(arg: usize, width: u32): i64 {
   let data = argData(arg);
   let length = argLength(arg);
   const byField = width != 0 && length != 0 && load<u8>(data) == 0x23;
@@ -27,25 +24,22 @@ export function readBitOffset(arg: usize, width: u32): bool {
   if (readSigned(data, length)) {
     const limit = <i64>state().protoMaxBulk << 3;
     // Past the limit anyway, and without it the product could overflow.
-    const n = byField && value < limit ? value * width : value;
-    if (n >= 0 && n < limit) {
-      bitOffset = n;
-      return true;
-    }
+    const n = byField && parsedInteger() < limit ? parsedInteger() * width : parsedInteger();
+    if (n >= 0 && n < limit) return n;
   }
   error(BIT_OFFSET);
-  return false;
+  return -1;
 }
 
 export function setbit(): void {
   const offsetArg = nextArg(firstArg);
-  if (!readBitOffset(offsetArg, 0)) return;
-  const at = bitOffset;
-  if (!isInteger(nextArg(offsetArg)) || (integerValue & ~1) != 0) {
+  const at = readBitOffset(offsetArg, 0);
+  if (at < 0) return;
+  if (!isInteger(nextArg(offsetArg)) || (lastInteger() & ~1) != 0) {
     error(BIT_VALUE);
     return;
   }
-  const bit = <u32>integerValue;
+  const bit = <u32>lastInteger();
   let item = findKey();
   if (item != 0 && !isString(item)) {
     wrongType();
@@ -65,7 +59,8 @@ export function setbit(): void {
 }
 
 export function getbit(): void {
-  if (!readBitOffset(nextArg(firstArg), 0)) return;
+  const bitOffset = readBitOffset(nextArg(firstArg), 0);
+  if (bitOffset < 0) return;
   const item = readKey();
   if (item != 0 && !isString(item)) {
     wrongType();

@@ -1,26 +1,25 @@
 /**
  * BITOP. The result is as long as the longest source; shorter ones go on with zeroes. The sources are keys, or values
  * that the acceptor has fetched from other shards (the command `bitop|values`).
- *
- *   job   a = blob of the result, b = bytes done, c = length, d = fingerprint of the sources
  */
-import { NOTE_DEL, NOTE_SET } from "../../layout/note";
+import { firstOf, Pair, pair, secondOf } from "../../base/pair";
 import { AND, NOT, OR, wordOf, XOR } from "../../base/words";
 import { argc, argData, argLength, command, firstArg, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
 import { makeRoom } from "../../eviction/room";
 import { BITOP_VALUES } from "../../generated/commands";
 import { BITOP_NOT } from "../../generated/texts";
-import { hashOf } from "../../index/hash";
 import { Job, JOB_COMBINE_BITS, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { find, findToRead, noteChangeOf, place, removeItem } from "../../keyspace/keys";
 import { INLINE_ITEM_MAX } from "../../keyspace/item";
+import { find, lastPlace, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
+import { NOTE_DEL, NOTE_SET } from "../../layout/note";
 import { takeRun } from "../../memory/heap";
 import { abandon } from "../../wire/reply";
 import { integer } from "../../wire/resp";
-import { isString, itemSize, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "../string/value";
+import { NOT_A_STRING, readOperand } from "../string/operand";
+import { itemSize, NO_EXPIRY, putBlob, putString } from "../string/value";
 
 let operation: u64 = 0;
 /** The destination, and the first source. */
@@ -28,31 +27,21 @@ let destination: usize = 0;
 let firstSource: usize = 0;
 let sources: u32 = 0;
 
-/** What `openSource` found. */
-let sourceData: usize = 0;
-let sourceLength: u32 = 0;
+@unmanaged
+export class BitopJob extends Job {
+  /** Blob for the result. */
+  result: u32;
+  bytesDone: u32;
+  length: u32;
+  /** Fingerprint of the sources when the job started (see `measure`). */
+  fingerprint: u32;
+}
 
 function readArguments(): void {
   operation = wordOf(firstArg);
   destination = nextArg(firstArg);
   firstSource = nextArg(destination);
   sources = argc - 2;
-}
-
-/** Finds a source's bytes; false when the key holds something else. */
-function openSource(arg: usize): bool {
-  if (command == BITOP_VALUES) {
-    sourceData = argData(arg);
-    sourceLength = argLength(arg);
-    return true;
-  }
-  const item = findToRead(root, argData(arg), argLength(arg), hashOf(argData(arg), argLength(arg)));
-  sourceLength = 0;
-  if (item == 0) return true;
-  if (!isString(item)) return false;
-  sourceData = stringData(item);
-  sourceLength = stringLength(item);
-  return true;
 }
 
 export function bitop(): void {
@@ -65,30 +54,31 @@ export function bitop(): void {
     error(BITOP_NOT);
     return;
   }
-  const length = measure();
-  if (length < 0) {
+  const measured = measure();
+  if (measured == NOT_A_STRING) {
     wrongType();
     return;
   }
+  const length = firstOf(measured);
   if (length == 0) removeDestination();
-  else if (<u32>length < INLINE_ITEM_MAX / 2) combineShort(<u32>length);
-  else combineLong(<u32>length);
+  else if (length < INLINE_ITEM_MAX / 2) combineShort(length);
+  else combineLong(length);
 }
 
-let fingerprint: u32 = 0;
-
 /** Length of the longest source, -1 when one is no string; sets the fingerprint of where they all lie. */
-function measure(): i64 {
+function measure(): Pair {
   let longest: u32 = 0;
-  fingerprint = 0;
+  let fingerprint: u32 = 0;
   let arg = firstSource;
   for (let i: u32 = 0; i < sources; i++) {
-    if (!openSource(arg)) return -1;
-    if (sourceLength != 0) fingerprint = rotl<u32>(fingerprint, 5) ^ <u32>sourceData ^ sourceLength;
+    const source = readOperand(arg, command == BITOP_VALUES);
+    if (source == NOT_A_STRING) return NOT_A_STRING;
+    const sourceLength = secondOf(source);
+    if (sourceLength != 0) fingerprint = rotl<u32>(fingerprint, 5) ^ firstOf(source) ^ sourceLength;
     longest = max(longest, sourceLength);
     arg = nextArg(arg);
   }
-  return longest;
+  return pair(longest, fingerprint);
 }
 
 function findDestination(): usize {
@@ -98,7 +88,7 @@ function findDestination(): usize {
 function removeDestination(): void {
   const item = findDestination();
   if (item != 0) {
-    removeItem(root, place, hash, item);
+    removeItem(root, lastPlace(), hash, item);
     noteChangeOf(NOTE_DEL, destination);
   }
   integer(0);
@@ -122,21 +112,21 @@ function combineLong(length: u32): void {
     return;
   }
   formatBlob(blob, length);
-  measure();
+  const fingerprint = secondOf(measure());
   if (<u64>length * sources <= SLICE) {
     combine(blobData(blob), 0, length);
     putResult(blob, length);
     return;
   }
-  const job = startJob(JOB_COMBINE_BITS);
+  const job = startJob<BitopJob>(JOB_COMBINE_BITS);
   if (job == null) {
     dropBlob(blob);
     outOfMemory();
     return;
   }
-  job.a = <u32>blob;
-  job.c = length;
-  job.d = fingerprint;
+  job.result = <u32>blob;
+  job.length = length;
+  job.fingerprint = fingerprint;
 }
 
 function putResult(blob: usize, length: u32): void {
@@ -154,20 +144,19 @@ function finish(length: u32): void {
 }
 
 /** One step of the job; true when it was the last. */
-export function stepBitop(job: Job): bool {
+export function stepBitop(job: BitopJob): bool {
   readArguments();
-  const length = measure();
-  if (length != job.c || fingerprint != job.d) {
+  if (measure() != pair(job.length, job.fingerprint)) {
     // A source expired or was given up meanwhile: begin anew.
-    dropBlob(job.a);
+    dropBlob(job.result);
     bitop();
     return true;
   }
-  const bytes = min<u32>(job.c - job.b, max<u32>(SLICE / sources, 64));
-  combine(blobData(job.a) + job.b, job.b, bytes);
-  job.b += bytes;
-  if (job.b < job.c) return false;
-  putResult(job.a, job.c);
+  const bytes = min<u32>(job.length - job.bytesDone, max<u32>(SLICE / sources, 64));
+  combine(blobData(job.result) + job.bytesDone, job.bytesDone, bytes);
+  job.bytesDone += bytes;
+  if (job.bytesDone < job.length) return false;
+  putResult(job.result, job.length);
   return true;
 }
 
@@ -175,10 +164,11 @@ export function stepBitop(job: Job): bool {
 function combine(to: usize, offset: u32, bytes: u32): void {
   let arg = firstSource;
   for (let i: u32 = 0; i < sources; i++) {
-    openSource(arg);
+    const source = readOperand(arg, command == BITOP_VALUES);
+    const sourceLength: u32 = source == NOT_A_STRING ? 0 : secondOf(source);
     arg = nextArg(arg);
     const have = sourceLength > offset ? min<u32>(sourceLength - offset, bytes) : 0;
-    const from = sourceData + offset;
+    const from = <usize>firstOf(source) + offset;
     if (operation == NOT) invert(to, from, bytes);
     else if (i == 0) {
       memory.copy(to, from, have);

@@ -1,15 +1,22 @@
 /**
  * BITCOUNT. A long string is counted in steps.
- *
- *   job   x = next bit, y = last bit, a, b = count (low, high word)
  */
 import { argc, firstArg, nextArg } from "../../command/context";
 import { outOfMemory, syntaxError, wrongType } from "../../command/errors";
 import { findKey, readKey } from "../../command/key";
 import { Job, JOB_COUNT_BITS, SLICE, startJob } from "../../job/job";
+import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
 import { isString, stringData, stringLength } from "../string/value";
-import { clampRange, end, first, last, readRange, start } from "./range";
+import { BitRange, clampRange, readRange } from "./range";
+
+@unmanaged
+export class BitcountJob extends Job {
+  nextBit: i64;
+  lastBit: i64;
+  /** Set bits before `nextBit`. */
+  total: i64;
+}
 
 export function bitcount(): void {
   // As in Redis, a key that is not there is 0 whatever the arguments.
@@ -26,39 +33,37 @@ export function bitcount(): void {
     syntaxError();
     return;
   }
-  if (!readRange(nextArg(firstArg), argc - 1)) return;
-  if (start < 0 && end < 0 && start > end) {
+  const range = outStructure<BitRange>();
+  if (!readRange(range, nextArg(firstArg), argc - 1)) return;
+  if (range.start < 0 && range.end < 0 && range.start > range.end) {
     integer(0);
     return;
   }
-  clampRange(stringLength(item));
-  if (last - first < <i64>SLICE << 3) {
-    integer(countBits(stringData(item), first, last));
+  clampRange(range, stringLength(item));
+  if (range.last - range.first < <i64>SLICE << 3) {
+    integer(countBits(stringData(item), range.first, range.last));
     return;
   }
-  const job = startJob(JOB_COUNT_BITS);
+  const job = startJob<BitcountJob>(JOB_COUNT_BITS);
   if (job == null) {
     outOfMemory();
     return;
   }
-  job.x = first;
-  job.y = last;
+  job.nextBit = range.first;
+  job.lastBit = range.last;
 }
 
 /** One step of the job; true when it was the last. */
-export function stepBitcount(job: Job): bool {
+export function stepBitcount(job: BitcountJob): bool {
   const item = findKey();
-  let total = <i64>job.a | (<i64>job.b << 32);
   if (item != 0) {
-    const to = min<i64>(job.y, (job.x | 7) + (<i64>SLICE << 3));
-    total += countBits(stringData(item), job.x, to);
-    job.x = to + 1;
-    job.a = <u32>total;
-    job.b = <u32>(total >> 32);
-    if (to < job.y) return false;
+    const to = min<i64>(job.lastBit, (job.nextBit | 7) + (<i64>SLICE << 3));
+    job.total += countBits(stringData(item), job.nextBit, to);
+    job.nextBit = to + 1;
+    if (to < job.lastBit) return false;
   }
   // A key that expired in between is not there, as if the command had come a moment later.
-  integer(item == 0 ? 0 : total);
+  integer(item == 0 ? 0 : job.total);
   return true;
 }
 

@@ -1,26 +1,35 @@
 /**
  * BITPOS. A long string is searched in steps.
- *
- *   job   x = next bit, y = last bit, a = bit looked for, b = 1 when no end was given
  */
-import { integerValue, readInteger } from "../../command/arguments";
+import { lastInteger, readInteger } from "../../command/arguments";
 import { argc, firstArg, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, readKey } from "../../command/key";
 import { BITPOS_BIT } from "../../generated/texts";
 import { Job, JOB_FIND_BIT, SLICE, startJob } from "../../job/job";
+import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
 import { isString, stringData, stringLength } from "../string/value";
-import { clampRange, first, last, readRange } from "./range";
+import { BitRange, clampRange, readRange } from "./range";
+
+@unmanaged
+export class BitposJob extends Job {
+  nextBit: i64;
+  lastBit: i64;
+  /** The bit value to find. */
+  bit: u32;
+  /** The client gave no end. */
+  isOpenEnded: bool;
+}
 
 export function bitpos(): void {
   const bitArg = nextArg(firstArg);
   if (!readInteger(bitArg)) return;
-  if (integerValue != 0 && integerValue != 1) {
+  if (lastInteger() != 0 && lastInteger() != 1) {
     error(BITPOS_BIT);
     return;
   }
-  const bit = <u32>integerValue;
+  const bit = <u32>lastInteger();
   const item = readKey();
   if (item == 0) {
     integer(bit != 0 ? -1 : 0);
@@ -30,23 +39,24 @@ export function bitpos(): void {
     wrongType();
     return;
   }
-  if (!readRange(nextArg(bitArg), argc - 2)) return;
-  clampRange(stringLength(item));
+  const range = outStructure<BitRange>();
+  if (!readRange(range, nextArg(bitArg), argc - 2)) return;
+  clampRange(range, stringLength(item));
   // Without an end the string goes on with zeroes for ever.
   const open = argc < 4;
-  if (last - first < <i64>SLICE << 3) {
-    integer(result(findBit(stringData(item), first, last, bit), bit, open, first, last));
+  if (range.last - range.first < <i64>SLICE << 3) {
+    integer(result(findBit(stringData(item), range.first, range.last, bit), bit, open, range.first, range.last));
     return;
   }
-  const job = startJob(JOB_FIND_BIT);
+  const job = startJob<BitposJob>(JOB_FIND_BIT);
   if (job == null) {
     outOfMemory();
     return;
   }
-  job.x = first;
-  job.y = last;
-  job.a = bit;
-  job.b = <u32>open;
+  job.nextBit = range.first;
+  job.lastBit = range.last;
+  job.bit = bit;
+  job.isOpenEnded = open;
 }
 
 @inline
@@ -55,19 +65,19 @@ function result(found: i64, bit: u32, open: bool, from: i64, to: i64): i64 {
 }
 
 /** One step of the job; true when it was the last. */
-export function stepBitpos(job: Job): bool {
+export function stepBitpos(job: BitposJob): bool {
   const item = findKey();
   if (item == 0) {
-    integer(job.a != 0 ? -1 : 0);
+    integer(job.bit != 0 ? -1 : 0);
     return true;
   }
-  const to = min<i64>(job.y, (job.x | 7) + (<i64>SLICE << 3));
-  const found = findBit(stringData(item), job.x, to, job.a);
-  if (found < 0 && to < job.y) {
-    job.x = to + 1;
+  const to = min<i64>(job.lastBit, (job.nextBit | 7) + (<i64>SLICE << 3));
+  const found = findBit(stringData(item), job.nextBit, to, job.bit);
+  if (found < 0 && to < job.lastBit) {
+    job.nextBit = to + 1;
     return false;
   }
-  integer(result(found, job.a, job.b != 0, job.x, job.y));
+  integer(result(found, job.bit, job.isOpenEnded, job.nextBit, job.lastBit));
   return true;
 }
 

@@ -2,15 +2,16 @@
 import { hash, isFrozen, now, root } from "../../command/context";
 import { findKey, peekKey, readKey } from "../../command/key";
 import { makeRoom } from "../../eviction/room";
-import { EXPIRED_NOW, expire } from "../../keyspace/expire";
-import { addExtension, FETCHED, hasExtension, marksOf, setMarks } from "../../keyspace/extension";
+import { expire, EXPIRED_NOW } from "../../keyspace/expire";
+import { FETCHED, hasExtension, marksOf, setMarks } from "../../keyspace/extension";
 import { EXPIRY_FIELDS, itemBytes } from "../../keyspace/item";
-import { clearExpiry, noteChange, place } from "../../keyspace/keys";
+import { clearExpiry, lastPlace, noteChange } from "../../keyspace/keys";
+import { addExtension } from "../../keyspace/move";
+import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { STAT_MC_GET_HITS, STAT_MC_GET_MISSES } from "../../layout/stats";
 import { count } from "../../stats";
 import { NO_EXPIRY } from "../string/value";
 import { expiryOfTime } from "./exptime";
-import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 
 /** An item that `extended` could not give an extension, for want of memory. */
 export const NO_ROOM: usize = 1;
@@ -25,7 +26,7 @@ export function readItem(access: bool): usize {
 /** The item found last with an extension, which is added if need be and may be; NO_ROOM without memory for it. */
 export function extended(item: usize): usize {
   if (hasExtension(item) || isFrozen) return item;
-  const moved = addExtension(item, place);
+  const moved = addExtension(item, lastPlace());
   return moved == 0 ? NO_ROOM : moved;
 }
 
@@ -48,7 +49,7 @@ export function setTime(item: usize, time: i32): void {
     noteChange(NOTE_PERSIST);
     return;
   }
-  const outcome = expire(item, place, hash, expiry);
+  const outcome = expire(item, lastPlace(), hash, expiry);
   noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
 }
 

@@ -3,29 +3,30 @@ import { copyBytes } from "../../base/bytes";
 import { command, firstArg, hash, root } from "../../command/context";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { MC_BINARY_GAT, MC_BINARY_STATUS } from "../../generated/commands";
-import * as Text from "../../generated/texts";
 import { casOf, clientFlagsOf } from "../../keyspace/extension";
-import { noteChange, place, removeItem } from "../../keyspace/keys";
+import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
 import {
   MC_INITIAL, MC_MAKE, MC_MODE, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_WITH_KEY, MC_WITH_VALUE, MODE_ADD, MODE_REPLACE,
   MODE_SET,
 } from "../../layout/memcached";
-import * as B from "../../layout/memcached-binary";
 import { TEXTS } from "../../layout/memory";
+import { NOTE_DEL } from "../../layout/note";
 import {
   STAT_MC_DELETE_HITS, STAT_MC_DELETE_MISSES, STAT_MC_TOO_LARGE, STAT_MC_TOUCH_HITS, STAT_MC_TOUCH_MISSES,
 } from "../../layout/stats";
+import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { referValue } from "../../wire/memcached/reply";
 import { COPY_MAX, moveOut, out, room } from "../../wire/reply";
 import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { extended, isPast, makeRoomForExpiry, markFetched, NO_ROOM, readItem, setTime } from "./access";
-import { changeNumber, makeNumber, number, numberItem } from "./delta";
+import { changeNumber, Counter, makeNumber } from "./delta";
 import { expiryOfTime } from "./exptime";
 import { expectedCas, has, mode, options, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED } from "./outcome";
-import { drop, storedCas, storeValue } from "./store";
-import { NOTE_DEL } from "../../layout/note";
+import { drop, StoreResult, storeValue } from "./store";
+import * as Text from "../../generated/texts";
+import * as B from "../../layout/memcached-binary";
 
 /** Writes the header of a reply; there is room for it. */
 function header(status: u32, extras: u32, key: u32, body: u32, cas: u64): void {
@@ -143,8 +144,9 @@ function found(item: usize): void {
 }
 
 export function binaryStore(): void {
-  const outcome = storeValue(third());
-  if (outcome == STORED) plain(storedCas);
+  const result = outStructure<StoreResult>();
+  const outcome = storeValue(result, third());
+  if (outcome == STORED) plain(result.cas);
   else fail(statusOf(outcome));
 }
 
@@ -172,25 +174,26 @@ export function binaryDelete(): void {
   } else if (expected != 0 && expected != casOf(item)) {
     fail(B.STATUS_EXISTS);
   } else {
-    removeItem(root, place, hash, item);
+    removeItem(root, lastPlace(), hash, item);
     noteChange(NOTE_DEL);
     plain(0);
   }
 }
 
 export function binaryDelta(): void {
-  let outcome = changeNumber();
+  const counter = outStructure<Counter>();
+  let outcome = changeNumber(counter);
   const made = outcome == NOT_FOUND && has(MC_MAKE);
   if (made) {
     const expiry = isPast(time()) ? NO_EXPIRY : expiryOfTime(time());
-    outcome = makeNumber(load<u64>(options(), MC_INITIAL), expiry);
+    outcome = makeNumber(counter, load<u64>(options(), MC_INITIAL), expiry);
   }
   if (outcome == NOT_NUMERIC) fail(B.STATUS_NOT_NUMERIC);
   else if (outcome != STORED) fail(statusOf(outcome));
   else if (!has(MC_QUIET) && room(B.BINARY_HEADER + 8)) {
-    header(B.STATUS_OK, 0, 0, 8, casOf(numberItem));
-    store<u64>(out, bswap<u64>(number));
+    header(B.STATUS_OK, 0, 0, 8, casOf(counter.item));
+    store<u64>(out, bswap<u64>(counter.value));
     moveOut(out + 8);
   }
-  if (made && outcome == STORED && isPast(time())) setTime(numberItem, time());
+  if (made && outcome == STORED && isPast(time())) setTime(counter.item, time());
 }

@@ -2,32 +2,31 @@
 import { writeUnsigned } from "../../base/decimal";
 import { hash, nextArg, root } from "../../command/context";
 import { findKey } from "../../command/key";
-import * as Text from "../../generated/texts";
-import {
-  casOf, BINARY_KEY, marksOf, setCas, setMarks, STALE, TOKEN_SENT,
-} from "../../keyspace/extension";
-import { noteChange, place, removeItem } from "../../keyspace/keys";
+import { BINARY_KEY, casOf, marksOf, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
+import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import {
   MC_COMPARE, MC_EMPTY, MC_INITIAL, MC_INVALIDATE, MC_MAKE, MC_MAKE_TIME, MC_QUIET, MC_TOUCH, MC_WITH_VALUE,
 } from "../../layout/memcached";
+import { NOTE_DEL, NOTE_SET } from "../../layout/note";
 import { STAT_MC_DELETE_HITS, STAT_MC_DELETE_MISSES, STAT_MC_META } from "../../layout/stats";
 import { preserve } from "../../snapshot/copy-on-write";
+import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { line, numberLine } from "../../wire/memcached/reply";
 import { moveOut, out, room } from "../../wire/reply";
 import { isString, NO_EXPIRY } from "../string/value";
 import { extended, isPast, makeRoomForExpiry, NO_ROOM, setTime } from "./access";
-import { changeNumber, makeNumber, number, numberItem } from "./delta";
+import { changeNumber, Counter, makeNumber } from "./delta";
 import { expiryOfTime, secondsLeft } from "./exptime";
 import { casToGive, expectedCas, has, options, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED, WRONG_TYPE } from "./outcome";
-import { storedCas, storeValue } from "./store";
+import { StoreResult, storeValue } from "./store";
 import { putJoined, roomForValue } from "./value";
 import {
   firstWord, nextWord, repeatWord, repeatWords, replyRoom, writeCount, writeLineEnd, writePair, writeTimeLeft,
 } from "./words";
-import { NOTE_DEL, NOTE_SET } from "../../layout/note";
+import * as Text from "../../generated/texts";
 
 const HD: u32 = 0x4448;
 const NS: u32 = 0x534e;
@@ -44,7 +43,8 @@ function status(code: u32): void {
 
 export function metaStore(): void {
   count(STAT_MC_META);
-  const outcome = storeValue(nextArg(third()));
+  const result = outStructure<StoreResult>();
+  const outcome = storeValue(result, nextArg(third()));
   if (outcome == NO_MEMORY) {
     line(Text.MC_OUT_OF_MEMORY);
   } else if (outcome == WRONG_TYPE) {
@@ -52,7 +52,7 @@ export function metaStore(): void {
   } else if (outcome != STORED) {
     stored(outcome == NOT_STORED ? NS : outcome == EXISTS ? EX : NF, 0);
   } else if (!has(MC_QUIET)) {
-    stored(HD, storedCas);
+    stored(HD, result.cas);
   }
 }
 
@@ -85,7 +85,7 @@ export function metaDelete(): void {
 }
 
 function remove(item: usize): bool {
-  removeItem(root, place, hash, item);
+  removeItem(root, lastPlace(), hash, item);
   noteChange(NOTE_DEL);
   return true;
 }
@@ -120,12 +120,13 @@ function clearValue(found: usize): bool {
 export function metaDelta(): void {
   count(STAT_MC_META);
   if (has(MC_TOUCH)) makeRoomForExpiry();
-  let outcome = changeNumber();
+  const counter = outStructure<Counter>();
+  let outcome = changeNumber(counter);
   const made = outcome == NOT_FOUND && has(MC_MAKE);
-  if (made) outcome = makeNumber(load<u64>(options(), MC_INITIAL), makeExpiry());
+  if (made) outcome = makeNumber(counter, load<u64>(options(), MC_INITIAL), makeExpiry());
   if (outcome == STORED) {
-    if (made || !has(MC_QUIET)) writeNumber();
-    keepTime(made);
+    if (made || !has(MC_QUIET)) writeNumber(counter);
+    keepTime(counter, made);
   } else if (outcome == NOT_FOUND) {
     status(NF);
   } else if (outcome == EXISTS) {
@@ -146,12 +147,12 @@ function makeExpiry(): i64 {
   return isPast(makeTime()) ? NO_EXPIRY : expiryOfTime(makeTime());
 }
 
-function writeNumber(): void {
+function writeNumber(counter: Counter): void {
   if (!room(replyRoom())) return;
-  const item = numberItem;
+  const item = counter.item;
   const withValue = has(MC_WITH_VALUE);
   if (withValue) {
-    const length = <u32>(writeUnsigned(out, number) - out);
+    const length = <u32>(writeUnsigned(out, counter.value) - out);
     store<u32>(out, 0x204156); // VA and a space
     moveOut(writeUnsigned(out + 3, length));
   } else {
@@ -166,10 +167,10 @@ function writeNumber(): void {
     else repeatWord(letter, binaryKey);
   }
   writeLineEnd();
-  if (withValue) numberLine(number);
+  if (withValue) numberLine(counter.value);
 }
 
-function keepTime(made: bool): void {
-  if (has(MC_TOUCH)) setTime(numberItem, time());
-  else if (made && isPast(makeTime())) setTime(numberItem, makeTime());
+function keepTime(counter: Counter, made: bool): void {
+  if (has(MC_TOUCH)) setTime(counter.item, time());
+  else if (made && isPast(makeTime())) setTime(counter.item, makeTime());
 }

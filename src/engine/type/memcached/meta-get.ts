@@ -1,8 +1,9 @@
 /** mg: looks at an item, or makes it; tells one client among many to renew it. */
 import { writeUnsigned } from "../../base/decimal";
 import { clock } from "../../command/context";
-import * as Text from "../../generated/texts";
-import { casOf, BINARY_KEY, clientFlagsOf, FETCHED, hasExtension, marksOf, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
+import {
+  BINARY_KEY, casOf, clientFlagsOf, FETCHED, hasExtension, marksOf, setMarks, STALE, TOKEN_SENT,
+} from "../../keyspace/extension";
 import { accessClock, clockDistance } from "../../keyspace/item";
 import { touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
@@ -21,8 +22,10 @@ import { expiryOfTime, secondsLeft } from "./exptime";
 import { casToGive, has, options, time } from "./options";
 import { putJoined, roomForValue } from "./value";
 import {
-  firstWord, nextWord, repeatWord, repeatWords, replyRoom, writeCount, writeLetter, writeLineEnd, writePair, writeTimeLeft,
+  firstWord, nextWord, repeatWord, repeatWords, replyRoom, writeCount, writeLetter, writeLineEnd, writePair,
+  writeTimeLeft,
 } from "./words";
+import * as Text from "../../generated/texts";
 
 export function metaGet(): void {
   count(STAT_MC_META);

@@ -2,22 +2,23 @@
 import { command, firstArg, hash, root } from "../../command/context";
 import { findKey } from "../../command/key";
 import { MC_GAT } from "../../generated/commands";
-import * as Text from "../../generated/texts";
 import { casOf, clientFlagsOf, hasExtension } from "../../keyspace/extension";
-import { noteChange, place, removeItem } from "../../keyspace/keys";
+import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
 import { MC_END, MC_MODE, MC_QUIET, MC_WITH_CAS, MODE_SET } from "../../layout/memcached";
+import { NOTE_DEL } from "../../layout/note";
 import {
   STAT_MC_DELETE_HITS, STAT_MC_DELETE_MISSES, STAT_MC_TOO_LARGE, STAT_MC_TOUCH_HITS, STAT_MC_TOUCH_MISSES,
 } from "../../layout/stats";
+import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { line, numberLine, writeValue } from "../../wire/memcached/reply";
 import { isString } from "../string/value";
 import { extended, makeRoomForExpiry, markFetched, NO_ROOM, readItem, setTime } from "./access";
-import { changeNumber, number } from "./delta";
+import { changeNumber, Counter } from "./delta";
 import { has, mode, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED } from "./outcome";
-import { drop, storeValue } from "./store";
-import { NOTE_DEL } from "../../layout/note";
+import { drop, StoreResult, storeValue } from "./store";
+import * as Text from "../../generated/texts";
 
 /** One key of get, gets, gat or gats. What is no string counts as not there, as it does for MGET. */
 export function memcachedGet(): void {
@@ -39,7 +40,8 @@ export function memcachedGet(): void {
 }
 
 export function memcachedStore(): void {
-  const outcome = storeValue(third());
+  const result = outStructure<StoreResult>();
+  const outcome = storeValue(result, third());
   if (!has(MC_QUIET)) line(textOf(outcome));
 }
 
@@ -61,16 +63,17 @@ export function memcachedDelete(): void {
   const item = findKey();
   count(item == 0 ? STAT_MC_DELETE_MISSES : STAT_MC_DELETE_HITS);
   if (item != 0) {
-    removeItem(root, place, hash, item);
+    removeItem(root, lastPlace(), hash, item);
     noteChange(NOTE_DEL);
   }
   if (!has(MC_QUIET)) line(item == 0 ? Text.MC_NOT_FOUND : Text.MC_DELETED);
 }
 
 export function memcachedDelta(): void {
-  const outcome = changeNumber();
+  const counter = outStructure<Counter>();
+  const outcome = changeNumber(counter);
   if (has(MC_QUIET)) return;
-  if (outcome == STORED) numberLine(number);
+  if (outcome == STORED) numberLine(counter.value);
   else if (outcome == NOT_FOUND) line(Text.MC_NOT_FOUND);
   else if (outcome == NOT_NUMERIC) line(Text.MC_NOT_NUMERIC);
   else if (outcome == NO_MEMORY) line(Text.MC_OUT_OF_MEMORY_DELTA);

@@ -1,14 +1,12 @@
 /** Values that memcached's protocols write: strings whose item has an extension. */
 import { copyBytes } from "../../base/bytes";
-import {
-  adoptBlob, argData, argLength, clock, database, hash, isExternal, root,
-} from "../../command/context";
+import { adoptBlob, argData, argLength, clock, database, hash, isExternal, root } from "../../command/context";
 import { keyBytes, keyData } from "../../command/key";
 import { makeRoom } from "../../eviction/room";
-import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
+import { BLOB_HEADER, dropBlob, formatBlob } from "../../keyspace/blob";
 import { setExtension } from "../../keyspace/extension";
 import {
-  EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, inlineLength, INLINE_ITEM_MAX, overhead,
+  EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, inlineLength, overhead,
   SEPARATE, setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";

@@ -4,8 +4,8 @@ import { copyBytes } from "../../base/bytes";
 import { writeUnsigned } from "../../base/decimal";
 import { argLength } from "../../command/context";
 import { keyBytes, keyData } from "../../command/key";
-import { moveOut, out } from "../../wire/reply";
 import { MC_BASE64 } from "../../layout/memcached";
+import { moveOut, out } from "../../wire/reply";
 import { has, third, words } from "./options";
 
 export const LETTER_K: u32 = 0x6b;

@@ -1,18 +1,20 @@
 /** INCR, DECR, INCRBY, DECRBY, INCRBYFLOAT. */
-import { NOTE_INCRBY, NOTE_INCRBYFLOAT } from "../../layout/note";
-import { readSigned, value, writeSigned } from "../../base/decimal";
-import * as LongDouble from "../../base/long-double";
-import { integerValue, readInteger } from "../../command/arguments";
+import { parsedInteger, readSigned, writeSigned } from "../../base/decimal";
+import { lastInteger, readInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { makeRoom } from "../../eviction/room";
-import { DECREMENT_OVERFLOW, INCREMENT_NOT_FINITE, INCREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER } from "../../generated/texts";
-import { SCRATCH_TEXT } from "../../layout/memory";
+import {
+  DECREMENT_OVERFLOW, INCREMENT_NOT_FINITE, INCREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER,
+} from "../../generated/texts";
 import { noteChange } from "../../keyspace/keys";
+import { SCRATCH_TEXT } from "../../layout/memory";
+import { NOTE_INCRBY, NOTE_INCRBYFLOAT } from "../../layout/note";
 import { abandon } from "../../wire/reply";
 import { bulk, integer } from "../../wire/resp";
 import { isString, itemSize, KEEP_EXPIRY, putString, stringData, stringLength } from "./value";
+import * as LongDouble from "../../base/long-double";
 
 /** Longest text of a 64-bit integer. */
 const INTEGER_MAX: u32 = 20;
@@ -26,13 +28,13 @@ export function decr(): void {
 }
 
 export function incrby(): void {
-  if (readInteger(nextArg(firstArg))) add(integerValue);
+  if (readInteger(nextArg(firstArg))) add(lastInteger());
 }
 
 export function decrby(): void {
   if (!readInteger(nextArg(firstArg))) return;
-  if (integerValue == i64.MIN_VALUE) error(DECREMENT_OVERFLOW);
-  else add(-integerValue);
+  if (lastInteger() == i64.MIN_VALUE) error(DECREMENT_OVERFLOW);
+  else add(-lastInteger());
 }
 
 function add(delta: i64): void {
@@ -48,7 +50,7 @@ function add(delta: i64): void {
       error(NOT_AN_INTEGER);
       return;
     }
-    n = value;
+    n = parsedInteger();
   }
   if ((delta < 0 && n < i64.MIN_VALUE - delta) || (delta > 0 && n > i64.MAX_VALUE - delta)) {
     error(INCREMENT_OVERFLOW);

@@ -4,9 +4,6 @@
  *   u8 type | string | u16 version of the format | u64 checksum of all before
  *
  * Megabytes are copied in steps, as they are: compressing them would take long.
- *
- *   job   a = blob of the answer, b = bytes of it that are complete, c = the value's blob, d = bytes of it that are copied
- *         x = checksum of what is complete
  */
 import { outOfMemory } from "../../command/errors";
 import { readKey } from "../../command/key";
@@ -22,6 +19,18 @@ import { stringData, stringLength } from "./value";
 
 /** Behind the value. */
 export const FOOTER: u32 = 10;
+
+@unmanaged
+export class DumpJob extends Job {
+  /** Blob for the reply. */
+  reply: u32;
+  bytesWritten: u32;
+  /** The value's blob, to which the job holds a reference. */
+  value: u32;
+  bytesCopied: u32;
+  /** Checksum of the reply so far. */
+  crc: u64;
+}
 
 export function dump(): void {
   const item = readKey();
@@ -43,32 +52,32 @@ export function dump(): void {
     finish(answer, <u32>(end - start), 0, 0);
     return;
   }
-  const job = startJob(JOB_DUMP);
+  const job = startJob<DumpJob>(JOB_DUMP);
   if (job == null) {
     dropBlob(answer);
     outOfMemory();
     return;
   }
-  job.a = <u32>answer;
-  job.b = <u32>(writeLength(start + 1, length) - start);
-  job.x = crc64(0, start, job.b);
+  job.reply = <u32>answer;
+  job.bytesWritten = <u32>(writeLength(start + 1, length) - start);
+  job.crc = crc64(0, start, job.bytesWritten);
   // Whoever changes the key meanwhile changes another copy.
-  job.c = <u32>blobOfItem(item);
-  shareBlob(job.c);
+  job.value = <u32>blobOfItem(item);
+  shareBlob(job.value);
 }
 
 /** One step of the job; true when it was the last. */
-export function stepDump(job: Job): bool {
-  const left = blobLength(job.c) - job.d;
+export function stepDump(job: DumpJob): bool {
+  const left = blobLength(job.value) - job.bytesCopied;
   const count = min(left, SLICE);
-  const to = blobData(job.a) + job.b;
-  memory.copy(to, blobData(job.c) + job.d, count);
-  job.x = crc64(job.x, to, count);
-  job.b += count;
-  job.d += count;
+  const to = blobData(job.reply) + job.bytesWritten;
+  memory.copy(to, blobData(job.value) + job.bytesCopied, count);
+  job.crc = crc64(job.crc, to, count);
+  job.bytesWritten += count;
+  job.bytesCopied += count;
   if (count < left) return false;
-  dropBlob(job.c);
-  finish(job.a, job.b, job.x, job.b);
+  dropBlob(job.value);
+  finish(job.reply, job.bytesWritten, job.crc, job.bytesWritten);
   return true;
 }
 

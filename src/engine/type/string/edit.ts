@@ -1,29 +1,24 @@
 /**
  * Changing a part of a string. The value is made long enough where it lies if it can be, else it moves to a block with
  * room to grow. Copying or clearing megabytes is a job:
- *
- *   job   a = blob that gets the new value, b = bytes of it that are done, c = length that the value shall have
- *         d = what held the old value: its blob, or the item; 0 if the key did not exist
- *         e = offset in the frame of the argument to write (0: none), f = bytes of it written, x = where it goes
  */
-import { NOTE_APPEND, NOTE_SETRANGE } from "../../layout/note";
-import { dispatch } from "../../command/dispatch";
 import { argData, argLength, command, frame, hash } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { noteBlobSize } from "../../eviction/queues";
 import { makeRoom } from "../../eviction/room";
+import { APPEND } from "../../generated/commands";
 import { Job, JOB_EDIT, SLICE, startJob } from "../../job/job";
 import {
   BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, isShared, setBlobLength,
 } from "../../keyspace/blob";
+import { renewCas } from "../../keyspace/extension";
 import {
   blobOfItem, flagsOf, INLINE_ITEM_MAX, inlineLength, itemBytes, RAW, SEPARATE, setFlags, setInlineLength, valueField,
 } from "../../keyspace/item";
-import { renewCas } from "../../keyspace/extension";
-import { APPEND } from "../../generated/commands";
-import { noteChange, place } from "../../keyspace/keys";
+import { lastPlace, noteChange } from "../../keyspace/keys";
 import { moveItem } from "../../keyspace/move";
+import { NOTE_APPEND, NOTE_SETRANGE } from "../../layout/note";
 import { extend, sizeOf, takeRun } from "../../memory/heap";
 import { preserve } from "../../snapshot/copy-on-write";
 import { abandon } from "../../wire/reply";
@@ -31,6 +26,23 @@ import { integer } from "../../wire/resp";
 import { itemSize, KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
 
 const LARGE: u32 = 4 * 1024 * 1024;
+
+@unmanaged
+export class EditJob extends Job {
+  /** Blob for the new value. */
+  blob: u32;
+  /** Bytes of `blob` copied or zeroed so far. */
+  bytesDone: u32;
+  /** Final length of the value. */
+  length: u32;
+  /** The blob or item that held the old value; 0 if the key did not exist. */
+  oldHolder: u32;
+  /** Offset in the frame of the argument to write; 0 if there is none. */
+  argOffset: u32;
+  argBytesDone: u32;
+  /** Offset in the value at which the argument is written. */
+  writeOffset: u32;
+}
 
 /** A value that grows again and again shall not be copied every time. */
 @inline
@@ -61,7 +73,7 @@ export function lengthen(item: usize, length: u32): usize {
   if (item == 0) return createZeroed(length);
   const size = itemBytes(item) - inlineLength(item) + length;
   if ((flagsOf(item) & SEPARATE) != 0 || size > INLINE_ITEM_MAX) return toNewBlob(item, old, length, more);
-  item = moveItem(item, place, min<u32>(size + more, INLINE_ITEM_MAX));
+  item = moveItem(item, lastPlace(), min<u32>(size + more, INLINE_ITEM_MAX));
   if (item == 0) {
     outOfMemory();
     return 0;
@@ -186,61 +198,62 @@ function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
     outOfMemory();
     return 0;
   }
-  job.a = <u32>blob;
-  job.b = done;
-  job.c = length;
-  job.d = holder(item);
-  job.e = arg == 0 ? 0 : <u32>(arg - frame);
-  job.x = offset;
+  job.blob = <u32>blob;
+  job.bytesDone = done;
+  job.length = length;
+  job.oldHolder = holder(item);
+  job.argOffset = arg == 0 ? 0 : <u32>(arg - frame);
+  job.writeOffset = offset;
   return 0;
 }
 
-function startEditJob(blob: usize): Job | null {
+function startEditJob(blob: usize): EditJob | null {
   if (blob == 0) return null;
-  return startJob(JOB_EDIT);
+  return startJob<EditJob>(JOB_EDIT);
 }
 
-/** One step of the job; true when it was the last. */
-export function stepEdit(job: Job): bool {
+export const EDIT_UNFINISHED: u32 = 0;
+export const EDIT_DONE: u32 = 1;
+/** The job is over, and the caller must run the command again. */
+export const EDIT_RERUN: u32 = 2;
+
+/** Runs one step of the job. Returns EDIT_... */
+export function stepEdit(job: EditJob): u32 {
   const item = findKey();
-  if (holder(item) != job.d) {
+  if (holder(item) != job.oldHolder) {
     // The key expired or was given up meanwhile: begin anew with what is there now.
-    if (job.a != job.d) dropBlob(job.a);
-    dispatch();
-    return true;
+    if (job.blob != job.oldHolder) dropBlob(job.blob);
+    return EDIT_RERUN;
   }
   const old: u32 = item == 0 ? 0 : stringLength(item);
-  if (job.b < old) {
-    const bytes = min<u32>(old - job.b, SLICE);
-    memory.copy(blobData(job.a) + job.b, stringData(item) + job.b, bytes);
-    job.b += bytes;
-    return false;
+  if (job.bytesDone < old) {
+    const bytes = min<u32>(old - job.bytesDone, SLICE);
+    memory.copy(blobData(job.blob) + job.bytesDone, stringData(item) + job.bytesDone, bytes);
+    job.bytesDone += bytes;
+    return EDIT_UNFINISHED;
   }
-  const clearTo = job.e == 0 ? job.c : <u32>job.x;
-  if (job.b < clearTo) {
-    const bytes = min<u32>(clearTo - job.b, SLICE);
-    memory.fill(blobData(job.a) + job.b, 0, bytes);
-    job.b += bytes;
-    return false;
+  const clearTo = job.argOffset == 0 ? job.length : job.writeOffset;
+  if (job.bytesDone < clearTo) {
+    const bytes = min<u32>(clearTo - job.bytesDone, SLICE);
+    memory.fill(blobData(job.blob) + job.bytesDone, 0, bytes);
+    job.bytesDone += bytes;
+    return EDIT_UNFINISHED;
   }
-  if (job.e != 0) {
-    const arg: usize = frame + job.e;
-    const bytes = min<u32>(argLength(arg) - job.f, SLICE);
-    memory.copy(blobData(job.a) + <u32>job.x + job.f, argData(arg) + job.f, bytes);
-    job.f += bytes;
-    if (job.f < argLength(arg)) return false;
+  if (job.argOffset != 0) {
+    const arg: usize = frame + job.argOffset;
+    const bytes = min<u32>(argLength(arg) - job.argBytesDone, SLICE);
+    memory.copy(blobData(job.blob) + job.writeOffset + job.argBytesDone, argData(arg) + job.argBytesDone, bytes);
+    job.argBytesDone += bytes;
+    if (job.argBytesDone < argLength(arg)) return EDIT_UNFINISHED;
   }
   if (item != 0) {
     preserve(item);
     renewCas(item);
   }
-  setBlobLength(job.a, job.c);
-  if (job.a != job.d && install(item, job.a) == 0) return true;
-  if (job.e == 0) {
-    dispatch();
-  } else {
-    noteChange(command == APPEND ? NOTE_APPEND : NOTE_SETRANGE);
-    integer(job.c);
-  }
-  return true;
+  setBlobLength(job.blob, job.length);
+  if (job.blob != job.oldHolder && install(item, job.blob) == 0) return EDIT_DONE;
+  if (job.argOffset == 0) return EDIT_RERUN;
+  noteChange(command == APPEND ? NOTE_APPEND : NOTE_SETRANGE);
+  integer(job.length);
+  return EDIT_DONE;
 }

@@ -1,18 +1,17 @@
 /** GET, STRLEN, GETDEL, GETEX, GETSET, and one key's part of MGET. */
-import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST, NOTE_SET } from "../../layout/note";
-import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
-import { argc, argData, argLength, firstArg, hash, nextArg, root } from "../../command/context";
-import { outOfMemory, syntaxError, wrongType } from "../../command/errors";
-import { expiryTime, expiryUnit, readExpiry } from "../../command/expiry-option";
-import { findKey, keyBytes, keyData, readKey } from "../../command/key";
-import { EXPIRED_NOW, expire } from "../../keyspace/expire";
 import { PERSIST, wordOf } from "../../base/words";
+import { argc, argData, argLength, firstArg, hash, nextArg, root } from "../../command/context";
+import { syntaxError, wrongType } from "../../command/errors";
+import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
+import { findKey, readKey } from "../../command/key";
 import { makeRoom } from "../../eviction/room";
+import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
+import { expire, EXPIRED_NOW } from "../../keyspace/expire";
 import { blobOfItem, EXPIRY_FIELDS, flagsOf, itemBytes, SEPARATE } from "../../keyspace/item";
-import { clearExpiry, findToRead, noteChange, place, removeItem } from "../../keyspace/keys";
+import { clearExpiry, findToRead, lastPlace, noteChange, removeItem } from "../../keyspace/keys";
+import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { bulk, bulkOfBlob, integer, nil } from "../../wire/resp";
-import { putArgument } from "./put";
-import { isString, itemSize, NO_EXPIRY, stringData, stringLength } from "./value";
+import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
 
 /** Replies with the value of a string item. */
 export function replyString(item: usize): void {
@@ -59,19 +58,8 @@ export function mgetPart(): void {
 export function getdel(): void {
   const item = readKey();
   if (!replyStringOrNil(item) || item == 0) return;
-  removeItem(root, place, hash, item);
+  removeItem(root, lastPlace(), hash, item);
   noteChange(NOTE_DEL);
-}
-
-export function getset(): void {
-  const value = nextArg(firstArg);
-  if (!makeRoom(itemSize(keyBytes(), argLength(value), false))) {
-    outOfMemory();
-    return;
-  }
-  const item = readKey();
-  if (!replyStringOrNil(item)) return;
-  if (putArgument(item, firstArg, hash, value, NO_EXPIRY)) noteChange(NOTE_SET);
 }
 
 export function getex(): void {
@@ -105,12 +93,13 @@ export function getex(): void {
     wrongType();
     return;
   }
-  if (unit >= 0 && !readExpiry(time, unit, INVALID_EXPIRE_GETEX)) return;
+  const expiryTime = unit >= 0 ? readExpiry(time, unit, INVALID_EXPIRE_GETEX) : NO_EXPIRY;
+  if (expiryTime == INVALID_TIME) return;
   replyString(item);
   if (persist) {
     if (clearExpiry(root, item)) noteChange(NOTE_PERSIST);
   } else if (unit >= 0) {
-    const outcome = expire(item, place, hash, expiryTime);
+    const outcome = expire(item, lastPlace(), hash, expiryTime);
     noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
   }
 }

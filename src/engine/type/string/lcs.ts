@@ -2,26 +2,23 @@
  * LCS: the longest common subsequence by dynamic programming (Wagner and Fischer, 1974), as Redis does it. The work
  * space is one block: its state, a copy of both strings, and a table of (a + 1) x (b + 1) lengths. Filling the table
  * and walking back through it are done in steps.
- *
- *   job   a = work space
  */
+import { firstOf, secondOf } from "../../base/pair";
 import { IDX, LEN, wordOf } from "../../base/words";
-import { integerValue, readInteger } from "../../command/arguments";
-import { argc, argData, argLength, command, firstArg, nextArg, root } from "../../command/context";
+import { lastInteger, readInteger } from "../../command/arguments";
+import { argc, argData, argLength, command, firstArg, nextArg } from "../../command/context";
 import { error, syntaxError } from "../../command/errors";
 import { LCS_VALUES } from "../../generated/commands";
 import {
-  LCS_BOTH, LCS_OUT_OF_MEMORY, LCS_NOT_STRINGS, LCS_MEMORY_LIMIT, LCS_WORD_LEN, LCS_WORD_MATCHES,
+  LCS_BOTH, LCS_MEMORY_LIMIT, LCS_NOT_STRINGS, LCS_OUT_OF_MEMORY, LCS_WORD_LEN, LCS_WORD_MATCHES,
 } from "../../generated/texts";
-import { hashOf } from "../../index/hash";
 import { Job, JOB_LCS, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { findToRead } from "../../keyspace/keys";
 import { give, takeWork } from "../../memory/heap";
 import { state } from "../../state";
 import { abandon } from "../../wire/reply";
 import { array, bulkOfBlob, integer, map, text } from "../../wire/resp";
-import { isString, stringData, stringLength } from "./value";
+import { NOT_A_STRING, readOperand } from "./operand";
 
 /** Cells or moves of a step. */
 const STEP: u32 = SLICE / 4;
@@ -66,6 +63,12 @@ const FILL: u32 = 0;
 const COUNT: u32 = 1;
 const EMIT: u32 = 2;
 
+@unmanaged
+export class LcsJob extends Job {
+  /** Address of the workspace. */
+  space: u32;
+}
+
 @inline
 function cell(row: u32, column: u32): usize {
   return table + ((row * (bLength + 1) + column) << 2);
@@ -86,7 +89,7 @@ function readOptions(): bool {
       arg = nextArg(arg);
       i++;
       if (!readInteger(arg)) return false;
-      minMatch = max<i64>(integerValue, 0);
+      minMatch = max<i64>(lastInteger(), 0);
     } else {
       syntaxError();
       return false;
@@ -113,28 +116,14 @@ function isLongWord(arg: usize, length: u32, head: u64, tail: u32): bool {
 
 /** Finds both strings; false when one is something else. */
 function openStrings(): bool {
-  if (!openString(firstArg)) return false;
-  a = found;
-  aLength = foundLength;
-  if (!openString(nextArg(firstArg))) return false;
-  b = found;
-  bLength = foundLength;
-  return true;
-}
-
-let found: usize = 0;
-let foundLength: u32 = 0;
-
-function openString(arg: usize): bool {
-  if (command == LCS_VALUES) {
-    found = argData(arg);
-    foundLength = argLength(arg);
-    return true;
-  }
-  const item = findToRead(root, argData(arg), argLength(arg), hashOf(argData(arg), argLength(arg)));
-  if (item != 0 && !isString(item)) return false;
-  found = item == 0 ? 0 : stringData(item);
-  foundLength = item == 0 ? 0 : stringLength(item);
+  const aOperand = readOperand(firstArg, command == LCS_VALUES);
+  if (aOperand == NOT_A_STRING) return false;
+  a = firstOf(aOperand);
+  aLength = secondOf(aOperand);
+  const bOperand = readOperand(nextArg(firstArg), command == LCS_VALUES);
+  if (bOperand == NOT_A_STRING) return false;
+  b = firstOf(bOperand);
+  bLength = secondOf(bOperand);
   return true;
 }
 
@@ -182,18 +171,18 @@ export function lcs(): void {
     dropSpace(space);
     return;
   }
-  const job = startJob(JOB_LCS);
+  const job = startJob<LcsJob>(JOB_LCS);
   if (job == null) {
     dropSpace(space);
     error(LCS_OUT_OF_MEMORY);
     return;
   }
-  job.a = <u32>changetype<usize>(space);
+  job.space = <u32>changetype<usize>(space);
 }
 
 /** One step of the job; true when it was the last. */
-export function stepLcs(job: Job): bool {
-  const space = changetype<Space>(job.a);
+export function stepLcs(job: LcsJob): bool {
+  const space = changetype<Space>(job.space);
   enter(space);
   readOptions();
   if (!advance(space)) return false;

@@ -1,14 +1,14 @@
 /** Writing whole values: SET, SETNX, SETEX, PSETEX, and one pair of MSET. */
-import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { GET as GET_WORD, KEEPTTL, NX, wordOf, XX } from "../../base/words";
-import { argc, argData, argLength, adoptBlob, firstArg, hash, isExternal, nextArg, root } from "../../command/context";
+import { adoptBlob, argc, argData, argLength, firstArg, hash, isExternal, nextArg, root } from "../../command/context";
 import { outOfMemory, syntaxError } from "../../command/errors";
-import { expiryTime, expiryUnit, readExpiry, SECONDS } from "../../command/expiry-option";
-import { findKey, keyBytes, keyData, readKey } from "../../command/key";
+import { expiryUnit, INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
+import { findKey, keyBytes, readKey } from "../../command/key";
 import { makeRoom } from "../../eviction/room";
 import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SET, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
 import { find, noteChange, noteChangeOf } from "../../keyspace/keys";
+import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { noteKey } from "../../notify";
 import { abandon } from "../../wire/reply";
 import { boolean, nil, ok } from "../../wire/resp";
@@ -76,7 +76,8 @@ function setWithOptions(value: usize): void {
     }
     arg = nextArg(arg);
   }
-  if (unit >= 0 && !readExpiry(time, unit, INVALID_EXPIRE_SET)) return;
+  const expiryTime = unit >= 0 ? readExpiry(time, unit, INVALID_EXPIRE_SET) : NO_EXPIRY;
+  if (expiryTime == INVALID_TIME) return;
   if (!roomFor(firstArg, value, unit >= 0 || keep)) return;
 
   const item = wantsOld ? readKey() : findKey();
@@ -114,7 +115,8 @@ export function psetex(): void {
 function setWithTime(unit: u32, invalid: u32): void {
   const time = nextArg(firstArg);
   const value = nextArg(time);
-  if (!readExpiry(time, unit, invalid)) return;
+  const expiryTime = readExpiry(time, unit, invalid);
+  if (expiryTime == INVALID_TIME) return;
   if (!roomFor(firstArg, value, true)) return;
   if (!putArgument(findKey(), firstArg, hash, value, expiryTime)) return;
   noteChange(NOTE_SET);
@@ -133,4 +135,15 @@ export function msetOne(key: usize, keyHash: u64): bool {
   if (!putArgument(item, key, keyHash, value, NO_EXPIRY)) return false;
   noteChangeOf(NOTE_SET, key);
   return true;
+}
+
+export function getset(): void {
+  const value = nextArg(firstArg);
+  if (!makeRoom(itemSize(keyBytes(), argLength(value), false))) {
+    outOfMemory();
+    return;
+  }
+  const item = readKey();
+  if (!replyStringOrNil(item)) return;
+  if (putArgument(item, firstArg, hash, value, NO_EXPIRY)) noteChange(NOTE_SET);
 }

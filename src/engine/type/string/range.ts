@@ -1,6 +1,5 @@
 /** GETRANGE (SUBSTR), SETRANGE, APPEND. */
-import { NOTE_APPEND } from "../../layout/note";
-import { integerValue, readInteger } from "../../command/arguments";
+import { lastInteger, readInteger } from "../../command/arguments";
 import { argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, readKey } from "../../command/key";
@@ -8,6 +7,7 @@ import { makeRoom } from "../../eviction/room";
 import { OFFSET_OUT_OF_RANGE, STRING_TOO_LONG } from "../../generated/texts";
 import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
+import { NOTE_APPEND } from "../../layout/note";
 import { state } from "../../state";
 import { bulk, bulkOfBlob, integer } from "../../wire/resp";
 import { writeAt } from "./edit";
@@ -17,9 +17,9 @@ import { isString, itemSize, NO_EXPIRY, stringData, stringLength } from "./value
 export function getrange(): void {
   const startArg = nextArg(firstArg);
   if (!readInteger(startArg)) return;
-  let start = integerValue;
+  let start = lastInteger();
   if (!readInteger(nextArg(startArg))) return;
-  let end = integerValue;
+  let end = lastInteger();
   const item = readKey();
   if (item != 0 && !isString(item)) {
     wrongType();
@@ -53,7 +53,7 @@ export function allowsLength(offset: i64, bytes: u32): bool {
 export function setrange(): void {
   const offsetArg = nextArg(firstArg);
   if (!readInteger(offsetArg)) return;
-  const offset = integerValue;
+  const offset = lastInteger();
   if (offset < 0) {
     error(OFFSET_OUT_OF_RANGE);
     return;

@@ -1,28 +1,26 @@
 /**
  * RESTORE: makes a key of what DUMP has returned, here or in Redis. The checksum of megabytes is computed in steps.
- *
- *   job   a = bytes of the payload that have been looked at, x = their checksum
  */
 import { ABSTTL, FREQ, IDLETIME, REPLACE, wordOf } from "../../base/words";
-import { integerValue, readInteger } from "../../command/arguments";
+import { lastInteger, readInteger } from "../../command/arguments";
 import { argc, argData, argLength, clock, firstArg, hash, nextArg, now, root, toOwnTime } from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { makeRoom } from "../../eviction/room";
 import {
-  BAD_PAYLOAD, BUSY_KEY, INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL, NO_HASHES, NO_LISTS, NO_MODULES, NO_SETS, NO_SORTED_SETS, NO_STREAMS,
-  WRONG_PAYLOAD,
+  BAD_PAYLOAD, BUSY_KEY, INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL, NO_HASHES, NO_LISTS, NO_MODULES, NO_SETS,
+  NO_SORTED_SETS, NO_STREAMS, WRONG_PAYLOAD,
 } from "../../generated/texts";
 import { Job, JOB_RESTORE, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
 import { COUNT_MASK, COUNT_ONE, flagsOf, INLINE_ITEM_MAX, setAccessClock, setFlags } from "../../keyspace/item";
-import { noteChange, place, removeItem } from "../../keyspace/keys";
+import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_RESTORE } from "../../layout/note";
 import { RDB_KEY_META, RDB_STRING } from "../../layout/rdb";
 import { takeRun } from "../../memory/heap";
 import { crc64 } from "../../snapshot/rdb/crc64";
-import { data, length, openPiece, readBody, readByte, readHead } from "../../snapshot/rdb/read";
+import { lastStringData, lastStringLength, openPiece, readBody, readByte, readHead } from "../../snapshot/rdb/read";
 import { beginSkip, KEY_META_LAYOUT, skip } from "../../snapshot/rdb/skip";
 import { ok } from "../../wire/resp";
 import { FOOTER } from "./dump";
@@ -35,6 +33,13 @@ let idleSeconds: i64 = -1;
 let frequency: i64 = -1;
 /** When the key expires, in milliseconds since 1970; 0: never. */
 let expiry: i64 = 0;
+
+@unmanaged
+export class RestoreJob extends Job {
+  /** Checksum of the first `bytesChecked` bytes of the payload. */
+  crc: u64;
+  bytesChecked: u32;
+}
 
 @inline
 function payload(): usize {
@@ -51,21 +56,21 @@ export function restore(): void {
   const bytes = argLength(payload());
   if (bytes <= SLICE) {
     check(bytes < FOOTER ? 0 : crc64(0, argData(payload()), bytes - 8));
-  } else if (startJob(JOB_RESTORE) == null) {
+  } else if (startJob<RestoreJob>(JOB_RESTORE) == null) {
     outOfMemory();
   }
 }
 
 /** One step of the job; true when it was the last. */
-export function stepRestore(job: Job): bool {
-  const left = argLength(payload()) - 8 - job.a;
+export function stepRestore(job: RestoreJob): bool {
+  const left = argLength(payload()) - 8 - job.bytesChecked;
   const count = min(left, SLICE);
-  job.x = crc64(job.x, argData(payload()) + job.a, count);
-  job.a += count;
+  job.crc = crc64(job.crc, argData(payload()) + job.bytesChecked, count);
+  job.bytesChecked += count;
   if (count < left) return false;
   readOptions();
   readExpiry();
-  check(job.x);
+  check(job.crc);
   return true;
 }
 
@@ -98,18 +103,18 @@ function readOptions(): bool {
 function readUse(word: u64, arg: usize): bool {
   if (!readInteger(arg)) return false;
   if (word == IDLETIME) {
-    idleSeconds = integerValue;
+    idleSeconds = lastInteger();
     if (idleSeconds < 0) error(INVALID_IDLETIME);
     return idleSeconds >= 0;
   }
-  frequency = integerValue;
+  frequency = lastInteger();
   if (<u64>frequency > 255) error(INVALID_FREQ);
   return <u64>frequency <= 255;
 }
 
 function readExpiry(): bool {
   if (!readInteger(nextArg(firstArg))) return false;
-  expiry = integerValue;
+  expiry = lastInteger();
   if (expiry < 0 || (!isAbsolute && expiry > i64.MAX_VALUE - now)) {
     error(INVALID_TTL);
     return false;
@@ -163,17 +168,17 @@ function problemOf(type: u32): u32 {
 
 /** Sets the key to the string whose head has been read. */
 function put(): void {
-  const isShort = length <= INLINE_ITEM_MAX;
-  if (!makeRoom(isShort ? itemSize(keyBytes(), length, expiry != 0) : BLOB_HEADER + length)) {
+  const isShort = lastStringLength() <= INLINE_ITEM_MAX;
+  if (!makeRoom(isShort ? itemSize(keyBytes(), lastStringLength(), expiry != 0) : BLOB_HEADER + lastStringLength())) {
     outOfMemory();
     return;
   }
-  const blob = isShort ? 0 : takeRun(BLOB_HEADER + length, 0);
+  const blob = isShort ? 0 : takeRun(BLOB_HEADER + lastStringLength(), 0);
   if (!isShort && blob == 0) {
     outOfMemory();
     return;
   }
-  if (blob != 0) formatBlob(blob, length);
+  if (blob != 0) formatBlob(blob, lastStringLength());
   if (!readBody(isShort ? SCRATCH_LIST : blobData(blob))) {
     if (blob != 0) dropBlob(blob);
     error(BAD_PAYLOAD);
@@ -183,14 +188,14 @@ function put(): void {
   if (expiry != 0 && expiry <= now) {
     if (blob != 0) dropBlob(blob);
     if (old != 0) {
-      removeItem(root, place, hash, old);
+      removeItem(root, lastPlace(), hash, old);
       noteChange(NOTE_DEL);
     }
     ok();
     return;
   }
   const item = blob == 0
-    ? putString(old, keyData(), keyBytes(), hash, data, length, expiry == 0 ? NO_EXPIRY : expiry)
+    ? putString(old, keyData(), keyBytes(), hash, lastStringData(), lastStringLength(), expiry == 0 ? NO_EXPIRY : expiry)
     : putLong(old, blob);
   if (item == 0) {
     outOfMemory();
@@ -203,7 +208,7 @@ function put(): void {
 
 function putLong(old: usize, blob: usize): usize {
   // What was not compressed still lies in the payload.
-  if (data != blobData(blob)) memory.copy(blobData(blob), data, length);
+  if (lastStringData() != blobData(blob)) memory.copy(blobData(blob), lastStringData(), lastStringLength());
   const item = putBlob(old, keyData(), keyBytes(), hash, blob, expiry);
   if (item == 0) dropBlob(blob);
   return item;

@@ -2,12 +2,12 @@
  * String values. Short ones lie in their item, behind the key; long ones in a blob (keyspace/blob.ts). A value is
  * replaced in place when it needs the same size of block, which is what most writes to a cache do.
  */
-import { clock, database, root } from "../../command/context";
 import { copyBytes } from "../../base/bytes";
+import { clock, database, root } from "../../command/context";
 import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../../keyspace/blob";
 import {
-  blobOfItem, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, inlineLength, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
-  setFlags, setInlineLength, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
+  blobOfItem, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, inlineLength, overhead,
+  RAW, SEPARATE, setFlags, setInlineLength, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";

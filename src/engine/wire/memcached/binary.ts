@@ -1,4 +1,5 @@
 /** Heads of binary requests (layout/memcached-binary.ts): each becomes a frame, which a value may have to be added to. */
+import { Pair, pair } from "../../base/pair";
 import {
   MC_BINARY_DELETE, MC_BINARY_DELTA, MC_BINARY_GAT, MC_BINARY_GET, MC_BINARY_LOCAL, MC_BINARY_REFUSED, MC_BINARY_STATUS,
   MC_BINARY_STORE,
@@ -11,19 +12,16 @@ import {
   MC_OPCODE, MC_QUIET, MC_TIME, MC_TOUCH, MC_WITH_KEY, MC_WITH_VALUE, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND,
   MODE_REPLACE, MODE_SET,
 } from "../../layout/memcached";
-import * as B from "../../layout/memcached-binary";
-import { addOptions, beginKeyed, routeMemcached } from "./frame";
-import { CLOSING, FRAMED_VALUE, isTooLarge, setValueLength, swallow } from "./text";
 import { beginRequest } from "../request";
+import { addOptions, beginKeyed, routeMemcached } from "./frame";
+import { CLOSING, FRAMED_VALUE, isTooLarge, swallow } from "./pending";
+import * as B from "../../layout/memcached-binary";
 
 /** More must come before a head can be understood. */
 export const BINARY_UNFINISHED: u32 = 102;
 /** Name and password are not longer. */
 const SASL_MAX: u32 = 1024;
 const NOT_MADE: u32 = 0xffffffff;
-
-/** Where the head, with extras and key, ends. */
-export let headEnd: usize = 0;
 
 // The head that is being read.
 let head: usize = 0;
@@ -49,22 +47,21 @@ function keyAt(): usize {
 }
 
 /** Frames the head at `at`. Returns FRAMED_..., or BINARY_UNFINISHED. */
-export function binaryHead(connection: usize, at: usize, end: usize): u32 {
-  if (end - at < B.BINARY_HEADER) return BINARY_UNFINISHED;
+export function binaryHead(connection: usize, at: usize, end: usize): Pair {
+  if (end - at < B.BINARY_HEADER) return pair(BINARY_UNFINISHED, <u32>at);
   head = at;
-  headEnd = end;
-  if (load<u8>(at) != B.BINARY_REQUEST) return FRAMED_BROKEN;
+  if (load<u8>(at) != B.BINARY_REQUEST) return pair(FRAMED_BROKEN, <u32>end);
   opcode = load<u8>(at, 1);
   keyBytes = bswap<u16>(load<u16>(at, 2));
   extras = load<u8>(at, 4);
   body = big32(at + 8);
-  if (keyBytes + extras > body) return refuseAndClose(connection, B.STATUS_UNKNOWN);
-  if (keyBytes > MC_KEY_MAX) return refuseAndClose(connection, B.STATUS_INVALID);
-  if (!isAllowed(connection)) return refuseAndClose(connection, B.STATUS_AUTH);
+  if (keyBytes + extras > body) return pair(refuseAndClose(connection, B.STATUS_UNKNOWN), <u32>end);
+  if (keyBytes > MC_KEY_MAX) return pair(refuseAndClose(connection, B.STATUS_INVALID), <u32>end);
+  if (!isAllowed(connection)) return pair(refuseAndClose(connection, B.STATUS_AUTH), <u32>end);
   const size = B.BINARY_HEADER + extras + keyBytes;
-  if (end - at < size) return BINARY_UNFINISHED;
-  headEnd = at + size;
-  return isRequest() ? frameRequest(connection) : refuseAndClose(connection, B.STATUS_INVALID);
+  if (end - at < size) return pair(BINARY_UNFINISHED, <u32>at);
+  const result = isRequest() ? frameRequest(connection) : refuseAndClose(connection, B.STATUS_INVALID);
+  return pair(result, <u32>at + size);
 }
 
 function isAllowed(connection: usize): bool {
@@ -193,8 +190,7 @@ function frameStore(connection: usize, mode: u32, bits: u32): u32 {
 
 function value(connection: usize): u32 {
   store<u32>(connection, 0, CONN_BITS);
-  setValueLength(body - extras - keyBytes);
-  return FRAMED_VALUE;
+  return FRAMED_VALUE | (body - extras - keyBytes);
 }
 
 function frameDelta(connection: usize, bits: u32): u32 {

@@ -13,7 +13,8 @@ import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
 import { mayRun } from "../rights";
-import { local, remote, shardOf } from "../route";
+import { local, remote } from "../route";
+import { shardOf } from "../sharding";
 import { framer, stage } from "../staging";
 
 /** Begins a frame whose first argument is its key. */

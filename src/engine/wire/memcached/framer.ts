@@ -7,13 +7,14 @@
  *   - a value that has not arrived in full waits in the request's block;
  *   - a `get` whose keys there is no room for goes on with the next one.
  */
+import { copyBytes } from "../../base/bytes";
+import { firstOf, secondOf } from "../../base/pair";
 import { MC_AUTH } from "../../generated/commands";
 import { MC_BAD_AUTH_END, MC_BAD_CHUNK as BAD_CHUNK_TEXT } from "../../generated/texts";
-import { copyBytes } from "../../base/bytes";
 import { FRAME_HEADER, PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY } from "../../layout/batch";
 import {
-  BROKEN_TOO_LARGE, CONN_ARGC, CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BITS, CONN_BYTES_LEFT, CONN_COMMAND, CONN_FLAGS, CONN_PROTOCOL,
-  CONN_UNDECIDED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
+  BROKEN_TOO_LARGE, CONN_ARGC, CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BITS, CONN_BYTES_LEFT, CONN_COMMAND, CONN_FLAGS,
+  CONN_PROTOCOL, CONN_UNDECIDED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
 } from "../../layout/connection";
 import { MC_BAD_CHUNK, MC_META, MC_QUIET } from "../../layout/memcached";
 import { BINARY_REQUEST } from "../../layout/memcached-binary";
@@ -21,17 +22,16 @@ import { SCRATCH_TEXT } from "../../layout/memory";
 import { give } from "../../memory/heap";
 import { keepCarry, takeCarry } from "../carry";
 import { dropArguments } from "../connections";
-import { binaryHead, BINARY_UNFINISHED, headEnd } from "./binary";
-import { beginLong, frameLong, isLong, longTaken } from "./long-line";
-import { answer, countArgument, leaveToAcceptor, routeMemcached } from "./frame";
 import {
-  CLOSING, DATA, frameKeys, frameLine, FRAMED_VALUE, KEYS, keysAt, LONG_KEYS, LONG_LINE, SWALLOW, trimLine, valueLength,
-} from "./text";
-import {
-  appendExternal, argumentRoom, beginExternal, closeExternal, EXTERNAL_MIN, frameAt, forgetKept, isExternalOpen, isInHeap,
-  keepRequest, moveWrite, resumeRequest, writeAt,
+  appendExternal, argumentRoom, beginExternal, closeExternal, EXTERNAL_MIN, forgetKept, frameAt, isExternalOpen,
+  isInHeap, keepRequest, moveWrite, resumeRequest, writeAt,
 } from "../request";
 import { beginFraming, closeBatches, framer } from "../staging";
+import { BINARY_UNFINISHED, binaryHead } from "./binary";
+import { answer, countArgument, leaveToAcceptor, routeMemcached } from "./frame";
+import { beginLong, frameLong, isLong } from "./long-line";
+import { CLOSING, DATA, FRAMED_VALUE, KEYS, LONG_KEYS, LONG_LINE, SWALLOW } from "./pending";
+import { frameKeys, frameLine, nextUnframedKey, trimLine } from "./text";
 
 const QUIT: u32 = 0x74697571;
 /** Longest line that is carried over; memcached's limit for all but `get`. */
@@ -69,7 +69,7 @@ export function frameMemcached(connection: usize, id: u32, start: usize, end: us
       if (binary) result = readHead(connection, end);
       else result = isLong(state) ? readLong(connection, end) : readLine(connection, end, state);
     }
-    if (result == FRAMED_VALUE) result = beginValue(connection, end, binary);
+    if ((result & FRAMED_VALUE) != 0) result = beginValue(connection, end, result & ~FRAMED_VALUE, binary);
     if (result == UNFINISHED) return carry(connection, end);
     if (result != FRAMED_ALL) return stop(result);
   }
@@ -123,7 +123,7 @@ function readLine(connection: usize, end: usize, state: u32): u32 {
   cursor = newline + 1;
   const result = state == KEYS ? frameKeys(connection, at, lineEnd) : frameLine(connection, at, lineEnd);
   if (load<u32>(connection, CONN_ARGS_LEFT) == KEYS) {
-    cursor = keysAt;
+    cursor = nextUnframedKey();
     return result == FRAMED_ALL ? FRAMED_FULL : result;
   }
   return result;
@@ -139,21 +139,22 @@ function mayBeLong(connection: usize, at: usize): bool {
 }
 
 function readLong(connection: usize, end: usize): u32 {
-  const result = frameLong(connection, cursor, end);
-  cursor = longTaken;
+  const framed = frameLong(connection, cursor, end);
+  const result = firstOf(framed);
+  cursor = secondOf(framed);
   return result == FRAMED_BROKEN ? tooLarge() : result;
 }
 
 function readHead(connection: usize, end: usize): u32 {
-  const result = binaryHead(connection, cursor, end);
+  const framed = binaryHead(connection, cursor, end);
+  const result = firstOf(framed);
   if (result == BINARY_UNFINISHED) return UNFINISHED;
-  cursor = headEnd;
+  cursor = secondOf(framed);
   return result;
 }
 
 /** The frame is complete but for its value, which follows; a line end follows it in the text protocol. */
-function beginValue(connection: usize, end: usize, binary: bool): u32 {
-  const length = valueLength;
+function beginValue(connection: usize, end: usize, length: u32, binary: bool): u32 {
   const left = binary ? length : length + 2;
   if (length > EXTERNAL_MIN) {
     if (!beginExternal(connection, length)) return tooLarge();

@@ -7,18 +7,17 @@
  *   CONN_CARRY_LENGTH  bytes of the line in it
  *   CONN_BYTES_LEFT    of a whole line: where the next key is
  */
+import { Pair, pair } from "../../base/pair";
 import {
   CONN_ARGS_LEFT, CONN_BYTES_LEFT, CONN_CARRY, CONN_CARRY_LENGTH, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
 } from "../../layout/connection";
 import { extend, give, sizeOf, takeWork } from "../../memory/heap";
-import { frameKeys, frameLine, KEYS, keysAt, LONG_LINE, LONG_WHOLE, trimLine } from "./text";
 import { framer } from "../staging";
+import { KEYS, LONG_LINE, LONG_WHOLE } from "./pending";
+import { frameKeys, frameLine, nextUnframedKey, trimLine } from "./text";
 
 /** Of whole pages, so that it can be extended. */
 const FIRST_BYTES: u32 = 65536;
-
-/** Up to where the input has been taken. */
-export let longTaken: usize = 0;
 
 @inline
 export function isLong(state: u32): bool {
@@ -32,14 +31,13 @@ export function beginLong(connection: usize, state: u32): void {
 }
 
 /** Takes what has come of the line, and frames it when it is whole. Returns FRAMED_... */
-export function frameLong(connection: usize, at: usize, end: usize): u32 {
+export function frameLong(connection: usize, at: usize, end: usize): Pair {
   const state = load<u32>(connection, CONN_ARGS_LEFT);
   let newline = at;
   if (state != LONG_WHOLE) {
     while (newline < end && load<u8>(newline) != 0x0a) newline++;
-    longTaken = newline;
-    if (!gather(connection, at, <u32>(newline - at))) return FRAMED_BROKEN;
-    if (newline == end) return FRAMED_ALL;
+    if (!gather(connection, at, <u32>(newline - at))) return pair(FRAMED_BROKEN, <u32>newline);
+    if (newline == end) return pair(FRAMED_ALL, <u32>newline);
   }
   const line: usize = load<u32>(connection, CONN_CARRY);
   const lineEnd = trimLine(line, line + load<u32>(connection, CONN_CARRY_LENGTH));
@@ -48,14 +46,12 @@ export function frameLong(connection: usize, at: usize, end: usize): u32 {
   const result = state == LONG_LINE ? frameLine(connection, line, lineEnd) : frameKeys(connection, from, lineEnd);
   if (load<u32>(connection, CONN_ARGS_LEFT) == KEYS) {
     store<u32>(connection, LONG_WHOLE, CONN_ARGS_LEFT);
-    store<u32>(connection, <u32>(keysAt - line), CONN_BYTES_LEFT);
-    longTaken = newline;
-    return result == FRAMED_ALL ? FRAMED_FULL : result;
+    store<u32>(connection, <u32>(nextUnframedKey() - line), CONN_BYTES_LEFT);
+    return pair(result == FRAMED_ALL ? FRAMED_FULL : result, <u32>newline);
   }
-  longTaken = newline + 1;
   store<u32>(connection, 0, CONN_CARRY);
   give(line);
-  return result;
+  return pair(result, <u32>newline + 1);
 }
 
 /** Adds bytes to the block; false when it can't take them. */

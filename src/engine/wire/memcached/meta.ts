@@ -1,21 +1,21 @@
 /** Lines of memcached's meta commands: mg, ms, md, ma, me. Their flags are read here; replies repeat them in order. */
 import { decodeBase64 } from "../../base/base64";
-import { readCSigned, readCUnsigned, signed, unsigned } from "../../base/c-number";
+import { parsedSigned, parsedUnsigned, readCSigned, readCUnsigned } from "../../base/c-number";
 import {
   MC_META_CHANGE, MC_META_DEBUG, MC_META_DELETE, MC_META_DELTA, MC_META_GET, MC_META_STORE,
 } from "../../generated/commands";
-import * as Text from "../../generated/texts";
 import { CONN_BITS } from "../../layout/connection";
 import {
   MC_BASE64, MC_BITS, MC_CAS, MC_COMPARE, MC_DELTA, MC_DOWN, MC_EMPTY, MC_FLAGS, MC_GIVE_CAS, MC_INITIAL, MC_INVALIDATE,
-  MC_KEY_MAX, MC_MAKE, MC_MAKE_TIME, MC_META, MC_META_OPTIONS, MC_MODE, MC_NEEDS_EXTENSION, MC_NEW_CAS, MC_PEEK, MC_QUIET,
-  MC_RECACHE, MC_RECACHE_TIME, MC_TIME, MC_TOUCH, MC_WITH_VALUE, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND,
-  MODE_REPLACE, MODE_SET,
+  MC_KEY_MAX, MC_MAKE, MC_MAKE_TIME, MC_META, MC_META_OPTIONS, MC_MODE, MC_NEEDS_EXTENSION, MC_NEW_CAS, MC_PEEK,
+  MC_QUIET, MC_RECACHE, MC_RECACHE_TIME, MC_TIME, MC_TOUCH, MC_WITH_VALUE, MODE_ADD, MODE_APPEND, MODE_CAS,
+  MODE_PREPEND, MODE_REPLACE, MODE_SET,
 } from "../../layout/memcached";
-import { addOptions, answer, beginKeyed, countArgument, routeMemcached } from "./frame";
-import { FRAMED_VALUE, isTooLarge, refuse, setValueLength, swallow } from "./text";
-import { setTokenLength, tokenAt, tokenLength, tokens } from "./tokens";
 import { writeArgument } from "../request";
+import { addOptions, answer, beginKeyed, countArgument, routeMemcached } from "./frame";
+import { FRAMED_VALUE, isTooLarge, refuse, swallow } from "./pending";
+import { setTokenLength, tokenAt, tokenCount, tokenLength } from "./tokens";
+import * as Text from "../../generated/texts";
 
 /** Most words of a line. */
 const WORDS_MAX: u32 = 19;
@@ -45,11 +45,11 @@ let initial: u64 = 0;
 export function metaCommand(connection: usize, letter: u32, end: usize): u32 {
   if (letter != G && letter != S && letter != D && letter != A && letter != E) return answer(connection, Text.MC_ERROR);
   if (letter == E) return metaDebug(connection);
-  if (tokens < 2) return answer(connection, Text.MC_ERROR);
+  if (tokenCount() < 2) return answer(connection, Text.MC_ERROR);
   if (tokenLength(1) > MC_KEY_MAX) return answer(connection, Text.MC_BAD_FORMAT);
   const first: u32 = letter == S ? 3 : 2;
-  if (letter == S && tokens == 2) return answer(connection, Text.MC_BAD_FORMAT);
-  const tooMany = tokens > WORDS_MAX || (tokens > first && end - tokenAt(first) > FLAGS_TEXT_MAX);
+  if (letter == S && tokenCount() == 2) return answer(connection, Text.MC_BAD_FORMAT);
+  const tooMany = tokenCount() > WORDS_MAX || (tokenCount() > first && end - tokenAt(first) > FLAGS_TEXT_MAX);
   if (tooMany) {
     return answer(connection, letter == G ? Text.MC_TOO_MANY_FLAGS : Text.MC_TOO_MANY_FLAGS_CHANGE);
   }
@@ -83,14 +83,14 @@ function begin(connection: usize, command: u32, first: u32, end: usize): void {
   store<u64>(options, givenCas, MC_NEW_CAS);
   store<i32>(options, makeTime, MC_MAKE_TIME);
   store<i32>(options, recacheTime, MC_RECACHE_TIME);
-  if (tokens > first) writeArgument(tokenAt(first), <u32>(end - tokenAt(first)));
+  if (tokenCount() > first) writeArgument(tokenAt(first), <u32>(end - tokenAt(first)));
   else writeArgument(0, 0);
   countArgument(connection);
 }
 
 function metaStore(connection: usize, end: usize): u32 {
   if (!readCSigned(tokenAt(2), tokenLength(2))) return answer(connection, Text.MC_BAD_FORMAT);
-  const length = <i32>signed;
+  const length = <i32>parsedSigned();
   if (length < 0 || length > 0x7ffffffd) return answer(connection, Text.MC_BAD_FORMAT);
   readFlags(3);
   if (failure == 0 && !readStoreMode()) failure = Text.MC_BAD_STORE_MODE;
@@ -105,14 +105,13 @@ function metaStore(connection: usize, end: usize): u32 {
   }
   begin(connection, MC_META_STORE, 3, end);
   store<u32>(connection, MC_META, CONN_BITS);
-  setValueLength(<u32>length);
-  return FRAMED_VALUE;
+  return FRAMED_VALUE | <u32>length;
 }
 
 function metaDebug(connection: usize): u32 {
-  if (tokens < 2 || tokenLength(1) > MC_KEY_MAX) return answer(connection, Text.MC_BAD_FORMAT);
+  if (tokenCount() < 2 || tokenLength(1) > MC_KEY_MAX) return answer(connection, Text.MC_BAD_FORMAT);
   bits = 0;
-  if (tokens >= 3 && tokenLength(2) == 1 && load<u8>(tokenAt(2)) == 0x62) {
+  if (tokenCount() >= 3 && tokenLength(2) == 1 && load<u8>(tokenAt(2)) == 0x62) {
     const length = decodeBase64(tokenAt(1), tokenLength(1));
     if (length == 0) return answer(connection, Text.MC_BAD_FORMAT);
     setTokenLength(1, length);
@@ -139,7 +138,7 @@ function readFlags(first: u32): void {
   let opaqueTooLong = false;
   let seenLow: u64 = 0;
   let seenHigh: u64 = 0;
-  for (let i = first; i < tokens; i++) {
+  for (let i = first; i < tokenCount(); i++) {
     const letter: u32 = load<u8>(tokenAt(i));
     const bit = (<u64>1) << (<u64>letter & 63);
     if (letter >= 127 || ((letter < 64 ? seenLow : seenHigh) & bit) != 0) {
@@ -212,13 +211,13 @@ function decodeKey(): void {
 
 function readTime(at: usize, length: u32, bit: u32): i32 {
   bits |= bit;
-  if (readCSigned(at, length)) return <i32>signed;
+  if (readCSigned(at, length)) return <i32>parsedSigned();
   failure = Text.MC_BAD_TOKEN;
   return 0;
 }
 
 function readNumber(at: usize, length: u32, wrong: u32): u64 {
-  if (readCUnsigned(at, length)) return unsigned;
+  if (readCUnsigned(at, length)) return parsedUnsigned();
   failure = wrong;
   return 0;
 }

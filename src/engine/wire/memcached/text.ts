@@ -1,51 +1,30 @@
 /** Lines of memcached's text protocol: each becomes a frame, or several for a `get` of several keys. */
-import { readCSigned, readCUnsigned, signed, unsigned } from "../../base/c-number";
+import { parsedSigned, parsedUnsigned, readCSigned, readCUnsigned } from "../../base/c-number";
 import {
-  MC_AUTH, MC_DELETE, MC_DELTA as DELTA_COMMAND, MC_GAT, MC_GET, MC_REFUSED, MC_STORE, MC_TOUCH as TOUCH_COMMAND,
+  MC_AUTH, MC_DELETE, MC_DELTA as DELTA_COMMAND, MC_GAT, MC_GET, MC_STORE, MC_TOUCH as TOUCH_COMMAND,
 } from "../../generated/commands";
 import {
   MC_BAD_DELETE, MC_BAD_DELTA, MC_BAD_EXPTIME, MC_BAD_FORMAT, MC_END as END_TEXT, MC_ERROR, MC_NO_OPERATION,
-  MC_TOO_LARGE, MC_UNAUTHENTICATED, MC_VERSION,
+  MC_UNAUTHENTICATED, MC_VERSION,
 } from "../../generated/texts";
 import {
-  CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BITS, CONN_BYTES_LEFT, CONN_FLAGS, CONN_RESTRICTED, CONN_TIME, FRAMED_ALL,
-  FRAMED_BROKEN, LOCAL_REFUSED,
+  CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BITS, CONN_FLAGS, CONN_RESTRICTED, CONN_TIME, FRAMED_ALL, FRAMED_BROKEN,
+  LOCAL_REFUSED,
 } from "../../layout/connection";
 import {
   MC_BITS, MC_CAS, MC_DELTA, MC_DELTA_OPTIONS, MC_DOWN, MC_END, MC_FLAGS, MC_GET_OPTIONS, MC_KEY_MAX, MC_MODE, MC_QUIET,
-  MC_STORE_OPTIONS, MC_TIME, MC_TOUCH, MC_WITH_CAS, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND, MODE_REPLACE, MODE_SET,
+  MC_STORE_OPTIONS, MC_TIME, MC_TOUCH, MC_WITH_CAS, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND, MODE_REPLACE,
+  MODE_SET,
 } from "../../layout/memcached";
 import { commandEntry } from "../commands";
-import { addOptions, answer, beginKeyed, leaveToAcceptor, maySend, routeMemcached } from "./frame";
-import { metaCommand } from "./meta";
-import { tokenAt, tokenize, tokenLength, tokens, tokenWord } from "./tokens";
 import { local } from "../route";
 import { framer } from "../staging";
-
-/** What a request that has arrived in part waits for (CONN_ARGS_LEFT). */
-export const DATA: u32 = 1;
-/** More keys of a `get`. */
-export const KEYS: u32 = 2;
-/** The end of bytes that nobody wants. */
-export const SWALLOW: u32 = 3;
-/** The connection's end, after an error. */
-export const CLOSING: u32 = 4;
-/** More of a long line, or of its keys; or room for the keys of one that is whole (long-line.ts). */
-export const LONG_LINE: u32 = 5;
-export const LONG_KEYS: u32 = 6;
-export const LONG_WHOLE: u32 = 7;
-
-/** A store command's frame is complete but for its value, of that length. */
-export const FRAMED_VALUE: u32 = 100;
-export let valueLength: u32 = 0;
-
-export function setValueLength(length: u32): void {
-  valueLength = length;
-}
+import { addOptions, answer, beginKeyed, leaveToAcceptor, maySend, routeMemcached } from "./frame";
+import { metaCommand } from "./meta";
+import { FRAMED_VALUE, isTooLarge, KEYS, refuse } from "./pending";
+import { tokenAt, tokenCount, tokenize, tokenLength, tokenWord } from "./tokens";
 
 const LENGTH_MAX: i64 = 0x7fffffff - 2;
-/** What memcached counts of an item beside key and value. */
-const ITEM_OVERHEAD: u32 = 48 + 8 + 1 + 2;
 /** A password is not longer. */
 const AUTH_MAX: u64 = 1024;
 /** Longest line that the acceptor is asked about. */
@@ -75,7 +54,7 @@ export function frameLine(connection: usize, at: usize, end: usize): u32 {
   // Most lines by far; its keys are not looked for twice.
   if (load<u32>(at) == 0x20746567) return beginKeys(connection, at + 4, end, 0, 0);
   tokenize(at, end);
-  if (tokens == 0 || tokenLength(0) < 2) return answer(connection, MC_ERROR);
+  if (tokenCount() == 0 || tokenLength(0) < 2) return answer(connection, MC_ERROR);
   const word = tokenWord(0);
   if (word == SET) return frameStore(connection, MODE_SET, 5);
   if (word == GET || word == BGET) return beginKeys(connection, tokenAt(0) + tokenLength(0), end, 0, 0);
@@ -107,7 +86,7 @@ function answerUnless(connection: usize, quiet: bool, text: u32): u32 {
 
 @inline
 function endsQuietly(): bool {
-  return tokenWord(tokens - 1) == NOREPLY;
+  return tokenWord(tokenCount() - 1) == NOREPLY;
 }
 
 function beginKeys(connection: usize, at: usize, end: usize, bits: u32, time: i32): u32 {
@@ -123,8 +102,14 @@ function beginKeys(connection: usize, at: usize, end: usize, bits: u32, time: i3
   return frameKeys(connection, at, end);
 }
 
-/** Where `frameKeys` has come to, when there was no room for more. */
-export let keysAt: usize = 0;
+/** A global, so that the result of every line need not carry a position that only an interrupted `get` has. */
+let keysAt: usize = 0;
+
+/** Where to resume after `frameKeys` has left the connection in the state KEYS. */
+@inline
+export function nextUnframedKey(): usize {
+  return keysAt;
+}
 
 /** Frames the keys from `at` to `end`, at least one. With CONN_ARGS_LEFT = KEYS afterwards it is to go on at `keysAt`. */
 export function frameKeys(connection: usize, at: usize, end: usize): u32 {
@@ -184,28 +169,28 @@ function hasLongKey(at: usize, end: usize): bool {
 }
 
 function frameGetAndTouch(connection: usize, end: usize, bits: u32): u32 {
-  if (tokens < 2) return answer(connection, MC_ERROR);
+  if (tokenCount() < 2) return answer(connection, MC_ERROR);
   if (!readCSigned(tokenAt(1), tokenLength(1))) return answer(connection, MC_BAD_EXPTIME);
-  return beginKeys(connection, tokenAt(1) + tokenLength(1), end, bits, <i32>signed);
+  return beginKeys(connection, tokenAt(1) + tokenLength(1), end, bits, <i32>parsedSigned());
 }
 
 /** `words`: how many there are at the least; one more may be `noreply`. */
 function frameStore(connection: usize, mode: u32, words: u32): u32 {
-  if (tokens != words && tokens != words + 1) return answer(connection, MC_ERROR);
+  if (tokenCount() != words && tokenCount() != words + 1) return answer(connection, MC_ERROR);
   const quiet = endsQuietly();
   const keyBytes = tokenLength(1);
   if (keyBytes > MC_KEY_MAX || !readCUnsigned(tokenAt(2), tokenLength(2))) {
     return answerUnless(connection, quiet, MC_BAD_FORMAT);
   }
-  const flags = <u32>unsigned;
+  const flags = <u32>parsedUnsigned();
   if (!readCSigned(tokenAt(3), tokenLength(3))) return answerUnless(connection, quiet, MC_BAD_FORMAT);
-  const time = <i32>signed;
+  const time = <i32>parsedSigned();
   if (!readCSigned(tokenAt(4), tokenLength(4))) return answerUnless(connection, quiet, MC_BAD_FORMAT);
-  const length = <i64><i32>signed;
+  const length = <i64><i32>parsedSigned();
   if (mode == MODE_CAS && !readCUnsigned(tokenAt(5), tokenLength(5))) {
     return answerUnless(connection, quiet, MC_BAD_FORMAT);
   }
-  const cas = mode == MODE_CAS ? unsigned : 0;
+  const cas = mode == MODE_CAS ? parsedUnsigned() : 0;
   if (length < 0 || length > LENGTH_MAX) return answerUnless(connection, quiet, MC_BAD_FORMAT);
   if (isTooLarge(keyBytes, flags, <u32>length)) {
     return refuse(connection, tokenAt(1), keyBytes, mode, quiet ? MC_QUIET : 0, <u32>length + 2);
@@ -218,40 +203,19 @@ function frameStore(connection: usize, mode: u32, words: u32): u32 {
   store<u32>(options, mode, MC_MODE);
   store<u64>(options, cas, MC_CAS);
   store<u32>(connection, quiet ? MC_QUIET : 0, CONN_BITS);
-  valueLength = <u32>length;
-  return FRAMED_VALUE;
-}
-
-export function isTooLarge(keyBytes: u32, flags: u32, length: u32): bool {
-  return <u64>length + keyBytes + ITEM_OVERHEAD + (flags != 0 ? 4 : 0) > <u64>framer().memcachedItemMax;
-}
-
-/** Refuses a value that is too large: its `bytes` are passed over, and a key that was to be set to it goes. */
-export function refuse(connection: usize, key: usize, keyBytes: u32, mode: u32, bits: u32, bytes: u32): u32 {
-  beginKeyed(connection, MC_REFUSED, key, keyBytes);
-  const options = addOptions(connection, MC_STORE_OPTIONS);
-  store<u32>(options, bits, MC_BITS);
-  store<u32>(options, mode, MC_MODE);
-  swallow(connection, bytes);
-  return routeMemcached(connection);
-}
-
-export function swallow(connection: usize, bytes: u32): void {
-  if (bytes == 0) return;
-  store<u32>(connection, SWALLOW, CONN_ARGS_LEFT);
-  store<u32>(connection, bytes, CONN_BYTES_LEFT);
+  return FRAMED_VALUE | <u32>length;
 }
 
 const ZERO: u64 = 0x30;
 
 function frameDelete(connection: usize): u32 {
-  if (tokens < 2 || tokens > 4) return answer(connection, MC_ERROR);
+  if (tokenCount() < 2 || tokenCount() > 4) return answer(connection, MC_ERROR);
   let quiet = false;
-  if (tokens > 2) {
+  if (tokenCount() > 2) {
     // A time is allowed for old clients' sake, if it is 0.
     const zero = tokenWord(2) == ZERO;
     quiet = endsQuietly();
-    if (!(tokens == 3 && (zero || quiet)) && !(tokens == 4 && zero && quiet)) {
+    if (!(tokenCount() == 3 && (zero || quiet)) && !(tokenCount() == 4 && zero && quiet)) {
       return answerUnless(connection, quiet, MC_BAD_DELETE);
     }
   }
@@ -262,41 +226,40 @@ function frameDelete(connection: usize): u32 {
 }
 
 function frameDelta(connection: usize, bits: u32): u32 {
-  if (tokens != 3 && tokens != 4) return answer(connection, MC_ERROR);
+  if (tokenCount() != 3 && tokenCount() != 4) return answer(connection, MC_ERROR);
   const quiet = endsQuietly();
   if (tokenLength(1) > MC_KEY_MAX) return answerUnless(connection, quiet, MC_BAD_FORMAT);
   if (!readCUnsigned(tokenAt(2), tokenLength(2))) return answerUnless(connection, quiet, MC_BAD_DELTA);
   beginKeyed(connection, DELTA_COMMAND, tokenAt(1), tokenLength(1));
   const options = addOptions(connection, MC_DELTA_OPTIONS);
   store<u32>(options, quiet ? bits | MC_QUIET : bits, MC_BITS);
-  store<u64>(options, unsigned, MC_DELTA);
+  store<u64>(options, parsedUnsigned(), MC_DELTA);
   return routeMemcached(connection);
 }
 
 function frameTouch(connection: usize): u32 {
-  if (tokens != 3 && tokens != 4) return answer(connection, MC_ERROR);
+  if (tokenCount() != 3 && tokenCount() != 4) return answer(connection, MC_ERROR);
   const quiet = endsQuietly();
   if (tokenLength(1) > MC_KEY_MAX) return answerUnless(connection, quiet, MC_BAD_FORMAT);
   if (!readCSigned(tokenAt(2), tokenLength(2))) return answerUnless(connection, quiet, MC_BAD_EXPTIME);
   beginKeyed(connection, TOUCH_COMMAND, tokenAt(1), tokenLength(1));
   const options = addOptions(connection, MC_GET_OPTIONS);
   store<u32>(options, quiet ? MC_QUIET : 0, MC_BITS);
-  store<i32>(options, <i32>signed, MC_TIME);
+  store<i32>(options, <i32>parsedSigned(), MC_TIME);
   return routeMemcached(connection);
 }
 
 /** Before a client has been let in, it can only send its name and password, as the value of any key. */
 function frameLogin(connection: usize, at: usize, end: usize): u32 {
   tokenize(at, end);
-  if (tokens < 5 || tokenWord(0) != SET || !readCUnsigned(tokenAt(4), tokenLength(4))) {
+  if (tokenCount() < 5 || tokenWord(0) != SET || !readCUnsigned(tokenAt(4), tokenLength(4))) {
     return answer(connection, MC_UNAUTHENTICATED);
   }
-  if (unsigned > AUTH_MAX) return FRAMED_BROKEN;
+  if (parsedUnsigned() > AUTH_MAX) return FRAMED_BROKEN;
   beginKeyed(connection, MC_AUTH, tokenAt(1), min<u32>(tokenLength(1), MC_KEY_MAX));
   addOptions(connection, MC_GET_OPTIONS);
   store<u32>(connection, 0, CONN_BITS);
-  valueLength = <u32>unsigned;
-  return FRAMED_VALUE;
+  return FRAMED_VALUE | <u32>parsedUnsigned();
 }
 
 /** The line's last word loses the carriage return that stood before its line end. */

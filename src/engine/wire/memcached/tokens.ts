@@ -4,8 +4,14 @@ import { TOKENS } from "../staging";
 /** As many as memcached looks at. */
 export const TOKENS_MAX: u32 = 23;
 
-/** Words of the last line, TOKENS_MAX of them at the most. */
-export let tokens: u32 = 0;
+/** Length of the table at TOKENS. Like the table, it is shared by all functions that parse the line. */
+let tokens: u32 = 0;
+
+/** Number of tokens in the line last tokenized, at most TOKENS_MAX. */
+@inline
+export function tokenCount(): u32 {
+  return tokens;
+}
 
 export function tokenize(at: usize, end: usize): void {
   tokens = 0;

@@ -1,0 +1,45 @@
+/** States of a partly read memcached request, and how the text, meta and binary framers await or refuse a value. */
+import { MC_REFUSED } from "../../generated/commands";
+import { CONN_ARGS_LEFT, CONN_BYTES_LEFT } from "../../layout/connection";
+import { MC_BITS, MC_MODE, MC_STORE_OPTIONS } from "../../layout/memcached";
+import { framer } from "../staging";
+import { addOptions, beginKeyed, routeMemcached } from "./frame";
+
+/** What a request that has arrived in part waits for (CONN_ARGS_LEFT). */
+export const DATA: u32 = 1;
+/** More keys of a `get`. */
+export const KEYS: u32 = 2;
+/** The end of bytes that nobody wants. */
+export const SWALLOW: u32 = 3;
+/** The connection's end, after an error. */
+export const CLOSING: u32 = 4;
+/** More of a long line, or of its keys; or room for the keys of one that is whole (long-line.ts). */
+export const LONG_LINE: u32 = 5;
+export const LONG_KEYS: u32 = 6;
+export const LONG_WHOLE: u32 = 7;
+
+/** Flag in a framer's result: the frame still needs its value. The other 31 bits are the value's length. */
+export const FRAMED_VALUE: u32 = 0x80000000;
+
+/** What memcached counts of an item beside key and value. */
+const ITEM_OVERHEAD: u32 = 48 + 8 + 1 + 2;
+
+export function isTooLarge(keyBytes: u32, flags: u32, length: u32): bool {
+  return <u64>length + keyBytes + ITEM_OVERHEAD + (flags != 0 ? 4 : 0) > <u64>framer().memcachedItemMax;
+}
+
+/** Refuses a value that is too large: its `bytes` are passed over, and a key that was to be set to it goes. */
+export function refuse(connection: usize, key: usize, keyBytes: u32, mode: u32, bits: u32, bytes: u32): u32 {
+  beginKeyed(connection, MC_REFUSED, key, keyBytes);
+  const options = addOptions(connection, MC_STORE_OPTIONS);
+  store<u32>(options, bits, MC_BITS);
+  store<u32>(options, mode, MC_MODE);
+  swallow(connection, bytes);
+  return routeMemcached(connection);
+}
+
+export function swallow(connection: usize, bytes: u32): void {
+  if (bytes == 0) return;
+  store<u32>(connection, SWALLOW, CONN_ARGS_LEFT);
+  store<u32>(connection, bytes, CONN_BYTES_LEFT);
+}
