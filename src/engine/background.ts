@@ -1,13 +1,13 @@
-/** What a shard does when it has time: steps of some ten microseconds. */
+/** A shard's idle-time housekeeping, in steps of tens of microseconds. */
 import { adoptSome, pickVictim } from "./eviction/policy";
-import { overTarget } from "./eviction/room";
+import { overTarget } from "./eviction/reclaim";
 import { freeGarbage } from "./keyspace/flush";
 import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
 import { STAT_EVICTED } from "./layout/stats";
 import { compactOne } from "./memory/compact";
 import { noteItem } from "./notify";
-import { CAPTURING } from "./snapshot/copy-on-write";
+import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
 import { count } from "./stats";
 
@@ -16,13 +16,13 @@ const VICTIMS_PER_STEP: u32 = 64;
 /** Makes one step of housekeeping; false when there is nothing to do. */
 export function housekeep(): bool {
   state().changing = 1;
-  // What a snapshot still needs of emptied databases would have to be copied.
-  const busy = (state().capture != CAPTURING && freeGarbage()) || adoptSome() || (overTarget() && shrink());
+  // Keep flushed databases during a snapshot: freeing their items would force copies.
+  const busy = (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome() || (overTarget() && shrink());
   state().changing = 0;
   return busy;
 }
 
-/** Gives items up and slabs back until data fits. With a log only slabs: items are given up by all replicas. */
+/** Evicts and compacts towards the memory target. A replicated shard only compacts; it evicts through the log. */
 function shrink(): bool {
   let victims: u32 = 0;
   while (victims < VICTIMS_PER_STEP && overTarget()) {

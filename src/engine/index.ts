@@ -1,12 +1,12 @@
 /**
- * The engine's door: what the host may call. One module, instantiated over every memory; which calls make sense
- * depends on whose memory it is.
+ * The engine's Wasm exports. The same module is instantiated over every memory; which exports apply depends on the
+ * memory's role. Requests enter at wire/resp-framer.ts on the acceptor, and at command/execute.ts on a shard.
  */
 import { initWheel } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
-import { give, takeWork } from "./memory/heap";
+import { allocateWork, free } from "./memory/heap";
 import { initPages } from "./memory/pages";
 import { initSlabs } from "./memory/slab";
 import { checkState, state } from "./state";
@@ -17,7 +17,7 @@ import { framer, initStaging } from "./wire/staging";
 export { commandEntry, defineCommand } from "./wire/commands";
 export { hashOf } from "./index/hash";
 
-// A shard's memory: whoever holds the ownership word may call these.
+// A shard's memory. The caller must hold the ownership word.
 export { configure } from "./command/configure";
 export { logFailures, logMs, setReplicated, suspendedLogged } from "./command/logged";
 export { execute } from "./command/execute";
@@ -39,15 +39,15 @@ export {
 } from "./wire/divide";
 export { shardOfKey } from "./wire/sharding";
 
-// A memory of the RDB codec's own.
+// The RDB codec's memory.
 export { initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys } from "./snapshot/rdb/state";
 export {
   addToCrc, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodeRecords, encodeWith, setDatabaseSize,
 } from "./snapshot/rdb/encode";
 export { keysSet, requestCount, writeRequests } from "./snapshot/rdb/request";
 export {
-  beginDecode, decode, expiredKeys, foundFirst, foundFirstBytes, foundSecond, foundSecondBytes, foundShard, missingBytes,
-  passedValues, roomEnd, setRoom,
+  beginDecode, decode, expiredKeys, foundFirst, foundFirstBytes, foundSecond, foundSecondBytes, foundShard,
+  missingBytes, passedValues, roomEnd, setRoom,
 } from "./snapshot/rdb/decode";
 
 function initMemory(limitPages: u32, reservePages: u32, key0: u64, key1: u64): void {
@@ -61,11 +61,11 @@ function initMemory(limitPages: u32, reservePages: u32, key0: u64, key1: u64): v
   s.hashKey1 = key1;
 }
 
-/** Makes a memory an empty shard, whatever it was before. */
+/** Initialises or resets a memory as an empty shard. */
 export function initShard(
   shard: u32, shards: u32, databases: u32, limitPages: u32, reservePages: u32, nowMs: f64, key0: u64, key1: u64,
 ): void {
-  // A CAS id is never given twice: who holds one from before the memory was emptied must fail with it.
+  // CAS ids are never reused: an id from before the reset must not match a new item.
   const lastCas = state().lastCas;
   initMemory(limitPages, reservePages, key0, key1);
   initDatabases(databases);
@@ -83,7 +83,7 @@ export function initShard(
   s.hotHalved = <i64>nowMs;
 }
 
-/** Makes a memory the acceptor's; false when the limit is too small for it. */
+/** Initialises the acceptor's memory. Returns false if the limit is too small. */
 export function initAcceptor(
   shards: u32, connections: u32, readBytes: u32, limitPages: u32, key0: u64, key1: u64,
 ): bool {
@@ -95,7 +95,7 @@ export function initAcceptor(
   return initConnections(connections, readBytes) && initStaging(shards);
 }
 
-/** Changes what keys are hashed with, while there are none. */
+/** Sets the hash key. The shard must be empty. */
 export function setHashKey(key0: u64, key1: u64): void {
   const s = state();
   s.hashKey0 = key0;
@@ -111,18 +111,18 @@ export function hashKeyHigh(): u64 {
   return state().hashKey1;
 }
 
-/** Makes a memory one that only has room to give. */
+/** Initialises a memory that serves only as a heap for `takeRoom`. */
 export function initRooms(limitPages: u32): void {
   initMemory(limitPages, 0, 0, 0);
 }
 
-/** Room in the memory, for the host to use. */
+/** Allocates a buffer for the host; 0 if out of memory. `giveRoom` frees it. */
 export function takeRoom(bytes: u32): usize {
-  return takeWork(bytes);
+  return allocateWork(bytes);
 }
 
-export function giveRoom(room: usize): void {
-  give(room);
+export function giveRoom(buffer: usize): void {
+  free(buffer);
 }
 
 // Settings.
@@ -147,12 +147,12 @@ export function setMemcachedItemMax(bytes: u32): void {
   framer().memcachedItemMax = bytes;
 }
 
-/** Gives requests for commands with one of these flags (COMMAND_...) back as LOCAL_PAUSED; 0: none. */
+/** Makes the framer return commands with any of these flags (COMMAND_...) as LOCAL_PAUSED; 0 for none. */
 export function setPaused(flags: u32): void {
   framer().paused = flags;
 }
 
-// What the last call came to.
+// Results of the last call.
 export function consumed(): u32 {
   return state().consumed;
 }
@@ -183,7 +183,7 @@ export function recordsEnd(): u32 {
   return state().recordsEnd;
 }
 
-/** Gives the batch up that was being executed when the thread died, between two commands. */
+/** Discards the batch that was running when the thread died between two commands. */
 export function abandonBatch(): void {
   const s = state();
   forgetSuspended(s.currentBatch);
@@ -216,22 +216,22 @@ export function brokenByte(): u32 {
   return framer().brokenByte;
 }
 
-/** Number of the exchange that the last `frameResp` opened, and the shards that have a part in it (two words). */
+/** Number of the exchange that the last framer call opened. */
 export function exchangeOpened(): u32 {
   return framer().exchange;
 }
 
-/** Whether some of its requests change data. */
+/** Whether that exchange contains writes. */
 export function stagedWrites(): bool {
   return framer().written != 0;
 }
 
-/** Replies that it owes. */
+/** Number of replies that the exchange expects. */
 export function replyCount(): u32 {
   return framer().index;
 }
 
-/** Whether some of these are the parts of an array. */
+/** Whether some of those replies are elements of a split array. */
 export function hasArrays(): u32 {
   return framer().hasArrays;
 }
@@ -269,44 +269,44 @@ export function currentFrame(): u32 {
 }
 
 // The snapshot that is being taken (snapshot/).
-/** Whether there is one, or something left to do for the next. */
+/** Whether a snapshot is open, or an aborted one still needs cleaning up. */
 export function hasSnapshot(): bool {
-  return (state().image | state().capture) != 0;
+  return (state().snapshotNumber | state().snapshotPhase) != 0;
 }
 
 export function snapshotNumber(): u32 {
-  return state().image;
+  return state().snapshotNumber;
 }
 
-/** How it has ended (SNAPSHOT_..., engine/layout/snapshot.ts), 0 while it has not. */
+/** The snapshot's outcome (SNAPSHOT_... in layout/snapshot.ts); 0 while it runs. */
 export function snapshotEnd(): u32 {
   return state().snapshotEnd;
 }
 
-/** Keys that it came to and that clients can't find by their names: not 0 when the shard's memory is damaged. */
+/** Keys that the walk visited but a lookup cannot find. If not 0, the shard's memory is corrupt. */
 export function snapshotUnfound(): u32 {
   return state().snapshotUnfound;
 }
 
-/** Pieces that have been filled, and the first of those that are still there. */
+/** Number of chunks filled so far. `firstPiece` is the oldest that is not yet freed. */
 export function filledPieces(): u32 {
-  return state().pieces;
+  return state().chunks;
 }
 
 export function firstPiece(): u32 {
-  return state().firstPiece;
+  return state().firstChunk;
 }
 
-/** Bytes that the snapshot takes beside the data, and most that the last one took. */
+/** Extra memory that the snapshot uses now. `snapshotPeak` is the maximum for the latest snapshot. */
 export function snapshotBytes(): u32 {
-  return state().pieceBytes + state().keptBytes;
+  return state().chunkBytes + state().keptBytes;
 }
 
 export function snapshotPeak(): u32 {
-  return state().piecePeak;
+  return state().chunkPeak;
 }
 
-// Figures; anybody may ask at any time.
+// Statistics. Any thread may read them at any time.
 export function usedBytes(): f64 {
   return <f64>state().usedBytes;
 }

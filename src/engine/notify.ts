@@ -1,6 +1,6 @@
 /**
- * Telling the host what becomes of keys: for keyspace notifications, and for clients that keep copies of values. As
- * long as nobody wants to know, `state().notify` is 0 and this costs one look at it for each change.
+ * Emits notes: key events that the host needs for keyspace notifications and CLIENT TRACKING. Without listeners,
+ * `state().notify` is 0 and each change costs one test.
  */
 import { argData, argLength, connection, database, firstArg, isQuiet } from "./command/context";
 import { physicalOf, rootOf, USE_LIVE } from "./keyspace/databases";
@@ -8,40 +8,40 @@ import { databaseOf, keyLength, keyOf } from "./keyspace/item";
 import { NOTE_CLASS_SHIFT } from "./layout/note";
 import { state } from "./state";
 
-/** Tells the host; the key's bytes are there only until it returns. */
+/** The host's callback. The key's bytes are valid only during the call. */
 @external("env", "note")
-declare function tell(event: u32, database: u32, key: usize, keyBytes: u32, connection: u32): void;
+declare function emitNote(event: u32, database: u32, key: usize, keyBytes: u32, connection: u32): void;
 
 @inline
 export function wanted(event: u32): bool {
   return (state().notify & (event >> NOTE_CLASS_SHIFT)) != 0;
 }
 
-/** Something has become of the key that is the current frame's first argument. */
+/** Emits a note for the current frame's first argument. */
 @inline
 export function noteKey(event: u32): void {
   if (wanted(event)) noteArgument(event, firstArg);
 }
 
-/** The same of the key that an argument names. */
+/** Emits a note for the argument `key`. */
 export function noteArgument(event: u32, key: usize): void {
   noteBytes(event, database, argData(key), argLength(key));
 }
 
-/** The same of a key in a physical database. */
+/** Emits a note for a key in a physical database. */
 export function noteBytes(event: u32, physical: u32, key: usize, keyBytes: u32): void {
-  if (!isQuiet && wanted(event)) tell(event, logicalOf(physical), key, keyBytes, connection);
+  if (!isQuiet && wanted(event)) emitNote(event, logicalOf(physical), key, keyBytes, connection);
 }
 
-/** A key that goes away by itself; nobody is told of those that a FLUSHALL has left. */
+/** Emits a note for an expired or evicted item, unless its database was flushed. */
 @inline
 export function noteItem(event: u32, item: usize): void {
-  if (wanted(event)) tellOfItem(event, item);
+  if (wanted(event)) emitItemNote(event, item);
 }
 
-function tellOfItem(event: u32, item: usize): void {
+function emitItemNote(event: u32, item: usize): void {
   const physical = databaseOf(item);
-  if (rootOf(physical).use == USE_LIVE) tell(event, logicalOf(physical), keyOf(item), keyLength(item), 0);
+  if (rootOf(physical).use == USE_LIVE) emitNote(event, logicalOf(physical), keyOf(item), keyLength(item), 0);
 }
 
 export function logicalOf(physical: u32): u32 {

@@ -1,3 +1,4 @@
+/** The engine's persistent state and fixed tables, in the STATE area of its memory. */
 import { STATE, STATE_SIZE } from "./layout/memory";
 
 /**
@@ -7,12 +8,12 @@ import { STATE, STATE_SIZE } from "./layout/memory";
  */
 @unmanaged
 export class State {
-  /** Bytes of the fixed map plus the heap that may be used; see memory/pages.ts. */
+  /** Heap pages that data may use; see memory/pages.ts. */
   limitPages: u32;
-  /** Pages that shall stay free for work in progress (replies, suspended requests) when data has filled the rest. */
+  /** Extra pages beyond the limit, for work in progress (replies, suspended requests). */
   reservePages: u32;
   usedPages: u32;
-  /** Pages that data shall take: beyond that it is moved together when there is time. */
+  /** Soft limit, above which housekeeping evicts and compacts. */
   targetPages: u32;
   /** First page that was never handed out. */
   topPage: u32;
@@ -33,18 +34,18 @@ export class State {
 
   /** 1 while a command that changes data is half done: a thread that dies then leaves a shard that can't be trusted. */
   changing: u32;
-  /** engine/snapshot/copy-on-write.ts: CAPTURE_..., and the mark of items that are not to be captured any more. */
-  capture: u32;
+  /** snapshot/copy-on-write.ts: IDLE, SAVING or MARKING, and the mark of items that need no saving. */
+  snapshotPhase: u32;
   snapshotMark: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;
-  /** Behind the last record that is complete. */
+  /** End of the last complete reply record. */
   recordsEnd: u32;
 
   randomState: u64;
 
-  /** eviction/: the policy, the tag of the next queue entry, the ghosts, and where adopting old items has come to. */
+  /** eviction/: the policy, the next queue entry's tag, the ghosts, and the progress of adopting existing items. */
   policy: u32;
   /** 0 or ERA; flips when the queues are emptied. */
   era: u32;
@@ -56,23 +57,23 @@ export class State {
   adoptPrefix: u32;
   adopting: u32;
 
-  /** expiry/wheel.ts: first tick that is not done, items, a list being dealt out, levels that wait for it. */
+  /** expiry/wheel.ts: first unprocessed tick, item count, the list being cascaded, and the levels still to cascade. */
   wheelTick: i64;
   wheelCount: u32;
-  wheelDealing: u32;
+  wheelCascading: u32;
   wheelLevels: u32;
-  /** Slots from the first on that are to be dealt out anew, and looks at which time was earlier than the wheel. */
+  /** Slots left to redistribute after a clock jump, and consecutive polls with the time earlier than the wheel. */
   wheelStale: u32;
   wheelEarly: u32;
 
-  /** keyspace/databases.ts: the emptied database that is being freed, and how far; keys in all emptied ones. */
+  /** keyspace/flush.ts: the flushed database being freed and the progress in it; totals for all flushed databases. */
   sweptDatabase: u32;
   sweptPrefix: u32;
   sweptDone: u32;
   garbageDatabases: u32;
   garbageKeys: u32;
 
-  /** command/execute.ts: where the last call came to, and a batch that the area was too small for. */
+  /** command/execute.ts: where the last call stopped, and where to resume a batch that filled the reply area. */
   consumed: u32;
   resumeFrame: u32;
   resumeCount: u32;
@@ -84,84 +85,80 @@ export class State {
   /** Entries in the filter at LOCKS; 0 lets every command skip the look-up. */
   heldKeys: u32;
   startedJob: u32;
-  /** Something has ended or been put aside: batches that wait may be able to go on. */
+  /** Work has finished or been suspended, so waiting batches must be checked again. */
   rescan: u32;
-  /** A job has steps left to make. */
+  /** A job has steps left to run. */
   running: u32;
-  /** The first of the jobs with many keys that are under way (command/each-key.ts). */
-  firstLong: u32;
+  /** Head of the queue of many-key jobs (job/many-keys.ts). */
+  firstEachKeyJob: u32;
 
   /** 1: `execute` returns after every frame. */
   single: u32;
-  /** A job that has ended: how many have, the last one's connection, and how long it took in milliseconds. */
+  /** Number of finished jobs, and the last one's connection and duration in milliseconds. */
   endedJobs: u32;
   endedConnection: u32;
   endedMs: u32;
 
-  /** Parameters that CONFIG SET moves. */
+  /** Settings that CONFIG SET can change. */
   protoMaxBulk: u32;
   activeExpire: u32;
   /** 1 when the policy that the user named counts accesses (LFU): OBJECT answers accordingly. */
   frequencyNamed: u32;
-  /** Classes of events that the host wants to be told of (layout/note.ts). */
+  /** Event classes that the host wants notes for (layout/note.ts). */
   notify: u32;
 
-  /** The CAS id given last (keyspace/extension.ts). */
+  /** The last CAS id assigned (keyspace/extension.ts). */
   lastCas: u64;
 
   /** command/logged.ts: 1 when changes come from a log only; time and version of the entry that is being run. */
   replicated: u32;
   logMs: i64;
-  /** Milliseconds that this time is ahead of the system's. */
+  /** Milliseconds by which `logMs` is ahead of the wall clock. */
   logAhead: f32;
   logVersion: u64;
-  /** Suspended batches that come from the log, and commands of the log that there was no memory for. */
+  /** Suspended log batches, and log commands that ran out of memory. */
   suspendedLogged: u32;
   logFailures: u32;
 
-  /** hot/: frames until the next look, of how many one is looked at, looks in this period and when it began. */
+  /** hot/: frames until the next sample, sampling interval, samples in this period, generator state, period start. */
   hotNext: u32;
   hotEvery: u32;
-  hotLooks: u32;
+  hotSamples: u32;
   hotRandom: u32;
   hotPaced: i64;
-  /** When counts were last halved, the milliseconds that they stood for then, and the sum of all. */
+  /** When the counts were last halved, the milliseconds they then covered, and their total. */
   hotHalved: i64;
   hotWindow: f64;
   hotTotal: f64;
 
-  /** engine/snapshot/copy-on-write.ts: the snapshot's number (0: none), and its moment in milliseconds since 1970. */
-  image: u32;
+  /** snapshot/copy-on-write.ts: the snapshot's number (0 for none), and the time of its cut in Unix milliseconds. */
+  snapshotNumber: u32;
   snapshotMs: i64;
-  /** How it has ended, once it has: SNAPSHOT_... (engine/layout/snapshot.ts). */
+  /** The outcome (SNAPSHOT_... in layout/snapshot.ts); 0 while it runs. */
   snapshotEnd: u32;
-  /** Items that the walk came to and that clients can't find by their names (snapshot/findable.ts). */
+  /** Items that the walk visited but a lookup cannot find (snapshot/findable.ts). */
   snapshotUnfound: u32;
-  /** snapshot/walk.ts: the physical database, hash prefix and bucket that come next; `indexShape` when the bucket was noted. */
+  /** snapshot/walk.ts: the next physical database, hash prefix and bucket, and `indexShape` at the last step. */
   walkDatabase: u32;
   walkPrefix: u32;
   walkBucket: u32;
   walkShape: u32;
   /** Counts the segments that were split or merged (index/table.ts). */
   indexShape: u32;
-  /** snapshot/pieces.ts: the piece that is being filled, those that are full, in order, and how many have been so far. */
-  openPiece: u32;
-  firstPiece: u32;
-  lastPiece: u32;
-  pieces: u32;
-  /** Those that have been given back. */
-  freedPieces: u32;
-  /**
-   * Most bytes that pieces may take; bytes of those that have not been read, and most that there were; bytes of values kept
-   * only for the snapshot.
-   */
-  pieceLimit: u32;
-  pieceBytes: u32;
-  piecePeak: u32;
+  /** snapshot/chunks.ts: the chunk being filled, the queue of full ones, and the number filled so far. */
+  openChunk: u32;
+  firstChunk: u32;
+  lastChunk: u32;
+  chunks: u32;
+  freedChunks: u32;
+  /** Byte limit for chunks, bytes of unread chunks, peak usage, and bytes of blobs kept only for the snapshot. */
+  chunkLimit: u32;
+  chunkBytes: u32;
+  chunkPeak: u32;
   keptBytes: u32;
-  /** Bytes of values that pieces refer to: what is still to be written, beside the pieces. */
+  /** Bytes of blobs that chunks refer to. They are part of the writer's backlog. */
   referredBytes: u32;
-  /** Pages by which the limits are raised for all this. */
+  /** Pages by which the memory limits are raised for the snapshot. */
   snapshotPages: u32;
 }
 
@@ -170,7 +167,7 @@ export function state(): State {
   return changetype<State>(STATE);
 }
 
-// Tables behind the roots, as a running sum inside STATE.
+// Tables after the State fields, as a running sum inside STATE.
 const FIELDS_SIZE: u32 = 1024;
 
 /** Free page runs by size class: 192 list heads and their bitmap of 3 words of 64 bits. */
@@ -197,16 +194,16 @@ export const WHEEL_LEVELS: u32 = 4;
 /** Queues of the eviction policy: small and main, 32 bytes each. */
 export const QUEUES: u32 = WHEEL + WHEEL_SLOTS * WHEEL_LEVELS * 4;
 
-/** The framer's fields, in the acceptor's memory (wire/framer.ts). */
+/** The framer's fields, in the acceptor's memory (wire/staging.ts). */
 export const FRAMER: u32 = QUEUES + 64;
 export const FRAMER_SIZE: u32 = 2048;
 
 /** The table of hot keys (hot/table.ts). */
 export const HOT: u32 = FRAMER + FRAMER_SIZE;
-export const HOT_PLACES: u32 = 128;
-export const HOT_SIZE: u32 = HOT_PLACES * 168;
+export const HOT_SLOTS: u32 = 128;
+export const HOT_SIZE: u32 = HOT_SLOTS * 168;
 
-/** The logical number that each physical database had at the snapshot's moment (engine/snapshot/copy-on-write.ts). */
+/** Each physical database's logical number at the cut (snapshot/copy-on-write.ts). */
 export const SNAPSHOT_MAP: u32 = HOT + HOT_SIZE;
 
 /** Space for one out-structure; see `outStructure`. */

@@ -1,3 +1,4 @@
+/** Increments a shard's counters (layout/stats.ts). */
 import { STATS } from "./layout/memory";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_ERRORS, STAT_ERRORS_BY_TEXT } from "./layout/stats";
 
@@ -23,7 +24,7 @@ export function countError(command: u32, text: u32): void {
   count(STAT_CALLS + 8 + command * STAT_CALLS_ENTRY);
 }
 
-/** The call that was counted last, and its error, were a refusal. */
+/** Classifies a failed call as rejected. */
 @inline
 export function countRefusal(command: u32): void {
   count(STAT_CALLS + 16 + command * STAT_CALLS_ENTRY);

@@ -1,4 +1,4 @@
-/** Base64 as memcached's meta commands use it for keys. What is no letter of it is passed over. */
+/** Base64 for keys in memcached's meta commands. Characters outside the alphabet are skipped. */
 
 const NONE: u32 = 0x80;
 
@@ -20,7 +20,7 @@ function letterOf(digit: u32): u32 {
   return digit == 62 ? 0x2b : 0x2f;
 }
 
-/** Decodes in place, which only makes it shorter; 0 when it is no base64. */
+/** Decodes in place. Returns the decoded length, or 0 for invalid input. */
 export function decodeBase64(at: usize, length: u32): u32 {
   let count: u32 = 0;
   for (let i: u32 = 0; i < length; i++) if (digitOf(load<u8>(at + i)) != NONE) count++;
@@ -47,7 +47,7 @@ export function decodeBase64(at: usize, length: u32): u32 {
   return <u32>(to - at);
 }
 
-/** Writes `length` bytes in base64 to `to`; returns the address behind it. */
+/** Encodes `length` bytes to `to`, and returns the end of the output. */
 export function encodeBase64(to: usize, from: usize, length: u32): usize {
   let i: u32 = 0;
   for (; i + 2 < length; i += 3) {

@@ -25,7 +25,7 @@ export function isZero(): bool {
   return words == 0;
 }
 
-/** number = number * factor + addend; false when it would grow past any use. */
+/** number = number * factor + addend. Returns false if it exceeds WORDS_MAX. */
 export function multiplyAdd(factor: u32, addend: u32): bool {
   let carry: u64 = addend;
   for (let i = 0; i < words; i++) {

@@ -1,4 +1,4 @@
-/** Bytes in linear memory. */
+/** Compares and copies bytes in linear memory. */
 
 @inline
 export function equalBytes(a: usize, b: usize, length: u32): bool {

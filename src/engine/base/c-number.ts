@@ -1,6 +1,6 @@
 /**
- * Decimal numbers as C's strtoull and strtoll read them and memcached then takes them: white space before, a sign, and
- * anything after white space behind.
+ * Parses decimals as memcached does with strtoull and strtoll. Leading white space and a sign are allowed, and anything
+ * after trailing white space is ignored.
  */
 
 /** A global, because the number needs all 64 bits and the parser also returns whether it is valid. */

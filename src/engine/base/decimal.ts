@@ -46,8 +46,8 @@ export function readSigned(at: usize, length: u32): bool {
 }
 
 /**
- * Reads a cursor as Redis does, with strtoul: there may be a sign, leading zeros or nothing at all, and -1 is the highest number. The
- * value has the bits of an unsigned one.
+ * Parses a cursor as Redis does, with strtoul: a sign, leading zeros and the empty string are valid, and -1 wraps
+ * around. The result is to be read as unsigned.
  */
 export function readCursor(at: usize, length: u32): bool {
   const sign: u32 = length == 0 ? 0 : load<u8>(at);
@@ -78,7 +78,7 @@ export function digitCount(n: u64): u32 {
   return count;
 }
 
-/** Writes `n` and returns the address behind it. */
+/** Writes `n` and returns the end of the output. */
 export function writeUnsigned(to: usize, n: u64): usize {
   const end = to + digitCount(n);
   let at = end;

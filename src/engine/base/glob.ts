@@ -1,7 +1,7 @@
 /** Redis's glob patterns: `*`, `?`, `[a-z]`, `[^a]`, and `\` before a character that stands for itself. */
 import { firstOf, Pair, pair, secondOf } from "./pair";
 
-/** More stars than this that have to be tried again are answered with no match, so that a pattern can't take for ever. */
+/** After this many backtracks the match fails, which bounds the time that a pattern can take. */
 const TRIES_MAX: u32 = 1 << 20;
 let tries: u32 = 0;
 /** A pattern that needs more stars than this matches nothing: Redis's limit on how deep its matching goes. */
@@ -12,7 +12,7 @@ export function matchesGlob(pattern: usize, patternBytes: u32, text: usize, text
   return match(pattern, pattern + patternBytes, text, text + textBytes);
 }
 
-/** A later star makes an earlier one final, so only the last is ever tried again. */
+/** Backtracks only to the latest star: reaching a star fixes what the earlier ones matched. */
 function match(pattern: usize, patternEnd: usize, text: usize, textEnd: usize): bool {
   let starPattern: usize = 0;
   let starText: usize = 0;
@@ -57,7 +57,7 @@ function match(pattern: usize, patternEnd: usize, text: usize, textEnd: usize): 
   return false;
 }
 
-/** Whether a character is in the class that begins at `at`, behind its bracket; sets `classEnd` behind the other one. */
+/** Matches `c` against the class at `at`, just after its `[`. Returns (1 if it matches, address after the `]`). */
 function matchClass(at: usize, end: usize, c: u32): Pair {
   let found = false;
   const negated = at < end && load<u8>(at) == 0x5e;

@@ -11,7 +11,7 @@ import { SCRATCH_DIGITS } from "../layout/memory";
 
 const EXPONENT_MAX: i32 = 16383 - 63;
 const TEXT_MAX: u32 = 5 * 1024 - 1;
-/** Decimal exponents past this are infinite or nothing, whatever the digits. */
+/** Decimal exponents beyond this give infinity or zero, whatever the digits. */
 const POWER_MAX: i32 = 20000;
 const FRACTION_DIGITS: i32 = 17;
 
@@ -40,7 +40,7 @@ export function keep(): void {
   keptInfinite = infinite;
 }
 
-/** Reads the whole text as strtold would; false when it is no number (NaN is none). */
+/** Parses the whole text as strtold would. Returns false for invalid input and for NaN. */
 export function read(text: usize, length: u32): bool {
   zero();
   if (length == 0 || length > TEXT_MAX) return false;
@@ -189,7 +189,7 @@ export function addKept(): bool {
   return !infinite;
 }
 
-/** a ± b / 2^distance, with 64 bits behind the point of `a` and one sticky bit below them. */
+/** a ± b / 2^distance, computed with 64 fraction bits and a sticky bit. */
 function combine(a: u64, b: u64, distance: i32, high: i32, add: bool): void {
   let whole: u64 = 0;
   let part: u64 = 0;
@@ -245,7 +245,7 @@ function combine(a: u64, b: u64, distance: i32, high: i32, add: bool): void {
   round(low >> 63 != 0, (low << 1) != 0 || sticky);
 }
 
-/** Writes the number as `%.17Lf` without the zeroes at its end; returns the address behind it. */
+/** Writes the number as `%.17Lf` without trailing zeros, and returns the end of the output. */
 export function write(to: usize): usize {
   setNumber(mantissa);
   multiplyPower(10, FRACTION_DIGITS);
@@ -294,7 +294,7 @@ function layOut(to: usize, digits: i32): usize {
   const from = SCRATCH_DIGITS;
   let at = to;
   if (negative) store<u8>(at++, 0x2d);
-  // Digits behind the point, without the zeroes at the end.
+  // Skip the fraction's trailing zeros.
   let last: i32 = 0;
   while (last < FRACTION_DIGITS && last < digits && load<u8>(from + last) == 0x30) last++;
   if (digits <= FRACTION_DIGITS) {

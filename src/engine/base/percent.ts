@@ -11,7 +11,7 @@ function hexDigit(n: u32): u32 {
   return n < 10 ? n + 0x30 : n + 0x37;
 }
 
-/** Writes `length` bytes encoded to `to`, where they take up to three times as many; returns the address behind them. */
+/** Encodes `length` bytes to `to`, which needs up to three times as many. Returns the end of the output. */
 export function encodePercent(to: usize, from: usize, length: u32): usize {
   for (let i: u32 = 0; i < length; i++) {
     const c: u32 = load<u8>(from + i);

@@ -1,7 +1,7 @@
 /** Option words of up to 8 letters as numbers, in lower case: comparing one is comparing two integers. */
 import { argData, argLength, isExternal } from "../command/context";
 
-/** The word that an argument is, 0 when it is longer than 8 bytes. */
+/** Packs an argument into a word; 0 if it is longer than 8 bytes. */
 export function wordOf(arg: usize): u64 {
   const length = argLength(arg);
   if (length == 0 || length > 8 || isExternal(arg)) return 0;

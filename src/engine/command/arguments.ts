@@ -1,4 +1,4 @@
-/** Arguments as numbers. A function that fails has replied with Redis's error. */
+/** Parses integer arguments. On failure, `readInteger` replies with Redis's error. */
 import { parsedInteger, readSigned } from "../base/decimal";
 import { NOT_AN_INTEGER } from "../generated/texts";
 import { argData, argLength } from "./context";

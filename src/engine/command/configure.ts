@@ -1,4 +1,4 @@
-/** Settings that reach the engine: at the start by a call, later as the command `_config`, in the order of requests. */
+/** Engine settings. A direct call sets them at startup; later the `_config` command does, in request order. */
 import { setPolicy } from "../eviction/policy";
 import { state } from "../state";
 import { ok } from "../wire/resp";

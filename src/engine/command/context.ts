@@ -1,6 +1,6 @@
 /**
- * What a command handler sees. These are module variables, hence private to the thread that runs the engine, and they
- * mean something only while a command is being executed: nothing that must survive a call is kept here (engine/state.ts).
+ * The context of the running command. It is kept in globals because nearly every handler reads it. Globals are private
+ * to a thread and valid only while a command runs: state that must outlive a call belongs in engine/state.ts.
  */
 import { Root } from "../index/table";
 import { blobData } from "../keyspace/blob";
@@ -13,7 +13,7 @@ import {
 export let frame: usize = 0;
 export let command: u32 = 0;
 export let argc: u32 = 0;
-/** The first argument after the command's name; mostly the key. */
+/** The first argument after the command name, usually the key. */
 export let firstArg: usize = 0;
 
 /** Hash of the frame's first key. */
@@ -24,28 +24,28 @@ export let logicalDatabase: u32 = 0;
 export let database: u32 = 0;
 export let root: Root = changetype<Root>(0);
 
-/** Clocks of the batch: milliseconds since 1970, and seconds for access times. */
+/** The batch's time: Unix milliseconds, and seconds for access times. */
 export let now: i64 = 0;
 export let clock: u32 = 0;
 /**
- * How far they are ahead of the system's time, in milliseconds: they never go back. Clients' absolute times are the
- * system's; those in memory are `now`'s.
+ * Milliseconds by which `now`, which never goes back, is ahead of the wall clock. Clients give absolute times by the
+ * wall clock; stored times are relative to `now`'s clock.
  */
 export let ahead: i64 = 0;
 
-/** What a change gives to a value, in a batch from the log (command/logged.ts); 0 in any other. */
+/** The version that writes give to values in a batch from the log (logged.ts); 0 in other batches. */
 let logVersion: u64 = 0;
 /**
- * There is a log, and the command is not a change from it: nothing may be changed, not even a key that has expired, and
- * no CAS id be given.
+ * The shard is replicated and this command is not a write from the log. It must not change anything, not even remove an
+ * expired key or assign a CAS id.
  */
 export let isFrozen: bool = false;
 
-/** Whose batch it is; 0: the acceptor's own. */
+/** The connection that sent the batch; 0 for the acceptor's own batches. */
 export let connection: u32 = 0;
-/** What it changes is the business of the acceptor, which tells of it itself. */
+/** Suppresses notes: the acceptor reports this batch's changes itself. */
 export let isQuiet: bool = false;
-/** The client keeps copies of what it reads. */
+/** The client uses CLIENT TRACKING. */
 export let isTracked: bool = false;
 
 export let protocol: u32 = 0;
@@ -60,8 +60,8 @@ export function enterBatch(batchDatabase: u32, batchProtocol: u32, batchNoTouch:
   ahead = aheadMs;
 }
 
-/** What a client's absolute time is in memory. */
-export function toOwnTime(ms: i64): i64 {
+/** Converts a client's wall-clock time to the engine's clock. */
+export function toEngineTime(ms: i64): i64 {
   return ms > i64.MAX_VALUE - ahead ? ms : ms + ahead;
 }
 
@@ -71,7 +71,7 @@ export function enterLog(version: u64, frozen: bool): void {
   isFrozen = frozen;
 }
 
-/** Whether the frames that come next may change nothing. */
+/** Sets whether the following frames are read-only. */
 @inline
 export function freeze(on: bool): void {
   isFrozen = on;
@@ -89,8 +89,8 @@ export function enterSender(sender: u32, quiet: bool, tracked: bool): void {
   isTracked = tracked;
 }
 
-/** The rest of the batch is not told of. */
-export function beQuiet(): void {
+/** Suppresses notes for the rest of the batch. */
+export function suppressNotes(): void {
   isQuiet = true;
 }
 
@@ -109,8 +109,8 @@ export function enterFrame(at: usize): void {
   firstArg = at + FRAME_HEADER;
 }
 
-/** The frame counts as one for this command from now on. */
-export function standFor(id: u32): void {
+/** Attributes the current frame to another command, for statistics. */
+export function attributeTo(id: u32): void {
   command = id;
 }
 
@@ -135,7 +135,7 @@ export function nextArg(arg: usize): usize {
   return isExternal(arg) ? arg + 8 : arg + 4 + ((argLength(arg) + 3) & ~3);
 }
 
-/** Takes the blob of an external argument over: the frame no longer owns it. */
+/** Transfers ownership of an external argument's blob from the frame to the caller. */
 @inline
 export function adoptBlob(arg: usize): usize {
   const blob = load<u32>(arg, 4);

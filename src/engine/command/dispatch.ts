@@ -1,9 +1,9 @@
-/** From a command's number to its handler. */
+/** Calls the handler of the current command. GET continues in type/string/get.ts, SET in type/string/put.ts. */
 import * as C from "../generated/commands";
 import { parsedInteger, readSigned } from "../base/decimal";
 import { evictCommand, victimsCommand } from "../eviction/victims";
 import { PONG, WRONG_ARITY_PING } from "../generated/texts";
-import { isHalfMade } from "../job/half-made";
+import { hasPartialWrite } from "../job/half-made";
 import { loadCommand, reserveCommand } from "../snapshot/fill";
 import { getbit, setbit } from "../type/bits/bit";
 import { bitop } from "../type/bits/combine";
@@ -133,7 +133,7 @@ export function dispatch(): void {
     case C.BEGIN_SNAPSHOT: beginSnapshotCommand(); break;
     case C.END_SNAPSHOT: endSnapshotCommand(); break;
     case C.GO: goCommand(); break;
-    case C.HALF_MADE: integer(<i64>isHalfMade()); break;
+    case C.HALF_MADE: integer(<i64>hasPartialWrite()); break;
     case C.LOAD: loadCommand(); break;
     case C.RESERVE: reserveCommand(); break;
 

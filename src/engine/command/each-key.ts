@@ -1,32 +1,33 @@
 /**
- * Commands that do the same to each of their keys: MGET, MSET, DEL, UNLINK, EXISTS, TOUCH. With many keys they go on as a
- * job, a few at a time, and yet others see all of it or nothing, and wait for none of it: from one moment on the command counts
- * as done, and whoever wants one of its keys after that has it dealt with first (settle.ts).
+ * Commands that apply one operation to each key: MGET, MSET, DEL, UNLINK, EXISTS, TOUCH. With many keys they run as a
+ * job (job/many-keys.ts), yet stay atomic and block no other client. The command logically takes effect when the job
+ * begins. If a later command needs one of its keys, the job first processes that key out of order (settle.ts).
  */
 import { copyBytes } from "../base/bytes";
 import { DEL, EXISTS, MGET, MSET, TOUCH, UNLINK } from "../generated/commands";
 import { hashOf } from "../index/hash";
-import { isAtWork, markAtWork } from "../job/busy-keys";
+import { flagBusyKeys, isKeyBusy } from "../job/busy-keys";
 import { JOB_EACH_KEY, startJob } from "../job/job";
 import {
-  ALONE, beginLong, BEGUN, EachKeyJob, endLong, ENTERING, FAILED, GIVEN_UP, HELD_UP, KEYS_AT_ONCE, READY, STARTED,
-} from "../job/long";
+  BEGUN, BLOCKED, CANCELLED, dequeueJob, EachKeyJob, enqueueJob, FAILED, INDEXING, KEYS_AT_ONCE, READY, STARTED,
+  UNINDEXED,
+} from "../job/many-keys";
 import {
-  DEALT_WITH, enter, entryAt, hasMark, isAwaited, newRoll, offsetOf, Roll, takeOut, WAS_HELD,
-} from "../job/roll";
+  addKey, entryAt, hasFlag, isPending, KeyTable, newKeyTable, offsetOf, SETTLED, unlinkPending, WAS_BUSY,
+} from "../job/key-table";
 import { entryOfBatch } from "../job/suspended";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE } from "../keyspace/item";
-import { find, findToPeek, findToRead, lastPlace, noteChangeOf, removeItem, touch } from "../keyspace/keys";
+import { find, findToPeek, findToRead, lastSlot, noteChangeOf, removeItem, touch } from "../keyspace/keys";
 import { BATCH_FLAGS, BATCH_FORCE, BATCH_TOGETHER } from "../layout/batch";
 import { NOTE_DEL, NOTE_READ } from "../layout/note";
-import { takeWork } from "../memory/heap";
+import { allocateWork } from "../memory/heap";
 import { noteArgument } from "../notify";
 import { state } from "../state";
 import { mgetOne } from "../type/string/get";
 import { msetOne } from "../type/string/put";
 import { isString, stringData, stringLength } from "../type/string/value";
-import { abandon, failed, out, references, rewind } from "../wire/reply";
+import { failed, failReply, out, references, rewind } from "../wire/reply";
 import { array, bulkOfBlob, integer, nil, ok } from "../wire/resp";
 import {
   argc, argData, argLength, command, enterFrame, firstArg, frame, hash, isTracked, nextArg, root,
@@ -34,13 +35,13 @@ import {
 import { enterHeader } from "./enter";
 import { outOfMemory } from "./errors";
 
-/** A step is over after so many keys, or bytes of values. */
+/** A step ends after this many keys or value bytes. */
 const KEYS_PER_STEP: u32 = 256;
 const BYTES_PER_STEP: u32 = 128 * 1024;
-/** Keys that are entered in a step. */
-const ENTERED_PER_STEP: u32 = 1024;
+/** Keys added to the key table per step. */
+const INDEXED_PER_STEP: u32 = 1024;
 
-/** Result of `one`. */
+/** Result of `applyToKey`. */
 const NO_MEMORY: i32 = -1;
 
 @inline
@@ -65,7 +66,7 @@ export function eachKey(): void {
   let key = firstArg;
   for (let i: u32 = 0; i < keys; i++) {
     const keyHash = i == 0 ? hash : hashOf(argData(key), argLength(key));
-    const result = one(key, keyHash);
+    const result = applyToKey(key, keyHash);
     if (result == NO_MEMORY) return;
     sum += result;
     key = nextKey(key);
@@ -76,43 +77,43 @@ export function eachKey(): void {
 /** One step of the job; true when it was the last. */
 export function stepEachKey(job: EachKeyJob): bool {
   if (job.phase == STARTED && !start(job)) {
-    abandon();
+    failReply();
     return true;
   }
-  if (job.phase == ALONE) return stepAlone(job);
-  if (job.phase == ENTERING) {
-    enterSome(job);
+  if (job.phase == UNINDEXED) return stepUnindexed(job);
+  if (job.phase == INDEXING) {
+    indexSomeKeys(job);
     return false;
   }
   if (job.phase == READY) return false;
-  if (job.phase == GIVEN_UP) ok();
-  else if (job.phase == FAILED) abandon();
+  if (job.phase == CANCELLED) ok();
+  else if (job.phase == FAILED) failReply();
   else if (!stepBegun(job)) return false;
-  endLong(job, frame);
+  dequeueJob(job, frame);
   return true;
 }
 
-/** False: there is no memory for it. */
+/** Chooses the job's first phase. Returns false if out of memory. */
 function start(job: EachKeyJob): bool {
   job.batch = state().currentBatch;
   if (batchHas(BATCH_FORCE)) {
-    job.phase = ALONE;
+    job.phase = UNINDEXED;
     return true;
   }
-  job.roll = <u32>newRoll(job.keysLeft);
-  if (job.roll != 0) job.phase = ENTERING;
+  job.keyTable = <u32>newKeyTable(job.keysLeft);
+  if (job.keyTable != 0) job.phase = INDEXING;
   else if (command == MSET) return false;
-  // Where memory is full, keys can be deleted and read all the same; others come between.
-  else job.phase = batchHas(BATCH_TOGETHER) ? READY : ALONE;
+  // With memory full, reads and deletes still run, but not atomically.
+  else job.phase = batchHas(BATCH_TOGETHER) ? READY : UNINDEXED;
   return true;
 }
 
-function stepAlone(job: EachKeyJob): bool {
+function stepUnindexed(job: EachKeyJob): bool {
   let sum = job.sum;
   let key: usize = frame + job.keyOffset;
   if (command == MGET && key == firstArg) array(job.keysLeft);
   for (let i: u32 = 0; i < KEYS_PER_STEP && job.keysLeft != 0; i++) {
-    const result = one(key, hashOf(argData(key), argLength(key)));
+    const result = applyToKey(key, hashOf(argData(key), argLength(key)));
     if (result == NO_MEMORY) return true;
     sum += result;
     key = nextKey(key);
@@ -125,10 +126,10 @@ function stepAlone(job: EachKeyJob): bool {
   return true;
 }
 
-function enterSome(job: EachKeyJob): void {
+function indexSomeKeys(job: EachKeyJob): void {
   let key: usize = frame + job.keyOffset;
-  for (let i: u32 = 0; i < ENTERED_PER_STEP && job.keysLeft != 0; i++) {
-    enter(job.roll, hashOf(argData(key), argLength(key)), <u32>(key - frame));
+  for (let i: u32 = 0; i < INDEXED_PER_STEP && job.keysLeft != 0; i++) {
+    addKey(job.keyTable, hashOf(argData(key), argLength(key)), <u32>(key - frame));
     key = nextKey(key);
     job.keysLeft--;
   }
@@ -138,19 +139,19 @@ function enterSome(job: EachKeyJob): void {
   else begin(job);
 }
 
-/** From now on it counts as done. What others are at work on, it leaves to them until they are done. */
+/** Makes the command logically take effect. Keys that other jobs are working on are processed after those jobs end. */
 export function begin(job: EachKeyJob): void {
-  if (job.roll == 0) {
-    job.phase = ALONE;
+  if (job.keyTable == 0) {
+    job.phase = UNINDEXED;
     return;
   }
-  markAtWork(job.roll, entryOfBatch(job.batch).frame);
-  beginLong(job);
+  flagBusyKeys(job.keyTable, entryOfBatch(job.batch).frame);
+  enqueueJob(job);
 }
 
 function stepBegun(job: EachKeyJob): bool {
-  const roll: usize = job.roll;
-  const r = changetype<Roll>(roll);
+  const keyTable: usize = job.keyTable;
+  const r = changetype<KeyTable>(keyTable);
   if (command == MGET && !job.hasArrayHeader) {
     array(r.entered);
     job.hasArrayHeader = true;
@@ -159,21 +160,21 @@ function stepBegun(job: EachKeyJob): bool {
   let sum = job.sum;
   const end = min(r.entered, r.done + KEYS_PER_STEP);
   for (let bytes: u32 = 0; r.done < end && bytes < BYTES_PER_STEP; ) {
-    const entry = entryAt(roll, r.done + 1);
-    if (hasMark(entry, DEALT_WITH)) {
+    const entry = entryAt(keyTable, r.done + 1);
+    if (hasFlag(entry, SETTLED)) {
       if (command == MGET) replyKept(load<u32>(entry));
       r.done++;
       continue;
     }
     const key = frame + offsetOf(entry);
     const keyHash = hashOf(argData(key), argLength(key));
-    if (hasMark(entry, WAS_HELD) && isAtWork(key, keyHash)) {
-      job.phase = HELD_UP;
+    if (hasFlag(entry, WAS_BUSY) && isKeyBusy(key, keyHash)) {
+      job.phase = BLOCKED;
       break;
     }
     r.done++;
     noteRead(key);
-    const result = one(key, keyHash);
+    const result = applyToKey(key, keyHash);
     if (result == NO_MEMORY) return true;
     sum += result;
     if (command == MSET) bytes += argLength(nextArg(key));
@@ -184,7 +185,7 @@ function stepBegun(job: EachKeyJob): bool {
   return true;
 }
 
-/** Tells of a key that a client reads that keeps copies: of commands that are no jobs, track.ts tells. */
+/** Reports a read for CLIENT TRACKING. track.ts does this for commands that run without such a job. */
 @inline
 function noteRead(key: usize): void {
   if (isTracked && (command == MGET || command == EXISTS || command == TOUCH)) noteArgument(NOTE_READ, key);
@@ -195,8 +196,8 @@ function nextKey(key: usize): usize {
   return command == MSET ? nextArg(nextArg(key)) : nextArg(key);
 }
 
-/** Does it to the key at `key`; false when the command is to be given up. */
-function one(key: usize, keyHash: u64): i32 {
+/** Applies the command to one key. Returns the key's contribution to the reply (0 or 1), or NO_MEMORY. */
+function applyToKey(key: usize, keyHash: u64): i32 {
   if (command == MGET) {
     mgetOne(key, keyHash);
   } else if (command == MSET) {
@@ -204,7 +205,7 @@ function one(key: usize, keyHash: u64): i32 {
   } else if (command == DEL || command == UNLINK) {
     const item = find(root, argData(key), argLength(key), keyHash);
     if (item != 0) {
-      removeItem(root, lastPlace(), keyHash, item);
+      removeItem(root, lastSlot(), keyHash, item);
       noteChangeOf(NOTE_DEL, key);
       return 1;
     }
@@ -227,24 +228,26 @@ function finish(sum: i64): void {
 }
 
 /**
- * Has a job that counts as done deal with a key out of its turn. False: there is no memory to keep what it has read. The caller
- * enters its own batch again.
+ * Makes a job that has begun process one key out of order. Returns false if there is no memory to save the value read.
+ * Changes the command context, which the caller must restore.
  */
-export function dealWith(job: EachKeyJob, key: usize, length: u32, keyHash: u64): bool {
-  const roll: usize = job.roll;
+export function settleKey(job: EachKeyJob, key: usize, length: u32, keyHash: u64): bool {
+  const keyTable: usize = job.keyTable;
   const own: usize = entryOfBatch(job.batch).frame;
-  if (!isAwaited(roll, own, key, length, keyHash)) return true;
+  if (!isPending(keyTable, own, key, length, keyHash)) return true;
   enterHeader(job.batch);
   enterFrame(own);
-  if (command == MGET) return keepValue(roll, key, length, keyHash);
-  const number = takeOut(roll, own, key, length, keyHash);
-  const argument = own + offsetOf(entryAt(roll, number));
+  if (command == MGET) return keepValue(keyTable, key, length, keyHash);
+  const number = unlinkPending(keyTable, own, key, length, keyHash);
+  const argument = own + offsetOf(entryAt(keyTable, number));
   noteRead(argument);
-  const result = max(one(argument, keyHash), 0);
+  const result = max(applyToKey(argument, keyHash), 0);
   job.sum += result;
   if (command == EXISTS || command == TOUCH) {
-    // It may name a key more than once.
-    for (let more = load<u32>(entryAt(roll, number)); more != 0; more = load<u32>(entryAt(roll, more))) job.sum += result;
+    // The command may name a key more than once.
+    for (let more = load<u32>(entryAt(keyTable, number)); more != 0; more = load<u32>(entryAt(keyTable, more))) {
+      job.sum += result;
+    }
   }
   if (failed) {
     rewind(out, references);
@@ -253,8 +256,8 @@ export function dealWith(job: EachKeyJob, key: usize, length: u32, keyHash: u64)
   return true;
 }
 
-/** Keeps the value of a key for the reply, in the place of the `next` of its entries; 0: it has none. */
-function keepValue(roll: usize, key: usize, length: u32, keyHash: u64): bool {
+/** Saves a key's value for MGET's reply, as a blob in the `next` field of the key's entries (0 for nil). */
+function keepValue(keyTable: usize, key: usize, length: u32, keyHash: u64): bool {
   const item = findToRead(root, key, length, keyHash);
   let blob: usize = 0;
   if (item != 0 && isString(item)) {
@@ -262,16 +265,16 @@ function keepValue(roll: usize, key: usize, length: u32, keyHash: u64): bool {
       blob = blobOfItem(item);
       shareBlob(blob);
     } else {
-      blob = takeWork(BLOB_HEADER + stringLength(item));
+      blob = allocateWork(BLOB_HEADER + stringLength(item));
       if (blob == 0) return false;
       formatBlob(blob, stringLength(item));
       copyBytes(blobData(blob), stringData(item), stringLength(item));
     }
   }
-  let number = takeOut(roll, frame, key, length, keyHash);
-  noteRead(frame + offsetOf(entryAt(roll, number)));
+  let number = unlinkPending(keyTable, frame, key, length, keyHash);
+  noteRead(frame + offsetOf(entryAt(keyTable, number)));
   while (number != 0) {
-    const entry = entryAt(roll, number);
+    const entry = entryAt(keyTable, number);
     number = load<u32>(entry);
     store<u32>(entry, <u32>blob);
     if (number != 0 && blob != 0) shareBlob(blob);

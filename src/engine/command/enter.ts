@@ -1,4 +1,4 @@
-/** From a batch's header to what its commands see (context.ts). */
+/** Sets up the command context (context.ts) from a batch header. */
 import {
   BATCH_AHEAD, BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FORCE, BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_PROTOCOL,
   BATCH_TIME, BATCH_TRACK, BATCH_VERSION,

@@ -1,11 +1,11 @@
 /** Error replies. Every one is counted against the command that gave it. */
 import { MC_OUT_OF_MEMORY, OUT_OF_MEMORY, SYNTAX, WRONG_TYPE } from "../generated/texts";
-import { countCall, countError, countRefusal } from "../stats";
-import { text, textNaming } from "../wire/resp";
 import { FRAME_FAILED_SHIFT, FRAME_JOIN, JOIN_NONE, PROTOCOL_MEMCACHED } from "../layout/batch";
-import { binaryOutOfMemory } from "../type/memcached/binary";
 import { state } from "../state";
-import { argData, argLength, command, connection, frame, frameVersion, protocol, standFor } from "./context";
+import { countCall, countError, countRefusal } from "../stats";
+import { binaryOutOfMemory } from "../type/memcached/binary";
+import { text, textNaming } from "../wire/resp";
+import { argData, argLength, attributeTo, command, connection, frame, frameVersion, protocol } from "./context";
 
 export function error(id: u32): void {
   countError(command, id);
@@ -28,7 +28,7 @@ export function syntaxError(): void {
 
 export function outOfMemory(): void {
   if (frameVersion() != 0) state().logFailures++;
-  // Other parts of a request that was taken apart may have been done.
+  // A split request does not count as rejected: its other parts may have run.
   if (connection != 0 && load<u16>(frame, FRAME_JOIN) == JOIN_NONE) countRefusal(command);
   if (protocol < PROTOCOL_MEMCACHED) {
     error(OUT_OF_MEMORY);
@@ -39,9 +39,9 @@ export function outOfMemory(): void {
   else binaryOutOfMemory();
 }
 
-/** `_fail`: there was no memory to bring a request in. */
+/** `_fail`: replaces a large request that could not be loaded for lack of memory. */
 export function notLoaded(): void {
-  standFor(load<u32>(frame, FRAME_JOIN) >>> FRAME_FAILED_SHIFT);
+  attributeTo(load<u32>(frame, FRAME_JOIN) >>> FRAME_FAILED_SHIFT);
   countCall(command);
   outOfMemory();
 }

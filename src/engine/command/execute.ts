@@ -1,12 +1,12 @@
 /**
- * Runs batches: the inner loop of a shard. Reads frames, writes replies into the area that the caller provides, one
- * record a batch (layout/reply.ts).
+ * The inner loop of a shard. Runs each frame of each batch through dispatch.ts, and writes one reply record per batch
+ * (layout/reply.ts) into an area that the caller provides.
  */
-import { lookAtSome } from "../hot/sample";
+import { sampleFrames } from "../hot/sample";
 import { AHEAD, prefetchBatches, prefetchFrames } from "../index/prefetch";
 import { isHeld } from "../job/filter";
 import { isHold } from "../job/job";
-import { isLong } from "../job/long";
+import { isEachKeyJob } from "../job/many-keys";
 import { mustWait, suspend } from "../job/suspended";
 import { dropBlob } from "../keyspace/blob";
 import {
@@ -20,7 +20,7 @@ import {
 } from "../layout/reply";
 import { RING_PAD } from "../layout/ring";
 import { STAT_COMMANDS } from "../layout/stats";
-import { give } from "../memory/heap";
+import { free } from "../memory/heap";
 import { state } from "../state";
 import { countCall, countMany } from "../stats";
 import {
@@ -34,7 +34,7 @@ import { enterLogged, isLogged, isWrite } from "./logged";
 import { settle } from "./settle";
 import { noteReads } from "./track";
 
-/** Why `runFrames` came to an end. */
+/** Reasons for `runFrames` to stop. */
 export const ENDED: u32 = 0;
 export const AREA_FULL: u32 = 1;
 /** The next frame's key is held, or the frame has become a job (`state().startedJob`). */
@@ -61,10 +61,10 @@ export function stopCause(stop: Stop): u32 {
 }
 
 /**
- * Executes the batches from `batches` to `end`, writing records from `area` to `areaEnd`. Returns the bytes of the
- * records. `consumed` in the state tells how far it came. It stops early when the area is full, and before a batch
- * whose frame must be loaded first; it stops after every frame when `single` is set, which is how commands are timed
- * one by one. The log waits where a batch of it has been put aside.
+ * Executes the batches from `batches` to `end` and writes records between `area` and `areaEnd`. Returns the bytes
+ * written; `state().consumed` is where it stopped. It stops early when the area is full, before a batch whose frame
+ * must be loaded first, and before a log batch while an earlier one is suspended. With `state().single` it stops after
+ * every frame, so that commands can be timed individually.
  */
 export function execute(batches: usize, end: usize, area: usize, areaEnd: usize, nowMs: f64): u32 {
   const s = state();
@@ -143,7 +143,7 @@ function runBatch(batch: usize, record: usize, areaEnd: usize): u32 {
   return closeRecord(batch, record, frames - restFrames, replyFlags);
 }
 
-/** Nobody is sent what has been written: it lets go of the values that it refers to. */
+/** Discards the replies written so far and releases the blobs they refer to. */
 export function dropRecord(record: usize): u32 {
   rewind(record + REPLY_HEADER, 0);
   return 0;
@@ -159,7 +159,7 @@ export function openRecord(batch: usize, record: usize, areaEnd: usize): void {
   openArea(record + REPLY_HEADER, areaEnd);
 }
 
-/** Runs frames until they end or can't go on; see `cause`. */
+/** Runs frames until none is left or one cannot proceed. */
 export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
   const s = state();
   const gather = (flags & BATCH_GATHER) != 0;
@@ -179,7 +179,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
       cause = AREA_FULL;
       break;
     }
-    if (s.firstLong != 0 && !isForced(flags) && !canSettle(frame)) {
+    if (s.firstEachKeyJob != 0 && !isForced(flags) && !canSettle(frame)) {
       cause = SUSPENDED;
       break;
     }
@@ -190,7 +190,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
         frames--;
         continue;
       }
-      // The sender's replica alone runs its reads.
+      // Reads in a log batch run only on the sender's replica, so they must not change data.
       freeze(!writes);
     }
     cause = s.heldKeys != 0 && !isForced(flags) && isHeld(frame) ? SUSPENDED : runFrame(frame, gather);
@@ -198,17 +198,17 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
     frame += load<u32>(frame, FRAME_SIZE);
     frames--;
   }
-  // What the acceptor asks for itself is no client's command.
+  // The acceptor's own requests do not count as client commands.
   if (connection != 0) {
     const ran = before - frames;
     countMany(STAT_COMMANDS, ran);
     if (s.hotNext > ran) s.hotNext -= ran;
-    else lookAtSome(first, ran);
+    else sampleFrames(first, ran);
   }
   return <u64>frame | (<u64>frames << 32) | (<u64>cause << 48);
 }
 
-/** Has those deal with a frame's keys who come first; false: it has to wait. */
+/** Lets earlier many-key jobs process the frame's keys. Returns false if the frame must wait. */
 @inline
 function canSettle(frame: usize): bool {
   return (state().heldKeys != 0 && isHeld(frame)) ? false : settle(frame);
@@ -227,7 +227,7 @@ function runFrame(frame: usize, gather: bool): u32 {
   s.changing = 1;
   dispatch();
   s.changing = 0;
-  if (isTracked && (s.startedJob == 0 || !isLong(s.startedJob))) noteReads();
+  if (isTracked && (s.startedJob == 0 || !isEachKeyJob(s.startedJob))) noteReads();
   if (s.startedJob != 0) {
     if (!isHold(s.startedJob)) {
       rewind(start, referencesBefore);
@@ -237,7 +237,7 @@ function runFrame(frame: usize, gather: bool): u32 {
       endSpill();
       return HOLDING;
     }
-    give(s.startedJob);
+    free(s.startedJob);
     s.startedJob = 0;
   }
   if (failed) {
@@ -250,7 +250,7 @@ function runFrame(frame: usize, gather: bool): u32 {
   return ENDED;
 }
 
-/** Frees the long arguments that the command has not made values of. */
+/** Frees the external arguments that the command did not adopt as values. */
 export function dropExternals(frame: usize): void {
   let arg = frame + FRAME_HEADER;
   for (let left = load<u32>(frame, FRAME_ARGC); left != 0; left--) {
@@ -268,7 +268,7 @@ export function closeGathered(frame: usize, start: usize): void {
   moveOut((out + 3) & ~3);
 }
 
-/** Answers frames that there is no memory to put aside. */
+/** Replies with an out-of-memory error to frames that could not be suspended. */
 function refuse(frame: usize, frames: u32, flags: u32): void {
   for (; frames != 0; frames--) {
     const start = out;
@@ -282,7 +282,7 @@ function refuse(frame: usize, frames: u32, flags: u32): void {
   endSpill();
 }
 
-/** Fills a record's header in and brings its references behind the payload; returns its size. */
+/** Fills in a record's header and moves its references to just after the payload. Returns the record's size. */
 export function closeRecord(batch: usize, record: usize, count: u32, flags: u32): u32 {
   const bytes = payloadBytes();
   const payloadEnd = (record + REPLY_HEADER + bytes + 7) & ~7;

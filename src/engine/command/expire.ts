@@ -1,6 +1,6 @@
 /** EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT; TTL, PTTL, EXPIRETIME, PEXPIRETIME; PERSIST. */
 import { GT, LT, NX, wordOf, XX } from "../base/words";
-import { makeRoom } from "../eviction/room";
+import { makeSpace } from "../eviction/reclaim";
 import { EXPIRE, EXPIREAT, PEXPIRE, PEXPIREAT, PEXPIRETIME, PTTL, TTL } from "../generated/commands";
 import {
   EXPIRE_GT_AND_LT, EXPIRE_NX_AND_OTHERS, INVALID_EXPIRE_EXPIRE, INVALID_EXPIRE_EXPIREAT, INVALID_EXPIRE_PEXPIRE,
@@ -8,7 +8,7 @@ import {
 } from "../generated/texts";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../keyspace/expire";
 import { EXPIRY_FIELDS, expiryOf, flagsOf, itemBytes, VOLATILE } from "../keyspace/item";
-import { clearExpiry, lastPlace, noteChange } from "../keyspace/keys";
+import { clearExpiry, lastSlot, noteChange } from "../keyspace/keys";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../layout/note";
 import { boolean, integer } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
@@ -36,13 +36,13 @@ export function expireKey(): void {
     return;
   }
   let item = findKey();
-  // The item may have to move to a larger block; making room may give this very key up.
-  if (item != 0 && expiryTime > now && makeRoom(itemBytes(item) + EXPIRY_FIELDS)) item = findKey();
+  // The item may need a larger block, and making space may evict this very key.
+  if (item != 0 && expiryTime > now && makeSpace(itemBytes(item) + EXPIRY_FIELDS)) item = findKey();
   if (item == 0 || !conditionsHold(conditions, item, expiryTime)) {
     integer(0);
     return;
   }
-  const outcome = expire(item, lastPlace(), hash, expiryTime);
+  const outcome = expire(item, lastSlot(), hash, expiryTime);
   if (outcome == NO_MEMORY) {
     outOfMemory();
     return;
@@ -83,7 +83,7 @@ function readConditions(arg: usize): i32 {
   return conditions;
 }
 
-/** A key without a time to expire counts as one that expires never, which is later than any time. */
+/** A key without an expiry counts as expiring later than any time. */
 function conditionsHold(conditions: i32, item: usize, expiryTime: i64): bool {
   const isVolatile = (flagsOf(item) & VOLATILE) != 0;
   if ((conditions & IF_PERSISTENT) != 0 && isVolatile) return false;

@@ -1,8 +1,8 @@
-/** Times to expire in options (EX, PX, EXAT, PXAT) and arguments, turned into milliseconds of `now`. */
+/** Parses expiry times (EX, PX, EXAT, PXAT and plain arguments) into absolute milliseconds on the engine's clock. */
 import { EX, EXAT, PX, PXAT } from "../base/words";
 import { NOT_AN_INTEGER } from "../generated/texts";
 import { isInteger, lastInteger } from "./arguments";
-import { now, toOwnTime } from "./context";
+import { now, toEngineTime } from "./context";
 import { error } from "./errors";
 
 export const INVALID_TIME: i64 = i64.MIN_VALUE;
@@ -10,7 +10,7 @@ export const INVALID_TIME: i64 = i64.MIN_VALUE;
 export const SECONDS: u32 = 1;
 export const ABSOLUTE: u32 = 2;
 
-/** How the option word `word` counts time: a sum of SECONDS and ABSOLUTE, or -1 when it is no such option. */
+/** The unit of an expiry option, as SECONDS and ABSOLUTE flags; -1 if `word` is not such an option. */
 export function expiryUnit(word: u64): i32 {
   if (word == EX) return SECONDS;
   if (word == PX) return 0;
@@ -19,7 +19,9 @@ export function expiryUnit(word: u64): i32 {
   return -1;
 }
 
-/** Reads a time that must lie after 1970; `invalid` is the text of the command's error. */
+/**
+ * Parses a positive time. Returns INVALID_TIME after an error reply; `invalid` is the error for a time out of range.
+ */
 export function readExpiry(arg: usize, unit: u32, invalid: u32): i64 {
   if (!isInteger(arg)) {
     error(NOT_AN_INTEGER);
@@ -30,7 +32,7 @@ export function readExpiry(arg: usize, unit: u32, invalid: u32): i64 {
   return time;
 }
 
-/** Sets `expiryTime`; false on overflow. Negative times are the caller's to judge. */
+/** Returns the absolute time, or INVALID_TIME on overflow. Accepts negative times. */
 export function toMilliseconds(time: i64, unit: u32): i64 {
   if ((unit & SECONDS) != 0) {
     if (time > i64.MAX_VALUE / 1000 || time < i64.MIN_VALUE / 1000) return INVALID_TIME;
@@ -40,7 +42,7 @@ export function toMilliseconds(time: i64, unit: u32): i64 {
     if (time > i64.MAX_VALUE - now) return INVALID_TIME;
     time += now;
   } else {
-    time = toOwnTime(time);
+    time = toEngineTime(time);
   }
   // The lowest integer is a valid time in the past, and must not be mistaken for INVALID_TIME.
   return max(time, INVALID_TIME + 1);

@@ -1,9 +1,9 @@
 /**
- * What a command over keys of several shards is made of, when it can't be taken apart key by key (RENAME, COPY,
- * MSETNX, BITOP, LCS). The acceptor holds its keys on every shard, looks, changes, and lets go; whoever else wants
- * the keys waits. All shards get such requests in the same order, so two of them can't wait for each other.
+ * Building blocks for multi-shard commands that cannot be split by key (RENAME, COPY, MSETNX, BITOP, LCS). The acceptor
+ * holds the keys on every shard, reads, writes and releases them; other commands on those keys wait. All shards receive
+ * holds in the same order, so holds cannot deadlock.
  */
-import { makeRoom } from "../eviction/room";
+import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { Job, JOB_HOLD, startJob } from "../job/job";
 import { release, Suspended } from "../job/suspended";
@@ -16,7 +16,7 @@ import { putArgument } from "../type/string/put";
 import { itemSize, stringData, stringLength } from "../type/string/value";
 import { array, bulk, bulkOfBlob, integer, nil, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
-import { argc, argData, argLength, beQuiet, firstArg, hash, nextArg, root } from "./context";
+import { argc, argData, argLength, firstArg, hash, nextArg, root, suppressNotes } from "./context";
 import { outOfMemory } from "./errors";
 import { findKey } from "./key";
 
@@ -27,9 +27,8 @@ class HoldJob extends Job {
 }
 
 /**
- * `_hold token fetch key...`: holds the keys until `_release token`. Replies with an array: for each key nil, or its
- * type; with `fetch` 1, for each key nil or an array of its type, its time to expire in milliseconds (0: none) and
- * its value.
+ * `_hold token fetch key...`: holds the keys until `_release token`. Replies with an array of each key's type, or nil.
+ * With `fetch` 1, an existing key yields [type, expiry in milliseconds or 0, value].
  */
 export function holdCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -43,7 +42,7 @@ export function holdCommand(): void {
     return;
   }
   job.token = token;
-  beQuiet();
+  suppressNotes();
   array(argc - 2);
   let key = nextArg(fetchArg);
   for (let i: u32 = 2; i < argc; i++) {
@@ -90,13 +89,13 @@ export function releaseCommand(): void {
   ok();
 }
 
-/** `_put key expiry value`: sets the key, whatever it was; expiry in milliseconds since 1970, 0 for none. */
+/** `_put key expiry value`: sets the key unconditionally. The expiry is in Unix milliseconds, 0 for none. */
 export function putCommand(): void {
   const expiryArg = nextArg(firstArg);
   if (!readInteger(expiryArg)) return;
   const expiry = lastInteger();
   const value = nextArg(expiryArg);
-  if (!makeRoom(itemSize(argLength(firstArg), argLength(value), expiry != 0))) {
+  if (!makeSpace(itemSize(argLength(firstArg), argLength(value), expiry != 0))) {
     outOfMemory();
     return;
   }
@@ -105,7 +104,7 @@ export function putCommand(): void {
   ok();
 }
 
-/** `_unpin blob...`: the bytes that replies referred to have been read. */
+/** `_unpin blob...`: releases blobs that replies referred to, once the host has read them. */
 export function unpinCommand(): void {
   let arg = firstArg;
   for (let i: u32 = 0; i < argc; i++) {

@@ -1,4 +1,4 @@
-/** The first key of the current frame. */
+/** Looks up the current frame's first key (keyspace/keys.ts). Each lookup returns the item, or 0. */
 import { find, findToInspect, findToPeek, findToRead } from "../keyspace/keys";
 import { argData, argLength, firstArg, hash, root } from "./context";
 
@@ -12,23 +12,23 @@ export function keyBytes(): u32 {
   return argLength(firstArg);
 }
 
-/** Its item for a change, 0 when it does not exist. */
+/** For a write: counts nothing. */
 @inline
 export function findKey(): usize {
   return find(root, argData(firstArg), argLength(firstArg), hash);
 }
 
-/** Its item for a look at the item itself: counts a hit or a miss. */
+/** For introspection: counts a hit or a miss. */
 export function inspectKey(): usize {
   return findToInspect(root, argData(firstArg), argLength(firstArg), hash);
 }
 
-/** Its item for a look that is no access: counts a hit or a miss. */
+/** Like `inspectKey`, and also emits a note on a miss. */
 export function peekKey(): usize {
   return findToPeek(root, argData(firstArg), argLength(firstArg), hash);
 }
 
-/** Its item for reading: counts a hit or a miss, and the access. */
+/** For a read: like `peekKey`, and also records the access. */
 @inline
 export function readKey(): usize {
   return findToRead(root, argData(firstArg), argLength(firstArg), hash);

@@ -13,7 +13,7 @@ import { isInteger, lastInteger } from "./arguments";
 import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
 import { error, syntaxError } from "./errors";
 
-/** A random key that has expired is passed over, this many times. */
+/** RANDOMKEY skips at most this many expired keys. */
 const EXPIRED_TRIES: u32 = 100;
 
 export function dbsize(): void {

@@ -1,10 +1,10 @@
 /**
- * Batches from the log. Every replica runs them, and must come to the same data: so their time is that of their entry,
- * and what else a change needs that is not in the command follows from its place in the log.
+ * Batches from the log. Every replica runs them and must reach the same data. So a batch runs at its entry's time, and
+ * the version of a write is derived from its position in the log.
  *
- *   version   36 bits index of the entry | 12 bits place of the batch in it | 16 bits index of the frame's reply
+ *   version   36 bits index of the entry | 12 bits position of the batch in it | 16 bits index of the frame's reply
  *
- * Whatever else is run while there is a log only looks: it finds no key that has expired, and leaves it where it is.
+ * On a replicated shard all other batches are read-only: they treat an expired key as missing but do not remove it.
  */
 import {
   BATCH_AHEAD, BATCH_FLAGS, BATCH_FRAMES, BATCH_LOGGED, BATCH_PLACE, BATCH_TIME, BATCH_VERSION, FRAME_COMMAND,
@@ -15,7 +15,7 @@ import { commandEntry } from "../wire/commands";
 
 const PLACE_SHIFT: u64 = 16;
 
-/** Fills a batch's time and version in; true when it is a mark, which is nothing but these. */
+/** Fills in a batch's time and version. Returns true for a mark, which only sets them for the batches after it. */
 export function enterLogged(batch: usize): bool {
   const s = state();
   if (load<u16>(batch, BATCH_FRAMES) == 0) {
@@ -35,28 +35,28 @@ export function isLogged(batch: usize): bool {
   return (<u32>load<u8>(batch, BATCH_FLAGS) & BATCH_LOGGED) != 0;
 }
 
-/** Whether a frame changes data: the others of a batch are for its sender alone. */
+/** Whether a frame changes data. Other frames of a log batch run only on the sender's replica. */
 @inline
 export function isWrite(frame: usize): bool {
   return (<u32>load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS) & COMMAND_WRITE) != 0;
 }
 
-/** From now on changes come from the log only. */
+/** While on, only batches from the log may change data. */
 export function setReplicated(on: bool): void {
   state().replicated = <u32>on;
 }
 
-/** Batches of the log that are not finished: until they are, no others may be begun. */
+/** Number of suspended log batches. No further log batch starts until it is 0. */
 export function suspendedLogged(): u32 {
   return state().suspendedLogged;
 }
 
-/** Commands of the log that failed for want of memory: this replica no longer has the data that others have. */
+/** Number of log commands that ran out of memory. If it is not 0, this replica has diverged. */
 export function logFailures(): u32 {
   return state().logFailures;
 }
 
-/** Time of the last entry that has been begun, in milliseconds since 1970. */
+/** Time of the last entry started, in Unix milliseconds. */
 export function logMs(): f64 {
   return <f64>state().logMs;
 }

@@ -1,4 +1,4 @@
-/** What OBJECT, MEMORY USAGE and DEBUG OBJECT ask a shard; the acceptor reads their subcommands. */
+/** The shard's side of OBJECT, MEMORY USAGE and DEBUG OBJECT. The acceptor parses the subcommands. */
 import { readSigned } from "../base/decimal";
 import { SAMPLES, wordOf } from "../base/words";
 import { ENCODING_EMBSTR, ENCODING_INT, ENCODING_RAW, LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
@@ -16,7 +16,7 @@ import { inspectKey } from "./key";
 
 /** Longest string that Redis embeds in its object. */
 const EMBSTR_MAX: u32 = 44;
-/** What an item costs in the index on the average: 64 bytes for each 8 items of a bucket. */
+/** Average index bytes per item: a 64-byte bucket holds about 8 items. */
 const INDEX_SHARE: u32 = 8;
 
 export function objectEncoding(): void {
@@ -61,13 +61,13 @@ export function memoryUsage(): void {
   integer(bytesOfItem(item));
 }
 
-/** What an item takes, its value included. */
+/** Memory used by an item, including its value and its share of the index. */
 export function bytesOfItem(item: usize): u32 {
   const bytes = sizeOf(item) + INDEX_SHARE;
   return (flagsOf(item) & SEPARATE) != 0 ? bytes + sizeOf(blobOfItem(item)) : bytes;
 }
 
-/** SAMPLES is for values of many elements. Without effect on strings, but it has to be right. */
+/** Validates the SAMPLES option, which has no effect on strings. */
 function readSamples(): bool {
   if (argc == 1) return true;
   const option = nextArg(firstArg);

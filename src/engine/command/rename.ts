@@ -1,7 +1,7 @@
 /** RENAME, RENAMENX, COPY, MOVE within one shard. */
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
-import { makeRoom } from "../eviction/room";
+import { makeSpace } from "../eviction/reclaim";
 import { COPY, RENAME } from "../generated/commands";
 import { DATABASE_OUT_OF_RANGE, NO_SUCH_KEY, SAME_OBJECT } from "../generated/texts";
 import { hashOf } from "../index/hash";
@@ -9,7 +9,7 @@ import { insert, remove, Root } from "../index/table";
 import { dropBlob } from "../keyspace/blob";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { blobOfItem, flagsOf, SEPARATE, setDatabase, VOLATILE } from "../keyspace/item";
-import { countChange, find, lastPlace, noteChange, removeItem } from "../keyspace/keys";
+import { countChange, find, lastSlot, noteChange, removeItem } from "../keyspace/keys";
 import { copyItem, copySize, expiryOrNone, linkItem } from "../keyspace/link";
 import {
   NOTE_COPY_TO, NOTE_MISS, NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO,
@@ -24,8 +24,8 @@ import { error, outOfMemory, syntaxError } from "./errors";
 import { findKey } from "./key";
 
 /**
- * Gives the value of the current key to another key as well. Returns 1, 0 when there was no such key, -1 when there
- * is no memory (the error has been sent), -2 when the target exists and must not be replaced.
+ * Copies the current key's value to `target`. Returns 1 on success, 0 if the source is missing, -1 after an
+ * out-of-memory reply, and -2 if the target exists and `replace` is false.
  */
 function copyTo(target: usize, targetRoot: Root, targetDatabase: u32, replace: bool): i32 {
   let item = findKey();
@@ -33,13 +33,13 @@ function copyTo(target: usize, targetRoot: Root, targetDatabase: u32, replace: b
     if (command == COPY) noteKey(NOTE_MISS);
     return 0;
   }
-  // COPY is refused when memory is full; RENAME is not, it frees as much as it takes.
-  if (!makeRoom(copySize(item, argLength(target))) && command == COPY) {
+  // COPY is refused when memory is full. RENAME is not, because it frees as much as it allocates.
+  if (!makeSpace(copySize(item, argLength(target))) && command == COPY) {
     outOfMemory();
     return -1;
   }
   const targetHash = hashOf(argData(target), argLength(target));
-  // Making room may have given the key up.
+  // Making space may have evicted the key.
   item = findKey();
   if (item == 0) return 0;
   if (!replace && find(targetRoot, argData(target), argLength(target), targetHash) != 0) return -2;
@@ -51,7 +51,7 @@ function copyTo(target: usize, targetRoot: Root, targetDatabase: u32, replace: b
   const expiry = expiryOrNone(item);
   const old = find(targetRoot, argData(target), argLength(target), targetHash);
   if (!linkItem(targetRoot, old, fresh, targetHash, expiry)) {
-    // The copy is gone, its share of the value is not.
+    // `linkItem` freed the copy, but not its reference to the blob.
     if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
     outOfMemory();
     return -1;
@@ -74,7 +74,7 @@ export function rename(): void {
   if (result == -2) boolean(false);
   if (result != 1) return;
   const item = findKey();
-  if (item != 0) removeItem(root, lastPlace(), hash, item);
+  if (item != 0) removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_RENAME_FROM);
   if (wanted(NOTE_RENAME_TO)) noteArgument(NOTE_RENAME_TO, target);
   if (command == RENAME) ok();
@@ -144,7 +144,7 @@ export function move(): void {
     return;
   }
   findKey();
-  remove(root, lastPlace(), hash);
+  remove(root, lastSlot(), hash);
   preserve(item);
   setDatabase(item, target);
   if ((flagsOf(item) & VOLATILE) != 0) {

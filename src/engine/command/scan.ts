@@ -1,16 +1,17 @@
 /**
- * SCAN and KEYS: walks over the index in order of the hash's prefix, which splitting and merging segments keep.
+ * SCAN and KEYS. Both walk the index in hash-prefix order, which segment splits and merges preserve.
  *
  * SCAN's cursor    bits 0-5 shard | bits 6-11 bucket | bits 12-16 local depth of the segment | bits 17-48 prefix
  *
- * A segment that has split since is gone on with in its first half and met again, whole, in its second; one that has
- * merged since (its depth is less than the cursor's) is begun anew. So a key that stays is returned at least once.
+ * If the cursor's segment has split, the scan resumes in the first half and then visits all of the second. If it has
+ * merged (its depth is below the cursor's), the scan restarts it. So a key that exists throughout is returned at least
+ * once.
  */
 import { parsedInteger, readCursor } from "../base/decimal";
 import { matchesGlob } from "../base/glob";
 import { COUNT, MATCH, TYPE, wordOf } from "../base/words";
 import { INVALID_CURSOR } from "../generated/texts";
-import { placeAt, stashed, usedPlaces } from "../index/bucket";
+import { slotAt, stashed, usedSlots } from "../index/bucket";
 import { hashOf } from "../index/hash";
 import { touchItems } from "../index/prefetch";
 import { bucketAt, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/segment";
@@ -32,20 +33,20 @@ const SHARD_BITS: u64 = 6;
 const BUCKET_SHIFT: u64 = 6;
 const DEPTH_SHIFT: u64 = 12;
 const PREFIX_SHIFT: u64 = 17;
-/** A call looks at this many keys at the most, whatever COUNT says. */
+/** Upper limit on COUNT. */
 const COUNT_MAX: i64 = 4096;
 const LIST_MAX: u32 = SCRATCH_LIST_SIZE / 4;
 
 /** Items to return, at SCRATCH_LIST. */
 let listed: u32 = 0;
-/** Items looked at. */
+/** Items examined. */
 let seen: u32 = 0;
 
 let pattern: usize = 0;
 let patternBytes: u32 = 0;
-/** Type that is wanted: 0 for any, one that no item has for an unknown name. */
+/** Type filter; 0 for none. An unknown type name gives a value that matches no item. */
 let wantedType: u32 = 0;
-/** Only items that take more bytes than this are wanted; 0: any. */
+/** Size filter: only items larger than this many bytes; 0 for none. */
 let moreThan: u32 = 0;
 
 export function scan(): void {
@@ -66,7 +67,7 @@ export function scan(): void {
   for (let i: u32 = 0; i < listed; i++) replyKey(load<u32>(SCRATCH_LIST + (i << 2)));
 }
 
-/** `_biggest cursor count bytes`: the next cursor, and each item that takes more bytes, with what it takes. */
+/** `_biggest cursor count bytes`: replies with the next cursor, and the key and size of each item above `bytes`. */
 export function biggest(): void {
   readInteger(nextArg(nextArg(firstArg)));
   const next = walkAll(<u32>lastInteger());
@@ -81,13 +82,13 @@ export function biggest(): void {
   }
 }
 
-/** `_metadump cursor count`: the next cursor, and what memcached's clients are told of each item; a line for each. */
+/** `_metadump cursor count`: replies with the next cursor, then one line of memcached metadata per item. */
 export function metadump(): void {
   numberLine(walkAll(0));
   for (let i: u32 = 0; i < listed; i++) dumpItem(load<u32>(SCRATCH_LIST + (i << 2)));
 }
 
-/** Lists items that take more than so many bytes, by the cursor and the count that a request begins with. */
+/** Lists items larger than `bytes`. The first two arguments are the cursor and the count. */
 function walkAll(bytes: u32): u64 {
   readCursor(argData(firstArg), argLength(firstArg));
   const cursor = <u64>parsedInteger();
@@ -138,7 +139,7 @@ function setPattern(arg: usize): void {
   if (patternBytes == 1 && load<u8>(pattern) == 0x2a) pattern = 0;
 }
 
-/** Lists the items behind the cursor until `limit` have been seen; returns the next cursor, 0 at the end. */
+/** Lists items from the cursor on, until `limit` have been examined. Returns the next cursor, 0 at the end. */
 function walk(cursor: u64, limit: u32): u64 {
   const shard = cursor & ((1 << SHARD_BITS) - 1);
   let bucket = <u32>(cursor >> BUCKET_SHIFT) & 63;
@@ -164,19 +165,19 @@ function walk(cursor: u64, limit: u32): u64 {
   return shard + 1 < state().shards ? shard + 1 : 0;
 }
 
-/** Lists what hashes to a bucket: it lies there or in the stash. */
+/** Lists the items that hash to a bucket, including those in the stash. */
 function listBucket(segment: usize, index: u32): void {
   const home = bucketAt(segment, index);
-  listPlaces(home, SEGMENT_BUCKETS);
+  listSlots(home, SEGMENT_BUCKETS);
   if (stashed(home) == 0) return;
-  for (let i = HOME_BUCKETS; i < SEGMENT_BUCKETS; i++) listPlaces(bucketAt(segment, i), index);
+  for (let i = HOME_BUCKETS; i < SEGMENT_BUCKETS; i++) listSlots(bucketAt(segment, i), index);
 }
 
 /** Lists a bucket's items, or only those whose home is `homeOnly`. */
-function listPlaces(bucket: usize, homeOnly: u32): void {
-  let bits = usedPlaces(bucket);
+function listSlots(bucket: usize, homeOnly: u32): void {
+  let bits = usedSlots(bucket);
   while (bits != 0) {
-    const item: usize = load<u32>(placeAt(bucket, ctz<u32>(bits)));
+    const item: usize = load<u32>(slotAt(bucket, ctz<u32>(bits)));
     bits &= bits - 1;
     if (homeOnly != SEGMENT_BUCKETS && homeIndex(highOf(hashOf(keyOf(item), keyLength(item)))) != homeOnly) continue;
     seen++;
@@ -206,7 +207,7 @@ export class KeysJob extends Job {
   keysWritten: u32;
 }
 
-/** KEYS is always a job, which is at the prefix `x`. */
+/** KEYS always runs as a job. */
 export function keys(): void {
   if (startJob<KeysJob>(JOB_KEYS) == null) outOfMemory();
 }
@@ -225,12 +226,12 @@ export function stepKeys(job: KeysJob): bool {
   const segment = segmentOf(entry);
   for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
     const bucket = bucketAt(segment, i);
-    let bits = usedPlaces(bucket);
+    let bits = usedSlots(bucket);
     if (bits != 0) touchItems(bucket);
     while (bits != 0) {
-      const item: usize = load<u32>(placeAt(bucket, ctz<u32>(bits)));
+      const item: usize = load<u32>(slotAt(bucket, ctz<u32>(bits)));
       bits &= bits - 1;
-      // Two segments that merged meanwhile: the first one's keys have been sent.
+      // The segment has merged with its predecessor, whose keys were already sent.
       if (begun && <u32>hashOf(keyOf(item), keyLength(item)) < prefix) continue;
       if (!isWanted(item)) continue;
       replyKey(item);

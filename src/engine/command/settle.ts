@@ -1,10 +1,10 @@
 /**
- * Between a command and those with many keys that count as done before it, but have yet to come to its keys: they deal with these
- * first (each-key.ts).
+ * Keeps many-key jobs (each-key.ts) atomic. Before a command runs, each job that logically precedes it processes the
+ * keys that they have in common.
  */
 import { isEachKey } from "../job/filter";
 import { JOB_EACH_KEY } from "../job/job";
-import { EachKeyJob, GIVEN_UP, KEYS_AT_ONCE, READY } from "../job/long";
+import { CANCELLED, EachKeyJob, KEYS_AT_ONCE, READY } from "../job/many-keys";
 import { batchOf, entryOfBatch, Suspended } from "../job/suspended";
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from "../layout/batch";
 import { state } from "../state";
@@ -12,27 +12,27 @@ import { firstKeyOf, frameKeyCount, hashOfKey, nextKeyOf } from "../wire/keys";
 import { ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argData, argLength, firstArg, nextArg } from "./context";
-import { begin, dealWith } from "./each-key";
+import { begin, settleKey } from "./each-key";
 import { enterHeader } from "./enter";
 import { isWrite } from "./logged";
 
-/** Has all that is done before a frame deal with its keys. False: for want of memory it has to wait. */
+/** Makes all earlier jobs process the frame's keys. Returns false if out of memory: the frame must then wait. */
 export function settle(frame: usize): bool {
   const s = state();
   const writes = isWrite(frame);
   const keys = frameKeyCount(frame);
   let done = true;
-  // One that has many keys itself has its turn when those before it are through.
+  // A frame that becomes such a job itself needs no settling: it runs after the earlier jobs.
   const hasMany = keys > KEYS_AT_ONCE && isEachKey(frame);
   let key = firstKeyOf(frame);
   for (let i: u32 = 0; !hasMany && i < keys && done; i++, key = nextKeyOf(frame, key)) {
     const keyHash = hashOfKey(frame, key, i);
-    for (let address: usize = s.firstLong; address != 0 && done; address = changetype<EachKeyJob>(address).next) {
+    for (let address: usize = s.firstEachKeyJob; address != 0 && done; address = changetype<EachKeyJob>(address).next) {
       const job = changetype<EachKeyJob>(address);
-      // Those that only read don't mind each other; but who reads comes before the next who writes.
+      // Reads do not conflict, but a reading job must see the key before a later job writes it.
       if (!writes && !isWriteFrom(job)) break;
       s.changing = 1;
-      done = dealWith(job, argData(key), argLength(key), keyHash);
+      done = settleKey(job, argData(key), argLength(key), keyHash);
       s.changing = 0;
     }
   }
@@ -49,7 +49,7 @@ function isWriteFrom(job: EachKeyJob): bool {
   return true;
 }
 
-/** `_go exchange begins`: the acceptor has heard that all parts of a command are ready (1), or that one will not be (0). */
+/** `_go exchange begins`: begins a waiting job because all shards are ready (1), or cancels it (0). */
 export function goCommand(): void {
   if (!readInteger(firstArg)) return;
   const exchange = <u32>lastInteger();
@@ -58,11 +58,13 @@ export function goCommand(): void {
   for (let address: usize = s.suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
     const batch = batchOf(entry);
-    if (load<u32>(batch, BATCH_CONNECTION) != 0 || load<u32>(batch, BATCH_EXCHANGE) != exchange || entry.job == 0) continue;
+    if (load<u32>(batch, BATCH_CONNECTION) != 0 || load<u32>(batch, BATCH_EXCHANGE) != exchange || entry.job == 0) {
+      continue;
+    }
     const job = changetype<EachKeyJob>(entry.job);
     if (job.kind != JOB_EACH_KEY || job.phase != READY) continue;
     if (lastInteger() != 0) begin(job);
-    else job.phase = GIVEN_UP;
+    else job.phase = CANCELLED;
     s.running = 1;
     break;
   }

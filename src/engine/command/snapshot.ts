@@ -1,4 +1,4 @@
-/** What a snapshot of all shards is begun and ended with (snapshot/). */
+/** Internal commands that begin and end a snapshot (snapshot/copy-on-write.ts). */
 import { SNAPSHOT_UNFINISHED } from "../generated/texts";
 import { cut, endSnapshot } from "../snapshot/copy-on-write";
 import { ok } from "../wire/resp";
@@ -7,21 +7,21 @@ import { firstArg, nextArg, now } from "./context";
 import { error } from "./errors";
 
 /** More than a shard's memory ever has to spare. */
-const MOST: i64 = 0x80000000;
+const BYTES_MAX: i64 = 0x80000000;
 
 /**
- * `_begin-snapshot snapshot bytes`: from now on, what there is at this moment is written to pieces, which may take that many bytes. All
- * shards are to be given it at the same place of their order. `image` is any number but 0.
+ * `_begin-snapshot number bytes`: makes the cut and starts writing records to chunks, which may use up to `bytes`. All
+ * shards must receive it at the same point in their request order. `number` must not be 0.
  */
 export function beginSnapshotCommand(): void {
   if (!readInteger(firstArg)) return;
-  const image = <u32>lastInteger();
+  const snapshotNumber = <u32>lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
-  if (cut(image, <u32>min(lastInteger(), MOST), now)) ok();
+  if (cut(snapshotNumber, <u32>min(lastInteger(), BYTES_MAX), now)) ok();
   else error(SNAPSHOT_UNFINISHED);
 }
 
-/** `_end-snapshot`: nobody looks at the snapshot's pieces any more, or wants more of them. */
+/** `_end-snapshot`: frees the snapshot's chunks, and aborts it if it is unfinished. */
 export function endSnapshotCommand(): void {
   endSnapshot();
   ok();

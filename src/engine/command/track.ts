@@ -1,4 +1,4 @@
-/** Telling the host which keys a client has read that keeps copies of values (CLIENT TRACKING). */
+/** Reports to the host which keys a client has read, for CLIENT TRACKING. */
 import { COMMAND_FIRST, COMMAND_FLAGS, COMMAND_STEP, COMMAND_WRITE } from "../layout/command";
 import { NOTE_READ } from "../layout/note";
 import { noteArgument } from "../notify";

@@ -6,7 +6,7 @@ import * as Text from "../generated/texts";
 import { text } from "../wire/resp";
 import { peekKey } from "./key";
 
-/** A number that no item's type is. */
+/** Matches no item's type. */
 const UNKNOWN: u32 = 99;
 
 export function typeCommand(): void {

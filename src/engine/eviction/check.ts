@@ -1,5 +1,5 @@
-/** For tests: whether the queues are as the items say. Builds without assertions have nothing of it. */
-import { placeAt, usedPlaces } from "../index/bucket";
+/** For tests: checks the eviction queues against the items' flags. Compiled out of builds without assertions. */
+import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { rootOf, USE_FREE } from "../keyspace/databases";
@@ -11,8 +11,8 @@ let misplaced: u32 = 0;
 let weight: u64 = 0;
 
 /**
- * By how many bytes a queue is wrong about what its items weigh; NaN if items are not where the policy wants them. Holds
- * when all items have been adopted and there was memory for the queues.
+ * A queue's recorded bytes minus its items' actual bytes; NaN if an item is wrongly queued or not queued. Meaningful
+ * only if all items have been adopted and the queues never ran out of memory.
  */
 export function queueError(isMain: bool): f64 {
   if (ASC_NO_ASSERT) return 0;
@@ -36,8 +36,8 @@ export function queueError(isMain: bool): f64 {
 function weighSegment(segment: usize, isMain: bool): void {
   for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
     const bucket = bucketAt(segment, i);
-    for (let bits = usedPlaces(bucket); bits != 0; bits &= bits - 1) {
-      const item = load<u32>(placeAt(bucket, ctz<u32>(bits)));
+    for (let bits = usedSlots(bucket); bits != 0; bits &= bits - 1) {
+      const item = load<u32>(slotAt(bucket, ctz<u32>(bits)));
       if (!isPlaced(item)) misplaced++;
       weight += weightIn(item, isMain);
     }

@@ -1,13 +1,12 @@
 /**
- * A first-in first-out queue of items in chained pages. Entries are not taken out when an item goes away; an entry
- * counts only if the block it names is a live item that carries the entry's tag (3 bits; a chance hit evicts an item
- * early and does no other harm).
+ * A FIFO queue of items, in linked pages. Freeing an item leaves a stale entry. An entry is valid only if it points to
+ * a live item with the same 3-bit tag; a false match merely evicts an item early.
  *
  *   entry   bits 3-31 address of the item (blocks are aligned to 8), bits 0-2 tag
  *   page    u32 next page | u16 first entry | u16 end of entries | entries
  */
 import { PAGE } from "../layout/memory";
-import { give, takeRun } from "../memory/heap";
+import { allocateRun, free } from "../memory/heap";
 import { state } from "../state";
 
 const ENTRIES: u32 = 8;
@@ -17,9 +16,9 @@ const ENTRIES_MAX: u32 = (PAGE - 8) / 4;
 export class Fifo {
   head: u32;
   tail: u32;
-  /** Entries, stale ones too. */
+  /** Entries, including stale ones. */
   length: u32;
-  /** Items in it, and their bytes. */
+  /** Live items, and their bytes. */
   live: u32;
   bytes: u64;
 }
@@ -28,7 +27,7 @@ export class Fifo {
 export function push(queue: Fifo, entry: u32): bool {
   let page: usize = queue.tail;
   if (page == 0 || load<u16>(page, 6) == ENTRIES_MAX) {
-    const fresh = takeRun(PAGE, state().reservePages);
+    const fresh = allocateRun(PAGE, state().reservePages);
     if (fresh == 0) return false;
     store<u32>(fresh, 0);
     store<u32>(fresh, 0, 4);
@@ -55,7 +54,7 @@ export function pop(queue: Fifo): u32 {
   if (first + 1 == ENTRIES_MAX) {
     queue.head = load<u32>(page);
     if (queue.head == 0) queue.tail = 0;
-    give(page);
+    free(page);
   } else {
     store<u16>(page, first + 1, 4);
   }
@@ -66,7 +65,7 @@ export function clearFifo(queue: Fifo): void {
   let page: usize = queue.head;
   while (page != 0) {
     const next = load<u32>(page);
-    give(page);
+    free(page);
     page = next;
   }
   queue.head = 0;

@@ -1,15 +1,15 @@
 /**
- * Ghosts: fingerprints of keys that the small queue gave up lately. A key that comes back while its ghost is there
- * enters the main queue at once. A table of buckets of 8 entries; an entry is 16 bits of the hash and the low 16 bits
- * of the clock of its page of entries, and is dead once as many ghosts as there are live items have come after it.
+ * Ghosts: fingerprints of keys recently evicted from the small queue. A key that returns while it has a ghost goes
+ * straight to the main queue. A bucket has 8 entries, each 16 bits of hash and a 16-bit timestamp that counts ghosts. A
+ * ghost expires once the newer ghosts outnumber the live items.
  */
 import { PAGE } from "../layout/memory";
-import { give, takeRun } from "../memory/heap";
+import { allocateRun, free } from "../memory/heap";
 import { State, state } from "../state";
 
 const BUCKET: u32 = 32;
 const WAYS: u32 = 8;
-/** Ghosts are dated in steps of this many. */
+/** log2 of the number of ghosts per timestamp tick. */
 const CLOCK_SHIFT: u32 = 6;
 
 /** Makes the table fit `items`; called when the queues have grown. Ghosts in the old table are forgotten. */
@@ -18,7 +18,7 @@ export function resizeGhosts(items: u32): void {
   let buckets: u32 = PAGE / BUCKET;
   while (buckets * WAYS < items) buckets <<= 1;
   if (s.ghostTable != 0 && buckets <= s.ghostBuckets && buckets * 8 > s.ghostBuckets) return;
-  const table = takeRun(buckets * BUCKET, 0);
+  const table = allocateRun(buckets * BUCKET, 0);
   if (table == 0) return;
   memory.fill(table, 0, buckets * BUCKET);
   dropGhosts();
@@ -28,7 +28,7 @@ export function resizeGhosts(items: u32): void {
 
 export function dropGhosts(): void {
   const s = state();
-  if (s.ghostTable != 0) give(s.ghostTable);
+  if (s.ghostTable != 0) free(s.ghostTable);
   s.ghostTable = 0;
   s.ghostBuckets = 0;
 }
@@ -72,7 +72,7 @@ export function addGhost(hash: u64): void {
   store<u32>(oldest, printOf(hash) | (now << 16));
 }
 
-/** Whether the key was given up lately; its ghost is laid to rest. */
+/** Removes the key's ghost. Returns whether it had one that had not expired. */
 export function takeGhost(hash: u64, lifetime: u32): bool {
   const s = state();
   if (s.ghostTable == 0) return false;

@@ -1,29 +1,29 @@
-/** The eviction policies by their numbers (layout/policy.ts), and the change from one to another. */
-import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
-import { placeAt, usedPlaces } from "../index/bucket";
-import { entryOfPrefix, localDepth, segmentOf } from "../index/table";
+/** Picks victims by the eviction policy (layout/policy.ts), and switches between policies. */
+import { random32 } from "../base/random";
 import { anyVolatile, soonest } from "../expiry/wheel";
-import { flagsOf, VOLATILE } from "../keyspace/item";
+import { slotAt, usedSlots } from "../index/bucket";
+import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
+import { entryOfPrefix, localDepth, segmentOf } from "../index/table";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
+import { flagsOf, VOLATILE } from "../keyspace/item";
 import {
-  POLICY_FIFO, POLICY_NONE, POLICY_RANDOM, POLICY_VOLATILE_FIFO, POLICY_VOLATILE_RANDOM, POLICY_VOLATILE_TTL,
+  POLICY_FIFO, POLICY_RANDOM, POLICY_VOLATILE_FIFO, POLICY_VOLATILE_RANDOM, POLICY_VOLATILE_TTL,
 } from "../layout/policy";
 import { DATABASE_COUNT, state } from "../state";
-import { random32 } from "../base/random";
 import { adopt, beginEra, clearQueues, nextVictim } from "./queues";
 
-/** Random probes for an item that expires before the wheel is asked for any. */
+/** Random probes for a volatile item before falling back to the timer wheel. */
 const PROBES: u32 = 64;
 
-/** The item to give up, 0 when the policy finds none. */
+/** The item to evict, or 0 if the policy finds none. */
 export function pickVictim(): usize {
   const policy = state().policy;
   if (policy == POLICY_FIFO || policy == POLICY_VOLATILE_FIFO) {
     let item = nextVictim();
-    // Items from before the policy was set are adopted in steps: go on until one can be given up.
+    // Items older than the policy join the queues incrementally. Adopt more until there is a victim.
     while (item == 0 && adoptSome()) item = nextVictim();
     if (item != 0) return item;
-    // The queues have had no memory for items: the limit was lowered.
+    // The queues had no memory for their entries, because the limit was lowered.
     return policy == POLICY_FIFO ? randomItem() : randomVolatile();
   }
   if (policy == POLICY_RANDOM) return randomItem();
@@ -35,7 +35,7 @@ export function pickVictim(): usize {
 export function setPolicy(policy: u32): void {
   const s = state();
   if (s.policy == policy) return;
-  // There are two eras only: the last one has to be over. That it is not is rare, since housekeeping sees to it.
+  // The era is one bit, so the previous adoption must finish first. Housekeeping has usually done that.
   while (adoptSome()) {}
   clearQueues();
   s.policy = policy;
@@ -45,7 +45,7 @@ export function setPolicy(policy: u32): void {
   s.adoptPrefix = 0;
 }
 
-/** Enters the items of one segment into the queues; false when all have been. */
+/** Adds one segment's items to the queues. Returns false if none are left. */
 export function adoptSome(): bool {
   const s = state();
   if (s.adopting == 0) return false;
@@ -65,9 +65,9 @@ export function adoptSome(): bool {
 function adoptSegment(segment: usize): void {
   for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
     const bucket = bucketAt(segment, i);
-    let bits = usedPlaces(bucket);
+    let bits = usedSlots(bucket);
     while (bits != 0) {
-      adopt(load<u32>(placeAt(bucket, ctz<u32>(bits))));
+      adopt(load<u32>(slotAt(bucket, ctz<u32>(bits))));
       bits &= bits - 1;
     }
   }
@@ -80,17 +80,17 @@ export function randomItemOf(database: u32): usize {
   while (true) {
     const segment = segmentOf(entryOfPrefix(root, random32()));
     const bucket = bucketAt(segment, random32() % SEGMENT_BUCKETS);
-    let bits = usedPlaces(bucket);
+    let bits = usedSlots(bucket);
     const used = popcnt<u32>(bits);
-    // A full bucket is taken always, a sparse one seldom, so that each item has about the same chance.
+    // Accept a bucket in proportion to its fill, so that all items are about equally likely.
     if (random32() % 12 >= used) continue;
     for (let skip = random32() % used; skip > 0; skip--) bits &= bits - 1;
-    return load<u32>(placeAt(bucket, ctz<u32>(bits)));
+    return load<u32>(slotAt(bucket, ctz<u32>(bits)));
   }
 }
 
 function randomItem(): usize {
-  // Databases by their share of the keys.
+  // Weight the databases by their key counts.
   let total: u32 = 0;
   for (let i: u32 = 0; i < DATABASE_COUNT; i++) if (rootOf(i).use == USE_LIVE) total += rootOf(i).keys;
   if (total == 0) return 0;

@@ -1,7 +1,7 @@
 /**
  * S3-FIFO (Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023): new keys enter a small queue;
  * those that are read again before they reach its end move to the main queue, the others leave and are remembered as
- * ghosts. In the main queue a key that was read goes round again, one access count lower.
+ * ghosts. In the main queue a key that was read is reinserted with its access count decremented.
  */
 import { hashOf } from "../index/hash";
 import {
@@ -15,7 +15,7 @@ import { QUEUES, state } from "../state";
 import { clearFifo, Fifo, pop, push } from "./fifo";
 import { addGhost, dropGhosts, resizeGhosts, takeGhost } from "./ghost";
 
-/** The small queue's share of all bytes, and the least it has: below that, sharing would mean a handful of keys. */
+/** The small queue gets 1/SMALL_SHARE of all bytes, but at least SMALL_FLOOR, so that it holds more than a few keys. */
 const SMALL_SHARE: u64 = 10;
 const SMALL_FLOOR: u64 = 65536;
 const STALE_MIN: u32 = 4096;
@@ -65,12 +65,12 @@ function admit(item: usize, hash: u64): void {
   enqueue(item, back ? MAIN : 0, 0);
 }
 
-/** Enters an item that was there before the policy was. */
+/** Queues an item that predates the current policy. */
 export function adopt(item: usize): void {
   const flags = flagsOf(item);
   if (isQueued(flags)) return;
   if (isKept(item)) enqueue(item, 0, flags & COUNT_MASK);
-  // Its era will come again.
+  // Clear the stale flag, or it would become valid when the era flips back.
   else setFlags(item, flags & ~QUEUED);
 }
 
@@ -93,25 +93,25 @@ function enqueue(item: usize, queueBit: u32, accesses: u32): void {
   if ((all & 1023) == 0) resizeGhosts(all);
 }
 
-/** Called before an item is freed, moved or resized: a copy of it that is made later is in no queue. */
+/** Call before freeing, moving or resizing an item. A copy made afterwards is in no queue. */
 @inline
-export function forget(item: usize): void {
-  if (isQueued(flagsOf(item))) leave(item);
+export function dequeueIfQueued(item: usize): void {
+  if (isQueued(flagsOf(item))) dequeue(item);
 }
 
 /** Called when an item does not expire any more. */
 @inline
-export function noteLasting(item: usize): void {
-  if (state().policy == POLICY_VOLATILE_FIFO) forget(item);
+export function notePersisted(item: usize): void {
+  if (state().policy == POLICY_VOLATILE_FIFO) dequeueIfQueued(item);
 }
 
-/** Called when an item's blob has become longer, or another one. */
+/** Call when an item's blob has grown or been replaced. */
 export function noteBlobSize(item: usize, before: u32, after: u32): void {
   const flags = flagsOf(item);
   if (isQueued(flags)) queueOf(flags).bytes += <u64>after - <u64>before;
 }
 
-function leave(item: usize): void {
+function dequeue(item: usize): void {
   const queue = queueOf(flagsOf(item));
   const bytes = bytesOf(item);
   queue.bytes = bytes < queue.bytes ? queue.bytes - bytes : 0;
@@ -119,15 +119,15 @@ function leave(item: usize): void {
   setFlags(item, flagsOf(item) & ~QUEUED);
 }
 
-/** Called when a kept item has come to lie elsewhere: its old entry is stale. */
+/** Requeues an item that has moved, which made its entry stale. */
 export function moveEntry(item: usize): void {
   const flags = flagsOf(item);
   if (!isQueued(flags)) return;
-  leave(item);
+  dequeue(item);
   enqueue(item, flags & MAIN, flags & COUNT_MASK);
 }
 
-/** Keeps stale entries from outgrowing live ones: two leave for every one that comes. */
+/** Bounds stale entries: when there are too many, each push first checks the two oldest entries. */
 function trim(queue: Fifo): void {
   if (queue.length < 2 * queue.live + STALE_MIN) return;
   for (let i = 0; i < 2; i++) {
@@ -144,7 +144,7 @@ function isValid(queue: Fifo, entry: u32): bool {
   return isQueued(flags) && queueOf(flags) == queue && ((flags & TAG_MASK) >> TAG_SHIFT) == (entry & 7);
 }
 
-/** The item that shall go next, already out of its queue; 0 when no item is kept. */
+/** Dequeues the next item to evict; 0 if the queues are empty. */
 export function nextVictim(): usize {
   const s = small();
   const m = main();
@@ -157,13 +157,13 @@ export function nextVictim(): usize {
   }
 }
 
-/** One step: an entry is stale, or moves on, or is the victim. */
+/** Pops one entry. Returns the victim, or 0 if the entry was stale or promoted. */
 function fromSmallQueue(queue: Fifo): usize {
   const entry = pop(queue);
   if (!isValid(queue, entry)) return 0;
   const item: usize = entry & ~7;
   const accesses = flagsOf(item) & COUNT_MASK;
-  leave(item);
+  dequeue(item);
   if (accesses > COUNT_ONE) {
     enqueue(item, MAIN, 0);
     return 0;
@@ -177,7 +177,7 @@ function fromMainQueue(queue: Fifo): usize {
   if (!isValid(queue, entry)) return 0;
   const item: usize = entry & ~7;
   const accesses = flagsOf(item) & COUNT_MASK;
-  leave(item);
+  dequeue(item);
   if (accesses == 0) return item;
   enqueue(item, MAIN, accesses - COUNT_ONE);
   return 0;
@@ -189,12 +189,12 @@ export function clearQueues(): void {
   dropGhosts();
 }
 
-/** What is said to be in the queues is not any more. Items of the era before the last must all have been adopted. */
+/** Invalidates every item's QUEUED flag. The previous adoption must have finished. */
 export function beginEra(): void {
   state().era ^= ERA;
 }
 
-/** For tests: whether an item is where the policy wants it. */
+/** For tests: whether an item is queued exactly if the policy requires it. */
 export function isPlaced(item: usize): bool {
   return isKept(item) == isQueued(flagsOf(item));
 }
@@ -205,7 +205,7 @@ export function weightIn(item: usize, isMain: bool): u64 {
   return isQueued(flags) && ((flags & MAIN) != 0) == isMain ? bytesOf(item) : 0;
 }
 
-/** For tests: what a queue believes to weigh. */
+/** For tests: a queue's recorded bytes. */
 export function weightOf(isMain: bool): u64 {
   return isMain ? main().bytes : small().bytes;
 }

@@ -1,6 +1,6 @@
 /**
- * Eviction when there is a log. Nobody gives a key up by himself then: the acceptor of the node that leads asks a shard
- * which ones could go, and has all replicas remove these (acceptor/replicated/evictor.ts).
+ * Eviction with a log. Shards do not evict on their own: the leader's acceptor asks a shard for victims, and has all
+ * replicas remove them (acceptor/replicated/evictor.ts).
  */
 import { lastInteger, readInteger } from "../command/arguments";
 import { argc, argData, argLength, firstArg, nextArg, root } from "../command/context";
@@ -8,7 +8,7 @@ import { listSoonest } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
 import { blobOfItem, databaseOf, flagsOf, keyLength, keyOf, SEPARATE, VOLATILE } from "../keyspace/item";
-import { countChange, find, lastPlace, removeItem } from "../keyspace/keys";
+import { countChange, find, lastSlot, removeItem } from "../keyspace/keys";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { NOTE_EVICTED } from "../layout/note";
 import { POLICY_NONE, POLICY_VOLATILE_TTL } from "../layout/policy";
@@ -24,8 +24,8 @@ import { adopt } from "./queues";
 const LIST_MAX: u32 = SCRATCH_LIST_SIZE >> 2;
 
 /**
- * `_victims bytes most`: keys that the policy would give up for so many bytes, at most so many: an array of database and
- * key by turns. They stay, and stand at the end of the policy's queue.
+ * `_victims bytes most`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database and
+ * key. The keys are not removed, but requeued at the tail.
  */
 export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -52,7 +52,7 @@ function itemAt(i: u32): usize {
   return load<u32>(SCRATCH_LIST + (i << 2));
 }
 
-/** What an emptied database has left goes by itself. */
+/** False for items of a flushed database, which housekeeping frees anyway. */
 @inline
 function isLive(item: usize): bool {
   return rootOf(databaseOf(item)).use == USE_LIVE;
@@ -76,7 +76,9 @@ function listPicked(wanted: i64, most: u32): u32 {
   return listed;
 }
 
-/** `_evict volatile key...`: gives keys up; with `volatile` 1 only those that expire. Replies with how many there were. */
+/**
+ * `_evict volatile key...`: evicts the keys, or with `volatile` 1 only those with an expiry. Replies with the count.
+ */
 export function evictCommand(): void {
   if (!readInteger(firstArg)) return;
   const onlyVolatile = lastInteger() != 0;
@@ -87,7 +89,7 @@ export function evictCommand(): void {
     const item = find(root, argData(key), argLength(key), keyHash);
     if (item != 0 && (!onlyVolatile || (flagsOf(item) & VOLATILE) != 0)) {
       noteItem(NOTE_EVICTED, item);
-      removeItem(root, lastPlace(), keyHash, item);
+      removeItem(root, lastSlot(), keyHash, item);
       count(STAT_EVICTED);
       countChange();
       gone++;

@@ -1,4 +1,4 @@
-/** Active expiry: frees keys whose time has come, in steps. */
+/** Active expiry: frees expired keys incrementally. */
 import { firstOf, secondOf } from "../base/pair";
 import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EXPIRED } from "../layout/note";
@@ -12,9 +12,9 @@ import { followJump, nextDue } from "./wheel";
 export function expireDue(nowMs: f64, budget: i32): bool {
   const s = state();
   if (s.activeExpire == 0) return false;
-  // With a log, time is what the log says: what comes next in it may still change a key that has expired since.
+  // With a log, use its time: a pending entry may still change a key that has expired by the local clock.
   const now = s.replicated != 0 ? s.logMs : <i64>nowMs;
-  // The log has not begun.
+  // No log entry has been applied yet.
   if (now == 0) return false;
   s.nowMs = now;
   followJump(now);

@@ -6,11 +6,11 @@
  *   level 2   256 slots of 2^16 ticks              12 days
  *   level 3   256 slots of 2^24 ticks              8.7 years; what is due later waits here again
  *
- * A slot is a list through the items themselves. An item stores the address of the word that points to it (the list's
- * head or its neighbour's `next`), so it can leave whichever list it is in without knowing which that is.
+ * A slot is an intrusive list of items. Each item stores the address of the word that points to it (the list head or
+ * its predecessor's `next`), so it can be unlinked without knowing its slot.
  *
- * Work is done in steps that the caller bounds: when time enters a slot of a higher level, its list is first detached
- * and then dealt out item by item; expired keys leave one by one. When time jumps, all lists are dealt out anew.
+ * The caller bounds the work per call. When time reaches a slot of a higher level, its list is detached and cascaded
+ * item by item. Expired keys are returned one at a time. After a clock jump, all lists are redistributed.
  */
 import { Pair, pair } from "../base/pair";
 import { expiryOf, HEADER, setWheelNext, setWheelPrevious, wheelNext, wheelPrevious } from "../keyspace/item";
@@ -20,13 +20,13 @@ const TICK_SHIFT: i64 = 6;
 const SLOT_BITS: i64 = 8;
 const SLOT_MASK: i64 = 255;
 const HORIZON: i64 = (1 << 32) - 1;
-/** From so many ticks on, it is quicker to deal all out than to go through them: 19 hours. */
+/** Beyond this many ticks (19 hours), redistributing all items is faster than stepping through the ticks. */
 const JUMP: i64 = 1 << 20;
 /**
- * Looks, ten a second, at which time has to be earlier than the wheel before that is believed: a log that is being read comes
- * to the present by itself.
+ * Consecutive polls (ten per second) that must find the time earlier than the wheel before the wheel is set back. A log
+ * being replayed catches up by itself.
  */
-const EARLY_LOOKS: u32 = 50;
+const EARLY_POLLS: u32 = 50;
 
 @inline
 function slot(level: u32, index: u32): usize {
@@ -43,14 +43,14 @@ export function initWheel(now: i64): void {
   const s = state();
   s.wheelTick = now >> TICK_SHIFT;
   s.wheelCount = 0;
-  s.wheelDealing = 0;
+  s.wheelCascading = 0;
   s.wheelLevels = 0;
   s.wheelStale = 0;
   s.wheelEarly = 0;
   memory.fill(WHEEL, 0, WHEEL_SLOTS * WHEEL_LEVELS * 4);
 }
 
-/** Enters an item whose expiry field is set and which is in no list. */
+/** Schedules an item whose expiry is set and which is in no list. */
 export function schedule(item: usize): void {
   const s = state();
   s.wheelCount++;
@@ -95,37 +95,37 @@ export function unschedule(item: usize): void {
   unlink(item);
 }
 
-/** Mends the list after the item, copied with its fields, has come to lie elsewhere. */
+/** Repairs the list after an item was copied to a new address. */
 export function relink(item: usize): void {
   store<u32>(wheelPrevious(item), item);
   const next = wheelNext(item);
   if (next != 0) setWheelPrevious(next, nextWord(item));
 }
 
-/** Looks whether time has jumped since it was last looked, which a clock may that was wrong. To be called once a look. */
+/** Resets the wheel if the clock has jumped, for example after a correction. Call once per poll. */
 export function followJump(now: i64): void {
   const s = state();
   const distance = (now >> TICK_SHIFT) - s.wheelTick;
   s.wheelEarly = distance < 0 ? s.wheelEarly + 1 : 0;
-  if (distance <= JUMP && s.wheelEarly < EARLY_LOOKS) return;
+  if (distance <= JUMP && s.wheelEarly < EARLY_POLLS) return;
   s.wheelEarly = 0;
-  // What is due already is found at once.
+  // One tick early, so that overdue items are found at once.
   s.wheelTick += distance - 1;
   s.wheelLevels = 0;
   s.wheelStale = WHEEL_SLOTS * WHEEL_LEVELS;
 }
 
 /**
- * Moves time towards `now`, spending `budget` steps at most. Returns an item that is due; the caller removes it and
- * calls again. 0 when nothing is due or the budget is spent.
+ * Advances the wheel towards `now`, in at most `budget` steps. Returns (an expired item, the remaining budget). The
+ * caller removes the item and calls again. The item is 0 if none is due or the budget is spent.
  */
 export function nextDue(now: i64, budget: i32): Pair {
   const s = state();
   const today = now >> TICK_SHIFT;
   while (true) {
     if (budget <= 0) break;
-    if (s.wheelDealing != 0) {
-      const item = s.wheelDealing;
+    if (s.wheelCascading != 0) {
+      const item = s.wheelCascading;
       unlink(item);
       enter(s, item);
       budget--;
@@ -155,13 +155,13 @@ export function nextDue(now: i64, budget: i32): Pair {
   return pair(0, budget);
 }
 
-/** Takes the list that begins at `head`, to be dealt out. */
+/** Detaches the list at `head` for cascading. */
 function detach(s: State, head: usize): void {
   const first = load<u32>(head);
   if (first == 0) return;
   store<u32>(head, 0);
-  s.wheelDealing = first;
-  setWheelPrevious(first, offsetof<State>("wheelDealing") + changetype<usize>(s));
+  s.wheelCascading = first;
+  setWheelPrevious(first, offsetof<State>("wheelCascading") + changetype<usize>(s));
 }
 
 function advance(s: State): void {
@@ -179,7 +179,7 @@ function advance(s: State): void {
 export function soonest(): usize {
   const s = state();
   if (s.wheelCount == 0) return 0;
-  if (s.wheelDealing != 0) return nearest(s.wheelDealing);
+  if (s.wheelCascading != 0) return nearest(s.wheelCascading);
   for (let level: u32 = 0; level < WHEEL_LEVELS; level++) {
     const from = <u32>((s.wheelTick >> (SLOT_BITS * <i64>level)) & SLOT_MASK);
     for (let i: u32 = 0; i < WHEEL_SLOTS; i++) {
@@ -204,7 +204,7 @@ function nearest(first: usize): usize {
 /** Writes the addresses of up to `most` items to `list`: those due first, roughly in order. Returns how many. */
 export function listSoonest(list: usize, most: u32): u32 {
   const s = state();
-  let listed = listFrom(s.wheelDealing, list, 0, most);
+  let listed = listFrom(s.wheelCascading, list, 0, most);
   for (let level: u32 = 0; level < WHEEL_LEVELS; level++) {
     const from = <u32>((s.wheelTick >> (SLOT_BITS * <i64>level)) & SLOT_MASK);
     for (let i: u32 = 0; i < WHEEL_SLOTS && listed < most; i++) {
@@ -219,12 +219,12 @@ function listFrom(item: usize, list: usize, listed: u32, most: u32): u32 {
   return listed;
 }
 
-/** Some item that expires, found from a random slot on. */
+/** Any volatile item, searching from a random slot. */
 export function anyVolatile(random: u32): usize {
   const slots: u32 = WHEEL_SLOTS * WHEEL_LEVELS;
   for (let i: u32 = 0; i < slots; i++) {
     const first = load<u32>(WHEEL + (((random + i) & (slots - 1)) << 2));
     if (first != 0) return first;
   }
-  return state().wheelDealing;
+  return state().wheelCascading;
 }

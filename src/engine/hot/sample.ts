@@ -1,7 +1,7 @@
 /**
- * Which commands are looked at for the table of hot keys: one of `hotEvery` on the average, drawn, so that no pattern in
- * the traffic can hide from it. `hotEvery` is 1 as long as there is little to do, and grows so that about a thousand
- * are looked at in a second, however many there are: what it costs has a limit, and a slow stream is counted exactly.
+ * Samples commands for the hot-key table: on average one in `hotEvery`, at random so that no traffic pattern is missed.
+ * `hotEvery` adapts to give about a thousand samples per second. That bounds the cost, and light traffic is counted
+ * exactly.
  */
 import { argData, argLength, isExternal, nextArg, now } from "../command/context";
 import { hashOf } from "../index/hash";
@@ -10,45 +10,47 @@ import { COMMAND_FIRST, COMMAND_FLAGS, COMMAND_STEP, COMMAND_WRITE } from "../la
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
 import { keyCount } from "../wire/keys";
-import { countAccess, fade } from "./table";
+import { countAccess, decay } from "./table";
 
-/** Looks a second, at the most, before they are made half as often; with less than a quarter they are made twice. */
-const LOOKS: u32 = 1024;
+/** The sampling rate halves at this many samples in a period, and doubles below a quarter of it. */
+const SAMPLES_MAX: u32 = 1024;
 const PERIOD_MS: i64 = 1000;
 const EVERY_MAX: u32 = 1 << 20;
-/** Keys of one command that are looked at. */
+/** Maximum keys counted per command. */
 const KEYS_MAX: u32 = 16;
 
-/** Of `frames` frames that have been run, looks at those whose turn it is: the first one is number `hotNext`. */
-export function lookAtSome(frame: usize, frames: u32): void {
+/** Samples among `frames` executed frames, starting with number `hotNext` (counted from 1). */
+export function sampleFrames(frame: usize, frames: u32): void {
   const s = state();
-  fade(now);
+  decay(now);
   for (; s.hotNext <= frames; frame += load<u32>(frame, FRAME_SIZE)) {
     for (; s.hotNext > 1; s.hotNext--, frames--) frame += load<u32>(frame, FRAME_SIZE);
     countKeys(frame);
     frames--;
-    s.hotNext = nextTurn();
+    s.hotNext = nextInterval();
   }
   s.hotNext -= frames;
 }
 
-function nextTurn(): u32 {
+function nextInterval(): u32 {
   const s = state();
-  s.hotLooks++;
-  if (s.hotLooks >= LOOKS) pace(min(s.hotEvery << 1, EVERY_MAX));
-  else if (now - s.hotPaced >= PERIOD_MS || now < s.hotPaced) pace(s.hotLooks < LOOKS / 4 ? max<u32>(s.hotEvery >> 1, 1) : s.hotEvery);
+  s.hotSamples++;
+  if (s.hotSamples >= SAMPLES_MAX) beginPeriod(min(s.hotEvery << 1, EVERY_MAX));
+  else if (now - s.hotPaced >= PERIOD_MS || now < s.hotPaced) {
+    beginPeriod(s.hotSamples < SAMPLES_MAX / 4 ? max<u32>(s.hotEvery >> 1, 1) : s.hotEvery);
+  }
   return s.hotEvery == 1 ? 1 : 1 + draw() % (2 * s.hotEvery - 1);
 }
 
 /** Begins a period. */
-function pace(every: u32): void {
+function beginPeriod(every: u32): void {
   const s = state();
   s.hotEvery = every;
-  s.hotLooks = 0;
+  s.hotSamples = 0;
   s.hotPaced = now;
 }
 
-/** Marsaglia's xorshift32; its own, so that looking at keys changes nothing of what else is drawn. */
+/** Marsaglia's xorshift32. A separate generator, so that sampling does not affect other random choices. */
 function draw(): u32 {
   const s = state();
   let x = s.hotRandom;
@@ -70,7 +72,7 @@ function countKeys(frame: usize): void {
   for (let i: u32 = 1; i < first; i++) key = nextArg(key);
   const step: u32 = load<u8>(entry, COMMAND_STEP);
   for (let left = min(keyCount(entry, argc + 1 - first), KEYS_MAX); left != 0; left--) {
-    // The bytes of a very long key may be gone: the frame has been run.
+    // The frame has run, so an external key may already be freed.
     if (!isExternal(key)) countAccess(key, hashOf(argData(key), argLength(key)), weight, writes);
     if (left != 1) for (let i: u32 = 0; i < step; i++) key = nextArg(key);
   }

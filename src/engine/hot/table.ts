@@ -1,44 +1,43 @@
 /**
- * The keys that are asked for most: a Space-Saving table (Metwally et al., 2005) whose counts fade. A key that has a place
- * is counted; one that has none takes the place of the least counted and its count with it, which may be that much too
- * high and is remembered as its error. So whoever has more than 1/HOT_PLACES of all accesses has a place, and count -
- * error is never too high.
+ * The most accessed keys: a Space-Saving table (Metwally et al., 2005) with decaying counts. A new key replaces the one
+ * with the lowest count and inherits that count, which is recorded as its error. So every key with more than
+ * 1/HOT_SLOTS of all accesses is in the table, and count - error is a lower bound.
  *
  * Every HALVE_MS all counts are halved, and so is the time they stand for: count / window is a rate over the last
  * twenty seconds or so.
  *
- *   hashes  u64 hash of each place's key
- *   counts  f64 count of each place, 0 if it is nobody's
- *   place   f64 error | f64 writes among the certain ones | u32 length of the key | u32 logical database
+ *   hashes  u64 hash of each slot's key
+ *   counts  f64 count of each slot, 0 if it is free
+ *   slot    f64 error | f64 writes since insertion | u32 length of the key | u32 logical database
  *           the first KEY_MAX bytes of the key
  *
- * What every look goes through lies close together: the table is seldom in a cache when it is needed.
+ * Hashes and counts, which every sample scans, are contiguous because the table is rarely in the CPU cache.
  */
 import { argData, argLength, logicalDatabase } from "../command/context";
-import { HOT, HOT_PLACES, state } from "../state";
+import { HOT, HOT_SLOTS, state } from "../state";
 
 const HASHES: usize = HOT;
-const COUNTS: usize = HASHES + HOT_PLACES * 8;
-const PLACES: usize = COUNTS + HOT_PLACES * 8;
+const COUNTS: usize = HASHES + HOT_SLOTS * 8;
+const SLOTS: usize = COUNTS + HOT_SLOTS * 8;
 
 const ERROR: usize = 0;
 const WRITES: usize = 8;
 const LENGTH: usize = 16;
 const DATABASE: usize = 20;
 const KEY: usize = 24;
-/** Of a longer key only the beginning is told. */
+/** Longer keys are truncated. */
 const KEY_MAX: u32 = 128;
-const PLACE: usize = KEY + KEY_MAX;
+const SLOT_SIZE: usize = KEY + KEY_MAX;
 
 const HALVE_MS: i64 = 10_000;
-/** After so many halvings nothing is left. */
+/** After this many halvings every count is 0. */
 const HALVINGS_MAX: i64 = 64;
-/** A count that has faded to this is forgotten. */
+/** A count that decays below this frees its slot. */
 const FORGET_BELOW: f64 = 0.25;
 
 @inline
 export function hotAt(i: u32): usize {
-  return PLACES + i * PLACE;
+  return SLOTS + i * SLOT_SIZE;
 }
 
 @inline
@@ -51,68 +50,70 @@ function setCount(i: u32, count: f64): void {
   store<f64>(COUNTS + (i << 3), count);
 }
 
-/** Accesses that are certain. */
+/** Lower bound on a slot's accesses. */
 @inline
-export function certainOf(i: u32): f64 {
+export function minimumCountOf(i: u32): f64 {
   return countOf(i) - load<f64>(hotAt(i), ERROR);
 }
 
 @inline
-export function writesOf(place: usize): f64 {
-  return load<f64>(place, WRITES);
+export function writesOf(slot: usize): f64 {
+  return load<f64>(slot, WRITES);
 }
 
 @inline
-export function hotKey(place: usize): usize {
-  return place + KEY;
+export function hotKey(slot: usize): usize {
+  return slot + KEY;
 }
 
 @inline
-export function hotKeyLength(place: usize): u32 {
-  return load<u32>(place, LENGTH);
+export function hotKeyLength(slot: usize): u32 {
+  return load<u32>(slot, LENGTH);
 }
 
 @inline
-export function hotKeyBytes(place: usize): u32 {
-  return min(load<u32>(place, LENGTH), KEY_MAX);
+export function hotKeyBytes(slot: usize): u32 {
+  return min(load<u32>(slot, LENGTH), KEY_MAX);
 }
 
 @inline
-export function hotDatabase(place: usize): u32 {
-  return load<u32>(place, DATABASE);
+export function hotDatabase(slot: usize): u32 {
+  return load<u32>(slot, DATABASE);
 }
 
-/** Counts an access to the key that an argument names, which stands for `weight` of them. */
+/** Counts one sample, worth `weight` accesses, for the argument `key`. */
 export function countAccess(key: usize, keyHash: u64, weight: f64, writes: bool): void {
   const s = state();
   s.hotTotal += weight;
-  const i = placeFor(key, keyHash);
+  const i = slotFor(key, keyHash);
   setCount(i, countOf(i) + weight);
   if (writes) store<f64>(hotAt(i), writesOf(hotAt(i)) + weight, WRITES);
 }
 
-/** The number of a key's place, which it is given if it has none. */
-function placeFor(key: usize, keyHash: u64): u32 {
+/** Finds or assigns the key's slot, and returns its index. */
+function slotFor(key: usize, keyHash: u64): u32 {
   let least: u32 = 0;
-  for (let i: u32 = 0; i < HOT_PLACES; i++) {
-    if (load<u64>(HASHES + (i << 3)) == keyHash && countOf(i) != 0 && hotDatabase(hotAt(i)) == logicalDatabase) return i;
+  for (let i: u32 = 0; i < HOT_SLOTS; i++) {
+    if (load<u64>(HASHES + (i << 3)) == keyHash && countOf(i) != 0 && hotDatabase(hotAt(i)) == logicalDatabase) {
+      return i;
+    }
     if (countOf(i) < countOf(least)) least = i;
   }
-  const place = hotAt(least);
+  const slot = hotAt(least);
   const bytes = argLength(key);
   store<u64>(HASHES + (least << 3), keyHash);
-  store<f64>(place, countOf(least), ERROR);
-  store<f64>(place, 0, WRITES);
-  store<u32>(place, bytes, LENGTH);
-  store<u32>(place, logicalDatabase, DATABASE);
-  memory.copy(place + KEY, argData(key), min(bytes, KEY_MAX));
+  store<f64>(slot, countOf(least), ERROR);
+  store<f64>(slot, 0, WRITES);
+  store<u32>(slot, bytes, LENGTH);
+  store<u32>(slot, logicalDatabase, DATABASE);
+  memory.copy(slot + KEY, argData(key), min(bytes, KEY_MAX));
   return least;
 }
 
-/** Lets counts fade by the time that has passed since that was last done. */
-export function fade(now: i64): void {
+/** Decays the counts for the time elapsed since the last decay. */
+export function decay(now: i64): void {
   const s = state();
-  // A clock that was put back: what was counted stays.
+  // If the clock went back, keep the counts.
   if (now < s.hotHalved) s.hotHalved = now;
   let halvings = (now - s.hotHalved) / HALVE_MS;
   if (halvings == 0) return;
@@ -124,18 +125,18 @@ export function fade(now: i64): void {
     s.hotWindow = (s.hotWindow + <f64>HALVE_MS) / 2;
   }
   s.hotTotal *= factor;
-  for (let i: u32 = 0; i < HOT_PLACES; i++) fadePlace(i, factor);
+  for (let i: u32 = 0; i < HOT_SLOTS; i++) decaySlot(i, factor);
 }
 
-function fadePlace(i: u32, factor: f64): void {
-  const place = hotAt(i);
+function decaySlot(i: u32, factor: f64): void {
+  const slot = hotAt(i);
   const count = countOf(i) * factor;
   setCount(i, count < FORGET_BELOW ? 0 : count);
-  store<f64>(place, load<f64>(place, ERROR) * factor, ERROR);
-  store<f64>(place, writesOf(place) * factor, WRITES);
+  store<f64>(slot, load<f64>(slot, ERROR) * factor, ERROR);
+  store<f64>(slot, writesOf(slot) * factor, WRITES);
 }
 
-/** Milliseconds that counts stand for. */
+/** The time that the counts cover, in milliseconds. */
 export function hotWindow(now: i64): f64 {
   return state().hotWindow + <f64>(now - state().hotHalved);
 }

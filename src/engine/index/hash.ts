@@ -1,6 +1,6 @@
 /**
- * SipHash-1-2 (Aumasson and Bernstein, 2012; the reduced variant that Redis uses too): a keyed hash, so that nobody
- * who doesn't know the key can choose colliding names.
+ * SipHash-1-2 (Aumasson and Bernstein, 2012; the reduced variant that Redis also uses). It is keyed, so clients cannot
+ * craft collisions.
  *
  * How the 64 bits are used:
  *   high word   shard (range), bucket in a segment (low 16 bits), fingerprint (bits 16-23)

@@ -1,18 +1,18 @@
 /**
- * Touches what a row of commands will look up, before the first of them runs. A look-up waits for memory twice, for its
- * bucket and for its item; those of commands that follow each other don't depend on one another, so the processor can
- * fetch them at the same time if it sees the loads close together.
+ * Prefetches the buckets and items of upcoming commands. A lookup has two cache misses, the bucket and the item.
+ * Lookups of different commands are independent, so the CPU overlaps their misses if the loads are issued close
+ * together.
  */
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { BATCH_DATABASE, BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_HASH, FRAME_SIZE } from "../layout/batch";
 import { RING_PAD } from "../layout/ring";
-import { matches, placeAt, usedPlaces } from "./bucket";
+import { matches, slotAt, usedSlots } from "./bucket";
 import { bucketAt, fingerprintOf, homeIndex } from "./segment";
 import { entryOfPrefix, highOf, Root, segmentOf } from "./table";
 
-/** Commands that are looked ahead: about as many loads as a core keeps under way. */
+/** Commands to prefetch: about as many loads as a core keeps in flight. */
 export const AHEAD: u32 = 16;
-/** A short item lies in two cache lines more often than not. */
+/** Cache line size. Even a short item usually spans two lines. */
 const LINE: usize = 64;
 
 /** Keeps the loads from being optimised away. */
@@ -28,22 +28,22 @@ function touchItem(root: Root, hash: u64): u32 {
   const bucket = homeOf(root, hash);
   const bits = matches(bucket, fingerprintOf(highOf(hash)));
   if (bits == 0) return 0;
-  const item: usize = load<u32>(placeAt(bucket, ctz<u32>(bits)));
+  const item: usize = load<u32>(slotAt(bucket, ctz<u32>(bits)));
   return load<u32>(item) + load<u32>(item + LINE);
 }
 
-/** The items of a bucket. */
+/** Prefetches the items of a bucket. */
 export function touchItems(bucket: usize): void {
-  let bits = usedPlaces(bucket);
+  let bits = usedSlots(bucket);
   let sum: u32 = 0;
   while (bits != 0) {
-    sum += load<u32>(load<u32>(placeAt(bucket, ctz<u32>(bits))));
+    sum += load<u32>(load<u32>(slotAt(bucket, ctz<u32>(bits))));
     bits &= bits - 1;
   }
   touched = sum;
 }
 
-/** For the frames of one batch. */
+/** Prefetches for the frames of one batch. */
 export function prefetchFrames(root: Root, frame: usize, frames: u32): void {
   if (root.directory == 0) return;
   const count = min(frames, AHEAD);
@@ -61,7 +61,7 @@ export function prefetchFrames(root: Root, frame: usize, frames: u32): void {
   touched = sum;
 }
 
-/** For batches of one frame each, as connections without a pipeline send them. Returns how many it went through. */
+/** Prefetches for consecutive single-frame batches, as sent without pipelining. Returns how many it covered. */
 export function prefetchBatches(batch: usize, end: usize): u32 {
   let sum: u32 = 0;
   let at = batch;

@@ -7,9 +7,9 @@
  *   page entry   word 1 = items in the segment   word 2 = local depth
  */
 import { PAGE } from "../layout/memory";
-import { entryOf, givePages, pageOf, takePages } from "../memory/pages";
+import { allocatePages, entryOf, freePages, pageOf } from "../memory/pages";
 import { state } from "../state";
-import { BUCKET_SHIFT, bucketOf, clear, countStashed, isFull, matches, placeAt, put, uncountStashed } from "./bucket";
+import { BUCKET_SHIFT, bucketOf, clear, countStashed, isFull, matches, put, slotAt, uncountStashed } from "./bucket";
 
 export const HOME_BUCKETS: u32 = 60;
 export const SEGMENT_BUCKETS: u32 = 64;
@@ -47,7 +47,7 @@ function addCount(segment: usize, more: i32): void {
 
 /** An empty segment, 0 when there is no page for it; the reserve may be used, since the key is already in memory. */
 export function newSegment(): usize {
-  const segment = takePages(1, state().reservePages);
+  const segment = allocatePages(1, state().reservePages);
   if (segment != 0) emptySegment(segment);
   return segment;
 }
@@ -58,10 +58,10 @@ export function emptySegment(segment: usize): void {
 }
 
 export function dropSegment(segment: usize): void {
-  givePages(segment);
+  freePages(segment);
 }
 
-/** Puts a reference in; returns its place or 0 when the segment must split. */
+/** Adds an item. Returns its slot, or 0 if the segment must split. */
 export function putInSegment(segment: usize, high: u32, item: usize): usize {
   const home = bucketAt(segment, homeIndex(high));
   const fingerprint = fingerprintOf(high);
@@ -80,32 +80,32 @@ export function putInSegment(segment: usize, high: u32, item: usize): usize {
   return 0;
 }
 
-/** Clears a place; `high` is the hash of the key that stands in it. */
-export function clearPlace(place: usize, high: u32): void {
-  const bucket = bucketOf(place);
-  const segment = place & ~(<usize>PAGE - 1);
-  clear(place);
+/** Clears a slot. `high` is the high word of its key's hash. */
+export function clearSlot(slot: usize, high: u32): void {
+  const bucket = bucketOf(slot);
+  const segment = slot & ~(<usize>PAGE - 1);
+  clear(slot);
   if (isStash(bucket)) uncountStashed(bucketAt(segment, homeIndex(high)));
   addCount(segment, -1);
 }
 
-/** Place of an item whose address is known; it must be there. */
-export function placeOfItem(segment: usize, high: u32, item: usize): usize {
+/** The slot of an item that is known to be in the segment. */
+export function slotOfItem(segment: usize, high: u32, item: usize): usize {
   const fingerprint = fingerprintOf(high);
   const home = bucketAt(segment, homeIndex(high));
-  let place = placeInBucket(home, fingerprint, item);
-  for (let i = HOME_BUCKETS; place == 0 && i < SEGMENT_BUCKETS; i++) {
-    place = placeInBucket(bucketAt(segment, i), fingerprint, item);
+  let slot = slotInBucket(home, fingerprint, item);
+  for (let i = HOME_BUCKETS; slot == 0 && i < SEGMENT_BUCKETS; i++) {
+    slot = slotInBucket(bucketAt(segment, i), fingerprint, item);
   }
-  assert(place != 0);
-  return place;
+  assert(slot != 0);
+  return slot;
 }
 
-function placeInBucket(bucket: usize, fingerprint: u32, item: usize): usize {
+function slotInBucket(bucket: usize, fingerprint: u32, item: usize): usize {
   let bits = matches(bucket, fingerprint);
   while (bits != 0) {
-    const place = placeAt(bucket, ctz<u32>(bits));
-    if (load<u32>(place) == <u32>item) return place;
+    const slot = slotAt(bucket, ctz<u32>(bits));
+    if (load<u32>(slot) == <u32>item) return slot;
     bits &= bits - 1;
   }
   return 0;

@@ -14,17 +14,17 @@
 import { equalBytes } from "../base/bytes";
 import { keyLength, keyOf } from "../keyspace/item";
 import { PAGE, SCRATCH } from "../layout/memory";
-import { give, takeRun } from "../memory/heap";
+import { allocateRun, free } from "../memory/heap";
 import { state } from "../state";
-import { matches, placeAt, stashed, usedPlaces } from "./bucket";
+import { matches, slotAt, stashed, usedSlots } from "./bucket";
 import { hashOf } from "./hash";
 import {
-  bucketAt, clearPlace, dropSegment, emptySegment, fingerprintOf, HOME_BUCKETS, homeIndex, itemCount, newSegment,
-  placeOfItem, putInSegment, SEGMENT_BUCKETS,
+  bucketAt, clearSlot, dropSegment, emptySegment, fingerprintOf, HOME_BUCKETS, homeIndex, itemCount, newSegment,
+  putInSegment, SEGMENT_BUCKETS, slotOfItem,
 } from "./segment";
 
 const DEPTH_MASK: u32 = 31;
-/** Past this depth a segment that overflows refuses the key; only chosen collisions get there. */
+/** At this depth a full segment refuses the key. Only crafted collisions get this far. */
 const MAX_DEPTH: u32 = 26;
 const MERGE_BELOW: u32 = 96;
 const MERGED_MAX: u32 = 320;
@@ -75,8 +75,8 @@ export function entryOfPrefix(root: Root, low: u32): u32 {
 }
 
 /**
- * First prefix behind the segment of that depth in which `prefix` lies, maybe not at its beginning: it may have merged
- * with the one before. 0 behind the last.
+ * The first prefix after the segment of this depth that contains `prefix`; 0 after the last segment. After a merge,
+ * `prefix` may be in the middle of its segment.
  */
 @inline
 export function nextPrefix(prefix: u32, depth: u32): u32 {
@@ -85,14 +85,14 @@ export function nextPrefix(prefix: u32, depth: u32): u32 {
   return (prefix & ~(span - 1)) + span;
 }
 
-/** Whether a hash belongs into the segment of that depth in which `prefix` lies. */
+/** Whether a hash belongs to the segment of this depth that contains `prefix`. */
 @inline
 export function isInSegment(low: u32, prefix: u32, depth: u32): bool {
   return depth == 0 || (low ^ prefix) >> (32 - depth) == 0;
 }
 
-/** Place of the key, 0 when it is not there. */
-export function findPlace(root: Root, key: usize, keyBytes: u32, hash: u64): usize {
+/** The key's slot, or 0 if it is missing. */
+export function findSlot(root: Root, key: usize, keyBytes: u32, hash: u64): usize {
   if (root.directory == 0) return 0;
   const segment = segmentOf(entryFor(root, <u32>hash));
   const high = highOf(hash);
@@ -100,8 +100,8 @@ export function findPlace(root: Root, key: usize, keyBytes: u32, hash: u64): usi
   const home = bucketAt(segment, homeIndex(high));
   let bits = matches(home, fingerprint);
   while (bits != 0) {
-    const place = placeAt(home, ctz<u32>(bits));
-    if (hasKey(load<u32>(place), key, keyBytes)) return place;
+    const slot = slotAt(home, ctz<u32>(bits));
+    if (hasKey(load<u32>(slot), key, keyBytes)) return slot;
     bits &= bits - 1;
   }
   if (stashed(home) != 0) return findStashed(segment, fingerprint, key, keyBytes);
@@ -118,47 +118,47 @@ function findStashed(segment: usize, fingerprint: u32, key: usize, keyBytes: u32
     const bucket = bucketAt(segment, i);
     let bits = matches(bucket, fingerprint);
     while (bits != 0) {
-      const place = placeAt(bucket, ctz<u32>(bits));
-      if (hasKey(load<u32>(place), key, keyBytes)) return place;
+      const slot = slotAt(bucket, ctz<u32>(bits));
+      if (hasKey(load<u32>(slot), key, keyBytes)) return slot;
       bits &= bits - 1;
     }
   }
   return 0;
 }
 
-/** Place of an item that is in the table. */
-export function placeOf(root: Root, item: usize, hash: u64): usize {
-  return placeOfItem(segmentOf(entryFor(root, <u32>hash)), highOf(hash), item);
+/** The slot of an item that is in the table. */
+export function slotOf(root: Root, item: usize, hash: u64): usize {
+  return slotOfItem(segmentOf(entryFor(root, <u32>hash)), highOf(hash), item);
 }
 
-/** Adds a key that is not there; returns its place, 0 when no memory is left for the index. */
+/** Inserts a new key. Returns its slot, or 0 if the index cannot grow. */
 export function insert(root: Root, item: usize, hash: u64): usize {
   if (root.directory == 0 && !create(root)) return 0;
   while (true) {
     const entry = entryFor(root, <u32>hash);
-    const place = putInSegment(segmentOf(entry), highOf(hash), item);
-    if (place != 0) {
+    const slot = putInSegment(segmentOf(entry), highOf(hash), item);
+    if (slot != 0) {
       root.keys++;
-      return place;
+      return slot;
     }
     if (!split(root, entry, <u32>hash)) return 0;
   }
 }
 
-/** Takes a key out. The item is the caller's to free. */
-export function remove(root: Root, place: usize, hash: u64): void {
-  clearPlace(place, highOf(hash));
+/** Removes a key. The caller frees the item. */
+export function remove(root: Root, slot: usize, hash: u64): void {
+  clearSlot(slot, highOf(hash));
   root.keys--;
   const entry = entryFor(root, <u32>hash);
   if (localDepth(entry) != 0 && itemCount(segmentOf(entry)) < MERGE_BELOW) merge(root, entry, <u32>hash);
 }
 
 function create(root: Root): bool {
-  const directory = takeRun(PAGE, state().reservePages);
+  const directory = allocateRun(PAGE, state().reservePages);
   if (directory == 0) return false;
   const segment = newSegment();
   if (segment == 0) {
-    give(directory);
+    free(directory);
     return false;
   }
   store<u32>(directory, segment);
@@ -169,25 +169,25 @@ function create(root: Root): bool {
   return true;
 }
 
-/** Keys that a segment has when it is reserved: few enough that none has to split, by chance. */
+/** Keys per segment when presizing: few enough to make splits unlikely. */
 const RESERVED_KEYS: u32 = 560;
-/** No more than this share of the memory is reserved. */
+/** Presizing uses at most 1/RESERVED_SHARE of the memory. */
 const RESERVED_SHARE: u32 = 16;
 
-/** Makes an empty table as large as it will be with so many keys, if there is memory for it. */
+/** Presizes an empty table for `keys` keys, if memory allows. */
 export function reserve(root: Root, keys: u32): void {
   let depth: u32 = 0;
   while (<u64>RESERVED_KEYS << depth < keys) depth++;
   const count: u32 = 1 << depth;
   const s = state();
   if (root.directory != 0 || count > s.limitPages / RESERVED_SHARE) return;
-  const directory = takeRun(max<u32>(count << 2, PAGE), s.reservePages);
+  const directory = allocateRun(max<u32>(count << 2, PAGE), s.reservePages);
   if (directory == 0) return;
   for (let i: u32 = 0; i < count; i++) {
     const segment = newSegment();
     if (segment == 0) {
       while (i != 0) dropSegment(segmentOf(load<u32>(directory + (--i << 2))));
-      give(directory);
+      free(directory);
       return;
     }
     store<u32>(directory + (i << 2), segment | depth);
@@ -198,7 +198,7 @@ export function reserve(root: Root, keys: u32): void {
   root.segments = count;
 }
 
-/** Frees directory and segments; the items in them are the caller's. */
+/** Frees the directory and segments, but not the items. */
 export function dropTable(root: Root): void {
   if (root.directory == 0) return;
   const count: u32 = 1 << root.depth;
@@ -208,7 +208,7 @@ export function dropTable(root: Root): void {
     dropSegment(segmentOf(entry));
     i += 1 << (root.depth - localDepth(entry));
   }
-  give(root.directory);
+  free(root.directory);
   root.directory = 0;
   root.depth = 0;
   root.keys = 0;
@@ -240,8 +240,8 @@ function split(root: Root, entry: u32, low: u32): bool {
   for (let i: u32 = 0; i < count; i++) {
     const item = load<u32>(SCRATCH + (i << 2));
     const hash = hashOf(keyOf(item), keyLength(item));
-    const place = putInSegment((<u32>hash & bit) != 0 ? other : segment, highOf(hash), item);
-    assert(place != 0);
+    const slot = putInSegment((<u32>hash & bit) != 0 ? other : segment, highOf(hash), item);
+    assert(slot != 0);
   }
   if (depth + 1 == root.depth) root.deepest += 2;
   root.segments++;
@@ -255,9 +255,9 @@ function collect(segment: usize): u32 {
   let count: u32 = 0;
   for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
     const bucket = bucketAt(segment, i);
-    let bits = usedPlaces(bucket);
+    let bits = usedSlots(bucket);
     while (bits != 0) {
-      store<u32>(SCRATCH + (count << 2), load<u32>(placeAt(bucket, ctz<u32>(bits))));
+      store<u32>(SCRATCH + (count << 2), load<u32>(slotAt(bucket, ctz<u32>(bits))));
       count++;
       bits &= bits - 1;
     }
@@ -268,13 +268,13 @@ function collect(segment: usize): u32 {
 function doubleDirectory(root: Root): bool {
   const old = root.directory;
   const count: u32 = 1 << root.depth;
-  const directory = takeRun(max<u32>(count << 3, PAGE), state().reservePages);
+  const directory = allocateRun(max<u32>(count << 3, PAGE), state().reservePages);
   if (directory == 0) return false;
   for (let i: u32 = 0; i < count; i++) {
     const entry: u64 = load<u32>(old + (i << 2));
     store<u64>(directory + (i << 3), entry | (entry << 32));
   }
-  give(old);
+  free(old);
   root.directory = directory;
   root.depth++;
   root.deepest = 0;
@@ -284,7 +284,7 @@ function doubleDirectory(root: Root): bool {
 function halveDirectory(root: Root): void {
   const old = root.directory;
   const count: u32 = 1 << (root.depth - 1);
-  const directory = takeRun(max<u32>(count << 2, PAGE), state().reservePages);
+  const directory = allocateRun(max<u32>(count << 2, PAGE), state().reservePages);
   if (directory == 0) return;
   root.depth--;
   root.directory = directory;
@@ -294,7 +294,7 @@ function halveDirectory(root: Root): void {
     store<u32>(directory + (i << 2), entry);
     if (localDepth(entry) == root.depth) root.deepest++;
   }
-  give(old);
+  free(old);
 }
 
 /** Joins a small segment with its buddy, the one that differs in the last bit of the prefix, when that is small too. */
@@ -310,13 +310,13 @@ function merge(root: Root, entry: u32, low: u32): void {
   const count = collect(segment);
   for (let i: u32 = 0; i < count; i++) {
     const item = load<u32>(SCRATCH + (i << 2));
-    const place = putInSegment(buddy, highOf(hashOf(keyOf(item), keyLength(item))), item);
-    if (place == 0) {
-      // A crowded bucket and a full stash: take back what was moved.
+    const slot = putInSegment(buddy, highOf(hashOf(keyOf(item), keyLength(item))), item);
+    if (slot == 0) {
+      // The bucket and the stash are full: undo the merge.
       for (let j: u32 = 0; j < i; j++) {
         const moved = load<u32>(SCRATCH + (j << 2));
         const high = highOf(hashOf(keyOf(moved), keyLength(moved)));
-        clearPlace(placeOfItem(buddy, high, moved), high);
+        clearSlot(slotOfItem(buddy, high, moved), high);
       }
       return;
     }

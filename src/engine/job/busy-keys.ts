@@ -4,18 +4,18 @@ import { argData, argLength } from "../command/context";
 import { state } from "../state";
 import { firstKeyOf, frameKeyCount, hashOfKey, nextKeyOf } from "../wire/keys";
 import { Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
-import { markHeld } from "./roll";
+import { flagBusy } from "./key-table";
 import { Suspended } from "./suspended";
 
-/** Whether a suspended batch is at work on the keys of its first frame, and nobody may come between. */
+/** Whether a suspended batch has a job that needs exclusive access to the keys of its first frame. */
 function holds(entry: Suspended): bool {
   if (entry.job == 0) return false;
   const kind = changetype<Job>(entry.job).kind;
   return kind != JOB_LOAD && kind != JOB_EACH_KEY;
 }
 
-/** Marks in the roll of a job that begins, whose request is `frame`, the keys that others are at work on. */
-export function markAtWork(roll: usize, frame: usize): void {
+/** Flags the keys that other jobs are working on, in the key table of the request `frame`. */
+export function flagBusyKeys(keyTable: usize, frame: usize): void {
   for (let address: usize = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
     if (!holds(entry)) continue;
@@ -23,13 +23,13 @@ export function markAtWork(roll: usize, frame: usize): void {
     let key = firstKeyOf(entry.frame);
     for (let i: u32 = 0; i < keys; i++, key = nextKeyOf(entry.frame, key)) {
       const keyHash = hashOfKey(entry.frame, key, i);
-      markHeld(roll, frame, argData(key), argLength(key), keyHash);
+      flagBusy(keyTable, frame, argData(key), argLength(key), keyHash);
     }
   }
 }
 
-/** Whether somebody is at work on the key that an argument names. */
-export function isAtWork(argument: usize, hash: u64): bool {
+/** Whether a job is working on the key in `argument`. */
+export function isKeyBusy(argument: usize, hash: u64): bool {
   for (let address: usize = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
     if (!holds(entry)) continue;

@@ -1,7 +1,6 @@
 /**
- * Which keys (and connections) unfinished work holds: a counting filter. A chance collision makes a command wait that
- * need not have; nothing worse. It is rebuilt in order of arrival whenever something has finished, so that those who
- * wait go on first come, first served.
+ * A counting filter of the keys and connections that suspended batches hold. A false positive only makes a command wait
+ * needlessly. When work finishes, the filter is rebuilt in arrival order, so waiters resume first come, first served.
  */
 import { argData, argLength, nextArg } from "../command/context";
 import { hashOf } from "../index/hash";
@@ -10,19 +9,19 @@ import {
   COMMAND_FIRST, COMMAND_FLAGS, COMMAND_LAST, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_STEP,
 } from "../layout/command";
 import { LOCKS, LOCKS_SIZE } from "../layout/memory";
-import { takeWork } from "../memory/heap";
+import { allocateWork } from "../memory/heap";
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
 import { keyCount } from "../wire/keys";
-import { KEYS_AT_ONCE } from "./long";
+import { KEYS_AT_ONCE } from "./many-keys";
 
-/** Fewer keys are hashed again whenever the filter is rebuilt; of more, their places in it are kept. */
-const LISTED_LEAST: u32 = 8;
+/** From this many keys on, a frame's counter indexes are cached instead of rehashed at each rebuild. */
+const LISTED_MIN: u32 = 8;
 const COUNTERS: u32 = LOCKS_SIZE / 2;
 
-/** The number of a hash's counter. */
+/** Index of a hash's counter. */
 @inline
-function placeOf(hash: u64): u32 {
+function slotOf(hash: u64): u32 {
   return <u32>(hash >> 40) & (COUNTERS - 1);
 }
 
@@ -37,16 +36,16 @@ export function clearFilter(): void {
 }
 
 @inline
-function add(place: u32): void {
-  const at: usize = LOCKS + (place << 1);
+function add(slot: u32): void {
+  const at: usize = LOCKS + (slot << 1);
   const count: u32 = load<u16>(at);
   if (count != 0xffff) store<u16>(at, count + 1);
   state().heldKeys++;
 }
 
-/** Undoes an `add`. A counter that was full has lost count: then the filter has to be rebuilt. */
-function remove(place: u32): void {
-  const at: usize = LOCKS + (place << 1);
+/** Undoes `add`. A saturated counter cannot be decremented, so it forces a rebuild. */
+function remove(slot: u32): void {
+  const at: usize = LOCKS + (slot << 1);
   const count: u32 = load<u16>(at);
   if (count == 0xffff) state().rescan = 1;
   else store<u16>(at, count - 1);
@@ -54,16 +53,16 @@ function remove(place: u32): void {
 }
 
 @inline
-function has(place: u32): bool {
-  return load<u16>(LOCKS + (place << 1)) != 0;
+function has(slot: u32): bool {
+  return load<u16>(LOCKS + (slot << 1)) != 0;
 }
 
 export function holdConnection(connection: u32): void {
-  add(placeOf(ofConnection(connection)));
+  add(slotOf(ofConnection(connection)));
 }
 
 export function isConnectionHeld(connection: u32): bool {
-  return has(placeOf(ofConnection(connection)));
+  return has(slotOf(ofConnection(connection)));
 }
 
 const HOLD: u32 = 0;
@@ -84,13 +83,16 @@ export function isHeld(frame: usize): bool {
   return eachKey(frame, ASK, 0);
 }
 
-/** The places of a frame's keys (u32 count | u16 places), to be given back; 0 for few keys, and without memory. */
+/**
+ * Lists the counter indexes of a frame's keys (u32 count | u16 indexes) in a block that the caller frees. Returns 0 if
+ * no list is needed or memory is full.
+ */
 export function listKeys(frame: usize): usize {
   const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
   if (load<u8>(entry, COMMAND_FIRST) == 0) return 0;
   const keys = keysOf(frame, entry);
-  if (keys < LISTED_LEAST || (keys > KEYS_AT_ONCE && isEachKey(frame))) return 0;
-  const list = takeWork(4 + (keys << 1));
+  if (keys < LISTED_MIN || (keys > KEYS_AT_ONCE && isEachKey(frame))) return 0;
+  const list = allocateWork(4 + (keys << 1));
   if (list == 0) return 0;
   store<u32>(list, keys);
   eachKey(frame, LIST, list + 4);
@@ -118,7 +120,7 @@ function keysOf(frame: usize, entry: usize): u32 {
   return keyCount(entry, load<u32>(frame, FRAME_ARGC) + 1 - load<u8>(entry, COMMAND_FIRST));
 }
 
-/** With many keys such a command neither waits for any nor holds any (command/each-key.ts). */
+/** Whether command/each-key.ts runs this frame. With many keys, it neither holds keys nor waits for them. */
 @inline
 export function isEachKey(frame: usize): bool {
   const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
@@ -129,7 +131,7 @@ function eachKey(frame: usize, what: u32, list: usize): bool {
   const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
   const first: u32 = load<u8>(entry, COMMAND_FIRST);
   if (first == 0) return false;
-  let place = placeOf(load<u64>(frame, FRAME_HASH));
+  let slot = slotOf(load<u64>(frame, FRAME_HASH));
   let left: u32 = load<u8>(entry, COMMAND_LAST) == first ? 1 : keysOf(frame, entry);
   if (left > KEYS_AT_ONCE && isEachKey(frame)) return false;
   const step: u32 = load<u8>(entry, COMMAND_STEP);
@@ -137,18 +139,18 @@ function eachKey(frame: usize, what: u32, list: usize): bool {
   for (let i: u32 = 1; i < first; i++) key = nextArg(key);
   while (true) {
     if (what == HOLD) {
-      add(place);
+      add(slot);
     } else if (what == RELEASE) {
-      remove(place);
+      remove(slot);
     } else if (what == LIST) {
-      store<u16>(list, <u16>place);
+      store<u16>(list, <u16>slot);
       list += 2;
-    } else if (has(place)) {
+    } else if (has(slot)) {
       return true;
     }
     if (left <= 1) return false;
     left--;
     for (let j: u32 = 0; j < step; j++) key = nextArg(key);
-    place = placeOf(hashOf(argData(key), argLength(key)));
+    slot = slotOf(hashOf(argData(key), argLength(key)));
   }
 }

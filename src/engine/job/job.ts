@@ -1,12 +1,12 @@
 /**
- * A job: what is left to do of a command that takes longer than a slice. Its frame waits in a suspended batch and
- * keeps its keys held, so a step may look its key up again and find the value as the last step left it. Positions in
- * the frame are offsets, because the frame is copied when the batch is suspended.
+ * A job is the remaining work of a command that takes longer than a slice. Its frame waits in a suspended batch and
+ * holds its keys, so no other command changes them between steps. A job stores offsets into the frame, not addresses,
+ * because suspending a batch copies the frame.
  */
-import { takeWork } from "../memory/heap";
+import { allocateWork } from "../memory/heap";
 import { state } from "../state";
 
-/** Bytes that a step may touch: some hundred microseconds. */
+/** Bytes that one step may process: a few hundred microseconds of work. */
 export const SLICE: u32 = 512 * 1024;
 
 export const JOB_EACH_KEY: u32 = 1;
@@ -18,7 +18,7 @@ export const JOB_COMBINE_BITS: u32 = 7;
 export const JOB_LCS: u32 = 8;
 /** Holds keys until the acceptor releases them. */
 export const JOB_HOLD: u32 = 9;
-/** Waits until the shard's thread has brought the frame's bytes in. */
+/** Waits until the shard's thread has copied the frame in (load.ts). */
 export const JOB_LOAD: u32 = 10;
 
 export const JOB_DUMP: u32 = 11;
@@ -33,7 +33,7 @@ export class Job {
   kind: u32;
   /** Steps taken. */
   steps: u32;
-  /** When it began, in milliseconds since 1970. */
+  /** Start time in Unix milliseconds. */
   since: i64;
 }
 
@@ -42,7 +42,7 @@ export function isHold(job: usize): bool {
   return changetype<Job>(job).kind == JOB_HOLD;
 }
 
-/** Makes the current command a job; null when there is no memory for it. */
+/** Turns the current command into a job whose own fields are 0. Returns null if out of memory. */
 @inline
 export function startJob<T extends Job>(kind: u32): T | null {
   if (offsetof<T>() > JOB_SIZE) ERROR("The job's fields exceed JOB_SIZE.");
@@ -50,7 +50,7 @@ export function startJob<T extends Job>(kind: u32): T | null {
 }
 
 function allocateJob(kind: u32): usize {
-  const block = takeWork(JOB_SIZE);
+  const block = allocateWork(JOB_SIZE);
   if (block == 0) return 0;
   memory.fill(block, 0, JOB_SIZE);
   const job = changetype<Job>(block);

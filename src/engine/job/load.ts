@@ -1,16 +1,15 @@
 /**
- * Requests that are too large for the ring. Their batch brings only the address of the frame in another memory; the
- * shard's thread copies the frame, and then each long argument into a blob of this memory, slice by slice, while
- * other requests go on. What the copying needs to know is kept here, as a job:
+ * Loads requests that are too large for the ring. Their batch carries only the frame's address in another memory. The
+ * shard's thread copies the frame, then each external argument into a blob, slice by slice, while other requests run.
  */
 import { argLength, isExternal, nextArg } from "../command/context";
-import { makeRoom } from "../eviction/room";
+import { makeSpace } from "../eviction/reclaim";
 import { FAIL } from "../generated/commands";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
 import {
   FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_FAILED_SHIFT, FRAME_HEADER, FRAME_JOIN, LOAD_MORE,
 } from "../layout/batch";
-import { give, takeRun } from "../memory/heap";
+import { allocateRun, free } from "../memory/heap";
 import { state } from "../state";
 import { Job, JOB_LOAD, startJob } from "./job";
 import { batchOf, entryOfBatch, forgetSuspended, Suspended, suspendEmpty } from "./suspended";
@@ -27,14 +26,14 @@ class LoadJob extends Job {
   source: u32;
 }
 
-/** Puts a batch aside whose frame of `bytes` bytes is to come; returns the suspended batch, 0 without memory. */
+/** Suspends a batch, with space for a frame of `bytes` bytes. Returns its entry, or 0 if out of memory. */
 export function loadBegin(batch: usize, bytes: u32): usize {
   const job = startJob<LoadJob>(JOB_LOAD);
   state().startedJob = 0;
   if (job == null) return 0;
   const entry = suspendEmpty(batch, bytes, <u32>changetype<usize>(job));
   if (entry == null) {
-    give(changetype<usize>(job));
+    free(changetype<usize>(job));
     return 0;
   }
   return changetype<usize>(entry);
@@ -50,10 +49,10 @@ export function loadFrame(entry: usize): usize {
   return changetype<Suspended>(entry).frame;
 }
 
-/** Arguments that a call of `loadNext` looks at. */
-const LOOKS: u32 = 16384;
+/** Arguments examined per call of `loadNext`. */
+const ARGUMENTS_PER_CALL: u32 = 16384;
 
-/** Where the bytes of the argument being loaded come from, and how many they are. */
+/** Source address of the argument being loaded. */
 export function loadSource(entry: usize): u32 {
   return jobOf(entry).source;
 }
@@ -63,9 +62,9 @@ export function loadLength(entry: usize): u32 {
 }
 
 /**
- * Called when the frame has been copied, and again when an argument has: returns where the next argument's bytes go.
- * 0 when nothing is left to load, or there is no memory for it; the request then goes on, to run or to fail. LOAD_MORE: it has
- * looked at many that are there already, and goes on with the next call.
+ * Call after copying the frame, and after each argument. Returns the destination of the next argument's bytes, or
+ * LOAD_MORE if it must be called again to find it. Returns 0 when loading is complete or out of memory; the request
+ * then runs or fails.
  */
 export function loadNext(entry: usize): usize {
   const frame: usize = changetype<Suspended>(entry).frame;
@@ -79,12 +78,12 @@ export function loadNext(entry: usize): usize {
     step(frame, job);
     job.blob = 0;
   }
-  for (let looks = LOOKS; job.argsLeft != 0; looks--) {
-    if (looks == 0) return LOAD_MORE;
+  for (let budget = ARGUMENTS_PER_CALL; job.argsLeft != 0; budget--) {
+    if (budget == 0) return LOAD_MORE;
     const arg: usize = frame + job.argOffset;
     if (isExternal(arg)) {
       const size = argLength(arg) + BLOB_HEADER;
-      const blob = makeRoom(size) ? takeRun(size, 0) : 0;
+      const blob = makeSpace(size) ? allocateRun(size, 0) : 0;
       if (blob == 0) {
         fail(frame, job);
         break;
@@ -96,7 +95,7 @@ export function loadNext(entry: usize): usize {
     }
     step(frame, job);
   }
-  give(changetype<usize>(job));
+  free(changetype<usize>(job));
   changetype<Suspended>(entry).job = 0;
   state().rescan = 1;
   return 0;
@@ -113,7 +112,7 @@ export function firstLoad(): usize {
   return 0;
 }
 
-/** Gives a batch up that was being loaded by a thread that is gone, and frees what has been loaded of it. */
+/** Discards a batch whose loading thread has died, and frees the arguments loaded so far. */
 export function abandonLoad(batch: usize): void {
   const entry = entryOfBatch(batch);
   const frame: usize = entry.frame;
@@ -133,7 +132,7 @@ function step(frame: usize, job: LoadJob): void {
   job.argsLeft--;
 }
 
-/** Makes the request one that answers with an error. What it has loaded is freed with it. */
+/** Turns the request into `_fail`. The arguments already loaded are freed with the frame. */
 function fail(frame: usize, job: LoadJob): void {
   const id: u32 = load<u16>(frame, FRAME_COMMAND);
   store<u32>(frame, load<u32>(frame, FRAME_JOIN) | (id << FRAME_FAILED_SHIFT), FRAME_JOIN);

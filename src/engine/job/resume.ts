@@ -1,8 +1,7 @@
 /**
- * A round of work on the suspended batches: each job makes one step. When something has ended since the last round,
- * whoever no longer has to wait goes on; the filter is rebuilt on the way, so that each batch sees only what older ones
- * hold. Otherwise it stays as it is: to hash all keys of a long command again for each of its steps would take longer
- * than the command.
+ * Runs rounds over the suspended batches, one step per job. If work has finished since the last round, the round is a
+ * rescan: unblocked batches resume, and the filter is rebuilt along the way, so that each batch sees only what older
+ * ones hold. Other rounds keep the filter, because rehashing all keys at every step would cost more than the command.
  */
 import { enterFrame } from "../command/context";
 import { outOfMemory } from "../command/errors";
@@ -15,18 +14,18 @@ import {
 } from "../layout/batch";
 import { ENDED_FRAME, ENDED_FRAME_SIZE } from "../layout/memory";
 import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/reply";
-import { give } from "../memory/heap";
+import { free } from "../memory/heap";
 import { state } from "../state";
 import { AREA_MIN, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
 import { clearFilter } from "./filter";
 import { Job, JOB_EACH_KEY, JOB_HOLD, JOB_LOAD } from "./job";
-import { canStep, EachKeyJob } from "./long";
+import { canStep, EachKeyJob } from "./many-keys";
 import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
-import { batchOf, hold, isAnyHeld, leave, mustWait, Suspended } from "./suspended";
+import { batchOf, hold, isAnyHeld, mustWait, removeEntry, Suspended } from "./suspended";
 
 /**
- * Makes one round; writes records from `area` to `areaEnd` and returns their bytes. `rescan` and `running` in the state
- * tell whether another round would find something to do.
+ * Runs one round, writing records between `area` and `areaEnd`. Returns the bytes written. Afterwards `state().rescan`
+ * and `state().running` show whether another round has work.
  */
 export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
   const s = state();
@@ -42,15 +41,15 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
   while (address != 0) {
     const entry = changetype<Suspended>(address);
     const frame = entry.frame;
-    const hasRoom = record + AREA_MIN <= areaEnd;
-    if (!hasRoom && isRescan) s.rescan = 1;
-    if (hasRoom && (isRescan ? canGoOn(entry) : isRunning(entry, false))) {
+    const hasSpace = record + AREA_MIN <= areaEnd;
+    if (!hasSpace && isRescan) s.rescan = 1;
+    if (hasSpace && (isRescan ? canResume(entry) : isRunning(entry, false))) {
       s.currentBatch = <u32>batchOf(entry);
-      record += goOn(entry, record, areaEnd);
+      record += resumeBatch(entry, record, areaEnd);
       s.recordsEnd = <u32>record;
       s.currentBatch = 0;
       if (entry.frames == 0) {
-        address = leave(entry, previous);
+        address = removeEntry(entry, previous);
         s.rescan = 1;
         continue;
       }
@@ -81,15 +80,15 @@ function isRunning(entry: Suspended, isRescan: bool): bool {
   return kind != JOB_HOLD && kind != JOB_LOAD;
 }
 
-function canGoOn(entry: Suspended): bool {
+function canResume(entry: Suspended): bool {
   if (entry.job != 0) return isRunning(entry, true);
-  // It was put aside only because it had to be loaded, and what holds its keys waits for it.
+  // A forced batch was suspended only for loading, and the holder of its keys is waiting for it.
   if ((load<u8>(batchOf(entry), BATCH_FLAGS) & BATCH_FORCE) != 0) return true;
   return !mustWait(load<u32>(batchOf(entry), BATCH_CONNECTION)) && !isAnyHeld(entry);
 }
 
-/** Makes a step of the entry's job; if that was the last, or there is none, runs the frames behind it. */
-function goOn(entry: Suspended, record: usize, areaEnd: usize): u32 {
+/** Runs a step of the entry's job. Once there is no job left, runs the remaining frames. */
+function resumeBatch(entry: Suspended, record: usize, areaEnd: usize): u32 {
   const s = state();
   const batch = batchOf(entry);
   const flags: u32 = load<u8>(batch, BATCH_FLAGS);
@@ -130,7 +129,7 @@ function goOn(entry: Suspended, record: usize, areaEnd: usize): u32 {
   return closeRecord(batch, record, answered, (last ? REPLY_LAST : 0) | partFlag);
 }
 
-/** Leaves what the slow log wants to know: the beginning of the frame, and how long it took. */
+/** Records the start of the frame and the job's duration for the slow log. */
 function noteEnded(entry: Suspended, job: Job): void {
   const s = state();
   s.endedJobs++;
@@ -139,7 +138,7 @@ function noteEnded(entry: Suspended, job: Job): void {
   memory.copy(ENDED_FRAME, entry.frame, min<u32>(load<u32>(entry.frame, FRAME_SIZE), ENDED_FRAME_SIZE));
 }
 
-/** One step of a job; true when its command is finished, and the entry is at the frame behind it. */
+/** Runs one step and returns its STEP_... flags. With STEP_DONE, the entry has advanced to the next frame. */
 function step(entry: Suspended, flags: u32): u32 {
   const s = state();
   const gather = (flags & BATCH_GATHER) != 0;
@@ -154,9 +153,9 @@ function step(entry: Suspended, flags: u32): u32 {
   const result = stepJob(job);
   s.changing = 0;
   if (s.startedJob != 0) {
-    // It had to begin anew.
+    // The command restarted as a new job.
     rewind(start, referencesBefore);
-    give(entry.job);
+    free(entry.job);
     entry.job = s.startedJob;
     s.startedJob = 0;
     return result & ~STEP_DONE;
@@ -172,7 +171,7 @@ function step(entry: Suspended, flags: u32): u32 {
   }
   if ((result & STEP_DONE) == 0) return result;
   noteEnded(entry, job);
-  give(entry.job);
+  free(entry.job);
   entry.job = 0;
   if ((load<u32>(entry.frame, FRAME_JOIN) & FRAME_EXTERNALS) != 0) dropExternals(entry.frame);
   entry.frame += load<u32>(entry.frame, FRAME_SIZE);

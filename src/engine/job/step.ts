@@ -1,4 +1,4 @@
-/** From a job's kind to its step. */
+/** Calls the step function for a job's kind. */
 import { dispatch } from "../command/dispatch";
 import { stepEachKey } from "../command/each-key";
 import { KeysJob, stepKeys } from "../command/scan";
@@ -12,7 +12,7 @@ import { RestoreJob, stepRestore } from "../type/string/restore";
 import {
   Job, JOB_COMBINE_BITS, JOB_COUNT_BITS, JOB_DUMP, JOB_EACH_KEY, JOB_EDIT, JOB_FIND_BIT, JOB_KEYS, JOB_LCS, JOB_RESTORE,
 } from "./job";
-import { EachKeyJob, READY } from "./long";
+import { EachKeyJob, READY } from "./many-keys";
 
 /** The step was the job's last. */
 export const STEP_DONE: u32 = 1;

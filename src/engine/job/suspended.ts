@@ -1,6 +1,6 @@
 /**
- * Batches that could not be finished at once, in order of arrival. The first frame of each is either being worked at
- * (it has a job), or waits: for a key that unfinished work holds, or for an earlier batch of its own connection.
+ * The list of unfinished batches, in arrival order. The first frame of each either has a job, or waits for a held key
+ * or for an earlier batch of its connection.
  *
  *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list
  *               copy of the batch: header, and the frames from the first unfinished one on
@@ -8,14 +8,14 @@
 import { isLogged } from "../command/logged";
 import { BATCH_CONNECTION, BATCH_HEADER, BATCH_SIZE } from "../layout/batch";
 import { STAT_JOBS } from "../layout/stats";
-import { give, takeWork } from "../memory/heap";
+import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
 import {
   holdConnection, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, listKeys, releaseKeys, releaseListed,
 } from "./filter";
 import { isHold, Job, JOB_LOAD } from "./job";
-import { EachKeyJob, endLong, isLong } from "./long";
+import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
 
 @unmanaged
 export class Suspended {
@@ -23,14 +23,14 @@ export class Suspended {
   job: u32;
   frame: u32;
   frames: u32;
-  /** The frame whose keys are listed (filter.ts), or have been found to be few; 0: none. */
+  /** The frame for which `list` was computed (`listKeys` in filter.ts), or 0. */
   listed: u32;
   list: u32;
 }
 
 const SUSPENDED_HEADER: u32 = 24;
 /** Batches that the acceptor sends for itself belong to no connection and don't wait for each other. */
-const NOBODY: u32 = 0;
+const NO_CONNECTION: u32 = 0;
 
 @inline
 export function batchOf(entry: Suspended): usize {
@@ -44,15 +44,15 @@ export function entryOfBatch(batch: usize): Suspended {
 
 /** Whether an earlier batch of that connection is unfinished. */
 export function mustWait(connection: u32): bool {
-  return connection != NOBODY && isConnectionHeld(connection);
+  return connection != NO_CONNECTION && isConnectionHeld(connection);
 }
 
-/** Puts the frames of a batch from `frame` on aside. False when there is no memory for it. */
+/** Suspends a batch from `frame` on. If out of memory, frees the job and returns false. */
 export function suspend(batch: usize, frame: usize, frames: u32, job: u32): bool {
   const bytes = load<u32>(batch, BATCH_SIZE) - <u32>(frame - batch);
-  const block = takeWork(SUSPENDED_HEADER + BATCH_HEADER + bytes);
+  const block = allocateWork(SUSPENDED_HEADER + BATCH_HEADER + bytes);
   if (block == 0) {
-    if (job != 0) give(job);
+    if (job != 0) free(job);
     return false;
   }
   const entry = fillIn(block, batch, bytes, job);
@@ -78,9 +78,9 @@ function fillIn(block: usize, batch: usize, bytes: u32, job: u32): Suspended {
   return entry;
 }
 
-/** Puts a batch aside whose only frame, of `bytes` bytes, is still to be copied into it; null without memory. */
+/** Suspends a batch whose only frame, of `bytes` bytes, is yet to be copied in. Returns null if out of memory. */
 export function suspendEmpty(batch: usize, bytes: u32, job: u32): Suspended | null {
-  const block = takeWork(SUSPENDED_HEADER + BATCH_HEADER + bytes);
+  const block = allocateWork(SUSPENDED_HEADER + BATCH_HEADER + bytes);
   if (block == 0) return null;
   const entry = fillIn(block, batch, bytes, job);
   hold(entry);
@@ -99,8 +99,8 @@ function append(entry: Suspended): void {
   else if (!isHold(entry.job)) s.running = 1;
 }
 
-/** Takes an entry out; `previous` is the one before it, 0 for the first. Returns the one behind it. */
-export function leave(entry: Suspended, previous: u32): u32 {
+/** Unlinks and frees an entry, and returns the next. `previous` is its predecessor, or 0. */
+export function removeEntry(entry: Suspended, previous: u32): u32 {
   const s = state();
   const next = entry.next;
   if (previous == 0) s.suspendedHead = next;
@@ -109,11 +109,11 @@ export function leave(entry: Suspended, previous: u32): u32 {
   s.suspendedCount--;
   if (isLogged(batchOf(entry))) s.suspendedLogged--;
   forgetList(entry);
-  give(changetype<usize>(entry));
+  free(changetype<usize>(entry));
   return next;
 }
 
-/** Takes the entry out whose batch that is, if there is one. */
+/** Removes the entry of this batch, if it has one. */
 export function forgetSuspended(batch: usize): void {
   let previous: u32 = 0;
   let address = state().suspendedHead;
@@ -121,10 +121,10 @@ export function forgetSuspended(batch: usize): void {
     const entry = changetype<Suspended>(address);
     if (batchOf(entry) == batch) {
       if (entry.job != 0) {
-        if (isLong(entry.job)) endLong(changetype<EachKeyJob>(entry.job), entry.frame);
-        give(entry.job);
+        if (isEachKeyJob(entry.job)) dequeueJob(changetype<EachKeyJob>(entry.job), entry.frame);
+        free(entry.job);
       }
-      leave(entry, previous);
+      removeEntry(entry, previous);
       state().rescan = 1;
       return;
     }
@@ -136,9 +136,9 @@ export function forgetSuspended(batch: usize): void {
 /** Marks the connection and the keys of the first frame as held. */
 export function hold(entry: Suspended): void {
   const connection = load<u32>(batchOf(entry), BATCH_CONNECTION);
-  if (connection != NOBODY) holdConnection(connection);
-  // A frame that is not there yet can't be read, and nothing has been done to its keys. With many keys nobody has to wait.
-  if (entry.job != 0 && (changetype<Job>(entry.job).kind == JOB_LOAD || isLong(entry.job))) return;
+  if (connection != NO_CONNECTION) holdConnection(connection);
+  // A frame that is still loading cannot be read and has not touched its keys. Many-key jobs hold no keys.
+  if (entry.job != 0 && (changetype<Job>(entry.job).kind == JOB_LOAD || isEachKeyJob(entry.job))) return;
   if (entry.listed != entry.frame) {
     forgetList(entry);
     entry.list = <u32>listKeys(entry.frame);
@@ -148,24 +148,21 @@ export function hold(entry: Suspended): void {
   else holdKeys(entry.frame);
 }
 
-/**
- * Ends what a hold of the acceptor's has begun, without a look at all others: its keys are free, and those who wait are looked at
- * again, if there are any.
- */
+/** Ends a `_hold` without rebuilding the filter. Requests a rescan only if a batch may be waiting. */
 export function release(entry: Suspended, previous: u32): void {
   if (entry.list != 0) releaseListed(entry.list);
   else releaseKeys(entry.frame);
-  give(entry.job);
-  leave(entry, previous);
+  free(entry.job);
+  removeEntry(entry, previous);
   const s = state();
   for (let address = s.suspendedHead; address != 0 && s.rescan == 0; address = changetype<Suspended>(address).next) {
     const job: usize = changetype<Suspended>(address).job;
-    if (job == 0 || isLong(job)) s.rescan = 1;
+    if (job == 0 || isEachKeyJob(job)) s.rescan = 1;
   }
 }
 
 function forgetList(entry: Suspended): void {
-  if (entry.list != 0) give(entry.list);
+  if (entry.list != 0) free(entry.list);
   entry.list = 0;
 }
 

@@ -1,11 +1,11 @@
 /**
- * A blob: bytes in a block of their own, for values that are too long to lie inside an item, for long arguments on
- * their way in and for long replies on their way out. It is counted who refers to it: items (COPY shares a blob) and
- * replies that somebody outside the engine is still reading. Bytes are changed only by a sole owner.
+ * A blob is a reference-counted byte string in its own block. Blobs hold values too long for an item, long arguments
+ * and long replies. References come from items (COPY shares a blob) and from replies that the host is still reading.
+ * Only a sole owner may change the bytes.
  *
  *   u32 length | u32 references | bytes
  */
-import { give, sizeOf } from "../memory/heap";
+import { free, sizeOf } from "../memory/heap";
 
 export const BLOB_HEADER: u32 = 8;
 
@@ -46,9 +46,9 @@ export function shareBlob(blob: usize): void {
   store<u32>(blob, load<u32>(blob, 4) + 1, 4);
 }
 
-/** Gives a reference up; the last one frees the blob. */
+/** Releases a reference, and frees the blob if it was the last. */
 export function dropBlob(blob: usize): void {
   const left = load<u32>(blob, 4) - 1;
-  if (left == 0) give(blob);
+  if (left == 0) free(blob);
   else store<u32>(blob, left, 4);
 }

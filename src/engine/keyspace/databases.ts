@@ -1,7 +1,7 @@
 /**
- * Databases. What clients number 0, 1, 2... is mapped to physical databases, each with its own index. Emptying one is
- * a change of the map: a fresh physical database takes its place, and the old one, now garbage, is freed in steps.
- * Until then its items stay in their index, so that wheel and eviction find them as ever.
+ * Maps the logical databases that clients select to physical ones, each with its own index. A flush maps in a fresh
+ * physical database; the old one becomes garbage and is freed in steps (flush.ts). Until then its items stay indexed,
+ * so that expiry and eviction can still remove them.
  *
  *   map        logical 0 1 2 ...  ->  physical
  *   root.use   USE_FREE | USE_LIVE | USE_GARBAGE
@@ -44,7 +44,7 @@ export function swap(a: u32, b: u32): void {
   store<u8>(DATABASE_MAP + b, physical);
 }
 
-/** A key has left a database that may be one that is being freed. */
+/** Updates the garbage count after a key was removed from `root`. */
 @inline
 export function noteRemoved(root: Root): void {
   if (root.use == USE_GARBAGE) state().garbageKeys--;

@@ -1,10 +1,10 @@
-/** The end of an item that has left its index. */
-import { forget } from "../eviction/queues";
+/** Frees an item that has been removed from its index. */
+import { dequeueIfQueued } from "../eviction/queues";
 import { unschedule } from "../expiry/wheel";
 import { Root } from "../index/table";
-import { give } from "../memory/heap";
-import { dropBlob } from "./blob";
+import { free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
+import { dropBlob } from "./blob";
 import { blobOfItem, flagsOf, SEPARATE, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
@@ -13,7 +13,7 @@ export function disposeItem(root: Root, item: usize): void {
     unschedule(item);
     root.volatileKeys--;
   }
-  forget(item);
+  dequeueIfQueued(item);
   if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
-  give(item);
+  free(item);
 }

@@ -1,44 +1,44 @@
-/** Giving a key a time to expire. */
+/** Sets a key's expiry. */
 import { now, root } from "../command/context";
-import { forget, noteReplacement } from "../eviction/queues";
-import { give, takeItemAnyway } from "../memory/heap";
+import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
+import { allocateItemWithReserve, free } from "../memory/heap";
 import { EXPIRY_FIELDS, flagsOf, HAS_EXPIRY_FIELDS, HEADER, itemBytes, setFlags } from "./item";
 import { removeItem, setExpiry } from "./keys";
 
-/** What `expire` did. */
+/** Results of `expire`. */
 export const EXPIRED_NOW: u32 = 1;
 export const EXPIRES: u32 = 2;
 export const NO_MEMORY: u32 = 3;
 
 /**
- * Sets the time to expire of the item at `place`; a time in the past removes the key. The item may move, so the caller
- * must not use it afterwards.
+ * Sets the expiry of the item in `slot`; a time in the past removes the key. The item may move, so the caller must not
+ * use it afterwards.
  */
-export function expire(item: usize, place: usize, hash: u64, at: i64): u32 {
+export function expire(item: usize, slot: usize, hash: u64, at: i64): u32 {
   if (at <= now) {
-    removeItem(root, place, hash, item);
+    removeItem(root, slot, hash, item);
     return EXPIRED_NOW;
   }
   if ((flagsOf(item) & HAS_EXPIRY_FIELDS) == 0) {
-    item = widen(item, place);
+    item = widen(item, slot);
     if (item == 0) return NO_MEMORY;
   }
   setExpiry(root, item, hash, at);
   return EXPIRES;
 }
 
-/** Moves an item into a block that has room for the expiry fields. */
-function widen(item: usize, place: usize): usize {
+/** Moves an item to a block with space for the expiry fields. */
+function widen(item: usize, slot: usize): usize {
   const size = itemBytes(item);
-  const fresh = takeItemAnyway(size + EXPIRY_FIELDS);
+  const fresh = allocateItemWithReserve(size + EXPIRY_FIELDS);
   if (fresh == 0) return 0;
-  forget(item);
+  dequeueIfQueued(item);
   memory.copy(fresh, item, HEADER);
   memory.copy(fresh + HEADER + EXPIRY_FIELDS, item + HEADER, size - HEADER);
   const flags = flagsOf(item);
   setFlags(fresh, flags | HAS_EXPIRY_FIELDS);
-  store<u32>(place, <u32>fresh);
-  give(item);
+  store<u32>(slot, <u32>fresh);
+  free(item);
   noteReplacement(fresh, flags);
   return fresh;
 }

@@ -1,6 +1,6 @@
 /**
- * What memcached's protocols keep of an item beside its value. Items that were written over RESP have none, and take no
- * memory for it; one is added when somebody asks for a CAS id.
+ * An item's extension: memcached's CAS id, client flags and state bits. Items written over RESP have none until a
+ * client asks for their CAS id.
  */
 import { frameVersion } from "../command/context";
 import { hashOf } from "../index/hash";
@@ -10,11 +10,11 @@ import {
   blobOfItem, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, SEPARATE, valueField,
 } from "./item";
 
-/** Somebody has read the item. */
+/** The item has been read. */
 export const FETCHED: u32 = 1;
-/** Its value is to be replaced, and may be served until then. */
+/** The value is invalidated, but may be served until it is replaced. */
 export const STALE: u32 = 2;
-/** A client has been told to replace it. */
+/** A client has been given the right to recache it (the W flag). */
 export const TOKEN_SENT: u32 = 4;
 /** Its key was given in base64. */
 export const BINARY_KEY: u32 = 8;
@@ -29,17 +29,19 @@ export function extensionOf(item: usize): usize {
   return item + HEADER + ((flagsOf(item) & HAS_EXPIRY_FIELDS) >> 2);
 }
 
-/** Ids of values that have been given none; other ones don't have this bit. */
+/** Set only in CAS ids that are derived from the value. */
 const OF_VALUE: u64 = 0x8000000000000000;
 
-/** CAS id of an item. Without one it is 0, which is nobody's; or follows from the value, when there is a log. */
+/**
+ * An item's CAS id. Without an extension it is 0, which never matches, or on a replicated shard a hash of the value.
+ */
 @inline
 export function casOf(item: usize): u64 {
   if (hasExtension(item)) return load<u64>(extensionOf(item));
   return state().replicated != 0 ? casOfValue(item) : 0;
 }
 
-/** Replicas have the same key for their hashes. */
+/** The same on all replicas, because they share the hash key. */
 function casOfValue(item: usize): u64 {
   const isSeparate = (flagsOf(item) & SEPARATE) != 0;
   const data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
@@ -80,13 +82,13 @@ export function newCas(): u64 {
   return version != 0 ? version : ++state().lastCas;
 }
 
-/** An id that somebody else has given: clients may hold it, so it is not given again. */
+/** Records a loaded CAS id, so that it is not assigned again: clients may still hold it. */
 export function noteCas(cas: u64): void {
   const s = state();
   if ((cas & OF_VALUE) == 0) s.lastCas = max(s.lastCas, cas);
 }
 
-/** Called when an item's value changes where it lies. */
+/** Call when an item's value changes in place. */
 @inline
 export function renewCas(item: usize): void {
   if (hasExtension(item)) setCas(item, newCas());

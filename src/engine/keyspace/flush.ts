@@ -1,5 +1,5 @@
 /** Flushes a database in constant time, and frees its keys later, in steps (see databases.ts). */
-import { placeAt, usedPlaces } from "../index/bucket";
+import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, emptySegment, itemCount, SEGMENT_BUCKETS } from "../index/segment";
 import { dropTable, entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";
 import { STAT_LAZY_FREED } from "../layout/stats";
@@ -53,7 +53,7 @@ export function freeGarbage(): bool {
   }
   dropTable(root);
   root.use = USE_FREE;
-  // The same one may be the next, too: it will have been in use again.
+  // Reset, because this database may be reused and be the next one flushed.
   s.sweptDone = 0;
   s.garbageDatabases--;
   return true;
@@ -63,9 +63,9 @@ function freeSegment(root: Root, segment: usize): void {
   const keys = itemCount(segment);
   for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
     const bucket = bucketAt(segment, i);
-    let bits = usedPlaces(bucket);
+    let bits = usedSlots(bucket);
     while (bits != 0) {
-      disposeItem(root, load<u32>(placeAt(bucket, ctz<u32>(bits))));
+      disposeItem(root, load<u32>(slotAt(bucket, ctz<u32>(bits))));
       bits &= bits - 1;
     }
   }

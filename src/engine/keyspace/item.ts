@@ -4,18 +4,18 @@
  *   word 0   bits 0-2    type; 0 = the block is free
  *            bit  3      HAS_EXTENSION: fields of other protocols (keyspace/extension.ts)
  *            bit  4      RAW: edited in place, so it never counts as a short or an integer string
- *            bit  5      ERA: of its queue entry; entries of another era are gone (eviction/queues.ts)
+ *            bit  5      ERA: of its queue entry; entries of another era are stale (eviction/queues.ts)
  *            bit  6      HAS_EXPIRY_FIELDS
  *            bit  7      VOLATILE: it expires (implies HAS_EXPIRY_FIELDS)
- *            bit  8      SEPARATE: the value lies in a block of its own
+ *            bit  8      SEPARATE: the value is stored in a blob
  *            bits 9-10   access count, 0-3        \
  *            bit  11     MAIN: in the main queue   |  eviction/
  *            bits 12-14  tag of its queue entry    |
  *            bit  15     QUEUED                   /
- *            bits 16-23  length of the key; 255 = the length stands before the key
+ *            bits 16-23  length of the key; 255 = the length is stored before the key
  *            bits 24-31  physical database
  *   word 1   bits 0-13   length of a value that is not separate
- *            bit  14     mark: whether a snapshot that is being taken has it (engine/snapshot/copy-on-write.ts)
+ *            bit  14     mark: whether the current snapshot has saved it (engine/snapshot/copy-on-write.ts)
  *            bits 15-31  time of the last access, seconds modulo 2^17
  *   [ i64 expiry in ms | u32 previous | u32 next in its wheel slot ]       if HAS_EXPIRY_FIELDS
  *   [ u64 CAS id | u32 client's flags | u32 marks ]                        if HAS_EXTENSION
@@ -53,15 +53,15 @@ export const QUEUE_BITS: u32 = COUNT_MASK | MAIN | TAG_MASK | QUEUED | ERA;
 
 const LONG_KEY: u32 = 255;
 const INLINE_MASK: u32 = 0x3fff;
-/** Two marks take turns; state().snapshotMark is the one of items that need not be captured. */
+/** Its meaning flips at each cut: an item whose bit equals `state().snapshotMark` needs no saving. */
 export const MARK: u32 = 1 << 14;
 const BELOW_CLOCK: u32 = INLINE_MASK | MARK;
 const CLOCK_SHIFT: u32 = 15;
 const CLOCK_MASK: u32 = 0x1ffff;
 
 /**
- * Largest item whose value stays inside; longer values get a block of their own, which grows and can be pinned. What is left
- * of it for a value behind the header is less than INLINE_MASK.
+ * Maximum size of an item with an inline value; the value's length then fits INLINE_MASK. Longer values go into a blob,
+ * which can grow and be pinned.
  */
 export const INLINE_ITEM_MAX: u32 = 16384;
 
@@ -141,7 +141,7 @@ export function overhead(keyBytes: u32, expiry: bool): u32 {
   return HEADER + (expiry ? EXPIRY_FIELDS : 0) + (keyBytes >= LONG_KEY ? 4 : 0) + keyBytes;
 }
 
-/** Writes header and key; the value and the expiry are the caller's. */
+/** Writes the header and key. The caller writes the value and expiry. */
 @inline
 export function formatItem(item: usize, flags: u32, database: u32, key: usize, keyBytes: u32, clock: u32): void {
   const stored = keyBytes >= LONG_KEY ? LONG_KEY : keyBytes;

@@ -1,9 +1,9 @@
 /** Finding, adding and removing keys: the layer between the commands and index, heap, wheel and eviction queues. */
 import { clock, database, isFrozen, noTouch, now } from "../command/context";
-import { noteLasting, noteNewItem } from "../eviction/queues";
+import { noteNewItem, notePersisted } from "../eviction/queues";
 import { schedule, unschedule } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
-import { findPlace, placeOf, remove, Root } from "../index/table";
+import { findSlot, remove, Root, slotOf } from "../index/table";
 import { NOTE_EXPIRED, NOTE_MISS } from "../layout/note";
 import { STAT_DIRTY, STAT_EXPIRED, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
@@ -17,51 +17,51 @@ import {
 } from "./item";
 
 /** A global: every lookup produces it, but only writes need it, often several calls further down. */
-let place: usize = 0;
+let slot: usize = 0;
 
 /** The index slot of the key that was last found or inserted. */
 @inline
-export function lastPlace(): usize {
-  return place;
+export function lastSlot(): usize {
+  return slot;
 }
 
-/** A key that was not there has been put into the index: what follows may move or remove its item. */
+/** Records the slot of a newly inserted key, so that the command can go on to move or remove its item. */
 @inline
-export function keepPlace(at: usize): void {
-  place = at;
+export function setLastSlot(at: usize): void {
+  slot = at;
 }
 
-/** The item of a key, 0 when there is none. An expired key is removed, unless nothing may be, and counts as none. */
+/** The key's item, or 0. An expired key counts as missing, and is removed unless the command is frozen. */
 export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
-  place = findPlace(root, key, keyBytes, keyHash);
-  if (place == 0) return 0;
-  const item: usize = load<u32>(place);
+  slot = findSlot(root, key, keyBytes, keyHash);
+  if (slot == 0) return 0;
+  const item: usize = load<u32>(slot);
   if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) <= now) {
     if (!isFrozen) {
       noteItem(NOTE_EXPIRED, item);
-      removeItem(root, place, keyHash, item);
+      removeItem(root, slot, keyHash, item);
       count(STAT_EXPIRED);
     }
-    place = 0;
+    slot = 0;
     return 0;
   }
   return item;
 }
 
 /** The item of a key, whether or not it has expired. */
-export function findAnyway(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
-  place = findPlace(root, key, keyBytes, keyHash);
-  return place == 0 ? 0 : load<u32>(place);
+export function findEvenIfExpired(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
+  slot = findSlot(root, key, keyBytes, keyHash);
+  return slot == 0 ? 0 : load<u32>(slot);
 }
 
-/** `find` for a look at the item itself: counts hit or miss. */
+/** `find` for introspection: counts a hit or a miss. */
 export function findToInspect(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   const item = find(root, key, keyBytes, keyHash);
   count(item == 0 ? STAT_MISSES : STAT_HITS);
   return item;
 }
 
-/** `find` for a look that is no access: counts hit or miss. */
+/** Like `findToInspect`, and also emits a note on a miss. */
 export function findToPeek(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   const item = findToInspect(root, key, keyBytes, keyHash);
   if (item == 0 && wanted(NOTE_MISS)) noteBytes(NOTE_MISS, database, key, keyBytes);
@@ -82,28 +82,28 @@ export function touch(item: usize): void {
   if (accessClock(item) != (clock & 0x1ffff)) setAccessClock(item, clock);
 }
 
-/** Takes a key out and frees it. */
+/** Removes a key from the index and frees its item. */
 export function removeItem(root: Root, at: usize, keyHash: u64, item: usize): void {
   remove(root, at, keyHash);
   disposeItem(root, item);
 }
 
-/** Takes out an item that was found by its address, not by its key. */
+/** Removes an item whose slot and hash are not known. */
 export function removeByAddress(item: usize): void {
   const root = databaseRoot(item);
   const keyHash = hashOf(keyOf(item), keyLength(item));
-  removeItem(root, placeOf(root, item, keyHash), keyHash, item);
+  removeItem(root, slotOf(root, item, keyHash), keyHash, item);
   noteRemoved(root);
 }
 
-/** Gives a live item a time to expire, which its layout has room for. */
+/** Sets the expiry of an indexed item that has expiry fields. */
 export function setExpiry(root: Root, item: usize, hash: u64, at: i64): void {
   preserve(item);
   initExpiry(root, item, at);
   noteNewItem(item, hash);
 }
 
-/** The same of an item that is just being put into the index: the policy is told of it later. */
+/** Sets the expiry of an item being inserted. The caller notifies the eviction policy. */
 export function initExpiry(root: Root, item: usize, at: i64): void {
   const flags = flagsOf(item);
   if ((flags & VOLATILE) != 0) unschedule(item);
@@ -113,7 +113,7 @@ export function initExpiry(root: Root, item: usize, at: i64): void {
   schedule(item);
 }
 
-/** Makes a key stay for good; false when it did already. */
+/** Removes a key's expiry. Returns false if it had none. */
 export function clearExpiry(root: Root, item: usize): bool {
   const flags = flagsOf(item);
   if ((flags & VOLATILE) == 0) return false;
@@ -121,7 +121,7 @@ export function clearExpiry(root: Root, item: usize): bool {
   unschedule(item);
   root.volatileKeys--;
   setFlags(item, flags & ~VOLATILE);
-  noteLasting(item);
+  notePersisted(item);
   return true;
 }
 
@@ -131,14 +131,14 @@ export function countChange(): void {
   count(STAT_DIRTY);
 }
 
-/** Counts a change, and tells what has become of the current frame's first key (NOTE_...). */
+/** Counts a change and emits a note (NOTE_...) for the current frame's first key. */
 @inline
 export function noteChange(event: u32): void {
   countChange();
   noteKey(event);
 }
 
-/** The same of the key that an argument names. */
+/** `noteChange` for the argument `key`. */
 @inline
 export function noteChangeOf(event: u32, key: usize): void {
   countChange();

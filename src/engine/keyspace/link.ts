@@ -1,9 +1,9 @@
-/** Putting an item into the index, and making items out of others. */
+/** Inserts items into the index, and copies items. */
 import { clock } from "../command/context";
 import { noteNewItem, noteReplacement } from "../eviction/queues";
 import { insert, Root } from "../index/table";
 import { NOTE_NEW } from "../layout/note";
-import { give, takeItemAnyway } from "../memory/heap";
+import { allocateItemWithReserve, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
 import { shareBlob } from "./blob";
 import { disposeItem } from "./dispose";
@@ -11,29 +11,28 @@ import {
   blobOfItem, databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead,
   RAW, SEPARATE, setInlineLength, TYPE_MASK, valueField, VOLATILE,
 } from "./item";
-import { initExpiry, keepPlace, lastPlace } from "./keys";
+import { initExpiry, lastSlot, setLastSlot } from "./keys";
 
-/** No time to expire. */
 export const NO_EXPIRY: i64 = 0;
 
 /**
- * Puts an item into the index, in place of `old` (found last; 0: the key is new), which is freed. False, and the new
- * one is freed, when the index can't grow.
+ * Indexes `fresh`, replacing and freeing `old`, which must be the result of the last lookup (0 for a new key). If the
+ * index cannot grow, frees `fresh` and returns false.
  */
 export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry: i64): bool {
   if (old != 0) {
     const flags = flagsOf(old);
-    store<u32>(lastPlace(), <u32>fresh);
+    store<u32>(lastSlot(), <u32>fresh);
     disposeItem(root, old);
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
     noteReplacement(fresh, flags);
   } else {
     const at = insert(root, fresh, hash);
     if (at == 0) {
-      give(fresh);
+      free(fresh);
       return false;
     }
-    keepPlace(at);
+    setLastSlot(at);
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
     noteNewItem(fresh, hash);
     if (wanted(NOTE_NEW)) noteBytes(NOTE_NEW, databaseOf(fresh), keyOf(fresh), keyLength(fresh));
@@ -53,12 +52,9 @@ export function copySize(item: usize, keyBytes: u32): u32 {
   return overhead(keyBytes, expires) + ((flagsOf(item) & SEPARATE) != 0 ? 4 : inlineLength(item));
 }
 
-/**
- * An item, not yet in the index, with the value of another one under another key; a separate value is shared. 0 when
- * there is no memory for it.
- */
+/** Copies an item under another key, without indexing it. A blob is shared. Returns 0 if out of memory. */
 export function copyItem(item: usize, database: u32, key: usize, keyBytes: u32): usize {
-  const fresh = takeItemAnyway(copySize(item, keyBytes));
+  const fresh = allocateItemWithReserve(copySize(item, keyBytes));
   if (fresh == 0) return 0;
   const flags = flagsOf(item);
   const kept = flags & (TYPE_MASK | RAW | SEPARATE);

@@ -1,11 +1,11 @@
 /**
- * What crosses a request ring: batches of frames. A batch is what one connection sends to one shard in one turn of
- * the acceptor; its frames are requests without protocol, and nothing after the framer parses protocol text again.
+ * Layout of batches and frames, the contents of a request ring. A batch is what one connection sends to one shard in
+ * one turn. A frame is a parsed request: nothing after the framer parses protocol text.
  *
  *   batch    u32 size, with header and padding
  *            u32 connection | u32 exchange (the connection's count of batches; its replies leave in this order)
- *            u16 frames | u8 flags | u8 database | u8 protocol | u8 spare | u16 place in its log entry
- *            f32 milliseconds that the log entry's time is ahead of the system's
+ *            u16 frames | u8 flags | u8 database | u8 protocol | u8 spare | u16 position in its log entry
+ *            f32 milliseconds that the log entry's time is ahead of the wall clock
  *            i64 time of the log entry, in milliseconds since 1970 | u64 version that its changes give to values
  *   frame    u32 size, with header and padding to 8
  *            u16 command | u16 index of its reply in the exchange | u32 arguments
@@ -23,9 +23,9 @@ export const BATCH_FRAMES: u32 = 12;
 export const BATCH_FLAGS: u32 = 14;
 export const BATCH_DATABASE: u32 = 15;
 export const BATCH_PROTOCOL: u32 = 16;
-/** Of a batch from the log: u16, counted from 0. */
+/** Log batches only: u16 position in the entry, from 0. */
 export const BATCH_PLACE: u32 = 18;
-/** Of a batch from the log; the engine fills them in when it comes to it (command/logged.ts). */
+/** Log batches only. The engine fills these in before running the batch (command/logged.ts). */
 export const BATCH_AHEAD: u32 = 20;
 export const BATCH_TIME: u32 = 24;
 export const BATCH_VERSION: u32 = 32;
@@ -35,20 +35,20 @@ export const BATCH_HEADER: u32 = 40;
 export const BATCH_GATHER: u32 = 1;
 /** Reading does not count as an access (CLIENT NO-TOUCH). */
 export const BATCH_NO_TOUCH: u32 = 2;
-/** The single frame of this batch lies outside the ring, in the memory of the sender (see BATCH_HEADER + 0, 4). */
+/** The batch's only frame is stored in the sender's memory, not in the ring (see BATCH_HEADER + 0, 4). */
 export const BATCH_REMOTE: u32 = 4;
-/** Nobody waits for replies; the engine drops them. */
+/** The engine discards the replies. */
 export const BATCH_SILENT: u32 = 8;
-/** Goes past what unfinished work holds: the acceptor sends it for the very work that holds it. */
+/** Ignores held keys: the acceptor sends it on behalf of the operation that holds them. */
 export const BATCH_FORCE: u32 = 16;
 
-/** The client wants to know which keys it reads (CLIENT TRACKING). */
+/** Reads emit notes (CLIENT TRACKING). */
 export const BATCH_TRACK: u32 = 32;
-/** Other shards run other parts of its command: it says when it is ready to begin, and waits to be told (`_go`). */
+/** Other shards run other parts of the command. The job reports that it is ready, then waits for `_go`. */
 export const BATCH_TOGETHER: u32 = 64;
 /**
- * It comes from the log, and is run by every replica: at the entry's time, whatever the clock says. One without frames
- * is a mark: it tells the time and the version of what follows.
+ * The batch is from the log: every replica runs it, at the entry's time. A batch without frames is a mark, which sets
+ * the time and version for the batches after it.
  */
 export const BATCH_LOGGED: u32 = 128;
 
@@ -62,10 +62,10 @@ export const FRAME_HEADER: u32 = 24;
 
 /** Bit of FRAME_JOIN: some arguments are external. */
 export const FRAME_EXTERNALS: u32 = 0x10000;
-/** Of `_fail`: from this bit of FRAME_JOIN on, the command that it takes the place of. */
+/** In a `_fail` frame, FRAME_JOIN holds the original command from this bit on. */
 export const FRAME_FAILED_SHIFT: u32 = 17;
 
-/** Of `loadNext`, in the place of an address (job/load.ts). */
+/** Returned by `loadNext` instead of an address: call again (job/load.ts). */
 export const LOAD_MORE: u32 = 1;
 
 /** The only reply of its index. */

@@ -1,8 +1,8 @@
 /**
- * A part of a long argument on its way to a shard. The parts are chained.
+ * Layout of a chunk. An external argument travels to its shard as a linked list of chunks.
  *
- *   u32 next chunk, 0 at the end | u32 bytes | u32 capacity | u32 memory that the bytes lie in, 0: here
- *   the bytes; or, when they lie in another memory, their address there
+ *   u32 next chunk, 0 at the end | u32 bytes | u32 capacity | u32 memory that holds the bytes, 0: here
+ *   the bytes; or, when they are in another memory, their address there
  *
  * Compiled by `tsc` and by `asc`.
  */

@@ -1,10 +1,10 @@
 /**
- * An entry of the command table (commands/ is where it comes from).
+ * Layout of a command table entry. The host fills the table from src/commands.
  *
  *   24 bytes name, every byte or-ed with 0x20, padded with 0
  *   u16 id | i16 arity, Redis's way | u16 flags | i8 first key | i8 last key | i8 step | u8 length of the name
- *   u16 id of the command for one of its keys, when it is taken apart
- *   u8 what it does to its first key, u8 and to the others (ACCESS_..., layout/rights.ts)
+ *   u16 id of the command that runs for each key when the request is split
+ *   u8 access to the first key | u8 access to the other keys (ACCESS_..., layout/rights.ts)
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -31,17 +31,17 @@ export const COMMAND_WRITE: u32 = 2;
 export const COMMAND_DENY_OOM: u32 = 4;
 /** Has no key and may run on any shard. */
 export const COMMAND_ANYWHERE: u32 = 8;
-/** Keys on several shards: one frame a key, replies added up. */
+/** Split into one frame per key if its keys span shards; the replies are summed. */
 export const COMMAND_SPLIT_SUM: u32 = 16;
-/** The same, replies are all OK or the first error. */
+/** Split likewise; the reply is OK or the first error. */
 export const COMMAND_SPLIT_OK: u32 = 32;
-/** The same, replies are the elements of an array. */
+/** Split likewise; the replies form an array. */
 export const COMMAND_SPLIT_ARRAY: u32 = 64;
 /** Allowed before AUTH. */
 export const COMMAND_NO_AUTH: u32 = 128;
-/** May take long by its nature: always through the ring. */
+/** Inherently slow, so it always takes the ring lane. */
 export const COMMAND_SLOW: u32 = 256;
 /** Its cursor names the shard. */
 export const COMMAND_CURSOR: u32 = 512;
-/** Refused until all that was acknowledged before the server was started is there. */
+/** Refused until all writes acknowledged before the server started have been loaded. */
 export const COMMAND_NOT_LOADING: u32 = 1024;

@@ -1,5 +1,5 @@
 /**
- * What the framer remembers of a connection between two reads: one record in the acceptor's memory.
+ * Layout of a connection record: the framer's state between reads, in the acceptor's memory.
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -28,12 +28,12 @@ export const CONN_PROTOCOL: u32 = 45;
 export const CONN_FLAGS: u32 = 46;
 /** u16: the current request's command. */
 export const CONN_COMMAND: u32 = 48;
-/** u16: 1 when the request has long arguments, which lie outside its frame. */
+/** u16: 1 if the request has external arguments. */
 export const CONN_EXTERNALS: u32 = 50;
-/** u32 and i32: what a memcached request that has arrived in part says of itself (layout/memcached.ts). */
+/** u32 and i32: option bits and expiry of a partly read memcached request (layout/memcached.ts). */
 export const CONN_BITS: u32 = 52;
 export const CONN_TIME: u32 = 56;
-/** u32: block with what its user may do (layout/rights.ts); 0: the acceptor has to be asked about everything. */
+/** u32: the user's permission block (layout/rights.ts). If 0, the acceptor checks every request. */
 export const CONN_RIGHTS: u32 = 60;
 export const CONN_SIZE: u32 = 64;
 
@@ -43,29 +43,29 @@ export const CONN_AUTHENTICATED: u32 = 1;
 export const CONN_NO_TOUCH_FLAG: u32 = 2;
 /** Frame one request a call (CLIENT REPLY SKIP, MONITOR and other states that change with every command). */
 export const CONN_SINGLE: u32 = 4;
-/** Speaks memcached; its first byte has not come, which tells whether the binary protocol. */
+/** A memcached connection. It is undecided until its first byte selects text or binary. */
 export const CONN_MEMCACHED: u32 = 8;
 export const CONN_UNDECIDED: u32 = 16;
 /** Subscribed, in RESP2: only a few commands are allowed. */
 export const CONN_SUBSCRIBED: u32 = 32;
-/** What it reads is noted (CLIENT TRACKING). */
+/** Reads emit notes (CLIENT TRACKING). */
 export const CONN_TRACKED: u32 = 64;
-/** Its user may not do everything: CONN_RIGHTS tells what it may do. */
+/** The user is restricted; see CONN_RIGHTS. */
 export const CONN_RESTRICTED: u32 = 128;
-/** Of the second byte. Another node leads, and this client is sent there with what has keys (acceptor/cluster/redirects.ts). */
+/** In the second byte. Requests with keys are redirected to the leader (acceptor/cluster/redirects.ts). */
 export const CONN_REDIRECTED: u32 = 256;
-/** What it reads may be answered here all the same (READONLY). */
+/** Reads are not redirected (READONLY). */
 export const CONN_READS_HERE: u32 = 512;
 
-/** Results of `frame`: why it came back. */
+/** Results of `frameResp` and `frameMemcached`. FRAMED_ALL: all input was consumed. */
 export const FRAMED_ALL: u32 = 0;
-/** The staging area of a shard is full: take the turn, then go on. */
+/** A staging area is full: end the turn, then resume. */
 export const FRAMED_FULL: u32 = 1;
-/** A request for the acceptor itself: its own command, an error, or one whose keys lie on several shards. */
+/** A request for the acceptor: its own command, an error, or one with keys on several shards. */
 export const FRAMED_LOCAL: u32 = 2;
 /** A request whose frame is too large for the ring. */
 export const FRAMED_REMOTE: u32 = 3;
-/** Bytes that are not RESP; the connection ends. */
+/** A protocol error; the connection is closed. */
 export const FRAMED_BROKEN: u32 = 4;
 
 /** Why a request came back with FRAMED_LOCAL. */
@@ -74,13 +74,13 @@ export const LOCAL_UNKNOWN: u32 = 1;
 export const LOCAL_ARITY: u32 = 2;
 export const LOCAL_NO_AUTH: u32 = 3;
 export const LOCAL_SPREAD: u32 = 4;
-/** A command of a kind that waits, or is refused, at the moment (`setPaused`). */
+/** The command is currently delayed or refused (`setPaused`). */
 export const LOCAL_PAUSED: u32 = 5;
-/** A command of the engine from a client that listens to channels. */
+/** An engine command from a subscribed client. */
 export const LOCAL_SUBSCRIBED: u32 = 6;
-/** A command of the engine that the user may not run, as far as the engine can tell. */
+/** An engine command that the engine's ACL check could not allow. */
 export const LOCAL_REFUSED: u32 = 7;
-/** A command with keys from a client that is to go to another node. */
+/** A command with keys from a redirected client. */
 export const LOCAL_REDIRECTED: u32 = 8;
 
 export const BROKEN_MULTIBULK_LENGTH: u32 = 1;

@@ -1,5 +1,5 @@
 /**
- * Words that several threads touch, each in a cache line of its own: byte offsets from CONTROL.
+ * Control words shared between threads, in separate cache lines: byte offsets from CONTROL.
  *
  * Compiled by `tsc` and by `asc`, though the engine reads CLOCK_AHEAD only, and otherwise never sees another thread.
  */
@@ -16,31 +16,31 @@ export const REPLIES_TAIL: u32 = 320;
 /** Commit ring: published by the consensus thread, released by the shard. */
 export const COMMITS_HEAD: u32 = 832;
 export const COMMITS_TAIL: u32 = 896;
-/** Position in it up to which all is finished: what was put aside, too. */
+/** Commit ring position up to which all batches have finished, including suspended ones. */
 export const COMMITS_DONE: u32 = 960;
 /** 1 while the thread whose memory this is sleeps, or is about to. */
 export const SLEEPING: u32 = 384;
-/** 1 while the shard waits for room in its reply ring. */
+/** 1 while the shard waits for space in its reply ring. */
 export const ROOM_WANTED: u32 = 448;
-/** What the shard's thread shall do: COMMAND_... */
+/** An instruction to the shard's thread: ORDER_... */
 export const ORDER: u32 = 512;
-/** Counts the shard's duty cycles: a thread that hangs no longer counts. */
+/** Counts the shard's duty cycles, so that a hung thread can be detected. */
 export const HEARTBEAT: u32 = 576;
-/** Microseconds from which a command is slow, as a signed integer; negative: none is. */
+/** Slow log threshold in microseconds, signed; negative disables it. */
 export const SLOW_THRESHOLD: u32 = 768;
 /**
- * The time by which keys expire (ring/shared-clock.ts), in milliseconds as 64-bit floats: what is to be added to the
- * monotonic clock, and how far the sum is ahead of the system's time.
+ * The expiry clock (ring/shared-clock.ts), as f64 milliseconds: its offset from the monotonic clock, and how far it is
+ * ahead of the wall clock.
  */
 export const CLOCK_OFFSET: u32 = 640;
 export const CLOCK_AHEAD: u32 = 648;
-/** By how much a program has moved both on. */
+/** How far an embedding program has advanced both clocks. */
 export const CLOCK_MOVED: u32 = 656;
 /** How often the shard's thread has woken the acceptor. */
 export const RINGS: u32 = 704;
 /**
- * The snapshot that the shard's thread hands over (engine/snapshot; ring/snapshot-queue.ts): its number, the address of its first
- * piece, how many pieces there are, and how it has ended, all written by the shard's thread; how many pieces are read.
+ * Snapshot handover (ring/snapshot-queue.ts). The shard's thread writes the snapshot's number, the address of its first
+ * chunk, the chunk count and the outcome. The reader writes how many chunks it has read.
  */
 export const SNAPSHOT_NUMBER: u32 = 1024;
 export const SNAPSHOT_FIRST: u32 = 1088;

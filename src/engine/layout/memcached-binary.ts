@@ -50,5 +50,5 @@ export const STATUS_NOT_NUMERIC: u32 = 0x06;
 export const STATUS_AUTH: u32 = 0x20;
 export const STATUS_UNKNOWN: u32 = 0x81;
 export const STATUS_NO_MEMORY: u32 = 0x82;
-/** Not now. */
+/** Temporary failure. */
 export const STATUS_TEMPORARY: u32 = 0x86;

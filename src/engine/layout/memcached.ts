@@ -1,11 +1,11 @@
 /**
- * What a frame of memcached's protocols says beside its key. Arguments:
+ * Layout of a memcached frame. Its arguments are:
  *
  *   key
  *   options   as many bytes of the following as the command needs
- *             u32 bits (MC_...) | u32 client's flags | i32 time to expire as given | u32 mode, text, or binary status
- *             u64 CAS id to compare | u64 delta | u64 initial value | u64 CAS id to give
- *             i32 time to expire of a key that is made (N) | i32 time to expire below which to recache (R)
+ *             u32 bits (MC_...) | u32 client's flags | i32 expiry as sent | u32 mode, text, or binary status
+ *             u64 CAS id to compare | u64 delta | u64 initial value | u64 CAS id to assign
+ *             i32 expiry of a key created on a miss (N) | i32 TTL below which to recache (R)
  *             u32 opaque | u32 opcode, of the binary protocol
  *   words     of a meta command: its flags as they were sent
  *   value     of a command that stores one
@@ -33,11 +33,11 @@ export const MC_DELTA_OPTIONS: u32 = 32;
 export const MC_META_OPTIONS: u32 = 56;
 export const MC_BINARY_OPTIONS: u32 = 64;
 
-/** No reply (noreply, q); binary and meta: none where all went as usual. */
+/** No reply (noreply, q). Binary and meta commands suppress only the usual outcome. */
 export const MC_QUIET: u32 = 1;
 /** The reply shows the CAS id. */
 export const MC_WITH_CAS: u32 = 2;
-/** The key gets a new time to expire. */
+/** Updates the key's expiry. */
 export const MC_TOUCH: u32 = 4;
 /** The last key of its command: END follows. */
 export const MC_END: u32 = 8;
@@ -46,25 +46,25 @@ export const MC_COMPARE: u32 = 16;
 /** Key in base64. */
 export const MC_BASE64: u32 = 32;
 export const MC_WITH_VALUE: u32 = 64;
-/** A key that is not there is made (N). */
+/** N: creates a missing key. */
 export const MC_MAKE: u32 = 128;
-/** R was given. */
+/** R: the client wins the recache if the TTL is below MC_RECACHE_TIME. */
 export const MC_RECACHE: u32 = 256;
 /** I: the value becomes stale; or a stale one is stored. */
 export const MC_INVALIDATE: u32 = 512;
-/** E was given. */
+/** E: the client supplies the new CAS id. */
 export const MC_GIVE_CAS: u32 = 1024;
-/** No access: u. */
+/** u: does not count as an access. */
 export const MC_PEEK: u32 = 2048;
-/** x: the key stays, its value goes. */
+/** x: empties the value but keeps the key. */
 export const MC_EMPTY: u32 = 4096;
-/** The reply shows what an extension must tell (c, h). */
+/** c, h: the reply needs fields of the item's extension. */
 export const MC_NEEDS_EXTENSION: u32 = 8192;
-/** A number goes down. */
+/** Decrement instead of increment. */
 export const MC_DOWN: u32 = 16384;
 /** The reply has the key (binary). */
 export const MC_WITH_KEY: u32 = 32768;
-/** Only in a connection's record: the data did not end as it must; it belongs to a meta command. */
+/** Only in CONN_BITS: the value was not followed by CR LF; the request is a meta command. */
 export const MC_BAD_CHUNK: u32 = 65536;
 export const MC_META: u32 = 131072;
 

@@ -24,7 +24,7 @@
 export const KIB: u32 = 1024;
 export const MIB: u32 = 1048576;
 
-/** Bytes a Wasm32 memory can have at most; every memory reserves all of it and touches what it uses. */
+/** Size of a Wasm32 memory in 64 KiB Wasm pages. Every memory reserves all of it and touches only what it uses. */
 export const MEMORY_PAGES: u32 = 65536;
 
 export const CONTROL: u32 = 64 * KIB;
@@ -48,7 +48,7 @@ export const LOCKS_SIZE: u32 = 64 * KIB;
 
 export const SCRATCH: u32 = LOCKS + LOCKS_SIZE;
 export const SCRATCH_SIZE: u32 = 64 * KIB;
-/** The index's own part of it, the numbers' part, and the rest for lists of items. */
+/** The index uses the first 4 KiB of SCRATCH. Then come the areas for formatting numbers and for lists of items. */
 export const SCRATCH_TEXT: u32 = SCRATCH + 4 * KIB;
 export const SCRATCH_DIGITS: u32 = SCRATCH + 12 * KIB;
 /** Beginning of the frame of the job that ended last. */
@@ -57,7 +57,7 @@ export const ENDED_FRAME_SIZE: u32 = 8 * KIB;
 export const SCRATCH_LIST: u32 = SCRATCH + 20 * KIB;
 export const SCRATCH_LIST_SIZE: u32 = 36 * KIB;
 
-/** Tables of the checksum, which are made when they are first needed; positions that the compressor has seen; the rest. */
+/** CRC tables (built on first use), the compressor's hash table, and the codec's state. */
 export const RDB_CRC: u32 = SCRATCH + SCRATCH_SIZE;
 export const RDB_CRC_SIZE: u32 = 16 * KIB;
 export const RDB_SEEN: u32 = RDB_CRC + RDB_CRC_SIZE;
@@ -74,7 +74,7 @@ export const REPLIES_SIZE: u32 = 2 * MIB;
 export const COMMITS: u32 = REPLIES + REPLIES_SIZE;
 export const COMMITS_SIZE: u32 = 4 * MIB;
 
-/** Most bytes of batches that one turn stages for one shard. */
+/** DIRECT_SIZE is also the most that one turn stages for one shard. */
 export const DIRECT_IN: u32 = COMMITS + COMMITS_SIZE;
 export const DIRECT_SIZE: u32 = MIB;
 
@@ -86,9 +86,9 @@ export const PAGE: u32 = 4096;
 export const PAGE_SHIFT: u32 = 12;
 export const PAGE_ENTRY: u32 = 16;
 
-/** log2 of PAGE_ENTRY. */
+/** The page table. */
 export const PAGES: u32 = DIRECT_OUT + DIRECT_OUT_SIZE;
 export const PAGES_SIZE: u32 = 16 * MIB;
 
-/** First page that the heap hands out. Everything before it is fixed and counted by nobody. */
+/** Start of the heap. The fixed areas before it do not count towards the memory limit. */
 export const HEAP: u32 = PAGES + PAGES_SIZE;

@@ -1,6 +1,6 @@
 /**
- * What the engine tells of keys, when somebody wants to know (engine/notify.ts). An event's number is its class in the
- * upper bits and a number of its own below. The classes are those of `notify-keyspace-events`.
+ * Key events that the engine reports (engine/notify.ts). The upper bits of an event are its class, as in
+ * `notify-keyspace-events`; the low byte identifies it within the class.
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -14,11 +14,11 @@ export const CLASS_STRING: u32 = 2;
 export const CLASS_EXPIRED: u32 = 4;
 /** e */
 export const CLASS_EVICTED: u32 = 8;
-/** n: a key that was not there before. */
+/** n: a key was created. */
 export const CLASS_NEW: u32 = 16;
-/** m: somebody has asked for a key that is not there. */
+/** m: a read missed. */
 export const CLASS_MISS: u32 = 32;
-/** A client that tracks what it reads has read a key. */
+/** A client with CLIENT TRACKING read a key. */
 export const CLASS_READ: u32 = 64;
 
 export const NOTE_DEL: u32 = 0x101;

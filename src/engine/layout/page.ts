@@ -1,6 +1,6 @@
-/** What the first word of a page's entry says (memory/pages.ts). Compiled by `tsc` and by `asc`. */
+/** Layout of the first word of a page table entry (memory/pages.ts). Compiled by `tsc` and by `asc`. */
 export const KIND_MASK: u32 = 15;
-/** Bits 4 and up: a number, mostly how many pages begin there. */
+/** Bits 4 and up: for most kinds, the length of the run in pages. */
 export const NUMBER_SHIFT: u32 = 4;
 export const KIND_NONE: u32 = 0;
 export const KIND_FREE: u32 = 1;

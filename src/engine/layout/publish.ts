@@ -1,17 +1,16 @@
 /**
- * Messages that one client publishes to one channel in a row, as the acceptor's framer leaves them: their texts are written
- * already. They lie at DIRECT_IN of the acceptor's memory: there a shard has batches to execute, and the acceptor's own
- * engine executes none.
+ * Layout of the buffer of encoded messages that one client publishes consecutively to one channel (wire/publish.ts). It
+ * is at DIRECT_IN of the acceptor's memory, which is free because that memory executes no batches.
  *
- *   u32 command | u32 messages | u32 end | u32 channel's length | texts of RESP2, one behind another
+ *   u32 command | u32 messages | u32 end | u32 channel's length | RESP2 messages, back to back
  *
  * Compiled by `tsc` and by `asc`.
  */
 
-/** Id of the command whose requests may be taken so, for the connection that is being framed; 0: none. */
+/** Id of the command that may take the fast path on the current connection; 0 for none. */
 export const PUBLISH_COMMAND: u32 = 0;
 export const PUBLISH_COUNT: u32 = 4;
-/** Address behind the last text. */
+/** End of the last message. */
 export const PUBLISH_END: u32 = 8;
 export const PUBLISH_CHANNEL: u32 = 12;
 export const PUBLISH_TEXTS: u32 = 16;

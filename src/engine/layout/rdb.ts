@@ -1,18 +1,12 @@
 /**
- * Redis's file format (rdb.h there): what comes before each part of a file.
+ * Opcodes and encodings of Redis's RDB file format (its rdb.h).
  *
  * Compiled by `tsc` and by `asc`.
  */
 
-/**
- * Up to this version, that of Redis 7.2 and Valkey 8, all that a file can have is known. Later ones have added types and changed
- * nothing.
- */
+/** The latest fully known version, that of Redis 7.2 and Valkey 8. Later versions only add types. */
 export const RDB_VERSION_KNOWN: u32 = 11;
-/**
- * The version that is written. Strings have not changed since, so that Redis 5 and all that came after can read what is
- * written here; a higher number would only keep some of them from it.
- */
+/** The version written. String encoding has not changed since, and Redis 5 and later can all read it. */
 export const RDB_VERSION_WRITTEN: u32 = 9;
 
 /** Redis 8.10 and later: the fields that several hashes have in common. */
@@ -32,13 +26,13 @@ export const RDB_EXPIRETIME: u32 = 253;
 export const RDB_SELECTDB: u32 = 254;
 export const RDB_EOF: u32 = 255;
 
-/** Redis Enterprise's: when the next key was used, and the slot of the next keys. */
+/** Redis Enterprise: the next key's last access, and the slot of the following keys. */
 export const RDB_ENTERPRISE_LRU: u32 = 107;
 export const RDB_ENTERPRISE_SLOT: u32 = 121;
 
 export const RDB_STRING: u32 = 0;
 
-/** Two highest bits of a length: how it goes on; or that no length but a special string follows. */
+/** First byte of a length. Its top two bits select the width, or a specially encoded string. */
 export const RDB_LENGTH_14: u32 = 0x40;
 export const RDB_LENGTH_32: u32 = 0x80;
 export const RDB_LENGTH_64: u32 = 0x81;

@@ -1,5 +1,5 @@
 /**
- * What comes back through a reply ring (or the direct area): records of replies, each for one batch.
+ * Layout of reply records, the contents of a reply ring or the direct area. Each record belongs to one batch.
  *
  *   record   u32 size, with header and padding to 8
  *            u32 connection | u32 exchange
@@ -7,11 +7,11 @@
  *            payload, then the references
  *
  * Payload is protocol text, ready to be sent. With REPLY_GATHER each reply in it is preceded by
- *            u16 index in the exchange | u16 how it joins others of that index (JOIN_...) | u32 bytes      and padded to 4
+ *            u16 index in the exchange | u16 how it joins others of that index (JOIN_...) | u32 bytes, padded to 4
  * A reference stands for bytes that stay where they are (a big value, or a reply too long for the ring):
  *            u32 position in the payload before which they belong | u32 address | u32 length | u32 blob
- * The last reference stands first. What did not fit into the area is text like the payload (REFERENCE_TEXT); anything
- * else is a whole value. Whoever has read the bytes gives the blob back (command `_unpin`).
+ * References are stored in reverse order. One with REFERENCE_TEXT is protocol text that did not fit the area; any other
+ * is a whole value. After reading the bytes, the host releases the blob with `_unpin`.
  *
  * Compiled by `tsc` and by `asc`.
  */

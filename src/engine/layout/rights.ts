@@ -1,6 +1,6 @@
 /**
- * What a restricted user may do without the acceptor being asked: one block for each such user, in the acceptor's memory
- * (acceptor/acl/rights.ts writes it, wire/rights.ts reads it).
+ * Layout of a permission block: what a restricted user may do without a check by the acceptor. Each such user has one
+ * in the acceptor's memory. acceptor/acl/rights.ts writes it and wire/rights.ts reads it.
  *
  *   u32 selectors | a bit for each command that may be run whatever its keys are | selectors
  *   selector   u32 size, itself included | u32 patterns | a bit for each command | patterns
@@ -9,7 +9,7 @@
  * Compiled by `tsc` and by `asc`.
  */
 
-/** Bytes of the bits of all commands: COMMAND_MAX / 8. */
+/** Size of a command bitmap: COMMAND_MAX / 8. */
 export const RIGHTS_BITS: u32 = 64;
 
 export const RIGHTS_FREE: u32 = 4;

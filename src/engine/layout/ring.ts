@@ -1,5 +1,5 @@
 /**
- * Ring records begin with their size; a pad, which fills the end of the memory, has this bit set in it.
+ * Ring records begin with their size. This bit in the size denotes padding up to the end of the ring.
  *
  * Compiled by `tsc` and by `asc`.
  */

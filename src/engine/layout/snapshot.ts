@@ -1,18 +1,17 @@
 /**
- * A record of a snapshot: one key as it was at the cut. Shards write them (snapshot/), the RDB codec (rdb/) makes them bytes
- * of a file, and back.
+ * Layout of a snapshot record: one key as it was at the cut. Shards write records (snapshot/), and the codec
+ * (snapshot/rdb/) converts them to and from RDB.
  *
  *   u32 size of the record, a multiple of 8 | u8 type (keyspace/item.ts) | u8 logical database | u8 flags | u8 0
  *   u32 length of the key | u32 length of the value | i64 expiry in ms since 1970, 0: none
  *   [ u64 CAS id | u32 client's flags | u32 marks ]    if SNAPSHOT_EXTENDED (keyspace/extension.ts)
  *   key | value, or u32 address of its blob if SNAPSHOT_BLOB
  *
- * Little endian. Records lie one behind the other, the first at a multiple of 8; what follows the value up to the next
- * multiple of 8 means nothing.
+ * Little endian. Records are contiguous and 8-byte aligned; the padding after a value is undefined.
  *
- * A shard hands records over in pieces, which are chained:
+ * A shard hands records over in a linked list of chunks:
  *
- *   u32 next piece, written before it is handed over | u32 bytes of records | 24 bytes for the engine | records
+ *   u32 next chunk, written before it is handed over | u32 bytes of records | 24 bytes for the engine | records
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -25,7 +24,7 @@ export const SNAPSHOT_VALUE_BYTES: u32 = 12;
 export const SNAPSHOT_EXPIRY: u32 = 16;
 export const SNAPSHOT_HEADER: u32 = 24;
 
-/** Behind the header, if SNAPSHOT_EXTENDED. */
+/** After the header, if SNAPSHOT_EXTENDED. */
 export const SNAPSHOT_CAS: u32 = 24;
 export const SNAPSHOT_CLIENT_FLAGS: u32 = 32;
 export const SNAPSHOT_MARKS: u32 = 36;
@@ -33,8 +32,8 @@ export const SNAPSHOT_EXTENSION: u32 = 16;
 
 export const SNAPSHOT_EXTENDED: u32 = 1;
 /**
- * The value lies in a blob of the shard's memory (keyspace/blob.ts: its bytes begin 8 behind the address). Nobody changes
- * it before the piece that the record lies in has been given back.
+ * The value is a blob in the shard's memory (keyspace/blob.ts; its bytes start at offset 8). The blob does not change
+ * until the record's chunk is released.
  */
 export const SNAPSHOT_BLOB: u32 = 2;
 /** The item's RAW: edited in place, so it never counts as a short or an integer string. */
@@ -44,7 +43,7 @@ export const PIECE_NEXT: u32 = 0;
 export const PIECE_BYTES: u32 = 4;
 export const PIECE_HEADER: u32 = 32;
 
-/** How a shard's part of a snapshot ends: all is there; it took more memory than it may; the shard was emptied. */
+/** Outcomes of a shard's snapshot: complete; over its memory limit; lost because the shard was reset. */
 export const SNAPSHOT_COMPLETE: u32 = 1;
 export const SNAPSHOT_TOO_LARGE: u32 = 2;
 export const SNAPSHOT_LOST: u32 = 3;

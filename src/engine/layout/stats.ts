@@ -1,15 +1,15 @@
 /**
- * Counters of a shard, written by whoever owns the shard, read by anybody at any time.
+ * A shard's counters. The thread that owns the shard writes them; any thread may read them at any time.
  *
  *   STATS                  64-bit integers, at the offsets STAT_...
  *   STATS + STAT_ERRORS_BY_TEXT   a 64-bit count for each constant reply, of how often it was sent as an error
- *   STATS + STAT_CALLS     64-bit integers at id * STAT_CALLS_ENTRY for each command: its calls; those of them that failed;
- *                          those of the failed that had no memory to begin with
+ *   STATS + STAT_CALLS     64-bit integers at id * STAT_CALLS_ENTRY for each command: calls; failed calls;
+ *                          those of the failed that were rejected for lack of memory
  *   STATS + STAT_SAMPLES   commands that were timed one by one (wasm/meter.ts), at id * STAT_SAMPLE_ENTRY:
  *                          f64 samples | f64 microseconds | 32 counts u32: of 0 us, up to 1, 2, 4, 8... us
  *
- * In the acceptor's memory STAT_COMMANDS and the calls say by how much the shards' counts are wrong, because a request
- * that was taken apart (wire/split.ts) is counted there for each part: what is to be added, mostly less than nothing.
+ * In the acceptor's memory, STAT_COMMANDS and the call counts are corrections to add, usually negative, because shards
+ * count each part of a split request (wire/split.ts).
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -27,7 +27,7 @@ export const STAT_ACTIVE_EXPIRED: u32 = 80;
 /** f64: microseconds spent in the engine. */
 export const STAT_BUSY: u32 = 88;
 
-/** What `stats` of memcached tells of the commands of its protocols. */
+/** Counters for memcached's `stats`. */
 export const STAT_MC_GET_HITS: u32 = 96;
 export const STAT_MC_GET_MISSES: u32 = 104;
 export const STAT_MC_SETS: u32 = 112;

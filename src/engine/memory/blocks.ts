@@ -1,13 +1,13 @@
-/** Questions about blocks of the ITEMS heap that are asked with nothing but an address. */
+/** Tests whether an arbitrary address is a live block of the ITEMS heap. */
 import { HEAP, PAGE_SHIFT } from "../layout/memory";
 import { CLASS_COUNT, state } from "../state";
 import { addressOf, entryOf, KIND_MASK, KIND_RUN, KIND_SLAB, pageOf } from "./pages";
 import { sizeClass } from "./slab";
 
-/** Stands in word 1 of a run's page entry when the run is an item. */
+/** In word 1 of a run's page entry, identifies the run as an item. */
 export const ITEM_RUN: u32 = 0x4d455449;
 
-/** Whether an item lies at exactly that address now. */
+/** Whether a live item starts at this address. */
 export function isLiveItem(address: usize): bool {
   const page = pageOf(address);
   if (address < HEAP || page >= state().topPage) return false;
@@ -26,7 +26,7 @@ export function isLiveItem(address: usize): bool {
   return (load<u32>(address) & 7) != 0;
 }
 
-/** First byte of a slab that was never handed out. */
+/** Start of a slab's never-allocated tail. */
 @inline
 export function freshOf(first: u32): u32 {
   return load<u32>(entryOf(first + 1), 4);

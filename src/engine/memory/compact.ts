@@ -1,25 +1,24 @@
 /**
- * Compaction: empties the sparsest slab of a size class by moving its items into the free blocks of its sister slabs,
- * so that its pages can serve another class. Without it, a cache whose value sizes change would keep its memory in
- * slabs of sizes that nobody asks for any more.
+ * Compaction: empties a size class's sparsest slab by moving its items to other slabs of the class, so that its pages
+ * can be reused. Without it, memory would stay stuck in unused size classes when value sizes change.
  */
-import { hashOf } from "../index/hash";
-import { placeOf } from "../index/table";
-import { flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
-import { relink } from "../expiry/wheel";
-import { addressOf, entryOf } from "./pages";
-import { CLASS_COUNT } from "../state";
-import { databaseRoot } from "../keyspace/databases";
-import { freshOf } from "./blocks";
-import { giveBlock, ITEMS, setAside, SLAB_SIZE, SizeClass, sizeClass, takeBlock } from "./slab";
 import { moveEntry } from "../eviction/queues";
+import { relink } from "../expiry/wheel";
+import { hashOf } from "../index/hash";
+import { slotOf } from "../index/table";
+import { databaseRoot } from "../keyspace/databases";
+import { flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
 import { STAT_MOVED } from "../layout/stats";
+import { CLASS_COUNT } from "../state";
 import { count } from "../stats";
+import { freshOf } from "./blocks";
+import { addressOf, entryOf } from "./pages";
+import { allocateBlock, freeBlock, ITEMS, setAside, SizeClass, sizeClass } from "./slab";
 
-/** Slabs that are looked at to find a sparse one. */
-const LOOK_AT: u32 = 32;
+/** Slabs examined to find a sparse one. */
+const SLABS_EXAMINED: u32 = 32;
 
-/** Frees one slab; false when no class has enough free blocks in other slabs to take one's items in. */
+/** Frees one slab. Returns false if no class has enough free blocks to absorb a slab's items. */
 export function compactOne(): bool {
   let best: u32 = 0;
   let bestFree: u32 = 0;
@@ -27,7 +26,7 @@ export function compactOne(): bool {
     const k = sizeClass(ITEMS + i);
     if (k.partial == 0 || k.size == 0) continue;
     const freeBytes = k.free * k.size;
-    // A sister must have room: more free blocks than one slab has in all.
+    // The other slabs have enough space if the class has more free blocks than one slab holds.
     if (k.free > k.capacity && freeBytes > bestFree) {
       best = i;
       bestFree = freeBytes;
@@ -57,7 +56,7 @@ function sparsest(k: SizeClass): u32 {
   let best: u32 = 0;
   let bestUsed: u32 = 0xffffffff;
   let page = k.partial;
-  for (let i: u32 = 0; i < LOOK_AT && page != 0; i++) {
+  for (let i: u32 = 0; i < SLABS_EXAMINED && page != 0; i++) {
     const used = load<u32>(entryOf(page)) >> 16;
     if (used < bestUsed) {
       best = page;
@@ -69,14 +68,14 @@ function sparsest(k: SizeClass): u32 {
 }
 
 function move(item: usize, c: u32, size: u32): void {
-  const to = takeBlock(c, 0);
+  const to = allocateBlock(c, 0);
   assert(to != 0);
   const hash = hashOf(keyOf(item), keyLength(item));
-  const place = placeOf(databaseRoot(item), item, hash);
+  const slot = slotOf(databaseRoot(item), item, hash);
   memory.copy(to, item, size);
-  store<u32>(place, <u32>to);
+  store<u32>(slot, <u32>to);
   if ((flagsOf(to) & VOLATILE) != 0) relink(to);
   moveEntry(to);
-  giveBlock(item);
+  freeBlock(item);
   count(STAT_MOVED);
 }

@@ -1,54 +1,58 @@
-/** Blocks of any size: a slab up to 16 KiB, a run of pages above. */
+/** The allocator: blocks up to 16 KiB come from slabs, larger ones are page runs. */
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
-import { entryOf, extendPages, givePages, hasPages, KIND_MASK, KIND_RUN, numberOf, pageOf, takePages } from "./pages";
-import { available, blockSize, classOf, giveBlock, ITEMS, sizeClass, SLAB_BLOCK_MAX, takeBlock, WORK } from "./slab";
+import {
+  allocatePages, entryOf, extendPages, freePages, hasPages, KIND_MASK, KIND_RUN, numberOf, pageOf,
+} from "./pages";
+import {
+  allocateBlock, available, blockSize, classOf, freeBlock, ITEMS, sizeClass, SLAB_BLOCK_MAX, WORK,
+} from "./slab";
 
 @inline
 function pagesFor(size: u32): u32 {
   return (size >> PAGE_SHIFT) + <u32>((size & (PAGE - 1)) != 0);
 }
 
-/** A block for data; 0 when the limit forbids it. The caller has made room first (eviction/room.ts). */
+/** Allocates an item; 0 if over the limit. Call `makeSpace` (eviction/reclaim.ts) first. */
 @inline
-export function takeItem(size: u32): usize {
-  return size <= SLAB_BLOCK_MAX ? takeBlock(ITEMS + classOf(size), 0) : takeRun(size, 0);
+export function allocateItem(size: u32): usize {
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), 0) : allocateRun(size, 0);
 }
 
 /**
- * A block for an item whose command only reorders what is there (EXPIRE, RENAME) and is not refused when memory is full;
- * it may use the reserve.
+ * Allocates an item and may use the reserve. For commands that only rearrange data (EXPIRE, RENAME), which are not
+ * refused when memory is full.
  */
-export function takeItemAnyway(size: u32): usize {
+export function allocateItemWithReserve(size: u32): usize {
   const extra = state().reservePages;
-  return size <= SLAB_BLOCK_MAX ? takeBlock(ITEMS + classOf(size), extra) : takeRun(size, extra);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), extra) : allocateRun(size, extra);
 }
 
 /** A block for work in progress, which may use the reserve; 0 when even that is spent. */
 @inline
-export function takeWork(size: u32): usize {
+export function allocateWork(size: u32): usize {
   const extra = state().reservePages;
-  return size <= SLAB_BLOCK_MAX ? takeBlock(WORK + classOf(size), extra) : takeRun(size, extra);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(WORK + classOf(size), extra) : allocateRun(size, extra);
 }
 
-export function takeRun(size: u32, extra: u32): usize {
+export function allocateRun(size: u32, extra: u32): usize {
   const pages = pagesFor(size);
-  const address = takePages(pages, extra);
+  const address = allocatePages(pages, extra);
   if (address != 0) state().usedBytes += pages << PAGE_SHIFT;
   return address;
 }
 
-export function give(block: usize): void {
+export function free(block: usize): void {
   const word = load<u32>(entryOf(pageOf(block)));
   if ((word & KIND_MASK) == KIND_RUN) {
     state().usedBytes -= (word >> 4) << PAGE_SHIFT;
-    givePages(block);
+    freePages(block);
   } else {
-    giveBlock(block);
+    freeBlock(block);
   }
 }
 
-/** Bytes that the block really has. */
+/** A block's actual size. */
 export function sizeOf(block: usize): u32 {
   const word = load<u32>(entryOf(pageOf(block)));
   return (word & KIND_MASK) == KIND_RUN ? (word >> 4) << PAGE_SHIFT : blockSize(block);
@@ -69,14 +73,14 @@ export function extend(block: usize, size: u32): bool {
   return true;
 }
 
-/** Whether data of that size could be had if there was nothing else. */
-export function canEverTake(size: u32): bool {
+/** Whether a block of this size would fit into an empty heap. */
+export function canEverAllocate(size: u32): bool {
   return pagesFor(size) <= state().limitPages;
 }
 
-/** Whether data of that size can be had now. */
+/** Whether an item of this size can be allocated now. */
 @inline
-export function canTake(size: u32): bool {
+export function canAllocate(size: u32): bool {
   if (size <= SLAB_BLOCK_MAX) return available(ITEMS + classOf(size));
   return hasPages(pagesFor(size));
 }

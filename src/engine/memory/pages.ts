@@ -1,6 +1,6 @@
 /**
- * Runs of 4 KiB pages: the bottom of the heap. A free run is found by size in segregated lists (two-level, as in
- * TLSF: Masmano et al., 2004, with pages for words) and merges with free neighbours when it comes back.
+ * The page allocator: runs of 4 KiB pages. Free runs are kept in two-level segregated lists (TLSF: Masmano et al.,
+ * 2004, in units of pages). A freed run merges with its free neighbours.
  *
  *   entry of a page, 16 bytes at PAGES + page * 16
  *     word 0   bits 0-3 kind, bits 4-31 number
@@ -9,7 +9,7 @@
  *     RUN        first page of a run in use   number = pages   words 1-3 belong to the user of the run
  *     SLAB       any page of a slab           see memory/slab.ts
  *
- * The limit is hard by construction: no page is handed out past it, and none is touched that was not handed out.
+ * The limit is hard: no page beyond it is allocated, and pages never allocated are never touched.
  */
 import { HEAP, MEMORY_PAGES, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
@@ -64,8 +64,8 @@ export function spare(): i32 {
   return <i32>s.limitPages - <i32>s.usedPages;
 }
 
-/** Takes `count` neighbouring pages, within the limit plus `extra` pages; 0 when there are none. */
-export function takePages(count: u32, extra: u32): usize {
+/** Allocates `count` contiguous pages, within the limit plus `extra` pages. Returns 0 on failure. */
+export function allocatePages(count: u32, extra: u32): usize {
   const s = state();
   const limit = s.limitPages + extra;
   if (s.usedPages + count > limit) return 0;
@@ -80,7 +80,7 @@ export function takePages(count: u32, extra: u32): usize {
   return addressOf(page);
 }
 
-export function givePages(address: usize): void {
+export function freePages(address: usize): void {
   let page = pageOf(address);
   assert(kindOf(page) == KIND_RUN);
   let count = numberOf(page);
@@ -107,7 +107,7 @@ export function givePages(address: usize): void {
   link(page, count);
 }
 
-/** Grows a run where it lies when the pages behind it are free. */
+/** Grows a run in place if the pages after it are free. */
 export function extendPages(address: usize, count: u32): bool {
   const page = pageOf(address);
   const old = numberOf(page);
@@ -130,7 +130,7 @@ export function extendPages(address: usize, count: u32): bool {
   return true;
 }
 
-/** Whether `count` neighbouring pages can be had within the limit. */
+/** Whether `count` contiguous pages can be allocated within the limit. */
 export function hasPages(count: u32): bool {
   const s = state();
   if (s.usedPages + count > s.limitPages) return false;
@@ -211,7 +211,7 @@ function firstBin(from: u32): u32 {
   return (index << 6) + <u32>ctz<u64>(word);
 }
 
-/** Bin whose runs may be smaller than `count` but fall into its class. */
+/** The bin for a run of `count` pages. It may also hold smaller runs. */
 function binFloor(count: u32): u32 {
   if (count < EXACT_BINS) return count;
   const log = 31 - clz<u32>(count);

@@ -13,7 +13,7 @@
  */
 import { PAGE_SHIFT } from "../layout/memory";
 import { CLASS_COUNT, CLASS_ENTRY, CLASSES, state } from "../state";
-import { addressOf, entryOf, givePages, hasPages, KIND_RUN, KIND_SLAB, pageOf, takePages } from "./pages";
+import { addressOf, allocatePages, entryOf, freePages, hasPages, KIND_RUN, KIND_SLAB, pageOf } from "./pages";
 
 export const SLAB_PAGES: u32 = 8;
 export const SLAB_SIZE: u32 = SLAB_PAGES << PAGE_SHIFT;
@@ -34,7 +34,7 @@ export const WORK: u32 = CLASS_COUNT;
 export class SizeClass {
   size: u32;
   capacity: u32;
-  /** Page of the slab that blocks are taken from, 0 if none. */
+  /** First page of the slab that allocations use, or 0. */
   current: u32;
   /** Page of the first slab, other than the current one, that has a free block. */
   partial: u32;
@@ -87,14 +87,14 @@ function largeClassOf(size: u32): u32 {
   return c;
 }
 
-/** Whether a block of that class can be had without going past the limit, and memory is not past it already. */
+/** Whether a block of this class can be allocated with usage staying within the limit. */
 @inline
 export function available(c: u32): bool {
   const s = state();
   return (sizeClass(c).free != 0 && s.usedPages <= s.limitPages) || hasPages(SLAB_PAGES);
 }
 
-export function takeBlock(c: u32, extra: u32): usize {
+export function allocateBlock(c: u32, extra: u32): usize {
   const k = sizeClass(c);
   let page = k.current;
   if (page != 0) {
@@ -118,7 +118,7 @@ export function takeBlock(c: u32, extra: u32): usize {
     if (page == 0) return 0;
   }
   k.current = page;
-  return takeBlock(c, extra);
+  return allocateBlock(c, extra);
 }
 
 @inline
@@ -129,7 +129,7 @@ function taken(k: SizeClass, entry: usize, block: usize): usize {
   return block;
 }
 
-export function giveBlock(block: usize): void {
+export function freeBlock(block: usize): void {
   let page = pageOf(block);
   const word = load<u32>(entryOf(page));
   page -= (word >> 12) & 15;
@@ -152,7 +152,7 @@ export function giveBlock(block: usize): void {
   }
   k.free++;
   if (page == k.current) {
-    // It stays for the next block, but not while memory is past the limit: data is refused until it no longer is.
+    // Keep an empty current slab for reuse, unless usage is over the limit, where writes are refused.
     if (used == 0 && state().usedPages > state().limitPages) releaseCurrent(k);
     return;
   }
@@ -164,7 +164,7 @@ export function giveBlock(block: usize): void {
   }
 }
 
-/** Takes a slab out of the list of those that blocks are taken from; its own free blocks no longer count. */
+/** Excludes a slab from allocation. Its free blocks no longer count. */
 export function setAside(k: SizeClass, page: u32): void {
   leaveList(k, page);
   const used = load<u32>(entryOf(page)) >> 16;
@@ -172,14 +172,14 @@ export function setAside(k: SizeClass, page: u32): void {
   store<u32>(entryOf(page), ASIDE, 8);
 }
 
-/** Size of the block that `block` lies in, as handed out. */
+/** Allocated size of a slab block. */
 @inline
 export function blockSize(block: usize): u32 {
   return sizeClass((load<u32>(entryOf(pageOf(block))) >> 4) & 255).size;
 }
 
 function newSlab(c: u32, extra: u32): u32 {
-  const start = takePages(SLAB_PAGES, extra);
+  const start = allocatePages(SLAB_PAGES, extra);
   if (start == 0) return 0;
   const page = pageOf(start);
   for (let i: u32 = 0; i < SLAB_PAGES; i++) store<u32>(entryOf(page + i), KIND_SLAB | (c << 4) | (i << 12));
@@ -195,7 +195,7 @@ function release(k: SizeClass, page: u32): void {
   k.free -= k.capacity;
   for (let i: u32 = 1; i < SLAB_PAGES; i++) store<u32>(entryOf(page + i), 0);
   store<u32>(entryOf(page), KIND_RUN | (SLAB_PAGES << 4));
-  givePages(addressOf(page));
+  freePages(addressOf(page));
 }
 
 function releaseCurrent(k: SizeClass): void {
@@ -204,7 +204,7 @@ function releaseCurrent(k: SizeClass): void {
   release(k, page);
 }
 
-/** Gives back the slabs that are kept though nothing is in them; false when there were none. */
+/** Frees current slabs that are empty. Returns false if there were none. */
 export function releaseIdle(): bool {
   let released = false;
   for (let heap: u32 = 0; heap <= WORK; heap += WORK) {

@@ -1,12 +1,11 @@
 /**
- * A snapshot of a shard at one moment, taken while the shard goes on serving: copy on first write.
+ * Takes a point-in-time snapshot of a shard while it keeps serving, by copy on first write.
  *
- * Every item has a mark, of which there are two. At the moment of the snapshot (`cut`) the shard's mark changes, and what is
- * made from then on has the new one; so whatever has the old one is as it was, and belongs to the snapshot. Before such an item
- * is changed or freed its record is written (`preserve`), and a walk over the index writes the rest (walk.ts). Marks travel
- * with items that move. Where no snapshot is being taken, all this is one test.
+ * Every item has a mark bit. The cut flips the shard's mark, and new items get the new value. An item with the old
+ * value is therefore unchanged and belongs to the snapshot. `preserve` writes its record before it is changed or freed,
+ * and walk.ts writes the rest. An item keeps its mark when it moves. Without a snapshot, the cost is one test.
  *
- * When a snapshot is given up, the walk goes on and only sets marks, so that the next snapshot finds all items alike.
+ * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
 import { copyBytes } from "../base/bytes";
 import { blobLength } from "../keyspace/blob";
@@ -22,71 +21,71 @@ import {
   SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import { DATABASE_COUNT, SNAPSHOT_MAP, state } from "../state";
-import { canKeep, claimRecord, dropPieces, referTo } from "./pieces";
+import { canKeep, claimRecord, freeAllChunks, referTo } from "./chunks";
 
-/** What `state().capture` says: nothing is to be done; a snapshot is being taken; it was given up, marks are being set. */
+/** Values of `state().snapshotPhase`: no work; writing records; only flipping marks, after an abort. */
 export const IDLE: u32 = 0;
-export const CAPTURING: u32 = 1;
+export const SAVING: u32 = 1;
 export const MARKING: u32 = 2;
 
-/** In SNAPSHOT_MAP: a database that was no client's at the snapshot's moment. */
-const NOBODYS: u32 = 255;
+/** In SNAPSHOT_MAP: the physical database was free or garbage at the cut. */
+const UNMAPPED: u32 = 255;
 
-/** The snapshot's moment is now. False while marks of the last one are still being set. */
-export function cut(image: u32, pieceLimit: u32, now: i64): bool {
+/** Begins a snapshot of the current data. Returns false if the previous one is still open or being cleaned up. */
+export function cut(snapshotNumber: u32, chunkLimit: u32, now: i64): bool {
   const s = state();
-  if (s.capture != IDLE || s.image != 0) return false;
-  memory.fill(SNAPSHOT_MAP, <u8>NOBODYS, DATABASE_COUNT);
+  if (s.snapshotPhase != IDLE || s.snapshotNumber != 0) return false;
+  memory.fill(SNAPSHOT_MAP, <u8>UNMAPPED, DATABASE_COUNT);
   for (let logical: u32 = 0; logical < s.databases; logical++) store<u8>(SNAPSHOT_MAP + physicalOf(logical), logical);
-  s.image = image;
+  s.snapshotNumber = snapshotNumber;
   s.snapshotMs = now;
   s.snapshotEnd = 0;
   s.snapshotUnfound = 0;
   s.snapshotMark ^= MARK;
-  s.capture = CAPTURING;
+  s.snapshotPhase = SAVING;
   s.walkDatabase = 0;
   s.walkPrefix = 0;
   s.walkBucket = 0;
-  s.pieces = 0;
-  s.freedPieces = 0;
-  s.pieceLimit = pieceLimit;
-  s.piecePeak = 0;
+  s.chunks = 0;
+  s.freedChunks = 0;
+  s.chunkLimit = chunkLimit;
+  s.chunkPeak = 0;
   return true;
 }
 
-/** Whoever wanted the snapshot has it, or wants it no more. */
+/** Frees the snapshot's chunks, and aborts it if it is unfinished. */
 export function endSnapshot(): void {
   const s = state();
-  if (s.image == 0) return;
-  dropPieces();
-  s.image = 0;
-  if (s.capture == CAPTURING) s.capture = MARKING;
+  if (s.snapshotNumber == 0) return;
+  freeAllChunks();
+  s.snapshotNumber = 0;
+  if (s.snapshotPhase == SAVING) s.snapshotPhase = MARKING;
 }
 
 /** Called before an item changes in any way that a snapshot shows, or is freed. */
 @inline
 export function preserve(item: usize): void {
-  if (state().capture != IDLE) captureItem(item, true);
+  if (state().snapshotPhase != IDLE) saveItem(item, true);
 }
 
-/** Writes the record of an item that belongs to the snapshot and has none yet. `changes`: the item is about to be changed. */
-export function captureItem(item: usize, changes: bool): void {
+/** Writes an item's record if the snapshot still needs it. `changes`: the item is about to change. */
+export function saveItem(item: usize, changes: bool): void {
   const s = state();
   if (markOf(item) == s.snapshotMark) return;
   flipMark(item);
-  if (s.capture != CAPTURING) return;
+  if (s.snapshotPhase != SAVING) return;
   const logical: u32 = load<u8>(SNAPSHOT_MAP + databaseOf(item));
-  if (logical == NOBODYS) return;
-  // Which expired keys are still there is a matter of chance.
+  if (logical == UNMAPPED) return;
+  // Omit expired keys: whether they have been freed yet is not deterministic.
   const flags = flagsOf(item);
   if ((flags & VOLATILE) != 0 && expiryOf(item) <= s.snapshotMs) return;
-  if (!writeRecord(item, flags, logical, changes)) giveUp();
+  if (!writeRecord(item, flags, logical, changes)) abortSnapshot();
 }
 
-/** Its pieces stay until `endSnapshot`: somebody may be reading them. */
-function giveUp(): void {
+/** The chunks stay until `endSnapshot`, because another thread may be reading them. */
+function abortSnapshot(): void {
   const s = state();
-  s.capture = MARKING;
+  s.snapshotPhase = MARKING;
   s.snapshotEnd = SNAPSHOT_TOO_LARGE;
 }
 
@@ -113,7 +112,7 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   if (isExtended) {
     store<u64>(record, casOf(item), SNAPSHOT_CAS);
     store<u32>(record, clientFlagsOf(item), SNAPSHOT_CLIENT_FLAGS);
-    // Whether somebody has read it differs from replica to replica.
+    // FETCHED differs between replicas.
     store<u32>(record, marksOf(item) & ~FETCHED, SNAPSHOT_MARKS);
     at += SNAPSHOT_EXTENSION;
   }

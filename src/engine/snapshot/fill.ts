@@ -1,14 +1,15 @@
 /**
- * Records of a snapshot become items: the command `_load`, with records whose values lie in them, or with one record and its
- * value. What was there under the same key goes; the answer is how often there was something. Nobody is told of any of it.
+ * `_load` turns snapshot records into items. It takes records with inline values, or one record and its value. It
+ * replaces existing keys, replies with how many it replaced, and emits no notes.
  */
 import { copyBytes } from "../base/bytes";
 import { lastInteger, readInteger } from "../command/arguments";
 import {
-  adoptBlob, argc, argData, argLength, beQuiet, clock, database, firstArg, isExternal, nextArg, root, selectDatabase,
+  adoptBlob, argc, argData, argLength, clock, database, firstArg, isExternal, nextArg, root, selectDatabase,
+  suppressNotes,
 } from "../command/context";
 import { outOfMemory } from "../command/errors";
-import { makeRoom } from "../eviction/room";
+import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
@@ -18,22 +19,22 @@ import {
   EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
   setInlineLength, TYPE_MASK, valueField,
 } from "../keyspace/item";
-import { findAnyway } from "../keyspace/keys";
+import { findEvenIfExpired } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
 import {
   SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
   SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
-import { takeItem, takeRun } from "../memory/heap";
+import { allocateItem, allocateRun } from "../memory/heap";
 import { integer, ok } from "../wire/resp";
 
-/** Keys of this command that were there already. */
+/** Keys that the current command has replaced. */
 let replaced: u32 = 0;
 
 /** `_load records` or `_load record value`. */
 export function loadCommand(): void {
-  beQuiet();
+  suppressNotes();
   replaced = 0;
   const records = argData(firstArg);
   if (argc == 2) {
@@ -55,7 +56,7 @@ export function loadCommand(): void {
   integer(replaced);
 }
 
-/** `_reserve database keys`: so many will come. */
+/** `_reserve database keys`: presizes a database's index. */
 export function reserveCommand(): void {
   if (!readInteger(firstArg)) return;
   const database = <u32>lastInteger();
@@ -65,8 +66,8 @@ export function reserveCommand(): void {
 }
 
 /**
- * Makes an item of a record, whose value lies in it, at `value`, or is `blob`, which is given away with this. False: there is
- * no memory for it.
+ * Creates an item from a record. The value is `blob` (whose reference is consumed), else at `value`, else inline.
+ * Returns false if out of memory.
  */
 function loadRecord(record: usize, value: usize, blob: usize): bool {
   const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
@@ -84,8 +85,8 @@ function loadRecord(record: usize, value: usize, blob: usize): bool {
   }
   selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
   const size = base + (isInline ? length : 4);
-  const item = makeRoom(size) ? takeItem(size) : 0;
-  if (item == 0) return giveUp(blob);
+  const item = makeSpace(size) ? allocateItem(size) : 0;
+  if (item == 0) return failLoad(blob);
   const itemFlags = (load<u8>(record, SNAPSHOT_TYPE) & TYPE_MASK) | ((flags & SNAPSHOT_RAW) != 0 ? RAW : 0)
     | (isExtended ? HAS_EXTENSION : 0) | (expiry != 0 ? HAS_EXPIRY_FIELDS : 0) | (isInline ? 0 : SEPARATE);
   formatItem(item, itemFlags, database, key, keyBytes, clock);
@@ -101,18 +102,18 @@ function loadRecord(record: usize, value: usize, blob: usize): bool {
     store<u32>(valueField(item), <u32>blob);
   }
   const hash = hashOf(key, keyBytes);
-  const old = findAnyway(root, key, keyBytes, hash);
+  const old = findEvenIfExpired(root, key, keyBytes, hash);
   if (old != 0) replaced++;
-  return linkItem(root, old, item, hash, expiry) || giveUp(blob);
+  return linkItem(root, old, item, hash, expiry) || failLoad(blob);
 }
 
-function giveUp(blob: usize): bool {
+function failLoad(blob: usize): bool {
   if (blob != 0) dropBlob(blob);
   return false;
 }
 
 function newBlob(value: usize, length: u32): usize {
-  const blob = makeRoom(BLOB_HEADER + length) ? takeRun(BLOB_HEADER + length, 0) : 0;
+  const blob = makeSpace(BLOB_HEADER + length) ? allocateRun(BLOB_HEADER + length, 0) : 0;
   if (blob == 0) return 0;
   formatBlob(blob, length);
   memory.copy(blobData(blob), value, length);

@@ -1,8 +1,8 @@
 /**
- * The walk that writes the records of all items that nobody changes meanwhile, bucket by bucket in the order of the index.
- * Segments may split and merge while it pauses: then it begins the one it has come to again, which costs a look at the marks.
+ * Walks the index bucket by bucket and writes the records that copy-on-write has not. If segments split or merge
+ * between steps, it restarts the current segment; the marks prevent duplicates.
  */
-import { placeAt, usedPlaces } from "../index/bucket";
+import { slotAt, usedSlots } from "../index/bucket";
 import { touchItems } from "../index/prefetch";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, nextPrefix, segmentOf } from "../index/table";
@@ -10,28 +10,28 @@ import { rootOf } from "../keyspace/databases";
 import { flipMark, markOf } from "../keyspace/item";
 import { SNAPSHOT_COMPLETE } from "../layout/snapshot";
 import { DATABASE_COUNT, state } from "../state";
-import { captureItem, CAPTURING, IDLE } from "./copy-on-write";
+import { IDLE, saveItem, SAVING } from "./copy-on-write";
 import { FOUND, HIDDEN, lookUp } from "./findable";
-import { closePiece, freePieces } from "./pieces";
+import { closeChunk, releaseChunks } from "./chunks";
 
-/** What a step ends with at the latest: buckets, and bytes of records. */
+/** A step ends after this many buckets or record bytes. */
 const STEP_BUCKETS: u32 = 16;
 const STEP_BYTES: u32 = 128 * 1024;
-/** What may wait to be written before the walk pauses: enough that the writer never has to wait for it. */
+/** The walk pauses at this backlog, which is enough to keep the writer busy. */
 const AHEAD: u32 = 4 * 1024 * 1024;
 
-/** Makes a step; false when there is none to make now: all is done, or too much waits to be written. */
+/** Runs one step. Returns false if the walk is finished or the backlog is too large. */
 export function walk(): bool {
   const s = state();
-  if (s.capture == IDLE) return false;
-  if (s.capture == CAPTURING && s.pieceBytes + s.referredBytes > min<u32>(AHEAD, s.pieceLimit >> 1)) {
-    // The last piece that was read stays until there is another; when there is no other, this one is waited for.
-    if (s.pieces - s.freedPieces <= 1) closePiece();
+  if (s.snapshotPhase == IDLE) return false;
+  if (s.snapshotPhase == SAVING && s.chunkBytes + s.referredBytes > min<u32>(AHEAD, s.chunkLimit >> 1)) {
+    // The last chunk read stays allocated. If no other is queued, the writer is waiting for the open one.
+    if (s.chunks - s.freedChunks <= 1) closeChunk();
     return false;
   }
   s.changing = 1;
-  const before = s.pieceBytes;
-  for (let i: u32 = 0; i < STEP_BUCKETS && s.pieceBytes - before < STEP_BYTES; i++) {
+  const before = s.chunkBytes;
+  for (let i: u32 = 0; i < STEP_BUCKETS && s.chunkBytes - before < STEP_BYTES; i++) {
     if (!walkBucket()) {
       finish();
       break;
@@ -41,16 +41,16 @@ export function walk(): bool {
   return true;
 }
 
-/** So many of the snapshot's pieces have been read. */
+/** Releases the snapshot's first `count` chunks, which the host has read. */
 export function releasePieces(count: u32): void {
   const s = state();
-  if (s.firstPiece == 0 || count == 0) return;
+  if (s.firstChunk == 0 || count == 0) return;
   s.changing = 1;
-  freePieces(count);
+  releaseChunks(count);
   s.changing = 0;
 }
 
-/** Captures the items of the next bucket; false when there is none. */
+/** Saves the items of the next bucket. Returns false at the end. */
 function walkBucket(): bool {
   const s = state();
   let entry = entryOfPrefix(rootOf(s.walkDatabase), s.walkPrefix);
@@ -64,7 +64,7 @@ function walkBucket(): bool {
     s.walkShape = s.indexShape;
     s.walkBucket = 0;
   }
-  captureBucket(bucketAt(segmentOf(entry), s.walkBucket), localDepth(entry));
+  saveBucket(bucketAt(segmentOf(entry), s.walkBucket), localDepth(entry));
   if (++s.walkBucket == SEGMENT_BUCKETS) {
     s.walkBucket = 0;
     s.walkPrefix = nextPrefix(s.walkPrefix, localDepth(entry));
@@ -73,29 +73,29 @@ function walkBucket(): bool {
   return true;
 }
 
-function captureBucket(bucket: usize, depth: u32): void {
+function saveBucket(bucket: usize, depth: u32): void {
   touchItems(bucket);
   const s = state();
   const root = rootOf(s.walkDatabase);
-  for (let bits = usedPlaces(bucket); bits != 0; bits &= bits - 1) {
+  for (let bits = usedSlots(bucket); bits != 0; bits &= bits - 1) {
     const i = ctz<u32>(bits);
-    const item: usize = load<u32>(placeAt(bucket, i));
-    if (s.capture == CAPTURING && markOf(item) != s.snapshotMark) {
+    const item: usize = load<u32>(slotAt(bucket, i));
+    if (s.snapshotPhase == SAVING && markOf(item) != s.snapshotMark) {
       const seen = lookUp(root, s.walkPrefix, depth, s.walkBucket, bucket, i);
       if (seen != FOUND) s.snapshotUnfound++;
       // A snapshot has each key once, with the value that clients see.
       if (seen == HIDDEN) flipMark(item);
     }
-    captureItem(item, false);
+    saveItem(item, false);
   }
 }
 
-/** No item has the old mark any more. */
+/** Ends the walk: every item now has the new mark. */
 function finish(): void {
   const s = state();
-  if (s.capture == CAPTURING) {
-    closePiece();
+  if (s.snapshotPhase == SAVING) {
+    closeChunk();
     s.snapshotEnd = SNAPSHOT_COMPLETE;
   }
-  s.capture = IDLE;
+  s.snapshotPhase = IDLE;
 }

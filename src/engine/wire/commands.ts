@@ -42,7 +42,7 @@ export function findCommand(name: usize, length: u32): usize {
   }
 }
 
-/** Enters an entry that the host has written at `commandEntry(id)`. */
+/** Indexes the entry that the host has written at `commandEntry(id)`. */
 export function defineCommand(id: u32): void {
   assert(id > 0 && id < COMMAND_MAX);
   const entry = commandEntry(id);

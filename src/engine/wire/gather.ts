@@ -1,6 +1,6 @@
 /**
- * Puts the replies of an exchange that several shards answered in the order of its requests. Each shard's replies
- * come in that order, numbered (layout/reply.ts); this merges them.
+ * Merges the replies of a multi-shard exchange into request order. Each shard's replies are already in order and carry
+ * their index (layout/reply.ts).
  *
  *   list   for each shard: u32 next byte of its replies | u32 their end
  */
@@ -9,7 +9,7 @@ import { parsedInteger, readSigned, writeSigned } from "../base/decimal";
 import { JOIN_NONE, JOIN_SUM } from "../layout/batch";
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from "../layout/reply";
 
-/** Merges `shards` lists into `to`, which has room for all of it and 32 bytes; returns the address behind the text. */
+/** Merges `shards` lists into `to`, which needs space for all replies plus 32 bytes. Returns the end of the output. */
 export function gather(list: usize, shards: u32, to: usize): usize {
   let open = shards;
   for (let i: u32 = 0; i < shards; i++) if (load<u32>(list + (i << 3)) == load<u32>(list + (i << 3), 4)) open--;

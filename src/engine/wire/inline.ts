@@ -2,7 +2,7 @@
 import { COMMAND_ID } from "../layout/command";
 import { BROKEN_QUOTES, BROKEN_TOO_LARGE, CONN_ARGC, CONN_COMMAND } from "../layout/connection";
 import { findCommand } from "./commands";
-import { argumentRoom, beginRequest, moveWrite, writeAt } from "./request";
+import { beginRequest, moveWrite, reserveArgument, writeAt } from "./request";
 import { framer } from "./staging";
 
 export const INLINE_UNFINISHED: usize = 0;
@@ -26,7 +26,7 @@ export function frameInline(connection: usize, at: usize, end: usize): usize {
     while (line < lineEnd && isSpace(load<u8>(line))) line++;
     if (line >= lineEnd) break;
     if (words == 0) beginRequest();
-    if (!argumentRoom(connection, <u32>(lineEnd - line))) return broken(BROKEN_TOO_LARGE);
+    if (!reserveArgument(connection, <u32>(lineEnd - line))) return broken(BROKEN_TOO_LARGE);
     const start = writeAt;
     if (!readWord(start + 4)) return broken(BROKEN_QUOTES);
     const length = <u32>(writeAt - start - 4);

@@ -5,7 +5,7 @@ import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/b
 import { COMMAND_FIRST, COMMAND_LAST, COMMAND_STEP } from "../layout/command";
 import { commandEntry } from "./commands";
 
-/** How many keys stand among the `args` arguments that begin with a command's first key. */
+/** Number of keys among `args` arguments, counted from the command's first key. */
 export function keyCount(entry: usize, args: u32): u32 {
   const step: u32 = load<u8>(entry, COMMAND_STEP);
   const first: i32 = load<i8>(entry, COMMAND_FIRST);

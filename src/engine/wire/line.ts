@@ -1,4 +1,4 @@
-/** Lines of the protocol: a mark, a number, CR LF. */
+/** Parses RESP header lines: a type byte, a number, CR LF. */
 import { parsedInteger, readSigned } from "../base/decimal";
 import { Pair, pair } from "../base/pair";
 
@@ -6,10 +6,10 @@ import { Pair, pair } from "../base/pair";
 export const LINE_NEGATIVE: u32 = 0xfffffffe;
 const LINE_INVALID: u32 = 0xffffffff;
 
-/** Reads the line that begins at `at`; returns where the next one begins, 0 when this one is not complete. */
+/** Parses the line at `at`. Returns (start of the next line, number); the start is 0 if the line is incomplete. */
 @inline
 export function readLine(at: usize, end: usize): Pair {
-  // Nearly all lines are a mark and one to four digits.
+  // Fast path: nearly all lines have one to four digits.
   let p = at + 1;
   if (p + 6 < end) {
     let digit = <u32>load<u8>(p) - 0x30;

@@ -1,7 +1,7 @@
 /**
- * PUBLISH in a row. Who publishes much does so in pipelines, and mostly to one channel: such requests never leave the
- * engine one by one. Each becomes the text that subscribers of RESP2 are sent, behind that of the one before; the acceptor takes all
- * of them together (acceptor/pubsub/quick-publish.ts).
+ * Fast path for pipelined PUBLISH requests to one channel. Instead of returning to the host for each, the framer
+ * appends the RESP2 message that subscribers receive to a buffer. acceptor/pubsub/quick-publish.ts then delivers them
+ * together.
  */
 import { copyBytes, equalBytes } from "../base/bytes";
 import { digitCount, writeUnsigned } from "../base/decimal";
@@ -21,16 +21,16 @@ const GATHERED: usize = DIRECT_IN;
 const TEXTS: usize = DIRECT_IN + PUBLISH_TEXTS;
 const TEXTS_END: usize = DIRECT_IN + DIRECT_SIZE;
 
-/** Of these a connection has only the first, if its requests may be taken so. */
-const LOOKED_AT: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_SINGLE;
-/** What a text has besides channel and payload, at the most: the head, two lengths of ten digits, four line ends, `$`. */
+/** The fast path requires CONN_AUTHENTICATED and none of the other flags. */
+const CHECKED_FLAGS: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_SINGLE;
+/** Maximum bytes of a message besides channel and payload: the head, two ten-digit lengths, four CR LFs and `$`. */
 const AROUND_MAX: u32 = PUBLISH_HEAD + 29;
 
-/** Takes the request that has just been read, if it is one of those; else the acceptor gets it like any other. */
+/** Buffers the request just parsed, if it qualifies. Otherwise returns false, and it goes to the acceptor as usual. */
 export function gatherMessage(connection: usize, id: u32): bool {
   const f = framer();
   if (id != load<u32>(GATHERED, PUBLISH_COMMAND) || f.paused != 0 || f.touchedCount != 0 || isInHeap()) return false;
-  if ((<u32>load<u16>(connection, CONN_FLAGS) & LOOKED_AT) != CONN_AUTHENTICATED) return false;
+  if ((<u32>load<u16>(connection, CONN_FLAGS) & CHECKED_FLAGS) != CONN_AUTHENTICATED) return false;
   const channel = frameAt + FRAME_HEADER;
   if (isExternal(channel)) return false;
   const payload = nextArg(channel);
@@ -45,7 +45,7 @@ export function gatherMessage(connection: usize, id: u32): bool {
   return true;
 }
 
-/** Writes all that comes before the payload; returns the address behind it. */
+/** Writes the message up to its payload, and returns the end. */
 function writeHead(channel: usize): usize {
   const length = argLength(channel);
   store<u32>(GATHERED, length, PUBLISH_CHANNEL);
@@ -57,7 +57,7 @@ function writeHead(channel: usize): usize {
   return lineEnd(at + length);
 }
 
-/** The same again, if it is the same channel; else returns 0. */
+/** Copies the first message's head to `at`. Returns its end, or 0 if the channel differs. */
 function repeatHead(at: usize, channel: usize): usize {
   const length = argLength(channel);
   if (length != load<u32>(GATHERED, PUBLISH_CHANNEL)) return 0;

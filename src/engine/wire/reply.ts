@@ -1,6 +1,7 @@
 /**
- * The area that replies are written into while `execute` runs. When a reply is too long for it, it goes on in blobs
- * ("spills"), and the record refers to them; a big value is never copied but referred to where it lies.
+ * The area into which `execute` writes replies. A reply that does not fit continues in blobs ("spills") to which the
+ * record refers. Large values are referenced, never copied. The writer's state is in globals because every handler
+ * appends to it.
  *
  *   area    | payload ...→            ←... references |
  *           start            out      limit           end
@@ -9,30 +10,30 @@ import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, setBlobLength,
 import {
   REFERENCE_ADDRESS, REFERENCE_AT, REFERENCE_BLOB, REFERENCE_LENGTH, REFERENCE_SIZE, REFERENCE_TEXT,
 } from "../layout/reply";
-import { sizeOf, takeWork } from "../memory/heap";
+import { allocateWork, sizeOf } from "../memory/heap";
 
 /** Longest string that is copied into the area. */
 export const COPY_MAX: u32 = 16384;
-/** Bytes that shall be free when a command begins: one string of COPY_MAX and what stands around it. */
+/** Bytes that must be free before a command starts: one string of COPY_MAX and its framing. */
 const SLACK: u32 = COPY_MAX + 4096;
 const REFERENCES_MAX: u32 = 512;
-/** References that shall be free when a command begins: one for each argument of a command that is not a job. */
+/** References that must be free before a command starts: one per argument of a command that is not a job. */
 const REFERENCES_SLACK: u32 = 384;
 const REFERENCES_BYTES: u32 = REFERENCES_MAX * REFERENCE_SIZE;
 const SPILL_FIRST: u32 = 64 * 1024;
 const SPILL_MAX: u32 = 4 * 1024 * 1024;
 
-/** Least size of an area. */
+/** Minimum size of an area. */
 export const AREA_MIN: u32 = REFERENCES_BYTES + SLACK + 1024;
 
 /** Next byte to write. */
 export let out: usize = 0;
-/** End of where `out` may go: of the payload, or of the spill. */
+/** Upper bound of `out`, in the payload or the spill. */
 let limit: usize = 0;
 let areaStart: usize = 0;
 let areaEnd: usize = 0;
 export let references: u32 = 0;
-/** Where the payload goes on when the spill is closed. */
+/** Where the payload resumes after the spill. */
 let resumeAt: usize = 0;
 let spill: usize = 0;
 let spillSize: u32 = 0;
@@ -70,14 +71,14 @@ export function referencesAt(): usize {
   return areaEnd - references * REFERENCE_SIZE;
 }
 
-/** Gives the command's reply up, whatever it has written: there is no memory. */
-export function abandon(): void {
+/** Reports out of memory: the command's output is discarded and replaced by an error. */
+export function failReply(): void {
   failed = true;
 }
 
-/** Whether `bytes` more can be written; when not, the writer skips them. */
+/** Ensures space for `bytes` more bytes. If it returns false, the caller must not write them. */
 @inline
-export function room(bytes: u32): bool {
+export function ensureSpace(bytes: u32): bool {
   if (out + bytes <= limit) return true;
   return openSpill(bytes);
 }
@@ -90,7 +91,7 @@ function openSpill(bytes: u32): bool {
   } else {
     spillSize = SPILL_FIRST;
   }
-  const block = references + 2 < REFERENCES_MAX ? takeWork(max<u32>(spillSize, bytes + BLOB_HEADER)) : 0;
+  const block = references + 2 < REFERENCES_MAX ? allocateWork(max<u32>(spillSize, bytes + BLOB_HEADER)) : 0;
   if (block == 0) {
     failed = true;
     return false;
@@ -119,7 +120,7 @@ function closeSpill(): void {
   dropBlob(blob);
 }
 
-/** Puts bytes of a blob into the reply without copying them; the record shares the blob until it is told off. */
+/** Adds bytes of a blob to the reply without copying. The record holds a reference until `_unpin`. */
 export function refer(address: usize, length: u32, blob: usize): void {
   endSpill();
   if (references == REFERENCES_MAX) {

@@ -1,22 +1,22 @@
 /**
- * The request being assembled: a frame, first in the staging area or beside it, and in a block of the acceptor's heap
- * when it does not arrive in one piece or is too large for a batch. Long arguments are kept in chains of chunks, so
- * that nothing is ever moved twice and a client gets memory only for what it has really sent.
+ * Builds the frame of the current request. It starts in the staging area or the build buffer, and moves to the
+ * acceptor's heap if it spans reads or is too large for a batch. Long arguments go into chains of chunks, so that they
+ * are never moved twice and a client gets memory only for bytes it has actually sent.
  */
 import { copyBytes } from "../base/bytes";
 import { ARG_EXTERNAL, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
+import { CHUNK_CAPACITY, CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
 import {
   CONN_CHUNK, CONN_EXTERNALS, CONN_FRAME, CONN_FRAME_CAPACITY, CONN_FRAME_USED, CONN_HELD,
 } from "../layout/connection";
-import { CHUNK_CAPACITY, CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
-import { extend, give, sizeOf, takeWork } from "../memory/heap";
+import { allocateWork, extend, free, sizeOf } from "../memory/heap";
 import { buildAt, FRAME_MAX, framer } from "./staging";
 
-/** Arguments longer than this lie outside their frame. */
+/** Longer arguments are external: stored outside the frame. */
 export const EXTERNAL_MIN: u32 = 16384;
 const CHUNK_MAX: u32 = 256 * 1024;
 
-/** The frame, the next byte to write, and whether the frame is a heap block. */
+/** The builder's state, shared by all framers: the frame, the next byte to write, and whether it is a heap block. */
 export let frameAt: usize = 0;
 export let writeAt: usize = 0;
 let inHeap: bool = false;
@@ -29,7 +29,7 @@ export function beginRequest(): void {
   inHeap = false;
 }
 
-/** Goes on with a request whose first part came in an earlier read. */
+/** Resumes a request that began in an earlier read. */
 export function resumeRequest(connection: usize): void {
   frameAt = load<u32>(connection, CONN_FRAME);
   writeAt = frameAt + load<u32>(connection, CONN_FRAME_USED);
@@ -50,7 +50,7 @@ export function requestKept(connection: usize): bool {
   return load<u32>(connection, CONN_FRAME) != 0;
 }
 
-/** Puts the frame into a heap block with room for `more` bytes. */
+/** Ensures that the frame is in a heap block with `more` bytes free. */
 export function moveToHeap(connection: usize, more: u32): bool {
   const used = <u32>(writeAt - frameAt);
   if (inHeap && used + more <= capacity) return true;
@@ -61,11 +61,11 @@ export function moveToHeap(connection: usize, more: u32): bool {
     capacity = grown;
     return true;
   }
-  const block = takeWork(size);
+  const block = allocateWork(size);
   if (block == 0) return false;
   memory.copy(block, frameAt, used);
   const before = inHeap ? capacity : 0;
-  if (inHeap) give(frameAt);
+  if (inHeap) free(frameAt);
   frameAt = block;
   writeAt = block + used;
   capacity = sizeOf(block);
@@ -80,16 +80,16 @@ function hold(connection: usize, bytes: u32): bool {
   return held <= framer().maxHeld;
 }
 
-/** Makes room for an argument of that length behind `writeAt`. */
+/** Ensures space at `writeAt` for an argument of `length` bytes. */
 @inline
-export function argumentRoom(connection: usize, length: u32): bool {
+export function reserveArgument(connection: usize, length: u32): bool {
   if (!inHeap && writeAt + length + 16 <= frameAt + FRAME_MAX) return true;
   return moveToHeap(connection, length + 16);
 }
 
-/** Begins an argument that lies outside; its bytes come through `appendExternal`. */
+/** Starts an external argument; `appendExternal` adds its bytes. */
 export function beginExternal(connection: usize, length: u32): bool {
-  if (!argumentRoom(connection, 8)) return false;
+  if (!reserveArgument(connection, 8)) return false;
   store<u32>(writeAt, length | ARG_EXTERNAL);
   const chunk = newChunk(connection, length);
   if (chunk == 0) return false;
@@ -102,14 +102,14 @@ export function beginExternal(connection: usize, length: u32): bool {
 
 function newChunk(connection: usize, bytes: u32): usize {
   const size = min<u32>(bytes, CHUNK_MAX - CHUNK_HEADER) + CHUNK_HEADER;
-  const chunk = takeWork(size);
+  const chunk = allocateWork(size);
   if (chunk == 0) return 0;
   memory.fill(chunk, 0, CHUNK_HEADER);
   store<u32>(chunk, size - CHUNK_HEADER, CHUNK_CAPACITY);
   return hold(connection, sizeOf(chunk)) ? chunk : 0;
 }
 
-/** Adds bytes to the argument that began last; `left` are still to come, these included. */
+/** Appends to the open external argument. `left` is the number of bytes outstanding, including these. */
 export function appendExternal(connection: usize, from: usize, bytes: u32, left: u32): bool {
   let chunk: usize = load<u32>(connection, CONN_CHUNK);
   while (bytes != 0) {
@@ -171,13 +171,13 @@ export function fitsBatch(connection: usize, size: u32): bool {
   return size <= FRAME_MAX && isWhole(connection);
 }
 
-/** Whether all arguments lie within the frame. */
+/** Whether the request has no external arguments. */
 @inline
 export function isWhole(connection: usize): bool {
   return load<u16>(connection, CONN_EXTERNALS) == 0;
 }
 
-/** Brings a small frame that was kept back to the place where frames are built. */
+/** Moves a small frame from the heap back to where frames are built. */
 export function takeOutOfHeap(connection: usize, size: u32): void {
   const to = buildAt();
   memory.copy(to, frameAt, size);
@@ -185,10 +185,10 @@ export function takeOutOfHeap(connection: usize, size: u32): void {
   frameAt = to;
 }
 
-/** Nobody needs the frame in the heap any more. */
+/** Frees the frame's heap block. */
 export function dropFrame(connection: usize): void {
   forgetKept(connection);
-  give(frameAt);
+  free(frameAt);
   inHeap = false;
 }
 
@@ -196,7 +196,7 @@ export function isInHeap(): bool {
   return inHeap;
 }
 
-/** The frame now belongs to somebody else (or is gone). */
+/** Detaches the frame from the connection, after it was handed over or freed. */
 export function forgetKept(connection: usize): void {
   store<u32>(connection, 0, CONN_FRAME);
   store<u32>(connection, 0, CONN_CHUNK);
@@ -208,7 +208,7 @@ export function forgetKept(connection: usize): void {
 export function dropChunks(chunk: usize): void {
   while (chunk != 0) {
     const next = load<u32>(chunk, CHUNK_NEXT);
-    give(chunk);
+    free(chunk);
     chunk = next;
   }
 }

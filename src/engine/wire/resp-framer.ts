@@ -1,6 +1,6 @@
 /**
- * Finds requests in the bytes of a connection (RESP, and the inline form for people with a terminal) and makes frames
- * of them. It goes on where the last read ended, whatever byte that was:
+ * Parses a connection's input (RESP or inline commands) into frames, and passes each to route.ts. A read may end at any
+ * byte:
  *
  *   - an unfinished line is carried over and put in front of the next read;
  *   - arguments that are complete, and what has arrived of the current one, wait in the request's block.
@@ -19,8 +19,8 @@ import { findCommand } from "./commands";
 import { frameInline, INLINE_BROKEN, INLINE_UNFINISHED } from "./inline";
 import { LINE_NEGATIVE, readLine } from "./line";
 import {
-  appendExternal, argumentRoom, beginExternal, beginRequest, closeExternal, EXTERNAL_MIN, isExternalOpen, keepRequest,
-  moveWrite, requestKept, resumeRequest, writeArgument, writeAt,
+  appendExternal, beginExternal, beginRequest, closeExternal, EXTERNAL_MIN, isExternalOpen, keepRequest, moveWrite,
+  requestKept, reserveArgument, resumeRequest, writeArgument, writeAt,
 } from "./request";
 import { routeRequest } from "./route";
 import { beginFraming, closeBatches, framer } from "./staging";
@@ -29,7 +29,7 @@ import { beginFraming, closeBatches, framer } from "./staging";
 const LINE_MAX: u32 = 65536;
 const UNAUTHENTICATED_ARGUMENTS: u32 = 10;
 const UNAUTHENTICATED_BYTES: u32 = 16384;
-/** A name up to this length is looked up where it lies. */
+/** A command name up to this length is looked up directly in the read buffer. */
 const NAME_MAX: u32 = 64;
 
 /** Outcomes of reading a part of a request. */
@@ -41,8 +41,8 @@ const BROKEN: u32 = 2;
 let cursor: usize = 0;
 
 /**
- * Frames what connection `id` sent: the bytes from `start` to `end`, in the read buffer. Returns FRAMED_...; but for
- * FRAMED_ALL, `stoppedAt` says where to go on.
+ * Frames connection `id`'s input, from `start` to `end` in the read buffer. Returns FRAMED_... Unless that is
+ * FRAMED_ALL, `stoppedAt` is where to resume.
  */
 export function frameResp(connection: usize, id: u32, start: usize, end: usize): u32 {
   const f = beginFraming(connection, id);
@@ -53,7 +53,7 @@ export function frameResp(connection: usize, id: u32, start: usize, end: usize):
   }
   while (true) {
     if (load<u32>(connection, CONN_ARGS_LEFT) == 0) {
-      // Also behind the last request: whoever comes next needs room for one.
+      // Checked even after the last request, because the next connection needs space for a frame.
       if (f.full != 0) return stop(FRAMED_FULL);
       if (cursor == end) return stop(FRAMED_ALL);
       if (load<u8>(cursor) == 0x2a) {
@@ -102,7 +102,7 @@ function isAuthenticated(connection: usize): bool {
   return (load<u8>(connection, CONN_FLAGS) & CONN_AUTHENTICATED) != 0;
 }
 
-/** The line `*count`. A request without arguments is passed over, as Redis does. */
+/** Parses `*count`. An empty request is skipped, as in Redis. */
 @inline
 function readCount(connection: usize, end: usize): u32 {
   const line = readLine(cursor, end);
@@ -122,7 +122,7 @@ function readCount(connection: usize, end: usize): u32 {
   return COMPLETE;
 }
 
-/** The arguments `$length`, bytes. */
+/** Parses the remaining arguments, each `$length` and its bytes. */
 function readArguments(connection: usize, end: usize): u32 {
   let left = load<u32>(connection, CONN_ARGS_LEFT);
   if (load<u32>(connection, CONN_BYTES_LEFT) != CONN_NO_ARGUMENT) {
@@ -168,7 +168,7 @@ function readArgument(connection: usize, end: usize, left: u32): u32 {
     store<u16>(connection, 0, CONN_COMMAND);
   }
   if (whole && length <= EXTERNAL_MIN) {
-    if (!argumentRoom(connection, length)) return fail(BROKEN_TOO_LARGE);
+    if (!reserveArgument(connection, length)) return fail(BROKEN_TOO_LARGE);
     writeArgument(data, length);
     cursor = data + length + 2;
     return COMPLETE;
@@ -182,20 +182,20 @@ function readArgument(connection: usize, end: usize, left: u32): u32 {
 /** Begins an argument that is long or has not arrived in full. */
 function beginArgument(connection: usize, length: u32): bool {
   if (length > EXTERNAL_MIN) return beginExternal(connection, length);
-  if (!argumentRoom(connection, length)) return false;
+  if (!reserveArgument(connection, length)) return false;
   store<u32>(writeAt, length);
   moveWrite(writeAt + 4);
   return true;
 }
 
-/** Takes what is there of the current argument, of which `left` bytes are to come, the line end included. */
+/** Consumes the available bytes of the argument. `left` is the number outstanding, including CR LF. */
 function readBytes(connection: usize, end: usize, left: u32): u32 {
   const take = min<u32>(left, <u32>(end - cursor));
   const data = left > 2 ? min<u32>(take, left - 2) : 0;
   if (isExternalOpen(connection)) {
     if (!appendExternal(connection, cursor, data, left - 2)) return fail(BROKEN_TOO_LARGE);
   } else {
-    if (!argumentRoom(connection, left)) return fail(BROKEN_TOO_LARGE);
+    if (!reserveArgument(connection, left)) return fail(BROKEN_TOO_LARGE);
     copyBytes(writeAt, cursor, data);
     moveWrite(writeAt + data);
   }

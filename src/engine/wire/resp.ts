@@ -1,11 +1,11 @@
-/** Replies in RESP2 and RESP3 (the Redis serialization protocol specification). */
+/** Writes RESP2 and RESP3 replies into the reply area (reply.ts). */
 import { copyBytes } from "../base/bytes";
 import { digitCount, writeSigned, writeUnsigned } from "../base/decimal";
 import { protocol } from "../command/context";
 import { blobData } from "../keyspace/blob";
 import { PROTOCOL_RESP3 } from "../layout/batch";
 import { TEXTS } from "../layout/memory";
-import { COPY_MAX, moveOut, out, refer, room } from "./reply";
+import { COPY_MAX, ensureSpace, moveOut, out, refer } from "./reply";
 
 const CRLF: u16 = 0x0a0d;
 
@@ -16,14 +16,14 @@ function crlf(at: usize): usize {
 }
 
 export function ok(): void {
-  if (!room(8)) return;
+  if (!ensureSpace(8)) return;
   store<u64>(out, 0x0a0d4b4f2b); // +OK\r\n
   moveOut(out + 5);
 }
 
-/** A reply that is not there: null bulk string in RESP2, null in RESP3. */
+/** Null bulk string in RESP2, null in RESP3. */
 export function nil(): void {
-  if (!room(8)) return;
+  if (!ensureSpace(8)) return;
   if (protocol == PROTOCOL_RESP3) {
     store<u32>(out, 0x0a0d5f); // _\r\n
     moveOut(out + 3);
@@ -39,13 +39,13 @@ export function nilArray(): void {
     nil();
     return;
   }
-  if (!room(8)) return;
+  if (!ensureSpace(8)) return;
   store<u64>(out, 0x0a0d312d2a); // *-1\r\n
   moveOut(out + 5);
 }
 
 export function integer(n: i64): void {
-  if (!room(32)) return;
+  if (!ensureSpace(32)) return;
   if (<u64>n < 10) {
     store<u32>(out, 0x0a0d303a + (<u32>n << 8)); // :0\r\n
     moveOut(out + 4);
@@ -71,14 +71,14 @@ export function map(pairs: u32): void {
 }
 
 function header(mark: u8, n: u32): void {
-  if (!room(16)) return;
+  if (!ensureSpace(16)) return;
   store<u8>(out, mark);
   moveOut(crlf(writeUnsigned(out + 1, n)));
 }
 
 /** A string that is copied. */
 export function bulk(data: usize, length: u32): void {
-  if (!room(length + 24)) return;
+  if (!ensureSpace(length + 24)) return;
   let at = out;
   if (length < 10) {
     store<u32>(at, 0x0a0d3024 + (length << 8)); // $0\r\n
@@ -103,21 +103,21 @@ export function bulkOfBlob(blob: usize, offset: u32, length: u32): void {
   }
   header(0x24, length);
   refer(blobData(blob) + offset, length, blob);
-  if (room(2)) moveOut(crlf(out));
+  if (ensureSpace(2)) moveOut(crlf(out));
 }
 
 export function bulkInteger(n: i64): void {
-  if (!room(48)) return;
+  if (!ensureSpace(48)) return;
   const length = n < 0 ? digitCount(<u64>0 - <u64>n) + 1 : digitCount(n);
   store<u8>(out, 0x24);
   moveOut(crlf(writeSigned(crlf(writeUnsigned(out + 1, length)), n)));
 }
 
-/** A text of the table that the host wrote (commands/texts.ts): a whole line with its mark, such as an error. */
+/** Writes a constant reply, such as an error, from the host's table (commands/texts.ts). It includes the type byte. */
 export function text(id: u32): void {
   const entry = TEXTS + (id << 2);
   const length: u32 = load<u16>(entry, 2);
-  if (!room(length)) return;
+  if (!ensureSpace(length)) return;
   copyBytes(out, TEXTS + load<u16>(entry), length);
   moveOut(out + length);
 }
@@ -125,12 +125,12 @@ export function text(id: u32): void {
 /** Longest part of an argument that an error shows. */
 const NAMED_MAX: u32 = 128;
 
-/** A text, which has no line end, and an argument; what would end the line is shown as a space. */
+/** Writes an unterminated constant text, an argument and CR LF. CR and LF in the argument become spaces. */
 export function textNaming(id: u32, data: usize, length: u32): void {
   length = min(length, NAMED_MAX);
   const entry = TEXTS + (id << 2);
   const bytes: u32 = load<u16>(entry, 2);
-  if (!room(bytes + length + 2)) return;
+  if (!ensureSpace(bytes + length + 2)) return;
   copyBytes(out, TEXTS + load<u16>(entry), bytes);
   const to = out + bytes;
   for (let i: u32 = 0; i < length; i++) {

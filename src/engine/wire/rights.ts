@@ -1,6 +1,6 @@
 /**
- * Whether a restricted user may send a request to the shards (layout/rights.ts). No is not the last word: the acceptor
- * is asked then, which knows rules that are not in the block.
+ * The ACL check for restricted users (layout/rights.ts). The engine may allow a request; only the acceptor, which knows
+ * all rules, may refuse it.
  */
 import { matchesGlob } from "../base/glob";
 import { argData, argLength, isExternal, nextArg } from "../command/context";
@@ -15,7 +15,7 @@ function hasCommand(bits: usize, id: u32): bool {
   return ((load<u32>(bits + ((id >> 5) << 2)) >> (id & 31)) & 1) != 0;
 }
 
-/** `keys` keys, of which the first is the argument at `key`; 0 for a command that has none. */
+/** `key` is the first of the request's `keys` keys; `keys` may be 0. */
 export function mayRun(connection: usize, id: u32, entry: usize, key: usize, keys: u32): bool {
   const rights: usize = load<u32>(connection, CONN_RIGHTS);
   if (rights == 0) return false;
@@ -33,7 +33,7 @@ function mayUseKeys(selector: usize, entry: usize, key: usize, keys: u32): bool 
   const step: u32 = load<u8>(entry, COMMAND_STEP);
   let access: u32 = load<u8>(entry, COMMAND_ACCESS_FIRST);
   while (true) {
-    // Long keys lie in pieces.
+    // An external key is stored in chunks and cannot be matched here.
     if (isExternal(key) || !mayUseKey(selector, argData(key), argLength(key), access)) return false;
     if (--keys == 0) return true;
     for (let i: u32 = 0; i < step; i++) key = nextArg(key);
@@ -45,7 +45,9 @@ function mayUseKey(selector: usize, key: usize, length: u32, access: u32): bool 
   let pattern = selector + SELECTOR_HEADER;
   for (let left = load<u32>(selector, SELECTOR_PATTERNS); left != 0; left--) {
     const bytes = load<u32>(pattern, PATTERN_LENGTH);
-    if ((load<u32>(pattern) & access) == access && matchesGlob(pattern + PATTERN_HEADER, bytes, key, length)) return true;
+    if ((load<u32>(pattern) & access) == access && matchesGlob(pattern + PATTERN_HEADER, bytes, key, length)) {
+      return true;
+    }
     pattern += PATTERN_HEADER + ((bytes + 3) & ~3);
   }
   return false;

@@ -1,6 +1,6 @@
 /**
- * Where a complete request goes: into the batch of the shard that owns its key; taken apart when its keys lie on
- * several shards; or to the acceptor, when it is none of the engine's business.
+ * Routes a complete request. Most are staged for the shard that owns the key (staging.ts). Requests with keys on
+ * several shards go to split.ts, and PUBLISH to publish.ts. The rest return to the acceptor.
  */
 import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal, nextArg } from "../command/context";
@@ -24,7 +24,7 @@ import { splitRequest } from "./split";
 import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
-/** Flags of a connection whose requests are looked at more closely: but for the first, none is set for most. */
+/** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
 const UNUSUAL: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED;
 /** Cursors carry the shard in their low bits (command/scan.ts). */
 export const CURSOR_SHARD_BITS: u32 = 6;
@@ -38,7 +38,7 @@ export function routeRequest(connection: usize): u32 {
   const entry = commandEntry(id);
   const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
   const arity: i32 = load<i16>(entry, COMMAND_ARITY);
-  if ((arity >= 0 ? argc != <u32>arity : argc < <u32>-arity) || !isEven(entry, argc)) {
+  if ((arity >= 0 ? argc != <u32>arity : argc < <u32>-arity) || !hasCompleteGroups(entry, argc)) {
     return local(connection, id, argc - 1, LOCAL_ARITY);
   }
   if ((load<u16>(connection, CONN_FLAGS) & UNUSUAL) != CONN_AUTHENTICATED) {
@@ -60,18 +60,18 @@ export function routeRequest(connection: usize): u32 {
     const hash = hashOfArgument(key);
     store<u64>(frameAt, hash, FRAME_HASH);
     if (f.shards > 1) {
-      // So many keys are best looked at a few at a time.
+      // The acceptor divides this many keys in slices (divide.ts).
       if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, id, LOCAL_SPREAD);
       shard = shardOf(f, hash);
       if (load<i8>(entry, COMMAND_LAST) != <i32>first && isSpread(f, entry, key, argc - first, shard)) {
-        // What is too large for a batch may have so many keys that to take it apart would hold everybody up.
+        // A request too large for a batch may have so many keys that splitting it here would stall other clients.
         if (!fits || (flags & SPLITTABLE) == 0) return localSealed(connection, id, LOCAL_SPREAD);
         splitRequest(f, id, entry, flags, key, keyCount(entry, argc - first));
         return FRAMED_ALL;
       }
     }
   } else if ((flags & COMMAND_SLOW) != 0) {
-    // Replies in parts, or takes long: the acceptor asks for it, whatever the number of shards.
+    // The command is slow or replies in parts, so the acceptor drives it, even with one shard.
     return localSealed(connection, id, LOCAL_SPREAD);
   } else if (f.shards > 1) {
     if ((flags & COMMAND_CURSOR) != 0) shard = shardOfCursor(f, frameAt + FRAME_HEADER);
@@ -85,8 +85,8 @@ export function routeRequest(connection: usize): u32 {
 }
 
 /**
- * Why a client that is not let in, is subscribed or redirected, or whose user is restricted, may not do this;
- * LOCAL_COMMAND: it may. What the acceptor answers, the acceptor looks at.
+ * Checks a request of an unauthenticated, subscribed, redirected or restricted client. Returns why it cannot run
+ * (LOCAL_...), or LOCAL_COMMAND if it can. The acceptor checks permissions for its own commands.
  */
 function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32): u32 {
   const state: u32 = load<u16>(connection, CONN_FLAGS);
@@ -110,9 +110,9 @@ function argument(position: u32): usize {
   return arg;
 }
 
-/** Whether every key has all that goes with it: MSET and MSETNX have no key without a value. */
+/** Whether every key has all its arguments, such as a value in MSET and MSETNX. */
 @inline
-function isEven(entry: usize, argc: u32): bool {
+function hasCompleteGroups(entry: usize, argc: u32): bool {
   const step: u32 = load<u8>(entry, COMMAND_STEP);
   return step < 2 || (argc - <u32>load<u8>(entry, COMMAND_FIRST)) % step == 0;
 }
@@ -142,7 +142,7 @@ export function local(connection: usize, id: u32, args: u32, reason: u32): u32 {
 
 function localSealed(connection: usize, id: u32, reason: u32): u32 {
   const f = framer();
-  // What belongs to the frame is freed with a block of the heap.
+  // External arguments are freed only together with a frame in the heap.
   if (!isWhole(connection)) moveToHeap(connection, 0);
   markExternals(connection);
   f.stoppedFrame = <u32>frameAt;
@@ -152,7 +152,7 @@ function localSealed(connection: usize, id: u32, reason: u32): u32 {
   return FRAMED_LOCAL;
 }
 
-/** Whoever releases the frame need not look for long arguments among many if there are none. */
+/** Flags a frame with external arguments, so that `releaseRequest` need not scan other frames. */
 @inline
 function markExternals(connection: usize): void {
   if (!isWhole(connection)) store<u32>(frameAt, FRAME_EXTERNALS, FRAME_JOIN);

@@ -2,7 +2,7 @@
 import { argLength, isExternal } from "../command/context";
 import { hashOf } from "../index/hash";
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
-import { give, takeWork } from "../memory/heap";
+import { allocateWork, free } from "../memory/heap";
 import { Framer, framer } from "./staging";
 
 @inline
@@ -15,16 +15,16 @@ export function shardOfKey(key: usize, length: u32): u32 {
   return shardOf(framer(), hashOf(key, length));
 }
 
-/** Hash of a key, also of one that lies in chunks. */
+/** Hash of a key argument, which may be external. */
 export function hashOfArgument(key: usize): u64 {
   if (!isExternal(key)) return hashOf(key + 4, argLength(key));
   const length = argLength(key);
-  const whole = takeWork(length);
-  // Without memory for it the key goes to some shard, which won't have memory for it either.
+  const whole = allocateWork(length);
+  // Out of memory: any shard will do, as it will have no memory for the key either.
   if (whole == 0) return 0;
   copyChunks(whole, load<u32>(key, 4));
   const hash = hashOf(whole, length);
-  give(whole);
+  free(whole);
   return hash;
 }
 

@@ -1,7 +1,7 @@
 /**
- * A request over keys of several shards, taken apart into a frame for each key. The acceptor is the only source of
- * requests and every ring keeps their order, so all shards see the parts of two such requests in the same order: each
- * request is as atomic as if one shard had run it.
+ * Splits a request with keys on several shards into one frame per key. The acceptor is the only source of requests and
+ * rings preserve order, so all shards see the parts of any two requests in the same order. Each request is therefore as
+ * atomic as on one shard.
  */
 import { writeUnsigned } from "../base/decimal";
 import { nextArg } from "../command/context";
@@ -22,7 +22,7 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
   const part: u32 = load<u16>(entry, COMMAND_PART);
   const asArray = (flags & COMMAND_SPLIT_ARRAY) != 0;
   const join: u32 = asArray ? JOIN_NONE : (flags & COMMAND_SPLIT_SUM) != 0 ? JOIN_SUM : JOIN_OK;
-  // The request itself lies in the first half of the room where frames are built.
+  // The request itself occupies the first half of the build buffer.
   const frame: usize = f.build + FRAME_MAX;
   if (asArray) {
     f.hasArrays = 1;
@@ -41,7 +41,7 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
     if (asArray) f.index++;
   }
   if (!asArray) f.index++;
-  // The shards count parts.
+  // Shards count each part as a call; compensate for that.
   countMany(STAT_CALLS + id * STAT_CALLS_ENTRY, 1 - <u64>keys);
   countMany(STAT_COMMANDS, 1 - <u64>keys - <u64>asArray);
 }

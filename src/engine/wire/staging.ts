@@ -1,6 +1,7 @@
 /**
- * Where frames wait for the acceptor's turn: a staging area for each shard, filled with batches. Frames of a single
- * shard are built in place; with several, a frame is built aside and copied when its key has told where it belongs.
+ * One staging area per shard, where batches wait until acceptor/turn/dispatcher.ts takes them at the end of the turn.
+ * With one shard, frames are built in place. With several, a frame is built in a buffer and copied once its shard is
+ * known.
  *
  *   area of shard k   | batch | batch | open batch: header, frame, frame → ...free |
  */
@@ -13,27 +14,27 @@ import {
   CONN_DATABASE, CONN_EXCHANGE, CONN_FLAGS, CONN_NO_TOUCH_FLAG, CONN_PROTOCOL, CONN_TRACKED,
 } from "../layout/connection";
 import { DIRECT_SIZE } from "../layout/memory";
-import { takeRun } from "../memory/heap";
+import { allocateRun } from "../memory/heap";
 import { FRAMER } from "../state";
 
 /** Frames up to this size travel in batches; larger ones on their own. */
 export const FRAME_MAX: u32 = 32768;
-/** What one frame can grow to when it is taken apart into a frame for each key. */
+/** Maximum total size of a frame after it is split by key. */
 const SPLIT_MAX: u32 = 8 * FRAME_MAX;
 const SHARDS_MAX: u32 = 64;
-/** So many replies of one exchange are enough: others want to be served, too. */
+/** Limit on replies per exchange, for fairness to other connections. */
 const INDEX_MAX: u32 = 2000;
 
 @unmanaged
 export class Framer {
   shards: u32;
-  /** Room to build a frame in, when there are several shards. */
+  /** The build buffer, used with several shards. */
   build: u32;
   /** Result of the last call. */
   stoppedAt: u32;
   stoppedFrame: u32;
   stoppedReason: u32;
-  /** 1 when the frame is a block that the acceptor gives back (releaseRequest). */
+  /** 1 if the frame is a heap block that the acceptor must free with `releaseRequest`. */
   stoppedInHeap: u32;
   brokenReason: u32;
   brokenByte: u32;
@@ -44,11 +45,11 @@ export class Framer {
   touchedCount: u32;
   /** Replies of the exchange so far. */
   index: u32;
-  /** Set when some of them are the parts of an array. */
+  /** Set if some replies are elements of a split array. */
   hasArrays: u32;
   /** The exchange's number. */
   exchange: u32;
-  /** Set when an area has no room for another frame. */
+  /** Set when a staging area or the exchange is full. */
   full: u32;
   connection: u32;
   connectionId: u32;
@@ -56,7 +57,7 @@ export class Framer {
   protoMaxBulk: u32;
   maxArguments: u32;
   maxHeld: u32;
-  /** Commands with one of these flags (COMMAND_...) go to the acceptor, which has them wait or refuses them. */
+  /** Commands with any of these flags (COMMAND_...) go to the acceptor, which delays or refuses them. */
   paused: u32;
   /** wire/connections.ts */
   records: u32;
@@ -83,10 +84,10 @@ export function framer(): Framer {
 export function initStaging(shards: u32): bool {
   assert(shards <= SHARDS_MAX);
   framer().shards = shards;
-  framer().build = takeRun(FRAME_MAX * 2, 0);
+  framer().build = allocateRun(FRAME_MAX * 2, 0);
   if (framer().build == 0) return false;
   for (let i: u32 = 0; i < shards; i++) {
-    const start = takeRun(DIRECT_SIZE, 0);
+    const start = allocateRun(DIRECT_SIZE, 0);
     if (start == 0) return false;
     store<u32>(area(i), start);
     emptyArea(i);
@@ -103,7 +104,7 @@ export function areaNext(shard: u32): usize {
   return load<u32>(area(shard), 4);
 }
 
-/** Forgets the batches behind `end`. */
+/** Discards the batches from `end` on. */
 export function cutArea(shard: u32, end: u32): void {
   store<u32>(area(shard), end, 4);
 }
@@ -113,7 +114,7 @@ export function emptyArea(shard: u32): void {
   store<u32>(area(shard), 0, 8);
 }
 
-/** A call that frames what connection `id` sent begins. */
+/** Resets the per-call state before framing connection `id`'s input. */
 @inline
 export function beginFraming(connection: usize, id: u32): Framer {
   const f = framer();
@@ -135,7 +136,7 @@ export function buildAt(): usize {
   return load<u32>(a, 8) != 0 ? load<u32>(a, 4) : load<u32>(a, 4) + BATCH_HEADER;
 }
 
-/** Adds a complete frame, of a command with those flags (COMMAND_...), to the shard's open batch, opening one if need be. */
+/** Adds a frame to the shard's open batch, opening one if needed. `flags` are its command's (COMMAND_...). */
 export function stage(shard: u32, frame: usize, size: u32, flags: u32): void {
   const f = framer();
   f.written |= flags & COMMAND_WRITE;
@@ -157,7 +158,7 @@ export function stage(shard: u32, frame: usize, size: u32, flags: u32): void {
   if (next + SPLIT_MAX > load<u32>(a) + DIRECT_SIZE || f.index > INDEX_MAX) f.full = 1;
 }
 
-/** Writes the headers of the open batches of a connection; how many there are decides how replies come together. */
+/** Writes the headers of the connection's open batches. If there are several, their replies must be gathered. */
 export function closeBatches(): void {
   const f = framer();
   if (f.touchedCount == 0) return;

@@ -105,7 +105,7 @@ const CASES: Readonly<Record<string, string>> = {
 it.each(Object.entries(CASES))('%s', (_, script) => play(new Stack(), script));
 it.each(Object.entries(CASES))('%s, with four shards', (_, script) => play(new Stack({ shards: 4 }), script));
 
-it('goes through long strings in steps', async () => {
+it('processes long strings in steps', async () => {
   const stack = new Stack({ dispatch: 'ring' });
   await play(
     stack,

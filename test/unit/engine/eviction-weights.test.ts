@@ -5,7 +5,7 @@ import { Random } from '../../support/random.js';
 import { type Arg, request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
-/** All that changes an item or its value where they lie, or moves them. */
+/** Commands that change an item or its value in place, or move them. */
 const EDITS: Readonly<Record<string, (key: string, random: Random) => readonly Arg[]>> = {
   append: (key, random) => ['APPEND', key, text(random)],
   setrange: (key, random) => ['SETRANGE', key, random.below(60_000), text(random)],
@@ -45,7 +45,7 @@ function text(random: Random): string {
 }
 
 it.each(['allkeys-lru', 'volatile-lru'] as const)(
-  '%s knows what items weigh, whatever is done to them',
+  '%s tracks item sizes through every kind of change',
   async (policy) => {
     const stack = new Stack({ maxmemoryPolicy: policy, maxmemory: '1gb' });
     const memcached = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);
@@ -74,7 +74,7 @@ it('counts what APPEND adds to a long value', async () => {
   checkQueues(stack);
 });
 
-it('has all items where they belong after the policy has changed', async () => {
+it('queues all items correctly after a policy change', async () => {
   const stack = new Stack({ maxmemory: '1gb' });
   const requests = Array.from({ length: 3000 }, (_, i) => ['SET', `k${i}`, 'x', ...(i % 2 === 0 ? ['EX', 100] : [])]);
   await stack.askAll(...requests);
@@ -87,7 +87,7 @@ it('has all items where they belong after the policy has changed', async () => {
   ]) {
     client.send(Buffer.concat(policies.map(change)));
     await stack.settle();
-    // Items are taken in while there is time.
+    // Housekeeping adopts the items.
     stack.clock.advance(1000);
     await stack.settle();
     checkQueues(stack);

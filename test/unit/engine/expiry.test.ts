@@ -7,14 +7,14 @@ import { Random } from '../../support/random.js';
 import { Stack } from '../../support/stack.js';
 import { play } from './script.js';
 
-/** Steps of a call; what it does in one is a matter of nanoseconds. */
+/** Step budget per call. A step takes nanoseconds. */
 const BUDGET = 256;
 
 function stat({ memory }: Engine, offset: number): number {
   return Number(new DataView(memory.buffer).getBigUint64(STATS + offset, true));
 }
 
-it('is over to the millisecond for whoever asks', () =>
+it('expires a key on access with millisecond precision', () =>
   play(
     new Stack(),
     `SET a 1 PX 100 => OK
@@ -37,7 +37,7 @@ it('is over to the millisecond for whoever asks', () =>
      TTL b => -1`,
   ));
 
-it('frees within a second what nobody asks for', async () => {
+it('frees expired keys within a second without any access', async () => {
   const stack = new Stack({ shards: 2 });
   const random = new Random(1);
   const times = Array.from({ length: 3000 }, () => random.pick([300, 5000, 70_000, 6_000_000]) + random.below(1000));
@@ -55,7 +55,7 @@ it('frees within a second what nobody asks for', async () => {
   expect(stack.shards.reduce((total, shard) => total + stat(shard, STAT_ACTIVE_EXPIRED), 0)).toBe(3000);
 });
 
-it('does no more at a time than it is told', async () => {
+it('stays within its step budget', async () => {
   const stack = new Stack();
   const [engine] = stack.shards as [Engine];
   const keys = 10_000;
@@ -71,7 +71,7 @@ it('does no more at a time than it is told', async () => {
   expect(engine.exports.volatileKeysIn(0)).toBe(0);
 });
 
-it('follows keys that get another time, or none', async () => {
+it('handles keys whose expiry is changed or removed', async () => {
   const stack = new Stack();
   await play(
     stack,
@@ -95,7 +95,7 @@ it('follows keys that get another time, or none', async () => {
   expect(stack.shards[0]?.exports.keysIn(1)).toBe(0);
 });
 
-it('frees what is due although time has jumped, either way', async () => {
+it('frees expired keys after a clock jump in either direction', async () => {
   const stack = new Stack();
   const keys = Array.from({ length: 300 }, (_, i) => ['SET', `k${i}`, 'v', 'PX', 1000 * (i + 1)]);
   await stack.askAll(...keys, ['SET', 'late', 'v', 'EX', 2_000_000_000]);
@@ -103,7 +103,7 @@ it('frees what is due although time has jumped, either way', async () => {
   await stack.settle();
   expect(await stack.ask('DBSIZE')).toBe(':1\r\n');
 
-  // Time is earlier than the wheel: at first that is taken for an old log that is being read.
+  // A time earlier than the wheel is at first treated as a log replay.
   const [engine] = stack.shards as [Engine];
   stack.clock.advance(-86_400_000);
   await stack.askAll(...keys);
@@ -112,7 +112,7 @@ it('frees what is due although time has jumped, either way', async () => {
   expect(await stack.ask('DBSIZE')).toBe(':1\r\n');
 });
 
-it("takes and shows moments by the system's time, where its own is ahead", async () => {
+it('accepts and reports wall-clock times while the engine clock is ahead', async () => {
   const stack = new Stack();
   const AHEAD = 3_600_000;
   for (const { memory } of stack.shards) new SharedClock([memory]).set(0, AHEAD);

@@ -2,13 +2,13 @@ import { CONN_AUTHENTICATED } from '../../../src/engine/layout/connection.js';
 import type { Stack } from '../../support/stack.js';
 
 export interface Outcome {
-  /** All that the client has been sent. */
+  /** Everything the client received. */
   readonly output: string;
-  /** The connection has been ended. */
+  /** Whether the server closed the connection. */
   readonly ended: boolean;
 }
 
-/** Sends bytes in pieces to a new client of a server, which works in between, and ends the client. */
+/** Sends the chunks on a new connection, running the server between them, then closes it. */
 export async function feed(stack: Stack, pieces: readonly Buffer[], flags = CONN_AUTHENTICATED): Promise<Outcome> {
   const client = stack.connect(flags);
   for (const piece of pieces) {
@@ -22,7 +22,7 @@ export async function feed(stack: Stack, pieces: readonly Buffer[], flags = CONN
   return { output, ended };
 }
 
-/** The same bytes whole, one by one, and cut in two at every place (of long ones: at some). */
+/** Ways to split the input: whole, byte by byte, and in two at every offset (at some, for long input). */
 export function* cuttings(bytes: Buffer): Generator<readonly Buffer[]> {
   yield [bytes];
   const stride = Math.ceil(bytes.length / 300);

@@ -4,7 +4,7 @@ import { Stack } from '../../support/stack.js';
 import { cuttings, feed } from './feed.js';
 
 const long = 'v'.repeat(5000);
-/** Longer than what a frame holds: it lies outside. */
+/** Long enough to be an external argument. */
 const longer = 'w'.repeat(40_000);
 
 const CASES: Readonly<Record<string, readonly [input: string, output: string]>> = {
@@ -50,14 +50,14 @@ const CASES: Readonly<Record<string, readonly [input: string, output: string]>> 
   'lines and requests': ['PING\r\n*1\r\n$4\r\nPING\r\nECHO a\r\n', '+PONG\r\n+PONG\r\n$1\r\na\r\n'],
 };
 
-it.each(Object.entries(CASES))('%s, however it is cut', async (_, [input, output]) => {
+it.each(Object.entries(CASES))('%s, split at any byte', async (_, [input, output]) => {
   const stack = new Stack();
   for (const pieces of cuttings(Buffer.from(input, 'latin1'))) {
     expect(await feed(stack, pieces)).toEqual({ output, ended: false });
   }
 });
 
-it('knows several shards too', async () => {
+it('frames requests for several shards', async () => {
   const stack = new Stack({ shards: 4 });
   const [input] = CASES['a longer value'] as readonly [string, string];
   const all = Buffer.from(`MSET a 1 b 2 c 3 d 4\r\nMGET a b c d\r\n${input}DEL a b c d\r\n`, 'latin1');
@@ -65,7 +65,7 @@ it('knows several shards too', async () => {
   for (const pieces of cuttings(all)) expect(await feed(stack, pieces)).toEqual({ output, ended: false });
 });
 
-it('takes as many arguments as Redis', async () => {
+it('accepts as many arguments as Redis', async () => {
   const begun = Buffer.from('*2147483647\r\n$6\r\nEXISTS\r\n$1\r\na\r\n');
   expect(await feed(new Stack(), [begun])).toEqual({ output: '', ended: false });
 });

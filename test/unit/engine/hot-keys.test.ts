@@ -1,4 +1,4 @@
-/** The table of hot keys: what it says must be certain, what is hot must be found, what was hot must be forgotten. */
+/** The hot-key table must not overcount, must find hot keys, and must forget keys that have cooled. */
 import { expect, it } from 'vitest';
 import { parseReply } from '../../../src/acceptor/internal/parse-reply.js';
 import { Random } from '../../support/random.js';
@@ -40,7 +40,7 @@ async function repeat(stack: Stack, times: number, ...words: (string | number)[]
   }
 }
 
-it('counts exactly when there is little to do, misses and writes too', async () => {
+it('counts exactly under light load, including misses and writes', async () => {
   const stack = new Stack();
   await repeat(stack, 60, 'GET', 'page');
   await repeat(stack, 30, 'INCR', 'visits');
@@ -57,7 +57,7 @@ it('counts exactly when there is little to do, misses and writes too', async () 
   ]);
 });
 
-it.each([1, 3])('finds hot keys among many, and never says too much: %i shard(s)', async (shards) => {
+it.each([1, 3])('finds hot keys among many without overcounting: %i shard(s)', async (shards) => {
   const stack = new Stack({ shards });
   const random = new Random(11);
   const asked = new Map<string, number>();
@@ -73,7 +73,7 @@ it.each([1, 3])('finds hot keys among many, and never says too much: %i shard(s)
   stack.clock.advance(1000);
   const { rate, every, keys } = await hotKeys(stack);
   expect(every).toBeGreaterThan(1);
-  // All of it took place in one second. Sampling has an error of its own.
+  // All accesses happened within one second. Allow for sampling error.
   expect(Math.abs(rate - total)).toBeLessThan(total * 0.05);
   expect(
     keys
@@ -86,11 +86,11 @@ it.each([1, 3])('finds hot keys among many, and never says too much: %i shard(s)
     expect(told, key).toBeGreaterThan(is * 0.6);
     expect(told, key).toBeLessThan(is * 1.25);
   }
-  // What only chance has brought in is not told as if it were hot.
+  // Keys sampled by chance are not reported as hot.
   for (const { key, rate: told } of keys.slice(4)) expect(told, key).toBeLessThan(total * 0.01);
 });
 
-it('lets what was hot fade, by half each ten seconds, whatever the clock does', async () => {
+it('halves counts every ten seconds, even across clock jumps', async () => {
   const stack = new Stack();
   await repeat(stack, 900, 'GET', 'yesterday');
   stack.clock.advance(9999);
@@ -106,7 +106,7 @@ it('lets what was hot fade, by half each ten seconds, whatever the clock does', 
   expect(await hotKeys(stack)).toMatchObject({ rate: 0, keys: [] });
 });
 
-it('tells the beginning of a long key, and which is which', async () => {
+it('reports the prefix of long keys, and distinguishes them', async () => {
   const stack = new Stack();
   const [a, b] = [`${'x'.repeat(200)}a`, `${'x'.repeat(200)}b`];
   await repeat(stack, 8, 'SET', a, 1);
@@ -119,12 +119,12 @@ it('tells the beginning of a long key, and which is which', async () => {
   ]);
 });
 
-it('looks at about a thousand commands a second, however many there are', async () => {
+it('samples about a thousand commands per second at any load', async () => {
   const stack = new Stack();
   await repeat(stack, 40_000, 'GET', 'a');
   const { every } = await hotKeys(stack);
   expect(every).toBeGreaterThan(2);
-  // And at more of them when there are fewer again.
+  // The sampling rate rises again when the load drops.
   for (let second = 0; second < 12; second++) {
     stack.clock.advance(1000);
     await repeat(stack, 20, 'GET', 'a');
@@ -132,7 +132,7 @@ it('looks at about a thousand commands a second, however many there are', async 
   expect((await hotKeys(stack)).every).toBeLessThan(every);
 });
 
-it('refuses what it can not read', async () => {
+it('rejects invalid arguments', async () => {
   const stack = new Stack();
   for (const words of [['COUNT'], ['COUNT', '0'], ['COUNT', 'x'], ['LIMIT', '3']]) {
     expect(await stack.ask('HOTKEYS', ...words)).toBe('-ERR syntax error\r\n');

@@ -141,7 +141,7 @@ it('moves long values between shards', async () => {
   expect(await stack.ask('MSETNX', 'x', long, 'y', long, 'z', long)).toBe(':1\r\n');
 });
 
-it('takes the times to expire to other shards as they are, the furthest too', async () => {
+it('preserves expiry times across shards, including the maximum', async () => {
   const stack = new Stack({ shards: 4 });
   await stack.askAll(['SET', 'a', '1'], ['PEXPIREAT', 'a', '9223372036854775807']);
   for (let i = 0; i < 8; i++) {
@@ -156,7 +156,7 @@ it('reads many values of other shards that are too long for one reply', async ()
   await stack.askAll(...keys.map((key, i) => ['SET', key, String.fromCharCode(65 + i).repeat(12_000)]));
   expect(await stack.ask('BITOP', 'OR', 'all', ...keys)).toBe(':12000\r\n');
   expect(await stack.ask('GETRANGE', 'all', 0, 1)).toBe('$2\r\n\x7f\x7f\r\n');
-  // A key too long for the framer to take the request apart.
+  // The key is too long for the framer to split the request.
   const long = 'x'.repeat(70_000);
   const values = keys.map((_, i) => `$12000\r\n${String.fromCharCode(65 + i).repeat(12_000)}\r\n`);
   expect((await stack.ask('MGET', ...keys, long)) === `*61\r\n${values.join('')}$-1\r\n`).toBe(true);

@@ -12,13 +12,13 @@ async function fill(stack: Stack): Promise<void> {
   await stack.askAll(...requests);
 }
 
-/** Lets the shard's time pass until it has done all its housekeeping. */
+/** Advances time until the shard has finished its housekeeping. */
 async function rest(stack: Stack): Promise<void> {
   stack.clock.advance(200);
   await stack.settle();
 }
 
-it('frees an emptied database again and again', async () => {
+it('frees a database that is flushed repeatedly', async () => {
   const stack = new Stack();
   const { exports } = stack.shards[0] as Engine;
   const before = exports.usedBytes();
@@ -33,7 +33,7 @@ it('frees an emptied database again and again', async () => {
   }
 });
 
-it('empties step by step while its keys expire', async () => {
+it('frees a flushed database in steps while its keys expire', async () => {
   const stack = new Stack();
   const { exports } = stack.shards[0] as Engine;
   const before = exports.usedBytes();
@@ -43,7 +43,7 @@ it('empties step by step while its keys expire', async () => {
     await stack.ask('FLUSHDB');
     exports.setActiveExpire(1);
     stack.clock.advance(1000 + KEYS / 2);
-    // By turns, a little of each: segments merge while they are being freed.
+    // Alternate expiry and freeing, so that segments merge while they are being freed.
     for (let busy = true; busy; ) {
       const due = exports.expireDue(stack.clock.now(), 37) !== 0;
       busy = exports.housekeep() !== 0 || due;

@@ -1,4 +1,4 @@
-/** A command over many keys, made a few at a time, is one step for everybody else, and nobody waits for it. */
+/** A many-key command runs in steps, yet is atomic to other clients and does not block them. */
 import { expect, it } from 'vitest';
 import { FakeClock } from '../../support/fake-clock.js';
 import { Random } from '../../support/random.js';
@@ -10,10 +10,10 @@ const keys = Array.from({ length: KEYS }, (_, i) => `key:${i}`);
 const allSet = (value: string) => request('MSET', ...keys.flatMap((key) => [key, value]));
 const valueIn = (reply: string) => reply.split('\r\n')[1];
 
-/** A step of a shard's long work takes a round. */
+/** Each round runs one step of a shard's job. */
 const slowStack = (shards: number) => new Stack({ shards, clock: new FakeClock(undefined, 0.13) });
 
-/** Rounds of everybody until the client has its reply. */
+/** Runs rounds until the client has its reply. */
 async function untilReply(stack: Stack, client: ReturnType<Stack['connect']>, meanwhile: () => void): Promise<string> {
   for (let round = 0; round < 10_000; round++) {
     const [reply] = client.takeReplies();
@@ -25,7 +25,7 @@ async function untilReply(stack: Stack, client: ReturnType<Stack['connect']>, me
   throw new Error('no reply');
 }
 
-it.each([1, 3])('who reads while an MSET is made sees all of it or nothing, at once (%i shards)', async (shards) => {
+it.each([1, 3])('a reader sees all or none of a running MSET, without waiting (%i shards)', async (shards) => {
   const stack = slowStack(shards);
   const writer = stack.connect();
   const reader = stack.connect();
@@ -56,7 +56,7 @@ it.each([1, 3])('who reads while an MSET is made sees all of it or nothing, at o
   expect(Math.max(...left)).toBeLessThan(64 * 1024);
 });
 
-it.each([1, 3])('an MGET shows one moment, whoever writes meanwhile (%i shards)', async (shards) => {
+it.each([1, 3])('MGET returns a consistent view despite concurrent writes (%i shards)', async (shards) => {
   const stack = slowStack(shards);
   const reader = stack.connect();
   const writer = stack.connect();
@@ -83,7 +83,7 @@ it.each([1, 3])('an MGET shows one moment, whoever writes meanwhile (%i shards)'
   };
   const changed = order.map(isChanged);
   const seen = changed.indexOf(false) < 0 ? changed.length : changed.indexOf(false);
-  // What was written first is there, and nothing of what came later.
+  // The reply shows the earlier writes and none of the later ones.
   expect(changed.slice(seen)).not.toContain(true);
   expect(seen).toBeLessThan(order.length);
   expect(values.filter((value) => value === '$-1' || value.endsWith('+'))).toHaveLength(seen);
@@ -93,14 +93,14 @@ it.each([
   ['EXISTS', 'SET', KEYS + 2],
   ['DEL', 'SET', KEYS],
   ['TOUCH', 'DEL', KEYS + 2],
-])('%s counts each key as it was when it began, amid %s', async (command, other, count) => {
+])('%s counts keys as they were when it began, during %s', async (command, other, count) => {
   const stack = slowStack(2);
   const client = stack.connect();
   const others = stack.connect();
   const random = new Random(7);
   await stack.ask('MSET', ...keys.flatMap((key) => [key, 'old']));
   client.send(request(command, 'none', ...keys, 'key:5', 'key:5'));
-  // They begin when it has.
+  // The other commands start once it has begun.
   const suspended = () => stack.shards.every(({ exports }) => exports.suspendedBatches() !== 0);
   let began = 0;
   const reply = await untilReply(stack, client, () => {
@@ -113,7 +113,7 @@ it.each([
   expect(reply).toBe(`:${count}\r\n`);
 });
 
-it('waits for a key that somebody is at work on, and for nobody else', async () => {
+it('waits only for a key that another job is working on', async () => {
   const stack = slowStack(1);
   const counter = stack.connect();
   const writer = stack.connect();
@@ -126,7 +126,7 @@ it('waits for a key that somebody is at work on, and for nobody else', async () 
   expect(writer.takeReplies().map(String)).toEqual(['+OK\r\n', '$3\r\nnew\r\n']);
 });
 
-it('the last of two values for one key stays, whoever asks for it in between', async () => {
+it('the last value for a repeated key wins, even with a read in between', async () => {
   const stack = slowStack(1);
   const writer = stack.connect();
   const reader = stack.connect();
@@ -141,7 +141,7 @@ it('the last of two values for one key stays, whoever asks for it in between', a
   expect(await stack.ask('MGET', ...keys)).toBe(`*${KEYS}\r\n${'$4\r\nlast\r\n'.repeat(KEYS)}`);
 });
 
-it.each([1, 2])('needs no memory that is not there, but to set keys (%i shards)', async (shards) => {
+it.each([1, 2])('with memory full, only setting keys fails (%i shards)', async (shards) => {
   const stack = new Stack({ shards, maxmemory: shards * 32 * 1024 ** 2 });
   const many = Array.from({ length: 60_000 * shards }, (_, i) => `key:${i}`);
   await stack.ask('MSET', ...keys.flatMap((key) => [key, 'old']));

@@ -1,4 +1,4 @@
-/** Commands over so many keys that they go on as jobs, side by side. */
+/** Commands with enough keys to run as concurrent jobs. */
 import { expect, it } from 'vitest';
 import { Random } from '../../support/random.js';
 import { request } from '../../support/resp.js';
@@ -6,7 +6,7 @@ import { Stack } from '../../support/stack.js';
 
 const KEYS = 5000;
 
-it.each([1, 3])('long commands over the same keys are one step each, with %i shards', async (shards) => {
+it.each([1, 3])('many-key commands on the same keys are each atomic, with %i shards', async (shards) => {
   const stack = new Stack({ shards });
   const usedBytes = () => stack.shards.reduce((sum, { exports }) => sum + exports.usedBytes(), 0);
   const before = usedBytes();
@@ -20,7 +20,7 @@ it.each([1, 3])('long commands over the same keys are one step each, with %i sha
   for (let round = 0; round < 40; round++) {
     const client = random.pick(clients);
     const value = String.fromCharCode(97 + (round % 26));
-    // From anywhere on, so that they meet in the middle.
+    // Start at different keys, so that the commands overlap midway.
     const from = random.below(KEYS);
     const some = [...keys.slice(from), ...keys.slice(0, from)];
     client.send(
@@ -44,11 +44,11 @@ it.each([1, 3])('long commands over the same keys are one step each, with %i sha
   await stack.settle();
   stack.clock.advance(200);
   await stack.settle();
-  // What is left are tables that were made for more keys.
+  // Only index tables sized for more keys remain.
   expect(usedBytes() - before).toBeLessThan(shards * 64 * 1024);
 });
 
-// The framer takes the shorter one apart, the acceptor the longer one: its parts would not fit into a turn.
+// The framer splits the shorter request. The acceptor divides the longer one, whose parts would not fit into a turn.
 it.each([KEYS, 8 * KEYS])('an MGET of %i keys over several shards is in the order of its keys', async (count) => {
   const stack = new Stack({ shards: 3 });
   const keys = Array.from({ length: count }, (_, i) => `key:${i}`);

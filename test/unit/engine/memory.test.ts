@@ -15,7 +15,7 @@ function used(stack: Stack): number {
   return engineOf(stack).exports.usedPages() * PAGE;
 }
 
-/** Sets keys until `times` have been set; returns how many were refused. */
+/** Sets `times` keys, and returns how many writes were refused. */
 async function fill(stack: Stack, times: number, size: number, ...options: (string | number)[]): Promise<number> {
   let refused = 0;
   for (let from = 0; from < times; from += 500) {
@@ -26,7 +26,7 @@ async function fill(stack: Stack, times: number, size: number, ...options: (stri
 }
 
 describe('noeviction', () => {
-  it('refuses what takes memory, and nothing else', async () => {
+  it('refuses only commands that allocate memory', async () => {
     const stack = new Stack({ maxmemory: LIMIT });
     expect(await fill(stack, 10_000, 1000)).toBeGreaterThan(1000);
     expect(used(stack)).toBeLessThanOrEqual(LIMIT);
@@ -39,7 +39,7 @@ describe('noeviction', () => {
     expect(await stack.ask('SETBIT', 'bits', 8_000_000, 1)).toBe(OOM);
   });
 
-  it('can be written to again when something has been deleted, also after a long request was refused', async () => {
+  it('accepts writes again after a delete, even after refusing a large request', async () => {
     const stack = new Stack({ maxmemory: LIMIT });
     await fill(stack, 10_000, 1000);
     expect(await stack.ask('APPEND', 'key:1', 'x'.repeat(100_000))).toBe(OOM);
@@ -49,7 +49,7 @@ describe('noeviction', () => {
     expect(used(stack)).toBeLessThanOrEqual(LIMIT);
   });
 
-  it('takes no value that is larger than all of it', async () => {
+  it('refuses a value larger than the memory limit', async () => {
     const stack = new Stack({ maxmemory: LIMIT });
     expect(await stack.ask('SET', 'a', Buffer.alloc(LIMIT + 1))).toBe(OOM);
     expect(await stack.ask('SET', 'a', Buffer.alloc(LIMIT / 2))).toBe('+OK\r\n');
@@ -63,7 +63,7 @@ const POLICIES = ['allkeys-lru', 'allkeys-lfu', 'allkeys-random'] as const;
 const VOLATILE = ['volatile-lru', 'volatile-lfu', 'volatile-random', 'volatile-ttl'] as const;
 
 describe.each(POLICIES)('%s', (maxmemoryPolicy) => {
-  it('makes room, and keeps to the limit', async () => {
+  it('evicts to stay within the limit', async () => {
     const stack = new Stack({ maxmemory: LIMIT, maxmemoryPolicy });
     for (const size of [3000, 9000, 400, 40_000]) {
       expect(await fill(stack, (LIMIT * 1.2) / size, size)).toBe(0);
@@ -73,7 +73,7 @@ describe.each(POLICIES)('%s', (maxmemoryPolicy) => {
 });
 
 describe.each(VOLATILE)('%s', (maxmemoryPolicy) => {
-  it('gives up what expires, and nothing else', async () => {
+  it('evicts only keys with an expiry', async () => {
     const stack = new Stack({ maxmemory: LIMIT, maxmemoryPolicy });
     await stack.askAll(...Array.from({ length: 1000 }, (_, i) => ['SET', `stay:${i}`, 'v'.repeat(1000)]));
     expect(await fill(stack, 3000, 4000, 'EX', 1000)).toBe(0);
@@ -84,7 +84,7 @@ describe.each(VOLATILE)('%s', (maxmemoryPolicy) => {
   });
 });
 
-it('volatile-ttl gives up first what expires first', async () => {
+it('volatile-ttl evicts the keys that expire soonest', async () => {
   const stack = new Stack({ maxmemory: LIMIT, maxmemoryPolicy: 'volatile-ttl' });
   await stack.askAll(
     ...Array.from({ length: 2000 }, (_, i) => ['SET', `late:${i}`, 'v'.repeat(1000), 'EX', 1_000_000]),
@@ -94,7 +94,7 @@ it('volatile-ttl gives up first what expires first', async () => {
   expect(await stack.ask('EXISTS', ...late)).toBe(':2000\r\n');
 });
 
-it('S3-FIFO keeps what is used, also when much else comes by once', async () => {
+it('S3-FIFO keeps frequently used keys during a flood of one-time keys', async () => {
   const stack = new Stack({ maxmemory: LIMIT, maxmemoryPolicy: 'allkeys-lru' });
   const hot = Array.from({ length: 1000 }, (_, i) => `hot:${i}`);
   await stack.askAll(...hot.map((key) => ['SET', key, 'v'.repeat(1000)]));
@@ -107,7 +107,7 @@ it('S3-FIFO keeps what is used, also when much else comes by once', async () => 
   expect(kept).toBeGreaterThan(990);
 });
 
-it('gives everything back, whatever was done', async () => {
+it('leaks no memory after a mix of commands', async () => {
   const stack = new Stack({ maxmemory: LIMIT * 4, maxmemoryPolicy: 'allkeys-lru', databases: 4 });
   const { exports } = engineOf(stack);
   const before = exports.usedBytes();
@@ -140,6 +140,6 @@ it('gives everything back, whatever was done', async () => {
   expect(exports.garbageKeys()).toBe(0);
   expect(exports.suspendedBatches()).toBe(0);
   for (let i = 0; i < 4; i++) expect([exports.keysIn(i), exports.volatileKeysIn(i)]).toEqual([0, 0]);
-  // What the eviction queues take for themselves may stay.
+  // The eviction queues may keep their own memory.
   expect(exports.usedBytes() - before).toBeLessThan(256 * 1024);
 });

@@ -1,8 +1,8 @@
-/** What DUMP of Redis and Valkey gives, whatever their version. */
+/** RESTORE accepts DUMP payloads from any version of Redis and Valkey. */
 import { expect, it } from 'vitest';
 import { Stack } from '../../support/stack.js';
 
-/** `body` in hexadecimal, the version of the format, no checksum. */
+/** A payload: `body` (hexadecimal), the format version and a zero checksum. */
 function payload(body: string, version: number): Buffer {
   const footer = Buffer.alloc(10);
   footer.writeUInt16LE(version);

@@ -1,4 +1,4 @@
-/** Restricted users: what the engine lets through by itself, on each protocol. */
+/** Restricted users: which requests the engine allows without the acceptor, in each protocol. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { atOnce } from '../../../src/acceptor/scheduling/slices.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
@@ -22,7 +22,7 @@ const line = (stack: Stack, client: TestClient, text: string) => say(stack, clie
 describe.each([1, 3])('a restricted user, with %i shards', (shards) => {
   let stack: Stack;
   let client: TestClient;
-  /** Requests about which the acceptor was asked. */
+  /** Requests that the acceptor had to check. */
   let asked: ReturnType<typeof vi.spyOn>;
   beforeEach(async () => {
     stack = new Stack({ shards });
@@ -61,8 +61,8 @@ describe.each([1, 3])('a restricted user, with %i shards', (shards) => {
     expect(await stack.line('MGET foo:1 ro:1 wo:1 bar')).toBe(before);
   });
 
-  it('has what the engine does not know decided by the acceptor', async () => {
-    // SET without GET only writes; a long key lies in pieces.
+  it('has the acceptor decide requests that the engine cannot', async () => {
+    // SET without GET only writes; a long key is stored in chunks.
     expect(await line(stack, client, 'SET wo:2 x')).toBe('+OK\r\n');
     const long = `foo:${'k'.repeat(20_000)}`;
     expect(await line(stack, client, `SET ${long} x`)).toBe('+OK\r\n');
@@ -72,13 +72,13 @@ describe.each([1, 3])('a restricted user, with %i shards', (shards) => {
     expect(await line(stack, client, `SET foo:1 ${'v'.repeat(200_000)}`)).toBe('+OK\r\n');
   });
 
-  it('gets replies in order, whichever of them are refusals', async () => {
+  it('gets replies in order when some are refusals', async () => {
     const words = ['GET foo:1', 'GET bar', 'GET ro:1', 'SET bar x', 'GET foo:1'];
     const reply = await say(stack, client, Buffer.concat(words.map((text) => request(...text.split(' ')))));
     expect(reply).toBe(`$1\r\na\r\n${KEY}$1\r\nb\r\n${KEY}$1\r\na\r\n`);
   });
 
-  it('may do at once what it was allowed to do, and no longer what it was not', async () => {
+  it('is subject to changed permissions immediately', async () => {
     const change = (rules: string) => {
       const { access } = stack;
       const user = access.users.put(atOnce(access.users.draft('alice', rules.split(' '))) as never);
@@ -108,14 +108,14 @@ describe.each([1, 3])('a restricted user, with %i shards', (shards) => {
     expect(await line(stack, other, 'PING')).toMatch(/^-NOPERM/);
   });
 
-  it('is asked about everything where there was no room for its rights', async () => {
+  it('has the acceptor check every request if its permission block could not be allocated', async () => {
     stack.acceptor.records.setRights(client.connection, 0);
     expect(await line(stack, client, 'GET foo:1')).toBe('$1\r\na\r\n');
     expect(await line(stack, client, 'GET bar')).toBe(KEY);
     expect(asked).toHaveBeenCalledTimes(2);
   });
 
-  describe('of memcached', () => {
+  describe('over memcached', () => {
     const NO_KEY = 'CLIENT_ERROR No permissions to access a key\r\n';
     let text: TestClient;
     beforeEach(() => {
@@ -147,7 +147,7 @@ describe.each([1, 3])('a restricted user, with %i shards', (shards) => {
       expect(await stack.line('GET bar')).toBe('$1\r\nd\r\n');
     });
 
-    it('needs commands for what is about the server', async () => {
+    it('needs command permissions for server-level requests', async () => {
       const few = stack.connectAs('carol', 'on nopass ~* +get', MEMCACHED);
       expect(await say(stack, few, 'flush_all\r\n')).toBe(
         "CLIENT_ERROR User carol has no permissions to run the 'flushdb' command\r\n",

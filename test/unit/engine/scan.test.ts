@@ -66,7 +66,7 @@ it.each([1, 4])('misses no key that stays while the index grows and shrinks, %i 
   }
 });
 
-it('looks for what it is told to', async () => {
+it('applies its filters', async () => {
   const stack = new Stack({ shards: 2 });
   await setAll(stack, ['apple', 'apricot', 'banana']);
   expect((await scanAll(stack, nothing, 'MATCH', 'ap*')).sort()).toEqual(['apple', 'apricot']);
@@ -89,7 +89,7 @@ it.each([1, 3])('reads cursors as Redis does, %i shard(s)', async (shards) => {
   for (const zero of ['', '00', '+0', '-0']) expect(await scan(stack, zero)).toEqual(await scan(stack, '0'));
 });
 
-it('draws every key at random', async () => {
+it('RANDOMKEY can return every key', async () => {
   const stack = new Stack();
   const keys = names('key', 20);
   await setAll(stack, keys);

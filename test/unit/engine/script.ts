@@ -33,14 +33,14 @@ function elements(reply: Buffer, from: number): string[] {
   return all;
 }
 
-/** Words of a line; between double quotes JSON's escapes hold. */
+/** Splits a line into words. Double-quoted words use JSON escapes. */
 function wordsOf(text: string): string[] {
   return (text.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? []).map((word) => (word.startsWith('"') ? JSON.parse(word) : word));
 }
 
 /**
  * Lines such as `INCR a => 1`: a request and its reply. `+ 500` moves the clock by milliseconds. Lines without an arrow
- * are sent and their replies not looked at.
+ * are sent without checking the reply.
  */
 export async function play(stack: Stack, script: string): Promise<void> {
   for (const line of script.split('\n').map((text) => text.trim())) {

@@ -167,7 +167,7 @@ it('appends once to a string so long that it is moved in slices', async () => {
   const stack = new Stack();
   const long = 'x'.repeat(1_000_000);
   await stack.ask('SET', 'long', long);
-  // What lies behind it is taken: it can't grow where it is.
+  // The pages after it are in use, so it cannot grow in place.
   await stack.ask('SET', 'behind', long);
   expect(await stack.ask('APPEND', 'long', 'abc')).toBe(':1000003\r\n');
   expect(await stack.ask('GETRANGE', 'long', -5, -1)).toBe('$5\r\nxxabc\r\n');

@@ -1,13 +1,10 @@
-/**
- * Redis's checksum: CRC-64 with the polynomial of Jones, reflected. Eight bytes are looked up at a time, in a table for
- * each place that a byte can have among them ("slicing by 8").
- */
+/** Redis's checksum: reflected CRC-64 with the Jones polynomial, computed by slicing-by-8. */
 import { RDB_CRC } from "../../layout/memory";
 
 const POLYNOMIAL: u64 = 0x95ac9329ac4bc9b5;
 const TABLE: u32 = 256 * 8;
 
-/** Any number of instances may do this over one memory: they write the same. */
+/** Safe for several instances on one memory, because all write the same values. */
 function makeTables(): void {
   for (let byte: u32 = 0; byte < 256; byte++) {
     let crc: u64 = byte;
@@ -21,19 +18,19 @@ function makeTables(): void {
 }
 
 @inline
-function look(word: u64, place: u32): u64 {
-  return load<u64>(RDB_CRC + (7 - place) * TABLE + ((<u32>(word >> (place << 3)) & 255) << 3));
+function tableEntry(word: u64, position: u32): u64 {
+  return load<u64>(RDB_CRC + (7 - position) * TABLE + ((<u32>(word >> (position << 3)) & 255) << 3));
 }
 
-/** The checksum of what `crc` is the checksum of (0: nothing) and of the bytes that follow. */
+/** Extends `crc` (initially 0) over `length` bytes. */
 export function crc64(crc: u64, at: usize, length: u32): u64 {
   // The last entry of the last table is 0 until the tables are there.
   if (load<u64>(RDB_CRC + 8 * TABLE - 8) == 0) makeTables();
   const end = at + length;
   while (at + 8 <= end) {
     const word = crc ^ load<u64>(at);
-    crc = look(word, 0) ^ look(word, 1) ^ look(word, 2) ^ look(word, 3)
-      ^ look(word, 4) ^ look(word, 5) ^ look(word, 6) ^ look(word, 7);
+    crc = tableEntry(word, 0) ^ tableEntry(word, 1) ^ tableEntry(word, 2) ^ tableEntry(word, 3)
+      ^ tableEntry(word, 4) ^ tableEntry(word, 5) ^ tableEntry(word, 6) ^ tableEntry(word, 7);
     at += 8;
   }
   while (at < end) {

@@ -1,7 +1,7 @@
 /**
- * A file becomes records of a snapshot. The host gives it in pieces, each beginning where the last call came to
- * (`codecConsumed`), and takes the records of each shard when their room is full. Whether the file is whole is only known at
- * its end: nobody may be shown anything before.
+ * Decodes an RDB file into snapshot records. The host supplies chunks, each starting where the last call stopped
+ * (`codecConsumed`), and drains a shard's record buffer when it is full. The file is known to be intact only at its
+ * end, so clients must not see the data before then.
  */
 import { copyBytes } from "../../base/bytes";
 import { hashOf } from "../../index/hash";
@@ -22,7 +22,7 @@ import {
 } from "../../layout/snapshot";
 import { mixBytes } from "./digest";
 import {
-  inputIsCorrupt, inputIsShort, inputShortfall, lastStringData, lastStringLength, openPiece, readByte, readBytes,
+  inputIsCorrupt, inputIsShort, inputShortfall, lastStringData, lastStringLength, openChunk, readByte, readBytes,
   readPlainLength, readPosition, readString,
 } from "./read";
 import { countRecord, EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST, hashHead } from "./record";
@@ -30,12 +30,12 @@ import {
   beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT,
   TEMPLATE_LAYOUT,
 } from "./skip";
-import { codec, PASSED, ROOMS } from "./state";
+import { codec, RECORD_BUFFERS, SKIPPED } from "./state";
 
-/** Values from this length on are handed over by themselves: no room for records need be larger. */
+/** Values of this length or more are handed over separately, which bounds the record buffers. */
 const LONG_VALUE: u32 = 32 * 1024;
 
-/** Begins to read for so many shards and databases; `now` 0 keeps keys that have expired. After `initCodec`. */
+/** Starts decoding; call after `initCodec`. With `now` 0, expired keys are kept. */
 export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: bool): void {
   const c = codec();
   c.isValkey = isValkey;
@@ -45,23 +45,26 @@ export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: boo
   c.database = 0;
 }
 
-/** The records of a shard are to be written from one address to another. */
+/** Sets a shard's record buffer. */
 export function setRoom(shard: u32, from: u32, end: u32): void {
-  store<u32>(ROOMS + (shard << 3), from);
-  store<u32>(ROOMS + (shard << 3), end, 4);
+  store<u32>(RECORD_BUFFERS + (shard << 3), from);
+  store<u32>(RECORD_BUFFERS + (shard << 3), end, 4);
 }
 
 /** End of the records that have been written for a shard. */
 export function roomEnd(shard: u32): u32 {
-  return load<u32>(ROOMS + (shard << 3));
+  return load<u32>(RECORD_BUFFERS + (shard << 3));
 }
 
-/** Values of a type that have been passed over; 256 types, by their number in the file. */
+/** Number of skipped values of an RDB type (0 to 255). */
 export function passedValues(type: u32): u32 {
-  return load<u32>(PASSED + (type << 2));
+  return load<u32>(SKIPPED + (type << 2));
 }
 
-/** What was found: for DECODE_FULL the record's size; two strings; a record and its value; a database and its keys. */
+/**
+ * Details of the last result. DECODE_FULL: the record's size. DECODE_AUX: name and value. DECODE_LONG: record and
+ * value. DECODE_SIZE: database and key count.
+ */
 export function foundFirst(): u32 {
   return codec().first;
 }
@@ -86,15 +89,15 @@ export function expiredKeys(): f64 {
   return <f64>codec().expired;
 }
 
-/** What the piece must be longer by at least. */
+/** The minimum number of bytes that the chunk lacks. */
 export function missingBytes(): u32 {
   return inputShortfall();
 }
 
-/** Reads on; returns why it came to an end (DECODE_...). */
+/** Decodes a chunk, and returns why it stopped (DECODE_...). */
 export function decode(from: usize, end: usize): u32 {
   const c = codec();
-  openPiece(from, end);
+  openChunk(from, end);
   while (true) {
     c.consumed = <u32>readPosition();
     if (c.step != 0 && !skip(end)) return inputIsCorrupt() ? DECODE_DAMAGED : DECODE_MORE;
@@ -110,7 +113,7 @@ export function decode(from: usize, end: usize): u32 {
   }
 }
 
-/** Reads an opcode and what belongs to it. DECODE_MORE: go on. */
+/** Decodes an opcode and its operands. Here DECODE_MORE means continue. */
 function decodePart(): u32 {
   const c = codec();
   const type = readByte();
@@ -133,8 +136,8 @@ function decodePart(): u32 {
     case RDB_RESIZEDB: return readSize();
     case RDB_IDLE: case RDB_ENTERPRISE_LRU: case RDB_ENTERPRISE_SLOT: readPlainLength(); return DECODE_MORE;
     case RDB_FREQ: readByte(); return DECODE_MORE;
-    case RDB_MODULE_AUX: pass(type, MODULE_AUX_LAYOUT); return DECODE_MORE;
-    case RDB_FUNCTION2: pass(type, FUNCTION_LAYOUT); return DECODE_MORE;
+    case RDB_MODULE_AUX: countAndSkip(type, MODULE_AUX_LAYOUT); return DECODE_MORE;
+    case RDB_FUNCTION2: countAndSkip(type, FUNCTION_LAYOUT); return DECODE_MORE;
     case RDB_SLOT_INFO: beginSkip(SLOT_LAYOUT); return DECODE_MORE;
     default: return decodeSpecial(type);
   }
@@ -160,24 +163,24 @@ function selectDatabase(): u32 {
   return DECODE_MORE;
 }
 
-function pass(type: u32, layout: string): void {
-  const count = PASSED + (type << 2);
+function countAndSkip(type: u32, layout: string): void {
+  const count = SKIPPED + (type << 2);
   store<u32>(count, load<u32>(count) + 1);
   beginSkip(layout);
 }
 
-/** What only files of Redis, or only those of Valkey, have. */
+/** Decodes opcodes specific to Redis or to Valkey. */
 function decodeSpecial(type: u32): u32 {
   if (codec().isValkey != 0) {
     if (type != RDB_SLOT_IMPORT) return decodeUnknown(type);
-    pass(type, SLOT_IMPORT_LAYOUT);
+    countAndSkip(type, SLOT_IMPORT_LAYOUT);
   } else if (type == RDB_KEY_META) beginSkip(KEY_META_LAYOUT);
   else if (type == RDB_HASH_TEMPLATE) beginSkip(TEMPLATE_LAYOUT);
   else return decodeUnknown(type);
   return DECODE_MORE;
 }
 
-/** A key whose type does not exist here. */
+/** Skips a key of an unsupported type. */
 function decodeUnknown(type: u32): u32 {
   const layout = layoutOf(type);
   if (layout.length == 0) {
@@ -185,7 +188,7 @@ function decodeUnknown(type: u32): u32 {
     return DECODE_UNKNOWN;
   }
   if (!readString(CODEC_KEY)) return DECODE_MORE;
-  pass(type, layout);
+  countAndSkip(type, layout);
   forgetAttributes();
   return DECODE_MORE;
 }
@@ -220,7 +223,7 @@ function decodeAux(): u32 {
   return DECODE_AUX;
 }
 
-/** Hashes are ranges of shards (wire/route.ts). */
+/** Must agree with wire/sharding.ts. */
 @inline
 function shardOf(key: usize, keyBytes: u32): u32 {
   const shards = codec().shards;
@@ -242,21 +245,21 @@ function decodeString(): u32 {
   const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
   const size = (base + (isLong ? 4 : lastStringLength()) + 7) & ~7;
   const shard = shardOf(key, keyBytes);
-  const room = ROOMS + (shard << 3);
-  const record: usize = load<u32>(room);
+  const buffer = RECORD_BUFFERS + (shard << 3);
+  const record: usize = load<u32>(buffer);
   c.shard = shard;
   c.firstBytes = size;
-  if (record + size > load<u32>(room, 4)) return DECODE_FULL;
+  if (record + size > load<u32>(buffer, 4)) return DECODE_FULL;
   writeRecord(record, size, key, keyBytes, lastStringLength());
   const hash = mixBytes(hashHead(record), lastStringData(), lastStringLength());
   countRecord(hash);
   forgetAttributes();
   if (!isLong) {
     copyBytes(record + base, lastStringData(), lastStringLength());
-    store<u32>(room, <u32>record + size);
+    store<u32>(buffer, <u32>record + size);
     return DECODE_MORE;
   }
-  // It is handed over by itself: what comes next takes its place.
+  // The record is handed over separately, and the next one overwrites it.
   store<u8>(record, load<u8>(record, SNAPSHOT_FLAGS) | SNAPSHOT_BLOB, SNAPSHOT_FLAGS);
   c.first = <u32>record;
   c.second = <u32>lastStringData();
@@ -267,7 +270,8 @@ function decodeString(): u32 {
 function writeRecord(record: usize, size: u32, key: usize, keyBytes: u32, valueBytes: u32): void {
   const c = codec();
   store<u32>(record, size, SNAPSHOT_SIZE);
-  store<u32>(record, TYPE_STRING | (c.database << 8) | (c.isExtended != 0 ? SNAPSHOT_EXTENDED << 16 : 0), SNAPSHOT_TYPE);
+  store<u32>(record, TYPE_STRING | (c.database << 8)
+    | (c.isExtended != 0 ? SNAPSHOT_EXTENDED << 16 : 0), SNAPSHOT_TYPE);
   store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
   store<u32>(record, valueBytes, SNAPSHOT_VALUE_BYTES);
   store<i64>(record, c.expiry, SNAPSHOT_EXPIRY);

@@ -1,7 +1,6 @@
 /**
- * A digest of data, by which replicas find out whether they have the same: the sum of a hash of each key with all that
- * belongs to it. It does not depend on the order of keys, hence not on how many shards there are either. It finds what went
- * wrong, not what somebody made up.
+ * The digest by which replicas compare their data: the sum of a hash of each key with its value and metadata. It is
+ * independent of key order and shard count. It detects accidents, not tampering.
  */
 const FACTOR: u64 = 0x9e3779b97f4a7c15;
 
@@ -11,7 +10,7 @@ export function mixWord(hash: u64, word: u64): u64 {
   return mixed ^ (mixed >> 32);
 }
 
-/** Bytes may come in pieces, all but the last of them a multiple of 8 long. */
+/** May be called chunk by chunk. Every chunk but the last must be a multiple of 8 bytes. */
 export function mixBytes(hash: u64, at: usize, length: u32): u64 {
   const end = at + (length & ~7);
   for (; at < end; at += 8) hash = mixWord(hash, load<u64>(at));
@@ -19,7 +18,7 @@ export function mixBytes(hash: u64, at: usize, length: u32): u64 {
   return left == 0 ? hash : mixWord(hash, load<u64>(at) & ((<u64>1 << (left << 3)) - 1));
 }
 
-/** What a key adds to the sum. */
+/** Finalises a key's hash before it is added to the sum. */
 @inline
 export function endHash(hash: u64): u64 {
   return mixWord(hash, hash >> 29);

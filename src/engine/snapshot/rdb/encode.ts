@@ -1,9 +1,8 @@
 /**
- * Records of a snapshot become a file. The host gives them in pieces and takes what comes out; values that lie elsewhere
- * (SNAPSHOT_BLOB) it gives separately, the longest of them piece by piece.
+ * Encodes snapshot records as an RDB file. The host supplies records in chunks and takes the output. It supplies blob
+ * values (SNAPSHOT_BLOB) separately, the longest of them in chunks.
  *
- * What Redis has no word for, the fields of memcached's protocols, is an AUX field before the key: those who don't know
- * it pass over it.
+ * RDB has no place for memcached's fields. They go into an AUX field before the key, which other readers skip.
  */
 import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING } from "../../layout/rdb";
 import {
@@ -18,13 +17,13 @@ import {
 import { codec, SIZES } from "./state";
 import { writeLength, writeString } from "./write";
 
-/** How many keys are to come in a database, which readers make room for. */
+/** Sets a database's key counts for RESIZEDB, which lets readers presize their tables. */
 export function setDatabaseSize(database: u32, keys: u32, volatile: u32): void {
   store<u32>(SIZES + (database << 3), keys);
   store<u32>(SIZES + (database << 3), volatile, 4);
 }
 
-/** Adds what the host has written itself. */
+/** Adds bytes to the file's checksum. The host calls it for bytes that it writes itself. */
 export function addToCrc(at: usize, length: u32): void {
   const c = codec();
   c.crc = crc64(c.crc, at, length);
@@ -76,8 +75,8 @@ function writeHead(to: usize, record: usize): usize {
 }
 
 /**
- * Writes records up to `end`, or to one whose value lies elsewhere (`codecConsumed`). They never need more than twice
- * their own room. Returns the end of what is written.
+ * Encodes records up to `end` or the first with a blob value (see `codecConsumed`). The output is at most twice the
+ * size of the input. Returns its end.
  */
 export function encodeRecords(from: usize, end: usize, to: usize): usize {
   const start = to;
@@ -93,7 +92,7 @@ export function encodeRecords(from: usize, end: usize, to: usize): usize {
   return to;
 }
 
-/** `encodeRecords` for who wants nothing but the digest. */
+/** Like `encodeRecords`, but computes only the digest. */
 export function digestRecords(from: usize, end: usize): void {
   while (from < end && (load<u8>(from, SNAPSHOT_FLAGS) & SNAPSHOT_BLOB) == 0) {
     const value = recordKey(from) + load<u32>(from, SNAPSHOT_KEY_BYTES);
@@ -103,7 +102,7 @@ export function digestRecords(from: usize, end: usize): void {
   codec().consumed = <u32>from;
 }
 
-/** Writes one record, whose value the host has brought to `value`. */
+/** Encodes one record whose value the host has copied to `value`. */
 export function encodeWith(record: usize, value: usize, to: usize): usize {
   const valueBytes = load<u32>(record, SNAPSHOT_VALUE_BYTES);
   const end = writeString(writeHead(to, record), value, valueBytes);
@@ -112,19 +111,19 @@ export function encodeWith(record: usize, value: usize, to: usize): usize {
   return end;
 }
 
-/** Writes a record up to its value, which the host will write as it is, piece by piece. */
+/** Encodes a record up to its value, which the host then writes uncompressed, in chunks. */
 export function encodeLong(record: usize, to: usize): usize {
   const end = writeLength(writeHead(to, record), load<u32>(record, SNAPSHOT_VALUE_BYTES));
   addToCrc(to, <u32>(end - to));
   return end;
 }
 
-/** Begins the digest of a record whose value comes in pieces. */
+/** Starts the digest of a record whose value comes in chunks. */
 export function digestLong(record: usize): void {
   codec().hash = hashHead(record);
 }
 
-/** One piece of that value, a multiple of 8 bytes unless it is the last. */
+/** Adds a chunk of that value: a multiple of 8 bytes, unless it is the last. */
 export function digestPiece(at: usize, length: u32, isLast: bool): void {
   const c = codec();
   c.hash = mixBytes(c.hash, at, length);

@@ -11,12 +11,12 @@ const SEEN_BITS: u32 = 13;
 const DISTANCE_MAX: u32 = 1 << 13;
 const MATCH_MAX: u32 = 264;
 const LITERALS_MAX: u32 = 32;
-/** After so many bytes without a match (a power of 2), every other one is looked at, then every third... */
-const HURRY_SHIFT: u32 = 7;
+/** The search stride grows by one for every 2^STRIDE_SHIFT bytes without a match. */
+const STRIDE_SHIFT: u32 = 7;
 
 /**
- * Where the last three bytes like these may have been seen. Nobody clears that: an entry of another string leads to
- * bytes that are compared, or out of reach.
+ * The hash table slot for the last position of these three bytes. The table is never cleared: a stale entry fails the
+ * range check or the comparison.
  */
 @inline
 function seen(three: u32): usize {
@@ -28,7 +28,7 @@ function threeAt(at: usize): u32 {
   return load<u32>(at) << 8;
 }
 
-/** Writes bytes as they are; returns the end of what is written, 0 when that is beyond `limit`. */
+/** Writes literal runs. Returns the end of the output, or 0 if it would exceed `limit`. */
 function putLiterals(to: usize, limit: usize, from: usize, end: usize): usize {
   while (from < end) {
     const count = min<u32>(<u32>(end - from), LITERALS_MAX);
@@ -52,11 +52,11 @@ function matchLength(a: usize, b: usize, most: u32): u32 {
   return most;
 }
 
-/** Compresses to at most `room` bytes; returns how many it took, 0 when they are too few. Looks 8 bytes past the end. */
-export function compress(from: usize, length: u32, to: usize, room: u32): u32 {
+/** Returns the compressed size, or 0 if it exceeds `capacity`. Reads up to 8 bytes past the input. */
+export function compress(from: usize, length: u32, to: usize, capacity: u32): u32 {
   if (length < 4) return 0;
   const start = to;
-  const limit = to + room;
+  const limit = to + capacity;
   const end = from + length;
   let literals = from;
   let at = from;
@@ -67,7 +67,7 @@ export function compress(from: usize, length: u32, to: usize, room: u32): u32 {
     store<u32>(slot, <u32>at);
     const distance = <u32>(at - before) - 1;
     if (distance >= DISTANCE_MAX || before < from || threeAt(before) != three) {
-      at += 1 + ((at - literals) >> HURRY_SHIFT);
+      at += 1 + ((at - literals) >> STRIDE_SHIFT);
       continue;
     }
     const matched = matchLength(before, at, min<u32>(<u32>(end - at), MATCH_MAX));
@@ -83,7 +83,7 @@ export function compress(from: usize, length: u32, to: usize, room: u32): u32 {
     store<u8>(to++, distance);
     at += matched;
     literals = at;
-    // What ends here may begin here again.
+    // Index the match's last byte, where a later match may start.
     if (at + 1 < end) store<u32>(seen(threeAt(at - 1)), <u32>at - 1);
   }
   to = putLiterals(to, limit, literals, end);
@@ -117,7 +117,7 @@ export function decompress(from: usize, bytes: u32, to: usize, length: u32): boo
   return to == end;
 }
 
-/** Copies bytes from where they may still be being written. */
+/** Copies a back-reference, which may overlap its destination. */
 @inline
 function repeat(to: usize, distance: u32, count: u32): void {
   if (distance >= count) {

@@ -1,6 +1,6 @@
 /**
- * Lengths and strings as Redis writes them, read from a piece of a file that may end anywhere. Who reads beyond its end gets
- * something, and finds `isShort` set.
+ * Reads RDB lengths and strings from a chunk that may end at any byte. A read past the end returns a meaningless value
+ * and sets `inputIsShort`.
  */
 import { writeSigned } from "../../base/decimal";
 import { CODEC_STRING_MAX } from "../../layout/codec";
@@ -9,31 +9,31 @@ import { decompress } from "./lzf";
 
 // The reader's state is in globals: every read updates it, and callers check for errors once, after several reads.
 let at: usize = 0;
-let pieceEnd: usize = 0;
+let chunkEnd: usize = 0;
 let isShort: bool = false;
 let isDamaged: bool = false;
 let missing: u32 = 0;
-/** readLength: instead of a length there was one of the special strings (RDB_INT8...), 0 if not. */
+/** The special encoding (RDB_INT8...) that `readLength` found instead of a length, or 0. */
 let special: u32 = 0;
 
-export function openPiece(from: usize, end: usize): void {
+export function openChunk(from: usize, end: usize): void {
   at = from;
-  pieceEnd = end;
+  chunkEnd = end;
   isShort = false;
   isDamaged = false;
   missing = 0;
 }
 
-/** Something is there that can't be. */
-export function damage(): void {
+/** Flags the input as corrupt. */
+export function flagCorrupt(): void {
   isDamaged = true;
 }
 
 @inline
 export function hasBytes(count: u32): bool {
-  if (at + count <= pieceEnd) return true;
+  if (at + count <= chunkEnd) return true;
   isShort = true;
-  missing = count - <u32>(pieceEnd - at);
+  missing = count - <u32>(chunkEnd - at);
   return false;
 }
 
@@ -42,7 +42,7 @@ export function readByte(): u32 {
   return load<u8>(at++);
 }
 
-/** Passes over bytes; returns where they begin. */
+/** Consumes `count` bytes. Returns their address, or 0 if the chunk is too short. */
 @inline
 export function readBytes(count: u32): usize {
   if (!hasBytes(count)) return 0;
@@ -68,7 +68,7 @@ export function readLength(): u64 {
   return 0;
 }
 
-/** A length where no string may be. */
+/** Reads a length where a special encoding is invalid. */
 export function readPlainLength(): u64 {
   const length = readLength();
   if (special != 0) isDamaged = true;
@@ -90,13 +90,13 @@ let packed: u32 = 0;
 /** Longest text of a number. */
 const NUMBER_BYTES: u32 = 11;
 
-/** Reads a string; false when the piece is too short or damaged. `room` is for one that must be made first. */
+/** Reads a string, decoding into `buffer` if necessary. Returns false if the chunk is short or corrupt. */
 @inline
-export function readString(room: usize): bool {
-  return readHead() && readBody(room);
+export function readString(buffer: usize): bool {
+  return readHead() && readBody(buffer);
 }
 
-/** Reads what comes before a string; `length` is then what it will take at most. */
+/** Reads a string's header. `lastStringLength` is then an upper bound on its length. */
 export function readHead(): bool {
   const long = readLength();
   if (special == 0) {
@@ -105,7 +105,7 @@ export function readHead(): bool {
     packed = checkedLength(readPlainLength());
     length = checkedLength(readPlainLength());
     special = RDB_LZF;
-    // No two bytes of it stand for more than 264, so that a wrong length is found before there is room made for it.
+    // Two LZF bytes expand to at most 264. This catches a corrupt length before memory is allocated for it.
     if (length > <u64>packed * 132) isDamaged = true;
   } else {
     length = NUMBER_BYTES;
@@ -113,23 +113,23 @@ export function readHead(): bool {
   return !isShort && !isDamaged;
 }
 
-/** Reads the rest of it. */
-export function readBody(room: usize): bool {
+/** Reads the string after `readHead`. */
+export function readBody(buffer: usize): bool {
   if (special == 0) {
     data = at;
     if (!hasBytes(length)) return false;
     at += length;
     return true;
   }
-  data = room;
-  if (special != RDB_LZF) return readInteger(room);
+  data = buffer;
+  if (special != RDB_LZF) return readInteger(buffer);
   const from = readBytes(packed);
   if (isShort) return false;
-  if (!decompress(from, packed, room, length)) isDamaged = true;
+  if (!decompress(from, packed, buffer, length)) isDamaged = true;
   return !isDamaged;
 }
 
-function readInteger(room: usize): bool {
+function readInteger(buffer: usize): bool {
   const bytes: u32 = 1 << (special - RDB_INT8);
   const from = readBytes(bytes);
   if (from == 0) return false;
@@ -137,12 +137,12 @@ function readInteger(room: usize): bool {
   if (special == RDB_INT8) value = load<i8>(from);
   else if (special == RDB_INT16) value = load<i16>(from);
   else if (special == RDB_INT32) value = load<i32>(from);
-  length = <u32>(writeSigned(room, value) - room);
+  length = <u32>(writeSigned(buffer, value) - buffer);
   return true;
 }
 
-/** Passes over a string that may be longer than any that is read; returns how many of its bytes are still to come. */
-export function passString(): u64 {
+/** Reads the header of a string of any length, and returns the number of bytes to skip. */
+export function skipString(): u64 {
   const long = readLength();
   if (isShort || isDamaged) return 0;
   if (special == 0) return long;

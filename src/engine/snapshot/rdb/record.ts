@@ -6,7 +6,7 @@ import {
 import { endHash, mixBytes, mixWord } from "./digest";
 import { codec } from "./state";
 
-/** Name of the AUX field that holds what memcached's protocols keep of a key: "memcached". */
+/** Name of the AUX field for an item's extension: "memcached". */
 export const EXTENSION_NAME: u64 = 0x65686361636d656d;
 export const EXTENSION_NAME_LAST: u32 = 0x64;
 export const EXTENSION_NAME_BYTES: u32 = 9;
@@ -21,7 +21,7 @@ export function recordKey(record: usize): usize {
   return record + SNAPSHOT_HEADER + (isExtended(record) ? SNAPSHOT_EXTENSION : 0);
 }
 
-/** Begins the hash of a key's part of the digest: all but its value. */
+/** Hashes everything in a record except the value, for the digest. */
 export function hashHead(record: usize): u64 {
   const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
   let hash = mixWord(keyBytes, <u64>load<u32>(record, SNAPSHOT_VALUE_BYTES) << 32);

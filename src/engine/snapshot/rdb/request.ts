@@ -1,4 +1,4 @@
-/** Records of a snapshot become requests: SET key value [PX milliseconds], in RESP, for who puts them into a server. */
+/** Converts snapshot records to RESP requests (SET key value [PX milliseconds]), for import into a running server. */
 import { copyBytes } from "../../base/bytes";
 import { digitCount, writeUnsigned } from "../../base/decimal";
 import {
@@ -27,7 +27,7 @@ function writeNumber(to: usize, n: u64): usize {
   return writeCrlf(writeUnsigned(writeCrlf(writeUnsigned(to + 1, digitCount(n))), n));
 }
 
-/** `*count`, and the first word, which has three or six letters. */
+/** Writes the line `*count`. */
 function writeBegin(to: usize, count: u32): usize {
   store<u8>(to, 0x2a);
   return writeCrlf(writeUnsigned(to + 1, count));
@@ -41,9 +41,9 @@ function writeSelect(to: usize, database: u32): usize {
 }
 
 /**
- * Writes requests for the records up to `end`; those that have expired by `now` are left out. `requests` counts them, a
- * SELECT for each change of the database among them. `value` is that of a single record in which it does not lie, else 0.
- * Returns the end of what is written.
+ * Writes requests for the records up to `end`, omitting those expired at `now`, with a SELECT at each change of
+ * database. `requestCount` includes the SELECTs. `value` is the separate value of a single record, else 0. Returns the
+ * end of the output.
  */
 export function writeRequests(from: usize, end: usize, to: usize, now: f64, value: usize): usize {
   const c = codec();

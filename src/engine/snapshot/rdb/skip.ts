@@ -1,17 +1,17 @@
 /**
- * Passes over values of types that do not exist here. What a type consists of is said by a line of letters, which is run with
- * a stack of loops; between any two letters the piece may end, and the next one goes on there.
+ * Skips values of unsupported types. A string of letters describes each type's layout, and is interpreted with a stack
+ * of loops. A chunk may end between any two letters; the next chunk resumes there.
  *
- *   S string   L length   D number as text   4, B, I: so many bytes (4, 8, 16)   M a module's value, up to its end
- *   ( )  as often as the length before says
- *   N    a length that says how often the next [ ) is gone through, which need not follow at once
+ *   S string   L length   D number as text   4, B, I: fixed bytes (4, 8, 16)   M a module's value, up to its end
+ *   ( )  a length, then that many repetitions
+ *   N    the repeat count for the next [ ), which need not follow at once
  *   O    1 and a length, or 0   E an array's element: its kind and a value   T a hash template's number and its length
  *   R    a template's number, whose length counts for the next [ )
  *
- * Redis and Valkey have given the same numbers to different things since they went separate ways.
+ * Since their fork, Redis and Valkey have assigned the same numbers to different types.
  */
 import {
-  damage, inputIsCorrupt, inputIsShort, openPiece, passString, readByte, readBytes, readPlainLength, readPosition,
+  flagCorrupt, inputIsCorrupt, inputIsShort, openChunk, readByte, readBytes, readPlainLength, readPosition, skipString,
 } from "./read";
 import { codec, LOOPS, TEMPLATES, TEMPLATES_MAX } from "./state";
 
@@ -31,7 +31,7 @@ const ELEMENT: u16 = 0x45;
 const TEMPLATE: u16 = 0x54;
 const REFERENCE: u16 = 0x52;
 
-/** What follows the key of a type, by its number in the file; empty: no such type is known. */
+/** The layout of a value of this RDB type; empty if the type is unknown. */
 export function layoutOf(type: u32): string {
   if (type > LAST_COMMON) return codec().isValkey != 0 ? layoutOfValkey(type) : layoutOfRedis(type);
   switch (type) {
@@ -49,7 +49,7 @@ export function layoutOf(type: u32): string {
     default: return "";
   }
 }
-/** What comes after it, one of the two has without the other. */
+/** The highest type number on which Redis and Valkey agree. */
 const LAST_COMMON: u32 = 21;
 
 function layoutOfRedis(type: u32): string {
@@ -77,15 +77,15 @@ function layoutOfValkey(type: u32): string {
 
 export const FUNCTION_LAYOUT: string = "S";
 export const MODULE_AUX_LAYOUT: string = "LLLM";
-/** How many keys a slot of a cluster has: its number, keys, keys that expire. */
+/** Cluster slot sizes: slot number, keys, volatile keys. */
 export const SLOT_LAYOUT: string = "LLL";
-/** What modules keep of the next key. */
+/** Module metadata for the next key. */
 export const KEY_META_LAYOUT: string = "(4M)";
 export const TEMPLATE_LAYOUT: string = "T[S)";
-/** Slots that were being moved to the writer. */
+/** Slots that the file's writer was importing. */
 export const SLOT_IMPORT_LAYOUT: string = "S(LL)";
 
-/** Begins to pass over something that looks like `layout`. */
+/** Starts skipping a value with this layout. */
 export function beginSkip(layout: string): void {
   const c = codec();
   c.step = <u32>changetype<usize>(layout);
@@ -99,7 +99,7 @@ function isStopped(): bool {
   return inputIsShort() || inputIsCorrupt();
 }
 
-/** Goes on from `at`; true when all of it has been passed. What is left begins at `codecConsumed`. */
+/** Continues skipping. Returns true when done. The unread input starts at `codecConsumed`. */
 export function skip(end: usize): bool {
   const c = codec();
   while (true) {
@@ -107,7 +107,7 @@ export function skip(end: usize): bool {
     if (c.bytesToSkip != 0) {
       const count = min<u64>(c.bytesToSkip, end - readPosition());
       c.bytesToSkip -= count;
-      openPiece(readPosition() + <usize>count, end);
+      openChunk(readPosition() + <usize>count, end);
       if (c.bytesToSkip == 0) continue;
       c.consumed = <u32>readPosition();
       return false;
@@ -123,14 +123,14 @@ export function skip(end: usize): bool {
   }
 }
 
-/** Does what a letter says, and goes to the next; returns how many bytes come that need not be looked at. */
+/** Interprets one letter and advances. Returns the number of bytes to skip after it. */
 function stepOver(letter: u16): u64 {
   const c = codec();
   let bytes: u64 = 0;
   if (letter == OPEN || letter == OPEN_COUNTED) {
     const count = letter == OPEN ? readPlainLength() : c.count;
     if (isStopped()) return 0;
-    if (count == 0) c.step = <u32>behindLoop(c.step);
+    if (count == 0) c.step = <u32>afterLoop(c.step);
     else beginLoop(count);
     return 0;
   }
@@ -138,10 +138,10 @@ function stepOver(letter: u16): u64 {
     endRound();
     return 0;
   }
-  if (letter == STRING) bytes = passString();
+  if (letter == STRING) bytes = skipString();
   else if (letter == LENGTH) readPlainLength();
   else if (letter == TEXT_NUMBER) {
-    // Above these are infinities and no number at all, which take no more than that.
+    // 253 to 255 encode NaN and the infinities, with no further bytes.
     const length = readByte();
     bytes = length < 253 ? length : 0;
   } else if (letter == BYTES_4) readBytes(4);
@@ -150,11 +150,11 @@ function stepOver(letter: u16): u64 {
   else if (letter == MODULE) {
     const kind = <u32>readPlainLength();
     if (isStopped()) return 0;
-    if (kind != 0) return passPart(kind);
+    if (kind != 0) return skipModuleField(kind);
   } else if (letter == COUNT) c.count = readPlainLength();
   else if (letter == OPTION) {
     if (readPlainLength() != 0) readPlainLength();
-  } else if (letter == ELEMENT) bytes = passElement();
+  } else if (letter == ELEMENT) bytes = skipElement();
   else if (letter == TEMPLATE) readTemplate();
   else if (letter == REFERENCE) findTemplate(readPlainLength());
   if (!isStopped()) c.step += 2;
@@ -162,12 +162,12 @@ function stepOver(letter: u16): u64 {
 }
 
 /** An element of an array: a string (0, 3) or 8 bytes of a number (1, 2). */
-function passElement(): u64 {
+function skipElement(): u64 {
   const kind = readPlainLength();
   if (isStopped()) return 0;
-  if (kind == 0 || kind == 3) return passString();
+  if (kind == 0 || kind == 3) return skipString();
   if (kind == 1 || kind == 2) return 8;
-  damage();
+  flagCorrupt();
   return 0;
 }
 
@@ -175,7 +175,7 @@ function readTemplate(): void {
   const template = readPlainLength();
   const fields = readPlainLength();
   if (isStopped()) return;
-  if (template >= TEMPLATES_MAX || fields > u32.MAX_VALUE) damage();
+  if (template >= TEMPLATES_MAX || fields > u32.MAX_VALUE) flagCorrupt();
   else store<u32>(TEMPLATES + (<u32>template << 2), <u32>fields);
   codec().count = fields;
 }
@@ -183,23 +183,23 @@ function readTemplate(): void {
 function findTemplate(template: u64): void {
   if (isStopped()) return;
   const fields = template < TEMPLATES_MAX ? load<u32>(TEMPLATES + (<u32>template << 2)) : 0;
-  if (fields == 0) damage();
+  if (fields == 0) flagCorrupt();
   codec().count = fields;
 }
 
-/** One part of a module's value: after it comes another, or the end. */
-function passPart(kind: u32): u64 {
+/** Skips one field of a module's value. */
+function skipModuleField(kind: u32): u64 {
   if (kind == 1 || kind == 2) readPlainLength();
   else if (kind == 3) readBytes(4);
   else if (kind == 4) readBytes(8);
-  else if (kind == 5) return passString();
-  else damage();
+  else if (kind == 5) return skipString();
+  else flagCorrupt();
   return 0;
 }
 
 @unmanaged
 class Loop {
-  /** How often it is still to be gone through. */
+  /** Iterations left. */
   rounds: u64;
   /** Its first letter. */
   first: u32;
@@ -230,8 +230,8 @@ function endRound(): void {
   c.step += 2;
 }
 
-/** The letter behind the loop that begins at `step`. */
-function behindLoop(step: usize): usize {
+/** The letter after the loop that starts at `step`. */
+function afterLoop(step: usize): usize {
   let depth = 0;
   do {
     const letter = load<u16>(step);

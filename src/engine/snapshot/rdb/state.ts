@@ -1,6 +1,4 @@
-/**
- * What the codec remembers between two calls, in a memory of its own: one instance works on it, on one file at a time.
- */
+/** The codec's state between calls. The codec has its own memory, used by one instance for one file at a time. */
 import { RDB_STATE, RDB_STATE_SIZE } from "../../layout/memory";
 
 @unmanaged
@@ -13,43 +11,43 @@ export class Codec {
   keys: u64;
   /** The file's current database, NO_DATABASE before the first. */
   database: u32;
-  /** Where the last call came to in what it was given. */
+  /** Where the last call stopped in its input. */
   consumed: u32;
-  /** Taken off times to expire when they are written, in milliseconds. */
+  /** Milliseconds subtracted from expiry times when encoding. */
   ahead: i64;
 
-  /** What the next key of the file has, besides a value: its time to expire, CAS id, client's flags and marks. */
+  /** Attributes of the file's next key. */
   expiry: i64;
   cas: u64;
   clientFlags: u32;
   marks: u32;
   isExtended: u32;
 
-  /** The value that is being passed over: letters of its layout, the loops that are open, bytes at once (skip.ts). */
+  /** skip.ts: position and end in the layout string, open loops, and bytes left to skip. */
   step: u32;
   lastStep: u32;
   loops: u32;
   bytesToSkip: u64;
-  /** How often the next counted loop of it is gone through. */
+  /** Repeat count of the next counted loop. */
   count: u64;
-  /** Valkey has written the file, 9.0 or later: some numbers mean something else. */
+  /** The file is from Valkey 9.0 or later, where some type numbers differ. */
   isValkey: u32;
 
-  /** What the file is read for: shards, databases, the time at which a key has expired (0: none has). */
+  /** The target's shard and database counts, and the time for dropping expired keys (0 keeps them). */
   shards: u32;
   databases: u32;
   now: i64;
   /** Keys that have expired. */
   expired: u64;
-  /** The shard whose records are to be taken. */
+  /** The shard whose records the host must take. */
   shard: u32;
-  /** What was found: two strings, or a record and its value. */
+  /** Details of the last result; see `foundFirst` in decode.ts. */
   first: u32;
   firstBytes: u32;
   second: u32;
   secondBytes: u32;
 
-  /** request.ts: the database that was selected last and one, 0 at the beginning; requests that the last call wrote, and keys. */
+  /** request.ts: the selected database plus 1 (0 for none), and the requests and keys that the last call wrote. */
   selected: u32;
   requests: u32;
   keysSet: u32;
@@ -63,14 +61,14 @@ export const SIZES_BYTES: u32 = 256 * 8;
 
 /** The open loops of a layout. */
 export const LOOPS: u32 = SIZES + SIZES_BYTES;
-/** Where the next record of each shard goes, and where there is no more room: two words each. */
-export const ROOMS: u32 = LOOPS + 256;
-export const ROOMS_BYTES: u32 = 256 * 8;
-/** How many values of each type there were that have been passed over. */
-export const PASSED: u32 = ROOMS + ROOMS_BYTES;
-export const PASSED_BYTES: u32 = 256 * 4;
+/** Each shard's record buffer: u32 write position | u32 end. */
+export const RECORD_BUFFERS: u32 = LOOPS + 256;
+export const RECORD_BUFFERS_BYTES: u32 = 256 * 8;
+/** Number of skipped values, by type. */
+export const SKIPPED: u32 = RECORD_BUFFERS + RECORD_BUFFERS_BYTES;
+export const SKIPPED_BYTES: u32 = 256 * 4;
 /** How many fields each hash template has, by its number; writers take the lowest free one. */
-export const TEMPLATES: u32 = PASSED + PASSED_BYTES;
+export const TEMPLATES: u32 = SKIPPED + SKIPPED_BYTES;
 export const TEMPLATES_MAX: u32 = 2048;
 
 @inline
@@ -78,7 +76,7 @@ export function codec(): Codec {
   return changetype<Codec>(RDB_STATE);
 }
 
-/** So many milliseconds are taken off times to expire that are written to the file. */
+/** Sets the milliseconds to subtract from expiry times when encoding. */
 export function setCodecAhead(ms: f64): void {
   codec().ahead = <i64>ms;
 }

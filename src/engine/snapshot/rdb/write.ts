@@ -28,7 +28,7 @@ export function writeLength(to: usize, length: u32): usize {
   return to + 5;
 }
 
-/** Writes a number if the text is what that number looks like; 0 if not. */
+/** Writes the integer encoding if the text is a canonical 32-bit integer. Otherwise returns 0. */
 function writeInteger(to: usize, data: usize, length: u32): usize {
   if (!readSigned(data, length)) return 0;
   const number = parsedInteger();
@@ -61,7 +61,7 @@ function writeCompressed(to: usize, data: usize, length: u32): usize {
   return body + bytes;
 }
 
-/** Writes a string in the form that takes least; it needs at most RDB_STRING_HEAD bytes more than it has. */
+/** Writes a string in its shortest encoding, in at most `length` + RDB_STRING_HEAD bytes. */
 export function writeString(to: usize, data: usize, length: u32): usize {
   if (length <= INTEGER_MAX) {
     const end = writeInteger(to, data, length);

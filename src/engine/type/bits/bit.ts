@@ -12,7 +12,7 @@ import { integer } from "../../wire/resp";
 import { lengthen } from "../string/edit";
 import { isString, stringData, stringLength } from "../string/value";
 
-/** Reads an offset in bits; with `width` also `#n`, the n-th field of that width. */
+/** Parses a bit offset; with a `width`, also `#n` for the n-th field. Returns -1 after an error reply. */
 export function readBitOffset(arg: usize, width: u32): i64 {
   let data = argData(arg);
   let length = argLength(arg);
@@ -23,7 +23,7 @@ export function readBitOffset(arg: usize, width: u32): i64 {
   }
   if (readSigned(data, length)) {
     const limit = <i64>state().protoMaxBulk << 3;
-    // Past the limit anyway, and without it the product could overflow.
+    // Do not multiply a number that is already over the limit: the product could overflow.
     const n = byField && parsedInteger() < limit ? parsedInteger() * width : parsedInteger();
     if (n >= 0 && n < limit) return n;
   }

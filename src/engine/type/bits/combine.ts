@@ -1,22 +1,22 @@
 /**
- * BITOP. The result is as long as the longest source; shorter ones go on with zeroes. The sources are keys, or values
+ * BITOP. The result is as long as the longest source; shorter ones are zero-padded. The sources are keys, or values
  * that the acceptor has fetched from other shards (the command `bitop|values`).
  */
 import { firstOf, Pair, pair, secondOf } from "../../base/pair";
 import { AND, NOT, OR, wordOf, XOR } from "../../base/words";
 import { argc, argData, argLength, command, firstArg, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { BITOP_VALUES } from "../../generated/commands";
 import { BITOP_NOT } from "../../generated/texts";
 import { Job, JOB_COMBINE_BITS, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
 import { INLINE_ITEM_MAX } from "../../keyspace/item";
-import { find, lastPlace, noteChangeOf, removeItem } from "../../keyspace/keys";
+import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_SET } from "../../layout/note";
-import { takeRun } from "../../memory/heap";
-import { abandon } from "../../wire/reply";
+import { allocateRun } from "../../memory/heap";
+import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { NOT_A_STRING, readOperand } from "../string/operand";
 import { itemSize, NO_EXPIRY, putBlob, putString } from "../string/value";
@@ -65,7 +65,7 @@ export function bitop(): void {
   else combineLong(length);
 }
 
-/** Length of the longest source, -1 when one is no string; sets the fingerprint of where they all lie. */
+/** Returns (length of the longest source, fingerprint of the sources' addresses and lengths), or NOT_A_STRING. */
 function measure(): Pair {
   let longest: u32 = 0;
   let fingerprint: u32 = 0;
@@ -88,7 +88,7 @@ function findDestination(): usize {
 function removeDestination(): void {
   const item = findDestination();
   if (item != 0) {
-    removeItem(root, lastPlace(), hash, item);
+    removeItem(root, lastSlot(), hash, item);
     noteChangeOf(NOTE_DEL, destination);
   }
   integer(0);
@@ -96,17 +96,19 @@ function removeDestination(): void {
 
 function combineShort(length: u32): void {
   combine(SCRATCH_LIST, 0, length);
-  if (!makeRoom(itemSize(argLength(destination), length, false))) {
+  if (!makeSpace(itemSize(argLength(destination), length, false))) {
     outOfMemory();
     return;
   }
   const key = argData(destination);
-  if (putString(findDestination(), key, argLength(destination), hash, SCRATCH_LIST, length, NO_EXPIRY) == 0) abandon();
+  if (putString(findDestination(), key, argLength(destination), hash, SCRATCH_LIST, length, NO_EXPIRY) == 0) {
+    failReply();
+  }
   else finish(length);
 }
 
 function combineLong(length: u32): void {
-  const blob = makeRoom(length + BLOB_HEADER) ? takeRun(length + BLOB_HEADER, 0) : 0;
+  const blob = makeSpace(length + BLOB_HEADER) ? allocateRun(length + BLOB_HEADER, 0) : 0;
   if (blob == 0) {
     outOfMemory();
     return;
@@ -132,7 +134,7 @@ function combineLong(length: u32): void {
 function putResult(blob: usize, length: u32): void {
   if (putBlob(findDestination(), argData(destination), argLength(destination), hash, blob, NO_EXPIRY) == 0) {
     dropBlob(blob);
-    abandon();
+    failReply();
   } else {
     finish(length);
   }
@@ -147,7 +149,7 @@ function finish(length: u32): void {
 export function stepBitop(job: BitopJob): bool {
   readArguments();
   if (measure() != pair(job.length, job.fingerprint)) {
-    // A source expired or was given up meanwhile: begin anew.
+    // A source expired or was evicted between steps: restart.
     dropBlob(job.result);
     bitop();
     return true;

@@ -19,7 +19,7 @@ export class BitcountJob extends Job {
 }
 
 export function bitcount(): void {
-  // As in Redis, a key that is not there is 0 whatever the arguments.
+  // As in Redis, a missing key gives 0 whatever the arguments.
   const item = readKey();
   if (item == 0) {
     integer(0);
@@ -62,12 +62,12 @@ export function stepBitcount(job: BitcountJob): bool {
     job.nextBit = to + 1;
     if (to < job.lastBit) return false;
   }
-  // A key that expired in between is not there, as if the command had come a moment later.
+  // A key that expired between steps counts as missing, as if the command had arrived later.
   integer(item == 0 ? 0 : job.total);
   return true;
 }
 
-/** Bits that are set among those from `from` to `to`, `from <= to` but for an empty range. */
+/** Counts the set bits from `from` to `to` inclusive; 0 if `from > to`. */
 export function countBits(data: usize, from: i64, to: i64): i64 {
   if (from > to) return 0;
   let at = data + <usize>(from >> 3);

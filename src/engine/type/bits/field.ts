@@ -29,7 +29,7 @@ class Operation {
   mode: u64;
 }
 
-/** The first argument behind the operation; 0 after an error, which has been sent. */
+/** Parses one operation into `op`. Returns the argument after it, or 0 after an error reply. */
 function readOperation(op: Operation, arg: usize, left: u32): usize {
   op.kind = wordOf(arg);
   const needed: u32 = op.kind == GET ? 3 : op.kind == SET || op.kind == INCRBY ? 4 : op.kind == OVERFLOW ? 2 : 0;
@@ -62,7 +62,8 @@ function readType(op: Operation, arg: usize): bool {
   const length = argLength(arg);
   const mark: u32 = length == 0 ? 0 : load<u8>(data);
   op.signed = mark == 0x69;
-  if ((op.signed || mark == 0x75) && readSigned(data + 1, length - 1) && parsedInteger() >= 1 && parsedInteger() <= (op.signed ? 64 : 63)) {
+  if ((op.signed || mark == 0x75) && readSigned(data + 1, length - 1)
+    && parsedInteger() >= 1 && parsedInteger() <= (op.signed ? 64 : 63)) {
     op.bits = <u32>parsedInteger();
     return true;
   }
@@ -71,7 +72,7 @@ function readType(op: Operation, arg: usize): bool {
 }
 
 export function bitfield(): void {
-  // First all is read: a mistake anywhere leaves the string as it is.
+  // Validate all operations first, so that an error leaves the string unchanged.
   const op = outStructure<Operation>();
   let operations: u32 = 0;
   let writes = false;
@@ -120,7 +121,7 @@ export function bitfield(): void {
   if (changed) noteKey(NOTE_SETBIT);
 }
 
-/** The field at `at`; bytes behind the end of the string are 0. */
+/** Reads the operation's field. Bytes past the end of the string are 0. */
 function readField(op: Operation, data: usize, length: u32): i64 {
   let n: u64 = 0;
   for (let i: u32 = 0; i < op.bits; i++) {

@@ -42,7 +42,7 @@ export function bitpos(): void {
   const range = outStructure<BitRange>();
   if (!readRange(range, nextArg(bitArg), argc - 2)) return;
   clampRange(range, stringLength(item));
-  // Without an end the string goes on with zeroes for ever.
+  // Without an end, the string counts as padded with zeros.
   const open = argc < 4;
   if (range.last - range.first < <i64>SLICE << 3) {
     integer(result(findBit(stringData(item), range.first, range.last, bit), bit, open, range.first, range.last));

@@ -1,4 +1,4 @@
-/** The part of a string that BITCOUNT and BITPOS look at. */
+/** The range arguments of BITCOUNT and BITPOS. */
 import { BIT, BYTE, wordOf } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
 import { nextArg } from "../../command/context";
@@ -15,10 +15,7 @@ export class BitRange {
   last: i64;
 }
 
-/**
- * Reads `count` arguments (0 to 3: start, end, BIT or BYTE) from `arg` on. False when they are wrong, and the error
- * has been sent.
- */
+/** Parses `count` arguments (0 to 3: start, end, BIT or BYTE) into `range`. Returns false after an error reply. */
 export function readRange(range: BitRange, arg: usize, count: u32): bool {
   range.start = 0;
   range.end = -1;
@@ -44,7 +41,7 @@ export function readRange(range: BitRange, arg: usize, count: u32): bool {
   return true;
 }
 
-/** Applies what was read to a string of `length` bytes. */
+/** Resolves the range for a string of `length` bytes. */
 export function clampRange(range: BitRange, length: u32): void {
   const total: i64 = range.inBits ? <i64>length << 3 : length;
   let from = range.start < 0 ? max<i64>(range.start + total, 0) : range.start;

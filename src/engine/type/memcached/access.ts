@@ -1,11 +1,11 @@
-/** Looking an item up for memcached's commands, and giving it another time to expire. */
+/** Item lookup and expiry updates for memcached commands. */
 import { hash, isFrozen, now, root } from "../../command/context";
 import { findKey, peekKey, readKey } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { expire, EXPIRED_NOW } from "../../keyspace/expire";
 import { FETCHED, hasExtension, marksOf, setMarks } from "../../keyspace/extension";
 import { EXPIRY_FIELDS, itemBytes } from "../../keyspace/item";
-import { clearExpiry, lastPlace, noteChange } from "../../keyspace/keys";
+import { clearExpiry, lastSlot, noteChange } from "../../keyspace/keys";
 import { addExtension } from "../../keyspace/move";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { STAT_MC_GET_HITS, STAT_MC_GET_MISSES } from "../../layout/stats";
@@ -13,8 +13,8 @@ import { count } from "../../stats";
 import { NO_EXPIRY } from "../string/value";
 import { expiryOfTime } from "./exptime";
 
-/** An item that `extended` could not give an extension, for want of memory. */
-export const NO_ROOM: usize = 1;
+/** Returned instead of an item when out of memory. */
+export const NO_SPACE: usize = 1;
 
 /** The current key's item for reading, 0 when there is none. */
 export function readItem(access: bool): usize {
@@ -23,11 +23,13 @@ export function readItem(access: bool): usize {
   return item;
 }
 
-/** The item found last with an extension, which is added if need be and may be; NO_ROOM without memory for it. */
+/**
+ * Gives the item last found an extension, unless it has one or the command is frozen. Returns the item or `NO_SPACE`.
+ */
 export function extended(item: usize): usize {
   if (hasExtension(item) || isFrozen) return item;
-  const moved = addExtension(item, lastPlace());
-  return moved == 0 ? NO_ROOM : moved;
+  const moved = addExtension(item, lastSlot());
+  return moved == 0 ? NO_SPACE : moved;
 }
 
 @inline
@@ -35,13 +37,13 @@ export function markFetched(item: usize): void {
   if (hasExtension(item) && (marksOf(item) & FETCHED) == 0) setMarks(item, marksOf(item) | FETCHED);
 }
 
-/** An item that gets its first time to expire may have to move to a larger block. */
-export function makeRoomForExpiry(): void {
+/** An item's first expiry may move it to a larger block. */
+export function makeSpaceForExpiry(): void {
   const item = findKey();
-  if (item != 0) makeRoom(itemBytes(item) + EXPIRY_FIELDS);
+  if (item != 0) makeSpace(itemBytes(item) + EXPIRY_FIELDS);
 }
 
-/** Gives the item found last another time to expire, which may end it. The item may move. */
+/** Sets the expiry of the item last found. This may move or remove the item. */
 export function setTime(item: usize, time: i32): void {
   const expiry = expiryOfTime(time);
   if (expiry == NO_EXPIRY) {
@@ -49,11 +51,11 @@ export function setTime(item: usize, time: i32): void {
     noteChange(NOTE_PERSIST);
     return;
   }
-  const outcome = expire(item, lastPlace(), hash, expiry);
+  const outcome = expire(item, lastSlot(), hash, expiry);
   noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
 }
 
-/** Whether a time to expire is one that has passed. */
+/** Whether a memcached expiry time is in the past. */
 export function isPast(time: i32): bool {
   const expiry = expiryOfTime(time);
   return expiry != NO_EXPIRY && expiry <= now;

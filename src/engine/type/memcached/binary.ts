@@ -4,7 +4,7 @@ import { command, firstArg, hash, root } from "../../command/context";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { MC_BINARY_GAT, MC_BINARY_STATUS } from "../../generated/commands";
 import { casOf, clientFlagsOf } from "../../keyspace/extension";
-import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
+import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import {
   MC_INITIAL, MC_MAKE, MC_MODE, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_WITH_KEY, MC_WITH_VALUE, MODE_ADD, MODE_REPLACE,
   MODE_SET,
@@ -17,9 +17,9 @@ import {
 import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { referValue } from "../../wire/memcached/reply";
-import { COPY_MAX, moveOut, out, room } from "../../wire/reply";
+import { COPY_MAX, ensureSpace, moveOut, out } from "../../wire/reply";
 import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
-import { extended, isPast, makeRoomForExpiry, markFetched, NO_ROOM, readItem, setTime } from "./access";
+import { extended, isPast, makeSpaceForExpiry, markFetched, NO_SPACE, readItem, setTime } from "./access";
 import { changeNumber, Counter, makeNumber } from "./delta";
 import { expiryOfTime } from "./exptime";
 import { expectedCas, has, mode, options, third, time } from "./options";
@@ -28,7 +28,7 @@ import { drop, StoreResult, storeValue } from "./store";
 import * as Text from "../../generated/texts";
 import * as B from "../../layout/memcached-binary";
 
-/** Writes the header of a reply; there is room for it. */
+/** Writes a reply header. The caller has reserved the space. */
 function header(status: u32, extras: u32, key: u32, body: u32, cas: u64): void {
   // The frame of a constant status has no key: the options are its first argument.
   const from = command == MC_BINARY_STATUS ? firstArg + 4 : options();
@@ -48,7 +48,7 @@ function header(status: u32, extras: u32, key: u32, body: u32, cas: u64): void {
 function withText(status: u32, text: u32): void {
   const entry = TEXTS + (text << 2);
   const length: u32 = load<u16>(entry, 2);
-  if (!room(B.BINARY_HEADER + length)) return;
+  if (!ensureSpace(B.BINARY_HEADER + length)) return;
   header(status, 0, 0, length, 0);
   copyBytes(out, TEXTS + load<u16>(entry), length);
   moveOut(out + length);
@@ -72,27 +72,26 @@ function textOf(status: u32): u32 {
   }
 }
 
-/** In place of a reply that there was no memory for. */
 export function binaryOutOfMemory(): void {
   fail(B.STATUS_NO_MEMORY);
 }
 
-/** A reply without anything but its header. */
+/** A success reply without a body, unless the request is quiet. */
 function plain(cas: u64): void {
-  if (!has(MC_QUIET) && room(B.BINARY_HEADER)) header(B.STATUS_OK, 0, 0, 0, cas);
+  if (!has(MC_QUIET) && ensureSpace(B.BINARY_HEADER)) header(B.STATUS_OK, 0, 0, 0, cas);
 }
 
 export function binaryStatus(): void {
   const status = load<u32>(firstArg + 4, MC_MODE);
   if (status != B.STATUS_OK) fail(status);
   else if (load<u32>(firstArg + 4, MC_OPCODE) == B.BINARY_VERSION) withText(B.STATUS_OK, Text.MC_BINARY_VERSION);
-  else if (room(B.BINARY_HEADER)) header(B.STATUS_OK, 0, 0, 0, 0);
+  else if (ensureSpace(B.BINARY_HEADER)) header(B.STATUS_OK, 0, 0, 0, 0);
 }
 
-/** The get family, touch included. Every reply tells the CAS id, so that an item without one gets one. */
+/** The get family, including touch. Every reply has the CAS id, so an item without one is assigned one. */
 export function binaryGet(): void {
   const touches = command == MC_BINARY_GAT;
-  if (touches) makeRoomForExpiry();
+  if (touches) makeSpaceForExpiry();
   let item = readItem(true);
   if (touches) count(item == 0 ? STAT_MC_TOUCH_MISSES : STAT_MC_TOUCH_HITS);
   if (item == 0 || !isString(item)) {
@@ -100,7 +99,7 @@ export function binaryGet(): void {
     return;
   }
   item = extended(item);
-  if (item == NO_ROOM) {
+  if (item == NO_SPACE) {
     fail(B.STATUS_NO_MEMORY);
     return;
   }
@@ -116,7 +115,7 @@ function miss(): void {
     return;
   }
   const bytes = keyBytes();
-  if (!room(B.BINARY_HEADER + bytes)) return;
+  if (!ensureSpace(B.BINARY_HEADER + bytes)) return;
   header(B.STATUS_NOT_FOUND, 0, bytes, bytes, 0);
   writeKey(bytes);
 }
@@ -130,7 +129,7 @@ function found(item: usize): void {
   const length = has(MC_WITH_VALUE) ? stringLength(item) : 0;
   const key = has(MC_WITH_KEY) ? keyBytes() : 0;
   const copies = length <= COPY_MAX;
-  if (!room(B.BINARY_HEADER + 4 + key + (copies ? length : 0))) return;
+  if (!ensureSpace(B.BINARY_HEADER + 4 + key + (copies ? length : 0))) return;
   header(B.STATUS_OK, 4, key, 4 + key + length, casOf(item));
   store<u32>(out, bswap<u32>(clientFlagsOf(item)));
   moveOut(out + 4);
@@ -174,7 +173,7 @@ export function binaryDelete(): void {
   } else if (expected != 0 && expected != casOf(item)) {
     fail(B.STATUS_EXISTS);
   } else {
-    removeItem(root, lastPlace(), hash, item);
+    removeItem(root, lastSlot(), hash, item);
     noteChange(NOTE_DEL);
     plain(0);
   }
@@ -190,7 +189,7 @@ export function binaryDelta(): void {
   }
   if (outcome == NOT_NUMERIC) fail(B.STATUS_NOT_NUMERIC);
   else if (outcome != STORED) fail(statusOf(outcome));
-  else if (!has(MC_QUIET) && room(B.BINARY_HEADER + 8)) {
+  else if (!has(MC_QUIET) && ensureSpace(B.BINARY_HEADER + 8)) {
     header(B.STATUS_OK, 0, 0, 8, casOf(counter.item));
     store<u64>(out, bswap<u64>(counter.value));
     moveOut(out + 8);

@@ -13,9 +13,9 @@ import { STAT_MC_DECR_HITS, STAT_MC_DECR_MISSES, STAT_MC_INCR_HITS, STAT_MC_INCR
 import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
 import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
-import { casToGive, delta, expectedCas, has } from "./options";
+import { casToAssign, delta, expectedCas, has } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, STORED, WRONG_TYPE } from "./outcome";
-import { putJoined, roomForValue } from "./value";
+import { makeSpaceForValue, putJoined } from "./value";
 
 const DIGITS_MAX: u32 = 20;
 
@@ -26,7 +26,7 @@ export class Counter {
   item: usize;
 }
 
-/** Changes the current key's number as the options say. */
+/** Increments or decrements the current key. Returns an outcome (outcome.ts). */
 export function changeNumber(counter: Counter): u32 {
   const down = has(MC_DOWN);
   let item = findKey();
@@ -45,34 +45,36 @@ export function changeNumber(counter: Counter): u32 {
   counter.value = !down ? parsedUnsigned() + by : by > parsedUnsigned() ? 0 : parsedUnsigned() - by;
   const bytes = <u32>(writeUnsigned(SCRATCH_TEXT, counter.value) - SCRATCH_TEXT);
   if (bytes <= oldBytes) {
-    // A number never makes its value shorter: spaces follow it.
+    // The value never shrinks: a shorter number is padded with spaces.
     preserve(item);
     const at = stringData(item);
     memory.copy(at, SCRATCH_TEXT, bytes);
     memory.fill(at + bytes, 0x20, oldBytes - bytes);
-    if (hasExtension(item)) setCas(item, casToGive());
+    if (hasExtension(item)) setCas(item, casToAssign());
     setFlags(item, flagsOf(item) & ~RAW);
     touch(item);
     counter.item = item;
     noteChange(NOTE_INCRBY);
     return STORED;
   }
-  if (!roomForValue(DIGITS_MAX, expiryOrNone(item) != NO_EXPIRY)) return NO_MEMORY;
+  if (!makeSpaceForValue(DIGITS_MAX, expiryOrNone(item) != NO_EXPIRY)) return NO_MEMORY;
   item = findKey();
-  return item == 0 ? NOT_FOUND : putNumber(counter, item, bytes, expiryOrNone(item), clientFlagsOf(item), marksOf(item));
+  return item == 0
+    ? NOT_FOUND
+    : putNumber(counter, item, bytes, expiryOrNone(item), clientFlagsOf(item), marksOf(item));
 }
 
-/** Makes the current key, which is not there, a number. */
+/** Creates the current key, which must be missing, with the value `initial`. */
 export function makeNumber(counter: Counter, initial: u64, expiry: i64): u32 {
   counter.value = initial;
-  if (!roomForValue(DIGITS_MAX, expiry != NO_EXPIRY)) return NO_MEMORY;
+  if (!makeSpaceForValue(DIGITS_MAX, expiry != NO_EXPIRY)) return NO_MEMORY;
   const bytes = <u32>(writeUnsigned(SCRATCH_TEXT, initial) - SCRATCH_TEXT);
   findKey();
   return putNumber(counter, 0, bytes, expiry, 0, 0);
 }
 
 function putNumber(counter: Counter, item: usize, bytes: u32, expiry: i64, flags: u32, marks: u32): u32 {
-  counter.item = putJoined(item, SCRATCH_TEXT, bytes, 0, 0, expiry, flags, marks, casToGive());
+  counter.item = putJoined(item, SCRATCH_TEXT, bytes, 0, 0, expiry, flags, marks, casToAssign());
   if (counter.item == 0) return NO_MEMORY;
   noteChange(item == 0 ? NOTE_SET : NOTE_INCRBY);
   return STORED;

@@ -1,21 +1,21 @@
 /** A line of `lru_crawler metadump`. Unlike others it ends without a carriage return, as memcached's does. */
-import { encodePercent } from "../../base/percent";
 import { writeSigned, writeUnsigned } from "../../base/decimal";
+import { encodePercent } from "../../base/percent";
 import { ahead, clock } from "../../command/context";
 import { accessClock, clockDistance, keyLength, keyOf } from "../../keyspace/item";
 import { expiryOrNone } from "../../keyspace/link";
-import { moveOut, out, room } from "../../wire/reply";
+import { ensureSpace, moveOut, out } from "../../wire/reply";
 import { NO_EXPIRY } from "../string/value";
 import { describeItem, word } from "./meta-debug";
 
-/** Longer keys can't be asked for by memcached's clients. */
+/** memcached clients cannot request longer keys. */
 const KEY_MAX: u32 = 250;
-/** Longest line, but for the key. */
+/** Maximum length of a line, excluding the key. */
 const LINE_MAX: u32 = 256;
 
 export function dumpItem(item: usize): void {
   const keyBytes = keyLength(item);
-  if (keyBytes > KEY_MAX || !room(3 * keyBytes + LINE_MAX)) return;
+  if (keyBytes > KEY_MAX || !ensureSpace(3 * keyBytes + LINE_MAX)) return;
   word(0x3d79656b, 4); // key=
   moveOut(encodePercent(out, keyOf(item), keyBytes));
   const expiry = expiryOrNone(item);

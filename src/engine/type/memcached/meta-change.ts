@@ -3,7 +3,7 @@ import { writeUnsigned } from "../../base/decimal";
 import { hash, nextArg, root } from "../../command/context";
 import { findKey } from "../../command/key";
 import { BINARY_KEY, casOf, marksOf, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
-import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
+import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import {
   MC_COMPARE, MC_EMPTY, MC_INITIAL, MC_INVALIDATE, MC_MAKE, MC_MAKE_TIME, MC_QUIET, MC_TOUCH, MC_WITH_VALUE,
@@ -14,17 +14,17 @@ import { preserve } from "../../snapshot/copy-on-write";
 import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { line, numberLine } from "../../wire/memcached/reply";
-import { moveOut, out, room } from "../../wire/reply";
+import { ensureSpace, moveOut, out } from "../../wire/reply";
 import { isString, NO_EXPIRY } from "../string/value";
-import { extended, isPast, makeRoomForExpiry, NO_ROOM, setTime } from "./access";
+import { extended, isPast, makeSpaceForExpiry, NO_SPACE, setTime } from "./access";
 import { changeNumber, Counter, makeNumber } from "./delta";
 import { expiryOfTime, secondsLeft } from "./exptime";
-import { casToGive, expectedCas, has, options, third, time } from "./options";
+import { casToAssign, expectedCas, has, options, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED, WRONG_TYPE } from "./outcome";
 import { StoreResult, storeValue } from "./store";
-import { putJoined, roomForValue } from "./value";
+import { makeSpaceForValue, putJoined } from "./value";
 import {
-  firstWord, nextWord, repeatWord, repeatWords, replyRoom, writeCount, writeLineEnd, writePair, writeTimeLeft,
+  echoFlag, echoFlags, firstWord, maxReplyBytes, nextWord, writeCount, writeLineEnd, writePair, writeTimeLeft,
 } from "./words";
 import * as Text from "../../generated/texts";
 
@@ -33,11 +33,11 @@ const NS: u32 = 0x534e;
 const EX: u32 = 0x5845;
 const NF: u32 = 0x464e;
 
-/** Status and what the request's flags ask to be repeated. */
+/** Writes a status line with the echoed flags. */
 function status(code: u32): void {
-  if (!room(replyRoom())) return;
+  if (!ensureSpace(maxReplyBytes())) return;
   writePair(code);
-  repeatWords(false);
+  echoFlags(false);
   writeLineEnd();
 }
 
@@ -57,18 +57,18 @@ export function metaStore(): void {
 }
 
 function stored(code: u32, cas: u64): void {
-  if (!room(replyRoom())) return;
+  if (!ensureSpace(maxReplyBytes())) return;
   writePair(code);
   for (let letter = firstWord(); letter != 0; letter = nextWord()) {
     if (letter == 0x63) writeCount(0x63, cas);
-    else repeatWord(letter, false);
+    else echoFlag(letter, false);
   }
   writeLineEnd();
 }
 
 export function metaDelete(): void {
   count(STAT_MC_META);
-  if (has(MC_INVALIDATE)) makeRoomForExpiry();
+  if (has(MC_INVALIDATE)) makeSpaceForExpiry();
   const item = findKey();
   count(item == 0 ? STAT_MC_DELETE_MISSES : STAT_MC_DELETE_HITS);
   if (item == 0) {
@@ -85,32 +85,32 @@ export function metaDelete(): void {
 }
 
 function remove(item: usize): bool {
-  removeItem(root, lastPlace(), hash, item);
+  removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_DEL);
   return true;
 }
 
-/** Marks the value as one to be replaced: the next reader is told to do that. */
+/** Marks the value stale, so that the next reader wins the right to recache it. */
 function invalidate(found: usize): bool {
   const item = extended(found);
-  if (item == NO_ROOM) return false;
+  if (item == NO_SPACE) return false;
   preserve(item);
   setMarks(item, (marksOf(item) | STALE) & ~TOKEN_SENT);
-  setCas(item, casToGive());
+  setCas(item, casToAssign());
   noteChange(NOTE_SET);
   if (has(MC_TOUCH)) setTime(item, time());
   return true;
 }
 
-/** Takes the value away and leaves the key, with no client's flags. */
+/** Empties the value and clears the client flags, but keeps the key. */
 function clearValue(found: usize): bool {
   if (!isString(found)) return remove(found);
-  if (!roomForValue(0, true)) return false;
+  if (!makeSpaceForValue(0, true)) return false;
   let item = findKey();
   if (item == 0) return true;
   let marks = marksOf(item);
   if (has(MC_INVALIDATE)) marks = (marks | STALE) & ~TOKEN_SENT;
-  item = putJoined(item, 0, 0, 0, 0, expiryOrNone(item), 0, marks, casToGive());
+  item = putJoined(item, 0, 0, 0, 0, expiryOrNone(item), 0, marks, casToAssign());
   if (item == 0) return false;
   noteChange(NOTE_SET);
   if (has(MC_INVALIDATE) && has(MC_TOUCH)) setTime(item, time());
@@ -119,7 +119,7 @@ function clearValue(found: usize): bool {
 
 export function metaDelta(): void {
   count(STAT_MC_META);
-  if (has(MC_TOUCH)) makeRoomForExpiry();
+  if (has(MC_TOUCH)) makeSpaceForExpiry();
   const counter = outStructure<Counter>();
   let outcome = changeNumber(counter);
   const made = outcome == NOT_FOUND && has(MC_MAKE);
@@ -148,7 +148,7 @@ function makeExpiry(): i64 {
 }
 
 function writeNumber(counter: Counter): void {
-  if (!room(replyRoom())) return;
+  if (!ensureSpace(maxReplyBytes())) return;
   const item = counter.item;
   const withValue = has(MC_WITH_VALUE);
   if (withValue) {
@@ -164,7 +164,7 @@ function writeNumber(counter: Counter): void {
     if (letter == 0x63) writeCount(0x63, casOf(item));
     else if (letter == 0x74) writeTimeLeft(0x74, expiry == NO_EXPIRY, secondsLeft(expiry));
     else if (letter == 0x54) expiry = expiryOfTime(time());
-    else repeatWord(letter, binaryKey);
+    else echoFlag(letter, binaryKey);
   }
   writeLineEnd();
   if (withValue) numberLine(counter.value);

@@ -1,4 +1,4 @@
-/** me: what is known of an item. */
+/** me: reports an item's metadata. */
 import { encodeBase64 } from "../../base/base64";
 import { copyBytes } from "../../base/bytes";
 import { writeSigned, writeUnsigned } from "../../base/decimal";
@@ -14,7 +14,7 @@ import { sizeOf } from "../../memory/heap";
 import { classOf, SLAB_BLOCK_MAX } from "../../memory/slab";
 import { count } from "../../stats";
 import { line } from "../../wire/memcached/reply";
-import { moveOut, out, room } from "../../wire/reply";
+import { ensureSpace, moveOut, out } from "../../wire/reply";
 import { NO_EXPIRY } from "../string/value";
 import { secondsLeft } from "./exptime";
 import { has } from "./options";
@@ -32,7 +32,7 @@ export function metaDebug(): void {
     line(MC_META_MISS);
     return;
   }
-  if (!room(2 * keyBytes() + 256)) return;
+  if (!ensureSpace(2 * keyBytes() + 256)) return;
   word(0x20454d, 3); // ME
   if (has(MC_BASE64) || (marksOf(item) & BINARY_KEY) != 0) {
     moveOut(encodeBase64(out, keyData(), keyBytes()));
@@ -42,7 +42,7 @@ export function metaDebug(): void {
   }
   const expiry = expiryOrNone(item);
   word(0x3d70786520, 5); // exp=
-  // memcached counts the seconds up to the end as negative, and none as -1.
+  // memcached reports the remaining seconds as a negative number, and no expiry as -1.
   moveOut(writeSigned(out, expiry == NO_EXPIRY ? -1 : -secondsLeft(expiry)));
   word(0x3d616c20, 4); // la=
   moveOut(writeUnsigned(out, clockDistance(accessClock(item), clock)));
@@ -50,7 +50,7 @@ export function metaDebug(): void {
   word(0x0a0d, 2);
 }
 
-/** What `me` and a dump say alike. */
+/** Writes the fields common to `me` and metadump. */
 export function describeItem(item: usize): void {
   word(0x3d73616320, 5); // cas=
   moveOut(writeUnsigned(out, casOf(item)));

@@ -1,4 +1,4 @@
-/** mg: looks at an item, or makes it; tells one client among many to renew it. */
+/** mg: reads or creates an item, and grants one client the right to recache it. */
 import { writeUnsigned } from "../../base/decimal";
 import { clock } from "../../command/context";
 import {
@@ -15,40 +15,40 @@ import { STAT_MC_META, STAT_MC_TOUCH_HITS, STAT_MC_TOUCH_MISSES } from "../../la
 import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
 import { line, writeData } from "../../wire/memcached/reply";
-import { COPY_MAX, moveOut, out, room } from "../../wire/reply";
+import { COPY_MAX, ensureSpace, moveOut, out } from "../../wire/reply";
 import { isString, NO_EXPIRY, stringLength } from "../string/value";
-import { extended, isPast, makeRoomForExpiry, NO_ROOM, readItem, setTime } from "./access";
+import { extended, isPast, makeSpaceForExpiry, NO_SPACE, readItem, setTime } from "./access";
 import { expiryOfTime, secondsLeft } from "./exptime";
-import { casToGive, has, options, time } from "./options";
-import { putJoined, roomForValue } from "./value";
+import { casToAssign, has, options, time } from "./options";
+import { makeSpaceForValue, putJoined } from "./value";
 import {
-  firstWord, nextWord, repeatWord, repeatWords, replyRoom, writeCount, writeLetter, writeLineEnd, writePair,
+  echoFlag, echoFlags, firstWord, maxReplyBytes, nextWord, writeCount, writeLetter, writeLineEnd, writePair,
   writeTimeLeft,
 } from "./words";
 import * as Text from "../../generated/texts";
 
 export function metaGet(): void {
   count(STAT_MC_META);
-  if (has(MC_TOUCH)) makeRoomForExpiry();
-  // Whether there is room for a new key must be known before the key is looked up.
-  const hasRoom = !has(MC_MAKE) || roomForValue(0, true);
+  if (has(MC_TOUCH)) makeSpaceForExpiry();
+  // Make space before the lookup, because it may evict or move the item.
+  const hasSpace = !has(MC_MAKE) || makeSpaceForValue(0, true);
   let item = readItem(false);
   if (has(MC_TOUCH)) count(item == 0 ? STAT_MC_TOUCH_MISSES : STAT_MC_TOUCH_HITS);
   const made = item == 0 && has(MC_MAKE);
-  if (made) item = hasRoom ? make() : NO_ROOM;
+  if (made) item = hasSpace ? make() : NO_SPACE;
   else if (item != 0 && has(MC_NEEDS_EXTENSION | MC_RECACHE) && !hasExtension(item)) item = extended(item);
-  if (item == NO_ROOM) line(Text.MC_OUT_OF_MEMORY_GET);
+  if (item == NO_SPACE) line(Text.MC_OUT_OF_MEMORY_GET);
   else if (item == 0) miss();
   else if (!isString(item)) line(Text.MC_WRONG_TYPE);
   else hit(item, made);
 }
 
-/** Makes the key with an empty value, for the client that asks to fill. */
+/** Creates the key with an empty value, which the requesting client is to fill. */
 function make(): usize {
   const expiry = expiryOfTime(makeTime());
   const marks: u32 = has(MC_BASE64) ? BINARY_KEY : 0;
-  const item = putJoined(0, 0, 0, 0, 0, isPast(makeTime()) ? NO_EXPIRY : expiry, 0, marks, casToGive());
-  return item == 0 ? NO_ROOM : item;
+  const item = putJoined(0, 0, 0, 0, 0, isPast(makeTime()) ? NO_EXPIRY : expiry, 0, marks, casToAssign());
+  return item == 0 ? NO_SPACE : item;
 }
 
 @inline
@@ -57,16 +57,16 @@ function makeTime(): i32 {
 }
 
 function miss(): void {
-  if (has(MC_QUIET) || !room(replyRoom())) return;
+  if (has(MC_QUIET) || !ensureSpace(maxReplyBytes())) return;
   writePair(0x4e45); // EN
-  repeatWords(false);
+  echoFlags(false);
   writeLineEnd();
 }
 
 function hit(item: usize, made: bool): void {
   const length = stringLength(item);
   const withValue = has(MC_WITH_VALUE);
-  if (!room(replyRoom() + (withValue && length <= COPY_MAX ? length : 0))) return;
+  if (!ensureSpace(maxReplyBytes() + (withValue && length <= COPY_MAX ? length : 0))) return;
   if (withValue) {
     store<u32>(out, 0x204156); // VA and a space
     moveOut(writeUnsigned(out + 3, length));
@@ -87,7 +87,7 @@ function hit(item: usize, made: bool): void {
       case 0x66: writeCount(0x66, clientFlagsOf(item)); break; // f
       case 0x6c: writeCount(0x6c, clockDistance(accessClock(item), clock)); break; // l
       case 0x68: writeCount(0x68, (marks & FETCHED) != 0 ? 1 : 0); break; // h
-      default: repeatWord(letter, binaryKey);
+      default: echoFlag(letter, binaryKey);
     }
   }
   const sent = (marks & TOKEN_SENT) != 0;
@@ -98,17 +98,17 @@ function hit(item: usize, made: bool): void {
   if (won) writeLetter(0x57); // W
   writeLineEnd();
   if (withValue) writeData(item, length);
-  leave(item, marks, won, made);
+  recordAccess(item, marks, won, made);
 }
 
-/** Whether what expires then is to be renewed, by R. */
+/** Whether the remaining TTL is below the R flag's threshold. */
 function endsBefore(expiry: i64): bool {
   const limit = load<i32>(options(), MC_RECACHE_TIME);
   return expiry != NO_EXPIRY && limit != 0 && secondsLeft(expiry) < secondsLeft(expiryOfTime(limit));
 }
 
-/** What stays of the look. */
-function leave(item: usize, marks: u32, won: bool, made: bool): void {
+/** Applies the read's side effects: access time, state bits and expiry. */
+function recordAccess(item: usize, marks: u32, won: bool, made: bool): void {
   if (!has(MC_PEEK)) {
     touch(item);
     marks |= FETCHED;

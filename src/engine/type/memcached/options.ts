@@ -1,9 +1,7 @@
 /** The options of the current frame (layout/memcached.ts). */
 import { argData, firstArg, nextArg } from "../../command/context";
-import {
-  MC_BITS, MC_CAS, MC_DELTA, MC_FLAGS, MC_GIVE_CAS, MC_MODE, MC_NEW_CAS, MC_TIME,
-} from "../../layout/memcached";
 import { newCas } from "../../keyspace/extension";
+import { MC_BITS, MC_CAS, MC_DELTA, MC_FLAGS, MC_GIVE_CAS, MC_MODE, MC_NEW_CAS, MC_TIME } from "../../layout/memcached";
 
 @inline
 export function options(): usize {
@@ -46,11 +44,11 @@ export function delta(): u64 {
 }
 
 /** The CAS id of what the command writes: a new one, unless the client gave it. */
-export function casToGive(): u64 {
+export function casToAssign(): u64 {
   return has(MC_GIVE_CAS) ? load<u64>(options(), MC_NEW_CAS) : newCas();
 }
 
-/** The argument behind the options. */
+/** The argument after the options. */
 @inline
 export function third(): usize {
   return nextArg(nextArg(firstArg));

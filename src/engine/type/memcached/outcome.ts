@@ -1,4 +1,4 @@
-/** What came of a command that changes a value. */
+/** Outcomes of memcached's write commands. */
 export const STORED: u32 = 0;
 export const NOT_STORED: u32 = 1;
 export const EXISTS: u32 = 2;

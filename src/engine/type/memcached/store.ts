@@ -2,7 +2,7 @@
 import { argData, argLength, hash, now, root } from "../../command/context";
 import { findKey } from "../../command/key";
 import { BINARY_KEY, casOf, clientFlagsOf, marksOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
-import { lastPlace, noteChange, removeItem, touch } from "../../keyspace/keys";
+import { lastSlot, noteChange, removeItem, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import {
   MC_BASE64, MC_INVALIDATE, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND, MODE_SET,
@@ -14,9 +14,9 @@ import {
 import { count } from "../../stats";
 import { isString, KEEP_EXPIRY, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { expiryOfTime } from "./exptime";
-import { casToGive, clientFlags, expectedCas, has, mode as modeGiven, time } from "./options";
+import { casToAssign, clientFlags, expectedCas, has, mode as modeGiven, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_STORED, STORED, WRONG_TYPE } from "./outcome";
-import { putJoined, putValue, roomForValue } from "./value";
+import { makeSpaceForValue, putJoined, putValue } from "./value";
 
 /** Result of `storeValue`, valid if it returns STORED. */
 @unmanaged
@@ -24,13 +24,13 @@ export class StoreResult {
   cas: u64;
 }
 
-/** Stores an argument as the options say. */
+/** Stores the argument `value` according to the frame's options. Returns an outcome (outcome.ts). */
 export function storeValue(result: StoreResult, value: usize): u32 {
   count(STAT_MC_SETS);
   const mode = modeGiven();
   const joins = mode == MODE_APPEND || mode == MODE_PREPEND;
   const expiry = expiryOfTime(time());
-  if (!joins && !roomForValue(argLength(value), expiry != NO_EXPIRY || has(MC_INVALIDATE))) return noMemory(mode);
+  if (!joins && !makeSpaceForValue(argLength(value), expiry != NO_EXPIRY || has(MC_INVALIDATE))) return noMemory(mode);
   const item = findKey();
   if (item != 0 && mode != MODE_SET && !isString(item)) return WRONG_TYPE;
   if (joins) return item == 0 ? NOT_STORED : joinValue(result, item, value, mode);
@@ -54,7 +54,7 @@ export function storeValue(result: StoreResult, value: usize): u32 {
     return put(result, item, value, expiry, marks);
   }
   if (has(MC_INVALIDATE) && expected != 0 && expected < casOf(item)) {
-    // Somebody was told to replace it, and has come late: better than nothing until the next one does.
+    // A late recache with an old CAS id: store the value, but leave it stale.
     count(STAT_MC_CAS_HITS);
     marks |= STALE | (marksOf(item) & TOKEN_SENT);
     return put(result, item, value, KEEP_EXPIRY, marks);
@@ -64,10 +64,10 @@ export function storeValue(result: StoreResult, value: usize): u32 {
 }
 
 function put(result: StoreResult, item: usize, value: usize, expiry: i64, marks: u32): u32 {
-  result.cas = casToGive();
+  result.cas = casToAssign();
   if (expiry > NO_EXPIRY && expiry <= now) {
     if (item == 0) return STORED;
-    removeItem(root, lastPlace(), hash, item);
+    removeItem(root, lastSlot(), hash, item);
     noteChange(NOTE_DEL);
     return STORED;
   }
@@ -78,7 +78,7 @@ function put(result: StoreResult, item: usize, value: usize, expiry: i64, marks:
   return STORED;
 }
 
-/** What can't be set must not stay as it was before. */
+/** A failed `set` deletes the old value, so that outdated data is not served. */
 function noMemory(mode: u32): u32 {
   count(STAT_MC_NO_MEMORY);
   if (mode == MODE_SET) drop();
@@ -89,7 +89,7 @@ function noMemory(mode: u32): u32 {
 export function drop(): void {
   const item = findKey();
   if (item == 0) return;
-  removeItem(root, lastPlace(), hash, item);
+  removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_DEL);
 }
 
@@ -97,8 +97,8 @@ function joinValue(result: StoreResult, found: usize, value: usize, mode: u32): 
   let item = found;
   const expected = expectedCas();
   if (expected != 0 && expected != casOf(item)) return EXISTS;
-  if (!roomForValue(stringLength(item) + argLength(value), expiryOrNone(item) != NO_EXPIRY)) return NO_MEMORY;
-  // Making room may have given this very key up.
+  if (!makeSpaceForValue(stringLength(item) + argLength(value), expiryOrNone(item) != NO_EXPIRY)) return NO_MEMORY;
+  // Making space may have evicted this very key.
   item = findKey();
   if (item == 0) return NOT_STORED;
   const old = stringData(item);
@@ -107,7 +107,7 @@ function joinValue(result: StoreResult, found: usize, value: usize, mode: u32): 
   const moreBytes = argLength(value);
   const expiry = expiryOrNone(item);
   const flags = clientFlagsOf(item);
-  result.cas = casToGive();
+  result.cas = casToAssign();
   const fresh = mode == MODE_APPEND
     ? putJoined(item, old, oldBytes, more, moreBytes, expiry, flags, 0, result.cas)
     : putJoined(item, more, moreBytes, old, oldBytes, expiry, flags, 0, result.cas);

@@ -3,7 +3,7 @@ import { command, firstArg, hash, root } from "../../command/context";
 import { findKey } from "../../command/key";
 import { MC_GAT } from "../../generated/commands";
 import { casOf, clientFlagsOf, hasExtension } from "../../keyspace/extension";
-import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
+import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { MC_END, MC_MODE, MC_QUIET, MC_WITH_CAS, MODE_SET } from "../../layout/memcached";
 import { NOTE_DEL } from "../../layout/note";
 import {
@@ -13,22 +13,22 @@ import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { line, numberLine, writeValue } from "../../wire/memcached/reply";
 import { isString } from "../string/value";
-import { extended, makeRoomForExpiry, markFetched, NO_ROOM, readItem, setTime } from "./access";
+import { extended, makeSpaceForExpiry, markFetched, NO_SPACE, readItem, setTime } from "./access";
 import { changeNumber, Counter } from "./delta";
 import { has, mode, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED } from "./outcome";
 import { drop, StoreResult, storeValue } from "./store";
 import * as Text from "../../generated/texts";
 
-/** One key of get, gets, gat or gats. What is no string counts as not there, as it does for MGET. */
+/** One key of get, gets, gat or gats. A non-string counts as missing, as in MGET. */
 export function memcachedGet(): void {
   const touches = command == MC_GAT;
-  if (touches) makeRoomForExpiry();
+  if (touches) makeSpaceForExpiry();
   let item = readItem(true);
   if (touches) count(item == 0 ? STAT_MC_TOUCH_MISSES : STAT_MC_TOUCH_HITS);
   if (item != 0 && isString(item)) {
     if (has(MC_WITH_CAS) && !hasExtension(item)) item = extended(item);
-    if (item == NO_ROOM) {
+    if (item == NO_SPACE) {
       line(Text.MC_OUT_OF_MEMORY_GET);
       return;
     }
@@ -63,7 +63,7 @@ export function memcachedDelete(): void {
   const item = findKey();
   count(item == 0 ? STAT_MC_DELETE_MISSES : STAT_MC_DELETE_HITS);
   if (item != 0) {
-    removeItem(root, lastPlace(), hash, item);
+    removeItem(root, lastSlot(), hash, item);
     noteChange(NOTE_DEL);
   }
   if (!has(MC_QUIET)) line(item == 0 ? Text.MC_NOT_FOUND : Text.MC_DELETED);
@@ -81,7 +81,7 @@ export function memcachedDelta(): void {
 }
 
 export function memcachedTouch(): void {
-  makeRoomForExpiry();
+  makeSpaceForExpiry();
   const item = findKey();
   count(item == 0 ? STAT_MC_TOUCH_MISSES : STAT_MC_TOUCH_HITS);
   if (item != 0) {

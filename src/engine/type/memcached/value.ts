@@ -2,7 +2,7 @@
 import { copyBytes } from "../../base/bytes";
 import { adoptBlob, argData, argLength, clock, database, hash, isExternal, root } from "../../command/context";
 import { keyBytes, keyData } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { BLOB_HEADER, dropBlob, formatBlob } from "../../keyspace/blob";
 import { setExtension } from "../../keyspace/extension";
 import {
@@ -11,7 +11,7 @@ import {
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { expiryOrNone, linkItem } from "../../keyspace/link";
-import { takeItem, takeRun } from "../../memory/heap";
+import { allocateItem, allocateRun } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
 import { KEEP_EXPIRY, NO_EXPIRY, stringData } from "../string/value";
@@ -21,13 +21,13 @@ function baseSize(expires: bool): u32 {
   return overhead(keyBytes(), expires) + EXTENSION_FIELDS;
 }
 
-/** Sees to it that there is memory for a value of the current key; false when there is none. */
-export function roomForValue(length: u32, expires: bool): bool {
+/** Makes space for a value of the current key. Returns false if out of memory. */
+export function makeSpaceForValue(length: u32, expires: bool): bool {
   const size = baseSize(expires) + length;
-  return makeRoom(size <= INLINE_ITEM_MAX ? size : BLOB_HEADER + length);
+  return makeSpace(size <= INLINE_ITEM_MAX ? size : BLOB_HEADER + length);
 }
 
-/** Sets the current key, found as `item` (0: not there), to an argument. Returns the item, 0 without memory for it. */
+/** Sets the current key, found as `item` (or 0), to an argument. Returns the item, or 0 if out of memory. */
 export function putValue(item: usize, value: usize, expiry: i64, flags: u32, marks: u32, cas: u64): usize {
   const length = argLength(value);
   if (item != 0 && !isExternal(value) && fitsInPlace(item, length, expiry)) {
@@ -51,9 +51,10 @@ export function putValue(item: usize, value: usize, expiry: i64, flags: u32, mar
   return install(item, fresh, expiry);
 }
 
-/** The same with two pieces, one after the other, which may be of the value that the key has. */
+/** Like `putValue`, for the concatenation of two byte ranges. Either may be part of the key's old value. */
 export function putJoined(
-  item: usize, first: usize, firstBytes: u32, second: usize, secondBytes: u32, expiry: i64, flags: u32, marks: u32, cas: u64,
+  item: usize, first: usize, firstBytes: u32, second: usize, secondBytes: u32,
+  expiry: i64, flags: u32, marks: u32, cas: u64,
 ): usize {
   const fresh = newItem(firstBytes + secondBytes, 0, expiry != NO_EXPIRY);
   if (fresh == 0) return 0;
@@ -63,23 +64,23 @@ export function putJoined(
   return install(item, fresh, expiry);
 }
 
-/** An item of the current key that is in no index; its value is `blob`, or as many bytes to be written. */
+/** Allocates an unindexed item for the current key. Its value is `blob`, or `length` bytes for the caller to fill. */
 function newItem(length: u32, blob: usize, expires: bool): usize {
   const base = baseSize(expires);
   const flags = TYPE_STRING | HAS_EXTENSION | (expires ? HAS_EXPIRY_FIELDS : 0);
   if (blob == 0 && base + length <= INLINE_ITEM_MAX) {
-    const item = takeItem(base + length);
+    const item = allocateItem(base + length);
     if (item == 0) return 0;
     formatItem(item, flags, database, keyData(), keyBytes(), clock);
     setInlineLength(item, length);
     return item;
   }
   if (blob == 0) {
-    blob = takeRun(BLOB_HEADER + length, 0);
+    blob = allocateRun(BLOB_HEADER + length, 0);
     if (blob == 0) return 0;
     formatBlob(blob, length);
   }
-  const item = takeItem(base + 4);
+  const item = allocateItem(base + 4);
   if (item == 0) {
     dropBlob(blob);
     return 0;

@@ -1,4 +1,4 @@
-/** The flags of a meta command as the client sent them, one after the other; and the parts of replies that repeat them. */
+/** Iterates over a meta command's flags in request order, and writes the flags of its reply. */
 import { encodeBase64 } from "../../base/base64";
 import { copyBytes } from "../../base/bytes";
 import { writeUnsigned } from "../../base/decimal";
@@ -13,7 +13,7 @@ export const LETTER_O: u32 = 0x4f;
 
 let next: usize = 0;
 let end: usize = 0;
-/** The word that `nextWord` came to. */
+/** The current flag. */
 let wordAt: usize = 0;
 let wordLength: u32 = 0;
 
@@ -33,8 +33,8 @@ export function nextWord(): u32 {
   return load<u8>(wordAt);
 }
 
-/** Bytes that a reply which repeats the flags may take, beside a value. */
-export function replyRoom(): u32 {
+/** Upper bound on the reply's size, excluding the value. */
+export function maxReplyBytes(): u32 {
   return 2 * keyBytes() + argLength(third()) + 512;
 }
 
@@ -44,7 +44,7 @@ export function writePair(pair: u32): void {
   moveOut(out + 2);
 }
 
-/** A flag in a reply, to be followed by what it tells. */
+/** Writes a space and a flag's letter. */
 @inline
 export function writeLetter(letter: u32): void {
   store<u16>(out, 0x20 | (letter << 8));
@@ -56,15 +56,15 @@ export function writeCount(letter: u32, n: u64): void {
   moveOut(writeUnsigned(out, n));
 }
 
-/** Seconds that are left, -1 for no end. */
+/** Writes the remaining seconds, or -1 for no expiry. */
 export function writeTimeLeft(letter: u32, endless: bool, seconds: i64): void {
   writeLetter(letter);
   if (endless) writePair(0x312d);
   else moveOut(writeUnsigned(out, max<i64>(seconds, 0)));
 }
 
-/** The word that was come to, if every reply repeats it: the key, and what the client knows its request by. */
-export function repeatWord(letter: u32, binaryKey: bool): void {
+/** Echoes the current flag if it is one that every reply returns: k (key) or O (opaque). */
+export function echoFlag(letter: u32, binaryKey: bool): void {
   if (letter == LETTER_O) {
     store<u8>(out, 0x20);
     copyBytes(out + 1, wordAt, wordLength);
@@ -81,9 +81,9 @@ export function repeatWord(letter: u32, binaryKey: bool): void {
   }
 }
 
-/** All of these. */
-export function repeatWords(binaryKey: bool): void {
-  for (let letter = firstWord(); letter != 0; letter = nextWord()) repeatWord(letter, binaryKey);
+/** Echoes the k and O flags. */
+export function echoFlags(binaryKey: bool): void {
+  for (let letter = firstWord(); letter != 0; letter = nextWord()) echoFlag(letter, binaryKey);
 }
 
 export function writeLineEnd(): void {

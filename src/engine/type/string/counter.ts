@@ -4,14 +4,14 @@ import { lastInteger, readInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import {
   DECREMENT_OVERFLOW, INCREMENT_NOT_FINITE, INCREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER,
 } from "../../generated/texts";
 import { noteChange } from "../../keyspace/keys";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_INCRBY, NOTE_INCRBYFLOAT } from "../../layout/note";
-import { abandon } from "../../wire/reply";
+import { failReply } from "../../wire/reply";
 import { bulk, integer } from "../../wire/resp";
 import { isString, itemSize, KEEP_EXPIRY, putString, stringData, stringLength } from "./value";
 import * as LongDouble from "../../base/long-double";
@@ -38,7 +38,7 @@ export function decrby(): void {
 }
 
 function add(delta: i64): void {
-  if (!roomForNumber(INTEGER_MAX)) return;
+  if (!makeSpaceForNumber(INTEGER_MAX)) return;
   const item = findKey();
   let n: i64 = 0;
   if (item != 0) {
@@ -61,16 +61,16 @@ function add(delta: i64): void {
   if (putNumber(item, length, NOTE_INCRBY)) integer(n);
 }
 
-function roomForNumber(length: u32): bool {
-  if (makeRoom(itemSize(keyBytes(), length, true))) return true;
+function makeSpaceForNumber(length: u32): bool {
+  if (makeSpace(itemSize(keyBytes(), length, true))) return true;
   outOfMemory();
   return false;
 }
 
-/** Sets the key to the text at SCRATCH_TEXT, which is called `event`. */
+/** Sets the key to the text at SCRATCH_TEXT, and emits the note `event`. */
 function putNumber(item: usize, length: u32, event: u32): bool {
   if (putString(item, keyData(), keyBytes(), hash, SCRATCH_TEXT, length, KEEP_EXPIRY) == 0) {
-    abandon();
+    failReply();
     return false;
   }
   noteChange(event);
@@ -99,6 +99,6 @@ export function incrbyfloat(): void {
     return;
   }
   const length = <u32>(LongDouble.write(SCRATCH_TEXT) - SCRATCH_TEXT);
-  // Making room may give this very key up, so it is looked up again.
-  if (roomForNumber(length) && putNumber(findKey(), length, NOTE_INCRBYFLOAT)) bulk(SCRATCH_TEXT, length);
+  // Making space may evict this very key, so look it up again.
+  if (makeSpaceForNumber(length) && putNumber(findKey(), length, NOTE_INCRBYFLOAT)) bulk(SCRATCH_TEXT, length);
 }

@@ -1,9 +1,9 @@
 /**
- * DUMP: a value as Redis writes it to files, with what RESTORE checks behind it:
+ * DUMP: a value in RDB encoding, with a footer that RESTORE checks:
  *
  *   u8 type | string | u16 version of the format | u64 checksum of all before
  *
- * Megabytes are copied in steps, as they are: compressing them would take long.
+ * A value longer than a slice is copied in steps, uncompressed, because compression would take too long.
  */
 import { outOfMemory } from "../../command/errors";
 import { readKey } from "../../command/key";
@@ -11,13 +11,13 @@ import { Job, JOB_DUMP, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, setBlobLength, shareBlob } from "../../keyspace/blob";
 import { blobOfItem } from "../../keyspace/item";
 import { RDB_STRING, RDB_STRING_HEAD, RDB_VERSION_WRITTEN } from "../../layout/rdb";
-import { takeWork } from "../../memory/heap";
+import { allocateWork } from "../../memory/heap";
 import { crc64 } from "../../snapshot/rdb/crc64";
 import { writeLength, writeString } from "../../snapshot/rdb/write";
 import { bulkOfBlob, nil } from "../../wire/resp";
 import { stringData, stringLength } from "./value";
 
-/** Behind the value. */
+/** Bytes of version and checksum. */
 export const FOOTER: u32 = 10;
 
 @unmanaged
@@ -39,7 +39,7 @@ export function dump(): void {
     return;
   }
   const length = stringLength(item);
-  const answer = takeWork(BLOB_HEADER + 1 + RDB_STRING_HEAD + length + FOOTER);
+  const answer = allocateWork(BLOB_HEADER + 1 + RDB_STRING_HEAD + length + FOOTER);
   if (answer == 0) {
     outOfMemory();
     return;
@@ -61,7 +61,7 @@ export function dump(): void {
   job.reply = <u32>answer;
   job.bytesWritten = <u32>(writeLength(start + 1, length) - start);
   job.crc = crc64(0, start, job.bytesWritten);
-  // Whoever changes the key meanwhile changes another copy.
+  // While the blob is shared, a write to the key changes a copy.
   job.value = <u32>blobOfItem(item);
   shareBlob(job.value);
 }
@@ -81,7 +81,7 @@ export function stepDump(job: DumpJob): bool {
   return true;
 }
 
-/** Writes what comes behind the value, and sends it. `crc` is the checksum of the first `summed` bytes. */
+/** Appends the footer and replies. `crc` covers the first `summed` bytes. */
 function finish(answer: usize, bytes: u32, crc: u64, summed: u32): void {
   const start = blobData(answer);
   store<u16>(start + bytes, RDB_VERSION_WRITTEN);

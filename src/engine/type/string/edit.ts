@@ -1,12 +1,12 @@
 /**
- * Changing a part of a string. The value is made long enough where it lies if it can be, else it moves to a block with
- * room to grow. Copying or clearing megabytes is a job:
+ * Edits part of a string. The value grows in place if possible, or else moves to a block with spare capacity. Copying
+ * or zeroing more than a slice runs as a job.
  */
 import { argData, argLength, command, frame, hash } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { noteBlobSize } from "../../eviction/queues";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { APPEND } from "../../generated/commands";
 import { Job, JOB_EDIT, SLICE, startJob } from "../../job/job";
 import {
@@ -16,12 +16,12 @@ import { renewCas } from "../../keyspace/extension";
 import {
   blobOfItem, flagsOf, INLINE_ITEM_MAX, inlineLength, itemBytes, RAW, SEPARATE, setFlags, setInlineLength, valueField,
 } from "../../keyspace/item";
-import { lastPlace, noteChange } from "../../keyspace/keys";
+import { lastSlot, noteChange } from "../../keyspace/keys";
 import { moveItem } from "../../keyspace/move";
 import { NOTE_APPEND, NOTE_SETRANGE } from "../../layout/note";
-import { extend, sizeOf, takeRun } from "../../memory/heap";
+import { allocateRun, extend, sizeOf } from "../../memory/heap";
 import { preserve } from "../../snapshot/copy-on-write";
-import { abandon } from "../../wire/reply";
+import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { itemSize, KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
 
@@ -44,16 +44,16 @@ export class EditJob extends Job {
   writeOffset: u32;
 }
 
-/** A value that grows again and again shall not be copied every time. */
+/** Spare capacity, so that a value that keeps growing is not copied every time. */
 @inline
 function slack(length: u32): u32 {
   return length <= LARGE ? length >> 2 : length >> 3;
 }
 
 /**
- * Makes the string of the current key, found as `item` (0: none), `length` bytes long, the new ones 0. Returns the
- * item, whose bytes may be changed now; 0 when the command has become a job, or has been given up for want of memory.
- * The job runs the command anew when the string is that long: nothing must have been done before.
+ * Zero-extends the current key's string, found as `item` (or 0), to `length` bytes. Returns the item, now writable, or
+ * 0 if the command became a job or ran out of memory. The job reruns the command when it ends, so the caller must have
+ * had no side effects yet.
  */
 export function lengthen(item: usize, length: u32): usize {
   const old: u32 = item == 0 ? 0 : stringLength(item);
@@ -65,7 +65,7 @@ export function lengthen(item: usize, length: u32): usize {
   if (takesLong(item, old, length)) return startEdit(item, length, 0, 0);
   if (item != 0 && canGrowInPlace(item, length)) return grown(item, old, length);
   const more = old == 0 ? 0 : slack(length);
-  if (!makeRoom(roomNeeded(length + more))) {
+  if (!makeSpace(spaceNeeded(length + more))) {
     outOfMemory();
     return 0;
   }
@@ -73,7 +73,7 @@ export function lengthen(item: usize, length: u32): usize {
   if (item == 0) return createZeroed(length);
   const size = itemBytes(item) - inlineLength(item) + length;
   if ((flagsOf(item) & SEPARATE) != 0 || size > INLINE_ITEM_MAX) return toNewBlob(item, old, length, more);
-  item = moveItem(item, lastPlace(), min<u32>(size + more, INLINE_ITEM_MAX));
+  item = moveItem(item, lastSlot(), min<u32>(size + more, INLINE_ITEM_MAX));
   if (item == 0) {
     outOfMemory();
     return 0;
@@ -81,12 +81,12 @@ export function lengthen(item: usize, length: u32): usize {
   return grown(item, old, length);
 }
 
-/** Whether so many bytes have to be copied or cleared for it that it must be done in slices. */
+/** Whether the copying or zeroing needs a job. */
 function takesLong(item: usize, old: u32, length: u32): bool {
   return length > SLICE && !(item != 0 && canGrowInPlace(item, length) && length - old <= SLICE);
 }
 
-function roomNeeded(length: u32): u32 {
+function spaceNeeded(length: u32): u32 {
   return itemSize(keyBytes(), length, true) < length ? length + BLOB_HEADER : itemSize(keyBytes(), length, true);
 }
 
@@ -122,7 +122,7 @@ function createZeroed(length: u32): usize {
 }
 
 function toNewBlob(item: usize, old: u32, length: u32, more: u32): usize {
-  const blob = takeRun(BLOB_HEADER + length + more, 0);
+  const blob = allocateRun(BLOB_HEADER + length + more, 0);
   if (blob == 0) {
     outOfMemory();
     return 0;
@@ -144,7 +144,7 @@ function install(item: usize, blob: usize): usize {
     item = putBlob(item, keyData(), keyBytes(), hash, blob, KEEP_EXPIRY);
     if (item == 0) {
       dropBlob(blob);
-      abandon();
+      failReply();
       return 0;
     }
   }
@@ -156,9 +156,9 @@ function install(item: usize, blob: usize): usize {
 export function writeAt(item: usize, offset: u32, arg: usize): void {
   const bytes = argLength(arg);
   const old: u32 = item == 0 ? 0 : stringLength(item);
-  // A snapshot shares the value with the item, which decides whether it can grow where it lies.
+  // Preserve first: if the snapshot shares the blob, it cannot grow in place.
   if (item != 0) preserve(item);
-  // The job writes the argument too: once the string is longer, APPEND would find another end of it.
+  // The job also writes the argument, because rerunning APPEND would append to the lengthened string.
   if (bytes > SLICE || takesLong(item, old, max(old, offset + bytes))) {
     startEdit(item, offset + bytes, arg, offset);
     return;
@@ -180,7 +180,7 @@ function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
   if (length < old) length = old;
   let blob: usize = 0;
   let done: u32 = 0;
-  // Until the job has ended, the value is as it was, also for a snapshot (engine/snapshot/copy-on-write.ts): it may only grow in place.
+  // A snapshot must see the old value until the job ends, so only writes past its end may happen in place.
   const grows = arg == 0 || offset >= old;
   if (item != 0) preserve(item);
   if (item != 0 && (flagsOf(item) & SEPARATE) != 0 && grows && canGrowInPlace(item, length)) {
@@ -188,7 +188,7 @@ function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
     done = old;
   } else {
     const size = BLOB_HEADER + length + (old == 0 ? 0 : slack(length));
-    if (makeRoom(size)) blob = takeRun(size, 0);
+    if (makeSpace(size)) blob = allocateRun(size, 0);
     item = findKey();
     if (blob != 0) formatBlob(blob, 0);
   }
@@ -221,7 +221,7 @@ export const EDIT_RERUN: u32 = 2;
 export function stepEdit(job: EditJob): u32 {
   const item = findKey();
   if (holder(item) != job.oldHolder) {
-    // The key expired or was given up meanwhile: begin anew with what is there now.
+    // The key expired or was evicted between steps: restart.
     if (job.blob != job.oldHolder) dropBlob(job.blob);
     return EDIT_RERUN;
   }

@@ -1,14 +1,14 @@
-/** GET, STRLEN, GETDEL, GETEX, GETSET, and one key's part of MGET. */
+/** GET, STRLEN, GETDEL, GETEX and one key of MGET. command/key.ts finds the item; wire/resp.ts writes the reply. */
 import { PERSIST, wordOf } from "../../base/words";
 import { argc, argData, argLength, firstArg, hash, nextArg, root } from "../../command/context";
 import { syntaxError, wrongType } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
 import { findKey, readKey } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
 import { expire, EXPIRED_NOW } from "../../keyspace/expire";
 import { blobOfItem, EXPIRY_FIELDS, flagsOf, itemBytes, SEPARATE } from "../../keyspace/item";
-import { clearExpiry, findToRead, lastPlace, noteChange, removeItem } from "../../keyspace/keys";
+import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { bulk, bulkOfBlob, integer, nil } from "../../wire/resp";
 import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
@@ -19,7 +19,7 @@ export function replyString(item: usize): void {
   else bulk(stringData(item), stringLength(item));
 }
 
-/** Replies with the value of an item, 0 for none; false when it is no string. */
+/** Replies with an item's value, or nil if `item` is 0. Returns false after a WRONGTYPE reply. */
 export function replyStringOrNil(item: usize): bool {
   if (item == 0) {
     nil();
@@ -44,7 +44,7 @@ export function strlen(): void {
   else integer(stringLength(item));
 }
 
-/** One key of MGET: what is not a string counts as not there. */
+/** One key of MGET. A non-string counts as missing. */
 export function mgetOne(key: usize, keyHash: u64): void {
   const item = findToRead(root, argData(key), argLength(key), keyHash);
   if (item == 0 || !isString(item)) nil();
@@ -58,7 +58,7 @@ export function mgetPart(): void {
 export function getdel(): void {
   const item = readKey();
   if (!replyStringOrNil(item) || item == 0) return;
-  removeItem(root, lastPlace(), hash, item);
+  removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_DEL);
 }
 
@@ -83,7 +83,7 @@ export function getex(): void {
     }
     arg = nextArg(arg);
   }
-  if (unit >= 0) makeRoomForExpiry();
+  if (unit >= 0) makeSpaceForExpiry();
   const item = readKey();
   if (item == 0) {
     nil();
@@ -99,13 +99,13 @@ export function getex(): void {
   if (persist) {
     if (clearExpiry(root, item)) noteChange(NOTE_PERSIST);
   } else if (unit >= 0) {
-    const outcome = expire(item, lastPlace(), hash, expiryTime);
+    const outcome = expire(item, lastSlot(), hash, expiryTime);
     noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
   }
 }
 
-/** A key that gets its first time to expire may have to move to a larger block. */
-function makeRoomForExpiry(): void {
+/** An item's first expiry may move it to a larger block. */
+function makeSpaceForExpiry(): void {
   const item = findKey();
-  if (item != 0) makeRoom(itemBytes(item) + EXPIRY_FIELDS);
+  if (item != 0) makeSpace(itemBytes(item) + EXPIRY_FIELDS);
 }

@@ -14,15 +14,15 @@ import {
 } from "../../generated/texts";
 import { Job, JOB_LCS, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { give, takeWork } from "../../memory/heap";
+import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
-import { abandon } from "../../wire/reply";
+import { failReply } from "../../wire/reply";
 import { array, bulkOfBlob, integer, map, text } from "../../wire/resp";
 import { NOT_A_STRING, readOperand } from "./operand";
 
 /** Cells or moves of a step. */
 const STEP: u32 = SLICE / 4;
-/** What the options ask for. */
+/** The parsed options. */
 let wantsIndexes: bool = false;
 let wantsLength: bool = false;
 let wantsMatchLength: bool = false;
@@ -114,7 +114,7 @@ function isLongWord(arg: usize, length: u32, head: u64, tail: u32): bool {
   return (load<u64>(data) | 0x2020202020202020) == head && (rest | lower) == tail;
 }
 
-/** Finds both strings; false when one is something else. */
+/** Looks up both operands. Returns false if one is not a string. */
 function openStrings(): bool {
   const aOperand = readOperand(firstArg, command == LCS_VALUES);
   if (aOperand == NOT_A_STRING) return false;
@@ -138,7 +138,7 @@ function enter(space: Space): void {
 
 /** A work space with a copy of the strings; null when there is no memory for it. */
 function newSpace(tableBytes: u32): Space | null {
-  const block = takeWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
+  const block = allocateWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
   if (block == 0) return null;
   memory.fill(block, 0, SPACE_HEADER);
   memory.copy(block + SPACE_HEADER, a, aLength);
@@ -192,7 +192,7 @@ export function stepLcs(job: LcsJob): bool {
 
 function dropSpace(space: Space): void {
   if (space.result != 0) dropBlob(space.result);
-  give(changetype<usize>(space));
+  free(changetype<usize>(space));
 }
 
 /** A step of the current phase; true when the reply is complete. */
@@ -263,9 +263,9 @@ function beginWalk(space: Space): void {
   startWalk(space);
   if (wantsIndexes || wantsLength) return;
   const length = total();
-  const blob = takeWork(BLOB_HEADER + length);
+  const blob = allocateWork(BLOB_HEADER + length);
   if (blob == 0) {
-    abandon();
+    failReply();
     space.i = 0;
     return;
   }
@@ -285,7 +285,7 @@ function startWalk(space: Space): void {
   space.open = 0;
 }
 
-/** Goes back through the table for up to STEP moves; true at its beginning. */
+/** Backtracks through the table for up to STEP moves. Returns true when done. */
 function walk(space: Space): bool {
   let budget: i32 = STEP;
   let i = space.i;

@@ -1,4 +1,4 @@
-/** MSETNX: all pairs or none. The framer sees to it that no key is without a value. */
+/** MSETNX: sets all pairs or none. The framer has checked that every key has a value. */
 import { argc, argData, argLength, firstArg, nextArg, root } from "../../command/context";
 import { hashOf } from "../../index/hash";
 import { find } from "../../keyspace/keys";

@@ -1,23 +1,23 @@
-/** Writing whole values: SET, SETNX, SETEX, PSETEX, and one pair of MSET. */
+/** SET, SETNX, SETEX, PSETEX, GETSET and one pair of MSET. value.ts stores the value; wire/resp.ts writes the reply. */
 import { GET as GET_WORD, KEEPTTL, NX, wordOf, XX } from "../../base/words";
 import { adoptBlob, argc, argData, argLength, firstArg, hash, isExternal, nextArg, root } from "../../command/context";
 import { outOfMemory, syntaxError } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
 import { findKey, keyBytes, readKey } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SET, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
 import { find, noteChange, noteChangeOf } from "../../keyspace/keys";
 import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { noteKey } from "../../notify";
-import { abandon } from "../../wire/reply";
+import { failReply } from "../../wire/reply";
 import { boolean, nil, ok } from "../../wire/resp";
 import { replyStringOrNil } from "./get";
 import { itemSize, KEEP_EXPIRY, NO_EXPIRY, putBlob, putString } from "./value";
 
-/** Makes room for the key `key` with the value `value`; replies with an error when there is none. */
-function roomFor(key: usize, value: usize, expires: bool): bool {
-  if (makeRoom(itemSize(argLength(key), argLength(value), expires))) return true;
+/** Makes space for a key and value. Returns false after an out-of-memory reply. */
+function makeSpaceFor(key: usize, value: usize, expires: bool): bool {
+  if (makeSpace(itemSize(argLength(key), argLength(value), expires))) return true;
   outOfMemory();
   return false;
 }
@@ -32,14 +32,14 @@ export function putArgument(item: usize, key: usize, keyHash: u64, value: usize,
   } else {
     fresh = putString(item, argData(key), argLength(key), keyHash, argData(value), argLength(value), expiry);
   }
-  if (fresh == 0) abandon();
+  if (fresh == 0) failReply();
   return fresh != 0;
 }
 
 export function set(): void {
   const value = nextArg(firstArg);
   if (argc == 2) {
-    if (!roomFor(firstArg, value, false)) return;
+    if (!makeSpaceFor(firstArg, value, false)) return;
     if (putArgument(findKey(), firstArg, hash, value, NO_EXPIRY)) {
       noteChange(NOTE_SET);
       ok();
@@ -78,7 +78,7 @@ function setWithOptions(value: usize): void {
   }
   const expiryTime = unit >= 0 ? readExpiry(time, unit, INVALID_EXPIRE_SET) : NO_EXPIRY;
   if (expiryTime == INVALID_TIME) return;
-  if (!roomFor(firstArg, value, unit >= 0 || keep)) return;
+  if (!makeSpaceFor(firstArg, value, unit >= 0 || keep)) return;
 
   const item = wantsOld ? readKey() : findKey();
   if (wantsOld && !replyStringOrNil(item)) return;
@@ -95,7 +95,7 @@ function setWithOptions(value: usize): void {
 
 export function setnx(): void {
   const value = nextArg(firstArg);
-  if (!roomFor(firstArg, value, false)) return;
+  if (!makeSpaceFor(firstArg, value, false)) return;
   const item = findKey();
   if (item == 0) {
     if (!putArgument(0, firstArg, hash, value, NO_EXPIRY)) return;
@@ -117,18 +117,18 @@ function setWithTime(unit: u32, invalid: u32): void {
   const value = nextArg(time);
   const expiryTime = readExpiry(time, unit, invalid);
   if (expiryTime == INVALID_TIME) return;
-  if (!roomFor(firstArg, value, true)) return;
+  if (!makeSpaceFor(firstArg, value, true)) return;
   if (!putArgument(findKey(), firstArg, hash, value, expiryTime)) return;
   noteChange(NOTE_SET);
   noteKey(NOTE_EXPIRE);
   ok();
 }
 
-/** One pair of MSET or MSETNX; false when there is no memory, and the reply has been given up. */
+/** One pair of MSET or MSETNX. Returns false if out of memory; the reply then becomes an error. */
 export function msetOne(key: usize, keyHash: u64): bool {
   const value = nextArg(key);
-  if (!makeRoom(itemSize(argLength(key), argLength(value), false))) {
-    abandon();
+  if (!makeSpace(itemSize(argLength(key), argLength(value), false))) {
+    failReply();
     return false;
   }
   const item = find(root, argData(key), argLength(key), keyHash);
@@ -139,7 +139,7 @@ export function msetOne(key: usize, keyHash: u64): bool {
 
 export function getset(): void {
   const value = nextArg(firstArg);
-  if (!makeRoom(itemSize(keyBytes(), argLength(value), false))) {
+  if (!makeSpace(itemSize(keyBytes(), argLength(value), false))) {
     outOfMemory();
     return;
   }

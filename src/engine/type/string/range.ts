@@ -3,7 +3,7 @@ import { lastInteger, readInteger } from "../../command/arguments";
 import { argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, readKey } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import { OFFSET_OUT_OF_RANGE, STRING_TOO_LONG } from "../../generated/texts";
 import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
@@ -26,7 +26,7 @@ export function getrange(): void {
     return;
   }
   const length: i64 = item == 0 ? 0 : stringLength(item);
-  // Both before the beginning and the wrong way round is nothing, even where clamping would leave a byte.
+  // Reversed negative bounds give an empty string, even where clamping would leave a byte.
   if (start < 0 && end < 0 && start > end) {
     bulk(0, 0);
     return;
@@ -83,7 +83,7 @@ export function append(): void {
     if (allowsLength(length, argLength(value))) writeAt(item, length, value);
     return;
   }
-  if (!makeRoom(itemSize(keyBytes(), argLength(value), false))) {
+  if (!makeSpace(itemSize(keyBytes(), argLength(value), false))) {
     outOfMemory();
     return;
   }

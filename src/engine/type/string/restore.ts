@@ -1,12 +1,14 @@
 /**
- * RESTORE: makes a key of what DUMP has returned, here or in Redis. The checksum of megabytes is computed in steps.
+ * RESTORE: creates a key from a DUMP payload, ours or Redis's. A large payload's checksum is computed in steps.
  */
 import { ABSTTL, FREQ, IDLETIME, REPLACE, wordOf } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
-import { argc, argData, argLength, clock, firstArg, hash, nextArg, now, root, toOwnTime } from "../../command/context";
+import {
+  argc, argData, argLength, clock, firstArg, hash, nextArg, now, root, toEngineTime,
+} from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
-import { makeRoom } from "../../eviction/room";
+import { makeSpace } from "../../eviction/reclaim";
 import {
   BAD_PAYLOAD, BUSY_KEY, INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL, NO_HASHES, NO_LISTS, NO_MODULES, NO_SETS,
   NO_SORTED_SETS, NO_STREAMS, WRONG_PAYLOAD,
@@ -14,19 +16,19 @@ import {
 import { Job, JOB_RESTORE, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
 import { COUNT_MASK, COUNT_ONE, flagsOf, INLINE_ITEM_MAX, setAccessClock, setFlags } from "../../keyspace/item";
-import { lastPlace, noteChange, removeItem } from "../../keyspace/keys";
+import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_RESTORE } from "../../layout/note";
 import { RDB_KEY_META, RDB_STRING } from "../../layout/rdb";
-import { takeRun } from "../../memory/heap";
+import { allocateRun } from "../../memory/heap";
 import { crc64 } from "../../snapshot/rdb/crc64";
-import { lastStringData, lastStringLength, openPiece, readBody, readByte, readHead } from "../../snapshot/rdb/read";
+import { lastStringData, lastStringLength, openChunk, readBody, readByte, readHead } from "../../snapshot/rdb/read";
 import { beginSkip, KEY_META_LAYOUT, skip } from "../../snapshot/rdb/skip";
 import { ok } from "../../wire/resp";
 import { FOOTER } from "./dump";
 import { itemSize, NO_EXPIRY, putBlob, putString } from "./value";
 
-/** What the options say. */
+/** The parsed options. */
 let replaces: bool = false;
 let isAbsolute: bool = false;
 let idleSeconds: i64 = -1;
@@ -99,7 +101,7 @@ function readOptions(): bool {
   return true;
 }
 
-/** How long ago or how often the key has been used. */
+/** Parses the value of IDLETIME or FREQ. */
 function readUse(word: u64, arg: usize): bool {
   if (!readInteger(arg)) return false;
   if (word == IDLETIME) {
@@ -119,11 +121,11 @@ function readExpiry(): bool {
     error(INVALID_TTL);
     return false;
   }
-  if (expiry != 0) expiry = isAbsolute ? toOwnTime(expiry) : expiry + now;
+  if (expiry != 0) expiry = isAbsolute ? toEngineTime(expiry) : expiry + now;
   return true;
 }
 
-/** Goes on when the payload's checksum is known. Redis writes 0 when it is told to make none. */
+/** Verifies the payload against `crc` and restores it. Redis stores 0 if checksums are disabled. */
 function check(crc: u64): void {
   const from = argData(payload());
   const bytes = argLength(payload());
@@ -144,16 +146,16 @@ function check(crc: u64): void {
   put();
 }
 
-/** What modules of Redis keep of the key may stand before it. */
+/** Reads the type byte, skipping any Redis module metadata before it. */
 function readType(from: usize, end: usize): u32 {
-  openPiece(from, end);
+  openChunk(from, end);
   const type = readByte();
   if (type != RDB_KEY_META) return type;
   beginSkip(KEY_META_LAYOUT);
   return skip(end) ? readByte() : type;
 }
 
-/** By the numbers of rdb.h. */
+/** The error for an unsupported type, numbered as in rdb.h. */
 function problemOf(type: u32): u32 {
   switch (type) {
     case 1: case 10: case 14: case 18: return NO_LISTS;
@@ -169,11 +171,11 @@ function problemOf(type: u32): u32 {
 /** Sets the key to the string whose head has been read. */
 function put(): void {
   const isShort = lastStringLength() <= INLINE_ITEM_MAX;
-  if (!makeRoom(isShort ? itemSize(keyBytes(), lastStringLength(), expiry != 0) : BLOB_HEADER + lastStringLength())) {
+  if (!makeSpace(isShort ? itemSize(keyBytes(), lastStringLength(), expiry != 0) : BLOB_HEADER + lastStringLength())) {
     outOfMemory();
     return;
   }
-  const blob = isShort ? 0 : takeRun(BLOB_HEADER + lastStringLength(), 0);
+  const blob = isShort ? 0 : allocateRun(BLOB_HEADER + lastStringLength(), 0);
   if (!isShort && blob == 0) {
     outOfMemory();
     return;
@@ -188,14 +190,15 @@ function put(): void {
   if (expiry != 0 && expiry <= now) {
     if (blob != 0) dropBlob(blob);
     if (old != 0) {
-      removeItem(root, lastPlace(), hash, old);
+      removeItem(root, lastSlot(), hash, old);
       noteChange(NOTE_DEL);
     }
     ok();
     return;
   }
   const item = blob == 0
-    ? putString(old, keyData(), keyBytes(), hash, lastStringData(), lastStringLength(), expiry == 0 ? NO_EXPIRY : expiry)
+    ? putString(old, keyData(), keyBytes(), hash, lastStringData(), lastStringLength(),
+      expiry == 0 ? NO_EXPIRY : expiry)
     : putLong(old, blob);
   if (item == 0) {
     outOfMemory();
@@ -207,14 +210,14 @@ function put(): void {
 }
 
 function putLong(old: usize, blob: usize): usize {
-  // What was not compressed still lies in the payload.
+  // An uncompressed string is still in the payload.
   if (lastStringData() != blobData(blob)) memory.copy(blobData(blob), lastStringData(), lastStringLength());
   const item = putBlob(old, keyData(), keyBytes(), hash, blob, expiry);
   if (item == 0) dropBlob(blob);
   return item;
 }
 
-/** Accesses are counted up to 3 here, and times of access go back a day and a half. */
+/** Applies IDLETIME and FREQ, clamped to what an item can store: about 36 hours and 3 accesses. */
 function noteUse(item: usize): void {
   if (idleSeconds >= 0) setAccessClock(item, clock - <u32>min<i64>(idleSeconds, 0x1ffff));
   if (frequency >= 0) setFlags(item, (flagsOf(item) & ~COUNT_MASK) | (<u32>min<i64>(frequency, 3) * COUNT_ONE));

@@ -1,6 +1,6 @@
 /**
- * String values. Short ones lie in their item, behind the key; long ones in a blob (keyspace/blob.ts). A value is
- * replaced in place when it needs the same size of block, which is what most writes to a cache do.
+ * Stores string values: short ones in the item, after the key, and long ones in a blob (keyspace/blob.ts). A value is
+ * overwritten in place if it needs the same size class, as most cache writes do.
  */
 import { copyBytes } from "../../base/bytes";
 import { clock, database, root } from "../../command/context";
@@ -11,11 +11,11 @@ import {
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";
-import { give, takeItem, takeRun } from "../../memory/heap";
+import { allocateItem, allocateRun, free } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
 
-/** In place of a time to expire: none, or the one that the key has. */
+/** Special expiry values: none, and keep the key's current one. */
 export const NO_EXPIRY: i64 = 0;
 export const KEEP_EXPIRY: i64 = i64.MIN_VALUE;
 
@@ -42,8 +42,8 @@ export function itemSize(keyBytes: u32, length: u32, expires: bool): u32 {
 }
 
 /**
- * Sets the key, found as `item` (0: not there), to a string; `value` 0 means zero bytes. Returns the item, 0 when there
- * is no memory for it; the key is then as it was.
+ * Sets the key, found as `item` (or 0), to a string; `value` 0 fills it with zeros. Returns the item, or 0 if out of
+ * memory, in which case the key is unchanged.
  */
 export function putString(
   item: usize, key: usize, keyBytes: u32, hash: u64, value: usize, length: u32, expiry: i64,
@@ -64,7 +64,7 @@ export function putString(
   const expires = expiry != NO_EXPIRY;
   const base = overhead(keyBytes, expires);
   if (base + length <= INLINE_ITEM_MAX) {
-    const fresh = takeItem(base + length);
+    const fresh = allocateItem(base + length);
     if (fresh == 0) return 0;
     formatItem(fresh, TYPE_STRING | (expires ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
     setInlineLength(fresh, length);
@@ -72,13 +72,13 @@ export function putString(
     else memory.fill(fresh + base, 0, length);
     return linkItem(root, item, fresh, hash, expiry) ? fresh : 0;
   }
-  const blob = takeRun(BLOB_HEADER + length, 0);
+  const blob = allocateRun(BLOB_HEADER + length, 0);
   if (blob == 0) return 0;
   formatBlob(blob, length);
   if (value != 0) memory.copy(blobData(blob), value, length);
   else memory.fill(blobData(blob), 0, length);
   const fresh = putBlob(item, key, keyBytes, hash, blob, expiry);
-  if (fresh == 0) give(blob);
+  if (fresh == 0) free(blob);
   return fresh;
 }
 
@@ -86,7 +86,7 @@ export function putString(
 export function putBlob(item: usize, key: usize, keyBytes: u32, hash: u64, blob: usize, expiry: i64): usize {
   if (expiry == KEEP_EXPIRY) expiry = expiryOrNone(item);
   const expires = expiry != NO_EXPIRY;
-  const fresh = takeItem(overhead(keyBytes, expires) + 4);
+  const fresh = allocateItem(overhead(keyBytes, expires) + 4);
   if (fresh == 0) return 0;
   const flags = TYPE_STRING | SEPARATE | (expires ? HAS_EXPIRY_FIELDS : 0);
   formatItem(fresh, flags, database, key, keyBytes, clock);
@@ -102,7 +102,7 @@ function expiryOrNone(item: usize): i64 {
 @inline
 function fitsInPlace(item: usize, keyBytes: u32, length: u32, expiry: i64): bool {
   const flags = flagsOf(item);
-  // With an extension the item is another protocol's: what replaces it is plain.
+  // A RESP write drops memcached's extension, so such an item cannot be reused.
   if ((flags & (TYPE_MASK | SEPARATE | HAS_EXTENSION)) != TYPE_STRING) return false;
   const fields = (flags & HAS_EXPIRY_FIELDS) != 0;
   if (expiry > NO_EXPIRY && !fields) return false;

@@ -1,4 +1,6 @@
-/** Heads of binary requests (layout/memcached-binary.ts): each becomes a frame, which a value may have to be added to. */
+/**
+ * Builds a frame from a binary request's header, extras and key (layout/memcached-binary.ts). framer.ts adds the value.
+ */
 import { Pair, pair } from "../../base/pair";
 import {
   MC_BINARY_DELETE, MC_BINARY_DELTA, MC_BINARY_GAT, MC_BINARY_GET, MC_BINARY_LOCAL, MC_BINARY_REFUSED, MC_BINARY_STATUS,
@@ -17,13 +19,13 @@ import { addOptions, beginKeyed, routeMemcached } from "./frame";
 import { CLOSING, FRAMED_VALUE, isTooLarge, swallow } from "./pending";
 import * as B from "../../layout/memcached-binary";
 
-/** More must come before a head can be understood. */
+/** The header, extras or key are incomplete. */
 export const BINARY_UNFINISHED: u32 = 102;
-/** Name and password are not longer. */
+/** Maximum bytes of user name and password. */
 const SASL_MAX: u32 = 1024;
 const NOT_MADE: u32 = 0xffffffff;
 
-// The head that is being read.
+// The header being parsed.
 let head: usize = 0;
 let opcode: u32 = 0;
 let extras: u32 = 0;
@@ -35,7 +37,7 @@ function big32(at: usize): u32 {
   return bswap<u32>(load<u32>(at));
 }
 
-/** A time to expire. It has no sign here, so none has passed; one beyond 2038 is as late as options can say. */
+/** Reads an expiry. It is unsigned here but signed in a frame's options, so times after 2038 are clamped. */
 @inline
 function timeAt(at: usize): u32 {
   return min<u32>(big32(at), <u32>i32.MAX_VALUE);
@@ -46,7 +48,9 @@ function keyAt(): usize {
   return head + B.BINARY_HEADER + extras;
 }
 
-/** Frames the head at `at`. Returns FRAMED_..., or BINARY_UNFINISHED. */
+/**
+ * Frames the request at `at`, up to its value. Returns (FRAMED_... or BINARY_UNFINISHED, end of the input consumed).
+ */
 export function binaryHead(connection: usize, at: usize, end: usize): Pair {
   if (end - at < B.BINARY_HEADER) return pair(BINARY_UNFINISHED, <u32>at);
   head = at;
@@ -69,8 +73,8 @@ function isAllowed(connection: usize): bool {
   return (opcode >= B.BINARY_SASL_LIST && opcode <= B.BINARY_SASL_STEP) || opcode == B.BINARY_VERSION;
 }
 
-/** The opcode without its Q. */
-function loud(): u32 {
+/** The non-quiet variant of the opcode. */
+function nonQuietOpcode(): u32 {
   if (opcode == B.BINARY_GETQ) return B.BINARY_GET;
   if (opcode == B.BINARY_GETKQ) return B.BINARY_GETK;
   if (opcode == B.BINARY_GATQ) return B.BINARY_GAT;
@@ -80,10 +84,10 @@ function loud(): u32 {
   return opcode;
 }
 
-/** Whether extras, key and value are as the opcode wants them. */
+/** Whether the lengths of extras, key and value are valid for the opcode. */
 function isRequest(): bool {
   const bare = extras == 0 && body == 0;
-  switch (loud()) {
+  switch (nonQuietOpcode()) {
     case B.BINARY_GET:
     case B.BINARY_GETK:
     case B.BINARY_DELETE: return extras == 0 && keyBytes != 0 && body == keyBytes;
@@ -110,7 +114,7 @@ function isRequest(): bool {
 }
 
 function frameRequest(connection: usize): u32 {
-  const code = loud();
+  const code = nonQuietOpcode();
   const quiet: u32 = code != opcode ? MC_QUIET : 0;
   switch (code) {
     case B.BINARY_GET: return frameGet(connection, MC_BINARY_GET, quiet | MC_WITH_VALUE);

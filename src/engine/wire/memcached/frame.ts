@@ -1,4 +1,4 @@
-/** Frames of memcached's protocols (layout/memcached.ts): how they are built, and where they go. */
+/** Builds and routes frames for the memcached protocols (layout/memcached.ts). */
 import { argLength } from "../../command/context";
 import { MC_AUTH, MC_BINARY_LOCAL, MC_LOCAL, MC_TEXT } from "../../generated/commands";
 import { hashOf } from "../../index/hash";
@@ -26,7 +26,7 @@ export function beginKeyed(connection: usize, command: u32, key: usize, keyBytes
   writeArgument(key, keyBytes);
 }
 
-/** Adds the options: `bytes` bytes, all 0, at the address that is returned. */
+/** Appends a zeroed options argument of `bytes` bytes, and returns its address. */
 @inline
 export function addOptions(connection: usize, bytes: u32): usize {
   const at = writeAt + 4;
@@ -42,7 +42,7 @@ export function countArgument(connection: usize): void {
   store<u32>(connection, load<u32>(connection, CONN_ARGC) + 1, CONN_ARGC);
 }
 
-/** Sends the finished frame on its way; returns FRAMED_.... */
+/** Stages the finished frame, or hands it to the acceptor. Returns FRAMED_... */
 export function routeMemcached(connection: usize): u32 {
   const f = framer();
   const id: u32 = load<u16>(connection, CONN_COMMAND);
@@ -86,7 +86,7 @@ export function answer(connection: usize, text: u32): u32 {
   return routeMemcached(connection);
 }
 
-/** Leaves a line to the acceptor. */
+/** Hands a line to the acceptor to answer. */
 export function leaveToAcceptor(connection: usize, line: usize, length: u32): u32 {
   beginKeyed(connection, MC_LOCAL, line, length);
   return routeMemcached(connection);

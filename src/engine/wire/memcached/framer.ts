@@ -1,11 +1,11 @@
 /**
- * Finds requests in the bytes of a connection that speaks memcached and makes frames of them. The first byte tells which
- * of its protocols. It goes on where the last read ended, whatever byte that was:
+ * Parses a memcached connection's input into frames. The first byte selects the text or the binary protocol. A read may
+ * end at any byte:
  *
- *   - an unfinished line, or the unfinished head of a binary request, is carried over and put in front of the next read;
+ *   - an unfinished line, or the unfinished head of a binary request, is carried over to the next read;
  *   - a long line, which only a `get` has, is gathered in a block until it is whole;
  *   - a value that has not arrived in full waits in the request's block;
- *   - a `get` whose keys there is no room for goes on with the next one.
+ *   - a `get` that fills the staging area resumes at its next key.
  */
 import { copyBytes } from "../../base/bytes";
 import { firstOf, secondOf } from "../../base/pair";
@@ -19,12 +19,12 @@ import {
 import { MC_BAD_CHUNK, MC_META, MC_QUIET } from "../../layout/memcached";
 import { BINARY_REQUEST } from "../../layout/memcached-binary";
 import { SCRATCH_TEXT } from "../../layout/memory";
-import { give } from "../../memory/heap";
+import { free } from "../../memory/heap";
 import { keepCarry, takeCarry } from "../carry";
 import { dropArguments } from "../connections";
 import {
-  appendExternal, argumentRoom, beginExternal, closeExternal, EXTERNAL_MIN, forgetKept, frameAt, isExternalOpen,
-  isInHeap, keepRequest, moveWrite, resumeRequest, writeAt,
+  appendExternal, beginExternal, closeExternal, EXTERNAL_MIN, forgetKept, frameAt, isExternalOpen, isInHeap,
+  keepRequest, moveWrite, reserveArgument, resumeRequest, writeAt,
 } from "../request";
 import { beginFraming, closeBatches, framer } from "../staging";
 import { BINARY_UNFINISHED, binaryHead } from "./binary";
@@ -37,12 +37,12 @@ const QUIT: u32 = 0x74697571;
 /** Longest line that is carried over; memcached's limit for all but `get`. */
 const LINE_MAX: usize = 2048;
 
-/** Outcomes of reading a value; else FRAMED_... */
+/** Internal result, besides FRAMED_...: more input is needed. */
 const UNFINISHED: u32 = 101;
 
 let cursor: usize = 0;
 
-/** As `frameResp`. */
+/** Same contract as `frameResp`. */
 export function frameMemcached(connection: usize, id: u32, start: usize, end: usize): u32 {
   const f = beginFraming(connection, id);
   cursor = isLong(load<u32>(connection, CONN_ARGS_LEFT)) ? start : takeCarry(connection, start);
@@ -59,11 +59,11 @@ export function frameMemcached(connection: usize, id: u32, start: usize, end: us
       store<u32>(SCRATCH_TEXT, QUIT);
       result = leaveToAcceptor(connection, SCRATCH_TEXT, 4);
     } else {
-      // Also behind the last request: whoever comes next needs room for one.
+      // Checked even after the last request, because the next connection needs space for a frame.
       if (f.full != 0) return stop(FRAMED_FULL);
       if (cursor == end) return stop(FRAMED_ALL);
       if (state == SWALLOW) {
-        if (!passOver(connection, end)) return stop(FRAMED_ALL);
+        if (!discardInput(connection, end)) return stop(FRAMED_ALL);
         continue;
       }
       if (binary) result = readHead(connection, end);
@@ -75,7 +75,7 @@ export function frameMemcached(connection: usize, id: u32, start: usize, end: us
   }
 }
 
-/** The first byte tells the protocol. */
+/** Selects the protocol from the first byte. */
 function decide(connection: usize): void {
   store<u8>(connection, load<u8>(connection, CONN_FLAGS) & ~CONN_UNDECIDED, CONN_FLAGS);
   const protocol = load<u8>(cursor) == BINARY_REQUEST ? PROTOCOL_MEMCACHED_BINARY : PROTOCOL_MEMCACHED;
@@ -99,8 +99,8 @@ function broken(): u32 {
   return stop(FRAMED_BROKEN);
 }
 
-/** Takes bytes that nobody wants; false when not all of them have come. */
-function passOver(connection: usize, end: usize): bool {
+/** Discards the body of a refused request. Returns false if more of it is to come. */
+function discardInput(connection: usize, end: usize): bool {
   const left = load<u32>(connection, CONN_BYTES_LEFT);
   const take = min<u32>(left, <u32>(end - cursor));
   cursor += take;
@@ -153,13 +153,13 @@ function readHead(connection: usize, end: usize): u32 {
   return result;
 }
 
-/** The frame is complete but for its value, which follows; a line end follows it in the text protocol. */
+/** Starts reading the value that completes the frame. In the text protocol, CR LF follows it. */
 function beginValue(connection: usize, end: usize, length: u32, binary: bool): u32 {
   const left = binary ? length : length + 2;
   if (length > EXTERNAL_MIN) {
     if (!beginExternal(connection, length)) return tooLarge();
   } else {
-    if (!argumentRoom(connection, length)) return tooLarge();
+    if (!reserveArgument(connection, length)) return tooLarge();
     store<u32>(writeAt, length);
     moveWrite(writeAt + 4);
   }
@@ -173,7 +173,7 @@ function tooLarge(): u32 {
   return FRAMED_BROKEN;
 }
 
-/** Takes what is there of the value, of which `left` bytes are to come, the line end included. */
+/** Consumes the available bytes of the value. `left` is the number outstanding, including CR LF. */
 function readValue(connection: usize, end: usize, left: u32, binary: bool): u32 {
   const tail: u32 = binary ? 0 : 2;
   if (left > tail) {
@@ -181,7 +181,7 @@ function readValue(connection: usize, end: usize, left: u32, binary: bool): u32 
     if (isExternalOpen(connection)) {
       if (!appendExternal(connection, cursor, data, left - tail)) return tooLarge();
     } else {
-      if (!argumentRoom(connection, left)) return tooLarge();
+      if (!reserveArgument(connection, left)) return tooLarge();
       copyBytes(writeAt, cursor, data);
       moveWrite(writeAt + data);
     }
@@ -204,12 +204,12 @@ function readValue(connection: usize, end: usize, left: u32, binary: bool): u32 
   return (load<u32>(connection, CONN_BITS) & MC_BAD_CHUNK) != 0 ? refuseChunk(connection) : routeMemcached(connection);
 }
 
-/** The value did not end where it should have. */
+/** Refuses a value that is not followed by CR LF. */
 function refuseChunk(connection: usize): u32 {
   const bits = load<u32>(connection, CONN_BITS);
   const login = load<u16>(connection, CONN_COMMAND) == MC_AUTH;
   dropArguments(frameAt + FRAME_HEADER, load<u32>(connection, CONN_ARGC));
-  if (isInHeap()) give(frameAt);
+  if (isInHeap()) free(frameAt);
   forgetKept(connection);
   if ((bits & MC_QUIET) != 0 && (bits & MC_META) == 0) return FRAMED_ALL;
   return answer(connection, login ? MC_BAD_AUTH_END : BAD_CHUNK_TEXT);

@@ -1,7 +1,6 @@
 /**
- * Long lines: a `get` may name any number of keys. Such a line is gathered in a block, where unfinished lines are carried, and
- * framed when it is whole. Its line end stays in the input until the last key has been framed, so that there is always
- * something to come back for.
+ * Long lines: a `get` may name any number of keys. The line is collected in the carry block and framed once complete.
+ * Its newline stays unconsumed until the last key is framed, so that the host calls the framer again.
  *
  *   CONN_CARRY         the block
  *   CONN_CARRY_LENGTH  bytes of the line in it
@@ -11,12 +10,12 @@ import { Pair, pair } from "../../base/pair";
 import {
   CONN_ARGS_LEFT, CONN_BYTES_LEFT, CONN_CARRY, CONN_CARRY_LENGTH, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
 } from "../../layout/connection";
-import { extend, give, sizeOf, takeWork } from "../../memory/heap";
+import { allocateWork, extend, free, sizeOf } from "../../memory/heap";
 import { framer } from "../staging";
 import { KEYS, LONG_LINE, LONG_WHOLE } from "./pending";
 import { frameKeys, frameLine, nextUnframedKey, trimLine } from "./text";
 
-/** Of whole pages, so that it can be extended. */
+/** Large enough to be a page run, which can grow in place. */
 const FIRST_BYTES: u32 = 65536;
 
 @inline
@@ -24,13 +23,13 @@ export function isLong(state: u32): bool {
   return state >= LONG_LINE;
 }
 
-/** What follows belongs to a long line. `state`: LONG_LINE, or LONG_KEYS when its first keys have been framed. */
+/** Starts a long line. `state` is LONG_LINE, or LONG_KEYS if its first keys are already framed. */
 export function beginLong(connection: usize, state: u32): void {
   store<u32>(connection, state, CONN_ARGS_LEFT);
   store<u32>(connection, 0, CONN_CARRY_LENGTH);
 }
 
-/** Takes what has come of the line, and frames it when it is whole. Returns FRAMED_... */
+/** Collects input, and frames the line once it is complete. Returns (FRAMED_..., end of the input consumed). */
 export function frameLong(connection: usize, at: usize, end: usize): Pair {
   const state = load<u32>(connection, CONN_ARGS_LEFT);
   let newline = at;
@@ -50,30 +49,30 @@ export function frameLong(connection: usize, at: usize, end: usize): Pair {
     return pair(result == FRAMED_ALL ? FRAMED_FULL : result, <u32>newline);
   }
   store<u32>(connection, 0, CONN_CARRY);
-  give(line);
+  free(line);
   return pair(result, <u32>newline + 1);
 }
 
-/** Adds bytes to the block; false when it can't take them. */
+/** Appends to the block. Returns false if over the limit or out of memory. */
 function gather(connection: usize, from: usize, bytes: u32): bool {
   const length = load<u32>(connection, CONN_CARRY_LENGTH);
-  if (<u64>length + bytes > <u64>framer().maxHeld || !makeRoom(connection, length, bytes)) return false;
+  if (<u64>length + bytes > <u64>framer().maxHeld || !makeSpace(connection, length, bytes)) return false;
   memory.copy(load<u32>(connection, CONN_CARRY) + length, from, bytes);
   store<u32>(connection, length + bytes, CONN_CARRY_LENGTH);
   return true;
 }
 
-function makeRoom(connection: usize, length: u32, bytes: u32): bool {
+function makeSpace(connection: usize, length: u32, bytes: u32): bool {
   const block: usize = load<u32>(connection, CONN_CARRY);
-  const room: u32 = block == 0 ? 0 : sizeOf(block);
-  if (length + bytes <= room) return true;
-  const size = max<u32>(max<u32>(FIRST_BYTES, room * 2), length + bytes);
+  const capacity: u32 = block == 0 ? 0 : sizeOf(block);
+  if (length + bytes <= capacity) return true;
+  const size = max<u32>(max<u32>(FIRST_BYTES, capacity * 2), length + bytes);
   if (block != 0 && extend(block, size)) return true;
-  const larger = takeWork(size);
+  const larger = allocateWork(size);
   if (larger == 0) return false;
   if (block != 0) {
     memory.copy(larger, block, length);
-    give(block);
+    free(block);
   }
   store<u32>(connection, <u32>larger, CONN_CARRY);
   return true;

@@ -1,4 +1,4 @@
-/** Lines of memcached's meta commands: mg, ms, md, ma, me. Their flags are read here; replies repeat them in order. */
+/** Parses memcached's meta commands: mg, ms, md, ma, me. Frames keep the flags' text, which replies echo in order. */
 import { decodeBase64 } from "../../base/base64";
 import { parsedSigned, parsedUnsigned, readCSigned, readCUnsigned } from "../../base/c-number";
 import {
@@ -17,9 +17,9 @@ import { FRAMED_VALUE, isTooLarge, refuse, swallow } from "./pending";
 import { setTokenLength, tokenAt, tokenCount, tokenLength } from "./tokens";
 import * as Text from "../../generated/texts";
 
-/** Most words of a line. */
+/** Maximum tokens per line. */
 const WORDS_MAX: u32 = 19;
-/** Longest text of flags that is taken; a flag may be followed by letters that mean nothing. */
+/** Maximum total length of the flags. A flag may have trailing characters that are ignored. */
 const FLAGS_TEXT_MAX: usize = 2048;
 const OPAQUE_MAX: u32 = 32;
 
@@ -29,7 +29,7 @@ const D: u32 = 0x64;
 const A: u32 = 0x61;
 const E: u32 = 0x65;
 
-// What the flags of the line being read have said.
+// Parser state: the flags of the current line.
 let bits: u32 = 0;
 let failure: u32 = 0;
 let mode: u32 = 0;
@@ -100,7 +100,7 @@ function metaStore(connection: usize, end: usize): u32 {
   }
   if ((bits & MC_COMPARE) != 0 && (mode == MODE_SET || mode == MODE_REPLACE)) mode = MODE_CAS;
   if (isTooLarge(tokenLength(1), flags, <u32>length)) {
-    // A key that was to be set, in whatever way, goes.
+    // MODE_SET: the old value is deleted, whichever mode was requested.
     return refuse(connection, tokenAt(1), tokenLength(1), MODE_SET, 0, <u32>length + 2);
   }
   begin(connection, MC_META_STORE, 3, end);
@@ -122,7 +122,7 @@ function metaDebug(connection: usize): u32 {
   return routeMemcached(connection);
 }
 
-/** Reads the flags from word `first` on; `failure` is the text of what is wrong, 0 if nothing is. */
+/** Parses the flags from token `first` on. Sets `failure` to an error text, or to 0. */
 function readFlags(first: u32): void {
   bits = 0;
   failure = 0;
@@ -156,7 +156,7 @@ function readFlags(first: u32): void {
   if (failure == 0 && opaqueTooLong) failure = Text.MC_BAD_OPAQUE;
 }
 
-/** Reads one flag; false when there is none of that letter. */
+/** Parses one flag. Returns false for an unknown letter. */
 function readFlag(letter: u32, i: u32): bool {
   const at = tokenAt(i) + 1;
   const length = tokenLength(i) - 1;
@@ -222,7 +222,7 @@ function readNumber(at: usize, length: u32, wrong: u32): u64 {
   return 0;
 }
 
-/** From the letter of M to MODE_...; false when there is none of that letter. */
+/** Converts the M flag's letter to MODE_... Returns false for an unknown letter. */
 function readStoreMode(): bool {
   switch (mode) {
     case 0: mode = MODE_SET; return true;

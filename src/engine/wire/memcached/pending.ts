@@ -5,15 +5,15 @@ import { MC_BITS, MC_MODE, MC_STORE_OPTIONS } from "../../layout/memcached";
 import { framer } from "../staging";
 import { addOptions, beginKeyed, routeMemcached } from "./frame";
 
-/** What a request that has arrived in part waits for (CONN_ARGS_LEFT). */
+/** States, stored in CONN_ARGS_LEFT. DATA: reading a value. */
 export const DATA: u32 = 1;
-/** More keys of a `get`. */
+/** A `get` has more keys to frame. */
 export const KEYS: u32 = 2;
-/** The end of bytes that nobody wants. */
+/** Discarding the body of a refused request. */
 export const SWALLOW: u32 = 3;
-/** The connection's end, after an error. */
+/** Closing the connection after an error. */
 export const CLOSING: u32 = 4;
-/** More of a long line, or of its keys; or room for the keys of one that is whole (long-line.ts). */
+/** long-line.ts: collecting a line; collecting its remaining keys; complete, but waiting for staging space. */
 export const LONG_LINE: u32 = 5;
 export const LONG_KEYS: u32 = 6;
 export const LONG_WHOLE: u32 = 7;
@@ -21,14 +21,14 @@ export const LONG_WHOLE: u32 = 7;
 /** Flag in a framer's result: the frame still needs its value. The other 31 bits are the value's length. */
 export const FRAMED_VALUE: u32 = 0x80000000;
 
-/** What memcached counts of an item beside key and value. */
+/** Bytes that memcached counts per item besides key and value. */
 const ITEM_OVERHEAD: u32 = 48 + 8 + 1 + 2;
 
 export function isTooLarge(keyBytes: u32, flags: u32, length: u32): bool {
   return <u64>length + keyBytes + ITEM_OVERHEAD + (flags != 0 ? 4 : 0) > <u64>framer().memcachedItemMax;
 }
 
-/** Refuses a value that is too large: its `bytes` are passed over, and a key that was to be set to it goes. */
+/** Refuses an oversized value and discards its `bytes`. With MODE_SET, the shard deletes the key's old value. */
 export function refuse(connection: usize, key: usize, keyBytes: u32, mode: u32, bits: u32, bytes: u32): u32 {
   beginKeyed(connection, MC_REFUSED, key, keyBytes);
   const options = addOptions(connection, MC_STORE_OPTIONS);

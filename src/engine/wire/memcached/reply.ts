@@ -4,23 +4,23 @@ import { writeUnsigned } from "../../base/decimal";
 import { blobOfItem, flagsOf, keyLength, keyOf, SEPARATE } from "../../keyspace/item";
 import { TEXTS } from "../../layout/memory";
 import { stringData, stringLength } from "../../type/string/value";
-import { COPY_MAX, moveOut, out, refer, room } from "../reply";
+import { COPY_MAX, ensureSpace, moveOut, out, refer } from "../reply";
 
 const CRLF: u16 = 0x0a0d;
-/** Longest first line, but for the key. */
+/** Maximum length of the first line, excluding the key. */
 const LINE_MAX: u32 = 128;
 
 /** A constant text. */
 export function line(id: u32): void {
   const entry = TEXTS + (id << 2);
   const length: u32 = load<u16>(entry, 2);
-  if (!room(length)) return;
+  if (!ensureSpace(length)) return;
   copyBytes(out, TEXTS + load<u16>(entry), length);
   moveOut(out + length);
 }
 
 export function numberLine(n: u64): void {
-  if (!room(32)) return;
+  if (!ensureSpace(32)) return;
   const at = writeUnsigned(out, n);
   store<u16>(at, CRLF);
   moveOut(at + 2);
@@ -31,7 +31,7 @@ export function writeValue(item: usize, flags: u32, withCas: bool, cas: u64): vo
   const keyBytes = keyLength(item);
   const length = stringLength(item);
   const copies = length <= COPY_MAX;
-  if (!room(keyBytes + LINE_MAX + (copies ? length : 0))) return;
+  if (!ensureSpace(keyBytes + LINE_MAX + (copies ? length : 0))) return;
   let at = out;
   store<u64>(at, 0x2045554c4156); // VALUE and a space
   at += 6;
@@ -55,20 +55,20 @@ export function writeValue(item: usize, flags: u32, withCas: bool, cas: u64): vo
   writeData(item, length);
 }
 
-/** A value and a line end. There is room for it if it is copied. */
+/** Writes a value and CR LF. The caller has reserved space if the value is short enough to be copied. */
 export function writeData(item: usize, length: u32): void {
   if (length <= COPY_MAX) {
     copyBytes(out, stringData(item), length);
     moveOut(out + length);
   } else {
     referValue(item, length);
-    if (!room(2)) return;
+    if (!ensureSpace(2)) return;
   }
   store<u16>(out, CRLF);
   moveOut(out + 2);
 }
 
-/** A long value, which stays where it is. */
+/** Adds a long value by reference. */
 export function referValue(item: usize, length: u32): void {
   assert((flagsOf(item) & SEPARATE) != 0);
   refer(stringData(item), length, blobOfItem(item));

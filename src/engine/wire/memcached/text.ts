@@ -25,9 +25,9 @@ import { FRAMED_VALUE, isTooLarge, KEYS, refuse } from "./pending";
 import { tokenAt, tokenCount, tokenize, tokenLength, tokenWord } from "./tokens";
 
 const LENGTH_MAX: i64 = 0x7fffffff - 2;
-/** A password is not longer. */
+/** Maximum bytes of user name and password. */
 const AUTH_MAX: u64 = 1024;
-/** Longest line that the acceptor is asked about. */
+/** Maximum length of a line handed to the acceptor. */
 const LOCAL_MAX: usize = 2048;
 
 const NOREPLY: u64 = 0x796c7065726f6e;
@@ -51,7 +51,7 @@ const VERSION: u64 = 0x6e6f6973726576;
 /** Frames the line from `at` to `end`, without its line end. Returns FRAMED_... */
 export function frameLine(connection: usize, at: usize, end: usize): u32 {
   if ((load<u8>(connection, CONN_FLAGS) & CONN_AUTHENTICATED) == 0) return frameLogin(connection, at, end);
-  // Most lines by far; its keys are not looked for twice.
+  // Fast path for `get`, which skips tokenizing.
   if (load<u32>(at) == 0x20746567) return beginKeys(connection, at + 4, end, 0, 0);
   tokenize(at, end);
   if (tokenCount() == 0 || tokenLength(0) < 2) return answer(connection, MC_ERROR);
@@ -72,7 +72,9 @@ export function frameLine(connection: usize, at: usize, end: usize): u32 {
   if (word == TOUCH) return frameTouch(connection);
   if (word == VERSION) return answer(connection, MC_VERSION);
   if ((word & 0xff) == 0x6d && tokenLength(0) == 2) return frameMeta(connection, <u32>(word >> 8), end);
-  return <usize>(end - at) <= LOCAL_MAX ? leaveToAcceptor(connection, at, <u32>(end - at)) : answer(connection, MC_ERROR);
+  return <usize>(end - at) <= LOCAL_MAX
+    ? leaveToAcceptor(connection, at, <u32>(end - at))
+    : answer(connection, MC_ERROR);
 }
 
 function frameMeta(connection: usize, letter: u32, end: usize): u32 {
@@ -111,7 +113,7 @@ export function nextUnframedKey(): usize {
   return keysAt;
 }
 
-/** Frames the keys from `at` to `end`, at least one. With CONN_ARGS_LEFT = KEYS afterwards it is to go on at `keysAt`. */
+/** Frames one or more keys from `at` to `end`. If interrupted, it sets the state KEYS; see `nextUnframedKey`. */
 export function frameKeys(connection: usize, at: usize, end: usize): u32 {
   const bits = load<u32>(connection, CONN_BITS);
   const time = load<i32>(connection, CONN_TIME);
@@ -135,7 +137,7 @@ export function frameKeys(connection: usize, at: usize, end: usize): u32 {
     store<i32>(options, time, MC_TIME);
     const result = routeMemcached(connection);
     if (result != FRAMED_ALL) {
-      // Clients are paused: the acceptor has the key, the others come after it.
+      // Clients are paused. The acceptor now has this key's frame; the remaining keys follow later.
       if (!last) {
         keysAt = at;
         store<u32>(connection, KEYS, CONN_ARGS_LEFT);
@@ -146,7 +148,7 @@ export function frameKeys(connection: usize, at: usize, end: usize): u32 {
   }
 }
 
-/** Whether a restricted user may not have one of the keys: then it gets none. The frame is that key's. */
+/** Whether any key is denied to a restricted user, which refuses the whole request. Leaves that key's frame built. */
 function mustRefuse(connection: usize, command: u32, at: usize, end: usize): bool {
   const entry = commandEntry(command);
   while (at < end) {
@@ -174,7 +176,7 @@ function frameGetAndTouch(connection: usize, end: usize, bits: u32): u32 {
   return beginKeys(connection, tokenAt(1) + tokenLength(1), end, bits, <i32>parsedSigned());
 }
 
-/** `words`: how many there are at the least; one more may be `noreply`. */
+/** `words` is the number of required tokens; `noreply` may follow. */
 function frameStore(connection: usize, mode: u32, words: u32): u32 {
   if (tokenCount() != words && tokenCount() != words + 1) return answer(connection, MC_ERROR);
   const quiet = endsQuietly();
@@ -212,7 +214,7 @@ function frameDelete(connection: usize): u32 {
   if (tokenCount() < 2 || tokenCount() > 4) return answer(connection, MC_ERROR);
   let quiet = false;
   if (tokenCount() > 2) {
-    // A time is allowed for old clients' sake, if it is 0.
+    // For old clients, a time argument of 0 is accepted.
     const zero = tokenWord(2) == ZERO;
     quiet = endsQuietly();
     if (!(tokenCount() == 3 && (zero || quiet)) && !(tokenCount() == 4 && zero && quiet)) {
@@ -249,7 +251,7 @@ function frameTouch(connection: usize): u32 {
   return routeMemcached(connection);
 }
 
-/** Before a client has been let in, it can only send its name and password, as the value of any key. */
+/** Before authentication, the only valid request is a `set` of any key with user name and password as its value. */
 function frameLogin(connection: usize, at: usize, end: usize): u32 {
   tokenize(at, end);
   if (tokenCount() < 5 || tokenWord(0) != SET || !readCUnsigned(tokenAt(4), tokenLength(4))) {
@@ -262,7 +264,7 @@ function frameLogin(connection: usize, at: usize, end: usize): u32 {
   return FRAMED_VALUE | <u32>parsedUnsigned();
 }
 
-/** The line's last word loses the carriage return that stood before its line end. */
+/** Returns the end of the line, excluding a trailing CR. */
 export function trimLine(at: usize, newline: usize): usize {
   return newline - at > 1 && load<u8>(newline - 1) == 0x0d ? newline - 1 : newline;
 }

@@ -1,7 +1,7 @@
-/** The words of a memcached line: what stands between spaces. */
+/** Splits a memcached line into space-separated tokens. */
 import { TOKENS } from "../staging";
 
-/** As many as memcached looks at. */
+/** The same limit as memcached's. */
 export const TOKENS_MAX: u32 = 23;
 
 /** Length of the table at TOKENS. Like the table, it is shared by all functions that parse the line. */

@@ -16,7 +16,7 @@ function valuesOf(reader: SnapshotReader): Record<string, string> {
   );
 }
 
-/** Takes a snapshot, runs what comes after its moment before anything of it has been written, and reads it. */
+/** Makes the cut, runs the changes before any record is written, then reads the snapshot. */
 async function snapshotBefore(stack: Stack, ...lines: string[]): Promise<SnapshotReader> {
   const reader = new SnapshotReader(stack, 64 * MIB);
   await stack.askAll(...lines.map((line) => line.split(' ')));
@@ -26,7 +26,7 @@ async function snapshotBefore(stack: Stack, ...lines: string[]): Promise<Snapsho
   return reader;
 }
 
-/** A snapshot whose moment comes when no change is half made. */
+/** A snapshot whose cut waits until no write is partly applied. */
 async function snapshotAtMoment(stack: Stack): Promise<SnapshotReader> {
   let reader: SnapshotReader | undefined;
   void stack.longChanges.between(() => {
@@ -36,7 +36,7 @@ async function snapshotAtMoment(stack: Stack): Promise<SnapshotReader> {
   return reader;
 }
 
-describe('what is changed after the moment of an image is in it as it was', () => {
+describe('a snapshot has the old state of a key changed after the cut', () => {
   it.each([
     'SET a new',
     'SET a a-new-value-that-is-much-longer-than-the-old-one',
@@ -79,8 +79,8 @@ describe('what is changed after the moment of an image is in it as it was', () =
     const reader = new SnapshotReader(stack, 64 * MIB);
     await stack.askAll(['APPEND', 'a', long], ['SETBIT', 'b', '7', '1'], ['SET', 'c', 'short']);
     await reader.readAll();
-    const image = valuesOf(reader);
-    for (const key of ['a', 'b', 'c']) expect(image[key] === before, key).toBe(true);
+    const saved = valuesOf(reader);
+    for (const key of ['a', 'b', 'c']) expect(saved[key] === before, key).toBe(true);
     await reader.end();
     expect(await stack.ask('STRLEN', 'a')).toBe(`:${4 * MIB}\r\n`);
     expect(await stack.ask('GETBIT', 'b', '7')).toBe(':1\r\n');
@@ -90,13 +90,13 @@ describe('what is changed after the moment of an image is in it as it was', () =
 it.each([
   ['SETRANGE', 'key', '100'],
   ['APPEND', 'key'],
-])('has a value that is being changed in slices as it was before, or as it is then: %s', async (...change) => {
+])('has either the old or the new value of a key edited in slices: %s', async (...change) => {
   const before = 'v'.repeat(5 * MIB);
   const long = 'x'.repeat(4 * MIB);
   const after = change.length === 3 ? before.slice(0, 100) + long + before.slice(100 + 4 * MIB) : before + long;
   let underWay = 0;
   for (let steps = 5; steps < 12; steps++) {
-    // A slice ends after two looks at the clock.
+    // A slice ends after two clock readings.
     const stack = new Stack({ clock: new FakeClock(undefined, 0.13) });
     await stack.ask('SET', 'key', before);
     const client = stack.connect();
@@ -104,7 +104,7 @@ it.each([
     for (let i = 0; i < steps; i++) stack.step();
     underWay += stack.shards[0]?.exports.suspendedBatches() ?? 0;
     const reader = new SnapshotReader(stack, 64 * MIB);
-    // It is read while the change goes on.
+    // Read the snapshot while the edit is running.
     for (let i = 0; i < 10; i++) {
       stack.step();
       reader.read(0);
@@ -116,7 +116,7 @@ it.each([
   expect(underWay).toBeGreaterThan(3);
 });
 
-it('has an MSET as a whole, also when one shard fetches a long value for it', async () => {
+it('treats MSET as atomic, even while a shard loads a long value for it', async () => {
   const stack = new Stack({ shards: 2, clock: new FakeClock(undefined, 0.13) });
   const keys = Array.from({ length: 4000 }, (_, i) => `key:${i}`);
   const client = stack.connect();
@@ -133,7 +133,7 @@ it('has an MSET as a whole, also when one shard fetches a long value for it', as
   await reader.end();
 });
 
-/** The keys of a snapshot for which the moment was asked now, and what they hold. */
+/** Requests a cut now, and returns the snapshot's keys and values. */
 async function valuesAtMoment(stack: Stack): Promise<Record<string, string>> {
   const reader = await snapshotAtMoment(stack);
   await reader.readAll();
@@ -142,7 +142,7 @@ async function valuesAtMoment(stack: Stack): Promise<Record<string, string>> {
   return values;
 }
 
-it('has an MSET as a whole, also when one of its keys is being changed in slices', async () => {
+it('treats MSET as atomic, even while one of its keys is edited in slices', async () => {
   const stack = new Stack({ shards: 2, clock: new FakeClock(undefined, 0.13) });
   const keys = Array.from({ length: 8 }, (_, i) => `key:${i}`);
   await stack.ask('MSET', ...keys.flatMap((key) => [key, 'old']));
@@ -159,7 +159,7 @@ it('has an MSET as a whole, also when one of its keys is being changed in slices
 it.each([
   ['in a ring', 'x'],
   ['too large for a ring', 'x'.repeat(1000)],
-])('has an MSET of many keys as a whole: %s', async (_, value) => {
+])('treats an MSET of many keys as atomic: %s', async (_, value) => {
   const count = 5000;
   let halfDone = 0;
   for (let steps = 2; steps < 12; steps++) {
@@ -170,7 +170,7 @@ it.each([
     const keys = stack.shards[0]?.exports.keysIn(0) ?? 0;
     if (keys > 0 && keys < count) halfDone++;
     const values = valuesAtMoment(stack);
-    // Those that come later don't begin before it either.
+    // Later commands do not start before the cut either.
     another.send(request('MSET', ...Array.from({ length: count }, (_, i) => [`later:${i}`, value]).flat()));
     expect([0, count], `after ${steps} steps`).toContain(Object.keys(await values).length);
     expect(await stack.ask('DBSIZE')).toBe(`:${2 * count}\r\n`);
@@ -178,7 +178,7 @@ it.each([
   expect(halfDone).toBeGreaterThan(0);
 });
 
-it('leaves out what had expired, and has what expires later', async () => {
+it('omits keys expired at the cut, and keeps those that expire later', async () => {
   const stack = new Stack();
   await stack.askAll(['SET', 'gone', 1, 'PX', 10], ['SET', 'soon', 1, 'PX', 30]);
   stack.clock.advance(20);
@@ -189,7 +189,7 @@ it('leaves out what had expired, and has what expires later', async () => {
   expect(Object.keys(valuesOf(reader))).toEqual(['soon']);
 });
 
-it('has keys that take more memory than it may, when nobody changes them', async () => {
+it('saves more data than its memory limit if no key changes', async () => {
   const stack = new Stack({ maxmemory: 64 * MIB });
   const long = Array.from({ length: 3 }, (_, i) => String(i).repeat(5 * MIB));
   const short = Array.from({ length: 2000 }, (_, i) => `key:${i}`);
@@ -201,7 +201,7 @@ it('has keys that take more memory than it may, when nobody changes them', async
   await reader.end();
 });
 
-it('gives the image up, and nothing else, when it would take more memory than it may; the next one is whole', async () => {
+it('aborts only the snapshot when it exceeds its memory limit; the next one is complete', async () => {
   const stack = new Stack({ maxmemory: 64 * MIB });
   const keys = Array.from({ length: 5000 }, (_, i) => `key:${i}`);
   await stack.askAll(...keys.map((key) => ['SET', key, 'x'.repeat(1000)]));

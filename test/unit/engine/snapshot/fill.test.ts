@@ -5,7 +5,7 @@ import { writeSnapshot } from '../../../support/snapshot.js';
 import { Stack } from '../../../support/stack.js';
 import { feed } from '../feed.js';
 
-it('gives no CAS id again that a key was loaded with', async () => {
+it('never reassigns a CAS id that was loaded from a snapshot', async () => {
   const stack = new Stack();
   const extension = { cas: 1000n, flags: 7, marks: 0 };
   const { memory, end } = writeSnapshot([

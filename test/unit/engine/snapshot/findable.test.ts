@@ -1,4 +1,4 @@
-/** Keys that clients can't find, because they were put in while the shard hashed names with another key, are noticed by a snapshot. */
+/** A snapshot detects keys that lookups miss because they were indexed under another hash key. */
 import { beforeEach, expect, it } from 'vitest';
 import type { HashKey } from '../../../../src/wasm/engine.js';
 import { nameIn, SnapshotReader } from '../../../support/snapshot-reader.js';
@@ -13,7 +13,7 @@ let stack: Stack;
 
 const unfound = () => stack.shards.reduce((sum, { exports }) => sum + exports.snapshotUnfound(), 0);
 
-async function image(): Promise<SnapshotReader> {
+async function takeSnapshot(): Promise<SnapshotReader> {
   const reader = new SnapshotReader(stack, 64 * MIB);
   await reader.readAll();
   await reader.end();
@@ -29,7 +29,7 @@ beforeEach(() => {
   stack = new Stack({ shards: SHARDS });
 });
 
-/** The acceptor tells the shards where the keys belong, but these split their tables by another hash. */
+/** The acceptor hashes keys with one hash key, while the shards split their segments with another. */
 async function putInWrongly(): Promise<void> {
   const right = stack.engine.hashKey;
   for (const { exports } of stack.shards) exports.setHashKey(...OTHER_KEY);
@@ -37,27 +37,27 @@ async function putInWrongly(): Promise<void> {
   for (const { exports } of stack.shards) exports.setHashKey(...right);
 }
 
-it('finds all keys of a shard that is whole, also those that lie in a stash', async () => {
+it('finds all keys of an intact shard, including stashed ones', async () => {
   await stack.askAll(...names.map((name) => ['SET', name, 'x']));
-  expect((await image()).keys.size).toBe(names.length);
+  expect((await takeSnapshot()).keys.size).toBe(names.length);
   expect(unfound()).toBe(0);
 });
 
-it('counts the keys that GET does not find, and has them all the same', async () => {
+it('counts the keys that GET misses, and still saves them', async () => {
   await putInWrongly();
   const lost = await missing();
   expect(lost.length).toBeGreaterThan(names.length / 4);
-  expect((await image()).keys.size).toBe(names.length);
+  expect((await takeSnapshot()).keys.size).toBe(names.length);
   expect(unfound()).toBe(lost.length);
 });
 
-it('has a key once that was written again, with what GET says', async () => {
+it('saves a duplicated key once, with the value that GET returns', async () => {
   await putInWrongly();
   const lost = await missing();
   await stack.askAll(...lost.map((name) => ['SET', name, 'new']));
   const surplus = Number((await stack.ask('DBSIZE')).slice(1)) - names.length;
   expect(surplus).toBeGreaterThan(names.length / 4);
-  const { keys } = await image();
+  const { keys } = await takeSnapshot();
   expect(unfound()).toBe(surplus);
   const replies = await stack.askAll(...names.map((name) => ['GET', name]));
   for (const [i, name] of names.entries()) {
@@ -66,13 +66,13 @@ it('has a key once that was written again, with what GET says', async () => {
   }
 });
 
-it('notices keys that are in the shard of others', async () => {
+it('detects keys stored in the wrong shard', async () => {
   await stack.askAll(...names.slice(0, 100).map((name) => ['SET', name, 'x']));
   const [first] = stack.shards;
   const before = first?.exports.keysIn(0) ?? 0;
   const { hashKey } = stack.engine;
   first?.exports.setHashKey(...OTHER_KEY);
-  await image();
+  await takeSnapshot();
   expect(first?.exports.snapshotUnfound()).toBeGreaterThan(before / 4);
   first?.exports.setHashKey(...hashKey);
 });

@@ -1,6 +1,6 @@
 /**
- * Snapshots while memory is full: keys are given up, slabs are emptied, the index grows and shrinks. What a snapshot must be is what
- * another one has said a moment before, when nothing went on (the fuzzer compares snapshots with a model: test/fuzz/snapshots.ts).
+ * Snapshots under memory pressure: eviction, compaction and index resizing. Each must equal one taken just before,
+ * on an idle server. test/fuzz/snapshots.ts compares snapshots with a model.
  */
 import { expect, it } from 'vitest';
 import { SNAPSHOT_COMPLETE } from '../../../../src/engine/layout/snapshot.js';
@@ -38,8 +38,8 @@ class Pressure {
     this.#stack.clock.advance(random.below(50));
   }
 
-  /** A snapshot while so many rounds of changes go on. */
-  async image(rounds: number): Promise<SnapshotKeys> {
+  /** Takes a snapshot during `rounds` rounds of changes. */
+  async takeSnapshot(rounds: number): Promise<SnapshotKeys> {
     const reader = new SnapshotReader(this.#stack, 32 * MIB);
     for (const { shard } of this.#stack.ports) this.#stack.stepShard(shard);
     for (let round = 0; round < rounds; round++) {
@@ -58,18 +58,18 @@ it.each([
   [1, 'allkeys-lru'],
   [4, 'allkeys-random'],
   [1, 'volatile-ttl'],
-] as const)('is of its moment while keys are given up (%i shards, %s)', async (shards, policy) => {
+] as const)('matches the data at the cut during eviction (%i shards, %s)', async (shards, policy) => {
   const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32));
-  console.log(`images under pressure: seed ${seed}`);
+  console.log(`snapshots under pressure: seed ${seed}`);
   const pressure = new Pressure(seed, shards, policy);
   for (let i = 0; i < 10; i++) await pressure.change(500);
   for (let i = 0; i < 2; i++) {
-    const expected = await pressure.image(0);
-    const image = await pressure.image(8);
+    const expected = await pressure.takeSnapshot(0);
+    const saved = await pressure.takeSnapshot(8);
     expect(expected.size).toBeGreaterThan(10);
-    expect(image.size).toBe(expected.size);
+    expect(saved.size).toBe(expected.size);
     for (const [name, { value, expiry }] of expected) {
-      const found = image.get(name);
+      const found = saved.get(name);
       expect(found?.expiry, name).toBe(expiry);
       expect(found?.value.equals(value), name).toBe(true);
     }

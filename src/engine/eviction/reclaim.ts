@@ -1,4 +1,4 @@
-/** Makes room for data: what is garbage first, what has expired next, then what the policy gives up. */
+/** Reclaims memory for data: first flushed databases, then expired keys, then the eviction policy's victims. */
 import { firstOf } from "../base/pair";
 import { nextDue } from "../expiry/wheel";
 import { freeGarbage } from "../keyspace/flush";
@@ -7,7 +7,7 @@ import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
 import { POLICY_NONE } from "../layout/policy";
 import { STAT_EVICTED, STAT_EXPIRED } from "../layout/stats";
 import { compactOne } from "../memory/compact";
-import { canEverTake, canTake } from "../memory/heap";
+import { canAllocate, canEverAllocate } from "../memory/heap";
 import { releaseIdle } from "../memory/slab";
 import { noteItem } from "../notify";
 import { state } from "../state";
@@ -16,20 +16,20 @@ import { pickVictim } from "./policy";
 
 /** Victims between two attempts to empty a slab. */
 const COMPACT_EVERY: u32 = 64;
-/** A single command may give up this many items; one that needs more is refused. */
+/** A command that would need more evictions than this is refused. */
 const VICTIMS_MAX: u32 = 1 << 20;
 
-/** Sees to it that a block of `size` bytes can be had. False: nothing (more) can be given up for it. */
+/** Ensures that a block of `size` bytes can be allocated. Returns false if not enough can be reclaimed. */
 @inline
-export function makeRoom(size: u32): bool {
-  return canTake(size) || reclaim(size);
+export function makeSpace(size: u32): bool {
+  return canAllocate(size) || reclaim(size);
 }
 
 function reclaim(size: u32): bool {
-  if (!canEverTake(size)) return false;
-  while (freeGarbage()) if (canTake(size)) return true;
-  // What is given up is up to the log (acceptor/replicated).
-  if (state().replicated != 0) return releaseIdle() && canTake(size) || compactFor(size);
+  if (!canEverAllocate(size)) return false;
+  while (freeGarbage()) if (canAllocate(size)) return true;
+  // A replicated shard evicts only through the log (victims.ts).
+  if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);
   let victims: u32 = 0;
   const now = state().nowMs;
   while (victims < VICTIMS_MAX) {
@@ -45,18 +45,18 @@ function reclaim(size: u32): bool {
       removeByAddress(victim);
       count(STAT_EVICTED);
     }
-    if (canTake(size)) return true;
-    if (++victims % COMPACT_EVERY == 0 && compactOne() && canTake(size)) return true;
+    if (canAllocate(size)) return true;
+    if (++victims % COMPACT_EVERY == 0 && compactOne() && canAllocate(size)) return true;
   }
-  return releaseIdle() && canTake(size) || compactFor(size);
+  return releaseIdle() && canAllocate(size) || compactFor(size);
 }
 
 function compactFor(size: u32): bool {
-  while (compactOne()) if (canTake(size)) return true;
+  while (compactOne()) if (canAllocate(size)) return true;
   return false;
 }
 
-/** Whether data takes more than it should: the limit was lowered, or there is a log and the limit is far away. */
+/** Whether usage exceeds the target: the limit was lowered, or the shard is replicated and its hard limit is higher. */
 export function overTarget(): bool {
   return state().usedPages > state().targetPages;
 }

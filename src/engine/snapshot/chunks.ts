@@ -1,0 +1,172 @@
+/**
+ * The queue of chunks in which snapshot records wait for the writer (layout/snapshot.ts). Chunks have their own limit.
+ * The shard's limits are raised by their size, so they never cause evictions or refusals.
+ */
+import { BLOB_HEADER, blobLength, dropBlob, shareBlob } from "../keyspace/blob";
+import { PAGE, PAGE_SHIFT } from "../layout/memory";
+import {
+  PIECE_HEADER, SNAPSHOT_BLOB, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE,
+} from "../layout/snapshot";
+import { allocateRun, free, sizeOf } from "../memory/heap";
+import { state } from "../state";
+
+/** Size of a chunk, including its header. A larger record gets its own chunk. */
+const CHUNK_SIZE: u32 = 64 * 1024;
+
+@unmanaged
+class Chunk {
+  next: u32;
+  /** Bytes of records. */
+  used: u32;
+  /** Bytes available for records. */
+  capacity: u32;
+  /** Bytes of blobs that its records refer to, and of those that may be alive only for the snapshot. */
+  referred: u32;
+  kept: u32;
+  /** The chunk's size until it has been read, then 0. */
+  unread: u32;
+}
+
+@inline
+function chunkAt(address: usize): Chunk {
+  return changetype<Chunk>(address);
+}
+
+/**
+ * Reserves `size` bytes, a multiple of 8, for a record. Returns 0 if over the limit. `waits` exempts the walk, which
+ * has its own backpressure (walk.ts) and must finish however low the limit is.
+ */
+export function claimRecord(size: u32, waits: bool): usize {
+  let address: usize = state().openChunk;
+  if (address == 0 || chunkAt(address).used + size > chunkAt(address).capacity) {
+    closeChunk();
+    address = openChunk(max<u32>(CHUNK_SIZE, size + PIECE_HEADER), waits);
+    if (address == 0) return 0;
+  }
+  const chunk = chunkAt(address);
+  const record = address + PIECE_HEADER + chunk.used;
+  chunk.used += size;
+  return record;
+}
+
+function openChunk(size: u32, waits: bool): usize {
+  const s = state();
+  if (!waits && s.chunkBytes != 0 && s.chunkBytes + size > s.chunkLimit) return 0;
+  const pages = (size + PAGE - 1) >> PAGE_SHIFT;
+  raiseLimits(pages);
+  const address = allocateRun(size, s.reservePages);
+  if (address == 0) {
+    raiseLimits(-pages);
+    return 0;
+  }
+  const chunk = chunkAt(address);
+  chunk.next = 0;
+  chunk.used = 0;
+  chunk.capacity = (pages << PAGE_SHIFT) - PIECE_HEADER;
+  chunk.referred = 0;
+  chunk.kept = 0;
+  chunk.unread = pages << PAGE_SHIFT;
+  s.chunkBytes += chunk.unread;
+  s.chunkPeak = max(s.chunkPeak, s.chunkBytes + s.keptBytes);
+  s.openChunk = <u32>address;
+  return address;
+}
+
+function raiseLimits(pages: i32): void {
+  const s = state();
+  s.snapshotPages += pages;
+  s.limitPages += pages;
+  s.targetPages += pages;
+}
+
+/** Queues the open chunk for the writer. */
+export function closeChunk(): void {
+  const s = state();
+  if (s.openChunk == 0) return;
+  if (s.lastChunk != 0) chunkAt(s.lastChunk).next = s.openChunk;
+  else s.firstChunk = s.openChunk;
+  s.lastChunk = s.openChunk;
+  s.openChunk = 0;
+  s.chunks++;
+}
+
+/** Whether the snapshot may keep a blob that its item is releasing. One blob of any size is always allowed. */
+export function canKeep(blob: usize): bool {
+  const s = state();
+  return s.keptBytes == 0 || s.keptBytes + sizeOf(blob) <= s.chunkLimit;
+}
+
+/**
+ * Pins a blob for the record just claimed, until its chunk is released. `keeps`: the item is about to release the blob,
+ * so it counts as snapshot memory.
+ */
+export function referTo(blob: usize, keeps: bool): void {
+  const s = state();
+  const chunk = chunkAt(s.openChunk);
+  if (keeps) {
+    const bytes = sizeOf(blob);
+    s.keptBytes += bytes;
+    s.chunkPeak = max(s.chunkPeak, s.chunkBytes + s.keptBytes);
+    chunk.kept += bytes;
+    raiseLimits(bytes >> PAGE_SHIFT);
+  }
+  const length = blobLength(blob) + BLOB_HEADER;
+  chunk.referred += length;
+  s.referredBytes += length;
+  shareBlob(blob);
+}
+
+/** Releases the first `count` chunks, which have been read. The last stays allocated for its link to the next. */
+export function releaseChunks(count: u32): void {
+  const s = state();
+  while (s.freedChunks + 1 < count) freeFirst();
+  if (s.freedChunks + 1 == count) releaseContents(s.firstChunk);
+}
+
+/** Frees all chunks. The reader must have stopped. */
+export function freeAllChunks(): void {
+  closeChunk();
+  while (state().firstChunk != 0) freeFirst();
+}
+
+function freeFirst(): void {
+  const s = state();
+  const address: usize = s.firstChunk;
+  releaseContents(address);
+  s.firstChunk = chunkAt(address).next;
+  if (s.firstChunk == 0) s.lastChunk = 0;
+  s.freedChunks++;
+  raiseLimits(-(sizeOf(address) >> PAGE_SHIFT));
+  free(address);
+}
+
+/** Releases the blobs of a chunk that has been read or discarded. */
+function releaseContents(address: usize): void {
+  const s = state();
+  const chunk = chunkAt(address);
+  s.chunkBytes -= chunk.unread;
+  chunk.unread = 0;
+  if (chunk.referred == 0) return;
+  dropBlobs(address + PIECE_HEADER, address + PIECE_HEADER + chunk.used);
+  s.referredBytes -= chunk.referred;
+  s.keptBytes -= chunk.kept;
+  raiseLimits(-(chunk.kept >> PAGE_SHIFT));
+  chunk.referred = 0;
+  chunk.kept = 0;
+}
+
+function dropBlobs(record: usize, end: usize): void {
+  while (record < end) {
+    const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
+    if ((flags & SNAPSHOT_BLOB) != 0) dropBlob(load<u32>(blobField(record, flags)));
+    record += load<u32>(record, SNAPSHOT_SIZE);
+  }
+}
+
+/** Address of a record's blob pointer. */
+@inline
+function blobField(record: usize, flags: u32): usize {
+  const extension = (flags & SNAPSHOT_EXTENDED) != 0 ? SNAPSHOT_EXTENSION : 0;
+  return record + SNAPSHOT_HEADER + extension + load<u32>(record, SNAPSHOT_KEY_BYTES);
+}
