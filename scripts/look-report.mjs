@@ -49,7 +49,7 @@ try {
       colorScheme: form.colorScheme,
     });
     try {
-      for (const file of files) await look(browser, file, form.name);
+      for (const file of files) await inspect(browser, file, form.name);
     } finally {
       await browser.close();
     }
@@ -69,7 +69,7 @@ async function writeSamples() {
   });
 }
 
-async function look(browser, file, form) {
+async function inspect(browser, file, form) {
   const url = pathToFileURL(resolve(file)).href;
   const where = `${basename(file)} (${form})`;
   const page = await browser.newPage();

@@ -115,9 +115,7 @@ async function runTest(suite, name) {
 
 const source = findSuite();
 if (source === undefined || spawnSync('perl', ['-e', '1']).status !== 0) {
-  console.log(
-    'memcached’s tests or Perl not found: nothing was run (MEMCACHED_SUITE names the folder of the source).',
-  );
+  console.log('memcached’s tests or Perl not found: nothing was run (MEMCACHED_SUITE names the folder of the source).');
   process.exit(0);
 }
 const suite = copySuite(source);

@@ -1,5 +1,5 @@
 /** Replays every trace against every server and the exact policies. */
-import { say } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 import type { ServerCommand } from '../support/servers.js';
 import { REDIS_LFU, REDIS_LRU, RINGSHARD, redisWith, ringshardWith } from './contestants.js';
 import { type ExactCache, ExactFifo, ExactLru, replayExact } from './exact.js';
@@ -61,7 +61,7 @@ export async function compareAll(traces: readonly Trace[], limits: Limits, value
         ...(hasRedis ? [redis(REDIS_LRU), redis(REDIS_LFU), own(memory)] : []),
       ]);
       const large = rivals.pop();
-      say(`${trace.name}\n`);
+      printProgress(`${trace.name}\n`);
       return {
         trace: trace.name,
         sameMemory: large === undefined ? [] : [large, ...rivals],

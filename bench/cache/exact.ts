@@ -8,14 +8,14 @@ export interface Counted {
 
 export interface ExactCache {
   /** Looks up a key and inserts it on a miss. Returns true on a hit. */
-  ask(key: number): boolean;
+  access(key: number): boolean;
 }
 
 export function replayExact(trace: Trace, cache: ExactCache): Counted {
   const { keys, warmup } = trace;
   let hits = 0;
-  for (let place = 0; place < keys.length; place++) {
-    if (cache.ask(keys[place] as number) && place >= warmup) hits++;
+  for (let position = 0; position < keys.length; position++) {
+    if (cache.access(keys[position] as number) && position >= warmup) hits++;
   }
   return { gets: keys.length - warmup, hits };
 }
@@ -31,11 +31,11 @@ export class ExactFifo implements ExactCache {
     this.#isIn = new Uint8Array(keyCount);
   }
 
-  ask(key: number): boolean {
+  access(key: number): boolean {
     if (this.#isIn[key] === 1) return true;
-    const place = this.#count++ % this.#queue.length;
-    if (this.#count > this.#queue.length) this.#isIn[this.#queue[place] as number] = 0;
-    this.#queue[place] = key;
+    const position = this.#count++ % this.#queue.length;
+    if (this.#count > this.#queue.length) this.#isIn[this.#queue[position] as number] = 0;
+    this.#queue[position] = key;
     this.#isIn[key] = 1;
     return false;
   }
@@ -58,9 +58,9 @@ export class ExactLru implements ExactCache {
     this.#isIn = new Uint8Array(keyCount);
   }
 
-  ask(key: number): boolean {
+  access(key: number): boolean {
     const wasIn = this.#isIn[key] === 1;
-    if (wasIn) this.#takeOut(key);
+    if (wasIn) this.#unlink(key);
     else if (this.#count === this.#items) this.#evict();
     else this.#count++;
     this.#isIn[key] = 1;
@@ -71,11 +71,11 @@ export class ExactLru implements ExactCache {
 
   #evict(): void {
     const oldest = this.#after[this.#end] as number;
-    this.#takeOut(oldest);
+    this.#unlink(oldest);
     this.#isIn[oldest] = 0;
   }
 
-  #takeOut(key: number): void {
+  #unlink(key: number): void {
     this.#link(this.#before[key] as number, this.#after[key] as number);
   }
 

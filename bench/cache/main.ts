@@ -1,8 +1,8 @@
 /** `npm run bench:cache`: hit ratios under eviction, on generated traces. See `--help`. */
 import { UsageError } from '../support/options.js';
 import { findPeers } from '../support/peers.js';
-import { type Written as Published, publish } from '../support/report.js';
-import { runBenchmark, say } from '../support/run.js';
+import { type JsonReport as Published, publish } from '../support/report.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { type Comparison, compareAll, type Limits } from './compare.js';
 import { bytesForItems, itemsHeld, REDIS_LRU, redisWith, ringshardLimit, ringshardWith } from './contestants.js';
 import { COMMAND_LINE, type Options } from './options.js';
@@ -13,7 +13,7 @@ import { makeTraces, type Trace } from './traces.js';
 const LEAST_BYTES = 4.2 * 1024 ** 2;
 
 /** The `--json` output. */
-export interface Written extends Published {
+export interface JsonReport extends Published {
   readonly limits: Limits;
   readonly items: number;
   readonly comparisons: readonly Comparison[];
@@ -25,7 +25,7 @@ export interface Written extends Published {
 async function findLimits(options: Options, hasRedis: boolean): Promise<{ limits: Limits; items: number }> {
   const { value } = options;
   const memory = bytesForItems(options.items, value);
-  say(`calibrating memory limits\n`);
+  printProgress(`calibrating memory limits\n`);
   if (!hasRedis) {
     const items = await itemsHeld(ringshardWith(memory), 2 * options.items, value);
     return { limits: { memory, sameItems: memory, hasRedis }, items };

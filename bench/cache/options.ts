@@ -13,14 +13,26 @@ export const COMMAND_LINE = commandLine(
     items: {
       kind: 'whole',
       help: 'approximate cache size in Redis; determines the memory limit and trace lengths',
-      usual: 50_000,
+      default: 50_000,
       smoke: 4000,
     },
     /** Smoke runs use large values to fill a shard's minimum memory with fewer requests. */
-    value: { kind: 'whole', value: '<bytes>', help: 'value size', usual: 64, smoke: 1024 },
-    warmup: { kind: 'number', value: '<items>', help: 'warm-up GETs, as a multiple of the cache size', usual: 24, smoke: 3 },
-    counted: { kind: 'number', value: '<items>', help: 'measured GETs, as a multiple of the cache size', usual: 16, smoke: 2 },
-    seed: { kind: 'whole', help: 'random seed for the traces', usual: 1 },
+    value: { kind: 'whole', value: '<bytes>', help: 'value size', default: 64, smoke: 1024 },
+    warmup: {
+      kind: 'number',
+      value: '<items>',
+      help: 'warm-up GETs, as a multiple of the cache size',
+      default: 24,
+      smoke: 3,
+    },
+    counted: {
+      kind: 'number',
+      value: '<items>',
+      help: 'measured GETs, as a multiple of the cache size',
+      default: 16,
+      smoke: 2,
+    },
+    seed: { kind: 'whole', help: 'random seed for the traces', default: 1 },
     only: { kind: 'parts', help: 'traces, or parts of their names', of: traceNames() },
   },
 );

@@ -9,7 +9,7 @@ const KEY_PREFIX = 'key:';
 /** Far below any cache's size, so sending a batch's SETs after its GETs does not affect the result. */
 const DEPTH = 128;
 /** Number of DBSIZE samples per trace. */
-const LOOKS = 20;
+const SIZE_SAMPLES = 20;
 
 /** All fields except `seconds` exclude the warm-up. */
 export interface Replayed extends Counted {
@@ -26,16 +26,16 @@ export function replay(command: ServerCommand, trace: Trace, valueBytes: number)
 async function replayTo(port: number, client: RespClient, trace: Trace, valueBytes: number): Promise<Replayed> {
   const { keys, warmup } = trace;
   const started = performance.now();
-  const looks: Promise<number>[] = [];
-  const lookEvery = (keys.length - warmup) / LOOKS;
+  const sizeSamples: Promise<number>[] = [];
+  const sampleEvery = (keys.length - warmup) / SIZE_SAMPLES;
   let before: Promise<Stats> | undefined;
   const { hits, allHits } = await play(port, trace, valueBytes, (done) => {
     if (done < warmup) return;
     before ??= statsOf(client);
-    if (looks.length * lookEvery <= done - warmup) looks.push(client.integer('DBSIZE'));
+    if (sizeSamples.length * sampleEvery <= done - warmup) sizeSamples.push(client.integer('DBSIZE'));
   });
   const seconds = (performance.now() - started) / 1000;
-  const items = (await Promise.all(looks)).reduce((sum, n) => sum + n, 0) / looks.length;
+  const items = (await Promise.all(sizeSamples)).reduce((sum, n) => sum + n, 0) / sizeSamples.length;
   const after = await statsOf(client);
   if (after.hits !== allHits || after.misses !== keys.length - allHits) {
     throw new Error(`${allHits} of ${keys.length} GETs hit, but the server reports ${after.hits}`);
@@ -53,7 +53,7 @@ interface Hits {
 /** `onBatch` receives the number of requests answered so far. */
 function play(port: number, trace: Trace, valueBytes: number, onBatch: (done: number) => void): Promise<Hits> {
   const { keys, warmup, keyCount } = trace;
-  let place = 0;
+  let position = 0;
   let done = 0;
   let hits = 0;
   let allHits = 0;
@@ -63,7 +63,7 @@ function play(port: number, trace: Trace, valueBytes: number, onBatch: (done: nu
       keys: { prefix: KEY_PREFIX, count: keyCount },
       valueBytes,
       depth: DEPTH,
-      next: () => keys[place++],
+      next: () => keys[position++],
       onBatch: (batchGets, batchHits) => {
         if (done >= warmup) hits += batchHits;
         allHits += batchHits;

@@ -19,8 +19,8 @@ class Queue {
   #first = 0;
   length = 0;
 
-  constructor(most: number) {
-    this.#keys = new Uint32Array(most);
+  constructor(capacity: number) {
+    this.#keys = new Uint32Array(capacity);
   }
 
   push(key: number): void {
@@ -37,7 +37,7 @@ class Queue {
 
 export class ExactS3Fifo implements ExactCache {
   readonly #items: number;
-  readonly #smallMost: number;
+  readonly #smallCapacity: number;
   readonly #small: Queue;
   readonly #main: Queue;
   readonly #place: Uint8Array;
@@ -48,7 +48,7 @@ export class ExactS3Fifo implements ExactCache {
 
   constructor(items: number, keyCount: number) {
     this.#items = items;
-    this.#smallMost = Math.floor(items * SMALL_SHARE);
+    this.#smallCapacity = Math.floor(items * SMALL_SHARE);
     this.#small = new Queue(items);
     this.#main = new Queue(items);
     this.#place = new Uint8Array(keyCount);
@@ -60,7 +60,7 @@ export class ExactS3Fifo implements ExactCache {
     return this.#place[key] !== OUT;
   }
 
-  ask(key: number): boolean {
+  access(key: number): boolean {
     if (this.isIn(key)) {
       this.#count[key] = Math.min(COUNT_MAX, (this.#count[key] as number) + 1);
       return true;
@@ -80,7 +80,7 @@ export class ExactS3Fifo implements ExactCache {
 
   /** Evicts or requeues one key. */
   #evict(): void {
-    if (this.#small.length > this.#smallMost || this.#main.length === 0) {
+    if (this.#small.length > this.#smallCapacity || this.#main.length === 0) {
       const key = this.#small.shift();
       if ((this.#count[key] as number) >= COUNT_TO_MOVE) {
         this.#enter(key, MAIN, 0);

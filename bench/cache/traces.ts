@@ -1,6 +1,6 @@
 /** Generates key sequences, deterministically for a given seed. */
-import { isNamed } from '../support/options.js';
-import { Chance } from '../support/requests.js';
+import { matchesFilter } from '../support/options.js';
+import { Random } from '../support/requests.js';
 import { Zipf } from '../support/zipf.js';
 
 export interface Trace {
@@ -22,17 +22,17 @@ export interface Scale {
 }
 
 /** Returns the key for a position in the trace. */
-type Source = (place: number) => number;
+type Source = (position: number) => number;
 
 interface Kind {
   readonly name: string;
   /** Number of keys, as a multiple of the cache size. */
   readonly keys: number;
-  readonly source: (scale: Scale, keyCount: number, chance: Chance) => Source;
+  readonly source: (scale: Scale, keyCount: number, random: Random) => Source;
 }
 
 /** The warm-up is rounded up to a multiple of this, so that no batch straddles its end. */
-const BATCHES = 1024;
+const BATCH_ALIGNMENT = 1024;
 /** Size of the Zipf population, as a multiple of the cache size. */
 const POPULATION = 10;
 const SKEW = 0.99;
@@ -57,15 +57,15 @@ export function makeTraces(scale: Scale, only: readonly string[] = []): Trace[] 
 }
 
 function wanted(only: readonly string[]): Kind[] {
-  return KINDS.filter(({ name }) => isNamed(only, name));
+  return KINDS.filter(({ name }) => matchesFilter(only, name));
 }
 
 function makeTrace({ name, keys, source }: Kind, scale: Scale): Trace {
   const keyCount = Math.ceil(keys * scale.items);
-  const warmup = Math.ceil((scale.warmup * scale.items) / BATCHES) * BATCHES;
-  const next = source(scale, keyCount, new Chance(scale.seed));
+  const warmup = Math.ceil((scale.warmup * scale.items) / BATCH_ALIGNMENT) * BATCH_ALIGNMENT;
+  const next = source(scale, keyCount, new Random(scale.seed));
   const all = new Uint32Array(warmup + Math.round(scale.counted * scale.items));
-  for (let place = 0; place < all.length; place++) all[place] = next(place);
+  for (let position = 0; position < all.length; position++) all[position] = next(position);
   return { name, keys: all, keyCount, warmup };
 }
 
@@ -73,8 +73,8 @@ function zipf(skew: number): Kind {
   return {
     name: `Zipf ${skew}`,
     keys: POPULATION,
-    source: (_scale, keyCount, chance) => {
-      const ranks = new Zipf(chance, keyCount, skew);
+    source: (_scale, keyCount, random) => {
+      const ranks = new Zipf(random, keyCount, skew);
       return () => ranks.next();
     },
   };
@@ -85,22 +85,22 @@ function loop(length: number): Kind {
   return {
     name: `loop of ${length} x items`,
     keys: length,
-    source: (_scale, keyCount) => (place) => place % keyCount,
+    source: (_scale, keyCount) => (position) => position % keyCount,
   };
 }
 
 /** Zipf traffic in which a random fifth of the requests belong to a long scan. */
-function steadyScan(_scale: Scale, keyCount: number, chance: Chance): Source {
-  const ranks = new Zipf(chance, keyCount / 2, SKEW);
+function steadyScan(_scale: Scale, keyCount: number, random: Random): Source {
+  const ranks = new Zipf(random, keyCount / 2, SKEW);
   const scanned = scanOf(keyCount);
-  return () => (chance.below(5) === 0 ? scanned() : ranks.next());
+  return () => (random.below(5) === 0 ? scanned() : ranks.next());
 }
 
 /** Zipf traffic interrupted by scans as long as the cache size, which make up a fifth of the requests. */
-function burstsOfScans(scale: Scale, keyCount: number, chance: Chance): Source {
-  const ranks = new Zipf(chance, keyCount / 2, SKEW);
+function burstsOfScans(scale: Scale, keyCount: number, random: Random): Source {
+  const ranks = new Zipf(random, keyCount / 2, SKEW);
   const scanned = scanOf(keyCount);
-  return (place) => (place % (5 * scale.items) >= 4 * scale.items ? scanned() : ranks.next());
+  return (position) => (position % (5 * scale.items) >= 4 * scale.items ? scanned() : ranks.next());
 }
 
 /** The upper half of the keys, in order. */
@@ -111,19 +111,19 @@ function scanOf(keyCount: number): () => number {
 }
 
 /** Every 25 requests a new key becomes the most popular, and all others drop one rank. */
-function drift(_scale: Scale, keyCount: number, chance: Chance): Source {
-  const ranks = new Zipf(chance, keyCount, SKEW);
-  return (place) => {
-    const newest = keyCount - 1 - (Math.floor(place / 25) % keyCount);
+function drift(_scale: Scale, keyCount: number, random: Random): Source {
+  const ranks = new Zipf(random, keyCount, SKEW);
+  return (position) => {
+    const newest = keyCount - 1 - (Math.floor(position / 25) % keyCount);
     return (newest + ranks.next()) % keyCount;
   };
 }
 
 /** Shifts all ranks by a third of the keyspace, twice during the counted requests. */
-function jumps({ items, warmup, counted }: Scale, keyCount: number, chance: Chance): Source {
-  const ranks = new Zipf(chance, keyCount, SKEW);
+function jumps({ items, warmup, counted }: Scale, keyCount: number, random: Random): Source {
+  const ranks = new Zipf(random, keyCount, SKEW);
   const step = Math.floor(keyCount / 3);
   const every = (counted * items) / 2;
   const first = (warmup + counted / 4) * items;
-  return (place) => (Math.max(0, Math.ceil((place - first) / every)) * step + ranks.next()) % keyCount;
+  return (position) => (Math.max(0, Math.ceil((position - first) / every)) * step + ranks.next()) % keyCount;
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '../../test/support/cluster/cluster.js';
 import type { ClusterNode } from '../../test/support/cluster/node.js';
 import { RawClient } from '../../test/support/raw-client.js';
-import { say } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 
 const PAUSE_MS = 2;
 const LIMIT_MS = 60_000;
@@ -19,7 +19,7 @@ export async function measureFailOvers(count: number): Promise<number[]> {
       gaps.push(await measureOne(leader, cluster.others(leader.id)));
       leader.start();
       await leader.ready();
-      say('.');
+      printProgress('.');
     }
   } finally {
     await cluster.end();

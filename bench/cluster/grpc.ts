@@ -12,16 +12,16 @@ export function unaryCall(session: ClientHttp2Session, path: string, request: Bu
       'content-type': 'application/grpc',
       te: 'trailers',
     });
-    const pieces: Buffer[] = [];
+    const chunks: Buffer[] = [];
     let status: string | undefined;
-    stream.on('data', (piece: Buffer) => pieces.push(piece));
+    stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.on('trailers', (trailers) => {
       status = String(trailers['grpc-status']);
     });
     stream.on('error', reject);
     stream.on('end', () => {
       if (status !== '0') reject(new Error(`${path}: gRPC status ${status}`));
-      else resolve(Buffer.concat(pieces).subarray(HEAD));
+      else resolve(Buffer.concat(chunks).subarray(HEAD));
     });
     const head = Buffer.alloc(HEAD);
     head.writeUInt32BE(request.length, 1);

@@ -1,10 +1,11 @@
 /** `npm run bench:cluster`: replicated and synced writes, leader reads and failover. See `--help`. */
-import { Figures } from '../support/figures.js';
+
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
+import { Metrics } from '../support/metrics.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
-import { runBenchmark, say } from '../support/run.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { measureFailOvers } from './fail-over.js';
 import { COMMAND_LINE } from './options.js';
 import { measureClusters, measureSingle } from './sections.js';
@@ -19,27 +20,27 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ...(options.redis ? ['redis-server' as const] : []),
   ]);
   const hasEtcd = peers.versions.etcd !== undefined;
-  const figures = new Figures();
+  const metrics = new Metrics();
   const attempt = async (name: string, measure: () => Promise<void>) => {
-    say(`${name} `);
-    await figures.attempt(name, measure);
-    say('\n');
+    printProgress(`${name} `);
+    await metrics.attempt(name, measure);
+    printProgress('\n');
   };
-  await attempt('clusters', () => measureClusters(options, hasEtcd, figures));
-  await attempt('single node', () => measureSingle(options, peers.versions['redis-server'] !== undefined, figures));
+  await attempt('clusters', () => measureClusters(options, hasEtcd, metrics));
+  await attempt('single node', () => measureSingle(options, peers.versions['redis-server'] !== undefined, metrics));
   await attempt('fail-over', async () => {
     const text = { id: 'fail-over', group: 'Failover after the leader is killed', unit: 'ms' } as const;
     for (const [round, ms] of (await measureFailOvers(options.failOvers)).entries()) {
-      figures.add({ ...text, label: 'until the next write is acknowledged' }, 'nodes', round, ms);
+      metrics.add({ ...text, label: 'until the next write is acknowledged' }, 'nodes', round, ms);
     }
   });
-  const failOver = figures.get('fail-over')?.samples.nodes ?? [];
+  const failOver = metrics.get('fail-over')?.samples.nodes ?? [];
   publish(
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')} of ${lengthText(options)}; values of 64 B, 10,000 keys, 50 connections; loopback; all nodes, disks and load on this machine`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: 'etcd', title: 'etcd, three nodes', role: 'peer' },
         { name: 'redis', title: 'Redis', role: 'peer' },

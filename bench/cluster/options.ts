@@ -9,13 +9,13 @@ export const COMMAND_LINE = commandLine(
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over all servers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 3, smoke: 0.5 },
-    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', usual: 1, smoke: 0.05 },
-    failOvers: { kind: 'whole', help: 'number of times to kill the leader', usual: 30, smoke: 1 },
+    rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 3, smoke: 0.5 },
+    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 1, smoke: 0.05 },
+    failOvers: { kind: 'whole', help: 'number of times to kill the leader', default: 30, smoke: 1 },
     checkPerf: {
       kind: 'flag',
-      help: "also run etcdctl check perf, 60 s (1000 clients, at most 15,000 writes per second)",
+      help: 'also run etcdctl check perf, 60 s (1000 clients, at most 15,000 writes per second)',
     },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip redis-server' },

@@ -1,9 +1,9 @@
 /** The comparisons of bench:cluster. The server order rotates each round. */
 import { Cluster } from '../../test/support/cluster/cluster.js';
-import type { Figures } from '../support/figures.js';
 import type { Unit } from '../support/format.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import type { Metrics } from '../support/metrics.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { type RunningServer, redisCommand, ringshardCommand, startServer, withServers } from '../support/servers.js';
 import { EtcdCluster } from './etcd-cluster.js';
 import { putToEtcd } from './etcd-load.js';
@@ -12,13 +12,13 @@ import { loadRedis, type Run } from './run.js';
 
 const PIPELINES = [16, 1] as const;
 /** Concurrency levels tried on etcd. Its own benchmark uses 1000 clients on 100 connections. */
-const ETCD_CROWDS = [
+const ETCD_LOADS = [
   { clients: 100, connections: 10 },
   { clients: 300, connections: 30 },
   { clients: 1000, connections: 100 },
 ] as const;
 const ETCD_FIFTY = { clients: 50, connections: 50 };
-const SMOKE_CROWD = { clients: 10, connections: 2 };
+const SMOKE_LOAD = { clients: 10, connections: 2 };
 const SHARDS = ['--shards', '1'];
 
 /** A workload, with one runner per column name. */
@@ -30,12 +30,12 @@ interface Case {
   readonly runs: Readonly<Record<string, () => Promise<Run>>>;
 }
 
-async function measure(figures: Figures, round: number, { id, group, label, p99, runs }: Case): Promise<void> {
-  for (const [name, run] of inTurn(Object.entries(runs), round)) {
-    await figures.attempt(`${id}, ${name}`, async () => {
+async function measure(metrics: Metrics, round: number, { id, group, label, p99, runs }: Case): Promise<void> {
+  for (const [name, run] of rotated(Object.entries(runs), round)) {
+    await metrics.attempt(`${id}, ${name}`, async () => {
       const { perSecond, p99Us } = await run();
       const add = (quantity: string, text: string, unit: Unit, value: number | undefined) =>
-        figures.add({ id: `${id}/${quantity}`, group, label: text, unit }, name, round, value);
+        metrics.add({ id: `${id}/${quantity}`, group, label: text, unit }, name, round, value);
       add('per-second', label, 'per second', perSecond);
       if (p99) add('p99', `${label}: p99`, 'us', p99Us);
     });
@@ -43,7 +43,7 @@ async function measure(figures: Figures, round: number, { id, group, label, p99,
 }
 
 /** Compares a three-node leader's writes with etcd, and its reads with a server that has no log. */
-export async function measureClusters(options: Options, hasEtcd: boolean, figures: Figures): Promise<void> {
+export async function measureClusters(options: Options, hasEtcd: boolean, metrics: Metrics): Promise<void> {
   const cluster = await Cluster.start(3, { shards: 1, 'log-segment-size': '64mb' }, false);
   let etcd: EtcdCluster | undefined;
   let alone: RunningServer | undefined;
@@ -55,11 +55,11 @@ export async function measureClusters(options: Options, hasEtcd: boolean, figure
     const other = { port: alone.port, pid: alone.pid };
     for (let round = 0; round < options.rounds; round++) {
       for (const one of [...writes(options, own, etcd), ...reads(options, own, other)]) {
-        await measure(figures, round, one);
+        await measure(metrics, round, one);
       }
-      say('.');
+      printProgress('.');
     }
-    if (etcd !== undefined && options.checkPerf) await checkPerf(options, own, etcd, figures);
+    if (etcd !== undefined && options.checkPerf) await checkPerf(options, own, etcd, metrics);
   } finally {
     await Promise.all([cluster.end(), etcd?.stop(), alone?.stop()]);
   }
@@ -71,7 +71,7 @@ const WRITES = 'Writes synced by a quorum of three nodes';
 
 function writes(options: Options, own: Target, etcd: EtcdCluster | undefined): Case[] {
   return PIPELINES.map((pipeline) => {
-    const crowds = options.smoke ? [SMOKE_CROWD] : pipeline === 1 ? [ETCD_FIFTY] : ETCD_CROWDS;
+    const loads = options.smoke ? [SMOKE_LOAD] : pipeline === 1 ? [ETCD_FIFTY] : ETCD_LOADS;
     return {
       id: `set-p${pipeline}`,
       group: WRITES,
@@ -79,7 +79,7 @@ function writes(options: Options, own: Target, etcd: EtcdCluster | undefined): C
       p99: pipeline === 1,
       runs: {
         nodes: () => loadRedis({ ...own, command: 'SET', pipeline }, options),
-        ...(etcd !== undefined && { etcd: () => bestOfEtcd(options, etcd, crowds) }),
+        ...(etcd !== undefined && { etcd: () => bestOfEtcd(options, etcd, loads) }),
       },
     };
   });
@@ -97,25 +97,25 @@ function reads(options: Options, own: Target, alone: Target): Case[] {
   }));
 }
 
-async function checkPerf(options: Options, own: Target, etcd: EtcdCluster, figures: Figures): Promise<void> {
+async function checkPerf(options: Options, own: Target, etcd: EtcdCluster, metrics: Metrics): Promise<void> {
   const text = { id: 'check-perf', group: WRITES, label: 'SET, pipeline 16 (etcd: etcdctl check perf)' } as const;
   const ours = await loadRedis({ ...own, command: 'SET', pipeline: 16 }, options);
-  figures.add({ ...text, unit: 'per second' }, 'nodes', 0, ours.perSecond);
-  figures.add({ ...text, unit: 'per second' }, 'etcd', 0, await etcd.checkPerf());
+  metrics.add({ ...text, unit: 'per second' }, 'nodes', 0, ours.perSecond);
+  metrics.add({ ...text, unit: 'per second' }, 'etcd', 0, await etcd.checkPerf());
 }
 
 async function bestOfEtcd(
   options: Options,
   etcd: EtcdCluster,
-  crowds: readonly { readonly clients: number; readonly connections: number }[],
+  loads: readonly { readonly clients: number; readonly connections: number }[],
 ): Promise<Run> {
   const runs: Run[] = [];
-  for (const crowd of crowds) runs.push(await putToEtcd({ ...options, ...crowd, port: etcd.leader.port }));
+  for (const load of loads) runs.push(await putToEtcd({ ...options, ...load, port: etcd.leader.port }));
   return runs.reduce((best, run) => (run.perSecond > best.perSecond ? run : best));
 }
 
 /** Compares a single node with redis-server, both with `appendfsync always`. */
-export async function measureSingle(options: Options, hasRedis: boolean, figures: Figures): Promise<void> {
+export async function measureSingle(options: Options, hasRedis: boolean, metrics: Metrics): Promise<void> {
   const always = ['--appendonly', 'yes', '--appendfsync', 'always'];
   const single = ringshardCommand('single', [...SHARDS, ...always, '--http-port', '0', '--dir', '{dir}']);
   await withServers(hasRedis ? [redisCommand(always), single] : [single], async (servers) => {
@@ -124,14 +124,14 @@ export async function measureSingle(options: Options, hasRedis: boolean, figures
         const runs = servers.map(
           ({ name, port, pid }) => [name, () => loadRedis({ port, pid, command: 'SET', pipeline }, options)] as const,
         );
-        await measure(figures, round, {
+        await measure(metrics, round, {
           id: `single-p${pipeline}`,
           group: 'Synced writes on one node',
           label: `SET, pipeline ${pipeline}`,
           runs: Object.fromEntries(runs),
         });
       }
-      say('.');
+      printProgress('.');
     }
   });
 }

@@ -2,16 +2,16 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { Figures } from '../support/figures.js';
 import { countText, type Unit } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
-import { runBenchmark, say } from '../support/run.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand, withServer } from '../support/servers.js';
 import { COMMAND_LINE, type Options } from './options.js';
 
 /** Label and unit of each metric. */
-const FIGURES = {
+const METRICS = {
   importMs: ['loading the package (peer: ioredis)', 'ms'],
   firstReadyMs: ['starting the first server', 'ms'],
   nextReadyMs: ['starting each further server (median)', 'ms'],
@@ -20,7 +20,7 @@ const FIGURES = {
   serialUs: ['sequential GET latency', 'us'],
   batchedPerSecond: ['GETs, 1000 at once', 'per second'],
 } as const satisfies Record<string, readonly [string, Unit]>;
-type Round = Readonly<Partial<Record<keyof typeof FIGURES, number>>>;
+type Round = Readonly<Partial<Record<keyof typeof METRICS, number>>>;
 
 /** Runs in a fresh process, so that nothing is loaded or compiled yet. */
 async function runRound(file: string, ...args: number[]): Promise<Round> {
@@ -44,30 +44,30 @@ function redisRound({ calls }: Options): Promise<Round> {
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, servers, calls } = options;
   const peers = findPeers(['redis-server']);
-  const figures = new Figures();
+  const metrics = new Metrics();
   const contestants = [
     { name: 'ringshard', take: ringshardRound },
     ...(peers.versions['redis-server'] === undefined ? [] : [{ name: 'redis', take: redisRound }]),
   ];
   for (let round = 0; round < rounds; round++) {
     for (const { name, take } of contestants) {
-      await figures.attempt(name, async () => {
+      await metrics.attempt(name, async () => {
         const taken = await take(options);
-        for (const [id, [label, unit]] of Object.entries(FIGURES)) {
+        for (const [id, [label, unit]] of Object.entries(METRICS)) {
           const value = taken[id as keyof Round];
-          if (value !== undefined) figures.add({ id, group: 'Embedded server', label, unit }, name, round, value);
+          if (value !== undefined) metrics.add({ id, group: 'Embedded server', label, unit }, name, round, value);
         }
       });
     }
-    say('.');
+    printProgress('.');
   }
-  say('\n');
+  printProgress('\n');
   publish(
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')}, each in a fresh process; ${countText(servers, 'server')} side by side, ${countText(calls, 'GET')} of 64 B`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: 'redis', title: 'redis-server, ioredis', role: 'peer' },
         { name: 'ringshard', title: 'ringshard', role: 'ours' },

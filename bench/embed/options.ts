@@ -9,9 +9,14 @@ export const COMMAND_LINE = commandLine(
     example: '--rounds 3 --servers 5',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds, each in a fresh process', usual: 7, smoke: 1 },
-    servers: { kind: 'whole', help: 'servers side by side in one process', usual: 20, smoke: 2 },
-    calls: { kind: 'whole', help: 'GETs sent in batches of 1000; a tenth as many are sent sequentially', usual: 100_000, smoke: 1000 },
+    rounds: { kind: 'whole', help: 'rounds, each in a fresh process', default: 7, smoke: 1 },
+    servers: { kind: 'whole', help: 'servers side by side in one process', default: 20, smoke: 2 },
+    calls: {
+      kind: 'whole',
+      help: 'GETs sent in batches of 1000; a tenth as many are sent sequentially',
+      default: 100_000,
+      smoke: 1000,
+    },
   },
 );
 

@@ -1,18 +1,18 @@
 /** `npm run bench:growth`: the latency of each SET while the index grows. See `--help`. */
 import { createHistogram } from 'node:perf_hooks';
 import { EnginePair } from '../support/engine-pair.js';
-import { Figures } from '../support/figures.js';
 import { countText, type Unit } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
 import { publish } from '../support/report.js';
 import { keyOf, Pipeline, valueText } from '../support/requests.js';
-import { runBenchmark, say } from '../support/run.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { COMMAND_LINE } from './options.js';
 
 const LONG_US = 1000;
 
 /** Times `insert` for each number below `count`. */
-function grow(figures: Figures, name: string, count: number, insert: (index: number) => void): void {
-  say(`${name}\n`);
+function grow(metrics: Metrics, name: string, count: number, insert: (index: number) => void): void {
+  printProgress(`${name}\n`);
   const histogram = createHistogram();
   const begun = performance.now();
   let long = 0;
@@ -26,7 +26,7 @@ function grow(figures: Figures, name: string, count: number, insert: (index: num
     since = performance.now();
   }
   const add = (id: string, label: string, unit: Unit, value: number) =>
-    figures.add({ id, group: 'SET latency', label, unit, better: 'less' }, name, 0, value);
+    metrics.add({ id, group: 'SET latency', label, unit, better: 'less' }, name, 0, value);
   add('p50', 'p50', 'us', histogram.percentile(50) / 1000);
   add('p9999', 'p99.99', 'us', histogram.percentile(99.99) / 1000);
   add('slowest', 'slowest', 'us', histogram.max / 1000);
@@ -55,15 +55,15 @@ function mapInsert(count: number, valueBytes: number): (index: number) => void {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { keys, value } = options;
-  const figures = new Figures();
-  grow(figures, 'clock', keys, () => {});
-  grow(figures, 'map', keys, mapInsert(keys, value));
-  grow(figures, 'engine', keys, engineInsert(keys, value));
+  const metrics = new Metrics();
+  grow(metrics, 'clock', keys, () => {});
+  grow(metrics, 'map', keys, mapInsert(keys, value));
+  grow(metrics, 'engine', keys, engineInsert(keys, value));
   publish(
     COMMAND_LINE,
     {
       setup: `${countText(keys, 'key')} of 16 B set one by one, values of ${value} B`,
-      figures,
+      metrics,
       columns: [
         { name: 'clock', title: 'empty loop', role: 'aside' },
         { name: 'map', title: 'Map', role: 'peer' },

@@ -9,7 +9,7 @@ export const COMMAND_LINE = commandLine(
     example: '--keys 1000000',
   },
   {
-    keys: { kind: 'whole', help: 'number of 16-byte keys, set one by one', usual: 10_000_000, smoke: 10_000 },
-    value: { kind: 'whole', value: '<bytes>', help: 'value size', usual: 64 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys, set one by one', default: 10_000_000, smoke: 10_000 },
+    value: { kind: 'whole', value: '<bytes>', help: 'value size', default: 64 },
   },
 );

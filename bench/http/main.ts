@@ -1,10 +1,10 @@
 /** `npm run bench:http`: GET over HTTP, compared with a minimal `node:http` server. See `--help`. */
 import { fileURLToPath } from 'node:url';
-import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { lengthArgs, lengthText, runLoad } from '../support/load.js';
+import { Metrics } from '../support/metrics.js';
 import { publish } from '../support/report.js';
-import { measureLoads, type Taken } from '../support/rounds.js';
+import { type Measurement, measureLoads } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
 import { ringshardCommand, type ServerCommand, withServer } from '../support/servers.js';
 import { COMMAND_LINE, type Options } from './options.js';
@@ -23,7 +23,7 @@ const SERVERS: readonly ServerCommand[] = [
 ];
 
 /** Starts a fresh server each time, so that one lucky or unlucky JIT compilation cannot bias every round. */
-function measure(command: ServerCommand, options: Options): Promise<Taken> {
+function measure(command: ServerCommand, options: Options): Promise<Measurement> {
   return withServer(command, async ({ port, pid }) => {
     const { result, serverCpuUs } = await runLoad(
       [
@@ -40,8 +40,8 @@ function measure(command: ServerCommand, options: Options): Promise<Taken> {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds } = options;
-  const figures = new Figures();
-  await measureLoads(figures, {
+  const metrics = new Metrics();
+  await measureLoads(metrics, {
     rounds,
     cases: [{ name: 'GET of a key, keep-alive' }],
     servers: SERVERS,
@@ -51,7 +51,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')} of ${lengthText(options)}; ${CONNECTIONS} connections, values of ${BYTES} B`,
-      figures,
+      metrics,
       columns: [
         { name: 'bare', title: 'bare node:http', role: 'peer' },
         { name: OURS, title: 'ringshard', role: 'ours' },

@@ -8,9 +8,9 @@ export const COMMAND_LINE = commandLine(
     example: '--rounds 3 --seconds 2',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over both servers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 5 },
-    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', usual: 2 },
+    rounds: { kind: 'whole', help: 'rounds over both servers', default: 5, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 5 },
+    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 2 },
   },
 );
 

@@ -6,7 +6,13 @@ import { type Command, Prepared } from './workload.js';
 const STRIDE = 256;
 
 /** Returns commands per second. */
-export function climbEngine(pair: EnginePair, command: Command, depth: number, keys: number, seconds: number): number {
+export function measureEngine(
+  pair: EnginePair,
+  command: Command,
+  depth: number,
+  keys: number,
+  seconds: number,
+): number {
   const prepared = new Prepared(pair, command, depth, keys);
   checkReplies(pair, command, depth, prepared);
   run(pair, prepared, seconds / 5);

@@ -9,10 +9,10 @@
 import { EnginePair } from '../support/engine-pair.js';
 import { countText, formatNumber } from '../support/format.js';
 import { publish } from '../support/report.js';
-import { runBenchmark, say } from '../support/run.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { spreadOf } from '../support/statistics.js';
 import type { Row } from '../support/table.js';
-import { climbEngine } from './engine-rung.js';
+import { measureEngine } from './engine-rung.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { CONNECTIONS, RingRung } from './ring-rung.js';
 import { SocketRung } from './socket-rung.js';
@@ -32,7 +32,7 @@ interface Step {
   readonly bounded: Set<string>;
 }
 
-async function climb({ rounds, seconds, keys }: Options): Promise<Step[]> {
+async function measure({ rounds, seconds, keys }: Options): Promise<Step[]> {
   const steps: Step[] = DEPTHS.flatMap((depth) =>
     (['GET', 'SET'] as const).map((command) => ({ command, depth, samples: {}, bounded: new Set<string>() })),
   );
@@ -50,17 +50,17 @@ async function climb({ rounds, seconds, keys }: Options): Promise<Step[]> {
         step.samples[rung] ??= [];
         step.samples[rung].push(perSecond);
       };
-      add('engine', climbEngine(alone, command, depth, keys, seconds));
-      add('ring', ring.climb(command, depth, keys, seconds));
+      add('engine', measureEngine(alone, command, depth, keys, seconds));
+      add('ring', ring.measure(command, depth, keys, seconds));
       for (const [name, rung] of [['sockets, ring', rings] as const, ['sockets, auto', auto] as const]) {
-        const outcome = await rung.climb(command, depth, keys, seconds);
+        const outcome = await rung.measure(command, depth, keys, seconds);
         add(name, outcome.perSecond);
         if (outcome.bounded) bounded.add(name);
       }
     }
-    say('.');
+    printProgress('.');
   }
-  say('\n');
+  printProgress('\n');
   await Promise.all([ring.stop(), auto.stop(), rings.stop()]);
   return steps;
 }
@@ -77,7 +77,7 @@ function rowOf({ command, depth, samples, bounded }: Step): Row {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, seconds, keys } = options;
-  const steps = await climb(options);
+  const steps = await measure(options);
   const names = ['', 'engine', 'ring: % of engine', 'sockets, ring: % of ring', 'sockets, auto: % of engine'];
   publish(
     COMMAND_LINE,

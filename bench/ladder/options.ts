@@ -9,9 +9,9 @@ export const COMMAND_LINE = commandLine(
     example: '--rounds 3 --keys 100000',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over all layers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 0.5, smoke: 0.02 },
-    keys: { kind: 'whole', help: 'number of 16-byte keys', usual: 1_000_000, smoke: 2000 },
+    rounds: { kind: 'whole', help: 'rounds over all layers', default: 5, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 0.5, smoke: 0.02 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys', default: 1_000_000, smoke: 2000 },
   },
 );
 

@@ -60,7 +60,7 @@ export class RingRung {
   }
 
   /** Returns commands per second. */
-  climb(command: Command, depth: number, keys: number, seconds: number): number {
+  measure(command: Command, depth: number, keys: number, seconds: number): number {
     const prepared = new Prepared(this.#pair, command, depth, keys);
     this.#run(prepared, seconds / 5, depth);
     return this.#run(prepared, seconds, depth);

@@ -29,7 +29,7 @@ export class SocketRung {
   }
 
   /** Returns commands per second, and whether the generator was the bottleneck. */
-  async climb(
+  async measure(
     command: Command,
     depth: number,
     keys: number,

@@ -1,6 +1,6 @@
 /** The same work for every rung: GET and SET of random keys, as RESP bytes. */
 import type { EnginePair } from '../support/engine-pair.js';
-import { Chance, Pipeline, valueText } from '../support/requests.js';
+import { Pipeline, Random, valueText } from '../support/requests.js';
 
 export type Command = 'GET' | 'SET';
 
@@ -19,12 +19,12 @@ export class Prepared {
 
   /** Overwrites any requests prepared earlier in `pair`. */
   constructor(pair: EnginePair, command: Command, depth: number, keys: number) {
-    const chance = new Chance(7);
+    const random = new Random(7);
     const rest = command === 'SET' ? [valueText(VALUE_BYTES)] : [];
     const prepared = keys < PREPARED ? PREPARED_OF_FEW : PREPARED;
     this.count = prepared / depth;
     const pipeline = new Pipeline(command, { prefix: KEY_PREFIX, count: keys }, rest, prepared);
-    for (let i = 0; i < prepared; i++) pipeline.setKey(i, chance.below(keys));
+    for (let i = 0; i < prepared; i++) pipeline.setKey(i, random.below(keys));
     this.#start = pair.place(pipeline.bytes);
     this.#size = pipeline.bytes.byteLength / this.count;
   }

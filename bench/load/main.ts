@@ -1,8 +1,9 @@
 /** `npm run bench:load`: the speed and accuracy of the load generator. See `--help`. */
-import { Figures } from '../support/figures.js';
+
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
-import { isNamed, UsageError } from '../support/options.js';
+import { Metrics } from '../support/metrics.js';
+import { matchesFilter, UsageError } from '../support/options.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
@@ -21,19 +22,19 @@ const NOTES = [
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, keys, only } = options;
   const cases = casesOf(options);
-  const isStallWanted = isNamed(only, 'stall');
+  const isStallWanted = matchesFilter(only, 'stall');
   if (cases.length === 0 && !isStallWanted) throw new UsageError(`--only: there is no ${only.join(', ')}`);
   const peers = findPeers(['redis-server', 'redis-benchmark']);
   const hasRedis = peers.versions['redis-server'] !== undefined;
-  const figures = new Figures();
+  const metrics = new Metrics();
   let stall: StallOutcome | undefined;
   if (cases.length > 0) {
     await withServer(hasRedis ? redisCommand() : ringshardCommand('ringshard', ['--shards', '1']), (server) =>
-      measureSpeed(options, server, peers.versions['redis-benchmark'] !== undefined, figures),
+      measureSpeed(options, server, peers.versions['redis-benchmark'] !== undefined, metrics),
     );
   }
   if (isStallWanted) {
-    await figures.attempt('stall', async () => {
+    await metrics.attempt('stall', async () => {
       stall = await measureStall(options.smoke);
     });
   }
@@ -42,7 +43,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     {
       setup: `${countText(rounds, 'round')} on ${hasRedis ? 'redis-server' : 'ringshard'}, ${lengthText(options)} (only ringshard load warms up); one thread, ${CONNECTIONS} connections, closed loop; ${countText(keys, 'key')} of 16 B, values of ${VALUE_BYTES} B`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: THEIRS, title: THEIRS, role: 'peer' },
         { name: OURS, title: OURS, role: 'ours' },

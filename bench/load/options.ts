@@ -9,15 +9,15 @@ export const COMMAND_LINE = commandLine(
     example: '--only speed/get-p16 --rounds 3',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over both programs', usual: 7, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 1.5 },
+    rounds: { kind: 'whole', help: 'rounds over both programs', default: 7, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 1.5 },
     warmup: {
       kind: 'number',
       value: '<seconds>',
       help: 'warm-up of ringshard load before each measurement',
-      usual: 0.5,
+      default: 0.5,
     },
-    keys: { kind: 'whole', help: 'number of 16-byte keys', usual: 100_000, smoke: 1000 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys', default: 100_000, smoke: 1000 },
     only: { kind: 'parts', help: 'sections, or cases such as speed/get-p16', of: ['speed', 'stall'] },
   },
 );

@@ -11,14 +11,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { outputOf } from '../support/children.js';
-import type { Figures } from '../support/figures.js';
 import type { Unit } from '../support/format.js';
 import { type LoadResult, lengthArgs, runLoad } from '../support/load.js';
-import { isNamed } from '../support/options.js';
-import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-figures.js';
+import type { Metrics } from '../support/metrics.js';
+import { matchesFilter } from '../support/options.js';
+import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-stats.js';
 import { withClient } from '../support/resp-client.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { MAIN, type RunningServer } from '../support/servers.js';
 import type { Options } from './options.js';
 
@@ -38,7 +38,7 @@ interface Case {
   readonly pipeline: number;
 }
 
-interface Taken {
+interface Measurement {
   readonly perSecond: number;
   /** The generator's CPU microseconds per request. `wholeCpuMs` is the total of its process. */
   readonly cpu: number | undefined;
@@ -55,37 +55,37 @@ export function casesOf({ smoke, only }: Options): Case[] {
       pipeline,
     })),
   );
-  return all.filter(({ name }) => isNamed(only, name));
+  return all.filter(({ name }) => matchesFilter(only, name));
 }
 
 export async function measureSpeed(
   options: Options,
   server: RunningServer,
   hasRedisBenchmark: boolean,
-  figures: Figures,
+  metrics: Metrics,
 ): Promise<void> {
   const { keys, rounds } = options;
   const url = `redis://127.0.0.1:${server.port}`;
   await runLoad([url, '-r', `${keys}`, '-d', `${VALUE_BYTES}`, '--preload', '-n', '1', '-t', 'get'], server.pid);
   const speeds = new Map<string, number>();
-  say('speed\n  rounds ');
+  printProgress('speed\n  rounds ');
   for (let round = 0; round < rounds; round++) {
     for (const one of casesOf(options)) {
-      const ours = () => takeOurs(options, server, one);
-      const theirs = () => takeTheirs(options, server, one, speeds);
+      const ours = () => measureOurs(options, server, one);
+      const theirs = () => measureTheirs(options, server, one, speeds);
       const runs = [{ by: OURS, take: ours }, ...(hasRedisBenchmark ? [{ by: THEIRS, take: theirs }] : [])];
-      for (const { by, take } of inTurn(runs, round)) {
-        await figures.attempt(`${one.name}, ${by}`, async () => note(figures, one, by, round, await take()));
+      for (const { by, take } of rotated(runs, round)) {
+        await metrics.attempt(`${one.name}, ${by}`, async () => record(metrics, one, by, round, await take()));
       }
     }
-    say('.');
+    printProgress('.');
   }
-  say('\n');
+  printProgress('\n');
 }
 
-async function takeOurs(options: Options, server: RunningServer, { command, pipeline }: Case): Promise<Taken> {
+async function measureOurs(options: Options, server: RunningServer, { command, pipeline }: Case): Promise<Measurement> {
   const { keys } = options;
-  const around = await aroundServer(server, () =>
+  const around = await withServerCpu(server, () =>
     runCommandLine([
       `redis://127.0.0.1:${server.port}`,
       ...['-t', command.toLowerCase(), '-r', `${keys}`, '-d', `${VALUE_BYTES}`],
@@ -99,18 +99,18 @@ async function takeOurs(options: Options, server: RunningServer, { command, pipe
   return { perSecond: totals.throughput, cpu: generator.cpuPerRequest, wholeCpuMs, serverCpu: around.cpuUs };
 }
 
-async function takeTheirs(
+async function measureTheirs(
   { keys, seconds, smoke }: Options,
   server: RunningServer,
   { name, command, pipeline }: Case,
   speeds: Map<string, number>,
-): Promise<Taken> {
+): Promise<Measurement> {
   const known = speeds.get(name);
   const first = (smoke ? SMOKE_REQUESTS : FIRST_REQUESTS) * pipeline;
   const wanted = known === undefined ? first : known * seconds;
   const requests = Math.ceil(wanted / pipeline) * pipeline;
   const shape = { command, keys, valueBytes: VALUE_BYTES, connections: CONNECTIONS, pipeline, requests };
-  const { outcome, cpuUs } = await aroundServer(server, () =>
+  const { outcome, cpuUs } = await withServerCpu(server, () =>
     runRedisBenchmark({ port: server.port, pid: server.pid, ...shape }),
   );
   speeds.set(name, outcome.requestsPerSecond);
@@ -124,7 +124,7 @@ async function takeTheirs(
 }
 
 /** Runs `action` and measures the server's CPU microseconds per request served meanwhile. */
-async function aroundServer<T>(
+async function withServerCpu<T>(
   { port, pid }: RunningServer,
   action: () => Promise<T>,
 ): Promise<{ outcome: T; cpuUs: number | undefined }> {
@@ -155,11 +155,17 @@ async function runCommandLine(
   }
 }
 
-function note(figures: Figures, { name, command, pipeline }: Case, by: string, round: number, taken: Taken): void {
+function record(
+  metrics: Metrics,
+  { name, command, pipeline }: Case,
+  by: string,
+  round: number,
+  taken: Measurement,
+): void {
   const add = (quantity: string, group: string, unit: Unit, value: number | undefined) => {
     if (value === undefined) return;
     const label = `${command}, pipeline ${pipeline}`;
-    figures.add({ id: `${name}/${quantity}`, group, label, unit }, by, round, value);
+    metrics.add({ id: `${name}/${quantity}`, group, label, unit }, by, round, value);
   };
   add('per-second', 'Throughput', 'per second', taken.perSecond);
   add('cpu', 'Generator CPU time per request', 'us', taken.cpu);

@@ -6,7 +6,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Latency } from '../../dist/load/result/result.js';
 import { lengthArgs, runLoad } from '../support/load.js';
-import { say } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 import { type ServerCommand, startServer } from '../support/servers.js';
 
 interface StallSettings {
@@ -51,9 +51,9 @@ export async function measureStall(smoke: boolean): Promise<StallOutcome> {
       const length = lengthArgs({ smoke, seconds: (everyMs * stalls) / 1000, warmup: WARMUP_SECONDS });
       return (await runLoad([`redis://127.0.0.1:${server.port}`, ...shared, ...length, ...args], server.pid)).result;
     };
-    say('stall: open loop');
+    printProgress('stall: open loop');
     const open = (await load('--rate', `${rate}`, '--arrivals', 'constant')).totals;
-    say(', closed loop\n');
+    printProgress(', closed loop\n');
     const closed = (await load()).totals;
     if (open.service === undefined) throw new Error('the open loop has no latency from sending');
     return { ...settings, connections: CONNECTIONS, open: open.latency, sending: open.service, closed: closed.latency };

@@ -10,11 +10,11 @@ const LINE_FEED = 10;
 const REPLY = '$2\r\nok\r\n';
 
 const [port = 0, everyMs = 0, forMs = 0] = process.argv.slice(2).map(Number);
-const nobodyWakes = new Int32Array(new SharedArrayBuffer(4));
+const sleepWord = new Int32Array(new SharedArrayBuffer(4));
 
 function stallAt(time: number): void {
   setTimeout(() => {
-    Atomics.wait(nobodyWakes, 0, 0, forMs);
+    Atomics.wait(sleepWord, 0, 0, forMs);
     stallAt(time + everyMs);
   }, time - performance.now());
 }

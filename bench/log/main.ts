@@ -1,11 +1,11 @@
 /** `npm run bench:log`: synced appends to the durable log, compared with plain writes. See `--help`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Figures } from '../support/figures.js';
 import { countText, type Unit } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
 import { publish } from '../support/report.js';
-import { inTurn } from '../support/rounds.js';
-import { runBenchmark, say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { type Batch, type Contestant, log, plain } from './contestants.js';
 import { COMMAND_LINE, type Options } from './options.js';
 
@@ -46,16 +46,16 @@ async function measure({ depth, append }: Contestant, seconds: number): Promise<
   return { perSecond: times.length / elapsed, p50Us: quantileUs(0.5), p99Us: quantileUs(0.99) };
 }
 
-async function measureBatch(figures: Figures, batch: Batch, round: number, { dir, seconds }: Options): Promise<void> {
+async function measureBatch(metrics: Metrics, batch: Batch, round: number, { dir, seconds }: Options): Promise<void> {
   const { entries, entryBytes } = batch;
   const group = `Batches of ${entries} x ${entryBytes} B`;
-  for (const { name, make } of inTurn(MAKERS, round)) {
+  for (const { name, make } of rotated(MAKERS, round)) {
     const folder = mkdtempSync(join(dir, 'ringshard-bench-log-'));
     try {
       const contestant = await make(folder, batch);
       const { perSecond, p50Us, p99Us } = await measure(contestant, seconds).finally(() => contestant.close());
       const add = (quantity: string, label: string, unit: Unit, value: number) =>
-        figures.add({ id: `${entries}x${entryBytes}/${quantity}`, group, label, unit }, name, round, value);
+        metrics.add({ id: `${entries}x${entryBytes}/${quantity}`, group, label, unit }, name, round, value);
       add('per-second', 'batches', 'per second', perSecond);
       add('p50', 'latency until synced, p50', 'us', p50Us);
       add('p99', 'p99', 'us', p99Us);
@@ -67,19 +67,19 @@ async function measureBatch(figures: Figures, batch: Batch, round: number, { dir
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, seconds, dir } = options;
-  const figures = new Figures();
+  const metrics = new Metrics();
   for (let round = 0; round < rounds; round++) {
     for (const batch of BATCHES) {
-      await measureBatch(figures, batch, round, options);
-      say('.');
+      await measureBatch(metrics, batch, round, options);
+      printProgress('.');
     }
   }
-  say('\n');
+  printProgress('\n');
   publish(
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')} of ${seconds} s each, in ${dir}; every batch is synced; a plain write is one write and one fdatasync of the same bytes`,
-      figures,
+      metrics,
       columns: [
         { name: 'plain', title: 'plain write', role: 'peer' },
         { name: 'log', title: 'log', role: 'ours' },

@@ -10,9 +10,9 @@ export const COMMAND_LINE = commandLine(
     example: '--dir /var/lib --seconds 1',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over all writers', usual: 3, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 1, smoke: 0.05 },
-    dir: { kind: 'text', value: '<folder>', help: 'a directory on the disk to measure', usual: tmpdir() },
+    rounds: { kind: 'whole', help: 'rounds over all writers', default: 3, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 1, smoke: 0.05 },
+    dir: { kind: 'text', value: '<folder>', help: 'a directory on the disk to measure', default: tmpdir() },
   },
 );
 

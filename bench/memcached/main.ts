@@ -1,10 +1,11 @@
 /** `npm run bench:memcached`: the memcached protocol, compared with memcached. See `--help`. */
-import { Figures } from '../support/figures.js';
+
 import { countText } from '../support/format.js';
 import { lengthArgs, lengthText, runLoad } from '../support/load.js';
+import { Metrics } from '../support/metrics.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
-import { measureLoads, type Taken } from '../support/rounds.js';
+import { type Measurement, measureLoads } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
 import { memcachedCommand, type RunningServer, ringshardCommand, withServers } from '../support/servers.js';
 import { CASES, type Case, COMMAND_LINE, type Options } from './options.js';
@@ -19,7 +20,7 @@ const OURS = ringshardCommand('ringshard', [
 const memcached = memcachedCommand(MEBIBYTES);
 const THEIRS = { ...memcached, args: [...memcached.args, '-U', '{port}', '-t', '1'] };
 
-async function measure(server: RunningServer, { scheme, args }: Case, options: Options): Promise<Taken> {
+async function measure(server: RunningServer, { scheme, args }: Case, options: Options): Promise<Measurement> {
   const { result, serverCpuUs } = await runLoad(
     [
       ...[`${scheme}://127.0.0.1:${server.port}`, '--connections', `${CONNECTIONS}`, '--keys', `${KEYS}`],
@@ -35,9 +36,9 @@ async function measure(server: RunningServer, { scheme, args }: Case, options: O
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, only = '' } = options;
   const peers = findPeers(['memcached']);
-  const figures = new Figures();
+  const metrics = new Metrics();
   await withServers(peers.versions.memcached === undefined ? [OURS] : [THEIRS, OURS], (servers) =>
-    measureLoads(figures, {
+    measureLoads(metrics, {
       rounds,
       cases: CASES.filter(({ name }) => name.startsWith(only)),
       servers,
@@ -49,7 +50,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     {
       setup: `${countText(rounds, 'round')} of ${lengthText(options)}; ${CONNECTIONS} connections, ${countText(KEYS, 'key')}, values of ${BYTES} B; one thread of memcached, one shard of ringshard`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: THEIRS.name, title: 'memcached', role: 'peer' },
         { name: OURS.name, title: 'ringshard', role: 'ours' },

@@ -13,13 +13,13 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:memcached',
     about:
-      "Throughput and CPU time of the memcached protocol over TCP and UDP under ringshard load, compared with single-threaded memcached.",
+      'Throughput and CPU time of the memcached protocol over TCP and UDP under ringshard load, compared with single-threaded memcached.',
     example: '--only UDP --rounds 3',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over both servers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 5 },
-    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', usual: 1 },
+    rounds: { kind: 'whole', help: 'rounds over both servers', default: 5, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 5 },
+    warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 1 },
     only: { kind: 'choice', value: '<protocol>', help: 'measure only this transport', of: ['TCP', 'UDP'] },
   },
 );

@@ -1,6 +1,6 @@
 /** `npm run bench:micro`: individual components, compared with common alternatives. See `--help`. */
 import { publish } from '../support/report.js';
-import { runBenchmark, say } from '../support/run.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import { COMMAND_LINE, type GROUPS } from './options.js';
 import { type Result, rowsOf, runSuite, type Settings, type Suite } from './suite.js';
 import { allocatorSuites } from './suites/allocator.js';
@@ -34,7 +34,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     for (const make of makeAll(options)) {
       const suite = make();
       const { name, item } = suite;
-      say(`${name}\n`);
+      printProgress(`${name}\n`);
       suites.push({ group, name, item, results: await runSuite(suite, options) });
     }
   }

@@ -6,12 +6,11 @@ export const GROUPS = ['rings', 'framing', 'keyspace', 'allocator', 'hashing', '
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:micro',
-    about:
-      'Individual components, compared with common alternatives: ringbuf.js, redis-parser, a Map, and so on.',
+    about: 'Individual components, compared with common alternatives: ringbuf.js, redis-parser, a Map, and so on.',
     example: '--only rings,framing --seconds 0.5',
   },
   {
     only: { kind: 'names', help: 'components', of: GROUPS },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 1, smoke: 0.01 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 1, smoke: 0.01 },
   },
 );

@@ -17,7 +17,7 @@ export interface Case {
   /** Set for a synchronous case. */
   readonly run?: () => void;
   /** Set for an asynchronous case. */
-  readonly runLater?: () => Promise<void>;
+  readonly runAsync?: () => Promise<void>;
   /** Releases the case's resources. */
   readonly close?: () => Promise<void>;
 }
@@ -55,12 +55,12 @@ export async function runSuite({ cases }: Suite, settings: Settings): Promise<Re
   return results;
 }
 
-function runCase({ name, items, run, runLater }: Case, { smoke, seconds }: Settings): Promise<Result> {
+function runCase({ name, items, run, runAsync }: Case, { smoke, seconds }: Settings): Promise<Result> {
   const limits = smoke ? { minSamples: 3, maxTime: seconds, minTime: SMOKE_SAMPLE_SECONDS } : { maxTime: seconds };
   return new Promise((resolve, reject) => {
     const suite = new Benchmark.Suite();
     if (run !== undefined) suite.add(name, run, limits);
-    else suite.add(name, (deferred) => runLater?.().then(() => deferred.resolve(), reject), { ...limits, defer: true });
+    else suite.add(name, (deferred) => runAsync?.().then(() => deferred.resolve(), reject), { ...limits, defer: true });
     suite.on('cycle', ({ target }) => {
       if (target.error !== undefined) {
         reject(target.error);

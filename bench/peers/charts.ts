@@ -26,7 +26,8 @@ export function peerCharts(context: Context): Chart[] {
   ): Chart => ({
     id,
     title,
-    note: quantity === 'per-second' ? 'Replies per second, median of the rounds.' : 'Closed loop, median of the rounds.',
+    note:
+      quantity === 'per-second' ? 'Replies per second, median of the rounds.' : 'Closed loop, median of the rounds.',
     x: { label: axis.label, unit: axis.unit },
     y:
       quantity === 'per-second'
@@ -62,13 +63,13 @@ const KIBIBYTES: Axis = {
 };
 
 /** One line per server over the mixes that match `fixed`, sorted along `axis`. */
-function linesAlong({ figures, contestants }: Context, quantity: string, axis: Axis, fixed: Partial<Mix>): Line[] {
+function linesAlong({ metrics, contestants }: Context, quantity: string, axis: Axis, fixed: Partial<Mix>): Line[] {
   const mixes = MIXES.filter((mix) =>
     Object.entries(fixed).every(([name, value]) => mix[name as keyof Mix] === value),
   ).sort((a, b) => axis.of(a) - axis.of(b));
   return contestants.flatMap((contestant) => {
     const y = mixes.map((mix) => {
-      const samples = figures.get(`${mixName(mix)}/${quantity}`)?.samples[contestant.name];
+      const samples = metrics.get(`${mixName(mix)}/${quantity}`)?.samples[contestant.name];
       return samples && spreadOf(samples)?.median;
     });
     if (y.every((value) => value === undefined)) return [];

@@ -59,13 +59,13 @@ const ALL: readonly Contestant[] = [
 
 export const NAMES: readonly string[] = ALL.map(({ name }) => name);
 
-export interface Field {
+export interface Installed {
   readonly contestants: readonly Contestant[];
   readonly peers: Peers;
 }
 
 /** Returns the named servers that are installed. */
-export function findContestants(names: readonly string[]): Field {
+export function findContestants(names: readonly string[]): Installed {
   const wanted = ALL.filter(({ name }) => names.includes(name));
   const peers = findPeers(wanted.flatMap(({ needs }) => needs ?? []));
   return {

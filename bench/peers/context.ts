@@ -1,8 +1,8 @@
 /** State and helpers shared by the sections of bench:peers. */
 import { decodeHistogram, type Histogram, merged } from '../../dist/load/result/histogram.js';
-import type { Figures } from '../support/figures.js';
 import { type LoadResult, type LoadRun, runLoad } from '../support/load.js';
-import { isNamed } from '../support/options.js';
+import type { Metrics } from '../support/metrics.js';
+import { matchesFilter } from '../support/options.js';
 import { type RunningServer, withServers } from '../support/servers.js';
 import type { Contestant } from './contestants.js';
 import type { Options } from './options.js';
@@ -12,7 +12,7 @@ const BUSY = 0.95;
 
 export interface Context {
   readonly options: Options;
-  readonly figures: Figures;
+  readonly metrics: Metrics;
   readonly contestants: readonly Contestant[];
   readonly curves: Curves;
 }
@@ -41,7 +41,7 @@ export class Curves {
 
 /** Whether `--only` selects a case. */
 export function isWanted({ options }: Context, name: string): boolean {
-  return isNamed(options.only, name);
+  return matchesFilter(options.only, name);
 }
 
 /** Runs the servers for the duration of `use`. */

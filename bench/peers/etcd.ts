@@ -2,7 +2,7 @@
 
 import type { Unit } from '../support/format.js';
 import { lengthArgs } from '../support/load.js';
-import { say } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 import { ETCD } from './contestants.js';
 import { type Context, isWanted, load, type Running, withContestants } from './context.js';
 import { CONNECTIONS } from './mix.js';
@@ -28,19 +28,19 @@ export async function measureEtcd(context: Context): Promise<void> {
   const contestants = context.contestants.filter(({ name }) => name === ETCD);
   if (cases.length === 0 || contestants.length === 0) return;
   await withContestants(contestants, async ([running]) => {
-    say('etcd\n  rounds ');
+    printProgress('etcd\n  rounds ');
     for (let round = 0; round < context.options.rounds; round++) {
       for (const one of cases) {
-        await context.figures.attempt(`etcd, ${one.name}`, () => measureOne(context, running as Running, one, round));
+        await context.metrics.attempt(`etcd, ${one.name}`, () => measureOne(context, running as Running, one, round));
       }
-      say('.');
+      printProgress('.');
     }
-    say('\n');
+    printProgress('\n');
   });
 }
 
 async function measureOne(
-  { options, figures }: Context,
+  { options, metrics }: Context,
   running: Running,
   { name, command }: (typeof CASES)[number],
   round: number,
@@ -50,7 +50,7 @@ async function measureOne(
     ...lengthArgs({ ...options, seconds: Math.max(options.seconds, LEAST_SECONDS) }),
   ]);
   const add = (quantity: string, label: string, unit: Unit, value: number | undefined) =>
-    figures.add(
+    metrics.add(
       { id: `${ETCD}/${name}/${quantity}`, group: GROUP, label: `${name}, ${label}`, unit },
       ETCD,
       round,

@@ -1,8 +1,8 @@
 /** `npm run bench:peers`: compares ringshard with Redis, memcached and etcd in one run. See `--help`. */
 import { writeFileSync } from 'node:fs';
-import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
+import { Metrics } from '../support/metrics.js';
 import { UsageError } from '../support/options.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
@@ -36,16 +36,16 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, keys, threads, html } = options;
   const { contestants, peers } = findContestants(options.servers);
   if (contestants.length === 0) throw new Error('there is no server to measure');
-  const figures = new Figures();
-  const context: Context = { options, figures, contestants, curves: new Curves() };
-  for (const section of SECTIONS) await figures.attempt(section.name, () => section(context));
-  if (figures.isEmpty) throw new UsageError(`--only: there is no ${options.only.join(', ')}`);
+  const metrics = new Metrics();
+  const context: Context = { options, metrics, contestants, curves: new Curves() };
+  for (const section of SECTIONS) await metrics.attempt(section.name, () => section(context));
+  if (metrics.isEmpty) throw new UsageError(`--only: there is no ${options.only.join(', ')}`);
   const published = publish(
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')} of ${lengthText(options)}; ${countText(keys, 'key')} of 16 B, uniform; ${CONNECTIONS} connections, ${countText(threads, 'thread')} of ringshard load; loopback`,
       peers,
-      figures,
+      metrics,
       columns: contestants.map(columnOf),
       notes: notesOf(context),
     },

@@ -1,7 +1,7 @@
 /** Resident memory per item, from the growth of a fresh server when filled. Measured once, since it hardly varies. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { residentBytes } from '../support/process-figures.js';
-import { say } from '../support/run.js';
+import { residentBytes } from '../support/process-stats.js';
+import { printProgress } from '../support/run.js';
 import { ETCD } from './contestants.js';
 import { type Context, fill, isWanted, type Running, withContestants } from './context.js';
 import { sizeText } from './mix.js';
@@ -32,13 +32,13 @@ export async function measureMemory(context: Context): Promise<void> {
     const id = `${SECTION}/${valueBytes}`;
     if (!isWanted(context, id)) continue;
     const items = Math.ceil(manyKeys * share);
-    say(`memory, values of ${sizeText(valueBytes)}, ${items} items\n`);
+    printProgress(`memory, values of ${sizeText(valueBytes)}, ${items} items\n`);
     for (const contestant of contestants) {
-      await context.figures.attempt(`${id}, ${contestant.name}`, () =>
+      await context.metrics.attempt(`${id}, ${contestant.name}`, () =>
         withContestants([contestant], async ([running]) => {
           const bytes = await growth(running as Running, items, valueBytes, smoke);
           const label = `value of ${sizeText(valueBytes)}, ${items.toLocaleString('en-US')} items`;
-          context.figures.add({ id, group: GROUP, label, unit: 'bytes' }, contestant.name, 0, bytes);
+          context.metrics.add({ id, group: GROUP, label, unit: 'bytes' }, contestant.name, 0, bytes);
         }),
       );
     }

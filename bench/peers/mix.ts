@@ -2,8 +2,8 @@
 
 import type { Unit } from '../support/format.js';
 import { type LoadRun, lengthArgs } from '../support/load.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { ETCD } from './contestants.js';
 import { type Context, fill, isBounded, isWanted, load, type Running, withContestants } from './context.js';
 
@@ -56,7 +56,7 @@ export async function measureMixes(context: Context): Promise<void> {
     async (all) => {
       for (const valueBytes of new Set(mixes.map((mix) => mix.valueBytes))) {
         const keys = valueBytes > KIB ? Math.ceil(options.keys / 10) : options.keys;
-        say(`mixes, values of ${sizeText(valueBytes)}: storing ${keys} keys in ${all.length} servers\n`);
+        printProgress(`mixes, values of ${sizeText(valueBytes)}: storing ${keys} keys in ${all.length} servers\n`);
         for (const running of all) await fill(running, keys, valueBytes);
         const some = mixes.filter((mix) => mix.valueBytes === valueBytes);
         await measureRounds(context, all, some, keys);
@@ -72,15 +72,15 @@ async function measureRounds(
   keys: number,
 ): Promise<void> {
   for (let round = 0; round < context.options.rounds; round++) {
-    say(`  round ${round + 1}`);
+    printProgress(`  round ${round + 1}`);
     for (const mix of mixes) {
-      for (const running of inTurn(all, round)) {
+      for (const running of rotated(all, round)) {
         const { name } = running.contestant;
-        await context.figures.attempt(`${mixName(mix)}, ${name}`, () => measureOne(context, running, mix, keys, round));
+        await context.metrics.attempt(`${mixName(mix)}, ${name}`, () => measureOne(context, running, mix, keys, round));
       }
-      say('.');
+      printProgress('.');
     }
-    say('\n');
+    printProgress('\n');
   }
 }
 
@@ -93,20 +93,20 @@ async function measureOne(context: Context, running: Running, mix: Mix, keys: nu
     ...lengthArgs(options),
   ]);
   if (run.result.totals.misses > 0) throw new Error(`${run.result.totals.misses} stored keys were not found`);
-  note(context, running.contestant.name, mix, run, round);
+  record(context, running.contestant.name, mix, run, round);
 }
 
-function note({ figures }: Context, server: string, mix: Mix, run: LoadRun, round: number): void {
+function record({ metrics }: Context, server: string, mix: Mix, run: LoadRun, round: number): void {
   const { totals, generator } = run.result;
   const add = (quantity: string, group: string, unit: Unit, value: number | undefined) => {
     const id = `${mixName(mix)}/${quantity}`;
-    figures.add({ id, group, label: mixLabel(mix), unit }, server, round, value);
-    if (isBounded(run)) figures.markBounded(id, server);
+    metrics.add({ id, group, label: mixLabel(mix), unit }, server, round, value);
+    if (isBounded(run)) metrics.markBounded(id, server);
   };
   add('per-second', THROUGHPUT, 'per second', totals.throughput);
   add('cpu', 'Server CPU time per request', 'us', run.serverCpuUs);
   add('p50', 'Latency, p50', 'us', totals.latency.p50);
   add('p99', 'Latency, p99', 'us', totals.latency.p99);
   add('p999', 'Latency, p99.9', 'us', totals.latency.p999);
-  add('generator', "Load generator utilization (cores)", 'count', generator.utilization);
+  add('generator', 'Load generator utilization (cores)', 'count', generator.utilization);
 }

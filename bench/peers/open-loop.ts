@@ -2,8 +2,8 @@
 
 import type { Unit } from '../support/format.js';
 import { lengthArgs } from '../support/load.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { ETCD } from './contestants.js';
 import { type Context, isWanted, load, type Running, withContestants } from './context.js';
 import { CONNECTIONS } from './mix.js';
@@ -22,15 +22,15 @@ export async function measureOpenLoop(context: Context): Promise<void> {
   await withContestants(
     context.contestants.filter(({ name }) => name !== ETCD),
     async (all) => {
-      say('open loop\n  rounds ');
+      printProgress('open loop\n  rounds ');
       for (let round = 0; round < rounds; round++) {
-        for (const running of inTurn(all, round)) {
+        for (const running of rotated(all, round)) {
           const { name } = running.contestant;
-          await context.figures.attempt(`${OPEN_LOOP}, ${name}`, () => measureOne(context, running, round));
+          await context.metrics.attempt(`${OPEN_LOOP}, ${name}`, () => measureOne(context, running, round));
         }
-        say('.');
+        printProgress('.');
       }
-      say('\n');
+      printProgress('\n');
     },
   );
 }
@@ -48,8 +48,8 @@ async function measureOne(context: Context, running: Running, round: number): Pr
   const group = openLoopText(rate);
   const add = (quantity: string, label: string, unit: Unit, value: number | undefined) => {
     const id = `${OPEN_LOOP}/${quantity}`;
-    context.figures.add({ id, group, label, unit }, name, round, value);
-    if (!generator.valid) context.figures.markBounded(id, name);
+    context.metrics.add({ id, group, label, unit }, name, round, value);
+    if (!generator.valid) context.metrics.markBounded(id, name);
   };
   add('p50', 'latency from the intended time, p50', 'us', totals.latency.p50);
   add('p99', 'p99', 'us', totals.latency.p99);

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Unit } from '../support/format.js';
 import { lengthArgs } from '../support/load.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { type Context, fill, isWanted, load, type Running, withContestants } from './context.js';
 import type { Options } from './options.js';
 
@@ -28,16 +28,16 @@ export async function measureSlowCommand(context: Context): Promise<void> {
   await withContestants(
     context.contestants.filter(({ scheme }) => scheme === 'redis'),
     async (all) => {
-      say(`slow command: storing ${manyKeys} keys in ${all.length} servers\n  rounds `);
+      printProgress(`slow command: storing ${manyKeys} keys in ${all.length} servers\n  rounds `);
       for (const running of all) await fill(running, manyKeys, VALUE_BYTES);
       for (let round = 0; round < rounds; round++) {
-        for (const running of inTurn(all, round)) {
+        for (const running of rotated(all, round)) {
           const { name } = running.contestant;
-          await context.figures.attempt(`${SLOW_COMMAND}, ${name}`, () => measureOne(context, running, round));
+          await context.metrics.attempt(`${SLOW_COMMAND}, ${name}`, () => measureOne(context, running, round));
         }
-        say('.');
+        printProgress('.');
       }
-      say('\n');
+      printProgress('\n');
     },
   );
 }
@@ -65,7 +65,7 @@ async function measureOne(context: Context, running: Running, round: number): Pr
   const { latency } = gets.result.totals;
   const group = slowCommandText(context.options);
   const add = (quantity: string, label: string, unit: Unit, value: number) =>
-    context.figures.add({ id: `${SLOW_COMMAND}/${quantity}`, group, label, unit }, name, round, value);
+    context.metrics.add({ id: `${SLOW_COMMAND}/${quantity}`, group, label, unit }, name, round, value);
   add('p50', 'GET from the intended time, p50', 'us', latency.p50);
   add('p99', 'p99', 'us', latency.p99);
   add('p999', 'p99.9', 'us', latency.p999);

@@ -17,7 +17,7 @@ export async function drive({ port, pid }: RunningServer, options: Options): Pro
   const generator = new Generator();
   try {
     await generator.run({ kind: 'fill', port, keys, valueBytes, options: [] }, 300_000);
-    if (workload === 'keys') return await besideKeys(generator, { port, pid }, keys, options);
+    if (workload === 'keys') return await getsDuringKeys(generator, { port, pid }, keys, options);
     const command = workload === 'get' ? 'GET' : 'SET';
     const load = { command, keys, valueBytes, connections, pipeline, seconds, warmupSeconds: 0 } as const;
     return await generator.run({ kind: 'closed-loop', port, pid, ...load });
@@ -26,7 +26,7 @@ export async function drive({ port, pid }: RunningServer, options: Options): Pro
   }
 }
 
-async function besideKeys(
+async function getsDuringKeys(
   generator: Generator,
   { port, pid }: Pick<RunningServer, 'port' | 'pid'>,
   keys: Keys,

@@ -54,7 +54,9 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     COMMAND_LINE,
     {
       setup: `${workload}, pipeline ${pipeline}, ${countText(connections, 'connection')}, ${countText(keys, 'key')}, values of ${value} B, ${countText(shards, 'shard')}, dispatch ${dispatch}`,
-      notes: [`${formatNumber(perSecond)} requests per second with profiling on. The profile includes the initial fill.`],
+      notes: [
+        `${formatNumber(perSecond)} requests per second with profiling on. The profile includes the initial fill.`,
+      ],
       tables: threads.map((thread) => tableOf(thread, top)),
       more: { perSecond, threads },
     },

@@ -1,11 +1,11 @@
 /** `npm run bench:pubsub`: publish/subscribe throughput, compared with redis-server. See `--help`. */
 import { fileURLToPath } from 'node:url';
-import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
 import { findPeers } from '../support/peers.js';
-import { cpuSeconds } from '../support/process-figures.js';
+import { cpuSeconds } from '../support/process-stats.js';
 import { publish } from '../support/report.js';
-import { measureLoads, type Taken } from '../support/rounds.js';
+import { type Measurement, measureLoads } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
 import {
   type RunningServer,
@@ -29,7 +29,7 @@ const LOADS = [
 }));
 
 /** Rates are per PUBLISH. `broadcast` waits until every subscriber has received every message. */
-async function measure(server: RunningServer, load: (typeof LOADS)[number], options: Options): Promise<Taken> {
+async function measure(server: RunningServer, load: (typeof LOADS)[number], options: Options): Promise<Measurement> {
   const { payload: payloadBytes, seconds } = options;
   const before = cpuSeconds(server.pid);
   const outcome = await broadcast({ port: server.port, ...load, payloadBytes, seconds });
@@ -55,7 +55,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ringshardCommand('ringshard', ['--shards', '1']),
     ...(relay ? [relayCommand(payload)] : []),
   ];
-  const figures = new Figures();
+  const metrics = new Metrics();
   await withServers(commands, async (servers) => {
     const plan = {
       cases: LOADS,
@@ -63,15 +63,15 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       measure: (server: RunningServer, load: (typeof LOADS)[number]) => measure(server, load, options),
     };
     // Discard one round as JIT warm-up.
-    if (!smoke) await measureLoads(new Figures(), { ...plan, rounds: 1 });
-    await measureLoads(figures, { ...plan, rounds });
+    if (!smoke) await measureLoads(new Metrics(), { ...plan, rounds: 1 });
+    await measureLoads(metrics, { ...plan, rounds });
   });
   publish(
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')} of ${seconds} s each; messages of ${payload} B`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: 'redis', title: 'Redis', role: 'peer' },
         { name: 'ringshard', title: 'ringshard', role: 'ours' },

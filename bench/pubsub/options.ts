@@ -8,9 +8,9 @@ export const COMMAND_LINE = commandLine(
     example: '--rounds 3 --seconds 1 --relay',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over all servers', usual: 5, smoke: 1 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', usual: 2, smoke: 0.2 },
-    payload: { kind: 'whole', value: '<bytes>', help: 'message size', usual: 64 },
+    rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 2, smoke: 0.2 },
+    payload: { kind: 'whole', value: '<bytes>', help: 'message size', default: 64 },
     relay: { kind: 'flag', help: 'also measure a minimal Node server that parses nothing' },
   },
 );

@@ -11,9 +11,9 @@ const [confirmation, message, ...numbers] = process.argv.slice(2);
 const [port, subscribeBytes, publishBytes] = numbers.map(Number);
 const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
 /** Maximum number of messages or replies in one write. */
-const MOST = 8192;
+const MAX_BATCH = 8192;
 const readBuffer = Buffer.alloc(64 * 1024);
-const messages = Buffer.from(message.repeat(MOST));
+const messages = Buffer.from(message.repeat(MAX_BATCH));
 const subscribers = new Set();
 let reply = '';
 let replies = Buffer.alloc(0);
@@ -33,7 +33,7 @@ function write(handle, bytes) {
   if (!makesRequests && request.getAsyncId() !== -1) request = newRequest();
 }
 
-function tell() {
+function flushMessages() {
   const bytes = messages.subarray(0, due * message.length);
   due = 0;
   for (const handle of subscribers) write(handle, bytes);
@@ -42,7 +42,7 @@ function tell() {
 function listen(handle) {
   subscribers.add(handle);
   reply = `:${subscribers.size}\r\n`;
-  replies = Buffer.from(reply.repeat(MOST));
+  replies = Buffer.from(reply.repeat(MAX_BATCH));
   write(handle, Buffer.from(confirmation));
 }
 
@@ -61,7 +61,7 @@ const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) =>
       const count = Math.floor((rest + bytes) / publishBytes);
       rest += bytes - count * publishBytes;
       if (count === 0) return;
-      if (due === 0) setImmediate(tell);
+      if (due === 0) setImmediate(flushMessages);
       due += count;
       write(handle, replies.subarray(0, count * reply.length));
     }

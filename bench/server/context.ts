@@ -1,7 +1,7 @@
 /** State and helpers shared by the sections of bench:server. */
 import type { Column } from '../support/comparison.js';
-import type { Figures } from '../support/figures.js';
-import { isNamed } from '../support/options.js';
+import type { Metrics } from '../support/metrics.js';
+import { matchesFilter } from '../support/options.js';
 import { redisCommand, ringshardCommand, type ServerCommand } from '../support/servers.js';
 import type { Generator } from './generator/client.js';
 import { type Options, VARIANTS } from './options.js';
@@ -16,7 +16,7 @@ export const COLUMNS: readonly Column[] = [
 
 export interface Context {
   readonly options: Options;
-  readonly figures: Figures;
+  readonly metrics: Metrics;
   /** Redis comes first, if it is measured. */
   readonly servers: readonly string[];
   readonly hasRedisBenchmark: boolean;
@@ -27,7 +27,7 @@ export interface Context {
 
 /** Whether `--only` selects a section or case. */
 export function isWanted({ options }: Pick<Context, 'options'>, name: string): boolean {
-  return isNamed(options.only, name);
+  return matchesFilter(options.only, name);
 }
 
 /** `limit` is `maxmemory`. It applies to Redis only with `evict`. */

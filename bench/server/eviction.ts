@@ -1,8 +1,8 @@
 /** SET into a full cache, where each new key evicts an old one. */
 import type { Unit } from '../support/format.js';
 import { withClient } from '../support/resp-client.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
 import { withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
@@ -17,17 +17,17 @@ const PIPELINE = 16;
 
 export async function measureEviction(context: Context): Promise<void> {
   if (!isWanted(context, SECTION)) return;
-  const { options, figures } = context;
+  const { options, metrics } = context;
   const { limit, keys, valueBytes } = options.smoke ? SMOKE : FULL;
   const names = context.servers.filter((server) => server !== 'ring-1');
   await withServers(
     names.map((server) => commandOf(server, limit, true)),
     async (servers) => {
-      say('eviction: filling\n');
+      printProgress('eviction: filling\n');
       for (const server of servers) await fill(context, server, { prefix: KEY_PREFIX, count: keys / 4 }, valueBytes);
       for (let round = 0; round < options.rounds; round++) {
-        for (const server of inTurn(servers, round)) {
-          await figures.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
+        for (const server of rotated(servers, round)) {
+          await metrics.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
         }
       }
     },
@@ -55,7 +55,7 @@ async function measureOne(context: Context, server: RunningServer, round: number
   const { requests, seconds, latency, serverCpuSeconds } = outcome;
   const group = `SET into a full cache (allkeys-lru, ${limit}), pipeline ${PIPELINE}`;
   const add = (quantity: string, label: string, unit: Unit, value: number | undefined, better?: 'more') =>
-    context.figures.add(
+    context.metrics.add(
       { id: `${SECTION}/${quantity}`, group, label, unit, ...(better && { better }) },
       name,
       round,

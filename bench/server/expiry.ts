@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Unit } from '../support/format.js';
 import { RespClient, withClient } from '../support/resp-client.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
 import { withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
@@ -16,7 +16,7 @@ const CONNECTIONS = 10;
 const RATE = 500;
 /** Keys without a TTL, which the GETs read. */
 const STAYING = 10_000;
-const LOOK_MS = 5;
+const POLL_MS = 5;
 const GIVE_UP_MS = 30_000;
 /** Minimum time to measure GETs after the keys are due. */
 const WATCH_MS = 1000;
@@ -30,12 +30,12 @@ export async function measureExpiry(context: Context): Promise<void> {
     async (servers) => {
       for (const server of servers) await fill(context, server, { prefix: KEY_PREFIX, count: STAYING }, VALUE_BYTES);
       for (let round = 0; round < rounds; round++) {
-        say(`active expiry, round ${round + 1}`);
-        for (const server of inTurn(servers, round)) {
-          await context.figures.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
-          say('.');
+        printProgress(`active expiry, round ${round + 1}`);
+        for (const server of rotated(servers, round)) {
+          await context.metrics.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
+          printProgress('.');
         }
-        say('\n');
+        printProgress('\n');
       }
     },
   );
@@ -72,7 +72,7 @@ async function measureOne(context: Context, server: RunningServer, round: number
     }
     const group = `Active expiry of ${count.toLocaleString('en-US')} keys due in the same millisecond`;
     const add = (quantity: string, label: string, unit: Unit, value: number | undefined) =>
-      context.figures.add({ id: `${SECTION}/${quantity}`, group, label, unit }, server.name, round, value);
+      context.metrics.add({ id: `${SECTION}/${quantity}`, group, label, unit }, server.name, round, value);
     add('gone', 'time to remove all keys', 'ms', goneMs);
     add('p50', 'GET of other keys meanwhile, p50', 'us', seen.latency?.p50);
     add('p999', 'GET of other keys meanwhile, p99.9', 'us', seen.latency?.p999);
@@ -107,7 +107,7 @@ async function waitUntilGone(client: RespClient, due: number): Promise<number> {
     if (left === 0) return ms;
     if (left < 0) throw new Error(`${-left} keys too many are gone`);
     if (ms > GIVE_UP_MS) throw new Error(`${left} keys are still there ${GIVE_UP_MS / 1000} s after they were due`);
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
 }
 

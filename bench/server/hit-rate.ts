@@ -1,6 +1,6 @@
 /** The hit ratio of a cache that is too small for all keys. */
 import type { Unit } from '../support/format.js';
-import { say } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
 import { withServer } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
@@ -18,8 +18,8 @@ export async function measureHitRate(context: Context): Promise<void> {
   for (const server of context.servers) {
     // The dispatch mode does not affect the hit ratio.
     if (server === 'ring-1') continue;
-    say(`hit rate: ${server}\n`);
-    await context.figures.attempt(`${SECTION}, ${server}`, () =>
+    printProgress(`hit rate: ${server}\n`);
+    await context.metrics.attempt(`${SECTION}, ${server}`, () =>
       withServer(commandOf(server, limit, true), (running) => measureOne(context, running)),
     );
   }
@@ -42,7 +42,7 @@ async function measureOne(context: Context, { port, pid, name }: RunningServer):
   });
   const group = `A cache of ${smoke ? SMOKE_LIMIT : LIMIT} (allkeys-lru): GETs of skewed keys (Zipf ${SKEW}), with a SET after each miss`;
   const add = (quantity: string, label: string, unit: Unit, value: number | undefined) =>
-    context.figures.add({ id: `${SECTION}/${quantity}`, group, label, unit, better: 'more' }, name, 0, value);
+    context.metrics.add({ id: `${SECTION}/${quantity}`, group, label, unit, better: 'more' }, name, 0, value);
   add('hits', 'hit ratio', 'percent', ((outcome.hits ?? 0) * 100) / outcome.requests);
   add('per-second', 'GETs', 'per second', outcome.requests / outcome.seconds);
 }

@@ -1,6 +1,7 @@
 /** `npm run bench:server`: compares ringshard with Redis in one run. See `--help`. */
-import { Figures } from '../support/figures.js';
+
 import { countText } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
 import { UsageError } from '../support/options.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
@@ -35,30 +36,30 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ...(redis ? (['redis-server'] as const) : []),
     ...(generator === 'own' ? [] : (['redis-benchmark'] as const)),
   ]);
-  const figures = new Figures();
+  const metrics = new Metrics();
   const context: Context = {
     options,
-    figures,
+    metrics,
     servers: peers.versions['redis-server'] === undefined ? servers : [PEER, ...servers],
     hasRedisBenchmark: peers.versions['redis-benchmark'] !== undefined,
     generator: new Generator(),
     background: new Generator(),
   };
-  for (const section of SECTIONS) await figures.attempt(section.name, () => section(context));
+  for (const section of SECTIONS) await metrics.attempt(section.name, () => section(context));
   await Promise.all([context.generator.close(), context.background.close()]);
-  if (figures.isEmpty) throw new UsageError(`--only: there is no ${options.only.join(', ')}`);
+  if (metrics.isEmpty) throw new UsageError(`--only: there is no ${options.only.join(', ')}`);
   const length = requests === undefined ? `${seconds} s` : countText(requests, 'request');
-  const targets = judge(figures);
+  const targets = judge(metrics);
   publish(
     COMMAND_LINE,
     {
       setup: `${countText(rounds, 'round')}, throughput for ${length} each; ${countText(keys, 'key')} of 16 B, 50 connections`,
       peers,
-      figures,
+      metrics,
       columns: COLUMNS,
       notes: [
         'auto and ring: how ringshard hands commands to its shards (--dispatch).',
-        "own and redis-benchmark: the load generator used; own is the one built into this benchmark.",
+        'own and redis-benchmark: the load generator used; own is the one built into this benchmark.',
       ],
       tables: [targetTable(targets)],
       more: { servers: context.servers, targets },

@@ -1,7 +1,7 @@
 /** Multi-key commands: the time per key, and other clients' GET latency meanwhile. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { type RunningServer, withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
 import { fill, KEY_PREFIX } from './fill.js';
@@ -11,9 +11,9 @@ const SECTION = 'many-keys';
 const VALUE_BYTES = 64;
 const COMMANDS = ['MGET', 'MSET', 'EXISTS', 'DEL'] as const;
 /** Keys per command, as fractions of `--keys`. */
-const PARTS = [0.001, 0.1, 0.5] as const;
+const FRACTIONS = [0.001, 0.1, 0.5] as const;
 /** The fraction used while GET latency is measured. */
-const BESIDE = 0.1;
+const BACKGROUND_FRACTION = 0.1;
 const CONNECTIONS = 10;
 /** GETs per second per connection. */
 const RATE = 200;
@@ -27,18 +27,18 @@ export async function measureManyKeys(context: Context): Promise<void> {
   await withServers(
     context.servers.map((server) => commandOf(server, '3gb')),
     async (servers) => {
-      say(`many keys: filling ${servers.length} servers with ${count} keys\n`);
+      printProgress(`many keys: filling ${servers.length} servers with ${count} keys\n`);
       for (const server of servers) {
         await fill(context, server, { prefix: KEY_PREFIX, count }, VALUE_BYTES);
-        await fill(context, server, { prefix: OTHERS, count: count * BESIDE }, VALUE_BYTES);
+        await fill(context, server, { prefix: OTHERS, count: count * BACKGROUND_FRACTION }, VALUE_BYTES);
       }
       for (let round = 0; round < rounds; round++) {
-        say(`  round ${round + 1}`);
-        for (const server of inTurn(servers, round)) {
-          await context.figures.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
-          say('.');
+        printProgress(`  round ${round + 1}`);
+        for (const server of rotated(servers, round)) {
+          await context.metrics.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
+          printProgress('.');
         }
-        say('\n');
+        printProgress('\n');
       }
     },
   );
@@ -47,17 +47,17 @@ export async function measureManyKeys(context: Context): Promise<void> {
 async function measureOne(context: Context, server: RunningServer, round: number): Promise<void> {
   const { keys: all } = context.options;
   const add = (id: string, group: string, label: string, unit: 'ns' | 'us', value: number | undefined) =>
-    context.figures.add({ id: `${SECTION}/${id}`, group, label, unit }, server.name, round, value);
+    context.metrics.add({ id: `${SECTION}/${id}`, group, label, unit }, server.name, round, value);
   const perKey = 'Sequential multi-key commands: time per key';
   for (const command of COMMANDS) {
-    for (const part of PARTS) {
+    for (const part of FRACTIONS) {
       const count = Math.round(all * part);
       const { latency } = await loop(context, server, command, count);
       const ns = latency === undefined ? undefined : (latency.p50 * 1000) / count;
       add(`${command.toLowerCase()}/${count}`, perKey, `${command} of ${count.toLocaleString('en-US')} keys`, 'ns', ns);
     }
   }
-  const count = Math.round(all * BESIDE);
+  const count = Math.round(all * BACKGROUND_FRACTION);
   const group = `GET p99.9 from ${CONNECTIONS} connections while another client runs a command over ${count.toLocaleString('en-US')} other keys in a loop`;
   add('others/none', group, 'none', 'us', (await others(context, server)).latency?.p999);
   for (const command of COMMANDS) {
@@ -84,7 +84,7 @@ async function others(context: Context, server: RunningServer, command?: ManyKey
   const { keys: all } = context.options;
   const { port, pid } = server;
   const ms = lengthOf(context);
-  const count = all * BESIDE;
+  const count = all * BACKGROUND_FRACTION;
   const long = command === undefined ? undefined : context.background.start(jobOf(server, command, count));
   const keys = { prefix: OTHERS, count };
   const gets = context.generator.start({

@@ -1,9 +1,9 @@
 /** Resident memory per item, from the growth of a fresh server when filled. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { residentBytes } from '../support/process-figures.js';
+import { residentBytes } from '../support/process-stats.js';
 import { withClient } from '../support/resp-client.js';
-import { say } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
 import { withServer } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
@@ -29,8 +29,8 @@ export async function measureMemory(context: Context): Promise<void> {
     for (const server of context.servers) {
       // The dispatch mode does not affect memory per item.
       if (server === 'ring-1') continue;
-      say(`memory ${text}: ${server}\n`);
-      await context.figures.attempt(`${SECTION}/${name}, ${server}`, () =>
+      printProgress(`memory ${text}: ${server}\n`);
+      await context.metrics.attempt(`${SECTION}/${name}, ${server}`, () =>
         withServer(commandOf(server, '3gb'), (running) => measureOne(context, running, name, text, options)),
       );
     }
@@ -62,7 +62,7 @@ async function measureOne(
   const usedAfter = await usedMemory(server);
   const add = (quantity: string, label: string, from: number | undefined, to: number | undefined) => {
     if (from === undefined || to === undefined) return;
-    context.figures.add(
+    context.metrics.add(
       { id: `${SECTION}/${name}/${quantity}`, group: 'Memory per item (16 B key, 64 B value)', label, unit: 'bytes' },
       server.name,
       0,

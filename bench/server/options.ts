@@ -16,16 +16,16 @@ export const COMMAND_LINE = commandLine(
     example: '--only throughput/get-64,memory --servers auto-1',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds over all servers', usual: 5, smoke: 1 },
+    rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
     seconds: {
       kind: 'number',
       value: '<seconds>',
       help: 'duration of one throughput measurement',
-      usual: 0.6,
+      default: 0.6,
       smoke: 0.05,
     },
     requests: { kind: 'whole', help: 'requests per throughput measurement; overrides --seconds' },
-    keys: { kind: 'whole', help: 'number of 16-byte keys', usual: 1_000_000, smoke: 5000 },
+    keys: { kind: 'whole', help: 'number of 16-byte keys', default: 1_000_000, smoke: 5000 },
     only: {
       kind: 'parts',
       help: 'sections, or cases such as throughput/get-64',
@@ -36,7 +36,7 @@ export const COMMAND_LINE = commandLine(
       kind: 'choice',
       help: 'load generator for the throughput section',
       of: ['own', 'redis-benchmark', 'both'],
-      usual: 'both',
+      default: 'both',
     },
     redis: { kind: 'unless', help: 'skip redis-server' },
   },

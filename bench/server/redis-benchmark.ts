@@ -1,6 +1,6 @@
 /** Runs redis-benchmark, parses its report, and measures its CPU time and the server's. */
 import { outputOf } from '../support/children.js';
-import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-figures.js';
+import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-stats.js';
 import type { Latency } from './generator/messages.js';
 
 const PROGRAM = 'redis-benchmark';

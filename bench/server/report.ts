@@ -1,7 +1,7 @@
 /** Compares the measurements with the performance targets. */
 
-import type { Figures } from '../support/figures.js';
 import { formatNumber, formatRatios } from '../support/format.js';
+import type { Metrics } from '../support/metrics.js';
 import { ratios, type Spread, spreadOf } from '../support/statistics.js';
 import type { HeadedTable } from '../support/table.js';
 import { PEER } from './context.js';
@@ -13,13 +13,13 @@ export interface Verdict extends Target {
   readonly verdict: 'aim reached' | 'reached' | 'missed' | 'not measured';
 }
 
-export function judge(figures: Figures): Verdict[] {
+export function judge(metrics: Metrics): Verdict[] {
   return TARGETS.map((target) => {
-    const figure =
-      figures.get(target.figure.replace('{generator}', 'redis-benchmark')) ??
-      figures.get(target.figure.replace('{generator}', 'own'));
-    const samples = figure?.samples[target.server] ?? [];
-    const taken = target.of === 'value' ? samples : ratios(samples, figure?.samples[PEER] ?? []);
+    const metric =
+      metrics.get(target.figure.replace('{generator}', 'redis-benchmark')) ??
+      metrics.get(target.figure.replace('{generator}', 'own'));
+    const samples = metric?.samples[target.server] ?? [];
+    const taken = target.of === 'value' ? samples : ratios(samples, metric?.samples[PEER] ?? []);
     const measured = spreadOf(taken);
     return {
       ...target,

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Unit } from '../support/format.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
 import { withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
@@ -24,18 +24,18 @@ export async function measureSlowCommand(context: Context): Promise<void> {
   await withServers(
     context.servers.map((server) => commandOf(server, '3gb')),
     async (servers) => {
-      say(`slow command: filling ${servers.length} servers with ${count} keys\n`);
+      printProgress(`slow command: filling ${servers.length} servers with ${count} keys\n`);
       for (const server of servers) {
         await fill(context, server, keys, VALUE_BYTES);
         await checkFilled(server, keys, VALUE_BYTES);
       }
       for (let round = 0; round < rounds; round++) {
-        say(`  round ${round + 1}`);
-        for (const server of inTurn(servers, round)) {
-          await context.figures.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, count, round));
-          say('.');
+        printProgress(`  round ${round + 1}`);
+        for (const server of rotated(servers, round)) {
+          await context.metrics.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, count, round));
+          printProgress('.');
         }
-        say('\n');
+        printProgress('\n');
       }
     },
   );
@@ -65,7 +65,7 @@ async function measureOne(context: Context, server: RunningServer, count: number
   if (commands.requests === 0) throw new Error('no KEYS was completed');
   if (seen.latency === undefined) throw new Error('no GET was answered');
   const add = (quantity: string, label: string, unit: Unit, value: number | undefined) =>
-    context.figures.add({ id: `${SECTION}/${quantity}`, group: GROUP, label, unit }, server.name, round, value);
+    context.metrics.add({ id: `${SECTION}/${quantity}`, group: GROUP, label, unit }, server.name, round, value);
   add('p50', 'GET p50', 'us', seen.latency.p50);
   add('p99', 'GET p99', 'us', seen.latency.p99);
   add('p999', 'GET p99.9', 'us', seen.latency.p999);

@@ -1,6 +1,6 @@
 /** Measures the time from process start to the server's ready line. */
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { withServer } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
 
@@ -8,13 +8,13 @@ const SECTION = 'startup';
 
 export async function measureStartup(context: Context): Promise<void> {
   if (!isWanted(context, SECTION)) return;
-  say('start-up\n');
+  printProgress('start-up\n');
   const text = { id: `${SECTION}/ready`, group: 'Start-up', label: 'process start to ready', unit: 'ms' } as const;
   for (let round = 0; round < context.options.rounds; round++) {
-    for (const server of inTurn(context.servers, round)) {
-      await context.figures.attempt(`${SECTION}, ${server}`, () =>
+    for (const server of rotated(context.servers, round)) {
+      await context.metrics.attempt(`${SECTION}, ${server}`, () =>
         withServer(commandOf(server, '3gb'), async (running) => {
-          context.figures.add(text, server, round, running.readyMs);
+          context.metrics.add(text, server, round, running.readyMs);
         }),
       );
     }

@@ -59,6 +59,11 @@ export const TARGETS: readonly Target[] = [
   },
   { text: 'resident bytes per item, TTL', figure: 'memory/ttl/resident', server: 'auto-1', ...shareOf(0.65, 0.55) },
   { text: 'GET p99.9 during KEYS *', figure: 'slow-command/p999', server: 'auto-1', ...shareOf(1 / 20, 1 / 100) },
-  { text: 'active expiry: time to remove all keys (ms)', figure: 'expiry/gone', server: 'auto-1', ...below(2000, 1000) },
+  {
+    text: 'active expiry: time to remove all keys (ms)',
+    figure: 'expiry/gone',
+    server: 'auto-1',
+    ...below(2000, 1000),
+  },
   { text: 'active expiry: GET p99.9 meanwhile (us)', figure: 'expiry/p999', server: 'auto-1', ...below(5000, 2000) },
 ];

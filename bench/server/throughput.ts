@@ -1,8 +1,8 @@
 /** Closed-loop GET and SET: throughput, latency and server CPU time per request. */
 import { freemem } from 'node:os';
 import type { Unit } from '../support/format.js';
-import { inTurn } from '../support/rounds.js';
-import { say } from '../support/run.js';
+import { rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
 import { withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
@@ -32,7 +32,7 @@ interface Case {
 }
 
 /** One generator's result in one round. */
-interface Taken {
+interface Measurement {
   readonly perSecond: number;
   readonly latency: Latency | undefined;
   readonly serverCpuSeconds: number | undefined;
@@ -81,8 +81,8 @@ async function measureSize(
 ): Promise<void> {
   const count = keysThatFit(context.options.keys, valueBytes, servers.length);
   const keys = { prefix: KEY_PREFIX, count };
-  say(`throughput, ${valueBytes} bytes: filling ${servers.length} servers with ${count} keys\n`);
-  if (count < context.options.keys) say('  (fewer than asked for: there is too little memory)\n');
+  printProgress(`throughput, ${valueBytes} bytes: filling ${servers.length} servers with ${count} keys\n`);
+  if (count < context.options.keys) printProgress('  (fewer than asked for: there is too little memory)\n');
   for (const server of servers) {
     await empty(server);
     await fill(context, server, keys, valueBytes);
@@ -90,16 +90,16 @@ async function measureSize(
   }
   const speeds = new Map<string, number>();
   for (let round = 0; round < context.options.rounds; round++) {
-    say(`  round ${round + 1}`);
+    printProgress(`  round ${round + 1}`);
     for (const one of cases) {
-      for (const server of inTurn(servers, round)) await measureCase(context, server, one, count, round, speeds);
-      say('.');
+      for (const server of rotated(servers, round)) await measureCase(context, server, one, count, round, speeds);
+      printProgress('.');
     }
-    say('\n');
+    printProgress('\n');
   }
   for (const server of servers) {
     // Check only lengths, because redis-benchmark writes its own values.
-    await context.figures.attempt(`${SECTION}, ${server.name}`, () => checkFilled(server, keys, valueBytes, 'length'));
+    await context.metrics.attempt(`${SECTION}, ${server.name}`, () => checkFilled(server, keys, valueBytes, 'length'));
   }
 }
 
@@ -114,21 +114,21 @@ async function measureCase(
   const { generator } = context.options;
   const where = `${SECTION}/${one.name}, ${server.name}`;
   if (generator !== 'redis-benchmark' || !context.hasRedisBenchmark) {
-    await context.figures.attempt(`${where}, own`, async () =>
-      note(context, server, one, round, 'own', await byOwn(context, server, one, keys)),
+    await context.metrics.attempt(`${where}, own`, async () =>
+      record(context, server, one, round, 'own', await byOwn(context, server, one, keys)),
     );
   }
   if (generator !== 'own' && context.hasRedisBenchmark) {
-    await context.figures.attempt(`${where}, redis-benchmark`, async () => {
+    await context.metrics.attempt(`${where}, redis-benchmark`, async () => {
       const known = `${one.name} ${server.name}`;
       const taken = await byRedisBenchmark(context, server, one, keys, speeds.get(known));
       speeds.set(known, taken.perSecond);
-      note(context, server, one, round, 'redis-benchmark', taken);
+      record(context, server, one, round, 'redis-benchmark', taken);
     });
   }
 }
 
-async function byOwn(context: Context, server: RunningServer, one: Case, keys: number): Promise<Taken> {
+async function byOwn(context: Context, server: RunningServer, one: Case, keys: number): Promise<Measurement> {
   const { requests, seconds, latency, serverCpuSeconds, own } = await context.generator.run({
     kind: 'closed-loop',
     port: server.port,
@@ -158,7 +158,7 @@ async function byRedisBenchmark(
   one: Case,
   keys: number,
   speed: number | undefined,
-): Promise<Taken> {
+): Promise<Measurement> {
   const { smoke, seconds } = context.options;
   const first = smoke ? LEAST_REQUESTS : FIRST_REQUESTS * Math.min(one.pipeline, 16);
   const fitting = speed === undefined ? first : speed * seconds;
@@ -179,13 +179,20 @@ async function byRedisBenchmark(
   return { perSecond: requestsPerSecond, latency, serverCpuSeconds, requests, busy, stallMs: undefined };
 }
 
-function note(context: Context, server: RunningServer, one: Case, round: number, by: string, taken: Taken): void {
-  const { figures } = context;
+function record(
+  context: Context,
+  server: RunningServer,
+  one: Case,
+  round: number,
+  by: string,
+  taken: Measurement,
+): void {
+  const { metrics } = context;
   const kind = `${one.command} ${one.valueBytes === 1024 ? '1 KiB' : `${one.valueBytes} B`}, pipeline ${one.pipeline}`;
   const add = (quantity: string, group: string, unit: Unit, value: number | undefined) => {
     const id = `${SECTION}/${one.name}/${quantity}/${by}`;
-    figures.add({ id, group, label: `${kind} (${by})`, unit }, server.name, round, value);
-    if ((taken.busy ?? 0) > BUSY) figures.markBounded(id, server.name);
+    metrics.add({ id, group, label: `${kind} (${by})`, unit }, server.name, round, value);
+    if ((taken.busy ?? 0) > BUSY) metrics.markBounded(id, server.name);
   };
   const { latency, serverCpuSeconds, requests } = taken;
   add('per-second', 'Throughput', 'per second', taken.perSecond);
@@ -194,6 +201,6 @@ function note(context: Context, server: RunningServer, one: Case, round: number,
   add('p50', 'Latency p50', 'us', latency?.p50);
   add('p99', 'Latency p99', 'us', latency?.p99);
   add('p999', 'Latency p99.9', 'us', latency?.p999);
-  add('generator-cores', "Load generator utilization (cores)", 'count', taken.busy);
-  if (taken.stallMs !== undefined) add('generator-stall', "Stalls of the built-in generator, p99", 'ms', taken.stallMs);
+  add('generator-cores', 'Load generator utilization (cores)', 'count', taken.busy);
+  if (taken.stallMs !== undefined) add('generator-stall', 'Stalls of the built-in generator, p99', 'ms', taken.stallMs);
 }

@@ -4,7 +4,7 @@ import { RespClient } from '../support/resp-client.js';
 import { type RunningServer, redisCommand, ringshardCommand, startServer } from '../support/servers.js';
 import type { Name } from './options.js';
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 export interface Contestant {
   readonly server: RunningServer;
@@ -33,7 +33,7 @@ export async function start(name: Name, options: readonly string[] = []): Promis
 }
 
 /** One field of INFO, as a number. */
-export async function figureOf({ client }: Contestant, section: string, name: string): Promise<number> {
+export async function infoNumber({ client }: Contestant, section: string, name: string): Promise<number> {
   const text = String(await client.send('INFO', section));
   return Number(new RegExp(`^${name}:(-?[\\d.]+)`, 'm').exec(text)?.[1] ?? Number.NaN);
 }
@@ -43,8 +43,8 @@ export async function saveInBackground(contestant: Contestant): Promise<number> 
   const began = performance.now();
   const reply = await contestant.client.send('BGSAVE');
   if (reply instanceof Error) throw reply;
-  while ((await figureOf(contestant, 'persistence', 'rdb_bgsave_in_progress')) !== 0) {
-    await after(LOOK_MS);
+  while ((await infoNumber(contestant, 'persistence', 'rdb_bgsave_in_progress')) !== 0) {
+    await after(POLL_MS);
   }
   const text = String(await contestant.client.send('INFO', 'persistence'));
   if (!text.includes('rdb_last_bgsave_status:ok'))

@@ -3,11 +3,11 @@ import { setTimeout as after } from 'node:timers/promises';
 import { burn } from '../support/burner.js';
 import { runLoad } from '../support/load.js';
 import { freePort } from '../support/ports.js';
-import { cpuSeconds } from '../support/process-figures.js';
-import { type Contestant, figureOf, start } from './contestants.js';
+import { cpuSeconds } from '../support/process-stats.js';
+import { type Contestant, infoNumber, start } from './contestants.js';
 import type { Data } from './measure.js';
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 const TOP_SECONDS = 4;
 /** Maximum duration of the load during the join. */
 const JOIN_SECONDS = 600;
@@ -40,7 +40,7 @@ export async function measureJoin(data: Data, seconds: number): Promise<Join> {
   const leader = await start('ringshard', options('a', `a=${peers.a}`));
   let learner: Contestant | undefined;
   try {
-    await isReady(leader);
+    await waitUntilReady(leader);
     const shape = [leader.url, '-r', String(data.keys), '-d', String(data.valueBytes), '--ratio', '1:1', ...CLIENTS];
     await runLoad([...shape, '--preload', '-n', '1'], leader.server.pid);
     await leader.client.send('RAFT', 'SNAPSHOT');
@@ -65,12 +65,12 @@ export async function measureJoin(data: Data, seconds: number): Promise<Join> {
     const cpuBefore = cpuSeconds(learner.server.pid) ?? Number.NaN;
     const added = await leader.client.send('RAFT', 'ADD', 'b', peers.b);
     if (added !== 'OK') throw new Error(`the node was not added: ${added}`);
-    await isReady(learner);
+    await waitUntilReady(learner);
     const joined = (performance.now() - began) / 1000;
     const share = ((cpuSeconds(learner.server.pid) ?? Number.NaN) - cpuBefore) / joined;
     end.abort();
     const during = await loading;
-    const snapshotMib = (await figureOf(learner, 'raft', 'raft_snapshot_bytes')) / 1024 ** 2;
+    const snapshotMib = (await infoNumber(learner, 'raft', 'raft_snapshot_bytes')) / 1024 ** 2;
     await learner.stop();
     learner = undefined;
     // Snapshot now, so that an automatic one does not disturb the control run.
@@ -85,6 +85,6 @@ export async function measureJoin(data: Data, seconds: number): Promise<Join> {
   }
 }
 
-async function isReady(contestant: Contestant): Promise<void> {
-  while ((await figureOf(contestant, 'raft', 'raft_ready')) !== 1) await after(LOOK_MS);
+async function waitUntilReady(contestant: Contestant): Promise<void> {
+  while ((await infoNumber(contestant, 'raft', 'raft_ready')) !== 1) await after(POLL_MS);
 }

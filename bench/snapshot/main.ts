@@ -1,20 +1,21 @@
 /** `npm run bench:snapshot`: saving, loading, and adding a node. See `--help`. */
-import { Figures, type FigureText } from '../support/figures.js';
+
 import { countText } from '../support/format.js';
+import { type MetricInfo, Metrics } from '../support/metrics.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
-import { runBenchmark, say } from '../support/run.js';
+import { printProgress, runBenchmark } from '../support/run.js';
 import type { HeadedTable } from '../support/table.js';
 import { type Join, measureJoin } from './join.js';
 import { type Data, measureExtra, measureSaves, measureStalls, measureStarts } from './measure.js';
 import { COMMAND_LINE, type Name, type Options } from './options.js';
 
 /** Also reports server CPU time per request: with few cores, the worst latencies are mostly scheduling delay. */
-async function addStalls(figures: Figures, name: Name, data: Data, { rate, seconds }: Options): Promise<void> {
+async function addStalls(metrics: Metrics, name: Name, data: Data, { rate, seconds }: Options): Promise<void> {
   const group = `${rate.toLocaleString('en-US')} requests per second, half GET and half SET`;
   for (const { phase, getP99, setP99, get, set, saveSeconds } of await measureStalls(name, data, rate, seconds)) {
-    const add = (id: string, label: string, value: number, unit: FigureText['unit'] = 'ms') =>
-      figures.add({ id: `stall/${phase}/${id}`, group, label: `${phase}: ${label}`, unit }, name, 0, value);
+    const add = (id: string, label: string, value: number, unit: MetricInfo['unit'] = 'ms') =>
+      metrics.add({ id: `stall/${phase}/${id}`, group, label: `${phase}: ${label}`, unit }, name, 0, value);
     add('get-p99', 'GET p99', getP99);
     add('get-longest', 'max GET latency', get.longest);
     add('get-work', 'max server CPU time during one GET', get.work);
@@ -25,10 +26,10 @@ async function addStalls(figures: Figures, name: Name, data: Data, { rate, secon
   }
 }
 
-async function addExtra(figures: Figures, name: Name, data: Data): Promise<void> {
+async function addExtra(metrics: Metrics, name: Name, data: Data): Promise<void> {
   const { dataBytes, extraBytes, grownBytes, saveSeconds } = await measureExtra(name, data);
-  const add = (id: string, label: string, unit: FigureText['unit'], value: number) =>
-    figures.add(
+  const add = (id: string, label: string, unit: MetricInfo['unit'], value: number) =>
+    metrics.add(
       { id: `extra/${id}`, group: 'A save while every key is overwritten', label, unit, better: 'less' },
       name,
       0,
@@ -52,7 +53,10 @@ function joinTable({ before, during, beside, share, rate, snapshotMib, seconds }
       ['', 'p50', 'p99', "the generator's longest stall"],
       times('before', before),
       times('during', during),
-      times(`control: no join, but a process uses ${(share * 100).toFixed(0)} % of a core, as the new node did`, beside),
+      times(
+        `control: no join, but a process uses ${(share * 100).toFixed(0)} % of a core, as the new node did`,
+        beside,
+      ),
       ['during / before', '', `${(during.p99 / before.p99).toFixed(2)}x`, ''],
       ['during / control', '', `${(during.p99 / beside.p99).toFixed(2)}x`, ''],
     ],
@@ -67,24 +71,24 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   );
   const large: Data = { keys, valueBytes: value };
   const resting: Data = { keys: small, valueBytes: 64 };
-  const figures = new Figures();
+  const metrics = new Metrics();
   const ofEach = async (part: string, measure: (name: Name) => Promise<void>) => {
     if (!only.includes(part)) return;
     for (const name of names) {
-      say(`${part}: ${name}\n`);
-      await figures.attempt(`${part}, ${name}`, () => measure(name));
+      printProgress(`${part}: ${name}\n`);
+      await metrics.attempt(`${part}, ${name}`, () => measure(name));
     }
   };
   const addSeconds = (id: string, label: string, name: Name, all: readonly number[]) => {
     const group = `Without clients, ${countText(small, 'key')} with values of 64 B`;
-    for (const [round, taken] of all.entries()) figures.add({ id, group, label, unit: 's' }, name, round, taken);
+    for (const [round, taken] of all.entries()) metrics.add({ id, group, label, unit: 's' }, name, round, taken);
   };
-  await ofEach('stall', (name) => addStalls(figures, name, large, options));
-  await ofEach('extra', (name) => addExtra(figures, name, large));
+  await ofEach('stall', (name) => addStalls(metrics, name, large, options));
+  await ofEach('extra', (name) => addExtra(metrics, name, large));
   await ofEach('time', async (name) => addSeconds('time', 'SAVE', name, await measureSaves(name, resting, rounds)));
   if (only.includes('start')) {
-    say('start\n');
-    await figures.attempt('start', async () => {
+    printProgress('start\n');
+    await metrics.attempt('start', async () => {
       for (const { name, seconds: all } of await measureStarts(names, resting, rounds)) {
         addSeconds('start', 'start-up from the same file', name, all);
       }
@@ -92,8 +96,8 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   }
   let join: Join | undefined;
   if (only.includes('join')) {
-    say('join\n');
-    await figures.attempt('join', async () => {
+    printProgress('join\n');
+    await metrics.attempt('join', async () => {
       join = await measureJoin(large, seconds);
     });
   }
@@ -102,7 +106,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     {
       setup: `${countText(keys, 'key')} with values of ${value} B unless stated otherwise; load for ${seconds} s; ${countText(rounds, 'round')} of the measurements without clients`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: 'redis-server', title: 'Redis', role: 'peer' },
         { name: 'ringshard', title: 'ringshard', role: 'ours' },

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { runLoad } from '../support/load.js';
-import { residentBytes } from '../support/process-figures.js';
-import { type Contestant, figureOf, saveInBackground, start } from './contestants.js';
+import { residentBytes } from '../support/process-stats.js';
+import { type Contestant, infoNumber, saveInBackground, start } from './contestants.js';
 import type { Name } from './options.js';
 import { busiestThreads, type Probed, probe } from './prober.js';
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 export interface Data {
   readonly keys: number;
@@ -80,19 +80,19 @@ export async function measureExtra(name: Name, data: Data): Promise<Extra> {
   const contestant = await start(name);
   try {
     await fill(contestant, data);
-    const dataBytes = await figureOf(contestant, 'memory', 'used_memory');
+    const dataBytes = await infoNumber(contestant, 'memory', 'used_memory');
     const resident = () => residentBytes(contestant.server.pid) ?? Number.NaN;
     const before = resident();
-    let most = before;
-    const looking = setInterval(() => {
-      most = Math.max(most, resident());
-    }, LOOK_MS);
-    const saving = saveInBackground(contestant).finally(() => clearInterval(looking));
+    let peak = before;
+    const sampler = setInterval(() => {
+      peak = Math.max(peak, resident());
+    }, POLL_MS);
+    const saving = saveInBackground(contestant).finally(() => clearInterval(sampler));
     const all = ['--distribution', 'sequential', '-n', String(data.keys), '-t', 'set', '-c', '4', '-P', '16'];
     await runLoad([contestant.url, ...shape(data), ...all, '--warmup', '0s'], contestant.server.pid);
     const saveSeconds = await saving;
-    const extraBytes = await figureOf(contestant, 'persistence', 'rdb_last_cow_size');
-    return { dataBytes, extraBytes, grownBytes: most - before, saveSeconds };
+    const extraBytes = await infoNumber(contestant, 'persistence', 'rdb_last_cow_size');
+    return { dataBytes, extraBytes, grownBytes: peak - before, saveSeconds };
   } finally {
     await contestant.stop();
   }

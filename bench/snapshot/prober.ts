@@ -29,7 +29,7 @@ export function busiestThreads({ pid }: RunningServer, count: number): string[] 
 }
 
 /** CPU time of a thread so far, in milliseconds. */
-function workOf(file: number): number {
+function cpuMsOf(file: number): number {
   return Number.parseInt(LINE.toString('latin1', 0, readSync(file, LINE, 0, LINE.length, 0)), 10) / 1e6;
 }
 
@@ -45,11 +45,11 @@ export async function probe(
   try {
     for (let turn = 0; !isOver(); turn++) {
       const name = turn % 2 === 0 ? 'get' : 'set';
-      const before = files.map(workOf);
+      const before = files.map(cpuMsOf);
       const began = performance.now();
       await (name === 'get' ? client.send('GET', 'probe') : client.send('SET', 'probe', turn));
       const took = performance.now() - began;
-      const worked = Math.max(0, ...files.map((file, i) => workOf(file) - (before[i] as number)));
+      const worked = Math.max(0, ...files.map((file, i) => cpuMsOf(file) - (before[i] as number)));
       const { longest, work } = most[name];
       // Cap at the latency, because the reading includes work done after the reply.
       most[name] = { longest: Math.max(longest, took), work: Math.max(work, Math.min(took, worked)) };

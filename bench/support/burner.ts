@@ -1,6 +1,6 @@
 /** A process that only burns CPU time, to simulate a noisy neighbour. */
 import { spawn } from 'node:child_process';
-import { adopt, endChild } from './children.js';
+import { adopt, stopChild } from './children.js';
 
 /** Length of each busy period. The sleep after it sets the duty cycle. */
 const WORK_MS = 2;
@@ -17,5 +17,5 @@ turn();`;
 /** Burns `share` of a core. Returns a function that stops the process. */
 export function burn(share: number): () => Promise<void> {
   const child = adopt(spawn(process.execPath, ['-e', CODE, String(WORK_MS), String(share)], { stdio: 'ignore' }));
-  return () => endChild(child);
+  return () => stopChild(child);
 }

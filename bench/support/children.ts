@@ -3,30 +3,30 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { basename } from 'node:path';
 
-const living = new Set<ChildProcess>();
+const running = new Set<ChildProcess>();
 const atEnd: (() => void)[] = [];
 let watching = false;
 
 /** Kills `child` when this process exits. */
 export function adopt<C extends ChildProcess>(child: C): C {
-  watchEnd();
-  living.add(child);
-  child.once('exit', () => living.delete(child));
+  installExitHooks();
+  running.add(child);
+  child.once('exit', () => running.delete(child));
   return child;
 }
 
 /** Runs `action` on exit, after the children have been sent SIGKILL. */
 export function onEnd(action: () => void): void {
-  watchEnd();
+  installExitHooks();
   atEnd.push(action);
 }
 
 /** Sends SIGTERM, then SIGKILL after `graceMs`. Resolves when the child has exited. */
-export async function endChild(child: ChildProcess, patienceMs = 5000): Promise<void> {
+export async function stopChild(child: ChildProcess, graceMs = 5000): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   child.kill('SIGTERM');
-  const timer = setTimeout(() => child.kill('SIGKILL'), patienceMs);
+  const timer = setTimeout(() => child.kill('SIGKILL'), graceMs);
   await gone;
   clearTimeout(timer);
 }
@@ -51,11 +51,11 @@ export function outputOf(file: string, args: readonly string[], limitMs?: number
   });
 }
 
-function watchEnd(): void {
+function installExitHooks(): void {
   if (watching) return;
   watching = true;
   process.on('exit', () => {
-    for (const child of living) child.kill('SIGKILL');
+    for (const child of running) child.kill('SIGKILL');
     for (const action of atEnd) action();
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {

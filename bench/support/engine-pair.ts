@@ -17,7 +17,7 @@ import { type Keys, Pipeline, valueText } from './requests.js';
 
 const READ_BYTES = 64 * 1024;
 /** Size of the buffer for prepared requests. */
-const ROOM_BYTES = 24 * 1024 * 1024;
+const BUFFER_BYTES = 24 * 1024 * 1024;
 const LIMIT_PAGES = (3 * 1024 ** 3) / 4096;
 const RESERVE_PAGES = 1024;
 const FILL_DEPTH = 64;
@@ -28,7 +28,7 @@ export class EnginePair {
   readonly module = compileEngine();
   readonly acceptor = new Engine(this.module, reserveMemory());
   readonly shard = new Engine(this.module, reserveMemory());
-  readonly #room: number;
+  readonly #buffer: number;
 
   constructor(connections = 1) {
     const { exports } = this.acceptor;
@@ -37,7 +37,7 @@ export class EnginePair {
     }
     this.acceptor.writeTables();
     for (let id = 1; id <= connections; id++) exports.openConnection(id, CONN_AUTHENTICATED);
-    this.#room = exports.takeRoom(ROOM_BYTES) >>> 0;
+    this.#buffer = exports.takeRoom(BUFFER_BYTES) >>> 0;
     this.shard.exports.initShard(0, 1, 16, LIMIT_PAGES, RESERVE_PAGES, Date.now(), ...KEY);
     this.shard.exports.configure(LIMIT_PAGES, LIMIT_PAGES, RESERVE_PAGES, POLICY_NONE, 0, MAX_BULK, 0);
     this.shard.writeTables();
@@ -48,9 +48,9 @@ export class EnginePair {
    * address. This lets callers keep the copy out of the timed section.
    */
   place(requests: Uint8Array): number {
-    if (requests.byteLength > ROOM_BYTES) throw new Error(`requests exceed the buffer of ${ROOM_BYTES} bytes`);
-    this.acceptor.bytes.set(requests, this.#room);
-    return this.#room;
+    if (requests.byteLength > BUFFER_BYTES) throw new Error(`requests exceed the buffer of ${BUFFER_BYTES} bytes`);
+    this.acceptor.bytes.set(requests, this.#buffer);
+    return this.#buffer;
   }
 
   /** Frames requests of connection `id`; the batch is staged. Returns the number of requests. */

@@ -5,7 +5,7 @@ import { parseLoad } from '../../dist/load/options/parse.js';
 import type { Plan } from '../../dist/load/plan/plan.js';
 import type { LoadResult } from '../../dist/load/result/result.js';
 import { runPlan } from '../../dist/load/run/run.js';
-import { cpuSeconds } from './process-figures.js';
+import { cpuSeconds } from './process-stats.js';
 
 export type { LoadResult } from '../../dist/load/result/result.js';
 

@@ -17,7 +17,7 @@ interface Described {
 interface Valued<T> extends Described {
   /** The placeholder in the help, such as `<seconds>`. */
   readonly value?: string;
-  readonly usual?: T;
+  readonly default?: T;
   /** The default with --smoke. */
   readonly smoke?: T;
 }
@@ -44,7 +44,7 @@ type ValueOf<O> = O extends { kind: 'flag' | 'unless' }
     ? readonly string[]
     : O extends { kind: 'choice'; of: readonly (infer Name)[] }
       ? Name
-      : (O extends { kind: 'text' } ? string : number) | (O extends { usual: unknown } ? never : undefined);
+      : (O extends { kind: 'text' } ? string : number) | (O extends { default: unknown } ? never : undefined);
 
 type ValuesOf<T> = { readonly [Name in keyof T]: ValueOf<T[Name]> };
 
@@ -106,13 +106,13 @@ export function commandLine<const T extends OptionTable>(
 }
 
 /** Whether any of `parts` selects a case; an empty list selects all. `p1` does not match `p16`. */
-export function isNamed(parts: readonly string[], name: string): boolean {
-  return parts.length === 0 || parts.some((part) => holds(name, part) || part.startsWith(`${name}/`));
+export function matchesFilter(parts: readonly string[], name: string): boolean {
+  return parts.length === 0 || parts.some((part) => contains(name, part) || part.startsWith(`${name}/`));
 }
 
-function holds(name: string, part: string): boolean {
-  const [, ...behind] = name.split(part);
-  return behind.some((rest) => !/\d$/.test(part) || !/^\d/.test(rest));
+function contains(name: string, part: string): boolean {
+  const [, ...suffixes] = name.split(part);
+  return suffixes.some((rest) => !/\d$/.test(part) || !/^\d/.test(rest));
 }
 
 /** Converts `failOvers` to `fail-overs`, the inverse of commander's mapping. */
@@ -131,8 +131,8 @@ function flagsOf(key: string, option: BenchOption): string {
 function helpOf(option: BenchOption): string {
   const isList = option.kind === 'names' || option.kind === 'parts';
   const of = 'of' in option ? `: ${option.of.join(', ')}` : '';
-  const usual = isList ? 'all' : 'usual' in option ? option.usual : undefined;
-  return `${option.help}${isList ? ', separated by commas' : ''}${of}${usual === undefined ? '' : ` (default: ${usual})`}`;
+  const defaultValue = isList ? 'all' : 'default' in option ? option.default : undefined;
+  return `${option.help}${isList ? ', separated by commas' : ''}${of}${defaultValue === undefined ? '' : ` (default: ${defaultValue})`}`;
 }
 
 function resolveValue(key: string, option: BenchOption, given: string | boolean | undefined, smoke: boolean): unknown {
@@ -141,7 +141,7 @@ function resolveValue(key: string, option: BenchOption, given: string | boolean 
   if (typeof given === 'string') return readValue(`--${dashed(key)}`, option, given);
   if (option.kind === 'names') return option.of;
   if (option.kind === 'parts') return [];
-  return smoke ? (option.smoke ?? option.usual) : option.usual;
+  return smoke ? (option.smoke ?? option.default) : option.default;
 }
 
 function readValue(flag: string, option: BenchOption, text: string): unknown {
@@ -154,8 +154,9 @@ function readValue(flag: string, option: BenchOption, text: string): unknown {
   if (!('of' in option)) return text;
   const { kind, of } = option;
   const words = kind === 'choice' ? [text] : text.split(',');
-  const isKnown = (word: string) => (kind === 'parts' ? of.some((name) => isNamed([word], name)) : of.includes(word));
-  const strange = words.find((word) => word === '' || !isKnown(word));
-  if (strange === undefined) return kind === 'choice' ? text : words;
-  throw new InvalidArgumentError(`${flag}: there is no '${strange}'; choose from ${of.join(', ')}`);
+  const isKnown = (word: string) =>
+    kind === 'parts' ? of.some((name) => matchesFilter([word], name)) : of.includes(word);
+  const unknown = words.find((word) => word === '' || !isKnown(word));
+  if (unknown === undefined) return kind === 'choice' ? text : words;
+  throw new InvalidArgumentError(`${flag}: there is no '${unknown}'; choose from ${of.join(', ')}`);
 }

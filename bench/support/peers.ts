@@ -1,6 +1,6 @@
 /** Detects which baseline programs ("peers") are installed. */
 import { execFileSync } from 'node:child_process';
-import { say } from './run.js';
+import { printProgress } from './run.js';
 
 /** Debian package names, for the installation hint. */
 const PACKAGES = {
@@ -24,7 +24,7 @@ export function findPeers(programs: readonly Program[]): Peers {
   const absent = found
     .filter(({ version }) => version === undefined)
     .map(({ program }) => `${missing(program)}: skipping it`);
-  for (const line of absent) say(`${line}\n`);
+  for (const line of absent) printProgress(`${line}\n`);
   return {
     versions: Object.fromEntries(found.flatMap(({ program, version }) => (version ? [[program, version]] : []))),
     absent,

@@ -1,19 +1,19 @@
 /** Writes a benchmark's report to the terminal, Markdown, JSON and bench/RESULTS.md. */
 import { writeFileSync } from 'node:fs';
 import { BOUNDED_NOTE, type Column, comparisonTables, RATIO_NOTE } from './comparison.js';
-import type { Figure, Figures } from './figures.js';
 import { describeMachine, type Machine, machineLine } from './machine.js';
+import type { Metric, Metrics } from './metrics.js';
 import type { CommonOptions, Purpose } from './options.js';
 import type { Peers } from './peers.js';
 import { commitText, writeResults } from './results-file.js';
-import { say } from './run.js';
+import { printProgress } from './run.js';
 import { alignedTable, type HeadedTable, markdownTable } from './table.js';
 
 export interface Report {
   /** How it was measured: rounds, connections, sizes. */
   readonly setup: string;
   readonly peers?: Peers;
-  readonly figures?: Figures;
+  readonly metrics?: Metrics;
   /** The servers to compare. */
   readonly columns?: readonly Column[];
   readonly notes?: readonly string[];
@@ -24,7 +24,7 @@ export interface Report {
 }
 
 /** The `--json` output. */
-export interface Written<Options = CommonOptions> {
+export interface JsonReport<Options = CommonOptions> {
   readonly version: 1;
   readonly benchmark: string;
   readonly machine: Machine;
@@ -34,7 +34,7 @@ export interface Written<Options = CommonOptions> {
   readonly parameters: Options;
   readonly notes: readonly string[];
   readonly failures: readonly string[];
-  readonly figures: readonly Figure[];
+  readonly figures: readonly Metric[];
 }
 
 export interface Published {
@@ -47,7 +47,7 @@ export interface Published {
 
 /** Prints the report of a benchmark, and writes the files that were asked for. */
 export function publish({ name, about }: Purpose, report: Report, options: CommonOptions): Published {
-  const written = writtenOf(name, report, options);
+  const written = jsonReportOf(name, report, options);
   const { startedAt, commit, machine, wallSeconds, notes, failures, figures } = written;
   const head = [
     about,
@@ -67,18 +67,18 @@ export function publish({ name, about }: Purpose, report: Report, options: Commo
     writeFileSync(options.json, `${JSON.stringify({ ...written, ...report.more }, undefined, 1)}\n`);
   }
   if (options.markdown !== undefined) writeFileSync(options.markdown, `${body}\n`);
-  if (options.results && failures.length === 0) say(`written: ${writeResults(name, body)}\n`);
-  else if (options.results) say('not written to bench/RESULTS.md: not everything could be measured\n');
+  if (options.results && failures.length === 0) printProgress(`written: ${writeResults(name, body)}\n`);
+  else if (options.results) printProgress('not written to bench/RESULTS.md: not everything could be measured\n');
   if (failures.length > 0) process.exitCode = 1;
   return { head, notes, failures, tables };
 }
 
-function writtenOf(
+function jsonReportOf(
   name: string,
-  { peers, figures, columns = [], notes = [] }: Report,
+  { peers, metrics, columns = [], notes = [] }: Report,
   options: CommonOptions,
-): Written {
-  const all = figures?.all() ?? [];
+): JsonReport {
+  const all = metrics?.all() ?? [];
   const has = (role: Column['role']) =>
     columns.some((column) => column.role === role && all.some(({ samples }) => samples[column.name] !== undefined));
   return {
@@ -97,7 +97,7 @@ function writtenOf(
       ...(options.note === undefined ? [] : [options.note]),
       ...(options.smoke ? ['A smoke run: the results are meaningless.'] : []),
     ],
-    failures: figures?.failures ?? [],
+    failures: metrics?.failures ?? [],
     figures: all,
   };
 }

@@ -63,7 +63,7 @@ export function bulkReplyBytes(bytes: number): number {
 }
 
 /** A seeded generator of uniform random integers (xorshift32). */
-export class Chance {
+export class Random {
   #state: number;
 
   constructor(seed: number) {

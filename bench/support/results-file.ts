@@ -42,7 +42,8 @@ export function commitText(): string | undefined {
     }).trim();
   try {
     const commit = git('rev-parse', '--short=10', 'HEAD');
-    const changes = git('status', '--porcelain', '--', ':/', ':!RESULTS.md'); return changes === '' ? commit : `${commit} with changes`;
+    const changes = git('status', '--porcelain', '--', ':/', ':!RESULTS.md');
+    return changes === '' ? commit : `${commit} with changes`;
   } catch {
     return undefined;
   }

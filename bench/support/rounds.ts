@@ -1,16 +1,16 @@
 /** Interleaves measurements, so that background noise affects all servers equally. */
-import type { Figures } from './figures.js';
-import { say } from './run.js';
+import type { Metrics } from './metrics.js';
+import { printProgress } from './run.js';
 import type { Sample } from './statistics.js';
 
 /** Rotates `items` so that each round starts with a different one. */
-export function inTurn<T>(items: readonly T[], round: number): T[] {
+export function rotated<T>(items: readonly T[], round: number): T[] {
   const first = round % items.length;
   return [...items.slice(first), ...items.slice(0, first)];
 }
 
 /** The result of one workload on one server. */
-export interface Taken {
+export interface Measurement {
   readonly perSecond: number;
   /** Server CPU microseconds per request. */
   readonly cpuUs: Sample;
@@ -20,28 +20,28 @@ interface Loads<Case, Server> {
   readonly rounds: number;
   readonly cases: readonly Case[];
   readonly servers: readonly Server[];
-  readonly measure: (server: Server, one: Case) => Promise<Taken>;
+  readonly measure: (server: Server, one: Case) => Promise<Measurement>;
 }
 
 /** Runs every case on every server in each round, and records throughput and CPU time per request. */
 export async function measureLoads<Case extends { readonly name: string }, Server extends { readonly name: string }>(
-  figures: Figures,
+  metrics: Metrics,
   { rounds, cases, servers, measure }: Loads<Case, Server>,
 ): Promise<void> {
   for (let round = 0; round < rounds; round++) {
-    say(`round ${round + 1} of ${rounds} `);
+    printProgress(`round ${round + 1} of ${rounds} `);
     for (const one of cases) {
-      for (const server of inTurn(servers, round)) {
-        await figures.attempt(`${one.name}, ${server.name}`, async () => {
+      for (const server of rotated(servers, round)) {
+        await metrics.attempt(`${one.name}, ${server.name}`, async () => {
           const { perSecond, cpuUs } = await measure(server, one);
           const add = (quantity: string, group: string, unit: 'per second' | 'us', value: Sample) =>
-            figures.add({ id: `${one.name}/${quantity}`, group, label: one.name, unit }, server.name, round, value);
+            metrics.add({ id: `${one.name}/${quantity}`, group, label: one.name, unit }, server.name, round, value);
           add('per-second', 'Throughput', 'per second', perSecond);
           add('cpu', 'Server CPU time per request', 'us', cpuUs);
         });
       }
-      say('.');
+      printProgress('.');
     }
-    say('\n');
+    printProgress('\n');
   }
 }

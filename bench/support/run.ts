@@ -12,32 +12,32 @@ export async function runBenchmark<Options>(
   try {
     options = read(args);
   } catch (error) {
-    process.exitCode = sayFailure(name, error as Error);
+    process.exitCode = reportFailure(name, error as Error);
     return;
   }
   try {
     await measure(options);
   } catch (error) {
     // Exit explicitly: running servers would keep the process alive.
-    process.exit(sayFailure(name, error as Error));
+    process.exit(reportFailure(name, error as Error));
   }
 }
 
 /** Returns the exit code. */
-function sayFailure(name: string, error: Error): number {
+function reportFailure(name: string, error: Error): number {
   if (!(error instanceof CommanderError)) {
-    say(`${name}: ${error.message}\n`);
+    printProgress(`${name}: ${error.message}\n`);
     return 1;
   }
   // Help was asked for, and has been shown.
   if (error.exitCode === 0) return 0;
   // commander puts its suggestion on a second line.
-  say(`${name}: ${error.message.replace(/^error: /, '').replace('\n', ' ')}; see --help\n`);
+  printProgress(`${name}: ${error.message.replace(/^error: /, '').replace('\n', ' ')}; see --help\n`);
   return 2;
 }
 
 /** Writes to stderr, because stdout is for results. */
-export function say(text: string): void {
+export function printProgress(text: string): void {
   process.stderr.write(text);
 }
 
@@ -48,6 +48,6 @@ export async function attempt(failures: string[], what: string, measure: () => P
   } catch (error) {
     const failure = `${what}: ${(error as Error).message}`;
     failures.push(failure);
-    say(`\n  FAILED ${failure}\n`);
+    printProgress(`\n  FAILED ${failure}\n`);
   }
 }

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { adopt, endChild, onEnd } from './children.js';
+import { adopt, onEnd, stopChild } from './children.js';
 import { canConnect, freePort } from './ports.js';
 
 const READY = 'Ready to accept connections';
@@ -98,7 +98,7 @@ export async function startServer(command: ServerCommand): Promise<RunningServer
     readyMs: performance.now() - started,
     output: () => tail.text,
     stop: async () => {
-      await endChild(child, 15_000);
+      await stopChild(child, 15_000);
       remove();
     },
   };

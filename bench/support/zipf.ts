@@ -3,13 +3,13 @@
  * Derflinger, "Rejection-inversion to generate variates from monotone discrete distributions" (1996), which is exact
  * for every positive skew and needs no table.
  */
-import type { Chance } from './requests.js';
+import type { Random } from './requests.js';
 
 /** Resolution of a uniform number in [0, 1). */
 const STEPS = 2 ** 32;
 
 export class Zipf {
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #count: number;
   readonly #skew: number;
   /** Lower and upper bounds of the integral that is sampled. */
@@ -18,8 +18,8 @@ export class Zipf {
   /** A point this close to its rank is accepted without the full rejection test. */
   readonly #close: number;
 
-  constructor(chance: Chance, count: number, skew: number) {
-    this.#chance = chance;
+  constructor(random: Random, count: number, skew: number) {
+    this.#random = random;
     this.#count = count;
     this.#skew = skew;
     this.#first = this.#area(1.5) - 1;
@@ -29,7 +29,7 @@ export class Zipf {
 
   next(): number {
     while (true) {
-      const area = this.#last + (this.#chance.below(STEPS) / STEPS) * (this.#first - this.#last);
+      const area = this.#last + (this.#random.below(STEPS) / STEPS) * (this.#first - this.#last);
       const point = this.#pointOf(area);
       const rank = Math.min(this.#count, Math.max(1, Math.round(point)));
       if (rank - point <= this.#close || area >= this.#area(rank + 0.5) - rank ** -this.#skew) return rank - 1;

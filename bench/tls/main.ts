@@ -3,11 +3,11 @@ import { rmSync } from 'node:fs';
 import { makeAuthority, writeFiles } from '../../test/support/certificates.js';
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { onEnd } from '../support/children.js';
-import { Figures } from '../support/figures.js';
 import { countText } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
 import { findPeers, needProgram } from '../support/peers.js';
 import { publish } from '../support/report.js';
-import { measureLoads, type Taken } from '../support/rounds.js';
+import { type Measurement, measureLoads } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
 import { type RunningServer, redisCommand, ringshardCommand, withServers } from '../support/servers.js';
 import { COMMAND_LINE, type Options } from './options.js';
@@ -43,7 +43,7 @@ async function measure(
   { command, pipeline }: Load,
   { keys, requests }: Options,
   tlsAuthority: string,
-): Promise<Taken> {
+): Promise<Measurement> {
   const shape = { command, keys, valueBytes: VALUE_BYTES, connections: CONNECTIONS, pipeline };
   // A request without a pipeline takes about five times as long.
   const count = pipeline === 1 ? Math.ceil(requests / 5) : requests;
@@ -62,9 +62,9 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const certificates = await makeCertificates();
   const ours = ringshardCommand('ringshard', ['--shards', '1', '--http-port', '0', ...certificates.options]);
   const theirs = redisCommand(certificates.options);
-  const figures = new Figures();
+  const metrics = new Metrics();
   await withServers(peers.versions['redis-server'] === undefined ? [ours] : [theirs, ours], (servers) =>
-    measureLoads(figures, {
+    measureLoads(metrics, {
       rounds,
       cases: LOADS,
       servers,
@@ -76,7 +76,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     {
       setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')} each (a fifth as many at pipeline 1) over TLS by redis-benchmark; ${CONNECTIONS} connections, ${countText(keys, 'key')}, values of ${VALUE_BYTES} B`,
       peers,
-      figures,
+      metrics,
       columns: [
         { name: theirs.name, title: 'Redis', role: 'peer' },
         { name: ours.name, title: 'ringshard', role: 'ours' },

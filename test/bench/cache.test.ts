@@ -1,10 +1,10 @@
 /** Unit tests of bench:cache's policies and traces, and a smoke run. */
 import { describe, expect, it } from 'vitest';
 import { type ExactCache, ExactFifo, ExactLru, replayExact } from '../../bench/cache/exact.js';
-import type { Written } from '../../bench/cache/main.js';
+import type { JsonReport } from '../../bench/cache/main.js';
 import { ExactS3Fifo } from '../../bench/cache/s3-fifo.js';
 import { makeTraces, type Trace, traceNames } from '../../bench/cache/traces.js';
-import { Chance } from '../../bench/support/requests.js';
+import { Random } from '../../bench/support/requests.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
 const SCALE = { items: 1000, warmup: 4, counted: 4, seed: 3 };
@@ -20,7 +20,7 @@ class NaiveCache implements ExactCache {
     this.#movesUp = movesUp;
   }
 
-  ask(key: number): boolean {
+  access(key: number): boolean {
     const at = this.#keys.indexOf(key);
     if (at >= 0 && !this.#movesUp) return true;
     if (at >= 0) this.#keys.splice(at, 1);
@@ -39,13 +39,13 @@ describe('exact policies', () => {
     ['LRU', (items: number, keys: number) => new ExactLru(items, keys), true],
     ['FIFO', (items: number, keys: number) => new ExactFifo(items, keys), false],
   ] as const)('%s matches a naive implementation', (_name, make, movesUp) => {
-    const chance = new Chance(1);
+    const random = new Random(1);
     for (const items of [1, 2, 7, 50]) {
       const cache = make(items, 100);
       const naive = new NaiveCache(items, movesUp);
       for (let i = 0; i < 3000; i++) {
-        const key = Math.min(chance.below(100), chance.below(100));
-        expect(cache.ask(key)).toBe(naive.ask(key));
+        const key = Math.min(random.below(100), random.below(100));
+        expect(cache.access(key)).toBe(naive.access(key));
       }
     }
   });
@@ -60,28 +60,28 @@ describe('exact policies', () => {
 
 describe('S3-FIFO as published', () => {
   /** Ten items: one in the small queue, nine in the main one. */
-  const ask = (cache: ExactS3Fifo, keys: readonly number[]) => keys.map((key) => cache.ask(key));
+  const access = (cache: ExactS3Fifo, keys: readonly number[]) => keys.map((key) => cache.access(key));
 
   it('evicts keys accessed once and keeps keys accessed three times', () => {
     const cache = new ExactS3Fifo(10, 100);
-    expect(ask(cache, [0, 0, 0])).toEqual([false, true, true]);
-    ask(cache, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    ask(cache, [20, 21, 22]);
-    expect(ask(cache, [0, 1])).toEqual([true, false]);
+    expect(access(cache, [0, 0, 0])).toEqual([false, true, true]);
+    access(cache, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    access(cache, [20, 21, 22]);
+    expect(access(cache, [0, 1])).toEqual([true, false]);
   });
 
   it('readmits a recently evicted key to the main queue, where it survives a scan', () => {
     const cache = new ExactS3Fifo(10, 100);
-    ask(cache, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
-    expect(cache.ask(0)).toBe(false);
-    ask(cache, [20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32]);
-    expect(ask(cache, [0, 20])).toEqual([true, false]);
+    access(cache, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+    expect(cache.access(0)).toBe(false);
+    access(cache, [20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32]);
+    expect(access(cache, [0, 20])).toEqual([true, false]);
   });
 
   it('never exceeds its capacity', () => {
-    const chance = new Chance(2);
+    const random = new Random(2);
     const cache = new ExactS3Fifo(10, 40);
-    for (let i = 0; i < 2000; i++) cache.ask(Math.min(chance.below(40), chance.below(40)));
+    for (let i = 0; i < 2000; i++) cache.access(Math.min(random.below(40), random.below(40)));
     const held = Array.from({ length: 40 }, (_, key) => key).filter((key) => cache.isIn(key));
     expect(held).toHaveLength(10);
   });
@@ -117,7 +117,7 @@ describe('traces', () => {
 
 describe('bench:cache', () => {
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
-    const { stdout, json } = await runBench<Written>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
+    const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
     expect(json.comparisons.map(({ trace }) => trace)).toEqual(['Zipf 0.8', 'loop of 1.1 x items']);
     const { hasRedis } = json.limits;
     const ratioOf = (policy: string) => {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
-interface Written {
+interface JsonReport {
   readonly steps: readonly {
     readonly command: string;
     readonly depth: number;
@@ -11,7 +11,7 @@ interface Written {
 }
 
 it('bench:ladder measures every rung', { timeout: LIMIT_MS }, async () => {
-  const { stdout, json } = await runBench<Written>('ladder', ['--smoke']);
+  const { stdout, json } = await runBench<JsonReport>('ladder', ['--smoke']);
   expect(json.steps.map(({ command, depth }) => `${command} ${depth}`)).toEqual([
     'GET 1',
     'SET 1',

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import type { Result } from '../../bench/micro/suite.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
-interface Written {
+interface JsonReport {
   readonly suites: readonly { readonly group: string; readonly name: string; readonly results: readonly Result[] }[];
 }
 
 it('bench:micro measures every group with its alternatives', { timeout: LIMIT_MS }, async () => {
-  const { stdout, json } = await runBench<Written>('micro', ['--smoke']);
+  const { stdout, json } = await runBench<JsonReport>('micro', ['--smoke']);
   expect(new Set(json.suites.map(({ group }) => group))).toEqual(
     new Set(['rings', 'framing', 'keyspace', 'allocator', 'hashing', 'histogram']),
   );

@@ -1,7 +1,7 @@
 /** The command line of every benchmark, without running one. */
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { type CommandLine, type CommonOptions, commandLine, isNamed } from '../../bench/support/options.js';
+import { type CommandLine, type CommonOptions, commandLine, matchesFilter } from '../../bench/support/options.js';
 import { runBenchmark } from '../../bench/support/run.js';
 
 const { scripts } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
@@ -63,10 +63,10 @@ describe('options of a benchmark', () => {
   const line = commandLine(
     { name: 'bench:test', about: 'Nothing.', example: '--rounds 1' },
     {
-      rounds: { kind: 'whole', help: 'rounds', usual: 5, smoke: 1 },
+      rounds: { kind: 'whole', help: 'rounds', default: 5, smoke: 1 },
       requests: { kind: 'whole', help: 'requests' },
-      seconds: { kind: 'number', help: 'length', usual: 0.5 },
-      how: { kind: 'choice', help: 'how', of: ['well', 'badly'], usual: 'well' },
+      seconds: { kind: 'number', help: 'length', default: 0.5 },
+      how: { kind: 'choice', help: 'how', of: ['well', 'badly'], default: 'well' },
       servers: { kind: 'names', help: 'servers', of: ['redis', 'etcd'] },
       only: { kind: 'parts', help: 'parts', of: ['memory', 'mix'] },
       redis: { kind: 'unless', help: 'without redis' },
@@ -109,10 +109,10 @@ describe('options of a benchmark', () => {
   });
 
   it('select cases by substring', () => {
-    expect(isNamed([], 'mix/get-100')).toBe(true);
-    expect(isNamed(['get', 'open'], 'mix/get-100')).toBe(true);
-    expect(isNamed(['set'], 'mix/get-100')).toBe(false);
-    expect(isNamed(['get-64-p1'], 'throughput/get-64-p1')).toBe(true);
-    expect(isNamed(['get-64-p1'], 'throughput/get-64-p16')).toBe(false);
+    expect(matchesFilter([], 'mix/get-100')).toBe(true);
+    expect(matchesFilter(['get', 'open'], 'mix/get-100')).toBe(true);
+    expect(matchesFilter(['set'], 'mix/get-100')).toBe(false);
+    expect(matchesFilter(['get-64-p1'], 'throughput/get-64-p1')).toBe(true);
+    expect(matchesFilter(['get-64-p1'], 'throughput/get-64-p16')).toBe(false);
   });
 });

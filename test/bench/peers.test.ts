@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MIXES, mixName } from '../../bench/peers/mix.js';
-import type { Written } from '../../bench/support/report.js';
+import type { JsonReport } from '../../bench/support/report.js';
 import { withSection } from '../../bench/support/results-file.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
@@ -12,7 +12,7 @@ const OURS = 'shards-1';
 const PROGRAMS: Readonly<Record<string, string>> = { redis: 'redis-server', memcached: 'memcached', etcd: 'etcd' };
 
 interface Ran {
-  readonly json: Written;
+  readonly json: JsonReport;
   /** The servers that were measured. */
   readonly servers: readonly string[];
 }
@@ -35,7 +35,7 @@ describe('bench:peers', () => {
     try {
       const html = join(directory, 'page.html');
       const { json, servers } = await runSmoke(['redis', 'memcached'], ['--only', 'mix,open,memory', '--html', html]);
-      checkFigures(json, ['mix/get-90/1024/p16/per-second', 'mix/get-90/1024/p16/p999', 'open/p999'], servers);
+      checkMetrics(json, ['mix/get-90/1024/p16/per-second', 'mix/get-90/1024/p16/p999', 'open/p999'], servers);
       // So few items may fit in memory that is already resident, so the growth need not be positive.
       for (const name of servers) expect(sampled(json, 'memory/64')[name], name).toBeTypeOf('number');
       const page = readFileSync(html, 'utf8');
@@ -50,12 +50,12 @@ describe('bench:peers', () => {
   it('measures the slow command, and etcd', { timeout: LIMIT_MS }, async () => {
     const { json, servers } = await runSmoke(['redis', 'etcd'], ['--only', 'slow,etcd']);
     const isEtcd = (name: string) => name === 'etcd';
-    checkFigures(
+    checkMetrics(
       json,
       ['slow/p999', 'slow/keys'],
       servers.filter((name) => !isEtcd(name)),
     );
-    checkFigures(json, ['etcd/put/per-second', 'etcd/range/p99'], servers.filter(isEtcd));
+    checkMetrics(json, ['etcd/put/per-second', 'etcd/range/p99'], servers.filter(isEtcd));
   });
 
   it('has unique mixes that cover every ratio, depth and size', () => {
@@ -68,7 +68,7 @@ describe('bench:peers', () => {
   });
 });
 
-function checkFigures(json: Written, ids: readonly string[], servers: readonly string[]): void {
+function checkMetrics(json: JsonReport, ids: readonly string[], servers: readonly string[]): void {
   for (const id of ids) {
     const samples = sampled(json, id);
     expect(Object.keys(samples).sort(), id).toEqual([...servers].sort());

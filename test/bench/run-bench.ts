@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Written } from '../../bench/support/report.js';
+import type { JsonReport } from '../../bench/support/report.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** The machine may be busy with other tests. */
@@ -15,11 +15,11 @@ interface Ran<T> {
   readonly stdout: string;
   readonly stderr: string;
   /** The `--json` output. */
-  readonly json: Written & T;
+  readonly json: JsonReport & T;
 }
 
 /** The first sample of a metric, by server. */
-export function sampled({ figures }: Written, id: string): Record<string, number | undefined> {
+export function sampled({ figures }: JsonReport, id: string): Record<string, number | undefined> {
   const { samples = {} } = figures.find((figure) => figure.id === id) ?? {};
   return Object.fromEntries(Object.entries(samples).map(([server, [value]]) => [server, value]));
 }
@@ -37,7 +37,7 @@ export async function runBench<T extends object = object>(name: string, args: re
     });
     if (ran.exitCode !== 0)
       throw new Error(`bench:${name} has ended with ${ran.exitCode}\n${ran.stdout}\n${ran.stderr}`);
-    return { ...ran, json: JSON.parse(readFileSync(file, 'utf8')) as Written & T };
+    return { ...ran, json: JSON.parse(readFileSync(file, 'utf8')) as JsonReport & T };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -41,7 +41,7 @@ export class RingChannel {
   }
 
   /** Sends one record and blocks, spinning or sleeping, until the echo arrives. */
-  thereAndBack(spin: boolean): void {
+  roundTrip(spin: boolean): void {
     this.#sendOne();
     while (this.#back === 0) {
       if (drain(this.#side, this.#onBack) || spin) continue;
@@ -50,7 +50,7 @@ export class RingChannel {
   }
 
   /** Sends one record and waits for the echo in the event loop. */
-  async thereAndBackLater(): Promise<void> {
+  async roundTripAsync(): Promise<void> {
     this.#sendOne();
     const { ownBell } = this.#side;
     while (this.#back === 0) {

@@ -48,7 +48,7 @@ export class RingbufChannel {
   }
 
   /** Sends one record and blocks, spinning or sleeping, until the echo arrives. */
-  thereAndBack(spin: boolean): void {
+  roundTrip(spin: boolean): void {
     this.#side.out.push(this.#record);
     this.#side.otherBell.ring();
     while (this.#side.in.available_read() < this.#record.length) {

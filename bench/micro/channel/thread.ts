@@ -2,12 +2,12 @@
 import { Worker } from 'node:worker_threads';
 import type { Task } from './messages.js';
 
-export interface FarThread {
+export interface WorkerHandle {
   stop(): Promise<void>;
 }
 
 /** Resolves when the thread is ready to take records. */
-export async function startThread(task: Task): Promise<FarThread> {
+export async function startThread(task: Task): Promise<WorkerHandle> {
   const worker = new Worker(new URL('./worker.mjs', import.meta.url), {
     workerData: task,
     // worker.mjs registers the TypeScript loader itself.

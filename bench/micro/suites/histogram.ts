@@ -2,7 +2,7 @@
 import { createHistogram } from 'node:perf_hooks';
 import { build, initWebAssemblySync } from 'hdr-histogram-js';
 import { compileLoadEngine, LoadEngine } from '../../support/built.js';
-import { Chance } from '../../support/requests.js';
+import { Random } from '../../support/requests.js';
 import type { Case, Settings, Suite } from '../suite.js';
 
 /** Values per run. */
@@ -60,8 +60,8 @@ function caseOf(recorder: Recorder): Case {
 
 /** Roughly log-normal latencies with a median of 150 us. A sum of 12 uniform numbers approximates a normal one. */
 function latencies(): number[] {
-  const chance = new Chance(SEED);
-  const uniform = () => chance.below(STEPS) / STEPS;
+  const random = new Random(SEED);
+  const uniform = () => random.below(STEPS) / STEPS;
   return Array.from({ length: COUNT }, () => {
     const normal = Array.from({ length: 12 }, uniform).reduce((sum, n) => sum + n, -6);
     return Math.min(HIGHEST_US, Math.max(LOWEST_US, Math.round(150 * Math.exp(normal))));
@@ -72,14 +72,14 @@ function latencies(): number[] {
 function ours(): Recorder {
   const { exports, words } = new LoadEngine(compileLoadEngine(), () => {});
   exports.initRecorder(1);
-  const room = exports.allocate(exports.cellCount() * 8) >>> 0;
+  const buffer = exports.allocate(exports.cellCount() * 8) >>> 0;
   return {
     name: 'ours (load engine)',
     record: (us) => exports.record(0, 0, us),
     count: () => {
-      const pairs = exports.drainHistogram(0, 0, room);
+      const pairs = exports.drainHistogram(0, 0, buffer);
       let count = 0;
-      for (let i = 0; i < pairs; i++) count += words[(room >> 2) + 2 * i + 1] as number;
+      for (let i = 0; i < pairs; i++) count += words[(buffer >> 2) + 2 * i + 1] as number;
       return count;
     },
   };

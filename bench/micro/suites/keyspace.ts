@@ -1,6 +1,6 @@
 /** GET and SET of random keys: the engine executing frames, compared with a Map. */
 import { EnginePair } from '../../support/engine-pair.js';
-import { Chance, type Keys, keyOf, Pipeline, valueText } from '../../support/requests.js';
+import { type Keys, keyOf, Pipeline, Random, valueText } from '../../support/requests.js';
 import type { Case, Settings, Suite } from '../suite.js';
 
 const DEPTH = 64;
@@ -20,8 +20,8 @@ export function keyspaceSuites({ smoke }: Settings): (() => Suite)[] {
   const count = smoke ? 1000 : 1_000_000;
   const batches = smoke ? SMOKE_BATCHES : BATCHES;
   return (['GET', 'SET'] as const).map((command) => () => {
-    const chance = new Chance(5);
-    const drawn = Array.from({ length: batches * DEPTH }, () => chance.below(count));
+    const random = new Random(5);
+    const drawn = Array.from({ length: batches * DEPTH }, () => random.below(count));
     const load: Load = { keys: { prefix: 'key:', count }, drawn, batches };
     return {
       name: `${command}: ${count.toLocaleString('en-US')} keys of 16 bytes, values of ${VALUE_BYTES} bytes`,

@@ -28,21 +28,21 @@ export function latencySuite({ smoke }: Settings): Suite {
 async function oursInLoop(): Promise<Case> {
   const channel = await RingChannel.open(SIZE, { echo: true });
   const name = 'ours, woken in the event loop as the acceptor is';
-  return { name, items: 1, runLater: () => channel.thereAndBackLater(), close: channel.close };
+  return { name, items: 1, runAsync: () => channel.roundTripAsync(), close: channel.close };
 }
 
 async function ours(name: string, spin: boolean): Promise<Case> {
   const channel = await RingChannel.open(SIZE, { echo: true, spin });
-  return { name, items: 1, run: () => channel.thereAndBack(spin), close: channel.close };
+  return { name, items: 1, run: () => channel.roundTrip(spin), close: channel.close };
 }
 
 async function ringbuf(name: string, spin: boolean): Promise<Case> {
   const channel = await RingbufChannel.open(SIZE, { echo: true, spin });
-  return { name, items: 1, run: () => channel.thereAndBack(spin), close: channel.close };
+  return { name, items: 1, run: () => channel.roundTrip(spin), close: channel.close };
 }
 
 async function port(): Promise<Case> {
   const channel = await PortChannel.open(SIZE, { echo: true });
   const name = 'MessagePort, woken in the event loop';
-  return { name, items: 1, runLater: () => channel.send(), close: channel.close };
+  return { name, items: 1, runAsync: () => channel.send(), close: channel.close };
 }

@@ -29,7 +29,7 @@ function suiteOf(size: number, count: number): Suite {
       },
       async () => {
         const channel = await PortChannel.open(size, { echo: false, answerEvery: count });
-        return { name: 'MessagePort', items: count, runLater: () => channel.send(), close: channel.close };
+        return { name: 'MessagePort', items: count, runAsync: () => channel.send(), close: channel.close };
       },
     ],
   };

@@ -1,21 +1,21 @@
 /** Controls bench:server's load generator, a child process that runs one job at a time. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { adopt, endChild } from '../../support/children.js';
+import { adopt, stopChild } from '../../support/children.js';
 import type { FromGenerator, Job, Outcome, ToGenerator } from './messages.js';
 
-const PATIENCE_MS = 60_000;
+const JOB_TIMEOUT_MS = 60_000;
 
 export class Generator {
   #child: ChildProcess | undefined;
 
   /** Runs a job that ends by itself. */
-  run(job: Job, limitMs = PATIENCE_MS): Promise<Outcome> {
+  run(job: Job, limitMs = JOB_TIMEOUT_MS): Promise<Outcome> {
     return this.#begin(job, limitMs);
   }
 
   /** Starts a job that runs until stopped. */
-  start(job: Job, limitMs = PATIENCE_MS): { reset(): void; stop(): Promise<Outcome> } {
+  start(job: Job, limitMs = JOB_TIMEOUT_MS): { reset(): void; stop(): Promise<Outcome> } {
     const outcome = this.#begin(job, limitMs);
     // Avoid an unhandled rejection if the job fails before `stop`.
     outcome.catch(() => {});
@@ -66,7 +66,7 @@ export class Generator {
   }
 
   async close(): Promise<void> {
-    if (this.#child !== undefined) await endChild(this.#child, 500);
+    if (this.#child !== undefined) await stopChild(this.#child, 500);
     this.#child = undefined;
   }
 }

@@ -1,28 +1,28 @@
 /** Closed-loop load: each connection always has one pipeline in flight. */
 
-import { bulkReplyBytes, Chance, Pipeline, valueText } from '../../support/requests.js';
-import { type Lane, openLanes } from './lane.js';
+import { bulkReplyBytes, Pipeline, Random, valueText } from '../../support/requests.js';
+import { type Connection, openConnections } from './connection.js';
 import type { ClosedLoop, Outcome } from './messages.js';
 import { RunMeter } from './meter.js';
-import { pending, type Run, unused } from './run.js';
+import { deferred, noop, type Run } from './run.js';
 
 const OK_BYTES = '+OK\r\n'.length;
 
 export function runClosedLoop(job: ClosedLoop): Run {
-  const { promise, resolve, reject } = pending<Outcome>();
+  const { promise, resolve, reject } = deferred<Outcome>();
   new Loop(job, resolve, reject).start().catch(reject);
-  return { outcome: promise, reset: unused, stop: unused };
+  return { outcome: promise, reset: noop, stop: noop };
 }
 
 class Loop {
   readonly #job: ClosedLoop;
   readonly #resolve: (outcome: Outcome) => void;
   readonly #reject: (error: Error) => void;
-  readonly #chance = new Chance(process.pid);
-  readonly #pipelines = new Map<Lane, Pipeline>();
+  readonly #random = new Random(process.pid);
+  readonly #pipelines = new Map<Connection, Pipeline>();
   readonly #replyBytes: number;
   readonly #meter: RunMeter;
-  #lanes: Lane[] = [];
+  #pool: Connection[] = [];
   #measuring = false;
   #ended = false;
   #beginAt = 0;
@@ -39,34 +39,34 @@ class Loop {
 
   async start(): Promise<void> {
     const { port, connections, command, keys, valueBytes, pipeline, seconds, warmupSeconds } = this.#job;
-    this.#lanes = await openLanes(connections, {
+    this.#pool = await openConnections(connections, {
       port,
-      mark: command === 'GET' ? '$' : '+',
-      onAnswered: (lane) => this.#onAnswered(lane),
+      firstByte: command === 'GET' ? '$' : '+',
+      onAnswered: (connection) => this.#onAnswered(connection),
       onError: (error) => this.#fail(error),
     });
     const rest = command === 'SET' ? [valueText(valueBytes)] : [];
     this.#beginAt = performance.now() + warmupSeconds * 1000;
     this.#endAt = this.#beginAt + seconds * 1000;
-    for (const lane of this.#lanes) {
-      this.#pipelines.set(lane, new Pipeline(command, keys, rest, pipeline));
-      this.#send(lane, performance.now());
+    for (const connection of this.#pool) {
+      this.#pipelines.set(connection, new Pipeline(command, keys, rest, pipeline));
+      this.#send(connection, performance.now());
     }
   }
 
-  #send(lane: Lane, now: number): void {
-    const pipeline = this.#pipelines.get(lane) as Pipeline;
+  #send(connection: Connection, now: number): void {
+    const pipeline = this.#pipelines.get(connection) as Pipeline;
     const { count } = this.#job.keys;
-    for (let i = 0; i < pipeline.depth; i++) pipeline.setKey(i, this.#chance.below(count));
-    lane.since = now;
-    lane.send(pipeline.bytes, this.#replyBytes);
+    for (let i = 0; i < pipeline.depth; i++) pipeline.setKey(i, this.#random.below(count));
+    connection.since = now;
+    connection.send(pipeline.bytes, this.#replyBytes);
   }
 
-  #onAnswered(lane: Lane): void {
+  #onAnswered(connection: Connection): void {
     if (this.#ended) return;
     const now = performance.now();
     if (this.#measuring) {
-      this.#meter.note(this.#job.pipeline, now - lane.since);
+      this.#meter.record(this.#job.pipeline, now - connection.since);
       if (this.#isEnough(now)) {
         this.#finish();
         return;
@@ -75,7 +75,7 @@ class Loop {
       this.#measuring = true;
       this.#meter.begin();
     }
-    this.#send(lane, performance.now());
+    this.#send(connection, performance.now());
   }
 
   #isEnough(now: number): boolean {
@@ -96,6 +96,6 @@ class Loop {
 
   #close(): void {
     this.#ended = true;
-    for (const lane of this.#lanes) lane.close();
+    for (const connection of this.#pool) connection.close();
   }
 }

@@ -3,14 +3,14 @@ import { connect } from 'node:net';
 import { encodeRequest } from '../../support/requests.js';
 import type { KeysLoop, Outcome } from './messages.js';
 import { RunMeter } from './meter.js';
-import { pending, type Run } from './run.js';
+import { deferred, type Run } from './run.js';
 
 /** `$16`, a key, and two line ends. */
 const ELEMENT_BYTES = 5 + 16 + 2;
 const DOLLAR = 0x24;
 
 export function runKeysLoop(job: KeysLoop): Run {
-  const { promise, resolve, reject } = pending<Outcome>();
+  const { promise, resolve, reject } = deferred<Outcome>();
   const request = encodeRequest(['KEYS', '*']);
   const head = `*${job.count}\r\n`;
   const total = head.length + job.count * ELEMENT_BYTES;
@@ -35,7 +35,7 @@ export function runKeysLoop(job: KeysLoop): Run {
   };
   const onEndOfReply = () => {
     if (elements !== job.count) return fail(`KEYS gave ${elements} elements instead of ${job.count}`);
-    meter.note(1, performance.now() - since);
+    meter.record(1, performance.now() - since);
     if (!stopping) return send();
     socket.destroy();
     return resolve(meter.end());

@@ -1,23 +1,23 @@
 /** Runs one multi-key command in a loop, and checks each reply's type and length. */
 import { bulkReplyBytes, encodeRequest, keyOf, valueText } from '../../support/requests.js';
-import { Lane, type LaneOptions } from './lane.js';
+import { Connection, type ConnectionOptions } from './connection.js';
 import type { ManyKeys, Outcome } from './messages.js';
 import { RunMeter } from './meter.js';
-import { pending, type Run } from './run.js';
+import { deferred, type Run } from './run.js';
 
 interface Call {
   readonly bytes: Buffer;
-  readonly mark: LaneOptions['mark'];
+  readonly firstByte: ConnectionOptions['firstByte'];
   readonly replyBytes: number;
 }
 
 export function runManyKeys(job: ManyKeys): Run {
-  const { promise, resolve, reject } = pending<Outcome>();
+  const { promise, resolve, reject } = deferred<Outcome>();
   const meter = new RunMeter();
   let stopping = false;
-  const lanes: Lane[] = [];
+  const pool: Connection[] = [];
   const end = () => {
-    for (const lane of lanes) lane.close();
+    for (const connection of pool) connection.close();
   };
   const fail = (error: Error) => {
     end();
@@ -28,20 +28,20 @@ export function runManyKeys(job: ManyKeys): Run {
     const calls = (job.command === 'DEL' ? (['DEL', 'MSET'] as const) : [job.command]).map((one) => callOf(job, one));
     const send = (place: number) => {
       const { bytes, replyBytes } = calls[place] as Call;
-      const lane = lanes[place] as Lane;
-      lane.since = performance.now();
-      lane.send(bytes, replyBytes);
+      const connection = pool[place] as Connection;
+      connection.since = performance.now();
+      connection.send(bytes, replyBytes);
     };
-    for (const [place, { mark }] of calls.entries()) {
+    for (const [place, { firstByte }] of calls.entries()) {
       const isLast = place === calls.length - 1;
-      const onAnswered = (lane: Lane) => {
-        if (place === 0) meter.note(1, performance.now() - lane.since);
+      const onAnswered = (connection: Connection) => {
+        if (place === 0) meter.record(1, performance.now() - connection.since);
         if (!isLast) return send(place + 1);
         if (!stopping) return send(0);
         end();
         return resolve(meter.end());
       };
-      lanes.push(await Lane.open({ port: job.port, mark, onAnswered, onError: fail }));
+      pool.push(await Connection.open({ port: job.port, firstByte, onAnswered, onError: fail }));
     }
     send(0);
   };
@@ -61,7 +61,7 @@ function callOf({ keys, valueBytes }: ManyKeys, command: ManyKeys['command']): C
   const all = Array.from({ length: count }, (_, i) => keyOf(keys, i));
   const args = command === 'MSET' ? all.flatMap((key) => [key, value]) : all;
   const bytes = Buffer.from(encodeRequest([command, ...args]), 'latin1');
-  if (command === 'MSET') return { bytes, mark: '+', replyBytes: '+OK\r\n'.length };
-  if (command !== 'MGET') return { bytes, mark: ':', replyBytes: `:${count}\r\n`.length };
-  return { bytes, mark: '*', replyBytes: `*${count}\r\n`.length + count * bulkReplyBytes(valueBytes) };
+  if (command === 'MSET') return { bytes, firstByte: '+', replyBytes: '+OK\r\n'.length };
+  if (command !== 'MGET') return { bytes, firstByte: ':', replyBytes: `:${count}\r\n`.length };
+  return { bytes, firstByte: '*', replyBytes: `*${count}\r\n`.length + count * bulkReplyBytes(valueBytes) };
 }

@@ -99,11 +99,11 @@ export interface Outcome {
   readonly hits?: number;
   readonly latency?: Latency;
   readonly serverCpuSeconds?: number | undefined;
-  readonly own: OwnFigures;
+  readonly own: GeneratorStats;
 }
 
 /** The generator's own load, which shows whether it distorted the result. */
-interface OwnFigures {
+interface GeneratorStats {
   readonly cpuSeconds: number;
   /** Event loop delay. */
   readonly stallP99Ms: number;

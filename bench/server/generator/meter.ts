@@ -1,6 +1,6 @@
 /** Takes the measurements of a run: requests, latency, CPU time of the server and of the generator, and its stalls. */
 import { createHistogram, type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
-import { cpuSeconds } from '../../support/process-figures.js';
+import { cpuSeconds } from '../../support/process-stats.js';
 import type { Outcome } from './messages.js';
 
 const STALL_RESOLUTION_MS = 2;
@@ -32,7 +32,7 @@ export class RunMeter {
   }
 
   /** Records a pipeline of `requests` with a latency of `ms`. */
-  note(requests: number, ms: number): void {
+  record(requests: number, ms: number): void {
     this.#requests += requests;
     this.#latency.record(Math.max(1, Math.round(ms * 1e6)));
   }

@@ -4,16 +4,16 @@
  * is not charged to the server; it is reported as stalls.
  */
 
-import { bulkReplyBytes, Chance, Pipeline } from '../../support/requests.js';
-import { type Lane, openLanes } from './lane.js';
+import { bulkReplyBytes, Pipeline, Random } from '../../support/requests.js';
+import { type Connection, openConnections } from './connection.js';
 import type { Outcome, PacedGets } from './messages.js';
 import { RunMeter } from './meter.js';
-import { pending, type Run } from './run.js';
+import { deferred, type Run } from './run.js';
 
 const TICK_MS = 1;
 
 export function runPacedGets(job: PacedGets): Run {
-  const { promise, resolve, reject } = pending<Outcome>();
+  const { promise, resolve, reject } = deferred<Outcome>();
   const pacer = new Pacer(job, reject);
   pacer.start().catch(reject);
   return { outcome: promise, reset: () => pacer.reset(), stop: () => resolve(pacer.stop()) };
@@ -22,14 +22,14 @@ export function runPacedGets(job: PacedGets): Run {
 class Pacer {
   readonly #job: PacedGets;
   readonly #reject: (error: Error) => void;
-  readonly #chance = new Chance(process.pid);
+  readonly #random = new Random(process.pid);
   readonly #request: Pipeline;
   readonly #replyBytes: number;
   readonly #interval: number;
   readonly #meter: RunMeter;
   /** When each connection's next request is due. */
-  readonly #due = new Map<Lane, number>();
-  #lanes: Lane[] = [];
+  readonly #due = new Map<Connection, number>();
+  #pool: Connection[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   constructor(job: PacedGets, reject: (error: Error) => void) {
@@ -43,40 +43,41 @@ class Pacer {
 
   async start(): Promise<void> {
     const { port, connections } = this.#job;
-    this.#lanes = await openLanes(connections, {
+    this.#pool = await openConnections(connections, {
       port,
-      mark: '$',
-      onAnswered: (lane) => this.#onAnswered(lane),
+      firstByte: '$',
+      onAnswered: (connection) => this.#onAnswered(connection),
       onError: (error) => {
         this.stop();
         this.#reject(error);
       },
     });
     const now = performance.now();
-    for (const [i, lane] of this.#lanes.entries()) this.#due.set(lane, now + (i * this.#interval) / connections);
+    for (const [i, connection] of this.#pool.entries())
+      this.#due.set(connection, now + (i * this.#interval) / connections);
     this.#timer = setInterval(() => this.#tick(), TICK_MS);
   }
 
   #tick(): void {
-    for (const lane of this.#lanes) {
+    for (const connection of this.#pool) {
       const now = performance.now();
-      if (!lane.busy && now >= (this.#due.get(lane) as number)) this.#send(lane, now);
+      if (!connection.busy && now >= (this.#due.get(connection) as number)) this.#send(connection, now);
     }
   }
 
-  #send(lane: Lane, since: number): void {
-    this.#request.setKey(0, this.#chance.below(this.#job.keys.count));
-    this.#due.set(lane, (this.#due.get(lane) as number) + this.#interval);
-    lane.since = since;
+  #send(connection: Connection, since: number): void {
+    this.#request.setKey(0, this.#random.below(this.#job.keys.count));
+    this.#due.set(connection, (this.#due.get(connection) as number) + this.#interval);
+    connection.since = since;
     // Copy the shared buffer, since the write may be queued.
-    lane.send(Buffer.from(this.#request.bytes), this.#replyBytes);
+    connection.send(Buffer.from(this.#request.bytes), this.#replyBytes);
   }
 
-  #onAnswered(lane: Lane): void {
+  #onAnswered(connection: Connection): void {
     const now = performance.now();
-    this.#meter.note(1, now - lane.since);
-    const due = this.#due.get(lane) as number;
-    if (now >= due) this.#send(lane, due);
+    this.#meter.record(1, now - connection.since);
+    const due = this.#due.get(connection) as number;
+    if (now >= due) this.#send(connection, due);
   }
 
   /** Requests in flight keep their original start time. */
@@ -88,9 +89,9 @@ class Pacer {
     clearInterval(this.#timer);
     const now = performance.now();
     // Record the wait so far of unanswered requests, as a lower bound.
-    for (const lane of this.#lanes) {
-      if (lane.busy) this.#meter.note(0, now - lane.since);
-      lane.close();
+    for (const connection of this.#pool) {
+      if (connection.busy) this.#meter.record(0, now - connection.since);
+      connection.close();
     }
     return this.#meter.end();
   }

@@ -1,17 +1,17 @@
 /** A typical cache workload: Zipf-distributed GETs, with a SET after each miss. */
 import { LookAside } from '../../support/look-aside.js';
-import { Chance } from '../../support/requests.js';
+import { Random } from '../../support/requests.js';
 import { Zipf } from '../../support/zipf.js';
 import type { Outcome, ReadThrough } from './messages.js';
 import { RunMeter } from './meter.js';
-import { pending, type Run, unused } from './run.js';
+import { deferred, noop, type Run } from './run.js';
 
 /** The same keys in every run. */
 const SEED = 11;
 
 export function runReadThrough(job: ReadThrough): Run {
-  const { promise, resolve, reject } = pending<Outcome>();
-  const zipf = new Zipf(new Chance(SEED), job.keys.count, job.skew);
+  const { promise, resolve, reject } = deferred<Outcome>();
+  const zipf = new Zipf(new Random(SEED), job.keys.count, job.skew);
   const meter = new RunMeter(job.pid);
   let left = job.warmupRequests;
   let isWarm = left <= 0;
@@ -46,5 +46,5 @@ export function runReadThrough(job: ReadThrough): Run {
     { length: job.connections },
     () => new LookAside({ port, keys, valueBytes, depth, next, onBatch, onError }),
   );
-  return { outcome: promise, reset: unused, stop: unused };
+  return { outcome: promise, reset: noop, stop: noop };
 }

@@ -11,7 +11,7 @@ export interface Run {
 }
 
 /** A promise with the functions that settle it. */
-export function pending<T>(): { promise: Promise<T>; resolve(value: T): void; reject(error: Error): void } {
+export function deferred<T>(): { promise: Promise<T>; resolve(value: T): void; reject(error: Error): void } {
   let settle: { resolve(value: T): void; reject(error: Error): void } | undefined;
   const promise = new Promise<T>((resolve, reject) => {
     settle = { resolve, reject };
@@ -19,4 +19,4 @@ export function pending<T>(): { promise: Promise<T>; resolve(value: T): void; re
   return { promise, ...(settle as unknown as { resolve(value: T): void; reject(error: Error): void }) };
 }
 
-export function unused(): void {}
+export function noop(): void {}

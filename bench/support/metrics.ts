@@ -3,7 +3,7 @@ import type { Unit } from './format.js';
 import { attempt } from './run.js';
 import type { Sample } from './statistics.js';
 
-export interface FigureText {
+export interface MetricInfo {
   /**
    * `section/case/quantity/generator`. A quantity that starts with `generator` describes the load generator, not the
    * server.
@@ -17,31 +17,31 @@ export interface FigureText {
   readonly better?: 'more' | 'less';
 }
 
-export interface Figure extends FigureText {
+export interface Metric extends MetricInfo {
   /** By server, then by round. */
   readonly samples: Record<string, Sample[]>;
   /** Servers for which the load generator, not the server, was the limit. */
   readonly bounded: string[];
 }
 
-export class Figures {
-  readonly #figures = new Map<string, Figure>();
+export class Metrics {
+  readonly #metrics = new Map<string, Metric>();
   /** Messages of failed runs and consistency checks. */
   readonly failures: string[] = [];
 
-  add(text: FigureText, server: string, round: number, value: number | undefined): void {
+  add(text: MetricInfo, server: string, round: number, value: number | undefined): void {
     if (value !== undefined && !Number.isFinite(value)) {
       this.failures.push(`${text.id}, ${server}: ${value} is not a finite number`);
       return;
     }
-    const figure = this.#figures.get(text.id) ?? { ...text, samples: {}, bounded: [] };
-    this.#figures.set(text.id, figure);
-    figure.samples[server] ??= [];
-    figure.samples[server][round] = value;
+    const metric = this.#metrics.get(text.id) ?? { ...text, samples: {}, bounded: [] };
+    this.#metrics.set(text.id, metric);
+    metric.samples[server] ??= [];
+    metric.samples[server][round] = value;
   }
 
   markBounded(id: string, server: string): void {
-    const bounded = this.#figures.get(id)?.bounded;
+    const bounded = this.#metrics.get(id)?.bounded;
     if (bounded !== undefined && !bounded.includes(server)) bounded.push(server);
   }
 
@@ -52,14 +52,14 @@ export class Figures {
 
   /** Nothing was measured, and nothing has failed. */
   get isEmpty(): boolean {
-    return this.#figures.size === 0 && this.failures.length === 0;
+    return this.#metrics.size === 0 && this.failures.length === 0;
   }
 
-  all(): Figure[] {
-    return [...this.#figures.values()];
+  all(): Metric[] {
+    return [...this.#metrics.values()];
   }
 
-  get(id: string): Figure | undefined {
-    return this.#figures.get(id);
+  get(id: string): Metric | undefined {
+    return this.#metrics.get(id);
   }
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseReport } from '../../bench/server/redis-benchmark.js';
 import { GetReplies } from '../../bench/support/get-replies.js';
-import { Chance } from '../../bench/support/requests.js';
+import { Random } from '../../bench/support/requests.js';
 import { ratios, spreadOf } from '../../bench/support/statistics.js';
 import { Zipf } from '../../bench/support/zipf.js';
 
@@ -68,7 +68,7 @@ describe('replies to GETs', () => {
 describe('skewed keys', () => {
   it('are drawn in inverse proportion to their rank', () => {
     const count = 1000;
-    const zipf = new Zipf(new Chance(3), count, 0.99);
+    const zipf = new Zipf(new Random(3), count, 0.99);
     const seen = new Array<number>(count).fill(0);
     for (let i = 0; i < 200_000; i++) {
       const key = zipf.next();
@@ -83,7 +83,7 @@ describe('skewed keys', () => {
   it.each([0.5, 0.8, 1, 1.2, 2])('fit the Zipf distribution at a skew of %d', (skew) => {
     const count = 50;
     const draws = 100_000;
-    const zipf = new Zipf(new Chance(5), count, skew);
+    const zipf = new Zipf(new Random(5), count, skew);
     const seen = new Array<number>(count).fill(0);
     for (let i = 0; i < draws; i++) {
       const key = zipf.next();

@@ -4,19 +4,19 @@ import { connect, type Socket } from 'node:net';
 /** Read buffer shared by all connections. */
 const READ = Buffer.allocUnsafe(256 * 1024);
 
-export interface LaneOptions {
+export interface ConnectionOptions {
   readonly port: number;
   /** The expected first byte of a reply. */
-  readonly mark: '$' | '+' | ':' | '*';
+  readonly firstByte: '$' | '+' | ':' | '*';
   /** Called when all outstanding replies have arrived. */
-  readonly onAnswered: (lane: Lane) => void;
+  readonly onAnswered: (connection: Connection) => void;
   readonly onError: (error: Error) => void;
 }
 
-export class Lane {
+export class Connection {
   readonly #socket: Socket;
-  readonly #mark: number;
-  readonly #options: LaneOptions;
+  readonly #firstByte: number;
+  readonly #options: ConnectionOptions;
   /** Remaining and total reply bytes of the current pipeline. */
   #left = 0;
   #awaited = 0;
@@ -24,18 +24,18 @@ export class Lane {
   /** Actual or intended send time of the current pipeline, in milliseconds. */
   since = 0;
 
-  static async open(options: LaneOptions): Promise<Lane> {
-    const lane = new Lane(options);
+  static async open(options: ConnectionOptions): Promise<Connection> {
+    const connection = new Connection(options);
     await new Promise<void>((resolve, reject) => {
-      lane.#socket.once('connect', resolve);
-      lane.#socket.once('error', reject);
+      connection.#socket.once('connect', resolve);
+      connection.#socket.once('error', reject);
     });
-    return lane;
+    return connection;
   }
 
-  private constructor(options: LaneOptions) {
+  private constructor(options: ConnectionOptions) {
     this.#options = options;
-    this.#mark = options.mark.charCodeAt(0);
+    this.#firstByte = options.firstByte.charCodeAt(0);
     this.#socket = connect({
       port: options.port,
       host: '127.0.0.1',
@@ -60,7 +60,7 @@ export class Lane {
   }
 
   #onRead(length: number): boolean {
-    if (this.#left === this.#awaited && READ[0] !== this.#mark) {
+    if (this.#left === this.#awaited && READ[0] !== this.#firstByte) {
       this.#fail(length, 'a wrong reply');
     } else if (length > this.#left) {
       this.#fail(length, `${length - this.#left} bytes more than expected`);
@@ -85,11 +85,11 @@ export class Lane {
 /** Concurrent connection attempts, kept below the server's listen backlog. */
 const AT_ONCE = 32;
 
-export async function openLanes(count: number, options: LaneOptions): Promise<Lane[]> {
-  const lanes: Lane[] = [];
-  while (lanes.length < count) {
-    const more = Math.min(AT_ONCE, count - lanes.length);
-    lanes.push(...(await Promise.all(Array.from({ length: more }, () => Lane.open(options)))));
+export async function openConnections(count: number, options: ConnectionOptions): Promise<Connection[]> {
+  const pool: Connection[] = [];
+  while (pool.length < count) {
+    const more = Math.min(AT_ONCE, count - pool.length);
+    pool.push(...(await Promise.all(Array.from({ length: more }, () => Connection.open(options)))));
   }
-  return lanes;
+  return pool;
 }
