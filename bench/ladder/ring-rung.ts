@@ -106,7 +106,7 @@ export class RingRung {
     }
   }
 
-  readonly #deliver = (port: ShardPort, record: number): void => {
+  readonly #deliver = (port: Pick<ShardPort, 'engine'>, record: number): void => {
     const { halves, unsigned } = port.engine;
     this.#replies += halves[(record + REPLY_COUNT) >> 1] as number;
     if (((halves[(record + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) === 0) return;
