@@ -1,9 +1,12 @@
-/** Clocks of this machine: one that all threads of a process share, which never goes back and nobody sets; and the system's time. */
+/** The machine's clocks: a monotonic clock that reads the same in all threads, and the wall clock. */
 import { performance } from 'node:perf_hooks';
 
 const LOOKS = 5;
 
-/** From this thread's own count to the one that all threads share: the thread may lose its core between the two looks. */
+/**
+ * Offset from this thread's `performance.now()` to the process-wide clock. Sampled several times because the thread may
+ * be preempted between the two readings.
+ */
 function findOrigin(): number {
   let origin = Number.NEGATIVE_INFINITY;
   for (let i = 0; i < LOOKS; i++) {
@@ -14,20 +17,20 @@ function findOrigin(): number {
 
 const ORIGIN = findOrigin();
 
-/** In milliseconds, and fractions of them. */
+/** The monotonic clock, in fractional milliseconds. */
 export function monotonic(): number {
   return performance.now() + ORIGIN;
 }
 
-/** In whole milliseconds. */
+/** The monotonic clock, in whole milliseconds. */
 export function monotonicMs(): number {
   return Math.floor(monotonic());
 }
 
-/** The finer clock goes on when the system's clock is set; from this difference on it is not used, in milliseconds. */
+/** The high-resolution clock ignores changes to the wall clock. It is not used once they differ by this many ms. */
 const CLOCKS_DIFFER = 2;
 
-/** The system's time in milliseconds since 1970, and fractions of them. */
+/** The wall clock, in fractional milliseconds since 1970. */
 export function systemMs(): number {
   const now = Date.now();
   const fine = performance.timeOrigin + performance.now();

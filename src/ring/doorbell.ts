@@ -1,8 +1,8 @@
 /**
- * A doorbell: how a thread that has nothing to do is woken. It says that it is going to sleep, looks once more, and
- * sleeps; whoever brings work rings only if it has said so. So in a stream of work nobody rings at all.
+ * A doorbell wakes an idle thread. The thread announces that it will sleep, checks for work once more, then sleeps.
+ * Producers notify it only after that announcement, so a busy thread causes no notifications.
  *
- * V8 keeps one lock for all of a process's waiting, which makes every needless notify a cost for everybody.
+ * V8 has one lock for all Atomics waits of a process, so a needless notify slows every thread.
  */
 const AWAKE = 0;
 const ASLEEP = 1;
@@ -11,41 +11,40 @@ export class Doorbell {
   readonly #words: Int32Array;
   readonly #index: number;
 
-  /** `offset` is the byte offset of its word. */
+  /** `offset` is the byte offset of the doorbell's word. */
   constructor(words: Int32Array, offset: number) {
     this.#words = words;
     this.#index = offset >> 2;
   }
 
-  /** Says that this thread is going to sleep. It must look for work once more before it does. */
+  /** Announces that this thread will sleep. It must check for work once more before it does. */
   announce(): void {
     Atomics.store(this.#words, this.#index, ASLEEP);
   }
 
-  /** Takes it back: there is work. */
+  /** Withdraws the announcement because work has arrived. */
   cancel(): void {
     Atomics.store(this.#words, this.#index, AWAKE);
   }
 
-  /** Sleeps until somebody rings, `timeoutMs` at the most. Not on the main thread. */
+  /** Blocks until the doorbell rings or `timeoutMs` has passed. Not for the main thread. */
   wait(timeoutMs: number): void {
     Atomics.wait(this.#words, this.#index, ASLEEP, timeoutMs);
     Atomics.store(this.#words, this.#index, AWAKE);
   }
 
-  /** Calls `wake` when somebody rings; for a thread with an event loop, which this does not keep alive. */
+  /** Calls `wake` when the doorbell rings. Does not keep the event loop alive. */
   waitAsync(wake: () => void): void {
     const result = Atomics.waitAsync(this.#words, this.#index, ASLEEP);
     if (result.async) void result.value.then(wake);
     else queueMicrotask(wake);
   }
 
-  /** Whether there is somebody to wake. */
   get hasSleeper(): boolean {
     return Atomics.load(this.#words, this.#index) === ASLEEP;
   }
 
-  /** Wakes the sleeper, if there is one; whether there was. */
+  /** Wakes the sleeping thread. Returns false if there was none. */
   ring(): boolean {
     if (!this.hasSleeper) return false;
     if (Atomics.compareExchange(this.#words, this.#index, ASLEEP, AWAKE) !== ASLEEP) return false;

@@ -1,4 +1,4 @@
-/** A word that one thread sets and another one reads. */
+/** An atomic 32-bit word in shared memory. */
 export class Flag {
   readonly #words: Int32Array;
   readonly #index: number;
@@ -16,7 +16,7 @@ export class Flag {
     Atomics.store(this.#words, this.#index, value);
   }
 
-  /** Sets 0; what it was. */
+  /** Resets the word to 0 and returns its previous value. */
   take(): number {
     return Atomics.exchange(this.#words, this.#index, 0);
   }

@@ -1,6 +1,6 @@
 /**
- * The memory that acceptor and consensus thread share: the proposal ring, the consensus thread's doorbell, and whether
- * reads may be answered here.
+ * The log lane's memory, shared by acceptor and consensus thread: the proposal ring, the consensus thread's doorbell,
+ * and the deadlines until which this node may answer reads by itself.
  *
  *   0      words, each in a cache line of its own
  *   4096   proposal ring
@@ -19,7 +19,7 @@ const FRESH_UNTIL = 384;
 const BEHIND = 448;
 const DATA = 4096;
 const MIB = 1024 * 1024;
-/** What proposals may wait in the ring: several turns of a busy acceptor. */
+/** Size of the proposal ring: enough for several turns of a busy acceptor. */
 const CAPACITY = 16 * MIB;
 
 export function reserveLane(): SharedArrayBuffer {
@@ -36,11 +36,11 @@ export class LaneMemory {
   readonly proposals: RingMemory;
   /** Byte offset of the consensus thread's doorbell. */
   readonly bell = SLEEPING;
-  /** 1 while the acceptor waits for room in the ring; the consensus thread then rings the acceptor's bell. */
+  /** 1 while the acceptor waits for space in the ring. The consensus thread then rings the acceptor's doorbell. */
   readonly roomWanted: Flag;
   /**
-   * 1: some of what is committed has not been handed to the shards. Other nodes may have acknowledged it, so a lease is
-   * not enough for a read.
+   * 1 while committed entries have yet to be passed to the shards. Other nodes may have acknowledged them, so a lease
+   * is not enough for a read.
    */
   readonly behind: Flag;
   readonly #leaseUntil: Flag;
@@ -62,39 +62,35 @@ export class LaneMemory {
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
   }
 
-  /**
-   * Consensus thread: nobody else will be leader for so many milliseconds from `now` (monotonicMs) on; 0 or less: this
-   * node is not, or no longer, sure of it.
-   */
+  /** Consensus thread: no other node can lead for `ms` after `now` (monotonicMs). `ms <= 0` revokes the lease. */
   setLease(now: number, ms: number): void {
     setUntil(this.#leaseUntil, now, ms);
   }
 
-  /** Consensus thread: for so long what this node has is recent enough for reads that need not be the newest. */
+  /** Consensus thread: for `ms` after `now`, this node's data is recent enough for reads that accept staleness. */
   setFresh(now: number, ms: number): void {
     setUntil(this.#freshUntil, now, ms);
   }
 
-  /** Acceptor: whether the shards' data, and what their rings bring, is the newest there is at the moment of the call. */
+  /** Acceptor: whether the shards and their commit rings are known to hold every committed write right now. */
   hasLease(): boolean {
     return isAhead(this.#leaseUntil) && this.behind.get() === 0;
   }
 
-  /** Acceptor: whether it is recent enough at the moment of the call. */
+  /** Acceptor: whether the data is within the staleness limit right now. */
   isFresh(): boolean {
     return isAhead(this.#freshUntil);
   }
 }
 
 const NEVER = -1;
-/** A word has room for a moment modulo this; moments that are compared lie much closer together. */
+/** Deadlines are stored modulo this to fit in a word. Times that are compared are much closer together. */
 const WRAP = 2 ** 31;
 
 function setUntil(flag: Flag, now: number, ms: number): void {
   flag.set(ms <= 0 ? NEVER : (now + Math.floor(ms)) % WRAP);
 }
 
-/** Whether a moment lies in the future. */
 function isAhead(flag: Flag): boolean {
   const until = flag.get();
   if (until === NEVER) return false;

@@ -1,10 +1,10 @@
 /**
- * Ownership of a shard's memory: one word says who may run the engine on it. The shard's thread holds it while it
- * works; the acceptor borrows it for a batch while the shard is idle.
+ * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
+ * it works. The acceptor borrows it for a batch while the shard is idle.
  */
 import { OWNER, OWNER_ACCEPTOR, OWNER_NOBODY, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
 
-/** How long the shard's thread sleeps before it looks again whether a borrower has finished, in milliseconds. */
+/** Longest sleep of the shard's thread before it checks again whether the borrower has finished. */
 const RECHECK_MS = 5;
 
 export class Ownership {
@@ -30,7 +30,7 @@ export class Ownership {
     }
   }
 
-  /** Borrows the memory for the acceptor, unless somebody has it or the shard waits for it. */
+  /** Borrows the memory for the acceptor. Fails if it is owned or the shard's thread is waiting for it. */
   tryBorrow(): boolean {
     if (Atomics.load(this.#words, this.#wanted) !== 0) return false;
     return Atomics.compareExchange(this.#words, this.#owner, OWNER_NOBODY, OWNER_ACCEPTOR) === OWNER_NOBODY;
@@ -41,7 +41,7 @@ export class Ownership {
     if (Atomics.load(this.#words, this.#wanted) !== 0) Atomics.notify(this.#words, this.#owner);
   }
 
-  /** Takes the memory of a thread that is gone; whether it was the one that held it. */
+  /** Takes the memory by force after the shard's thread has stopped. Returns whether that thread still owned it. */
   seize(): boolean {
     return Atomics.exchange(this.#words, this.#owner, OWNER_ACCEPTOR) === OWNER_SHARD;
   }

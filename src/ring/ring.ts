@@ -9,25 +9,25 @@
  *      │ record │ record       │ pad │ record      │ free
  *   ───┴────────┴──────────────┴─────┴─────────────┴─────────
  *
- * A record is contiguous and begins with its size in bytes, a multiple of 8, in a word; what doesn't fit before the end
- * of the memory is put at its beginning, behind a pad, whose size word has the bit RING_PAD. Writing and publishing are
- * two steps, so that a batch of records costs one atomic store; so are reading and releasing.
+ * A record is contiguous. Its first word is its size in bytes, a multiple of 8. A record that does not fit before the
+ * end wraps around to the start, after a pad whose size word has RING_PAD set. Writing and publishing are separate
+ * steps, so that many records cost one atomic store. The same goes for reading and releasing.
  *
- * After Agrona's ring buffers (https://github.com/real-logic/agrona), with the padding record.
+ * Modelled on Agrona's ring buffers (https://github.com/real-logic/agrona), including the padding record.
  */
 import { RING_PAD } from '../engine/layout/ring.js';
 
 export interface RingMemory {
   readonly words: Int32Array;
-  /** Byte offsets: of the words that hold the positions, and of the records. */
+  /** Byte offsets of the two position words and of the record area. */
   readonly head: number;
   readonly tail: number;
   readonly data: number;
-  /** Bytes for records, a power of two. */
+  /** Size of the record area in bytes, a power of two. */
   readonly capacity: number;
 }
 
-/** The number of bytes that a record of `bytes` bytes takes. */
+/** Rounds `bytes` up to the record alignment. */
 export function recordSize(bytes: number): number {
   return (bytes + 7) & ~7;
 }
@@ -38,7 +38,7 @@ export class RingProducer {
   readonly #tail: number;
   readonly #data: number;
   readonly #capacity: number;
-  /** Where the next record goes; what lies behind `#published` is not yet visible. */
+  /** Position of the next record. The consumer cannot yet see anything after `#published`. */
   #position: number;
   #published: number;
   #consumed: number;
@@ -58,19 +58,19 @@ export class RingProducer {
     return this.#capacity;
   }
 
-  /** Behind what was committed last. */
+  /** The position after the last committed record. */
   get position(): number {
     return this.#position;
   }
 
-  /** Bytes that are written or not yet released, as far as known. */
+  /** Bytes written and not yet released. An upper bound, because the consumer's position is cached. */
   get used(): number {
     return (this.#position - this.#consumed) >>> 0;
   }
 
   /**
-   * Byte offset at which a record of `size` bytes (a multiple of 8) may be written, -1 when there is no room for it.
-   * The record counts once `commit` has been called.
+   * Returns the byte offset at which to write a record of `size` bytes (a multiple of 8), or -1 if it does not fit.
+   * Call `commit` after writing it.
    */
   claim(size: number): number {
     const index = this.#position & (this.#capacity - 1);
@@ -84,8 +84,8 @@ export class RingProducer {
   }
 
   /**
-   * Room for records whose sizes are not known yet: claims at least `least` contiguous bytes, at most `most`. Returns
-   * the offset, with the bytes in `claimed`; -1 when there is no room.
+   * Claims between `least` and `most` contiguous bytes for records whose sizes are not known yet. Returns the offset
+   * and sets `claimed` to the size. Returns -1 if there is not enough space.
    */
   claimArea(least: number, most: number): number {
     const offset = this.claim(least);
@@ -104,12 +104,12 @@ export class RingProducer {
     return this.used + bytes <= this.#capacity;
   }
 
-  /** Counts `bytes` bytes of records, written where they were claimed. */
+  /** Advances past `bytes` bytes of records written at the claimed offset. */
   commit(bytes: number): void {
     this.#position = (this.#position + bytes) >>> 0;
   }
 
-  /** Makes what was committed visible; false when there was nothing. */
+  /** Makes committed records visible to the consumer. Returns false if there were none. */
   publish(): boolean {
     if (this.#position === this.#published) return false;
     this.#published = this.#position;
@@ -117,7 +117,7 @@ export class RingProducer {
     return true;
   }
 
-  /** Whether the consumer has released all that was published. */
+  /** Whether the consumer has released every committed record. */
   isDrained(): boolean {
     if (this.#consumed === this.#position) return true;
     this.#consumed = Atomics.load(this.#words, this.#tail) >>> 0;
@@ -126,39 +126,36 @@ export class RingProducer {
 }
 
 /**
- * Publishes up to a byte offset in the ring, for a producer that died; does nothing if it lies elsewhere, or behind what
- * has been published: a producer never has more than half of the ring in hand.
+ * Publishes up to byte offset `to` on behalf of a dead producer. Ignores an offset that is outside the ring or already
+ * published. The latter is detectable because at most half of the ring is ever unpublished.
  */
 export function moveHead(memory: RingMemory, to: number): void {
   movePosition(memory, memory.head >> 2, to, memory.capacity / 2);
 }
 
-/**
- * Releases up to a byte offset in the ring, for a consumer that died; does nothing if it lies elsewhere, or not in what
- * waits to be released.
- */
+/** Releases up to byte offset `to` on behalf of a dead consumer. Ignores an offset outside the unreleased records. */
 export function moveTail(memory: RingMemory, to: number): void {
   const { words, head, tail } = memory;
   const waiting = (Atomics.load(words, head >> 2) - Atomics.load(words, tail >> 2)) >>> 0;
   movePosition(memory, tail >> 2, to, waiting);
 }
 
-/** Makes the consumer skip all that was published. */
+/** Drops all published records. */
 export function discard(memory: RingMemory): void {
   Atomics.store(memory.words, memory.tail >> 2, Atomics.load(memory.words, memory.head >> 2));
 }
 
-/** Position behind all that has been published. */
+/** The position after the last published record. */
 export function headOf({ words, head }: RingMemory): number {
   return Atomics.load(words, head >> 2);
 }
 
-/** Whether the consumer has finished all that was published; for a thread that is neither of the two. */
+/** Whether the consumer has released every published record. Any thread may call this. */
 export function isEmpty({ words, head, tail }: RingMemory): boolean {
   return Atomics.load(words, head >> 2) === Atomics.load(words, tail >> 2);
 }
 
-/** Moves a position on to a byte offset, by `most` bytes at the most. */
+/** Advances a position to byte offset `to`, unless that is more than `most` bytes ahead. */
 function movePosition({ words, data, capacity }: RingMemory, word: number, to: number, most: number): void {
   if (to < data || to > data + capacity) return;
   const position = Atomics.load(words, word);
@@ -172,11 +169,11 @@ export class RingConsumer {
   readonly #tail: number;
   readonly #data: number;
   readonly #capacity: number;
-  /** Next record to read; the producer may not yet reuse what lies before it. */
+  /** Position of the next record. The producer cannot reuse the space before it until `release`. */
   #position: number;
   #released: number;
   #published: number;
-  /** Byte offset behind the contiguous records that `next` found. */
+  /** Byte offset of the end of the contiguous records that `next` found. */
   end = 0;
 
   constructor(memory: RingMemory) {
@@ -190,21 +187,20 @@ export class RingConsumer {
     this.#published = Atomics.load(this.#words, this.#head) >>> 0;
   }
 
-  /** Goes on where another consumer has stopped; only one of them may consume at a time. */
+  /** Resumes where another consumer stopped. Only one consumer may be active at a time. */
   follow(): void {
     this.#position = Atomics.load(this.#words, this.#tail) >>> 0;
     this.#released = this.#position;
     this.#published = Atomics.load(this.#words, this.#head) >>> 0;
   }
 
-  /** Whether there is something to read. */
   hasMore(): boolean {
     if (this.#position !== this.#published) return true;
     this.#published = Atomics.load(this.#words, this.#head) >>> 0;
     return this.#position !== this.#published;
   }
 
-  /** Byte offset of the next record, -1 if there is none; records lie without a gap up to `end`. Pads are skipped. */
+  /** Returns the byte offset of the next record, or -1. Records are contiguous up to `end`. Skips pads. */
   next(): number {
     while (this.hasMore()) {
       const index = this.#position & (this.#capacity - 1);
@@ -214,34 +210,33 @@ export class RingConsumer {
         continue;
       }
       const bytes = (this.#published - this.#position) >>> 0;
-      // A pad can only be last before the end of the memory; `next` stops short of it because its reader does.
+      // The range may end with a pad. The caller stops there, and the next call skips it.
       this.end = this.#data + Math.min(index + bytes, this.#capacity);
       return this.#data + index;
     }
     return -1;
   }
 
-  /** Where it has come to. */
   get position(): number {
     return this.#position;
   }
 
-  /** Whether it has come to a position. */
+  /** Whether the consumer has reached `position`. */
   isPast(position: number): boolean {
     return ((this.#position - position) | 0) >= 0;
   }
 
-  /** Position behind all that has been published until now. */
+  /** The position after the last published record. */
   get head(): number {
     return Atomics.load(this.#words, this.#head) >>> 0;
   }
 
-  /** Passes over `bytes` bytes of records. */
+  /** Advances past `bytes` bytes of records. */
   advance(bytes: number): void {
     this.#position = (this.#position + bytes) >>> 0;
   }
 
-  /** Lets the producer reuse what was passed over; false when there was nothing. */
+  /** Lets the producer reuse the consumed space. Returns false if there was none. */
   release(): boolean {
     if (this.#position === this.#released) return false;
     this.#released = this.#position;

@@ -1,4 +1,4 @@
-/** The control words and rings of one shard's memory, as each side sees them. */
+/** Accessors for the rings and control words in a shard's memory (engine/layout/control.ts). */
 import {
   COMMITS_DONE,
   COMMITS_HEAD,
@@ -47,7 +47,7 @@ export function commitRing(words: Int32Array): RingMemory {
 /** Byte offset of the doorbell of the thread whose memory this is. */
 export const DOORBELL = CONTROL + SLEEPING;
 
-/** Position in the commit ring up to which all is finished. */
+/** Position in the commit ring up to which every batch has finished. */
 export function commitsDone(words: Int32Array): Flag {
   return new Flag(words, CONTROL + COMMITS_DONE);
 }

@@ -1,6 +1,6 @@
 /**
- * The time by which keys expire, the same in all threads of a server. It never goes back and is set by one of them
- * (base/steady-clock.ts): the main thread, or the consensus thread where there is a log.
+ * The clock by which keys expire, shared by all threads of a server. It never goes back. One thread sets it
+ * (base/steady-clock.ts): the consensus thread if there is a log, otherwise the main thread.
  */
 import { CLOCK_AHEAD, CLOCK_MOVED, CLOCK_OFFSET } from '../engine/layout/control.js';
 import { CONTROL } from '../engine/layout/memory.js';
@@ -11,7 +11,7 @@ const AHEAD = (CLOCK_AHEAD - CLOCK_OFFSET) / Float64Array.BYTES_PER_ELEMENT;
 const MOVED = (CLOCK_MOVED - CLOCK_OFFSET) / Float64Array.BYTES_PER_ELEMENT;
 
 export class SharedClock {
-  /** The same in every memory, for the thread and the engine that work on it. */
+  /** Each memory has a copy of the clock's words, for its thread and its engine. */
   readonly #copies: Float64Array[];
   readonly #words: Float64Array;
 
@@ -20,7 +20,7 @@ export class SharedClock {
     this.#words = this.#copies[0] as Float64Array;
   }
 
-  /** Another memory, which has the same time in it, takes the place of one. */
+  /** Replaces a memory. The new one must already contain the clock's words. */
   replace(number: number, memory: WebAssembly.Memory): void {
     this.#copies[number] = copyIn(memory);
   }
@@ -29,18 +29,18 @@ export class SharedClock {
   readonly now = (): number =>
     Math.floor(monotonic() + (this.#words[OFFSET] as number) + (this.#words[MOVED] as number));
 
-  /** What the system's clock says when `now` says `at`: for what people are shown, or what is compared with other clocks. */
+  /** Converts a reading of `now` to wall-clock time, for display or for comparison with other clocks. */
   readonly shown = (at: number): number => at - (this.#words[AHEAD] as number);
 
-  /** Milliseconds of a clock that nobody sets: for all that lasts a while. */
+  /** Monotonic milliseconds, for durations and timeouts. */
   readonly elapsed = (): number => Math.floor(monotonic() + (this.#words[MOVED] as number));
 
-  /** By how much a program has moved time on. */
+  /** Milliseconds by which a test or an embedding program has advanced the clock. */
   get moved(): number {
     return this.#words[MOVED] as number;
   }
 
-  /** `offset` is what makes `now` of the monotonic clock. */
+  /** `offset` is `now` minus the monotonic clock. `ahead` is `now` minus the wall clock. */
   set(offset: number, ahead: number): void {
     for (const copy of this.#copies) {
       copy[OFFSET] = offset;

@@ -1,7 +1,7 @@
 /**
- * How a shard's part of a snapshot gets from the shard's thread to the one that writes it: in pieces, which stay in the shard's
- * memory and are chained there (engine/layout/snapshot.ts). Only their count travels: the reader has the address of the next
- * piece from the one before, which therefore stays until then, without what it refers to.
+ * Passes snapshot chunks from a shard's thread to the snapshot thread. The chunks stay in the shard's memory as a
+ * linked list (engine/layout/snapshot.ts), and only their count is published. The reader finds each chunk through the
+ * previous one, so the last chunk read stays allocated, though the blobs it refers to are released.
  */
 import {
   SNAPSHOT_ENDED,
@@ -35,7 +35,7 @@ class SnapshotQueue {
 /** The shard's end. */
 export class SnapshotSender {
   readonly #lane: SnapshotQueue;
-  /** The snapshot that is being sent, 0: none. A thread that takes another's place goes on with its snapshot. */
+  /** Number of the snapshot being sent, or 0. A restarted shard thread continues the same snapshot. */
   #number: number;
 
   constructor(words: Int32Array) {
@@ -43,7 +43,7 @@ export class SnapshotSender {
     this.#number = this.#lane.ended.get() === 0 ? this.#lane.number.get() : 0;
   }
 
-  /** Whether the reader waits for more of a snapshot. */
+  /** Whether the reader expects more chunks. */
   get isOpen(): boolean {
     return this.#number !== 0;
   }
@@ -61,7 +61,7 @@ export class SnapshotSender {
     this.#number = number;
   }
 
-  /** Hands pieces over: `count` of them in all, the first of all at `first`. */
+  /** Publishes chunks. `count` is the total so far, `first` the address of the snapshot's first chunk. */
   send(count: number, first: number): void {
     const before = this.#lane.pieces.get();
     if (count === before) return;
@@ -69,26 +69,26 @@ export class SnapshotSender {
     this.#lane.pieces.set(count);
   }
 
-  /** There will be no more pieces; `how`: SNAPSHOT_... */
+  /** Marks the end of the chunks. `how` is a SNAPSHOT_... status. */
   end(how: number): void {
     this.#lane.ended.set(how);
     this.#number = 0;
   }
 
-  /** The snapshot that was begun last, whether or not it has ended. */
+  /** Number of the most recently started snapshot, even if it has ended. */
   get last(): number {
     return this.#lane.number.get();
   }
 
-  /** How many pieces have been read, and can go. */
+  /** Number of chunks that have been read and can be freed. */
   get read(): number {
     return this.#lane.read.get();
   }
 }
 
 /**
- * A shard is about to be emptied after a failure: whoever reads its part of snapshot `number`, or waits for it, must not take what
- * comes next in that memory for it.
+ * Marks snapshot `number` as lost. Call it before emptying a failed shard, so that the reader does not mistake the
+ * memory's new contents for chunks.
  */
 export function loseSnapshot(words: Int32Array, number: number): void {
   const lane = new SnapshotQueue(words);
@@ -96,7 +96,7 @@ export function loseSnapshot(words: Int32Array, number: number): void {
   lane.number.set(number);
 }
 
-/** Where a piece's records are, in the shard's memory. */
+/** The address range of a chunk's records in the shard's memory. */
 export interface PieceOfSnapshot {
   readonly from: number;
   readonly end: number;
@@ -119,7 +119,7 @@ export class SnapshotReceiver {
     this.#number = number;
   }
 
-  /** The next piece, if there is one. It stays as it is until the next call. */
+  /** Returns the next chunk, if any. It is valid until the next call. */
   next(): PieceOfSnapshot | undefined {
     if (this.#lane.number.get() !== this.#number) return undefined;
     const hasNext = this.#taken !== this.#lane.pieces.get();
@@ -129,7 +129,7 @@ export class SnapshotReceiver {
     }
     if (this.#lane.read.get() !== this.#taken) {
       this.#lane.read.set(this.#taken);
-      // The shard may be waiting for it.
+      // The shard may be waiting for the reader to catch up.
       this.#bell.ring();
     }
     if (!hasNext) return undefined;
@@ -138,7 +138,7 @@ export class SnapshotReceiver {
     return { from, end: from + (this.#unsigned[(this.#piece + PIECE_BYTES) >>> 2] as number) };
   }
 
-  /** How the shard's part has ended (SNAPSHOT_...), 0 while it has not. What was read before this said LOST means nothing. */
+  /** The shard's final status (SNAPSHOT_...), or 0 until then. SNAPSHOT_LOST invalidates all chunks read so far. */
   get ended(): number {
     if (this.#lane.number.get() !== this.#number) return 0;
     const ended = this.#lane.ended.get();

@@ -1,22 +1,22 @@
 /**
- * Clients must leave some open files to the server, above all to its log. Where the system allows fewer than the options ask for,
- * `maxclients` is lowered, as in Redis, and so is the number of HTTP connections.
+ * Keeps clients from using up the file descriptors that the server needs, above all for its log. If the open-file limit
+ * is too low for the options, `maxclients` is lowered as in Redis, and so is the limit on HTTP connections.
  */
 
 import type { LiveConfig } from '../config/index.js';
 import { openFiles, openFilesLimit } from '../files/open-files.js';
 import type { Logger } from '../logger/index.js';
 
-/** For files that are opened later: of the log, snapshots, a new configuration; and for clients that are being turned away. */
+/** Descriptors for files opened later (log, snapshots, configuration) and for clients being rejected. */
 const RESERVED = 32;
-/** More of them for a log, which keeps its segments open, and for each peer. */
+/** Extra descriptors for the log, which keeps its segments open, and for each peer. */
 const RESERVED_LOG = 12;
 const RESERVED_PEER = 4;
-/** Of a thread that may not have started yet. */
+/** Descriptors of a thread, which may not have started yet. */
 const PER_THREAD = 4;
-/** Of a process whose open files can't be counted. */
+/** Assumed number of open files where they cannot be counted. */
 const USUALLY_OPEN = 48;
-/** What HTTP gets when there are not enough for all. */
+/** HTTP's share when descriptors are scarce. */
 const HTTP_PART = 0.25;
 
 interface ClientLimits {
@@ -25,18 +25,18 @@ interface ClientLimits {
 }
 
 interface Wanted extends ClientLimits {
-  /** For clients of all kinds. */
+  /** Descriptors available for clients of all protocols. */
   readonly available: number;
 }
 
-/** Divides what there is. What is not wanted of HTTP's part goes to the others. */
+/** Divides the available descriptors. The unused part of HTTP's share goes to other clients. */
 export function divide({ available, maxclients, http }: Wanted): ClientLimits {
   if (available >= maxclients + http) return { maxclients, http };
   const web = Math.min(http, Math.max(1, Math.floor(available * HTTP_PART)));
   return { maxclients: Math.max(1, Math.min(maxclients, available - web)), http: web };
 }
 
-/** To be called when the server has opened what it needs. Returns how many HTTP connections there may be. */
+/** Call this once the server has opened its files and ports. Returns the limit on HTTP connections. */
 export function limitClients(config: LiveConfig, log: Logger, hasHttp: boolean): number {
   const { current } = config;
   const limit = openFilesLimit();

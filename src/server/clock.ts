@@ -1,20 +1,20 @@
 /**
- * The time as a server sees it, in all of its threads: the system's, but it never goes back, and whoever tests with it can
- * move it on. With a log, that time is the log's, and the consensus thread sets it.
+ * The main thread's side of the shared clock. It follows the wall clock but never goes back, and tests can advance it.
+ * With a log it follows the log's time, and the consensus thread sets it.
  */
 import { SteadyClock } from '../base/steady-clock.js';
 import type { Logger } from '../logger/index.js';
 import { monotonic, systemMs } from '../ring/clocks.js';
 import { SharedClock } from '../ring/shared-clock.js';
 
-/** Smaller differences between clocks are not worth a line, nor are those that are gone after so many looks. */
+/** Clock skew is reported only if it changes by at least SKEW_MS for SKEW_CHECKS checks in a row. */
 const DIFFERENT_MS = 2000;
 const LOOKS = 20;
 
 export class ServerClock extends SharedClock {
   readonly #steady: SteadyClock;
   #hasLog: boolean;
-  /** What was told last: by how much keys' time is ahead of the system's clock, and that ahead of the leader's. */
+  /** Last reported skews: of the expiry clock from the wall clock, and of this wall clock from the leader's. */
   #ahead = 0;
   #wrong = 0;
   #looks = 0;
@@ -30,16 +30,16 @@ export class ServerClock extends SharedClock {
   /** Whether the consensus thread sets the time from now on. */
   followLog(on: boolean): void {
     this.#hasLog = on;
-    // It may have come later there.
+    // The log's time may have run ahead of this thread's.
     if (!on) this.#steady.reach(this.now() - this.moved);
   }
 
-  /** To be called often. */
+  /** Call periodically. */
   review(): void {
     if (!this.#hasLog) this.#steady.followSystem();
   }
 
-  /** Says so when clocks disagree, once for each change. To be called after `review`. */
+  /** Warns about clock skew, once per change. Call after `review`. */
   tell(log: Logger): void {
     const now = this.now();
     const ahead = now - this.shown(now);
@@ -55,7 +55,7 @@ export class ServerClock extends SharedClock {
     log.warning("the system's clock is not the time that keys live by", seconds);
   }
 
-  /** Moves the clock on. What expires in between is gone for every request that comes after. */
+  /** Advances the clock. Keys that expire in the skipped time are gone for all later requests. */
   advance(ms: number): void {
     this.move(ms);
   }

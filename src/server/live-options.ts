@@ -1,4 +1,4 @@
-/** What a change of an option while the server runs brings with it. */
+/** Validates and applies options that change at run time. */
 
 import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { Environment } from '../acceptor/environment.js';
@@ -7,7 +7,7 @@ import type { StatsParts } from '../acceptor/stats/parts.js';
 import { formatMemory, SHARD_MAX_BYTES } from '../config/index.js';
 import { roomForClients } from './memories.js';
 
-/** What CONFIG SET changes beyond what is looked up when it is needed. */
+/** Registers CONFIG SET hooks. Options that are read on every use need none. */
 export function watchOptions({ config, access, slowLog, stats }: Environment & ClientParts & StatsParts): void {
   const most = roomForClients(config.current);
   config.on('maxclients', (count) => {

@@ -1,21 +1,23 @@
-/** The memories of a server, with an engine over each: the acceptor's and those of the shards. */
+/** Creates a server's Wasm memories, and the engines of the acceptor and the shards. */
 import { randomBytes } from 'node:crypto';
 import { READ_BYTES } from '../acceptor/turn/acceptor.js';
 import type { Config, LiveConfig } from '../config/index.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
 
-/** What requests that have not arrived in full may take, of all clients together. */
+/** Memory limit for the incomplete requests of all clients together. */
 const ACCEPTOR_BYTES = 2 * 1024 ** 3;
 const PAGE = 4096;
-/** Connections that may be closing while as many as are allowed are open. */
+/** Extra records for connections that are still closing while `maxclients` others are open. */
 const SPARE_CONNECTIONS = 1024;
-/** To so many clients CONFIG SET can raise `maxclients`; what is not used of the room for them takes no memory. */
+/** CONFIG SET can raise `maxclients` up to this. Unused connection records take no resident memory. */
 const CLIENTS_MAX = 65536;
 
-/** Memories by number: the acceptor's, the shards', and the consensus thread's, which there may be later on. With engines over them. */
 export interface Memories {
-  /** Those of shards may be exchanged: nobody else may keep one (spare-memory.ts). */
+  /**
+   * In order: the acceptor's memory, the shards' and the consensus thread's (reserved even while there is no log). A
+   * shard's memory can be replaced (spare-memory.ts), so do not keep a reference to it.
+   */
   readonly all: WebAssembly.Memory[];
   readonly acceptor: Engine;
   readonly shards: readonly Engine[];
@@ -27,7 +29,7 @@ interface AcceptorCapacity {
   readonly bytes: number;
 }
 
-/** Clients for which there is room. */
+/** Number of clients for which connection records are reserved. */
 export function roomForClients({ maxclients }: Config): number {
   return Math.max(maxclients, CLIENTS_MAX);
 }

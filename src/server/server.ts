@@ -1,6 +1,6 @@
 /**
- * The composition root: makes the memories and the threads, and what serves clients on them; starts and stops all that. The
- * one file that sees every folder.
+ * The composition root: creates the memories and threads, builds the main thread's parts (wiring/index.ts), and starts
+ * and stops them. Requests enter at acceptor/sockets/listeners.ts, or at http/index.ts for HTTP.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -28,11 +28,11 @@ import { SpareMemory } from './spare-memory.js';
 import { Supervisor } from './supervisor.js';
 import { type ServerParts, wire } from './wiring/index.js';
 
-/** Clients that come while a file is loaded are told so only if that takes a while. */
+/** While a file up to this size loads, clients are paused instead of getting LOADING errors. */
 const SHORT_FILE_BYTES = 16 * 1024 ** 2;
-/** A disk that hangs makes any file long. */
+/** Limit on that pause, in case the disk hangs. */
 const SHORT_FILE_MS = 60_000;
-/** How often clients are reviewed. */
+/** Interval of periodic maintenance. */
 const REVIEW_MS = 100;
 
 export type { Address } from '../acceptor/lifecycle.js';
@@ -40,9 +40,9 @@ export type { Address } from '../acceptor/lifecycle.js';
 export interface ServerOptions {
   readonly config: LiveConfig;
   readonly log: Logger;
-  /** The server has ended by itself: SHUTDOWN was sent, or it can't go on (exit code 1, with the reason). */
+  /** Called when the server stops by itself: after SHUTDOWN, or after a fatal error (exit code 1, with a reason). */
   readonly onEnd?: (exitCode: number, reason?: string) => void;
-  /** It begins without data, also where a file is that a server has saved. */
+  /** Starts empty even if there is a saved file. */
   readonly isFresh?: boolean;
   /** Uses the build of the engine that has assertions. */
   readonly checked?: boolean;
@@ -54,7 +54,6 @@ export class Server {
   readonly #memcached: MemcachedCommands;
   readonly #reviews: NodeJS.Timeout;
   #isReviewing = false;
-  /** What the server takes for the time. */
   readonly clock: ServerClock;
   readonly parts: ServerParts;
   readonly supervisor: Supervisor;
@@ -65,9 +64,9 @@ export class Server {
   readonly #snapshots: Snapshots;
   readonly #kept: StoredData;
   readonly #shutdown: Shutdown;
-  /** It has started: before, it may not have the data that the last file has. */
+  /** Whether startup has finished. Until then the saved file may not be fully loaded. */
   #isComplete = false;
-  /** Ends the wait for a start that can't succeed any more. */
+  /** Makes a pending `start` reject. */
   #onEndedEarly: (reason: Error) => void = () => {};
   #stopping: Promise<string | undefined> | undefined;
 
@@ -110,13 +109,13 @@ export class Server {
     this.#isComplete = true;
     void (durability?.replication.recovered() ?? Promise.resolve()).then(() => {
       this.#tellLoaded(began);
-      // Only now it is known which files are the log's own.
+      // Only after recovery is it known which files the log covers.
       this.#tellUnread();
     });
     if (durability !== undefined || config.current.save.length !== 0) this.#snapshots.prepare();
   }
 
-  /** The same line wherever the data has lain. */
+  /** Writes the same server log line whether the data came from the saved file or from the log. */
   #tellLoaded(since: number): void {
     const file = this.#snapshots.begunWith ?? this.#kept.log;
     if (file === undefined) return;
@@ -169,7 +168,7 @@ export class Server {
       internal,
       connections: () => acceptor.connections,
       isReplica: () => this.#keeper.durability !== undefined,
-      // A log may have brought another key than the one that the server began with.
+      // The log's genesis may have replaced the initial hash key.
       empty: (shard) =>
         initShard(memories.shards[shard] as Engine, shard, config, engine.hashKey, now(), keyNotes.classes),
       start: (shard) => this.#pool.start(shard),
@@ -239,12 +238,11 @@ export class Server {
     };
   }
 
-  /** From now on only clients from outside keep the process alive. */
+  /** From now on only external clients keep the process alive. */
   unref(): void {
     for (const part of [this.#reviews, this.#pool, this.listeners, this.#http, this.#keeper]) part?.unref();
   }
 
-  /** Where it serves HTTP. */
   get httpAddresses(): readonly Address[] {
     return this.#http?.addresses ?? [];
   }
@@ -253,13 +251,13 @@ export class Server {
     return this.#http?.secureAddresses ?? [];
   }
 
-  /** Reads the files of TLS again. Throws when they can't be served with: then the old ones stay. */
+  /** Reloads the TLS files. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void {
     this.parts.tls.reload();
     this.#keeper.durability?.reloadTls();
   }
 
-  /** Whoever has no use for HTTP does not pay for loading it. */
+  /** The HTTP code is imported only if it is enabled, to keep startup fast. */
   async #startHttp(): Promise<void> {
     const { httpPort, httpTlsPort } = this.#options.config.current;
     if (httpPort === 0 && httpTlsPort === 0) return;
@@ -267,11 +265,11 @@ export class Server {
     this.#http = await startHttp(this.parts);
   }
 
-  /** Moves time on. What clients have done until now counts for the time before. */
+  /** Advances the clock. Client activity so far is recorded at the old time. */
   advance(ms: number): void {
     this.#review();
     this.clock.advance(ms);
-    // Who comes before the next review comes now.
+    // Requests that arrive before the next review must get the new time.
     this.parts.acceptor.time = this.parts.elapsed();
   }
 
@@ -290,7 +288,7 @@ export class Server {
     this.#spareMemory.review();
   }
 
-  /** There may be very many: in slices. */
+  /** Runs in slices, because there may be very many clients. */
   async #reviewClients(): Promise<void> {
     if (this.#isReviewing) return;
     this.#isReviewing = true;
@@ -302,7 +300,7 @@ export class Server {
     }
   }
 
-  /** Resolves, if at all, when the server goes on because its data can't be saved. */
+  /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */
   async #endBySelf(exitCode: number, reason?: string, how: HowToEnd = { isForced: true }): Promise<void> {
     if (!this.#isComplete && reason !== undefined) {
       this.#onEndedEarly(new Error(reason));
@@ -313,11 +311,11 @@ export class Server {
     const isLost = problem !== undefined && exitCode === 0;
     this.#options.onEnd?.(isLost ? 1 : exitCode, isLost ? `the data was not saved: ${problem}` : reason);
     this.#onEndedEarly(new Error('the server was shut down while it started'));
-    // Whoever has asked for it learns it from the end of its connection.
+    // Never resolves: SHUTDOWN has no reply, its connection just closes.
     await new Promise(() => {});
   }
 
-  /** Whether the data is not safe yet although the server is ending. */
+  /** Whether shutdown is still writing data to disk. */
   get isKeeping(): boolean {
     return this.#shutdown.isKeeping;
   }
@@ -327,8 +325,8 @@ export class Server {
   }
 
   /**
-   * Accepts no more, finishes what was received, keeps the data, closes everything (shutdown.ts). Resolves to the reason if the data
-   * could not be saved: then the server goes on (`isStopping`), unless it was forced to end.
+   * Stops accepting, finishes received requests, persists the data and closes everything (shutdown.ts). If saving
+   * fails, resolves to the reason, and the server keeps running (see `isStopping`) unless the stop was forced.
    */
   stop(how: HowToEnd = {}): Promise<string | undefined> {
     const earlier = this.#stopping;
@@ -342,7 +340,7 @@ export class Server {
   async #stop(how: HowToEnd): Promise<string | undefined> {
     await this.#keeper.settle();
     const { save, shutdownTimeout } = this.#options.config.current;
-    // Before it was complete it may not have had the data that the last file has.
+    // A save during startup could replace the saved file with partial data.
     const saves = this.#isComplete && (how.saves ?? save.length !== 0);
     const problem = await this.#shutdown.run({ ...how, saves }, this.#isComplete ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {

@@ -1,4 +1,4 @@
-/** Options that the engine acts on, and how they reach it, also while it runs. */
+/** Passes options to the engines, at startup and after CONFIG SET. */
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
 import { commandId } from '../commands/table.js';
 import { type Config, hasLog, type LiveConfig, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardShare } from '../config/index.js';
@@ -15,9 +15,9 @@ import type { Engine, HashKey } from '../wasm/engine.js';
 
 const PAGE = 4096;
 const U32_MAX = 2 ** 32 - 1;
-/** Work in progress (replies, suspended requests, the index) may go past the limit by this share of it... */
+/** Work in progress (replies, suspended requests, the index) may exceed the limit by 1/RESERVE_SHARE of it. */
 const RESERVE_SHARE = 64;
-/** ... but by no less and no more than so many pages. */
+/** Bounds of that reserve, in pages. */
 const RESERVE_MIN = 256;
 const RESERVE_MAX = 4096;
 
@@ -39,8 +39,8 @@ interface Limits {
 }
 
 /**
- * A shard's share of maxmemory in pages, and its reserve. With a log the share is no limit of the engine's: replicas, whose
- * pages are never quite the same, must not differ in what they have room for (acceptor/replicated/evictor.ts).
+ * A shard's share of maxmemory and its reserve, in pages. With a log the engine does not enforce the share: page usage
+ * differs between replicas, and a write must fit on all of them. acceptor/replicated/evictor.ts enforces it.
  */
 function limits(config: Config): Limits {
   const target = Math.floor(shardShare(config) / PAGE);
@@ -48,7 +48,7 @@ function limits(config: Config): Limits {
   return { pages, target, reserve: Math.min(RESERVE_MAX, Math.max(RESERVE_MIN, Math.floor(pages / RESERVE_SHARE))) };
 }
 
-/** Makes a memory an empty shard; `notify` are classes of events (engine/layout/note.ts). */
+/** Initializes a memory as an empty shard. `notify` is a mask of event classes (engine/layout/note.ts). */
 export function initShard(
   engine: Engine,
   shard: number,
@@ -59,20 +59,20 @@ export function initShard(
 ): void {
   const { current } = config;
   const { pages, reserve } = limits(current);
-  // `maxmemory` may be less than a shard needs to begin: it holds from then on.
+  // `maxmemory` may be less than initialization needs, so it is applied afterwards.
   const most = Math.max(pages, SHARD_MIN_BYTES / PAGE);
   engine.exports.initShard(shard, current.shards, current.databases, most, reserve, now, ...key);
   engine.exports.configure(...settingsOf(current, notify));
 }
 
-/** What a shard's engine is told, in the order of its `configure`. */
+/** The arguments of the engine's `configure`. */
 function settingsOf(current: Config, notify: number): [number, number, number, number, number, number, number] {
   const { pages, target, reserve } = limits(current);
   const byFrequency = current.maxmemoryPolicy.endsWith('lfu') ? 1 : 0;
   return [pages, target, reserve, POLICIES[current.maxmemoryPolicy], byFrequency, longestArgument(current), notify];
 }
 
-/** No argument is longer than a frame can say. */
+/** Capped at the largest length that a frame can encode. */
 function longestArgument({ protoMaxBulkLen }: Config): number {
   return Math.min(protoMaxBulkLen, ARG_LENGTH);
 }
@@ -84,8 +84,8 @@ export function applyToAcceptor({ current }: LiveConfig, { exports }: Engine): v
 }
 
 /**
- * Applies settings again when CONFIG SET changes one. A shard learns of it in the order of its requests. Returns what
- * tells the shards at once.
+ * Reapplies the settings when CONFIG SET changes one. They reach a shard in order with its other requests. Returns a
+ * function that sends them immediately.
  */
 export function watchSettings(
   config: LiveConfig,
@@ -94,14 +94,14 @@ export function watchSettings(
   { notify, keepsLog }: { readonly notify: () => number; readonly keepsLog: () => boolean },
 ): () => Promise<void> {
   const tellShards = async () => {
-    // What CONFIG SET wants may not be so yet.
+    // `appendonly` changes before the log has actually been switched.
     const settings = settingsOf({ ...config.current, appendonly: keepsLog() }, notify());
     const args = settings.map((n) => Buffer.from(String(n)));
     const { shards } = config.current;
     await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, CONFIGURE, args)));
   };
   const apply = () =>
-    // Once for all options of one CONFIG SET, and when none of them has been refused.
+    // Deferred until CONFIG SET has applied all its options or rolled them back.
     queueMicrotask(() => {
       applyToAcceptor(config, acceptor);
       void tellShards();

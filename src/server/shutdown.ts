@@ -1,11 +1,11 @@
 /**
- * The server's end. What clients were told is safe before any of them is waited for:
+ * Graceful shutdown. Acknowledged writes are persisted without waiting for slow clients:
  *
- *   finish    what has been received is run, and nothing more is read; for a limited time
- *   keep      writes wait from here on, and all data is saved; or the log is synced and closed
- *   part      clients take the rest of their replies, and are let go one by one
+ *   finish    stop reading and run the requests already received, for a limited time
+ *   persist   hold new writes and save the data, or sync and close the log
+ *   drain     send the remaining replies, closing each connection when it is done
  *
- * When the data can't be saved, the server goes on as if nobody had asked it to end: the memory is the only place that has it.
+ * If saving fails, the shutdown is cancelled, because memory holds the only copy of the data.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -21,10 +21,9 @@ import type { Saves } from '../snapshot/save/saves.js';
 import type { Durability } from './durability/durability.js';
 import { isInChange } from './durability/without-changes.js';
 
-/** Parts of `shutdown-timeout`: for what has been received, and for all. The rest is for the process to end. */
+/** Deadlines for finishing and draining, as fractions of `shutdown-timeout`. The rest is for the process to exit. */
 const RECEIVED_PART = 0.2;
 const CLIENTS_PART = 0.9;
-/** How often it is looked whether all is done. */
 const LOOK_MS = 5;
 
 export interface ShutdownParts {
@@ -33,26 +32,29 @@ export interface ShutdownParts {
   readonly udp: UdpListener;
   readonly http: () => HttpService | undefined;
   readonly durability: () => Durability | undefined;
-  /** Takes no more connections. */
+  /** Stops accepting connections. */
   readonly closeDoors: () => void;
 }
 
 export class Shutdown {
   readonly #parts: ShutdownParts;
-  /** The process must not end yet: something that was acknowledged would be lost. */
+  /** True while exiting would lose acknowledged writes. */
   isKeeping = false;
-  /** It may go on after all. */
+  /** The shutdown can still be cancelled. */
   #mayStay = false;
-  /** Changes wait for the end. */
+  /** Writes are being held. */
   #isHolding = false;
-  /** The log answers nothing any more. */
+  /** Requests that still wait for the log will get no reply. */
   #isLogClosed = false;
 
   constructor(parts: ShutdownParts) {
     this.#parts = parts;
   }
 
-  /** Resolves when all clients have gone: to nothing, or to the reason why the data could not be saved. Then they may all be there. */
+  /**
+   * Resolves when all clients are disconnected. If saving fails, resolves to the reason, and clients stay connected
+   * unless the shutdown is forced.
+   */
   async run(
     { saves = false, isForced = false, isHurried = false }: HowToEnd,
     limitMs: number,
@@ -66,7 +68,7 @@ export class Shutdown {
     const isLogged = durability !== undefined;
     if (isLogged || !saves) closeDoors();
     server.pause.end();
-    // Calls of this very turn have been made too.
+    // Include calls that in-process clients make in the current tick.
     await Promise.resolve();
     server.dispatcher.readAllFeeds();
     server.dispatcher.turn();
@@ -89,14 +91,14 @@ export class Shutdown {
     return problem;
   }
 
-  /** Gives up the save that would have been the last thing before the end; false if it has not begun, or the server must end. */
+  /** Aborts the final save. Returns false if it has not started or the shutdown cannot be cancelled. */
   abort(): boolean {
     return this.#mayStay && this.#isHolding && this.#parts.saves.abort();
   }
 
-  /** `handedOver`: others need not wait for an election. */
+  /** `handedOver` resolves when the leadership transfer has finished or timed out. */
   async #closeLog(durability: Durability, saves: boolean, handedOver: Promise<void> | undefined): Promise<void> {
-    // The log has all that the file would have.
+    // A failed save loses nothing, because the log has the same data.
     if (saves) await this.#parts.saves.saveLast().catch(() => {});
     await handedOver;
     await durability.stop();
@@ -104,7 +106,7 @@ export class Shutdown {
     this.isKeeping = false;
   }
 
-  /** Saves all that clients have been told is done. The reason if that can't be done. */
+  /** Saves all acknowledged writes. Returns the reason if that fails. */
   async #save(soon: number): Promise<string | undefined> {
     const { clients, dispatcher } = this.#parts.server;
     this.isKeeping = true;
@@ -112,9 +114,9 @@ export class Shutdown {
     this.#holdChanges(true);
     dispatcher.turn();
     await waitUntil(soon, () => ![...clients].some((client) => this.#isChanging(client)));
-    // These may come too late for the file: nobody may be told that they are done.
+    // Writes still in progress may miss the snapshot, so they must not be acknowledged.
     for (const client of clients) if (this.#isChanging(client)) clients.close(client);
-    // Reads go on meanwhile.
+    // Reads are served during the save.
     for (const { connection } of clients) connection.startReading();
     try {
       await this.#parts.saves.saveLast();
@@ -133,13 +135,13 @@ export class Shutdown {
     longChanges.hold(on);
   }
 
-  /** Runs what has been received, as far as no client has to do something for it. Reads nothing more. */
+  /** Stops reading and runs the requests already received, except those that wait for a client. */
   async #finish(until: number): Promise<void> {
     this.#stopReading();
     await waitUntil(until, () => !this.#isWorking());
   }
 
-  /** HTTP has clients within the process, which bring what it has received. */
+  /** Exempts HTTP's in-process connections, which carry requests that HTTP has already received. */
   #stopReading(): void {
     const lanes = this.#parts.http()?.lanes;
     for (const { connection } of this.#parts.server.clients) {
@@ -155,18 +157,18 @@ export class Shutdown {
       const { connection } = client;
       if (blocked.has(client) || asksForEnd(client)) continue;
       if (connection.exchanges.length !== 0 || connection.isInCommand) return true;
-      // Else it waits until the client has read replies.
+      // While output is pending, buffered input waits for the client to read and does not count as work.
       if (connection.input !== undefined && connection.output.isDrained) return true;
     }
     return false;
   }
 
-  /** Whether a change that a client has asked for is being made. */
+  /** Whether one of the client's writes is in progress. */
   #isChanging(client: Client): boolean {
     return client.connection.exchanges.some(({ changes }) => changes) || isInChange(this.#parts.server, client);
   }
 
-  /** Gives clients time to take their replies; then all are gone. */
+  /** Gives clients until the deadline to read their replies, then closes all connections. */
   async #part(until: number): Promise<void> {
     const { udp, server } = this.#parts;
     const { clients, pause } = server;
@@ -184,7 +186,7 @@ export class Shutdown {
     await this.#parts.saves.stop();
   }
 
-  /** Parts from those who have all that they are owed. Whether somebody has not. */
+  /** Closes the connections that have all their replies. Returns whether any replies are outstanding. */
   #letGo(): boolean {
     const { server, udp } = this.#parts;
     const { clients, dispatcher, blocked } = server;
@@ -192,7 +194,7 @@ export class Shutdown {
     for (const client of clients) {
       const { connection } = client;
       const { exchanges, input, isInCommand, output, socket } = connection;
-      // It will not be answered any more.
+      // A stuck client's request will never be answered.
       const isStuck = this.#isLogClosed || blocked.has(client) || (this.#isHolding && this.#isChanging(client));
       if (output.pending !== 0) isOwing = true;
       else if (asksForEnd(client)) continue;
@@ -204,12 +206,12 @@ export class Shutdown {
   }
 }
 
-/** It learns from the end of its connection that the server has ended. */
+/** Such a client is closed last, because it takes the close to mean that the server has stopped. */
 function asksForEnd({ connection, lastLocal }: Client): boolean {
   return connection.isInCommand && lastLocal?.name === 'shutdown';
 }
 
-/** Waits until something is so, or until a time of the monotonic clock. */
+/** Polls until the condition holds or `performance.now()` reaches `time`. */
 async function waitUntil(time: number, isSo: () => boolean): Promise<void> {
   while (!isSo() && performance.now() < time) await after(LOOK_MS);
 }

@@ -1,10 +1,10 @@
 /**
- * Gives memory back to the system that shards do not need any more. A WebAssembly memory never gets smaller. But all that a shard has
- * can go to another one, at the same places, without the pages that are free; the old memory goes as soon as nobody refers to it.
+ * Returns unused shard memory to the operating system. A WebAssembly memory cannot shrink, so the pages in use are
+ * copied to the same addresses in a new memory, and the old one is garbage-collected.
  *
- *   1  the shard's thread ends when it has nothing to do; requests wait in the ring
- *   2  pages in use are copied, in slices: nobody runs the engine on them meanwhile
- *   3  in one go: what is before them is copied, with the ring, everybody looks at the new memory, and the thread begins anew
+ *   1  the shard's task stops once it is idle; new requests wait in the ring
+ *   2  heap pages in use are copied in slices; no thread runs the engine meanwhile
+ *   3  without yielding: state and rings are copied, all references switch to the new memory, and the task restarts
  */
 
 import { performance } from 'node:perf_hooks';
@@ -26,17 +26,17 @@ import { copyBytes } from '../wasm/copy.js';
 import { reserveMemory } from '../wasm/engine.js';
 import type { ServerClock } from './clock.js';
 
-/** Less is not worth the trouble. */
+/** A move must free at least this much. */
 const WORTH_PAGES = (64 * 1024 ** 2) / PAGE;
-/** So much of what a shard has must be free. */
+/** A move must also free this fraction of the shard's resident pages. */
 const FREE_PART = 0.75;
-/** With more than this in use the shard's clients would wait for too long: then somebody has to ask for it. */
+/** A shard that uses more is moved only on request (`purge`), because its clients would wait too long. */
 const QUICK_PAGES = (16 * 1024 ** 2) / PAGE;
-/** What is left after a collection is looked at again after this time, and each time after twice as long. */
+/** Delay before collecting garbage again if an old memory survives. Doubles each time. */
 const AGAIN_MS = 500;
-/** For so long it must have been so: who fills a cache anew again and again keeps its memory. */
+/** Memory must be spare for this long, so that a cache that is flushed and refilled repeatedly keeps it. */
 const PATIENCE_MS = 5000;
-/** Of copying at a time: for so long all clients wait. */
+/** Duration of a slice of copying, during which all clients wait. */
 const SLICE_MS = 0.5;
 const SLICE_BYTES = 256 * 1024;
 
@@ -46,7 +46,7 @@ export interface SpareMemoryOptions {
     'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'
   >;
   readonly pool: ShardPool;
-  /** By number, as everybody else gets them: the shards' are exchanged. */
+  /** The server's shared list (`Memories.all`). The shards' entries are replaced in place. */
   readonly memories: WebAssembly.Memory[];
   readonly clock: ServerClock;
   readonly snapshots: Snapshots;
@@ -56,18 +56,18 @@ export class SpareMemory {
   readonly #options: SpareMemoryOptions;
   #underWay: Promise<void> | undefined;
   #holds = 0;
-  /** Memories that shards have had: replies on their way to clients may refer to them for a while. */
+  /** Replaced memories. Replies that are being sent may refer to them for a while. */
   #left: WeakRef<WebAssembly.Memory>[] = [];
   #lookAt = 0;
   #pauseMs = 0;
-  /** Since when there is something that could be given back; undefined: there is nothing. */
+  /** When a move first became worthwhile. Undefined if none is. */
   #spareSince: number | undefined;
 
   constructor(options: SpareMemoryOptions) {
     this.#options = options;
   }
 
-  /** To be called often. */
+  /** Call periodically. */
   review(): void {
     const { ports, elapsed } = this.#options.server;
     for (const port of ports) port.notePages();
@@ -79,15 +79,15 @@ export class SpareMemory {
     void this.#begin(QUICK_PAGES);
   }
 
-  /** Gives back what can be; settles when that is done. */
+  /** Moves every shard that is worth moving now, however large it is. */
   async purge(): Promise<void> {
     await this.#underWay;
-    // Snapshots look at the memories as they are.
+    // Wait for pending snapshots, which read the current memories.
     await this.#options.snapshots.without(async () => {});
     if (this.#isPossible) await this.#begin(Number.POSITIVE_INFINITY);
   }
 
-  /** Settles when no memory is being exchanged, and none will be until it is called with false. */
+  /** `hold(true)` waits for a move in progress and prevents new ones until `hold(false)`. */
   async hold(on: boolean): Promise<void> {
     this.#holds += on ? 1 : -1;
     if (on) await this.#underWay;
@@ -132,7 +132,7 @@ export class SpareMemory {
     this.#left = this.#left.filter((memory) => memory.deref() !== undefined);
     this.#pauseMs *= 2;
     this.#lookAt = this.#options.server.elapsed() + this.#pauseMs;
-    // Who has asked for a memory keeps it until he returns.
+    // `deref` keeps its target alive until the current task ends, so collect later.
     if (this.#left.length !== 0) setImmediate(collectGarbage);
   }
 

@@ -1,7 +1,7 @@
 /**
- * Keeps the shards alive. A shard's memory outlives its thread: when the thread dies, what it had finished is kept and
- * told, the request it had in hand is answered with an error, and a new thread goes on. Only a thread that died in the
- * middle of a change leaves data that can't be trusted; that shard is emptied.
+ * Restarts failed shards. A shard's memory outlives its thread: finished replies are delivered, the request in progress
+ * gets an error, and a new thread takes over. Only a thread that died in the middle of a write leaves data that cannot
+ * be trusted. That shard is emptied.
  */
 
 import type { Connection } from '../acceptor/connection/connection.js';
@@ -18,9 +18,9 @@ export interface SupervisorOptions {
   readonly dispatcher: Dispatcher;
   readonly internal: InternalRequests;
   readonly connections: () => readonly (Connection | undefined)[];
-  /** What the shards have done is the same on all replicas: one that has lost something can't go on. */
+  /** Whether there is a log. A replica that has lost a write would diverge, so the server must stop. */
   readonly isReplica: () => boolean;
-  /** Makes a shard's memory an empty shard. */
+  /** Reinitializes a shard's memory. */
   readonly empty: (shard: number) => void;
   /** Starts a shard's thread. */
   readonly start: (shard: number) => void;
@@ -35,7 +35,7 @@ const MINUTE_MS = 60_000;
 export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #restarts = new Map<number, number[]>();
-  /** How often a shard was brought back after a failure, and how often it had to be emptied for that. */
+  /** Number of recoveries, and how many of them emptied the shard. */
   restarts = 0;
   emptied = 0;
 
@@ -61,7 +61,7 @@ export class Supervisor {
     log.notice('the shard has been restarted', { shard });
   }
 
-  /** The engine has failed on a shard that the acceptor had borrowed. Its thread, which was asleep, just goes on. */
+  /** Handles an engine failure on a borrowed shard. The shard's thread was asleep and needs no restart. */
   onDirectFailure(port: ShardPort, { error, changing, lost }: DirectFailure): void {
     const { log, isReplica, giveUp } = this.#options;
     const { shard } = port;
@@ -79,7 +79,7 @@ export class Supervisor {
     if (!this.#tooMany(shard)) this.restarts++;
   }
 
-  /** Brings a shard whose owner died into a state from which another one can go on. */
+  /** Repairs the state of a shard whose thread died, so that a new thread can continue. */
   recover(port: ShardPort): void {
     const { dispatcher, internal, connections } = this.#options;
     const { shard } = port;
@@ -103,7 +103,7 @@ export class Supervisor {
     }
   }
 
-  /** What clients were still to be sent out of the shard's memory is gone. */
+  /** Drops pending output that refers to blobs of the emptied shard. */
   #forgetBlobs(port: ShardPort): void {
     port.forgetBlobs();
     for (const connection of this.#options.connections()) connection?.output.lose(port);
@@ -116,7 +116,7 @@ export class Supervisor {
     this.#options.empty(shard);
   }
 
-  /** Answers what a shard owes for one exchange with an error. */
+  /** Replaces a shard's outstanding replies for one exchange with an error. */
   #failExchange(shard: number, error: Buffer, id: number, exchange: number): void {
     const { dispatcher, internal, connections } = this.#options;
     if (id === INTERNAL) {

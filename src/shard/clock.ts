@@ -1,8 +1,9 @@
+/** The clock of a shard's thread. */
 import { performance } from 'node:perf_hooks';
 import { SharedClock } from '../ring/shared-clock.js';
 import type { Clock } from './duty-cycle.js';
 
-/** The server's time, as a memory's control words tell it. */
+/** Reads the server's time from a memory's control words. */
 export function serverClock(memory: WebAssembly.Memory): Clock {
   return { now: new SharedClock([memory]).now, elapsed: () => performance.now() };
 }

@@ -1,10 +1,10 @@
 /**
- * What a shard's thread does, as a plain object that a test can step: take what the log brings and what clients request
- * from the rings, run it, publish the replies; go on with long work in slices; free what has expired. `doWork` makes one
- * round.
+ * The main loop of a shard's thread. Each round (`doWork`, which tests call directly) runs batches from the commit ring
+ * and the request ring, continues long work in slices, and frees expired keys. Batches go through wasm/meter.ts to
+ * engine/command/execute.ts. Their reply records go through the reply ring to acceptor/turn/reply-delivery.ts.
  *
- * The log is run in its order and nothing of it before all that comes earlier is finished: replicas that overtake where
- * others don't would come apart. Requests wait for what had come from the log when they were taken.
+ * A batch from the log starts only when all earlier ones have finished, or replicas could diverge. A request runs after
+ * the batches that were in the commit ring when it was picked up.
  */
 import {
   BATCH_FLAGS,
@@ -39,31 +39,31 @@ import { Meter } from '../wasm/meter.js';
 import { NoteTaker } from '../wasm/note-taker.js';
 import { Loader } from './loader.js';
 
-/** Reply area that one call of the engine gets: enough for a full socket buffer's worth, little enough to share. */
+/** Reply area per engine call: enough to fill a socket buffer, but only a small part of the ring. */
 const AREA_LEAST = 64 * 1024;
 const AREA_MOST = 256 * 1024;
-/** Requests that one call of the engine gets: some hundred. */
+/** Request bytes per engine call: a few hundred requests. */
 const RUN_BYTES = 32 * 1024;
-/** How long the thread goes on with long work before it looks at the ring again, in milliseconds. */
+/** How long the thread does long work before it checks the rings again. */
 const SLICE_MS = 0.25;
 /**
- * How long it sleeps after that, in milliseconds. On a machine with fewer cores than threads, whoever waits for the core
- * gets it now and not at the end of the scheduler's slice, which is ten times as long as ours.
+ * Sleep between slices. With fewer cores than threads, a waiting thread then gets the core at once rather than after
+ * the scheduler's time slice, which is ten times as long as ours.
  */
 const PAUSE_MS = 0.05;
-/** Steps of the expiry wheel, and of housekeeping, between two looks at the clock. */
+/** Steps of the expiry wheel between two clock readings. */
 const EXPIRE_STEPS = 256;
-/** Expired keys are looked for this often, in milliseconds. */
+/** Interval of active expiry and housekeeping. */
 const TICK_MS = 100;
-/** How long the thread sleeps while a snapshot waits to be written, in milliseconds; the writer wakes it, too. */
+/** Longest sleep while snapshot chunks wait to be written. The snapshot thread also rings the doorbell. */
 const SNAPSHOT_PAUSE_MS = 1;
-/** Longest record of notes on keys; the longest key fits into it. */
+/** Maximum size of a record of key notes. The longest key fits in it. */
 const NOTES_MAX = 128 * 1024;
 
 export interface Clock {
   /** Milliseconds since 1970. */
   now(): number;
-  /** Milliseconds from an arbitrary point, which never goes back. */
+  /** Monotonic milliseconds. */
   elapsed(): number;
 }
 
@@ -73,7 +73,7 @@ export class DutyCycle {
   readonly #requests: RingConsumer;
   readonly #commits: RingConsumer;
   readonly #commitsDone;
-  /** Which of the two the engine has a batch of that it could not finish for want of room. */
+  /** The ring whose current batch was interrupted because the reply area was full. */
   #unfinished: RingConsumer | undefined;
   readonly #replies: RingProducer;
   readonly #ownership: Ownership;
@@ -123,7 +123,7 @@ export class DutyCycle {
     this.#endedJobs = engine.exports.endedJobs() >>> 0;
   }
 
-  /** Works until it is told to stop. */
+  /** Loops until ORDER_STOP is set and all work is done. */
   run(): void {
     while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#keyNotes.length !== 0) {
       this.#heartbeat.add(1);
@@ -135,7 +135,7 @@ export class DutyCycle {
     this.#letGo();
   }
 
-  /** One round, without ever waiting for anybody but a borrower; false when there was nothing to do. */
+  /** Runs one round, blocking only while the shard is borrowed. Returns false if there was no work. */
   doWork(): boolean {
     this.#lacksRoom = false;
     this.#take();
@@ -155,7 +155,7 @@ export class DutyCycle {
     if (this.#owns) return;
     this.#ownership.takeForShard();
     this.#owns = true;
-    // The acceptor may have run some of what the log has brought.
+    // The acceptor may have consumed part of the commit ring while it borrowed the shard.
     this.#commits.follow();
   }
 
@@ -165,7 +165,7 @@ export class DutyCycle {
     this.#ownership.release();
   }
 
-  /** Orders of tests: to fail between two commands, or as if within one. */
+  /** For tests: fails on request, either between two commands or as if during a write. */
   #obey(): void {
     const order = this.#order.get();
     if (order === ORDER_NONE || order === ORDER_STOP) return;
@@ -174,7 +174,6 @@ export class DutyCycle {
     if (order === ORDER_TRAP) this.#engine.exports.trap();
   }
 
-  /** Whether it works in slices. */
   #hasLongWork(): boolean {
     return this.#dueLeft || this.#isBusy() || this.#image.isBusy;
   }
@@ -187,11 +186,11 @@ export class DutyCycle {
     return this.#commits.hasMore() || this.#requests.hasMore();
   }
 
-  /** Runs what the log has brought, then what clients request; false when there was neither. */
+  /** Drains the commit ring, then the request ring. Returns false if nothing ran. */
   #drainBoth(): boolean {
     let worked = false;
     if (this.#unfinished === this.#requests) worked = this.#drain(this.#requests);
-    // Requests that come while the log is being run may already rely on more of it.
+    // Checked first: requests that arrive while commits are running may depend on later commits.
     const requested = this.#requests.hasMore();
     if (this.#unfinished !== this.#requests) worked = this.#drainCommits() || worked;
     if (requested && this.#unfinished === undefined) worked = this.#drain(this.#requests) || worked;
@@ -206,11 +205,11 @@ export class DutyCycle {
     return worked;
   }
 
-  /** Runs what is in a ring, for a slice of time if there is other work; false when there was nothing to be run. */
+  /** Runs a ring's batches, for at most one slice if long work is waiting. Returns false if nothing ran. */
   #drain(ring: RingConsumer): boolean {
     const { exports } = this.#engine;
     let worked = false;
-    // What the log brings meanwhile has to wait for the requests that have waited for this.
+    // Stop at the current head, so that new arrivals do not starve the other ring.
     const head = ring.head;
     const until = this.#hasLongWork() ? this.#clock.elapsed() + SLICE_MS : Number.POSITIVE_INFINITY;
     for (let start = ring.next(); start >= 0; start = ring.next()) {
@@ -237,7 +236,7 @@ export class DutyCycle {
     return worked;
   }
 
-  /** Whether a batch of the log comes behind one that has been put aside. */
+  /** Whether this batch is from the log and must wait for an earlier, suspended one. */
   #waitsForLog(batch: number): boolean {
     const { bytes, exports } = this.#engine;
     const flags = bytes[batch + BATCH_FLAGS] as number;
@@ -248,7 +247,7 @@ export class DutyCycle {
     return ((this.#engine.bytes[batch + BATCH_FLAGS] as number) & BATCH_REMOTE) !== 0;
   }
 
-  /** Of a round in which several jobs end, the last one is looked at. */
+  /** Reports a finished job to the slow log. If several finish in one round, only the last is considered. */
   #noteEndedJob(): void {
     const { exports } = this.#engine;
     const ended = exports.endedJobs() >>> 0;
@@ -265,7 +264,7 @@ export class DutyCycle {
     this.#slowNotes.push({ at: this.#clock.now(), micros, connection, frame: beginning });
   };
 
-  /** Notes on slow commands that the ring has no room for now are sent later. */
+  /** Notes that do not fit in the reply ring stay queued. */
   #sendSlowNotes(): void {
     while (this.#slowNotes.length !== 0) {
       const note = this.#slowNotes[0] as SlowNote;
@@ -278,7 +277,7 @@ export class DutyCycle {
     }
   }
 
-  /** Whatever these are about has been done, and answered, before: so they go behind the replies. */
+  /** Key notes follow the replies of the commands that caused them. */
   #sendKeyNotes(): void {
     const fresh = this.#noteTaker.take();
     if (fresh.length !== 0) this.#keyNotes = this.#keyNotes.length === 0 ? fresh : [...this.#keyNotes, ...fresh];
@@ -286,7 +285,7 @@ export class DutyCycle {
       const { count, size } = fitNotes(this.#keyNotes, NOTES_MAX);
       const to = this.#replies.claim(size);
       if (to < 0) {
-        // Until they are on their way, nobody else may run the engine here: what he would tell would come before.
+        // Keep ownership until these are sent, or a borrower's notes would overtake them.
         this.#lacksRoom = true;
         return;
       }
@@ -304,7 +303,7 @@ export class DutyCycle {
     this.#commits.release();
   }
 
-  /** Goes on with suspended work for a slice of time; false when all of it waits for something. */
+  /** Continues suspended batches for one slice. Returns false if all of them are blocked. */
   #workSlices(): boolean {
     const { exports } = this.#engine;
     const until = this.#clock.elapsed() + SLICE_MS;
@@ -330,7 +329,7 @@ export class DutyCycle {
     return this.#image.work(() => this.#clock.elapsed() < until);
   }
 
-  /** Frees keys that have expired, and what else waits to be freed, for a slice of time. */
+  /** Frees expired keys and does housekeeping for one slice. Returns whether work remains. */
   #tick(now: number): boolean {
     const { exports } = this.#engine;
     const until = now + SLICE_MS;
@@ -345,7 +344,7 @@ export class DutyCycle {
     return more;
   }
 
-  /** The acceptor does not keep up with the replies: wait until it has made room. */
+  /** Backpressure: waits until the acceptor has freed space in the reply ring. */
   #waitForRoom(): void {
     this.#publish();
     this.#bell.announce();
@@ -362,7 +361,7 @@ export class DutyCycle {
     if (this.#acceptorBell.ring()) this.#rings.add(1);
   }
 
-  /** Before the thread sleeps: lets others have the memory, and looks once more; false when there is something to do. */
+  /** Prepares to sleep: releases the memory and checks for work once more. Returns false if there is work. */
   rest(): boolean {
     // While batches are suspended the acceptor must not run others before them.
     if (!this.#isBusy()) this.#letGo();

@@ -1,6 +1,6 @@
 /**
- * Brings requests in that are too large for the ring (engine/job/load.ts): copies their frames and long arguments from
- * the memory they lie in, some at a time, so that other requests of the shard go on meanwhile.
+ * Fetches requests that are too large for the ring (engine/job/load.ts). Copies their frames and long arguments from
+ * another thread's memory in slices, so that the shard can run other requests in between.
  *
  *   batch   header | u32 memory | u32 address of the frame | u32 bytes of the frame | spare, so that a frame fits
  */
@@ -21,7 +21,7 @@ import type { Engine } from '../wasm/engine.js';
 /** Bytes that are copied at a time. */
 const SLICE = 512 * 1024;
 
-/** A region of some memory that is being copied into a place in this shard's memory. */
+/** A copy in progress, into this shard's memory. */
 interface Copy {
   from: Uint8Array;
   at: number;
@@ -29,7 +29,7 @@ interface Copy {
   to: number;
 }
 
-/** Header of a `_fail` in the place of a request for a command. */
+/** Header of the `_fail` frame that replaces a request for `command`. */
 function headerOfFailure(command: number): number[] {
   return [FRAME_HEADER, commandId('_fail'), 0, command << FRAME_FAILED_SHIFT, 0, 0];
 }
@@ -38,7 +38,7 @@ interface Load {
   entry: number;
   memory: number;
   copy: Copy | undefined;
-  /** Chunk of the argument that comes after the current copy, 0 if none. */
+  /** Address of the argument's next chunk, or 0. */
   chunk: number;
 }
 
@@ -53,8 +53,8 @@ export class Loader {
   }
 
   /**
-   * Puts the batch at `batch` aside and begins to bring its frame in. Without memory for it the batch becomes one that
-   * the engine answers with an error, and false is returned.
+   * Suspends the batch at `batch` and starts copying its frame. If memory runs out, rewrites the batch so that the
+   * engine answers it with an error, and returns false.
    */
   begin(batch: number): boolean {
     const { unsigned, exports } = this.#engine;
@@ -68,7 +68,7 @@ export class Loader {
       return false;
     }
     const copy = { from: this.#memory(memory), at: address, left: bytes, to: exports.loadFrame(entry) >>> 0 };
-    // What it is can be seen at once (engine/job/half-made.ts).
+    // Copy the header now, so that the engine can already identify the command (engine/job/half-made.ts).
     copyBytes(this.#engine.bytes, copy.to, copy.from, copy.at, FRAME_HEADER);
     this.#loads.push({ entry, memory, copy, chunk: 0 });
     return true;

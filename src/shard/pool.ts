@@ -1,4 +1,4 @@
-/** The threads of the shards: long-lived Piscina tasks, one a shard, each on its own memory. */
+/** The shard threads: one long-lived Piscina task (worker.ts) per shard. */
 
 import { Piscina } from 'piscina';
 import { ORDER_NONE, ORDER_STOP } from '../engine/layout/control.js';
@@ -7,8 +7,8 @@ import { DOORBELL, orderFlag } from '../ring/shard-rings.js';
 import type { ShardTask } from './worker.js';
 
 /**
- * A shard that has not ended after this time is ended by force. On a busy machine it may not even have begun: Node.js aborts the
- * process when a thread is ended that is loading its modules.
+ * Shard threads that have not stopped by then are terminated. Generous because on a busy machine a thread may still be
+ * loading its modules, and terminating it then makes Node.js abort the process.
  */
 const STOP_MS = 8000;
 
@@ -17,11 +17,11 @@ export interface ShardPoolOptions {
   readonly shards: number;
   /** All memories by number: the acceptor's is 0, shard k's is k + 1. */
   readonly memories: readonly WebAssembly.Memory[];
-  /** A shard's task has ended although nobody told it to. */
+  /** Called when a shard's task ends unexpectedly. */
   readonly onFailure: (shard: number, error: Error) => void;
 }
 
-/** What Piscina knows of a thread. While it runs a task, that keeps the process alive. */
+/** Piscina's internal record of a thread. It keeps the process alive while a task runs. */
 interface Holder {
   unref(): void;
 }
@@ -31,7 +31,7 @@ export class ShardPool {
   readonly #piscina: Piscina;
   readonly #running: Promise<void>[] = [];
   readonly #holders = new Set<Holder>();
-  /** Shards whose threads are to end, and are started again. */
+  /** Shards that are being stopped on purpose and will be restarted. */
   readonly #pausing = new Set<number>();
   #holdsProcess = true;
   #stopping = false;
@@ -44,15 +44,15 @@ export class ShardPool {
       minThreads: shards,
       maxThreads: shards,
       concurrentTasksPerWorker: 1,
-      // Nobody asks for it, and its histograms would be loaded while the server starts.
+      // Unused, and loading its histograms would slow startup.
       recordTiming: false,
     });
-    // A thread that dies without a task is replaced; with one, its task fails.
+    // Piscina replaces an idle thread that dies. A busy thread's death rejects its task.
     this.#piscina.on('error', () => {});
     this.#piscina.on('workerCreate', (worker: object) => {
       const holder = holderOf(worker);
       this.#holders.add(holder);
-      // Only now it is given its task.
+      // Deferred because the worker gets its task, and is referenced again, after this event.
       setImmediate(() => !this.#holdsProcess && holder.unref());
     });
     this.#piscina.on('workerDestroy', (worker: object) => this.#holders.delete(holderOf(worker)));
@@ -62,7 +62,7 @@ export class ShardPool {
     return this.#piscina.threads;
   }
 
-  /** `hasMoved`: the shard has another memory than it had. */
+  /** `hasMoved`: the shard's memory has been replaced since its last task. */
   start(shard: number, hasMoved = false): void {
     const { module, memories, onFailure } = this.#options;
     const isNeeded = (number: number) => number === 0 || number === shard + 1 || number === memories.length - 1;
@@ -79,7 +79,7 @@ export class ShardPool {
         if (!this.#stopping) onFailure(shard, error instanceof Error ? error : new Error(String(error)));
       },
     );
-    // A thread that was there already holds it again with its new task.
+    // A new task makes an existing thread keep the process alive again.
     if (!this.#holdsProcess) setImmediate(() => this.unref());
   }
 
@@ -89,7 +89,10 @@ export class ShardPool {
     for (const holder of this.#holders) holder.unref();
   }
 
-  /** Has a shard's thread end as soon as it has nothing to do; false if it has failed, and goes on. It is to be started again. */
+  /**
+   * Stops a shard's task once it is idle. The caller must `start` it again, unless the result is false: then the task
+   * failed and the supervisor has taken over.
+   */
   async pause(shard: number): Promise<boolean> {
     this.#pausing.add(shard);
     this.#tellStop(shard);
@@ -107,7 +110,7 @@ export class ShardPool {
     return new Int32Array((this.#options.memories[shard + 1] as WebAssembly.Memory).buffer);
   }
 
-  /** Tells all shards to finish what they have, and waits for them, but not for ever. */
+  /** Asks all shards to finish their work, and waits up to STOP_MS for them. */
   async stop(): Promise<void> {
     this.#stopping = true;
     for (let shard = 0; shard < this.#running.length; shard++) this.#tellStop(shard);
@@ -117,7 +120,7 @@ export class ShardPool {
   }
 }
 
-/** It is behind a symbol that Piscina does not export. */
+/** The record is stored under a symbol that Piscina does not export. */
 function holderOf(worker: object): Holder {
   const [key] = Object.getOwnPropertySymbols(worker);
   return (worker as Record<symbol, Holder>)[key as symbol] as Holder;

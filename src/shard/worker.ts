@@ -1,4 +1,4 @@
-/** The Piscina task that is a shard: it returns when it is told to stop. Loaded in a worker thread. */
+/** Entry point of a shard's thread: a Piscina task that runs duty-cycle.ts until it is told to stop. */
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { Engine } from '../wasm/engine.js';
 import { serverClock } from './clock.js';
@@ -7,9 +7,9 @@ import { DutyCycle } from './duty-cycle.js';
 export interface ShardTask {
   readonly shard: number;
   readonly module: WebAssembly.Module;
-  /** By number, those that the shard has to do with: the acceptor's is 0, its own the next after its number, the last the log's. */
+  /** Only three entries are set: the acceptor's (0), this shard's (`shard + 1`) and the consensus thread's (last). */
   readonly memories: readonly (WebAssembly.Memory | undefined)[];
-  /** The thread has worked on another memory before, which nobody needs any more. */
+  /** The shard's memory has been replaced, so the old one should be garbage-collected. */
   readonly hasMoved: boolean;
 }
 

@@ -1,6 +1,6 @@
-/** What is told of a snapshot that has been written or read. */
+/** The result of writing or reading a snapshot. */
 export interface SnapshotFile {
-  /** Empty when only the digest was made. */
+  /** Empty if only the digest was computed. */
   readonly path: string;
   readonly bytes: number;
   readonly keys: number;
@@ -9,17 +9,17 @@ export interface SnapshotFile {
   readonly ms: number;
 }
 
-/** A snapshot that was taken of the shards. */
+/** The result of taking a snapshot. */
 export interface TakenSnapshot extends SnapshotFile {
-  /** Keys that clients can't find by their names. Any at all mean that the memory of a shard is damaged. */
+  /** Number of keys that a lookup by name misses. Nonzero means that a shard's memory is corrupt. */
   readonly unfound: number;
 }
 
-/** Why a snapshot could not be written. Whatever was at its path before is still there. */
+/** A snapshot could not be written. The previous file at its path is intact. */
 export class SnapshotError extends Error {
   /**
-   * `memory`: keys were changed faster than what they were could be written; `lost`: a shard failed; `disk`: the file could
-   * not be written; `stopped`: it is no longer wanted. The first two may be tried again at once.
+   * `memory`: keys changed faster than their old values could be written. `lost`: a shard failed. `disk`: writing the
+   * file failed. `stopped`: the snapshot was aborted. The first two can be retried immediately.
    */
   readonly code: 'memory' | 'lost' | 'disk' | 'stopped';
 

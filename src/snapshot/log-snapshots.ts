@@ -1,6 +1,6 @@
 /**
- * Snapshots for the log: what the consensus thread asks of the main thread. Snapshots are written and read as SAVE does it; here is what
- * is special about them: their moment is a place in the log, and shards that are given one had other data before.
+ * Takes and loads snapshots on behalf of the consensus thread (consensus/compaction/jobs.ts). Uses the same code as
+ * SAVE, with two differences: the cut is a position in the log, and a load replaces existing data.
  */
 
 import { setTimeout as after } from 'node:timers/promises';
@@ -31,10 +31,9 @@ import { type Snapshots, tellOfDoubles } from './snapshots.js';
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts;
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
-/** How often it is looked whether shards are done with something, in milliseconds. */
 const LOOK_MS = 2;
 
-/** There may be something better: see SnapshotGrade. */
+/** The snapshot is below the requested SnapshotGrade. A better one may exist. */
 class DoubtfulSnapshot extends Error {}
 
 export interface LogSnapshotsOptions {
@@ -47,28 +46,28 @@ export interface LogSnapshotsOptions {
 
 export class LogSnapshots {
   readonly #options: LogSnapshotsOptions;
-  /** Who waits for a cut. */
+  /** Resolvers of pending cuts, by number. */
   readonly #cuts = new Map<number, (state: string) => void>();
-  /** The consensus thread numbers what it asks for upwards from 1. */
+  /** Cuts that the main thread requests count down from -1. The consensus thread's count up from 1. */
   #ownNumber = 0;
-  /** The log ends before the server does. */
+  /** Aborted when the log is turned off. */
   readonly #end = new AbortController();
 
   constructor(options: LogSnapshotsOptions) {
     this.#options = options;
   }
 
-  /** Whether nobody waits for a place in the log. */
+  /** Whether no cut is pending. */
   get isIdle(): boolean {
     return this.#cuts.size === 0;
   }
 
-  /** The log ends: it needs no more snapshots. To be called when nobody waits for a place in it. */
+  /** Aborts the log's snapshots because the log is being turned off. Requires `isIdle`. */
   close(): void {
     this.#end.abort();
   }
 
-  /** Whether it was for here. */
+  /** Handles a message about snapshots. Returns false for any other message. */
   take(message: FromConsensus): boolean {
     if (message.type === 'snapshot-wanted') void this.#save(message);
     else if (message.type === 'cut-made') this.#cutMade(message);
@@ -98,7 +97,7 @@ export class LogSnapshots {
         cut,
         signal: this.#end.signal,
       });
-      // The log has what such a snapshot lacks, and must not be shortened for it.
+      // The log has data that such a snapshot lacks, so it must not be compacted.
       if (unfound !== 0 && path !== '') throw new Error(`${unfound} keys can't be found by their names`);
       post({ type: 'snapshot-done', number, digest: unfound === 0 ? digest : UNFOUND_KEYS, error: '' });
     } catch (error) {
@@ -107,8 +106,8 @@ export class LogSnapshots {
   }
 
   /**
-   * Has all shards begin a snapshot at the same place of the log; returns what the snapshot is to say of that place. `number`: of
-   * what the consensus thread has asked for, if it has.
+   * Starts a snapshot on all shards at the same log position. Returns the aux fields that describe the position.
+   * `number` identifies the consensus thread's request, if there was one.
    */
   async cut(args: readonly Uint8Array[], number = --this.#ownNumber): Promise<Readonly<Record<string, string>>> {
     const { server, post } = this.#options;
@@ -154,7 +153,7 @@ export class LogSnapshots {
     }
   }
 
-  /** Returns what the snapshot says of its place in the log. */
+  /** Loads the file and returns the shared state stored in it. */
   async #fill(path: string, grade: SnapshotGrade, bytesPerSecond: number): Promise<string> {
     const { server, module, images } = this.#options;
     const head = readHead(module, path);
@@ -162,10 +161,10 @@ export class LogSnapshots {
       throw new DoubtfulSnapshot('the version that took it could lose sight of keys');
     const state = Buffer.from(head[STATE_FIELD] ?? []).toString();
     const { genesis } = readSharedState(state);
-    // What is still being freed is only found with the key that it was put in with.
+    // Keys still waiting to be freed can only be found with the old hash key.
     const hasNewKey = server.ports.some(({ engine }) => String(engine.hashKey) !== String(genesis.hashKey));
     while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(LOOK_MS);
-    // Keys are found by a hash that all nodes of the cluster make with the same key.
+    // Adopt the cluster's hash key before any key is inserted.
     if (server.replication()?.begin(genesis) === false) throw new Error('it is of another kind of server');
     const image = await images.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond });
     if (grade !== 'any' && image.doubles !== 0) throw new DoubtfulSnapshot(`it has ${image.doubles} keys twice`);
@@ -173,7 +172,7 @@ export class LogSnapshots {
     return state;
   }
 
-  /** Nobody is served any more; what is under way ends, and then all keys go. */
+  /** Closes the gate, waits for reads in progress, then deletes all keys. */
   async #empty(): Promise<void> {
     const { gate, tracking, replication } = this.#options.server;
     const log = replication();
@@ -183,7 +182,7 @@ export class LogSnapshots {
       log.isRecovered = false;
       void log.recovered().then(() => gate.set({ isLoading: false }));
     }
-    // These may be answered from what is there.
+    // Reads that have already been allowed are answered from the old data.
     while (log.lane.reads.hasAllowed) await after(LOOK_MS);
     await this.#options.images.empty();
     tracking.forgetAll();

@@ -1,6 +1,23 @@
 /**
- * Puts saving and loading into a server: what goes into the file, where that lies, and how all shards begin at the same
- * moment.
+ * The main thread's entry point for all saving and loading (docs/snapshots.md). A snapshot is an RDB file: either the
+ * saved file (`dbfilename`) or one of the log's snapshots. Both kinds use the same code.
+ *
+ *              thread      file
+ *   Triggers   main        save/saves.ts            SAVE, BGSAVE, save points, shutdown
+ *              main        server/server.ts         loads the saved file at startup
+ *              consensus   consensus/compaction/    schedules, stores, sends and restores the log's snapshots
+ *              main        log-snapshots.ts         takes and loads them on its behalf
+ *
+ *   Saving     main        save/save.ts             makes the cut: `_begin-snapshot` on every shard
+ *              shard       engine/snapshot/         copy-on-write and an index walk turn items into records
+ *              shard       save/shard-walker.ts     drives the walk, publishes chunks (ring/snapshot-queue.ts)
+ *              snapshot    save/worker.ts           encodes the chunks (rdb/encoder.ts) and writes the file
+ *
+ *   Loading    loading     load/worker.ts           decodes the file into records (rdb/decoder.ts)
+ *              main        load/load.ts             sends them to the shards as `_load` requests
+ *              shard       engine/snapshot/fill.ts  turns records into items
+ *
+ * rdb/ drives the codec, which runs in Wasm (engine/snapshot/rdb/). engine/layout/snapshot.ts defines the records.
  */
 
 import { existsSync, statSync } from 'node:fs';
@@ -28,7 +45,7 @@ import { Saves } from './save/saves.js';
 import { SnapshotThread } from './save/thread.js';
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
-/** In files of servers that have begun without data: the next one of that kind has no use for them. */
+/** Aux field that marks files of a server started with `isFresh`. The next such server may overwrite them. */
 const FRESH_FIELD = 'ringshard-fresh';
 
 type Parts = Pick<
@@ -41,13 +58,13 @@ export class Snapshots {
   readonly loads: Loads;
   readonly #server: Parts;
   readonly #parts: SaveParts;
-  /** Snapshots are taken one at a time, whoever wants them. */
+  /** The last queued operation. Snapshots are taken one at a time. */
   #last: Promise<unknown> = Promise.resolve();
   #wanted = 0;
   readonly #files = new SavedFiles();
-  /** The server begins without data whatever lies there. */
+  /** The server starts empty even if there is a saved file. */
   isFresh = false;
-  /** What the server has begun with, if it was a file that had been saved. */
+  /** Path of the saved file that was loaded at startup, if any. */
   begunWith: string | undefined;
 
   constructor(server: Parts, module: WebAssembly.Module) {
@@ -85,35 +102,35 @@ export class Snapshots {
     gate.set({ isUnsaved: false });
   }
 
-  /** Snapshots will be wanted: what takes time for the first one is done now. */
+  /** Starts the snapshot thread ahead of the first snapshot. */
   prepare(): void {
     this.#parts.thread.start();
   }
 
-  /** Whether a snapshot is being taken, or is to be. */
+  /** Whether a snapshot is running or queued. */
   get isTaking(): boolean {
     return this.#wanted !== 0;
   }
 
-  /** Lets no snapshot begin before `act` has settled. */
+  /** Runs `act` after the queued snapshots. Later ones wait until it settles. */
   without<T>(act: () => Promise<T>): Promise<T> {
     const done = this.#last.then(act);
     this.#last = done.catch(() => {});
     return done;
   }
 
-  /** Nobody reads the shards' memories any more that were there for earlier snapshots. */
+  /** Ends the snapshot thread to drop its references to replaced shard memories. Starts a new one if needed. */
   async forgetMemories(): Promise<void> {
     await this.#parts.thread.end();
     if (this.#server.replication() !== undefined || this.#server.config.current.save.length !== 0) this.prepare();
   }
 
-  /** After the last snapshot. */
+  /** Call after the last snapshot. */
   async close(): Promise<void> {
     await this.#parts.thread.end();
   }
 
-  /** Writes a snapshot of all shards when those that were asked for before are written. */
+  /** Queues a snapshot of all shards. */
   take(options: SaveOptions): Promise<TakenSnapshot> {
     this.#wanted++;
     const taken = this.#last
@@ -136,14 +153,14 @@ export class Snapshots {
   }
 
   /**
-   * Fills the shards, which must be empty, from a file. Rejects with a LoadError: then they are empty again. Clients must not
-   * be shown anything until it has settled.
+   * Loads a file into the shards, which must be empty. On failure, empties them again and rejects with a LoadError.
+   * Clients must see no data until this settles.
    */
   load(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadedSnapshot> {
     return this.loads.follow((onProgress) => loadSnapshot(this.#loadParts(), { ...options, onProgress }));
   }
 
-  /** Empties the shards, whatever the log says. */
+  /** Empties the shards, bypassing the log. */
   empty(): Promise<void> {
     return emptyShards(this.#loadParts());
   }
@@ -154,18 +171,18 @@ export class Snapshots {
     return { module, shards: engines.length, databases, hashKey, internal: this.#server.internal };
   }
 
-  /** Where the server saves to. */
+  /** Path of the saved file. */
   get path(): string {
     const { dir, dbfilename } = this.#server.config.current;
     return join(dir, dbfilename);
   }
 
-  /** There is something to begin with. */
+  /** Whether there is a saved file to load at startup. */
   get hasSaved(): boolean {
     return !this.isFresh && this.#server.config.current.dbfilename !== '' && existsSync(this.path);
   }
 
-  /** Before anybody is served: writes what was saved last to another file, as a snapshot that has these fields at its head. */
+  /** At startup: loads the saved file and writes it to `path`, with these aux fields, as the log's first snapshot. */
   async convertLast(path: string, aux: Aux): Promise<void> {
     await this.loadLast();
     await this.take({ path, aux, cut: (args) => this.#cutNow(args) });
@@ -173,19 +190,19 @@ export class Snapshots {
     this.#server.log.notice(`The log begins with the data of ${this.path}`);
   }
 
-  /** A log has begun with all that the server has: the file that it has read, or saved, is not needed any more. */
+  /** Records that a new log covers the saved file, provided that this server has read or written that file. */
   noteInLog(): void {
     const { dir, snapshotDirname } = this.#server.config.current;
     if (this.hasSaved && !this.hasUnread) noteBegunWith(this.path, join(dir, snapshotDirname));
   }
 
-  /** Of that file. Nobody knows how long it is if it is none on a disk. */
+  /** Size of the saved file. Infinite if it is not a regular file. */
   get savedBytes(): number {
     const stat = statSync(this.path);
     return stat.isFile() ? stat.size : Number.POSITIVE_INFINITY;
   }
 
-  /** At the start: loads what was saved last. */
+  /** Loads the saved file at startup. */
   async loadLast(): Promise<void> {
     const { config, log, now, shown } = this.#server;
     const { path } = this;
@@ -197,12 +214,12 @@ export class Snapshots {
     if (Object.keys(skipped).length !== 0) log.warning(`Not loaded: ${describeCounts(skipped)}`);
   }
 
-  /** Whether a file lies where the server saves to whose data it does not have, as far as it knows. */
+  /** Whether the file at the save path may hold data that this server does not have. */
   get hasUnread(): boolean {
     return this.#files.isUnread(this.path) && !this.#isOwn(this.path);
   }
 
-  /** Whether a file was written by an earlier run of this server, whose data it has or was to forget. */
+  /** Whether the file is from an earlier run, and its data is either in the log or meant to be discarded. */
   #isOwn(path: string): boolean {
     try {
       const { config, replication } = this.#server;
@@ -245,7 +262,7 @@ export class Snapshots {
     }
   }
 
-  /** All requests that are made in one go stand together in every shard's queue. */
+  /** Without a log, requests issued in one tick reach every shard at the same point in the order of requests. */
   async #cut(args: readonly Uint8Array[]): Promise<Readonly<Record<string, string>>> {
     const { longChanges, replication } = this.#server;
     const log = replication();
@@ -258,13 +275,13 @@ export class Snapshots {
     return {};
   }
 
-  /** In all databases. */
+  /** Number of keys in all databases. */
   get keys(): number {
     const databases = Array.from({ length: this.#server.config.current.databases }, (_, i) => i);
     return sum(databases, (i) => sum(this.#server.ports, ({ engine }) => engine.exports.keysIn(i) >>> 0));
   }
 
-  /** Who has asked for saves and gets none is told so by every write. */
+  /** Implements `stop-writes-on-bgsave-error`: refuses writes if there are save points and the last save failed. */
   #tellGate(): void {
     const { save, stopWritesOnBgsaveError } = this.#server.config.current;
     this.#server.gate.set({ isUnsaved: stopWritesOnBgsaveError && save.length !== 0 && !this.saves.isOk });
@@ -275,7 +292,7 @@ function sum<T>(all: readonly T[], of: (each: T) => number): number {
   return all.reduce((total, each) => total + of(each), 0);
 }
 
-/** The shards have each key once, whatever the file had. */
+/** Warns if a loaded file had duplicate keys. The shards hold each key only once. */
 export function tellOfDoubles(log: Pick<Logger, 'warning'>, { path, doubles }: LoadedSnapshot): void {
   if (doubles === 0) return;
   const message = 'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operations.md)';

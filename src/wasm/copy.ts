@@ -1,10 +1,10 @@
 /**
- * Copies between memories that threads share. `TypedArray.prototype.set` copies out of or into them word by word, and
- * byte by byte (2 GB/s) where the two places lie differently in their words; `Buffer.prototype.fill`, given no fewer
- * bytes than there is room for, is the system's own copying (20 to 30 GB/s), but costs more to call.
+ * Fast copies to and from shared memory. There `TypedArray.prototype.set` copies word by word, or byte by byte (2 GB/s)
+ * if source and target are aligned differently. `Buffer.prototype.fill` with a pattern as long as the target uses
+ * memcpy (20 to 30 GB/s), but has a higher call overhead.
  */
 
-/** Bytes from which `fill` is faster, measured: where the places lie alike, and where they don't. */
+/** Measured sizes in bytes from which `fill` is faster, for equal and for different alignment. */
 const FILL_ALIKE = 4096;
 const FILL_ODD = 256;
 
@@ -16,7 +16,7 @@ export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: n
   else Buffer.from(to.buffer, to.byteOffset + at, length).fill(source);
 }
 
-/** A copy of the bytes from `start` to `end`, in memory of its own. */
+/** Copies the bytes from `start` to `end` into a new Buffer. */
 export function copyOf(from: Uint8Array, start: number, end: number): Buffer {
   const copy = Buffer.allocUnsafe(end - start);
   copyBytes(copy, 0, from, start, end - start);
@@ -27,8 +27,8 @@ export function copyOf(from: Uint8Array, start: number, end: number): Buffer {
 export const WORDS_MOST = 512;
 
 /**
- * Copies whole words of eight bytes, without making anything: a view costs as much as copying some hundred bytes. V8 makes no
- * big integers for this, and the loop takes half the time of one over words of four bytes.
+ * Copies 8-byte words without allocating: creating a view costs as much as copying a few hundred bytes. V8 allocates no
+ * BigInts here, and the loop is twice as fast as one over 4-byte words.
  */
 export function copyWords(to: BigInt64Array, at: number, from: BigInt64Array, start: number, count: number): void {
   for (let i = 0; i < count; i++) to[at + i] = from[start + i] as bigint;

@@ -1,19 +1,41 @@
 /**
- * The door to the engine: the only code that knows how the Wasm module is called. `Engine` is an instance of the module
- * over one memory; several threads may each have an instance over the same memory, but only the one that owns the
- * memory (ring/ownership.ts) may call what changes it.
+ * The TypeScript binding of the engine (engine/index.ts). An `Engine` is an instance of the Wasm module over one
+ * memory. Several threads may have instances over the same memory, but only its owner (ring/ownership.ts) may call
+ * functions that modify it.
  */
 import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, TEXTS } from '../engine/layout/memory.js';
 
-/** What the module exports (engine/index.ts). Addresses and sizes are unsigned; times are milliseconds since 1970. */
+/**
+ * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
+ * returned as 0 or 1. Times are milliseconds since 1970.
+ */
 export interface EngineExports {
+  // Shard and acceptor memories.
+  /** Address of a command's table entry, for the host to fill in. */
   commandEntry(id: number): number;
+  /** Registers the entry written at `commandEntry(id)`. */
   defineCommand(id: number): void;
+  /** Hashes the key at address `key` with this memory's hash key. */
   hashOf(key: number, length: number): bigint;
-  shardOfKey(key: number, length: number): number;
+  /** First half of the hash key. */
+  hashKeyLow(): bigint;
+  /** Second half of the hash key. */
+  hashKeyHigh(): bigint;
+  /** Replaces the hash key. The memory must hold no keys. */
+  setHashKey(key0: bigint, key1: bigint): void;
 
+  // Allocation for the host.
+  /** Initializes a memory that serves only as a heap. */
+  initRooms(limitPages: number): void;
+  /** Allocates a block. Returns its address, or 0 if out of memory. */
+  takeRoom(bytes: number): number;
+  /** Frees a block. */
+  giveRoom(room: number): void;
+
+  // Shard: setup.
+  /** Initializes the memory as an empty shard, discarding its data. */
   initShard(
     shard: number,
     shards: number,
@@ -24,83 +46,7 @@ export interface EngineExports {
     key0: bigint,
     key1: bigint,
   ): void;
-  execute(batches: number, end: number, area: number, areaEnd: number, nowMs: number): number;
-  runJobs(area: number, areaEnd: number, nowMs: number): number;
-  expireDue(nowMs: number, budget: number): number;
-  housekeep(): number;
-  queueError(isMain: number): number;
-  loadBegin(batch: number, bytes: number): number;
-  loadFrame(entry: number): number;
-  loadNext(entry: number): number;
-  loadSource(entry: number): number;
-  loadLength(entry: number): number;
-  firstLoad(): number;
-  abandonLoad(batch: number): void;
-
-  initAcceptor(
-    shards: number,
-    connections: number,
-    readBytes: number,
-    limitPages: number,
-    key0: bigint,
-    key1: bigint,
-  ): number;
-  frameResp(connection: number, id: number, start: number, end: number): number;
-  frameMemcached(connection: number, id: number, start: number, end: number): number;
-  areaStart(shard: number): number;
-  areaNext(shard: number): number;
-  cutArea(shard: number, end: number): void;
-  emptyArea(shard: number): void;
-  stagedWrites(): number;
-  openConnection(id: number, flags: number): void;
-  closeConnection(id: number): void;
-  recordOf(id: number): number;
-  releaseRequest(frame: number): void;
-  gather(list: number, shards: number, to: number): number;
-  beginDivision(frame: number): number;
-  locateKeys(division: number): number;
-  makeShares(division: number): number;
-  fillShares(division: number): number;
-  shareFrame(division: number, shard: number): number;
-  turnsOf(division: number): number;
-  turnsEnd(division: number): number;
-  endDivision(division: number): void;
-
-  initRooms(limitPages: number): void;
-  takeRoom(bytes: number): number;
-  giveRoom(room: number): void;
-
-  initCodec(): void;
-  setCodecAhead(ms: number): void;
-  codecConsumed(): number;
-  codecCrc(): bigint;
-  codecDigest(): bigint;
-  codecKeys(): number;
-  addToCrc(at: number, length: number): void;
-  setDatabaseSize(database: number, keys: number, volatile: number): void;
-  encodeAux(name: number, nameBytes: number, value: number, valueBytes: number, to: number): number;
-  encodeRecords(from: number, end: number, to: number): number;
-  encodeWith(record: number, value: number, to: number): number;
-  encodeLong(record: number, to: number): number;
-  digestRecords(from: number, end: number): void;
-  digestLong(record: number): void;
-  digestPiece(at: number, length: number, isLast: number): void;
-  beginDecode(shards: number, databases: number, now: number, isValkey: boolean): void;
-  decode(from: number, end: number): number;
-  setRoom(shard: number, from: number, end: number): void;
-  roomEnd(shard: number): number;
-  passedValues(type: number): number;
-  expiredKeys(): number;
-  missingBytes(): number;
-  writeRequests(from: number, end: number, to: number, now: number, value: number): number;
-  requestCount(): number;
-  keysSet(): number;
-  foundFirst(): number;
-  foundFirstBytes(): number;
-  foundSecond(): number;
-  foundSecondBytes(): number;
-  foundShard(): number;
-
+  /** Sets the memory limits (in pages), eviction policy (POLICY_...), argument size limit and key event classes. */
   configure(
     pages: number,
     target: number,
@@ -110,81 +56,290 @@ export interface EngineExports {
     protoMaxBulk: number,
     notify: number,
   ): void;
+  /** Turns active expiry on or off. */
   setActiveExpire(on: number): void;
-  setReplicated(on: number): void;
-  hashKeyLow(): bigint;
-  hashKeyHigh(): bigint;
-  setHashKey(key0: bigint, key1: bigint): void;
-  suspendedLogged(): number;
-  logFailures(): number;
-  logMs(): number;
+  /** Makes `execute` return after every frame, for timing. */
   setSingle(on: number): void;
-  setPaused(flags: number): void;
-  setFramerLimits(protoMaxBulk: number, maxArguments: number, maxHeld: number): void;
 
-  setMemcachedItemMax(bytes: number): void;
-
+  // Shard: execution.
+  /**
+   * Runs the batches up to `end`, writes reply records into the area, and returns their size. Stops early if the area
+   * is full, a frame must be fetched first, or a batch from the log has to wait. See `consumed`.
+   */
+  execute(batches: number, end: number, area: number, areaEnd: number, nowMs: number): number;
+  /** Address of the first batch that the last `execute` did not consume. */
   consumed(): number;
+  /** Whether `execute` stopped inside a batch, which the next call resumes. */
   hasMore(): number;
+  /** Address of the frame that is running or ran last. */
+  currentFrame(): number;
+  /** Runs one round of suspended batches. Returns the size of the reply records written. */
+  runJobs(area: number, areaEnd: number, nowMs: number): number;
+  /** Whether another `runJobs` could make progress. */
   wantsRescan(): number;
+  /** Number of suspended batches. */
   suspendedBatches(): number;
-  isChanging(): number;
-  currentBatch(): number;
-  recordsEnd(): number;
-  abandonBatch(): void;
-  stoppedAt(): number;
-  stoppedFrame(): number;
-  stoppedReason(): number;
-  stoppedInHeap(): number;
-  brokenReason(): number;
-  brokenByte(): number;
-  exchangeOpened(): number;
-  replyCount(): number;
-  hasArrays(): number;
-  touchedCount(): number;
-  touchedLow(): number;
-  touchedHigh(): number;
-  readBuffer(): number;
+  /** Number of jobs finished so far. */
+  endedJobs(): number;
+  /** Connection of the last finished job. */
+  endedConnection(): number;
+  /** Duration of the last finished job. */
+  endedMs(): number;
+  /** Frees expired keys for up to `budget` steps. Returns whether more are due. */
+  expireDue(nowMs: number, budget: number): number;
+  /** Runs one step of housekeeping. Returns false if there was nothing to do. */
+  housekeep(): number;
 
+  // Shard: the log.
+  /** Sets whether data may be changed only by the log. */
+  setReplicated(on: number): void;
+  /** Number of unfinished batches from the log. Later ones must wait for them. */
+  suspendedLogged(): number;
+  /** Number of commands from the log that ran out of memory. Nonzero means that this replica has diverged. */
+  logFailures(): number;
+  /** Time of the last log entry that was started. */
+  logMs(): number;
+
+  // Shard: fetching large requests (shard/loader.ts).
+  /** Suspends a batch until its frame of `bytes` bytes is copied in. Returns an entry, or 0 if out of memory. */
+  loadBegin(batch: number, bytes: number): number;
+  /** Destination address of the frame. */
+  loadFrame(entry: number): number;
+  /** Destination address of the next argument. 0: done or out of memory. LOAD_MORE: call again. */
+  loadNext(entry: number): number;
+  /** Address of the current argument's first chunk in the source memory. */
+  loadSource(entry: number): number;
+  /** Length of the current argument. */
+  loadLength(entry: number): number;
+
+  // Shard: recovery after a failure (server/supervisor.ts).
+  /** Whether a write was in progress, in which case the data cannot be trusted. */
+  isChanging(): number;
+  /** Address of the batch that was running, or 0. */
+  currentBatch(): number;
+  /** End of the last complete reply record. */
+  recordsEnd(): number;
+  /** Drops the batch that was running. */
+  abandonBatch(): void;
+  /** The oldest batch that is still being fetched, or 0. */
+  firstLoad(): number;
+  /** Drops such a batch and frees its memory. */
+  abandonLoad(batch: number): void;
+
+  // Shard: snapshots (snapshot/save/shard-walker.ts).
+  /** Whether a snapshot is in progress or needs cleaning up. */
   hasSnapshot(): number;
+  /** Number of the current snapshot, or 0. */
   snapshotNumber(): number;
+  /** The snapshot's final status (SNAPSHOT_...), or 0 while it runs. */
   snapshotEnd(): number;
+  /** Number of walked keys that a lookup by name misses. Nonzero means that the memory is corrupt. */
   snapshotUnfound(): number;
+  /** Extra memory that the snapshot uses now. */
   snapshotBytes(): number;
+  /** Peak extra memory of the latest snapshot. */
   snapshotPeak(): number;
+  /** Number of chunks filled so far. */
   filledPieces(): number;
+  /** Address of the oldest chunk that has not been freed. */
   firstPiece(): number;
+  /** Frees chunks that have been read. `count` is the total read so far. */
   releasePieces(count: number): void;
+  /** Runs one step of the index walk. Returns false if it is done or too many chunks are unread. */
   walk(): number;
 
-  endedJobs(): number;
-  endedConnection(): number;
-  endedMs(): number;
-  currentFrame(): number;
-
+  // Shard: statistics. These need no ownership.
+  /** Bytes in allocated blocks. */
   usedBytes(): number;
+  /** Heap pages in use. */
   usedPages(): number;
+  /** Heap pages that have ever been used, and are therefore resident. */
   touchedPages(): number;
+  /** Number of keys in a logical database. */
   keysIn(database: number): number;
+  /** Number of keys with an expiry in a logical database. */
   volatileKeysIn(database: number): number;
+  /** Number of flushed keys that have yet to be freed. */
   garbageKeys(): number;
+
+  // Shard: for tests.
+  /** Error of an eviction queue's byte count. NaN if items are not where the policy requires. */
+  queueError(isMain: number): number;
+  /** Traps as if in the middle of a write. */
   trap(): never;
+
+  // Acceptor: setup and connections.
+  /** Initializes the memory as the acceptor's. Returns false if `limitPages` is too small. */
+  initAcceptor(
+    shards: number,
+    connections: number,
+    readBytes: number,
+    limitPages: number,
+    key0: bigint,
+    key1: bigint,
+  ): number;
+  /** Limits an argument's size, a request's argument count, and the bytes buffered for a connection. */
+  setFramerLimits(protoMaxBulk: number, maxArguments: number, maxHeld: number): void;
+  /** Limits the size of a memcached item, counted as memcached does. */
+  setMemcachedItemMax(bytes: number): void;
+  /** Makes the framer stop with LOCAL_PAUSED at commands that have one of these COMMAND_... flags. */
+  setPaused(flags: number): void;
+  /** Address of the buffer that the framers read from. */
+  readBuffer(): number;
+  /** Initializes a connection's record with CONN_... flags. */
+  openConnection(id: number, flags: number): void;
+  /** Frees the memory that a closed connection still holds. */
+  closeConnection(id: number): void;
+  /** Address of a connection's record (engine/layout/connection.ts). */
+  recordOf(id: number): number;
+
+  // Acceptor: framing. The getters describe the last call of a framer.
+  /** Frames and stages a range of the read buffer. `connection` is `recordOf(id)`. Returns FRAMED_... */
+  frameResp(connection: number, id: number, start: number, end: number): number;
+  /** Like `frameResp`, for memcached's protocols. */
+  frameMemcached(connection: number, id: number, start: number, end: number): number;
+  /** Address at which to resume, unless the result was FRAMED_ALL. */
+  stoppedAt(): number;
+  /** Address of the frame that the host must handle. */
+  stoppedFrame(): number;
+  /** Why the host must handle it (LOCAL_...). */
+  stoppedReason(): number;
+  /** Whether the host must free that frame with `releaseRequest`. */
+  stoppedInHeap(): number;
+  /** Frees a heap-allocated frame and the chunks of its arguments. */
+  releaseRequest(frame: number): void;
+  /** The kind of protocol error (BROKEN_...). */
+  brokenReason(): number;
+  /** The unexpected byte, for the error message. */
+  brokenByte(): number;
+  /** Number of the exchange that was opened. */
+  exchangeOpened(): number;
+  /** Whether the exchange contains a write. */
+  stagedWrites(): number;
+  /** Number of replies that the exchange expects. */
+  replyCount(): number;
+  /** Whether some of those replies are parts of an array. */
+  hasArrays(): number;
+  /** Number of shards that got frames. */
+  touchedCount(): number;
+  /** Bit mask of those shards, for shards 0 to 31. */
+  touchedLow(): number;
+  /** Bit mask of those shards, for shards 32 to 63. */
+  touchedHigh(): number;
+
+  // Acceptor: staging areas and replies.
+  /** The shard that owns the key at address `key`. */
+  shardOfKey(key: number, length: number): number;
+  /** Start of a shard's staging area. */
+  areaStart(shard: number): number;
+  /** End of the batches staged for a shard. */
+  areaNext(shard: number): number;
+  /** Drops a shard's staged batches after `end`. */
+  cutArea(shard: number, end: number): void;
+  /** Drops all of a shard's staged batches. */
+  emptyArea(shard: number): void;
+  /** Merges the replies of `shards` shards into `to`, which needs 32 spare bytes. Returns the end address. */
+  gather(list: number, shards: number, to: number): number;
+
+  // Acceptor: dividing a request with very many keys into one frame per shard (engine/wire/divide.ts).
+  /** Starts a division. Returns its handle, or 0 if out of memory. */
+  beginDivision(frame: number): number;
+  /** Finds the shards of the next keys. Returns true when all are done. */
+  locateKeys(division: number): number;
+  /** Allocates the shards' frames. Returns false, with none allocated, if out of memory. */
+  makeShares(division: number): number;
+  /** Copies the next keys into their shards' frames. Returns true when all are done. */
+  fillShares(division: number): number;
+  /** A shard's frame, or 0 if it has none. The caller must free it. */
+  shareFrame(division: number, shard: number): number;
+  /** Start of the list of the keys' shards. Valid until `endDivision`. */
+  turnsOf(division: number): number;
+  /** End of that list. */
+  turnsEnd(division: number): number;
+  /** Frees the division. */
+  endDivision(division: number): void;
+
+  // RDB codec, in a memory of its own (snapshot/rdb/).
+  /** Resets the codec for a new file. */
+  initCodec(): void;
+  /** Input address at which the last call stopped. */
+  codecConsumed(): number;
+  /** CRC-64 of the file so far. */
+  codecCrc(): bigint;
+  /** Digest of the data so far. */
+  codecDigest(): bigint;
+  /** Number of keys so far. */
+  codecKeys(): number;
+  /** Adds a range of bytes to the CRC. */
+  addToCrc(at: number, length: number): void;
+
+  // RDB encoding. The functions that write to `to` return the end of their output.
+  /** Sets the milliseconds to subtract from expiry times. */
+  setCodecAhead(ms: number): void;
+  /** Sets the size hint to write for a database. */
+  setDatabaseSize(database: number, keys: number, volatile: number): void;
+  /** Encodes an aux field. */
+  encodeAux(name: number, nameBytes: number, value: number, valueBytes: number, to: number): number;
+  /** Encodes records up to `end` or to one with a separate value. The output is at most twice the input's size. */
+  encodeRecords(from: number, end: number, to: number): number;
+  /** Encodes one record whose value the host has copied to `value`. */
+  encodeWith(record: number, value: number, to: number): number;
+  /** Encodes a record up to its value, which the host then writes uncompressed. */
+  encodeLong(record: number, to: number): number;
+  /** Like `encodeRecords`, but only updates the digest. */
+  digestRecords(from: number, end: number): void;
+  /** Starts the digest of a record whose value follows in chunks. */
+  digestLong(record: number): void;
+  /** Adds a chunk of that value. All but the last must be a multiple of 8 bytes. */
+  digestPiece(at: number, length: number, isLast: number): void;
+  /** Converts records to requests, skipping keys expired at `now`. `value`: a lone record's separate value, or 0. */
+  writeRequests(from: number, end: number, to: number, now: number, value: number): number;
+  /** Number of requests that `writeRequests` wrote, including SELECTs. */
+  requestCount(): number;
+  /** Number of keys that those requests set. */
+  keysSet(): number;
+
+  // RDB decoding.
+  /** Starts decoding, after `initCodec`. Keys expired at `now` are skipped; 0 keeps all keys. */
+  beginDecode(shards: number, databases: number, now: number, isValkey: boolean): void;
+  /** Decodes a range of input. Returns why it stopped (DECODE_...). */
+  decode(from: number, end: number): number;
+  /** Sets the output buffer for a shard's records. */
+  setRoom(shard: number, from: number, end: number): void;
+  /** End of the records in a shard's buffer. */
+  roomEnd(shard: number): number;
+  /** Number of skipped values of an RDB type. */
+  passedValues(type: number): number;
+  /** Number of keys skipped as expired. */
+  expiredKeys(): number;
+  /** After DECODE_MORE: the minimum number of further input bytes needed. */
+  missingBytes(): number;
+  /** By DECODE_... result: the name's address (AUX), record (LONG), database (SIZE, DATABASE) or type (UNKNOWN). */
+  foundFirst(): number;
+  /** Size of the name (AUX) or the record (LONG, FULL). */
+  foundFirstBytes(): number;
+  /** The value's address (AUX, LONG) or the number of keys (SIZE). */
+  foundSecond(): number;
+  /** Size of the value (AUX, LONG). */
+  foundSecondBytes(): number;
+  /** The record's shard (LONG, FULL). */
+  foundShard(): number;
 }
 
-/** Two 64-bit halves of the key that keys are hashed with. */
+/** The two 64-bit halves of the hash function's secret key. */
 export type HashKey = readonly [bigint, bigint];
 
 /**
- * Told what becomes of a key (NOTE_...), when that is wanted: its logical database, where its bytes are until this
- * returns, and whose command it was (0: nobody's).
+ * Receives an enabled key event (NOTE_...). `database` is the logical number. The bytes at `key` are valid only during
+ * the call. `connection` sent the command, or is 0 if no client did.
  */
 export type OnNote = (event: number, database: number, key: number, keyBytes: number, connection: number) => void;
-/** The same in every memory of the process. */
+/** Encoded once per process. */
 let tables: { readonly commands: readonly EncodedCommand[]; readonly texts: Uint8Array } | undefined;
 
 export class Engine {
   readonly #module: WebAssembly.Module;
-  // These change together, and only when all that the engine has goes to another memory.
+  // `use` replaces these together when a shard moves to a new memory.
   memory!: WebAssembly.Memory;
   exports!: EngineExports;
   bytes!: Uint8Array;
@@ -198,7 +353,7 @@ export class Engine {
     this.use(memory);
   }
 
-  /** Works on this memory from now on. Views of the old one, and what was made of them, have to be made anew. */
+  /** Switches to `memory`. Callers must recreate anything derived from the old views. */
   use(memory: WebAssembly.Memory): void {
     this.memory = memory;
     const note: OnNote = (event, database, key, keyBytes, connection) =>
@@ -212,12 +367,11 @@ export class Engine {
     this.halves = new Uint16Array(memory.buffer);
   }
 
-  /** What keys are hashed with in this memory. */
   get hashKey(): HashKey {
     return [this.exports.hashKeyLow(), this.exports.hashKeyHigh()];
   }
 
-  /** Writes the command table and the constant replies: once a memory, before anything else but the initialisation. */
+  /** Writes the command table and the constant replies. Call once per memory, right after initializing it. */
   writeTables(): void {
     tables ??= { commands: encodeTable(), texts: encodeTexts() };
     for (const { id, bytes } of tables.commands) {
@@ -228,7 +382,7 @@ export class Engine {
   }
 }
 
-/** Reserves a memory of 4 GiB; what is not touched costs nothing. Throws a RangeError when there is no room for it. */
+/** Reserves 4 GiB of address space, or throws a RangeError. Untouched pages cost nothing. */
 export function reserveMemory(): WebAssembly.Memory {
   return new WebAssembly.Memory({ initial: MEMORY_PAGES, maximum: MEMORY_PAGES, shared: true });
 }

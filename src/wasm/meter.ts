@@ -1,6 +1,7 @@
 /**
- * Runs batches and takes the time. A call of the clock costs as much as a short command, so commands are not timed one
- * by one but for a sample of the calls, and when the slow log wants to know it. Whoever owns the shard meters it.
+ * Calls the engine's `execute` (engine/command/execute.ts) and times it, on the thread that owns the shard. Reading the
+ * clock costs as much as a short command, so single commands are timed only in sampled calls or if the slow log needs
+ * it.
  */
 import { performance } from 'node:perf_hooks';
 import { BATCH_CONNECTION, BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_COMMAND } from '../engine/layout/batch.js';
@@ -9,16 +10,16 @@ import { STATS } from '../engine/layout/memory.js';
 import { STAT_BUSY, STAT_SAMPLE_BUCKETS, STAT_SAMPLE_ENTRY, STAT_SAMPLES } from '../engine/layout/stats.js';
 import type { Engine } from './engine.js';
 
-/** One call of this many has its commands timed. */
+/** One call in this many is sampled. */
 const SAMPLE_EVERY = 128;
-/** Commands that are timed in such a call. */
+/** Number of commands timed in a sampled call. */
 const SAMPLE_FRAMES = 8;
-/** The first command of a call is timed when that was last done so many milliseconds ago. */
+/** A call's first command is also timed if that command has not been timed for this long. */
 const TIME_AGAIN_MS = 1;
-/** Below this, in microseconds, a command can only be found to be slow by timing each. */
+/** With a slow log threshold below this many microseconds, every command is timed. */
 const TIME_EACH_BELOW = 1000;
 
-/** A command that took longer than the slow log's threshold: its frame lies in the shard's memory. */
+/** Reports a command that reached the slow log's threshold. `frame` is an address in the shard's memory. */
 export type OnSlow = (frame: number, connection: number, micros: number) => void;
 
 export class Meter {
@@ -30,10 +31,10 @@ export class Meter {
   /** When each command was timed last. */
   readonly #timedAt = new Float64Array(COMMAND_MAX).fill(Number.NEGATIVE_INFINITY);
   #calls = 0;
-  /** The last look at the clock. */
+  /** The last clock reading. */
   #lookedAt = 0;
 
-  /** `threshold` is in microseconds; less than 0: nothing is slow. */
+  /** `threshold` is in microseconds. A negative value disables slow command reports. */
   constructor(engine: Engine, threshold: () => number, onSlow: OnSlow) {
     this.#engine = engine;
     this.#threshold = threshold;
@@ -42,7 +43,7 @@ export class Meter {
     this.#busy = new Float64Array(engine.memory.buffer, STATS + STAT_BUSY, 1);
   }
 
-  /** The engine's `execute`; see there. */
+  /** See `EngineExports.execute`. */
   execute(batches: number, end: number, area: number, areaEnd: number, nowMs: number): number {
     this.#lookedAt = performance.now();
     const threshold = this.#threshold();
@@ -54,13 +55,13 @@ export class Meter {
       : this.#executeEach(batches, end, area, areaEnd, nowMs, threshold, frames);
   }
 
-  /** Whether the first command has not been timed for a while: what is seldom used shall be known too. */
+  /** Whether the first command has not been timed recently. This gives rare commands samples too. */
   #isDue(batches: number): boolean {
     const timedAt = this.#timedAt[this.#engine.halves[(batches + BATCH_HEADER + FRAME_COMMAND) >> 1] as number];
     return timedAt !== undefined && this.#lookedAt - timedAt >= TIME_AGAIN_MS;
   }
 
-  /** Microseconds since the last look at the clock, with another one. */
+  /** Reads the clock and returns the microseconds since the previous reading. */
   #lap(): number {
     const before = this.#lookedAt;
     this.#lookedAt = performance.now();
@@ -74,9 +75,9 @@ export class Meter {
     this.#busy[0] = (this.#busy[0] as number) + micros;
     if (threshold < 0 || micros < threshold) return written;
     const consumed = exports.consumed() >>> 0;
-    // The engine may have run nothing: a request that has to be fetched first was the next one.
+    // The engine runs nothing if the next request has to be fetched first.
     const hasRun = written !== 0 || consumed !== batches;
-    // A long call is put down to its command only where it had but one.
+    // A slow call can be attributed to a command only if it ran just that one.
     const isOnly =
       halves[(batches + BATCH_FRAMES) >> 1] === 1 &&
       consumed <= batches + (unsigned[(batches + BATCH_SIZE) >> 2] as number);
@@ -87,7 +88,7 @@ export class Meter {
     return written;
   }
 
-  /** Up to `frames` frame by frame, then the rest. Returns when all is done or the area is full, as the engine does. */
+  /** Times up to `frames` frames singly, then runs the rest. Like the engine, stops early if the area is full. */
   #executeEach(
     batches: number,
     end: number,

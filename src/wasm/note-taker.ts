@@ -1,4 +1,4 @@
-/** Collects what an engine tells of keys while it runs. Whoever owns the shard takes it when the engine has returned. */
+/** Collects the key notes that an engine emits. The shard's owner takes them after the engine call returns. */
 import { KEY_MAX, type KeyNote } from '../message/notes.js';
 import type { Engine } from './engine.js';
 

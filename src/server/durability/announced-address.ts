@@ -1,14 +1,14 @@
-/** Where this node tells others that clients find it. */
+/** Computes the client address that this node announces to the cluster. */
 import type { Config } from '../../config/index.js';
 import { type ClientAddress, type HostPort, hostPortOf } from '../../message/client-address.js';
 
-/** Where it listens; nothing as long as it does not. */
+/** The addresses that the node listens on. Empty until it does. */
 export interface Listening {
   readonly addresses: readonly HostPort[];
   readonly tlsAddresses: readonly HostPort[];
 }
 
-/** `peerAddress`: where its peers find it, which is where clients do unless an option says otherwise. */
+/** The host defaults to that of `peerAddress`, the address at which peers reach this node. */
 export function announcedAddress(
   config: Config,
   peerAddress: string,
@@ -23,7 +23,7 @@ export function announcedAddress(
   };
 }
 
-/** The system chooses it when the server listens. */
+/** Returns 0 for a port that the operating system has yet to choose. */
 function numberOf(port: number | string): number {
   return typeof port === 'number' ? port : 0;
 }

@@ -1,4 +1,4 @@
-/** Puts the log into a server: the consensus thread, its lane, and what all replicas must have in common. */
+/** Connects the log to a server: starts the consensus thread, creates the log lane and applies the genesis. */
 
 import { join } from 'node:path';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
@@ -41,11 +41,11 @@ type Parts = Environment &
   ClusterParts &
   PersistenceParts;
 
-/** A node without a name is alone. */
+/** Node id of a standalone server. */
 const ALONE = 'single';
-/** What handing leadership over may take, when the server ends. */
+/** Timeout for the leadership transfer at shutdown. */
 const TRANSFER_MS = 1000;
-/** Snapshots travel in pieces of this size. */
+/** Chunk size for sending snapshots to peers. */
 const PIECE_BYTES = 256 * 1024;
 
 const ANNOUNCED = [
@@ -58,15 +58,15 @@ const ANNOUNCED = [
 export interface DurabilityOptions {
   readonly server: Parts;
   readonly module: WebAssembly.Module;
-  /** By number: the acceptor's, the shards', the consensus thread's. */
+  /** In order: the acceptor's memory, the shards' and the consensus thread's. */
   readonly memories: readonly WebAssembly.Memory[];
   readonly engines: readonly Engine[];
   readonly images: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast' | 'hasSaved'>;
-  /** Has all memories stay with their shards until it is called with false. */
+  /** Keeps shards from moving to new memories (../spare-memory.ts) until called with false. */
   readonly holdMemories: (on: boolean) => Promise<void>;
-  /** Of what the server has saved, as in ConsensusSettings. */
+  /** Whether the saved file is newer than the log. See ConsensusSettings. */
   readonly isSavedNewer: boolean;
-  /** The server runs already: the log begins with what it has (consensus/succession.ts). */
+  /** Set if the server is already running: the log then starts from its current data (consensus/succession.ts). */
   readonly successor?: ConsensusSettings['successor'];
   readonly fatal: (reason: string) => void;
 }
@@ -75,7 +75,7 @@ export class Durability {
   readonly replication: Replication;
   readonly #consensus: Consensus;
   readonly #server: Parts;
-  /** Other nodes can connect, if there are to be any. */
+  /** Resolves once peers can connect. */
   readonly #isListening: Promise<void>;
   readonly #images: LogSnapshots;
   readonly #unlisten: readonly (() => void)[];
@@ -135,19 +135,19 @@ export class Durability {
     ];
   }
 
-  /** Whether nobody needs the log at this moment. */
+  /** Whether nothing is waiting for the log. */
   get isQuiet(): boolean {
     return this.#images.isIdle && this.replication.isQuiet;
   }
 
-  /** The log ends, and the server goes on without it. To be called while it is quiet. */
+  /** Disconnects the log from the running server. Requires `isQuiet`. */
   detach(): void {
     this.replication.detach();
     this.#images.close();
     for (const end of this.#unlisten) end();
   }
 
-  /** Tells the other nodes where clients find this one: it has begun to listen, or an option says otherwise. */
+  /** Announces this node's client address to its peers. Called after listening starts and when an option changes. */
   announce(): void {
     const { config, addresses, tlsAddresses } = this.#server;
     const listening = { addresses: addresses(), tlsAddresses: tlsAddresses() };
@@ -155,21 +155,22 @@ export class Durability {
     this.#consensus.post({ type: 'clients', address });
   }
 
-  /** Reads the certificates between nodes again. Throws when they can't be used: then the old ones stay. */
+  /** Reloads the certificates for peer connections. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void {
     const tls = nodeTlsOf(this.#server.config.current);
     if (tls !== undefined) this.#consensus.post({ type: 'tls', tls });
   }
 
   /**
-   * Settles when clients may come. A node that is alone has then all that it kept. One of several may need the others for
-   * that: whoever asks it for data before is told that it is loading (acceptor/scheduling/gate.ts), and operators can look at it.
+   * Resolves when the server may accept clients. A standalone node has recovered all its data by then. A cluster node
+   * may need its peers for that, so it opens earlier: operators can inspect it, and requests for data get a LOADING
+   * error (acceptor/scheduling/gate.ts).
    */
   async ready(isCluster: boolean): Promise<void> {
     await (isCluster ? this.#isListening : this.replication.recovered());
   }
 
-  /** Hands leadership over if there is somebody to take it: so nobody's clients have to wait for an election. */
+  /** Transfers leadership to a peer if possible, so that clients need not wait for an election. */
   async handOver(): Promise<void> {
     const target = this.#successor();
     if (target === undefined) return;
@@ -181,12 +182,12 @@ export class Durability {
     this.#consensus.unref();
   }
 
-  /** Syncs and closes the log. `goesOn`: the server does so without it. */
+  /** Syncs and closes the log. `keepsServing`: the server continues without it. */
   async stop(goesOn = false): Promise<void> {
     await this.#consensus.stop(goesOn);
   }
 
-  /** Who has most of the log, if this node leads. */
+  /** The connected voter with the longest log, if this node is the leader. */
   #successor(): string | undefined {
     const { status } = this.replication;
     if (status?.role !== 'leader') return undefined;
@@ -222,7 +223,7 @@ function settingsOf(
       sendBytesPerSecond: config.snapshotSendRate,
       compareMs: config.clusterCompareInterval * 1000,
     },
-    // Of several nodes that begin a cluster each may have a file of its own: none is taken for the data of all.
+    // The nodes of a new cluster may have different saved files, so none of them seeds the cluster.
     hasSaved: hasSaved && successor === undefined && peers.length <= 1 && !config.clusterJoin,
     isSavedNewer,
     successor,
@@ -246,7 +247,7 @@ function nodeTlsOf(config: Config): ConsensusSettings['tls'] {
   return config.clusterEnabled && config.tlsCluster ? { ...readNodeTls(config) } : undefined;
 }
 
-/** Where its peers find this node; '' if it has none. */
+/** This node's peer address, or '' if it has none. */
 function ownAddress({ peers, nodeId }: Config): string {
   return parsePeers(peers).find(({ id }) => id === nodeId)?.address ?? '';
 }

@@ -1,6 +1,6 @@
 /**
- * Whether the server keeps a log: from its start on, or since CONFIG SET said so. Clients are served all the while. Where one begins
- * or ends, changes wait for a moment at which none is under way: each is in the log, or in the snapshot that it begins with.
+ * Turns the log on and off, at startup or through CONFIG SET, while clients are being served. The switch happens when
+ * no write is in progress, so every write is either in the log or in the log's first snapshot.
  */
 
 import { join } from 'node:path';
@@ -15,9 +15,9 @@ import { withoutChanges } from './without-changes.js';
 export interface LogSwitchOptions extends Omit<DurabilityOptions, 'successor' | 'images'> {
   readonly clock: ServerClock;
   readonly images: Snapshots;
-  /** Tells the shards what they must know of the options, and whether there is a log. */
+  /** Sends the shards their settings, which depend on whether there is a log. */
   readonly tellShards: () => Promise<void>;
-  /** Whether the log that lay there at the start may go: what it has the server has, too, or something newer. */
+  /** Whether the log found at startup may be replaced, because the server has its data or newer data. */
   readonly hasReadLog: boolean;
 }
 
@@ -27,11 +27,11 @@ export class LogSwitch implements LogKeeping {
   #isUnref = false;
   isWriting = false;
   problem = '';
-  /** Options are changed one after the other. */
+  /** The last queued operation. Operations run one at a time. */
   #last: Promise<void> = Promise.resolve();
-  /** Directories whose logs may go. */
+  /** Directories whose logs may be replaced. */
   readonly #known = new Set<string>();
-  /** Ends a beginning that the server has no time for. */
+  /** Aborts a log that is still starting. */
   #giveUp: (reason: string) => void = () => {};
 
   constructor(options: LogSwitchOptions) {
@@ -44,13 +44,13 @@ export class LogSwitch implements LogKeeping {
     this.#durability.replication.attach();
   }
 
-  /** A log, also one that begins later, keeps no process alive. */
+  /** Stops this log, and any later one, from keeping the process alive. */
   unref(): void {
     this.#isUnref = true;
     this.#durability?.unref();
   }
 
-  /** Undefined: there is no log. */
+  /** Undefined while the log is off. */
   get durability(): Durability | undefined {
     return this.#durability;
   }
@@ -78,7 +78,7 @@ export class LogSwitch implements LogKeeping {
 
   write(): Promise<void> {
     const written = this.#alone(async () => {
-      // Somebody may have turned it on meanwhile.
+      // The log may have been turned on in the meantime.
       if (this.#durability === undefined) await this.#begin();
       if (!this.#options.server.config.current.appendonly) await this.#end();
     });
@@ -184,7 +184,7 @@ export class LogSwitch implements LogKeeping {
     clock.followLog(false);
   }
 
-  /** The server ends: a log that is not whole yet is given up. */
+  /** For shutdown: aborts a log that is still starting, and waits for queued operations. */
   async settle(): Promise<void> {
     this.#giveUp('the server ends');
     await this.#last;

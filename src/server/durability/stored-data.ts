@@ -1,6 +1,4 @@
-/**
- * What a start says of the data on the disk: how it is kept, and what lies there that the server does not read.
- */
+/** Inspects the data directory at startup, and words the server log lines on persistence and on unread files. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Config, hasLog } from '../../config/index.js';
@@ -13,10 +11,10 @@ export interface Line {
   readonly text: string;
 }
 
-/** To be made before anything of that is written. */
+/** Must be constructed before the server writes to the log or the saved file. */
 export class StoredData {
   readonly #config: Config;
-  /** When log and file were written last, in milliseconds since 1970; undefined: there is none. */
+  /** Modification times of the log and the saved file, in milliseconds since 1970. Undefined if absent. */
   readonly #logMs: number | undefined;
   readonly #savedMs: number | undefined;
 
@@ -26,22 +24,22 @@ export class StoredData {
     this.#savedMs = timeOf(savedFile(config));
   }
 
-  /** The log that the server goes on with; undefined: it begins one, or keeps none. */
+  /** Directory of the existing log that the server resumes. Undefined if it starts a new log or keeps none. */
   get log(): string | undefined {
     return hasLog(this.#config) && this.#logMs !== undefined ? logDirectory(this.#config) : undefined;
   }
 
-  /** What the server has saved was written after the log. */
+  /** Whether the saved file was written after the log. */
   get isSavedNewer(): boolean {
     return (this.#savedMs ?? 0) > (this.#logMs ?? 0);
   }
 
-  /** The log has something that the server has not begun with. */
+  /** Whether the log is off although the one on disk is newer than the saved file. */
   get hasUnreadLog(): boolean {
     return !hasLog(this.#config) && this.#logMs !== undefined && this.#logMs > (this.#savedMs ?? 0);
   }
 
-  /** What lies there and is not read. `hasUnread`: there is a file where the server saves to, which the log knows nothing of. */
+  /** A line about stored data that is not loaded. `hasUnread`: there is a saved file that the log does not cover. */
   beside(hasUnread: boolean): Line | undefined {
     return hasLog(this.#config) ? this.#unreadFile(hasUnread) : this.#unreadLog();
   }
@@ -68,7 +66,7 @@ export class StoredData {
   }
 }
 
-/** How data is kept from now on: one sentence. */
+/** Describes in one sentence how data is persisted. */
 export function howKept(config: Config): string {
   const ways: string[] = [];
   const { clusterEnabled, save } = config;
@@ -83,7 +81,7 @@ export function howKept(config: Config): string {
   return "data is kept in memory only, and gone when the server ends (see 'save' and 'appendonly')";
 }
 
-/** What `auto` stands for: a node with others has nobody to wait for but its disk. */
+/** Resolves `appendfsync auto`: `always` for a node with peers, otherwise `everysec`. */
 export function fsyncOf({ appendfsync, clusterEnabled, peers }: Config): 'always' | 'everysec' | 'no' {
   if (appendfsync !== 'auto') return appendfsync;
   return clusterEnabled && parsePeers(peers).length > 1 ? 'always' : 'everysec';
@@ -97,7 +95,6 @@ function logDirectory({ dir, appenddirname }: Config): string {
   return join(dir, appenddirname);
 }
 
-/** Whether there is a log in a directory. */
 export function hasLogIn(directory: string): boolean {
   return lastWritten(directory) !== undefined;
 }

@@ -1,4 +1,4 @@
-/** By how many shards the data of a log has been kept: a server that begins with it needs as many. */
+/** Reads the shard count of an existing log. A server that resumes the log needs the same count. */
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Config, type Machine, thisMachine } from '../../config/index.js';
@@ -11,15 +11,15 @@ import { readSharedState, STATE_FIELD } from '../../message/shared-state.js';
 import { readHead } from '../../snapshot/load/head.js';
 import { compileEngine } from '../../wasm/load.js';
 
-/** What a log begins with is short. */
+/** Enough to include the genesis entry. */
 const READ_BYTES = 64 * 1024;
 
-/** The machine, and what lies on its disk. */
+/** Describes this machine, including the shard count stored on its disk. */
 export function machineWithData(): Machine {
   return { ...thisMachine(), keptShards };
 }
 
-/** Undefined where there is no log, or none that can be read: whoever opens it says why. */
+/** Undefined if there is no readable log. The error is reported later, when the log is opened. */
 function keptShards({ dir, appenddirname, snapshotDirname }: Config): number | undefined {
   try {
     return inFirstSegment(join(dir, appenddirname)) ?? inSnapshot(join(dir, snapshotDirname));
@@ -28,7 +28,7 @@ function keptShards({ dir, appenddirname, snapshotDirname }: Config): number | u
   }
 }
 
-/** The log's first entry says it, as long as it is there. */
+/** Reads the count from the genesis entry, if the first segment still exists. */
 function inFirstSegment(folder: string): number | undefined {
   const names = readdirSync(folder);
   if (!names.includes(segmentName(1))) return undefined;
@@ -43,7 +43,7 @@ function inFirstSegment(folder: string): number | undefined {
   }
 }
 
-/** Snapshots say it where the beginning of the log has been removed. */
+/** Reads the count from the newest snapshot, for a log that has been compacted. */
 function inSnapshot(folder: string): number | undefined {
   const name = newestSnapshot(readdirSync(folder));
   if (name === undefined) return undefined;

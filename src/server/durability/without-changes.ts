@@ -1,4 +1,4 @@
-/** A moment at which nobody changes any data, while reads go on. */
+/** Runs an action while no write is in progress. Reads continue. */
 
 import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../../acceptor/clients/client.js';
@@ -6,7 +6,6 @@ import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 
-/** How often it is looked whether that is so, in milliseconds. */
 const LOOK_MS = 1;
 
 type Parts = Pick<
@@ -15,8 +14,8 @@ type Parts = Pick<
 >;
 
 /**
- * Calls `act` when no change is under way, and `isReady` says yes. New ones wait until it has settled: what it does before it
- * first waits for something is done in one go with the last look.
+ * Calls `act` once no write is in progress and `isReady` returns true. New writes wait until `act` settles. Nothing
+ * else runs between the last check and the first `await` in `act`.
  */
 export async function withoutChanges(
   server: Parts,
@@ -50,7 +49,7 @@ function isAnyUnderWay(server: Parts): boolean {
   );
 }
 
-/** Whether the acceptor makes a change for a client. */
+/** Whether the acceptor itself is executing a write for this client. */
 export function isInChange({ blocked }: Pick<Parts, 'blocked'>, client: Client): boolean {
   const { connection, lastLocal } = client;
   if (!connection.isInCommand || blocked.has(client)) return false;

@@ -1,7 +1,7 @@
 /**
- * Reads a snapshot from a file in Redis's format into the shards. A thread of its own reads and decodes; the main thread passes
- * on what each shard gets, as a request like any other, and goes on serving meanwhile. Whether the file is whole is only
- * known at its end: until this settles, no client may be shown anything (acceptor/scheduling/gate.ts).
+ * Loads an RDB file into the shards. The loading thread (worker.ts) reads and decodes it. The main thread forwards the
+ * records to the shards as `_load` requests and stays responsive. The file is known to be intact only at its end, so
+ * clients must see no data until then (acceptor/scheduling/gate.ts).
  */
 
 import { performance } from 'node:perf_hooks';
@@ -16,13 +16,13 @@ const LOAD = commandId('_load');
 const RESERVE = commandId('_reserve');
 const FLUSHALL = commandId('flushall');
 const ERROR = 0x2d;
-/** What travels in a shard's ring. Larger records come alone. */
+/** Largest payload sent through a shard's ring. A larger record is sent alone, as a large request. */
 const RING_BYTES = 124 * 1024;
 
 type Reply = Promise<{ readonly payload: Buffer }>;
 
 interface Internal {
-  /** What `args` refer to may change when this has returned. */
+  /** The buffers in `args` may be reused once this returns. */
   call(shard: number, command: number, args: readonly Uint8Array[]): Reply;
   callWith(shard: number, command: number, bytes: Uint8Array, at: number, length: number): Reply;
 }
@@ -38,30 +38,30 @@ export interface LoadParts {
 
 export interface LoadOptions {
   readonly path: string;
-  /** What becomes of lists, hashes and all else that does not exist here: `refuse` refuses the file. */
+  /** Whether values of unsupported types (lists, hashes and so on) fail the load or are skipped. */
   readonly unknownTypes: 'refuse' | 'skip';
-  /** Keys that have expired by then are left out; 0: none are. Milliseconds since 1970. */
+  /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
   readonly now: number;
-  /** Of the file, in a second; 0, or not given: as fast as it can be read. */
+  /** Rate limit for reading the file. 0 or undefined: unlimited. */
   readonly bytesPerSecond?: number;
   readonly onProgress?: (progress: LoadProgress) => void;
   readonly signal?: AbortSignal;
 }
 
 export interface LoadedSnapshot extends SnapshotFile {
-  /** What the file says of itself. */
+  /** The file's aux fields (metadata). */
   readonly aux: Readonly<Record<string, Uint8Array>>;
-  /** Values of types that do not exist here, by their names. */
+  /** Number of skipped values per unsupported type. */
   readonly skipped: Readonly<Record<string, number>>;
-  /** So many records more had the name of one of the `keys`: the file was written by a server that had lost sight of keys. */
+  /** Number of extra records that repeated a key's name (../rdb/duplicates.ts). Not counted in `keys`. */
   readonly doubles: number;
-  /** Keys that were left out because they have expired. They are none of `keys`. */
+  /** Number of keys skipped as expired. Not counted in `keys`. */
   readonly expired: number;
 }
 
 type Done = Extract<FromLoader, { type: 'done' }>;
 
-/** Why a file can't be loaded, in one line that names it. The shards are empty then. */
+/** A file could not be loaded, and the shards have been emptied. The message is one line that names the file. */
 class LoadError extends Error {
   constructor(path: string, reason: string) {
     super(`${path} can't be loaded: ${reason}`);
@@ -87,7 +87,7 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
   }
 }
 
-/** Empties all shards, whatever the log says. */
+/** Empties all shards, bypassing the log. */
 export async function emptyShards({ shards, internal }: LoadParts): Promise<void> {
   await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, FLUSHALL, [])));
 }
@@ -103,7 +103,7 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
   const stop = () => worker.terminate();
   signal?.addEventListener('abort', stop);
   if (signal?.aborted === true) void stop();
-  /** What shards are still being given: what is large may come after all that they are asked for later. */
+  /** `_load` requests in flight. They must be awaited, because later requests can overtake a large one. */
   const passes = new Set<Promise<void>>();
   return new Promise<Done>((resolve, reject) => {
     const pass = async (shard: number, records: Range, value: Range | undefined) => {

@@ -1,4 +1,4 @@
-/** What is told of loading: the file that is being read, and the last one that was. */
+/** Load statistics for INFO: the progress of the current load and the result of the last one. */
 import type { Loading, LoadingStatus } from '../../acceptor/persistence.js';
 import type { LoadedSnapshot } from './load.js';
 import type { LoadProgress } from './messages.js';
@@ -9,7 +9,7 @@ export class Loads implements Loading {
   readonly #now: () => number;
   #since = 0;
   #progress: LoadProgress | undefined;
-  /** Of the last file that was loaded. */
+  /** Key counts of the last load. */
   keys = 0;
   expired = 0;
 
@@ -25,7 +25,7 @@ export class Loads implements Loading {
     return { ...this.#progress, since: this.#since, secondsLeft };
   }
 
-  /** Follows a load, which is given what takes its progress. */
+  /** Runs `load`, recording its progress and result. */
   async follow(
     load: (onProgress: (progress: LoadProgress) => void) => Promise<LoadedSnapshot>,
   ): Promise<LoadedSnapshot> {

@@ -1,44 +1,44 @@
-/** What main thread and loading thread tell each other. */
+/** Messages between the main thread and the loading thread. */
 import type { HashKey } from '../../wasm/engine.js';
 
 export interface LoadTask {
   readonly module: WebAssembly.Module;
-  /** The codec's. The main thread reads records where they lie in it. */
+  /** The codec's memory. The main thread reads decoded records from it in place. */
   readonly memory: WebAssembly.Memory;
   readonly path: string;
   readonly shards: number;
   readonly databases: number;
   readonly hashKey: HashKey;
-  /** Keys that have expired by then are left out; 0: none are. */
+  /** Keys expired at this time are skipped. 0 keeps all keys. */
   readonly now: number;
-  /** 0: as fast as it can. */
+  /** 0: unlimited. */
   readonly bytesPerSecond: number;
 }
 
 export interface LoadProgress {
-  /** Bytes of the file that have been gone through, and all it has. */
+  /** Bytes decoded so far. */
   readonly bytes: number;
   readonly totalBytes: number;
   readonly keys: number;
 }
 
-/** Bytes in the codec's memory. */
+/** An address range in the codec's memory. */
 export interface Range {
   readonly from: number;
   readonly end: number;
 }
 
 export type FromLoader =
-  /** Records for a shard; with `value`, one whose value lies there. The room is free again when the shard has them. */
+  /** Records for a shard, or one record with a separate `value`. Their buffer is in use until ToLoader arrives. */
   | { readonly type: 'records'; readonly shard: number; readonly records: Range; readonly value?: Range }
-  /** As many keys are to come in a database. */
+  /** The expected number of keys in a database. */
   | { readonly type: 'size'; readonly database: number; readonly keys: number }
   | ({ readonly type: 'progress' } & LoadProgress)
   | {
       readonly type: 'done';
       readonly bytes: number;
       readonly keys: number;
-      /** Of these, so many had the name of another one. */
+      /** How many of `keys` repeated an earlier name. */
       readonly doubles: number;
       readonly expired: number;
       readonly digest: string;
@@ -47,5 +47,5 @@ export type FromLoader =
     }
   | { readonly type: 'failed'; readonly message: string };
 
-/** The address of records that a shard has taken, and how many of their keys were there already. */
+/** Acknowledges that a shard has stored the records at `from`. `replaced` counts keys that already existed. */
 export type ToLoader = readonly [from: number, replaced: number];

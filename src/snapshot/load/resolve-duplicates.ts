@@ -1,6 +1,6 @@
 /**
- * A file had keys twice, and shards have taken whichever came last: they are given the right ones once more (snapshot/rdb/duplicates.ts). What
- * comes out depends on nothing but the file, so that all nodes that load it have the same.
+ * A further pass over a file with duplicate keys. The shards have kept whichever record came last, so the winning
+ * records (../rdb/duplicates.ts) are sent again. The result depends only on the file, so all nodes get the same data.
  */
 import { CODEC_REQUESTS as COPY } from '../../engine/layout/codec.js';
 import {
@@ -20,10 +20,10 @@ import { Doubles } from '../rdb/duplicates.js';
 import { fileRecords } from '../rdb/file-records.js';
 import type { LoadTask, Range } from './messages.js';
 
-/** Gives a record to a shard; settles when that has it. */
+/** Sends a record to a shard and resolves once it is stored. */
 type Give = (shard: number, record: Range, value: Range | undefined) => Promise<void>;
 
-/** `records`: as many as the file has. */
+/** `records` is the number of records in the file. */
 export async function settleDoubles(engine: Engine, task: LoadTask, records: number, give: Give): Promise<void> {
   const { path, now, hashKey, shards } = task;
   const right = findDoubles(engine, path, now, records).right();
@@ -37,7 +37,7 @@ export async function settleDoubles(engine: Engine, task: LoadTask, records: num
       next++;
       const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
       const shard = Number(((hashAt(engine, at) >> 32n) * BigInt(shards)) >> 32n);
-      // The main thread writes around what it passes on.
+      // Send a copy, because the main thread builds a frame in the bytes around the record.
       bytes.copyWithin(COPY, at, at + size);
       await give(shard, { from: COPY, end: COPY + size }, value);
     }
@@ -58,7 +58,7 @@ function findDoubles(engine: Engine, path: string, now: number, records: number)
   return doubles ?? new Doubles(0, 0);
 }
 
-/** A server that keeps a log says in its files what it hashed keys with. */
+/** Uses the writer's hash key if the file has it, which it does if the writer kept a log. */
 function doublesOf(decoder: Decoder, records: number, setKey: (key: readonly [bigint, bigint]) => void): Doubles {
   const state = decoder.aux[STATE_FIELD];
   if (state === undefined) return new Doubles(records, 0);

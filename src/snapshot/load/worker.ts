@@ -1,4 +1,4 @@
-/** The loading thread: reads a file of Redis's format and has the main thread pass its records on to the shards. */
+/** The loading thread: decodes an RDB file and passes the records to the main thread (load.ts), grouped by shard. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
@@ -10,29 +10,29 @@ import { Decoder, type Step } from '../rdb/decoder.js';
 import type { FromLoader, LoadTask, Range, ToLoader } from './messages.js';
 import { settleDoubles } from './resolve-duplicates.js';
 
-/** As much as travels in a shard's ring at once, with its frame. */
+/** Small enough to go through a shard's ring in one frame. */
 const ROOM_BYTES = 120 * 1024;
-/** The main thread makes a frame around the records: twice what it needs is a multiple of 8. */
+/** Gap for the frame that the main thread builds around the records. Doubled to keep 8-byte alignment. */
 const AROUND = 2 * WRAP_BYTES;
 const ROOM_STEP = ROOM_BYTES + AROUND;
-/** Rooms that may be on their way, beside the one of each shard that is being filled. */
+/** Buffers that can be in flight, in addition to the one being filled for each shard. */
 const SPARE_ROOMS = 12;
 const PROGRESS_MS = 100;
-/** So late it may be and still keep the pace on average, in milliseconds. */
+/** The rate limiter makes up for delays of up to this length. */
 const LATE_MS = 20;
 
 const port = parentPort as MessagePort;
 const tell = (message: FromLoader) => port.postMessage(message);
 
-/** Rooms for records, which shards give back when they have taken them. */
+/** A pool of record buffers in the codec's memory. A buffer is reused once its shard has stored the records. */
 class Rooms {
   readonly #free: number[];
-  /** Room for a record with a key that fits into no other: there is one. */
+  /** The single buffer for a record whose key is too long for a normal one. */
   readonly #large: number;
-  /** By the address of records that a shard has not taken yet: whether their room is free then. */
+  /** Maps the address of unacknowledged records to whether their buffer then returns to the pool. */
   readonly #underWay = new Map<number, boolean>();
   #wake = () => {};
-  /** Keys that were there already when a shard was given them. */
+  /** Number of records whose key already existed on the shard. */
   replaced = 0;
 
   constructor(count: number) {
@@ -60,13 +60,12 @@ class Rooms {
     return { from, end: from + ROOM_BYTES };
   }
 
-  /** Sends a room's records away. */
   send(shard: number, records: Range): void {
     this.#underWay.set(records.from, records.from !== this.#large);
     tell({ type: 'records', shard, records });
   }
 
-  /** Sends one record away, whose room is still in use; settles when the shard has it. */
+  /** Sends one record without freeing its buffer. Resolves once the shard has stored it. */
   async sendAlone(shard: number, record: Range, value: Range | undefined): Promise<void> {
     this.#underWay.set(record.from, false);
     tell({ type: 'records', shard, records: record, ...(value === undefined ? {} : { value }) });
@@ -77,7 +76,7 @@ class Rooms {
     if (!this.isLarge(room)) this.#free.push(room.from);
   }
 
-  /** Settles when shards have taken all. */
+  /** Resolves once all records have been acknowledged. */
   async empty(): Promise<void> {
     while (this.#underWay.size !== 0) await this.#change();
   }
@@ -89,7 +88,7 @@ class Rooms {
   }
 }
 
-/** Keeps the pace: what is late is not made up for in one go. */
+/** Limits the read rate. A long delay is not followed by a burst. */
 class Brake {
   readonly #bytesPerSecond: number;
   #bytes = 0;
@@ -99,7 +98,7 @@ class Brake {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** So many bytes of the file have been gone through. */
+  /** `bytes` is the total decoded so far. */
   async wait(bytes: number): Promise<void> {
     if (this.#bytesPerSecond === 0) return;
     const due = this.#at + ((bytes - this.#bytes) * 1000) / this.#bytesPerSecond;
@@ -135,7 +134,7 @@ async function load(task: LoadTask): Promise<void> {
     decoder.setRoom(shard, room.from, room.end);
   };
   const take = async (step: Exclude<Step, { type: 'end' }>) => {
-    // A file can say anything, but no key takes less than 3 bytes of it.
+    // The count is untrusted. Every key takes at least 3 bytes of the file.
     if (step.type === 'size') return tell({ ...step, keys: Math.min(step.keys, totalBytes / 3) });
     if (step.type === 'full') return change(step.shard, step.bytes);
     const record = { from: step.record, end: step.record + step.recordBytes };

@@ -1,7 +1,6 @@
 /**
- * A file in Redis's format becomes records of a snapshot (engine/layout/snapshot.ts), for each shard in room that the caller
- * provides. `next` reads on until the caller has something to do. Only when it says that the end has come, the file is known
- * to be whole.
+ * Decodes an RDB file into snapshot records (engine/layout/snapshot.ts), in one caller-supplied buffer per shard.
+ * `next` decodes until the caller has to act. The file is known to be intact only once `next` returns `end`.
  */
 import {
   CODEC_INPUT,
@@ -20,24 +19,25 @@ import { RDB_VERSION_KNOWN } from '../../engine/layout/rdb.js';
 import type { Engine, HashKey } from '../../wasm/engine.js';
 import { countPassed } from './types.js';
 
-/** Why a file can't be read, in one line. */
+/** The file cannot be decoded. The message is one line. */
 export class RdbError extends Error {}
 
-/** Fills a part of a buffer with what comes next; returns how many bytes, 0 at the end. */
+/** Reads the next bytes into a buffer. Returns their count, or 0 at the end of the file. */
 export type ReadMore = (into: Uint8Array) => number;
 
 export interface DecoderOptions {
   readonly shards: number;
-  /** What keys are hashed with, to find their shards. */
+  /** Determines which shard each key belongs to. */
   readonly hashKey: HashKey;
   readonly databases: number;
-  /** Keys that have expired by then are left out; 0: none are. Milliseconds since 1970. */
+  /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
   readonly now: number;
 }
 
 /**
- * What there is to do: give `shard` another room, as the next record of `bytes` does not fit; take a record whose value lies
- * elsewhere, before `next` is called again; make room for as many keys as a database will have; or nothing any more.
+ * What the caller must do. `full`: give `shard` a new buffer, because the next record of `bytes` bytes does not fit.
+ * `long`: consume a record and its separate value before calling `next` again. `size`: reserve capacity for a
+ * database's keys. `end`: nothing.
  */
 export type Step =
   | { readonly type: 'full'; readonly shard: number; readonly bytes: number }
@@ -52,10 +52,10 @@ export type Step =
   | { readonly type: 'size'; readonly database: number; readonly keys: number }
   | { readonly type: 'end' };
 
-/** So much is read at once: it stays in the processor's cache until it has been gone through. */
+/** Small enough to stay in the CPU cache until it has been decoded. */
 const READ_BYTES = 256 * 1024;
 const SIGNATURE_BYTES = 9;
-/** Valkey has one of its own since 9.0; before, it wrote Redis's. */
+/** Valkey has had its own signature since 9.0. */
 const SIGNATURE = /^(?:REDIS(\d{4})|VALKEY(\d{3}))$/;
 const CHECKSUM_BYTES = 8;
 /** Files of older versions have no checksum. */
@@ -66,21 +66,21 @@ export class Decoder {
   readonly #options: DecoderOptions;
   readonly #read: ReadMore;
   readonly #aux: Record<string, Uint8Array> = {};
-  /** What has been read and not gone through lies between these. */
+  /** The range of input that has been read but not decoded. */
   #at = CODEC_INPUT;
   #end = CODEC_INPUT;
   /** Offset in the file of `#end`. */
   #bytes = 0;
   #version = 0;
 
-  /** `engine` is over a memory that is the codec's alone. */
+  /** `engine` must have a memory that only the codec uses. */
   constructor(engine: Engine, read: ReadMore, options: DecoderOptions) {
     this.#engine = engine;
     this.#read = read;
     this.#options = options;
   }
 
-  /** Bytes of the file that have been gone through. */
+  /** Bytes of the file decoded so far. */
   get bytes(): number {
     return this.#bytes - (this.#end - this.#at);
   }
@@ -97,17 +97,17 @@ export class Decoder {
     return BigInt.asUintN(64, this.#engine.exports.codecDigest()).toString(16).padStart(16, '0');
   }
 
-  /** What the file says of itself. */
+  /** The file's aux fields (metadata). */
   get aux(): Readonly<Record<string, Uint8Array>> {
     return this.#aux;
   }
 
-  /** How many values there were that don't exist here, by the names of their types. */
+  /** Number of skipped values per unsupported type. */
   get skipped(): Readonly<Record<string, number>> {
     return countPassed((type) => this.#engine.exports.passedValues(type));
   }
 
-  /** Reads the file's signature. Throws an RdbError if it is none. */
+  /** Reads the file's signature. Throws an RdbError if it is invalid. */
   begin(): void {
     const { exports, bytes } = this.#engine;
     const { shards, databases, now, hashKey } = this.#options;
@@ -125,17 +125,17 @@ export class Decoder {
     this.#advance(this.#at + SIGNATURE_BYTES);
   }
 
-  /** Records of a shard go there from now on. */
+  /** Sets the output buffer for a shard's records. */
   setRoom(shard: number, from: number, end: number): void {
     this.#engine.exports.setRoom(shard, from, end);
   }
 
-  /** End of the records in a shard's room. */
+  /** End of the records in a shard's buffer. */
   roomEnd(shard: number): number {
     return this.#engine.exports.roomEnd(shard) >>> 0;
   }
 
-  /** Reads on. Throws an RdbError when the file is damaged. */
+  /** Decodes up to the next step. Throws an RdbError if the file is corrupt. */
   next(): Step {
     const { exports } = this.#engine;
     for (;;) {
@@ -189,13 +189,13 @@ export class Decoder {
     return new RdbError(`it has been cut off: it ends after ${this.#bytes} bytes, in the middle`);
   }
 
-  /** All before `at` has been gone through. */
+  /** Consumes the input before `at` and adds it to the checksum. */
   #advance(at: number): void {
     this.#engine.exports.addToCrc(this.#at, at - this.#at);
     this.#at = at;
   }
 
-  /** Reads at least `missing` bytes more, if there are as many; whether there were any. */
+  /** Reads at least `missing` more bytes, or up to the end of the file. Returns whether it read any. */
   #more(missing: number): boolean {
     const { bytes } = this.#engine;
     const left = this.#end - this.#at;
@@ -227,7 +227,7 @@ export class Decoder {
     if (this.#version >= CHECKSUM_VERSION) {
       while (this.#end - this.#at < CHECKSUM_BYTES) if (!this.#more(CHECKSUM_BYTES)) throw this.#cut();
       const stored = new DataView(bytes.buffer).getBigUint64(this.#at, true);
-      // Redis writes 0 when it is told to make none (rdbchecksum no).
+      // Redis writes 0 with `rdbchecksum no`.
       if (stored !== 0n && stored !== computed) throw new RdbError('it is damaged: its checksum is wrong');
       this.#at += CHECKSUM_BYTES;
     }

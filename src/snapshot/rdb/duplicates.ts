@@ -1,15 +1,15 @@
 /**
- * Which record counts where a file has several of the same name. Servers that lost sight of keys have written such files: a client
- * missed a key and made it again, beside the old one that nobody found any more. The file has the order of the index, so a
- * record that look-ups found stands among others that belong into the same bucket; one that they missed stands anywhere.
+ * Chooses between records with the same key. Such files come from servers on which keys became unreachable: a client
+ * missed a key and created it again. The file is in index order, so the reachable record is surrounded by records of
+ * the same bucket, while the unreachable one can be anywhere.
  */
 
 /** Buckets of a segment, and about how many items it has (engine/index/segment.ts). */
 const HOME_BUCKETS = 60;
 const SEGMENT_ITEMS = 500;
-/** So many records before one and behind it tell whether it stands where it belongs: about a bucket on either side. */
+/** Records on each side that are compared to judge whether a record is in place: about one bucket. */
 const NEIGHBOURS = 12;
-/** CAS ids from here on follow from values; others grow (engine/keyspace/extension.ts). */
+/** CAS ids from here up are derived from the value. Lower ones grow over time (engine/keyspace/extension.ts). */
 const OF_VALUE = 1n << 63n;
 
 export class Doubles {
@@ -18,11 +18,11 @@ export class Doubles {
   readonly #words: Uint32Array;
   readonly #databases: Uint8Array;
   readonly #casIds: BigUint64Array;
-  /** How far hashes of one segment lie from each other, at most, by their low words. */
+  /** Maximum distance between the low words of hashes in one segment. */
   readonly #span: number;
   #count = 0;
 
-  /** For so many records at most, which so many shards have written; 0: nobody knows who has, and the last ones count. */
+  /** `records` is the capacity. `shards` is the writer's shard count, or 0 if unknown: then the last record wins. */
   constructor(records: number, shards: number) {
     this.#hashes = new BigUint64Array(records);
     this.#words = new Uint32Array(this.#hashes.buffer);
@@ -31,14 +31,14 @@ export class Doubles {
     this.#span = shards === 0 ? -1 : (2 ** 32 * SEGMENT_ITEMS * shards) / records;
   }
 
-  /** The next record of the file, with the hash of its key as its writer made it; `cas` 0: it has none. */
+  /** Adds the file's next record. `hash` uses the writer's hash key. `cas` is 0 if the record has none. */
   add(hash: bigint, database: number, cas: bigint): void {
     this.#hashes[this.#count] = hash;
     this.#databases[this.#count] = database;
     this.#casIds[this.#count++] = cas;
   }
 
-  /** Of each name that is there several times the record that counts, by its number in the file; in their order. */
+  /** Returns the index of the winning record of each duplicated key, in ascending order. */
   right(): Uint32Array {
     const places = new Int32Array(2 ** Math.ceil(Math.log2(this.#count * 2 + 1))).fill(-1);
     const isRight = new Uint8Array(this.#count);
@@ -75,12 +75,12 @@ export class Doubles {
     if (this.#span < 0) return later;
     const [a, b] = [this.#casIds[earlier] as bigint, this.#casIds[later] as bigint];
     if (a !== 0n && b !== 0n && a !== b && a < OF_VALUE && b < OF_VALUE) return a > b ? earlier : later;
-    // Of two in the same bucket the first is found.
+    // Within one bucket, a lookup finds the first record.
     if (later - earlier < NEIGHBOURS) return earlier;
     return this.#fits(later) > this.#fits(earlier) ? later : earlier;
   }
 
-  /** How many of a record's neighbours belong where it does. */
+  /** Counts the neighbours that hash to about the same bucket as the record. */
   #fits(record: number): number {
     let count = 0;
     const end = Math.min(this.#count, record + NEIGHBOURS + 1);

@@ -1,6 +1,6 @@
 /**
- * Records of a snapshot (engine/layout/snapshot.ts) become a file in Redis's format. Pieces of records go in, pieces of the file
- * come out at once; neither is kept. Without a file only the digest is made.
+ * A streaming encoder from snapshot records (engine/layout/snapshot.ts) to an RDB file. It keeps neither input nor
+ * output. Without an output callback it only computes the digest.
  */
 import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../engine/layout/codec.js';
 import { RDB_EOF, RDB_VERSION_WRITTEN } from '../../engine/layout/rdb.js';
@@ -16,10 +16,10 @@ import {
 } from '../../engine/layout/snapshot.js';
 import type { Engine } from '../../wasm/engine.js';
 
-/** Takes a piece of the file. It may be read until this returns. */
+/** Receives a chunk of the file, which is valid only during the call. */
 export type TakePiece = (piece: Uint8Array) => void;
 
-/** How many keys a database has, and how many of them expire: for readers to make room. */
+/** A database's number of keys and of keys with an expiry, so that readers can reserve capacity. */
 export interface DatabaseSize {
   readonly database: number;
   readonly keys: number;
@@ -27,11 +27,10 @@ export interface DatabaseSize {
 }
 
 /**
- * Longer values are not compressed but copied in pieces of this size, so that they take no memory; a multiple of 8, for
- * the digest's sake.
+ * Longer values are written uncompressed in chunks of this size, to bound memory use. The digest needs a multiple of 8.
  */
 const LONG_BYTES = 1024 ** 2;
-/** Behind the address of a blob (engine/keyspace/blob.ts). */
+/** Offset of a blob's data (engine/keyspace/blob.ts). */
 const BLOB_HEADER = 8;
 const CHECKSUM_BYTES = 8;
 
@@ -40,7 +39,7 @@ export class Encoder {
   readonly #take: TakePiece | undefined;
   #bytes = 0;
 
-  /** `engine` is over a memory that is the codec's alone; without `take` there is no file. */
+  /** `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed. */
   constructor(engine: Engine, take?: TakePiece) {
     this.#engine = engine;
     this.#take = take;
@@ -60,10 +59,7 @@ export class Encoder {
     return BigInt.asUintN(64, this.#engine.exports.codecDigest()).toString(16).padStart(16, '0');
   }
 
-  /**
-   * Writes the file's beginning. `aux` are fields that say something of the file as a whole; `ahead` milliseconds are taken off
-   * times to expire.
-   */
+  /** Writes the signature and the aux fields. `ahead` milliseconds will be subtracted from expiry times. */
   begin(aux: Readonly<Record<string, string | Uint8Array>>, sizes: Iterable<DatabaseSize> = [], ahead = 0): void {
     const { exports, bytes } = this.#engine;
     exports.initCodec();
@@ -84,7 +80,7 @@ export class Encoder {
     this.#give(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
   }
 
-  /** Writes the records that lie in `source` (a shard's memory, where their blobs are too) from one offset to another. */
+  /** Encodes the records between two offsets of `source`, a shard's memory, which also holds their blobs. */
   add(source: Uint8Array, from: number, end: number): void {
     const { exports, bytes } = this.#engine;
     bytes.set(source.subarray(from, end), INPUT);
@@ -98,7 +94,7 @@ export class Encoder {
     }
   }
 
-  /** Writes a record whose value lies in a blob; returns the record's size. */
+  /** Encodes a record whose value is in a blob. Returns the record's size. */
   #addSeparate(source: Uint8Array, record: number): number {
     const { exports, bytes, unsigned } = this.#engine;
     const flags = bytes[record + SNAPSHOT_FLAGS] as number;
@@ -120,7 +116,7 @@ export class Encoder {
     const { exports, bytes } = this.#engine;
     if (this.#take !== undefined) this.#give(OUTPUT, exports.encodeLong(record, OUTPUT) >>> 0);
     exports.digestLong(record);
-    // Of an empty value there is one piece, too: with the last one the key counts.
+    // An empty value also needs one chunk, because the last chunk is what counts the key.
     for (let at = 0; at === 0 || at < value.length; at += LONG_BYTES) {
       const piece = value.subarray(at, at + LONG_BYTES);
       bytes.set(piece, VALUE);
@@ -131,7 +127,7 @@ export class Encoder {
     }
   }
 
-  /** Writes the file's end. */
+  /** Writes the EOF marker and the checksum. */
   end(): void {
     if (this.#take === undefined) return;
     const { exports, bytes } = this.#engine;

@@ -1,4 +1,4 @@
-/** Records of a snapshot (engine/layout/snapshot.ts) as objects, for who moves keys one by one. */
+/** Converts snapshot records (engine/layout/snapshot.ts) to and from objects, for code that handles single keys. */
 import {
   SNAPSHOT_CAS,
   SNAPSHOT_CLIENT_FLAGS,
@@ -21,18 +21,18 @@ export interface SnapshotKey {
   readonly value: Buffer;
   /** Milliseconds since 1970; 0: it does not expire. */
   readonly expiry: number;
-  /** What memcached's protocols keep of it. */
+  /** The item's memcached metadata. */
   readonly extension?: { readonly cas: bigint; readonly flags: number; readonly marks: number };
 }
 
 const STRING = 1;
 
-/** Bytes of a record whose value lies in it. */
+/** Size of a record with an inline value. */
 export function recordSize({ key, value, extension }: SnapshotKey): number {
   return (SNAPSHOT_HEADER + (extension === undefined ? 0 : SNAPSHOT_EXTENSION) + key.length + value.length + 7) & ~7;
 }
 
-/** Writes all of a record but its value; returns where that goes. `flags` and `size` are the record's. */
+/** Writes a record except for its value, and returns the value's offset. `size` and `flags` go in the header. */
 export function writeRecordHead(
   memory: Buffer,
   at: number,
@@ -58,7 +58,7 @@ export function writeRecordHead(
   return to + key.length;
 }
 
-/** Reads the records that lie between two offsets, copied. `value` is that of a single one whose value lies elsewhere. */
+/** Yields copies of the records between two offsets. Pass `value` for a single record with a separate value. */
 export function* readRecords(memory: Buffer, from: number, end: number, value?: Buffer): Generator<SnapshotKey> {
   for (let at = from; at < end; at += memory.readUInt32LE(at + SNAPSHOT_SIZE)) {
     const isExtended = ((memory[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;

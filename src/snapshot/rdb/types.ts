@@ -1,4 +1,4 @@
-/** What a file of Redis's can hold that does not exist here, by the numbers that the types have there. */
+/** Names of the RDB types that ringshard does not support, by type number. */
 import { RDB_FUNCTION2, RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
 
 const NAMES: Readonly<Record<number, string>> = {

@@ -1,24 +1,24 @@
-/** What main thread and snapshot thread tell each other. */
+/** Messages between the main thread and the snapshot thread. */
 
 import type { SnapshotError } from '../file.js';
 import type { DatabaseSize } from '../rdb/encoder.js';
 
 export interface SaveTask {
   readonly module: WebAssembly.Module;
-  /** The shards'. */
+  /** The shards' memories. */
   readonly memories: readonly WebAssembly.Memory[];
   readonly image: number;
   /** Undefined: only the digest is wanted. */
   readonly file: { readonly path: string; readonly temporary: string } | undefined;
-  /** To be taken off times to expire. */
+  /** Milliseconds to subtract from expiry times. */
   readonly ahead: number;
   readonly sizes: readonly DatabaseSize[];
 }
 
-/** Fields that say something of a file as a whole. */
+/** An RDB file's aux fields (metadata). */
 export type Aux = Readonly<Record<string, string | Uint8Array>>;
 
-/** The snapshot's moment has come: what the file says of it. */
+/** Sent once the cut has been made. */
 export type ToSnapshot = Aux;
 
 export interface Progress {
@@ -27,7 +27,7 @@ export interface Progress {
 }
 
 export type FromSnapshot =
-  /** It can begin: the snapshot's moment may come. */
+  /** The thread is ready for the cut. */
   | { readonly type: 'ready' }
   | ({ readonly type: 'progress' } & Progress)
   | ({ readonly type: 'done'; readonly digest: string } & Progress)

@@ -1,4 +1,4 @@
-/** Writes a snapshot of all shards, of one moment, to a file, while they go on serving. */
+/** Writes a point-in-time snapshot of all shards to a file while they keep serving. */
 import { rmSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
@@ -11,43 +11,42 @@ import type { Aux, Progress } from './messages.js';
 import type { SnapshotThread } from './thread.js';
 
 const END_SNAPSHOT = commandId('_end-snapshot');
-/** How often it is looked whether the shards can begin another snapshot. */
+/** Polling interval while the shards clean up after the previous snapshot. */
 const LOOK_MS = 2;
 
 export interface SaveParts {
   readonly thread: SnapshotThread;
   readonly module: WebAssembly.Module;
-  /** The shards', as the main thread sees them. */
+  /** The main thread's engines over the shards' memories. */
   readonly engines: readonly Engine[];
   readonly databases: number;
   /** Runs a command on a shard. */
   readonly call: (shard: number, command: number, args: readonly Uint8Array[]) => Promise<unknown>;
-  /** What keys as they were may take in memory, until they are written, of all shards together. */
+  /** Bytes that old values waiting to be written may occupy, across all shards. */
   readonly memoryLimit: () => number;
 }
 
 export interface SaveOptions {
-  /** Undefined: only the digest is made. */
+  /** Undefined: only the digest is computed. */
   readonly path: string | undefined;
-  /** Fields that say something of the snapshot as a whole. */
   readonly aux: Aux;
-  /** Milliseconds by which times to expire are ahead of the system's clock, to which the file's shall belong. */
+  /** Milliseconds by which the expiry clock is ahead of the wall clock. The file stores wall-clock times. */
   readonly ahead?: number;
   /**
-   * Makes all shards begin: the command `_begin-snapshot` with these arguments has to reach each of them at the same place of its
-   * order. The shards are ready for it. Returns more fields, if there is something to say of the snapshot's moment.
+   * Makes the cut: must deliver `_begin-snapshot` with `args` to every shard at the same point in the order of
+   * requests. Called once the shards are ready. Returns extra aux fields that describe the cut.
    */
   readonly cut: (args: readonly Uint8Array[]) => Promise<Aux>;
   readonly onProgress?: (progress: Progress) => void;
   readonly signal?: AbortSignal;
 }
 
-/** What an error begins with. */
+/** '-', the first byte of an error reply. */
 const ERROR = 0x2d;
 
 let lastSnapshot = 0;
 
-/** Only one at a time. Rejects with an SnapshotError, and the file that was there before stays. */
+/** Only one call may run at a time. On failure, rejects with a SnapshotError and leaves the previous file intact. */
 export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Promise<TakenSnapshot> {
   const { thread, module, engines, call } = parts;
   const { path, aux, ahead = 0, cut, onProgress = () => {}, signal } = options;
@@ -56,7 +55,7 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   const memories = engines.map(({ memory }) => memory);
   const file = path === undefined ? undefined : { path, temporary: temporaryName(path) };
   const stop = () => void thread.end();
-  // Waiting for shards alone would not keep the process from ending.
+  // Waiting for the shards does not by itself keep the process alive.
   const alive = setInterval(() => {}, 1000);
   signal?.addEventListener('abort', stop);
   try {
@@ -73,7 +72,7 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
     return { path: path ?? '', bytes, keys, digest, ms: performance.now() - began, unfound };
   } catch (error) {
     await thread.end();
-    // A thread that was ended could not.
+    // A terminated thread cannot remove its temporary file.
     if (file !== undefined) rmSync(file.temporary, { force: true });
     throw error;
   } finally {
@@ -83,13 +82,13 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   }
 }
 
-/** Throws if a shard has refused to begin: `replies` are those to `_begin-snapshot`. */
+/** Throws if a shard answered `_begin-snapshot` with an error. */
 export function assertBegun(replies: readonly { readonly payload: Buffer }[]): void {
   const refused = replies.find(({ payload }) => payload[0] === ERROR);
   if (refused !== undefined) throw new Error(refused.payload.toString('latin1', 1).trim());
 }
 
-/** For readers to make room; what they are told need not be exact. */
+/** Size hints for readers of the file. They need not be exact. */
 function sizesOf({ engines, databases }: SaveParts): DatabaseSize[] {
   const sizes = Array.from({ length: databases }, (_, database) => ({
     database,

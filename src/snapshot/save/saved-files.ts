@@ -1,31 +1,31 @@
 /**
- * Files that this server has read or written. What lies under the name of the next save and is none of them may be somebody's only
- * copy: it is kept beside, under another name.
+ * Tracks the files that this server has read or written. Any other file at the save path may be the only copy of its
+ * data, so it is kept under another name before a save replaces it.
  */
 import { constants, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { copyFile, link, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** In the directory of the log's snapshots: which file the log has begun with. */
+/** A marker in the log's snapshot directory that identifies the saved file from which the log started. */
 const BEGUN_WITH = 'begun-with';
 
 export class SavedFiles {
   readonly #known = new Map<string, string>();
 
-  /** This server has read the file, or has written it: what it has may go. */
+  /** Records that this server has read or written the file, so it may be overwritten. */
   note(path: string): void {
     const identity = identityOf(path);
     if (identity !== undefined) this.#known.set(path, identity);
   }
 
-  /** Whether there is a file that this server knows nothing of. */
+  /** Whether a file exists at `path` that this server has neither read nor written. */
   isUnread(path: string): boolean {
     const identity = identityOf(path);
     return identity !== undefined && identity !== this.#known.get(path);
   }
 }
 
-/** The log that has its snapshots there has all that the file has: no later start needs it. */
+/** Records that the log covers all the file's data, so later starts do not need the file. */
 export function noteBegunWith(path: string, snapshotDirectory: string): void {
   writeFileSync(join(snapshotDirectory, BEGUN_WITH), lastingIdentityOf(path));
 }
@@ -35,19 +35,19 @@ export function hasBegunWith(path: string, snapshotDirectory: string): boolean {
   return existsSync(note) && readFileSync(note, 'utf8') === lastingIdentityOf(path);
 }
 
-/** Stays the same when the machine begins anew, or has the volume elsewhere. */
+/** An identity that survives a reboot or a remount, unlike device and inode numbers. */
 function lastingIdentityOf(path: string): string {
   const { size, mtimeNs } = statSync(path, { bigint: true });
   return `${size} bytes, written at ${mtimeNs}\n`;
 }
 
-/** Gives a file a second name, which is returned: it stays when another file takes the first one. */
+/** Links or copies a file to a backup name, and returns that name. */
 export async function keepFile(path: string): Promise<string> {
   for (let number = 1; ; number++) {
     const name = number === 1 ? `${path}.kept` : `${path}.kept-${number}`;
     if (existsSync(name)) continue;
     try {
-      // Some file systems have no links.
+      // Some file systems have no hard links.
       await link(path, name).catch(() => copyFile(path, name, constants.COPYFILE_EXCL));
       return name;
     } catch (error) {
@@ -56,12 +56,12 @@ export async function keepFile(path: string): Promise<string> {
   }
 }
 
-/** The file has not been replaced after all. */
+/** Removes the backup after a failed save, if the original still exists. */
 export async function unkeepFile(path: string, name: string): Promise<void> {
   if (existsSync(path)) await rm(name, { force: true });
 }
 
-/** Changes with whatever is written to the file, or put in its place. Undefined: there is none that has anything. */
+/** Changes whenever the file is written or replaced. Undefined if it is missing or empty. */
 function identityOf(path: string): string | undefined {
   const stat = statSync(path, { throwIfNoEntry: false, bigint: true });
   if (stat === undefined || !stat.isFile() || stat.size === 0n) return undefined;

@@ -1,25 +1,25 @@
 /**
- * The server's saves: SAVE, BGSAVE, and those that save points ask for; what is told of them. One at a time; the last good
- * file stays until the next one is whole.
+ * Schedules saves (SAVE, BGSAVE and save points) and keeps their statistics. One save runs at a time. The last good
+ * file stays until the next one is complete.
  */
 import type { SaveProgress, Saving } from '../../acceptor/persistence.js';
 import { SnapshotError, type SnapshotFile } from '../file.js';
 import type { Progress } from './messages.js';
 
-/** How often a save is tried that was given up because keys were changed too fast, or a shard failed. */
+/** Attempts per save if it fails because keys changed too fast or a shard failed. */
 const ATTEMPTS = 3;
-/** After a failure, save points wait so long before they try again. */
+/** Delay before a save point triggers again after a failure. */
 const RETRY_MS = 5000;
 
 export interface SavesOptions {
-  /** Writes the file; `path` and what it says of itself are known there. */
+  /** Writes the file. The callback chooses the path and the aux fields. */
   readonly write: (onProgress: (progress: Progress) => void, signal: AbortSignal) => Promise<SnapshotFile>;
-  /** Changes of data since the start. */
+  /** Number of writes since startup. */
   readonly changes: () => number;
   readonly keys: () => number;
-  /** Most bytes that snapshots have taken beside the data, and what the present one takes. */
+  /** Extra memory used by the latest snapshot: at its peak, and now. */
   readonly extraBytes: () => { readonly peak: number; readonly now: number };
-  /** Seconds and changes after which it is saved. */
+  /** The save points (option `save`). */
   readonly points: () => readonly (readonly [seconds: number, changes: number])[];
   readonly log: {
     notice(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -27,7 +27,7 @@ export interface SavesOptions {
   };
   /** Milliseconds since 1970. */
   readonly now: () => number;
-  /** Told when it has become known whether saving works. */
+  /** Called with the outcome of each save. */
   readonly onStatus: (isOk: boolean) => void;
 }
 
@@ -45,15 +45,15 @@ export class Saves implements Saving {
   #changesSaved: number;
   #lastAttempt = 0;
   #emptied: Promise<void> = Promise.resolve();
-  /** The server saves for the last time. */
+  /** True during the final save at shutdown. */
   #isLast = false;
-  /** When the last good one was begun, in milliseconds since 1970; before there is any, when the server was started. */
+  /** When the last successful save finished, in milliseconds since 1970. Initially the server's start time. */
   lastSave: number;
   isOk = true;
-  /** How long the last one took, in milliseconds; undefined before there is any. */
+  /** Duration of the last save. Undefined before the first. */
   lastMs: number | undefined;
   lastExtraBytes = 0;
-  /** Good ones since the start. */
+  /** Number of successful saves. */
   count = 0;
 
   constructor(options: SavesOptions) {
@@ -66,12 +66,11 @@ export class Saves implements Saving {
     return this.#current !== undefined;
   }
 
-  /** Changes that the last good file does not have. */
+  /** Number of writes since the last successful save. */
   get unsaved(): number {
     return this.#options.changes() - this.#changesSaved;
   }
 
-  /** The save that is under way. */
   get progress(): SaveProgress {
     const { now, extraBytes } = this.#options;
     if (this.#current === undefined) return { ms: -1, keys: 0, keysInAll: 0, extraBytes: 0 };
@@ -79,7 +78,7 @@ export class Saves implements Saving {
     return { ms: now() - since, keys, keysInAll, extraBytes: extraBytes().now };
   }
 
-  /** Saves; there must be no other save under way. Rejects with the reason if it can't be done. */
+  /** Starts a save. No other save may be running. */
   save(): Promise<SnapshotFile> {
     if (this.#current !== undefined) throw new Error('a save is under way already');
     const { now, keys } = this.#options;
@@ -134,7 +133,7 @@ export class Saves implements Saving {
     onStatus(isOk);
   }
 
-  /** Saves if a save point says so. To be called now and then. */
+  /** Starts a save if a save point is due. Call periodically. */
   review(): void {
     if (this.#current !== undefined) return;
     const { points, now, log } = this.#options;
@@ -148,30 +147,30 @@ export class Saves implements Saving {
   }
 
   /**
-   * All data was given up by a client. If there are save points, the file must not bring it back after a crash: settles when
-   * there is one without it, or when that can't be written.
+   * Called after a client has flushed all data. If there are save points, saves at once so that a crash cannot bring
+   * the data back. Resolves when that save has succeeded or failed.
    */
   emptied(): Promise<void> {
     if (this.#options.points().length === 0) return Promise.resolve();
     this.#emptied = this.#emptied.then(async () => {
-      // It may have begun before.
+      // A running save may have started before the flush.
       while (this.#current !== undefined && !this.#isLast) {
         this.abort();
         await this.#current.ended;
       }
-      // The last one of all has it too.
+      // The final save at shutdown covers the flush.
       if (!this.#isLast) await this.save().catch(() => {});
     });
     return this.#emptied;
   }
 
-  /** Gives up the save that is under way; whether there was one. */
+  /** Aborts the running save. Returns whether there was one. */
   abort(): boolean {
     this.#current?.abort.abort();
     return this.#current !== undefined;
   }
 
-  /** The server ends: saves what there is now, in place of a save that is under way. Rejects if that can't be done. */
+  /** For shutdown: aborts any running save and saves the current data. Rejects on failure. */
   async saveLast(): Promise<void> {
     this.#isLast = true;
     try {
@@ -182,7 +181,7 @@ export class Saves implements Saving {
     }
   }
 
-  /** Resolves when no save is under way any more. */
+  /** Aborts any running save and waits for it to end. */
   async stop(): Promise<void> {
     while (this.#current !== undefined) {
       this.abort();

@@ -1,4 +1,4 @@
-/** The parts of a snapshot that the shards hand over, in whatever order they come. */
+/** Collects snapshot chunks from all shards as they arrive. Runs on the snapshot thread. */
 import { SNAPSHOT_COMPLETE, SNAPSHOT_TOO_LARGE } from '../../engine/layout/snapshot.js';
 import { SnapshotReceiver } from '../../ring/snapshot-queue.js';
 import { SnapshotError } from '../file.js';
@@ -9,7 +9,7 @@ interface Part {
   readonly receiver: SnapshotReceiver;
 }
 
-/** Takes the records that lie in `source` from one offset to another. Longer values lie elsewhere in `source`. */
+/** Consumes the records between two offsets of `source`. Long values are stored elsewhere in `source`. */
 export type TakeRecords = (source: Uint8Array, from: number, end: number) => void;
 
 export class ShardPieces {
@@ -24,12 +24,12 @@ export class ShardPieces {
     }));
   }
 
-  /** Whether all of it has been taken. */
+  /** Whether every shard's last chunk has been consumed. */
   get isComplete(): boolean {
     return this.#open.length === 0;
   }
 
-  /** Takes what has come, a piece of each shard; false when there was nothing. Throws an SnapshotError. */
+  /** Consumes at most one chunk per shard. Returns false if none was ready. May throw a SnapshotError. */
   take(records: TakeRecords): boolean {
     let any = false;
     let ended = false;

@@ -1,6 +1,6 @@
 /**
- * The shard's part in a snapshot of all shards (engine/snapshot): walks over its items in slices, hands over what has been
- * written, also by others who ran the engine here, and frees what has been read.
+ * The shard thread's part of a snapshot (engine/snapshot). Walks the items in slices, publishes filled chunks
+ * (including those filled while the shard was borrowed), and frees chunks that have been read.
  */
 import { SNAPSHOT_LOST } from '../../engine/layout/snapshot.js';
 import { SnapshotSender } from '../../ring/snapshot-queue.js';
@@ -15,12 +15,12 @@ export class ShardWalker {
     this.#sender = new SnapshotSender(engine.words);
   }
 
-  /** Whether there is a snapshot that the shard must see to. */
+  /** Whether a snapshot is in progress or needs cleaning up. */
   get isBusy(): boolean {
     return this.#sender.isOpen || this.#engine.exports.hasSnapshot() !== 0;
   }
 
-  /** Works on it for a slice of time, of which `goesOn` tells the end; false when there is nothing to do now. */
+  /** Works while `hasTime` returns true. Returns false if there was nothing to do. */
   work(goesOn: () => boolean): boolean {
     const { exports } = this.#engine;
     const number = exports.snapshotNumber();
@@ -35,17 +35,17 @@ export class ShardWalker {
     return worked;
   }
 
-  /** Another snapshot has begun, or the last one is over; or the shard was emptied, and has forgotten it. */
+  /** Handles a new snapshot number: a snapshot has started or ended, or the shard was emptied. */
   #change(number: number): void {
     if (this.#sender.isOpen) this.#sender.end(SNAPSHOT_LOST);
-    // What was run since may have changed so much that it has ended already: its reader must learn that, too.
+    // Begin even if heavy writes have already aborted the snapshot, because the reader must learn of that.
     if (number !== 0 && number !== this.#sender.last) this.#sender.begin(number);
   }
 
   #send(): void {
     if (!this.#sender.isOpen) return;
     const { exports } = this.#engine;
-    // Its end is looked at first: pieces that come later are not missed.
+    // Read the status before the count, so that no final chunk is missed.
     const end = exports.snapshotEnd();
     this.#sender.send(exports.filledPieces() >>> 0, exports.firstPiece() >>> 0);
     if (end !== 0) this.#sender.end(end);

@@ -1,6 +1,6 @@
 /**
- * The snapshot thread as the main thread sees it. It is kept from one snapshot to the next: to start and end one takes the main
- * thread several milliseconds, for which all clients would wait.
+ * The main thread's handle to the snapshot thread (worker.ts). The thread is reused, because starting and stopping one
+ * blocks the main thread, and so all clients, for several milliseconds.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -11,9 +11,9 @@ type Done = Extract<FromSnapshot, { type: 'done' }>;
 
 /** A snapshot that is being written. */
 export interface Writing {
-  /** The snapshot's moment may come. */
+  /** Resolves when the thread is ready for the cut. */
   readonly ready: Promise<void>;
-  /** The file is in place, and the shards' memory is read no more. */
+  /** Resolves when the file is in place and the thread has stopped reading the shards' memories. */
   readonly done: Promise<Done>;
 }
 
@@ -26,7 +26,7 @@ export class SnapshotThread {
   #worker: Worker | undefined;
   #listener: Listener | undefined;
 
-  /** Starts it if it does not run: before the first snapshot is wanted, if one is to be expected. */
+  /** Starts the thread unless it is running. Call it early if snapshots are expected. */
   start(): Worker {
     if (this.#worker !== undefined) return this.#worker;
     const worker = new Worker(new URL('./worker.js', import.meta.url));
@@ -37,7 +37,7 @@ export class SnapshotThread {
       this.#worker = undefined;
       this.#listener?.fail(new SnapshotError('stopped', 'the snapshot thread has ended'));
     });
-    // Who listens to its messages would keep the process alive.
+    // Must come last: adding a message listener makes the worker keep the process alive.
     worker.unref();
     return worker;
   }
@@ -57,18 +57,18 @@ export class SnapshotThread {
       };
       this.#listener = { take, fail: reject };
     });
-    // It may fail before anybody waits for it.
+    // Avoid an unhandled rejection if it fails before it is awaited.
     done.catch(() => {});
     this.start().postMessage(task);
     return { ready, done };
   }
 
-  /** The snapshot's moment has come. */
+  /** Notifies the thread that the cut has been made. */
   begin(aux: ToSnapshot): void {
     this.#worker?.postMessage(aux);
   }
 
-  /** Ends it, whatever it is doing. After this it reads nobody's memory any more. */
+  /** Terminates the thread. Once this resolves, it no longer reads any shard's memory. */
   async end(): Promise<void> {
     await this.#worker?.terminate();
   }

@@ -1,7 +1,7 @@
 /**
- * The snapshot thread: takes a snapshot from the shards, makes it a file, and waits for the next. Meanwhile it does nothing else,
- * so it never gives its event loop a chance. Its priority is that of the others: they share locks of V8's and the kernel's
- * with it, and would wait for a thread that is given no time.
+ * The snapshot thread: encodes the shards' chunks into a file, without yielding to its event loop, then waits for the
+ * next task. It runs at normal priority: it shares V8 and kernel locks with the other threads, so a lower priority
+ * would cause priority inversion.
  */
 import { performance } from 'node:perf_hooks';
 import { type MessagePort, parentPort, receiveMessageOnPort } from 'node:worker_threads';
@@ -13,18 +13,17 @@ import { Encoder } from '../rdb/encoder.js';
 import type { FromSnapshot, SaveTask, ToSnapshot } from './messages.js';
 import { ShardPieces } from './shard-pieces.js';
 
-/** How long it sleeps when the shards have nothing for it, in milliseconds: they can be that much ahead. */
+/** Sleep when no chunk is ready. The shards can work this far ahead. */
 const PAUSE_MS = 0.5;
 const PROGRESS_MS = 100;
 
-/** Over a memory that is the codec's alone, and all snapshots use. */
+/** An engine over the codec's own memory, reused for all snapshots. */
 let codec: Engine | undefined;
 
 function tell(message: FromSnapshot): void {
   parentPort?.postMessage(message);
 }
 
-/** Waits for the snapshot's moment. */
 function begun(): ToSnapshot {
   for (;;) {
     const received = receiveMessageOnPort(parentPort as MessagePort);
