@@ -33,9 +33,9 @@ import { TickClock } from './tick-clock.js';
 import type { Transport } from './transport.js';
 
 /** Freshness checks per `stalenessMs`. */
-const FRESH_QUESTIONS = 4;
+const FRESHNESS_CHECKS = 4;
 /** A read index request is retried after this many ticks. */
-const ANSWER_TICKS = 5;
+const RETRY_TICKS = 5;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
@@ -60,7 +60,7 @@ export interface DriverSettings extends OwnWritesSettings {
 export interface DriverParts {
   readonly raft: RaftNode;
   readonly log: DiskLog;
-  readonly images: Disk;
+  readonly snapshotDisk: Disk;
   readonly checksum: () => Checksum;
   readonly lane: LaneMemory;
   readonly shards: readonly ShardCommits[];
@@ -90,7 +90,7 @@ export class Driver {
   readonly #proposer: Proposer;
   readonly applier: Applier;
   readonly reads: Reads;
-  readonly snapshots: Compaction;
+  readonly compaction: Compaction;
   readonly #outage: Outage;
   readonly #clock: TickClock;
   /** The latest entry time passed to the log's clock. */
@@ -113,16 +113,16 @@ export class Driver {
     this.#leadership = new Leadership(settings.id, settings.isAlone ? () => {} : post, parts.monotonic);
     let request = settings.firstRequest;
     const nextRequest = () => request++;
-    const patienceMs = ANSWER_TICKS * settings.tickMs;
-    const everyMs = Math.max(settings.tickMs, settings.stalenessMs / FRESH_QUESTIONS);
-    this.#freshness = new Freshness({ everyMs, patienceMs, nextRequest });
+    const retryMs = RETRY_TICKS * settings.tickMs;
+    const everyMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
+    this.#freshness = new Freshness({ everyMs, retryMs, nextRequest });
     this.#own = new OwnWrites(settings, { post, pass: (leader, data) => this.#pass(leader, data) });
     this.reads = new Reads({
       shards,
       post,
       ask: (request) => raft.readIndex(request),
       timeoutMs: settings.writeTimeoutMs,
-      patienceMs,
+      retryMs,
       nextRequest,
     });
     this.applier = new Applier({
@@ -134,16 +134,16 @@ export class Driver {
       local: (next) => post(next),
       genesis: (index, genesis) => {
         this.#proposer.hasGenesis = true;
-        this.snapshots.jobs.genesis = genesis;
+        this.compaction.jobs.genesis = genesis;
         post({ type: 'genesis', index, genesis });
       },
-      compare: (data) => this.snapshots.compare(data),
+      compare: (data) => this.compaction.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
     this.#proposer = new Proposer(settings.idleTickMs, { ...parts, applier: this.applier });
-    this.snapshots = new Compaction(settings.snapshots, {
+    this.compaction = new Compaction(settings.snapshots, {
       ...parts,
-      disk: parts.images,
+      disk: parts.snapshotDisk,
       applier: this.applier,
       origins: this.origins,
       isRecovered: () => this.isRecovered,
@@ -165,7 +165,7 @@ export class Driver {
   logFailed(failure: LogError): void {
     this.#outage.begin(failure);
     // Withdraw the lease now: another node may take over at any moment.
-    this.#tellLane(this.#parts.monotonic());
+    this.#publishLane(this.#parts.monotonic());
     this.#parts.wake();
   }
 
@@ -204,7 +204,7 @@ export class Driver {
     // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
     this.#tick(monotonic());
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
-    if (message.type === 'snapshot') this.snapshots.receive(message);
+    if (message.type === 'snapshot') this.compaction.receive(message);
     else raft.step(message);
   }
 
@@ -221,33 +221,33 @@ export class Driver {
     this.#tick(now);
     if (this.#outage.isOn) this.#refuseForOutage();
     // Only an idle follower may delay waking the shards. Reads on a leader and pending reads need the latest writes.
-    this.applier.mayWait = this.isRecovered && raft.role !== 'leader' && this.reads.isEmpty && !this.#hasTicked;
+    this.applier.mayDelayWake = this.isRecovered && raft.role !== 'leader' && this.reads.isEmpty && !this.#hasTicked;
     this.#hasTicked = false;
     this.reads.ask(now);
-    this.#askHowOld(now);
+    this.#checkFreshness(now);
     if (this.isRecovered && this.#leadership.leader !== '') this.#own.pass(now, this.#leadership.leader);
     this.#serveCore();
     this.applier.step();
-    this.#tellTime();
+    this.#updateClock();
     this.#serveCore();
     log.release(raft.passedOn);
-    this.snapshots.work(now);
+    this.compaction.work(now);
     // No reads while the shards are loading a snapshot.
     if (!this.applier.isHeld) this.reads.settle(this.applier.index);
-    this.#tellLane(now);
+    this.#publishLane(now);
     if (!this.isRecovered) this.#maybeRecover();
   }
 
   /** Milliseconds until the next round is due if no input arrives. */
   untilNext(): number {
     if (this.applier.isWaiting) return 1;
-    return Math.min(this.snapshots.untilNext, this.#clock.untilNext(this.#parts.monotonic()));
+    return Math.min(this.compaction.untilNext, this.#clock.untilNext(this.#parts.monotonic()));
   }
 
   #tick(now: number): void {
-    const { due, stoodStill } = this.#clock.take(now);
+    const { due, stalled } = this.#clock.take(now);
     const { raft, isRemoved, isBlank } = this.#parts;
-    if (stoodStill) raft.distrustClock();
+    if (stalled) raft.distrustClock();
     // A node that cannot write its log must not campaign either: it could not persist its own vote.
     const isQuiet = isBlank() || isRemoved() || (this.#outage.isOn && raft.role !== 'leader');
     if (!isQuiet) for (let i = 0; i < due; i++) raft.tick();
@@ -256,13 +256,13 @@ export class Driver {
     this.#outage.review(now);
     this.reads.review(now);
     const { writeTimeoutMs } = this.#settings;
-    const patienceMs = isRemoved() ? Math.min(REMOVED_MS, writeTimeoutMs) : writeTimeoutMs;
-    this.#own.giveUp(now - patienceMs, () => this.#whyNotPassed());
+    const timeoutMs = isRemoved() ? Math.min(REMOVED_MS, writeTimeoutMs) : writeTimeoutMs;
+    this.#own.expire(now - timeoutMs, () => this.#whyNotPassed());
     if (!this.#outage.isOn) this.#proposer.tick();
   }
 
   /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
-  #tellTime(): void {
+  #updateClock(): void {
     const { raft, clock } = this.#parts;
     const { timeMs, aheadMs } = this.applier;
     if (timeMs === this.#appliedMs) return;
@@ -280,7 +280,7 @@ export class Driver {
 
   #serve({ messages, append, apply, reads, chunks }: Ready): void {
     const { raft, lane, transport } = this.#parts;
-    if (chunks.length !== 0) this.snapshots.send(chunks);
+    if (chunks.length !== 0) this.compaction.send(chunks);
     if (apply !== undefined) {
       if (apply.snapshot !== undefined) this.#install(apply.snapshot);
       this.applier.add(apply.entries);
@@ -289,7 +289,7 @@ export class Driver {
     if (messages.length !== 0) {
       // Update the lane before sending. A follower that learns of a commit may acknowledge the write, so local reads
       // must see it from then on. And a leadership transfer ends the lease.
-      this.#tellBehind();
+      this.#publishBehind();
       if (raft.leaseTicksLeft === 0) lane.setLease(0, 0);
       transport.send(messages);
     }
@@ -300,7 +300,7 @@ export class Driver {
     }
   }
 
-  #tellBehind(): void {
+  #publishBehind(): void {
     const { raft, lane } = this.#parts;
     lane.behind.set(this.applier.isBehind || this.applier.index < raft.commit ? 1 : 0);
   }
@@ -348,19 +348,19 @@ export class Driver {
   }
 
   /** Publishes the lease and freshness that let the acceptor serve reads without asking this thread. */
-  #tellLane(now: number): void {
+  #publishLane(now: number): void {
     const { raft, lane } = this.#parts;
     const { leaseTicks, stalenessMs, tickMs } = this.#settings;
-    this.#tellBehind();
+    this.#publishBehind();
     const left = this.isRecovered ? raft.leaseTicksLeft : 0;
     lane.setLease(now, left === 0 ? 0 : this.#clock.leaseEnd(left, leaseTicks) - now);
     this.#freshness.applied(this.applier.index);
-    // The shards may not have been woken for entries since the last tick (Applier.mayWait).
+    // The shards may not have been woken for entries since the last tick (Applier.mayDelayWake).
     const unseenMs = left === 0 ? tickMs : 0;
     lane.setFresh(now, this.isRecovered ? this.#freshness.since - unseenMs + stalenessMs - now : 0);
   }
 
-  #askHowOld(now: number): void {
+  #checkFreshness(now: number): void {
     const question = this.#leadership.leader === '' ? undefined : this.#freshness.question(now);
     if (question !== undefined) this.#parts.raft.readIndex(question);
   }
@@ -381,7 +381,7 @@ export class Driver {
   #install(snapshot: SnapshotMeta): void {
     this.#isRecovered = false;
     this.#freshness.restart();
-    this.snapshots.install(snapshot);
+    this.compaction.install(snapshot);
   }
 
   /** The shards have the data of a snapshot. */

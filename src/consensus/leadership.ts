@@ -42,13 +42,13 @@ export class Leadership {
     if (term === lastTerm && leader === last) return false;
     this.#seen = { term, leader };
     if (leader === '') {
-      if (last !== '') this.#tell(`${this.#nameOf(last)} leads no more, and nobody does yet`, term);
+      if (last !== '') this.#log(`${this.#nameOf(last)} leads no more, and nobody does yet`, term);
     } else if (term !== this.#ledTerm) {
       if (this.#ledTerm !== 0) this.elections++;
       this.#ledTerm = term;
-      this.#tell(`${this.#nameOf(leader)} leads`, term);
+      this.#log(`${this.#nameOf(leader)} leads`, term);
     } else if (last === '') {
-      this.#tell(`${this.#nameOf(leader)} leads still`, term);
+      this.#log(`${this.#nameOf(leader)} leads still`, term);
     }
     return true;
   }
@@ -57,7 +57,7 @@ export class Leadership {
     return id === this.#id ? `this node (${id})` : `node ${id}`;
   }
 
-  #tell(message: string, term: number): void {
+  #log(message: string, term: number): void {
     const now = this.#monotonic();
     if (now - this.#minute >= MINUTE_MS) {
       this.#minute = now;

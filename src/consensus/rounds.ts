@@ -42,7 +42,7 @@ export class Rounds {
     clearImmediate(this.#immediate);
   }
 
-  readonly #rung = (): void => {
+  readonly #onRing = (): void => {
     this.#isListening = false;
     this.#round();
   };
@@ -62,7 +62,7 @@ export class Rounds {
       this.soon();
     } else if (!this.#isListening) {
       this.#isListening = true;
-      bell.waitAsync(this.#rung);
+      bell.waitAsync(this.#onRing);
     }
     this.#setTimer();
   };
@@ -74,10 +74,10 @@ export class Rounds {
     if (this.#timer !== undefined && this.#timerAt <= at + EARLY_MS) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;
-    this.#timer = setTimeout(this.#timeHasCome, pause);
+    this.#timer = setTimeout(this.#onTimer, pause);
   }
 
-  readonly #timeHasCome = (): void => {
+  readonly #onTimer = (): void => {
     this.#timer = undefined;
     this.#round();
   };

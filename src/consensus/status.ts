@@ -38,7 +38,7 @@ export function statusOf(
     lastSyncMs: driver.lastSyncMs,
     logError: log.failure?.message ?? '',
     missing,
-    snapshots: driver.snapshots.status(),
+    snapshots: driver.compaction.status(),
     pendingEntries: driver.pending.count,
     pendingBytes: driver.pending.bytes,
     elections: driver.elections,
@@ -53,7 +53,7 @@ export function statusOf(
         matchIndex: peer?.match ?? 0,
         lagEntries: peer?.lag ?? 0,
         isNominee: nominees.includes(id),
-        image: peer?.state === 'snapshot' ? driver.snapshots.sentTo(id) : undefined,
+        image: peer?.state === 'snapshot' ? driver.compaction.sentTo(id) : undefined,
       };
     }),
   };

@@ -8,12 +8,12 @@ import type { DiskLog } from './log/disk-log.js';
 import { type SuccessorDisk, succeed } from './log/successor.js';
 
 /** Directories of the log and of its snapshots. */
-export type Successors = readonly [log: SuccessorDisk, images: SuccessorDisk];
+export type Successors = readonly [log: SuccessorDisk, snapshotDisk: SuccessorDisk];
 
 export interface SuccessionParts {
   readonly successors: Successors;
   readonly log: DiskLog;
-  readonly snapshots: Compaction;
+  readonly compaction: Compaction;
 }
 
 export class Succession {
@@ -26,13 +26,13 @@ export class Succession {
   }
 
   begin(done: (error: string | undefined) => void): void {
-    const { log, snapshots } = this.#parts;
+    const { log, compaction } = this.#parts;
     this.#done = done;
     if (log.failure !== undefined) {
       this.end(log.failure.message);
       return;
     }
-    snapshots.take((error) => {
+    compaction.take((error) => {
       if (error === undefined) log.flush((failure) => this.#settle(failure));
       else this.end(error.replace(/^[A-Z]+ /, ''));
     });

@@ -9,7 +9,7 @@ const KEPT = 1024;
 
 export interface Ticks {
   readonly due: number;
-  readonly stoodStill: boolean;
+  readonly stalled: boolean;
 }
 
 export class TickClock {
@@ -31,11 +31,11 @@ export class TickClock {
       this.#next += this.#tickMs;
       due++;
     }
-    const stoodStill = this.#next <= nowMs;
-    if (stoodStill) this.#next = nowMs + this.#tickMs;
-    if (stoodStill) due = 1;
+    const stalled = this.#next <= nowMs;
+    if (stalled) this.#next = nowMs + this.#tickMs;
+    if (stalled) due = 1;
     for (let i = 0; i < due; i++) this.#at[++this.#count % KEPT] = nowMs;
-    return { due, stoodStill };
+    return { due, stalled };
   }
 
   /** Milliseconds until the next tick. */

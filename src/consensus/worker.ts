@@ -1,7 +1,11 @@
-/** The consensus thread: opens the log, makes the node, and drives it until it is told to stop. */
-import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+/**
+ * Entry point of the consensus thread: opens the log, wires up the node, and runs rounds until it is stopped. Writes
+ * arrive in propose/proposal-ring.ts and go on to driver.ts. Other input is handled in main-messages.ts and
+ * peer-messages.ts.
+ */
+import { parentPort, workerData } from 'node:worker_threads';
 import { SteadyClock } from '../base/steady-clock.js';
-import type { FromConsensus, PublishedHead, ToConsensus } from '../message/consensus.js';
+import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
 import { monotonic, monotonicMs, systemMs } from '../ring/clocks.js';
@@ -22,7 +26,8 @@ import { type DiskLog, openLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 import { NodeDisk } from './log/node-disk.js';
 import { finishSuccession, SuccessorDisk } from './log/successor.js';
-import type { ControlValue } from './peers/control.js';
+import { MainMessages, type ThreadControl } from './main-messages.js';
+import { peerEvents } from './peer-messages.js';
 import { Peers } from './peers/peers.js';
 import { firstVoters, genesisOf } from './propose/first-entry.js';
 import { ProposalRing } from './propose/proposal-ring.js';
@@ -32,24 +37,22 @@ import { statusOf } from './status.js';
 import { Succession, type Successors } from './succession.js';
 import { ALONE, type Transport } from './transport.js';
 
-/** Kind of the control frames that bring what clients have published. */
-const PUBLISHED = 'published';
-/** With `everysec`. */
+/** Sync interval of `everysec`. */
 const SYNC_MS = 1000;
 const STATUS_MS = 200;
-/** What entries may lie in this thread's memory for shards to fetch. */
-const ROOMS_BYTES = 3 * 1024 ** 3;
+/** Capacity of this thread's memory for large batches that shards fetch. */
+const LARGE_BATCH_BYTES = 3 * 1024 ** 3;
 const PAGE = 4096;
 
 const { settings, module, lane: buffer } = workerData as ConsensusTask;
-/** Those of shards may be exchanged. */
+/** A shard's entry is replaced when it moves to a new memory. */
 const memories = (workerData as ConsensusTask).memories as WebAssembly.Memory[];
 const sharedClock = new SharedClock(memories.slice(0, -1));
 const port = parentPort as NonNullable<typeof parentPort>;
 const post = (message: FromConsensus) => port.postMessage(message);
 const genesis = () => genesisOf(settings);
 
-class ConsensusThread {
+class ConsensusThread implements ThreadControl {
   readonly #lane = new LaneMemory(buffer);
   readonly #rounds = new Rounds({
     bell: new Doorbell(this.#lane.words, this.#lane.bell),
@@ -58,34 +61,32 @@ class ConsensusThread {
     untilNext: () => this.#driver.untilNext(),
     monotonic: monotonicMs,
   });
-  readonly #large = new Map<number, Uint8Array>();
   readonly #shards: readonly ShardCommits[];
   readonly #log: DiskLog;
-  readonly #images: Disk;
+  readonly #snapshotDisk: Disk;
   readonly #raft: RaftNode;
   readonly #driver: Driver;
   readonly #proposals: ProposalRing;
   readonly #transport: Transport;
   readonly #duties: Duties;
-  /** The log is to take the place of another one. */
+  /** Set if this log was switched on at run time and is to replace the old one. */
   readonly #succession: Succession | undefined;
   #stopping = false;
-  /** Who led when the acceptor was told last: clients that are sent there must not learn of another one late. */
-  #toldLeader = '';
-  /** The same for a log that can't be written. */
-  #toldFailure: LogError | undefined;
-  #toldMissing = '';
+  /** Values in the last status report. A change is reported at once, so that redirects name the current leader. */
+  #reportedLeader = '';
+  #reportedFailure: LogError | undefined;
+  #reportedMissing = '';
 
-  /** `early`: what the main thread has said before. */
-  constructor(log: DiskLog, images: Disk, early: readonly ToConsensus[], successors: Successors | undefined) {
-    this.#images = images;
+  /** `early`: messages that the main thread has sent during startup. */
+  constructor(log: DiskLog, snapshotDisk: Disk, early: readonly ToConsensus[], successors: Successors | undefined) {
+    this.#snapshotDisk = snapshotDisk;
     this.#log = log;
     const own = memories.length - 1;
-    const rooms = new Engine(module, memories[own] as WebAssembly.Memory);
-    rooms.exports.initRooms(ROOMS_BYTES / PAGE);
+    const allocator = new Engine(module, memories[own] as WebAssembly.Memory);
+    allocator.exports.initRooms(LARGE_BATCH_BYTES / PAGE);
     const acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
     const runner = settings.acceptorRuns ? acceptorBell : undefined;
-    this.#shards = memories.slice(1, own).map((memory, i) => new ShardCommits(i, memory, rooms, own, runner));
+    this.#shards = memories.slice(1, own).map((memory, i) => new ShardCommits(i, memory, allocator, own, runner));
     this.#raft = new RaftNode({
       ...RAFT_DEFAULTS,
       id: settings.id,
@@ -94,7 +95,7 @@ class ConsensusThread {
       applied: log.firstIndex - 1,
       random: Math.random,
     });
-    // Questions of this run must not be taken for those of an earlier one.
+    // Random, so that late replies to an earlier run match no request of this one.
     const firstRequest = Math.floor(Math.random() * 2 ** 40) * 4096;
     this.#transport = this.#connect();
     this.#driver = new Driver(
@@ -114,7 +115,7 @@ class ConsensusThread {
       {
         raft: this.#raft,
         log,
-        images,
+        snapshotDisk,
         checksum: () => new Crc64(),
         lane: this.#lane,
         shards: this.#shards,
@@ -124,7 +125,7 @@ class ConsensusThread {
         now: Date.now,
         clock: logClock(),
         genesis,
-        wake: () => this.#rounds.soon(),
+        wake: () => this.wake(),
         isRemoved: () => this.#duties.isRemoved,
         isBlank: () => this.#isBlank,
       },
@@ -139,30 +140,40 @@ class ConsensusThread {
       monotonic: monotonicMs,
       post,
       firstNumber: firstRequest,
-      image: this.#driver.snapshots.newest,
-      returned: () => this.#driver.snapshots.forget(),
+      newestSnapshot: this.#driver.compaction.newest,
+      readmitted: () => this.#driver.compaction.forget(),
     });
-    const { snapshots } = this.#driver;
-    if (successors !== undefined) this.#succession = new Succession({ successors, log, snapshots });
+    const { compaction } = this.#driver;
+    if (successors !== undefined) this.#succession = new Succession({ successors, log, compaction });
+    const messages = new MainMessages({
+      port,
+      post,
+      thread: this,
+      driver: this.#driver,
+      duties: this.#duties,
+      transport: this.#transport,
+      shards: this.#shards,
+      succession: this.#succession,
+    });
     this.#proposals = new ProposalRing(this.#lane, acceptorBell, {
       entry: (data) => this.#driver.propose(data),
       read: (number) => this.#driver.reads.add(number),
-      large: (number) => this.#takeLarge(number),
+      large: (number) => messages.takeLarge(number),
     });
-    port.on('message', (message: ToConsensus) => this.#take(message));
-    for (const message of early) this.#take(message);
+    port.on('message', (message: ToConsensus) => messages.handle(message));
+    for (const message of early) messages.handle(message);
     if (settings.fsync === 'everysec') setInterval(() => this.#flush(), SYNC_MS);
-    setInterval(() => this.#tellStatus(), STATUS_MS);
+    setInterval(() => this.reportStatus(), STATUS_MS);
     if (settings.peers.length <= 1 && !this.#isBlank) this.#raft.campaign();
-    this.#rounds.soon();
+    this.wake();
   }
 
-  /** Nobody can have taken anything from a node without peers. */
+  /** A standalone node has made no promises to others, so it never counts as blank. */
   get #isBlank(): boolean {
     return this.#transport !== ALONE && this.#duties.isBlank;
   }
 
-  /** The way to other nodes, if there are to be any. */
+  /** Creates the transport and starts listening for peers. */
   #connect(): Transport {
     const address = settings.peers.find(({ id }) => id === settings.id)?.address;
     if (address === undefined) {
@@ -170,7 +181,7 @@ class ConsensusThread {
       return ALONE;
     }
     const { id: from, clusterName: cluster, clientAddress: client, commands } = settings;
-    const wake = () => this.#rounds.soon();
+    const wake = () => this.wake();
     const peers = new Peers(
       {
         own: { cluster, from, address, client, commands },
@@ -178,25 +189,7 @@ class ConsensusThread {
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
         ...(settings.tls === undefined ? {} : { tls: settings.tls }),
       },
-      {
-        message: (message) => {
-          if (this.#duties.heard(message)) this.#driver.step(message);
-          wake();
-        },
-        forwarded: (sender, data) => {
-          this.#driver.takeForwarded(sender, data);
-          wake();
-        },
-        control: (sender, value, payload) => {
-          if (value.kind === PUBLISHED) tellPublished(value, payload);
-          else if (!this.#driver.snapshots.control(sender, value, payload)) this.#duties.take(sender, value);
-          wake();
-        },
-        connected: (id, isConnected) => {
-          if (!isConnected) this.#raft.reportUnreachable(id);
-        },
-        unreachable: (id) => this.#raft.reportUnreachable(id),
-      },
+      peerEvents({ raft: this.#raft, driver: () => this.#driver, duties: () => this.#duties, post, wake }),
     );
     peers.listen((error) => {
       if (error === undefined) post({ type: 'listening' });
@@ -205,87 +198,15 @@ class ConsensusThread {
     return peers;
   }
 
-  #takeLarge(number: number): Uint8Array {
-    // It was posted before the ring told of it, so it is there; it may only not have been delivered yet.
-    for (let data = this.#large.get(number); ; data = this.#large.get(number)) {
-      if (data !== undefined) {
-        this.#large.delete(number);
-        return data;
-      }
-      const received = receiveMessageOnPort(port);
-      if (received === undefined) throw new Error(`proposal ${number} has no data`);
-      const message = received.message as ToConsensus;
-      // The proposals are being taken: what begins a round has to wait for the next one.
-      if (message.type === 'large') this.#large.set(message.number, message.data);
-      else setImmediate(() => this.#take(message));
-    }
-  }
-
-  #take(message: ToConsensus): void {
-    switch (message.type) {
-      case 'large':
-        this.#large.set(message.number, message.data);
-        return;
-      case 'local-done':
-        this.#driver.applier.localDone(message.index);
-        break;
-      case 'wait':
-        // What the acceptor has proposed before it asked is in the ring by now.
-        this.#proposals.drain(() => this.#driver.wantsProposals);
-        this.#duties.wait(message);
-        break;
-      case 'admin':
-        if (this.#transport !== ALONE) this.#duties.administer(message);
-        else post({ type: 'admin-result', number: message.number, error: 'ERR this node has no peers' });
-        break;
-      case 'snapshot': {
-        const { number } = message;
-        this.#driver.snapshots.take((error) => {
-          // Whoever looks next sees it.
-          this.#tellStatus();
-          post({ type: 'admin-result', number, error });
-        });
-        break;
-      }
-      case 'succeed':
-        this.#succession?.begin((error) => post({ type: 'admin-result', number: message.number, error }));
-        break;
-      case 'hold-shard':
-        this.#shards[message.shard]?.hold();
-        post({ type: 'shard-held' });
-        return;
-      case 'shard-moved':
-        this.#shardMoved(message.shard, message.memory as WebAssembly.Memory);
-        break;
-      case 'snapshot-limits':
-        this.#driver.snapshots.limit(message);
-        return;
-      case 'cut':
-        this.#driver.snapshots.jobs.cutWanted(message);
-        break;
-      case 'snapshot-done':
-        this.#driver.snapshots.jobs.snapshotDone(message);
-        break;
-      case 'snapshot-loaded':
-        this.#driver.snapshots.jobs.snapshotLoaded(message);
-        break;
-      case 'publish':
-        this.#transport.broadcast({ kind: PUBLISHED, heads: message.heads }, message.bytes);
-        return;
-      case 'tls':
-        if (this.#transport instanceof Peers) this.#transport.useTls(message.tls);
-        return;
-      case 'clients':
-        if (this.#transport instanceof Peers) this.#transport.serveClientsAt(message.address);
-        return;
-      case 'stop':
-        this.#stop(message.goesOn);
-        return;
-    }
+  wake(): void {
     this.#rounds.soon();
   }
 
-  #shardMoved(shard: number, memory: WebAssembly.Memory): void {
+  drainProposals(): void {
+    this.#proposals.drain(() => this.#driver.wantsProposals);
+  }
+
+  shardMoved(shard: number, memory: WebAssembly.Memory): void {
     memories[shard + 1] = memory;
     sharedClock.replace(shard + 1, memory);
     this.#shards[shard]?.use(memory);
@@ -293,11 +214,11 @@ class ConsensusThread {
   }
 
   #work(): void {
-    this.#proposals.drain(() => this.#driver.wantsProposals);
+    this.drainProposals();
     this.#driver.work();
     this.#duties.work();
-    const isNews = this.#raft.leader !== this.#toldLeader || this.#log.failure !== this.#toldFailure;
-    if (isNews || this.#missing !== this.#toldMissing) this.#tellStatus();
+    const hasChanged = this.#raft.leader !== this.#reportedLeader || this.#log.failure !== this.#reportedFailure;
+    if (hasChanged || this.#missing !== this.#reportedMissing) this.reportStatus();
   }
 
   #hasProposals(): boolean {
@@ -305,14 +226,14 @@ class ConsensusThread {
   }
 
   #flush(): void {
-    // A failure is told by the log itself.
+    // The log reports a failure through onFailure.
     if (this.#log.failure === undefined) this.#log.flush(() => {});
   }
 
-  #tellStatus(): void {
-    this.#toldLeader = this.#raft.leader;
-    this.#toldFailure = this.#log.failure;
-    this.#toldMissing = this.#missing;
+  reportStatus(): void {
+    this.#reportedLeader = this.#raft.leader;
+    this.#reportedFailure = this.#log.failure;
+    this.#reportedMissing = this.#missing;
     post(statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, this.#missing));
   }
 
@@ -323,30 +244,30 @@ class ConsensusThread {
   logFailed(failure: LogError): void {
     if (this.#stopping) return;
     this.#succession?.end(failure.message);
-    // A start that can't succeed fails; a node of a cluster has been of use to others before.
+    // A standalone node that cannot finish starting exits. A cluster node stays up and retries.
     if (this.#transport === ALONE && !this.#driver.isRecovered) post({ type: 'fatal', reason: failure.message });
     else this.#driver.logFailed(failure);
   }
 
-  #stop(goesOn: boolean): void {
+  stop(goesOn: boolean): void {
     this.#stopping = true;
     this.#rounds.stop();
     this.#transport.close();
     const { failure, lastIndex } = this.#log;
     this.#log.close((error) => {
-      // Of one that has failed before everybody knows.
+      // An earlier failure has already been reported.
       if (failure === undefined && error !== undefined) {
         const message = 'the log could not be synced at the end';
         post({ type: 'log', level: 'warning', message, fields: { reason: error.message } });
       }
-      if (goesOn && error === undefined) noteEnd(this.#images, lastIndex);
-      this.#images.close();
+      if (goesOn && error === undefined) noteEnd(this.#snapshotDisk, lastIndex);
+      this.#snapshotDisk.close();
       process.exit(0);
     });
   }
 }
 
-/** The log's time, shown to all threads. What a program has moved it on by counts as time that has passed. */
+/** The log's clock, shared with all threads. Time that an embedding program has skipped counts as elapsed. */
 function logClock(): SteadyClock {
   const clock = new SteadyClock({
     monotonic: () => monotonic() + sharedClock.moved,
@@ -357,20 +278,10 @@ function logClock(): SteadyClock {
   return clock;
 }
 
-/** Hands on what clients of another node have published, if it is what it says it is. */
-function tellPublished({ heads }: ControlValue, bytes: Uint8Array): void {
-  const isHead = (head: unknown): head is PublishedHead =>
-    Array.isArray(head) && typeof head[0] === 'boolean' && typeof head[1] === 'string' && Number.isInteger(head[2]);
-  if (!Array.isArray(heads) || !heads.every(isHead)) return;
-  const total = heads.reduce((sum, [, , length]) => sum + length, 0);
-  if (total === bytes.byteLength && heads.every(([, , length]) => length >= 0))
-    post({ type: 'published', heads, bytes });
-}
-
 const fatal = (error: Error) => post({ type: 'fatal', reason: error.message });
 
-/** Of the log and of snapshots; nobody else uses them from then on. */
-async function openDisks(): Promise<readonly [log: NodeDisk, images: NodeDisk]> {
+/** Opens and locks the log and snapshot directories. */
+async function openDisks(): Promise<readonly [log: NodeDisk, snapshotDisk: NodeDisk]> {
   const onWait = (message: string) => post({ type: 'log', level: 'warning', message, fields: {} });
   const disk = await NodeDisk.open(settings.directory, { onWait, onLost: fatal });
   try {
@@ -387,7 +298,7 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
     new SuccessorDisk(directories[0]),
     new SuccessorDisk(directories[1]),
   ];
-  const [disk, images] = successors ?? directories;
+  const [disk, snapshotDisk] = successors ?? directories;
   const initial = {
     index: 0,
     term: 0,
@@ -406,21 +317,22 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
   openLog(disk, { clusterId, initial, segmentBytes, cacheBytes, sync, onFailure }, (failure, log) => {
     if (log === undefined) {
       disk.close();
-      images.close();
+      snapshotDisk.close();
       fatal(failure as LogError);
       return;
     }
     const begin = (early: readonly ToConsensus[]) => {
-      forgetEnds(images);
-      thread = new ConsensusThread(log, images, early, successors);
+      forgetEnds(snapshotDisk);
+      thread = new ConsensusThread(log, snapshotDisk, early, successors);
     };
     const giveUp = (error: string) => {
       if (error !== '') fatal(new Error(error));
-      log.close(() => images.close());
+      log.close(() => snapshotDisk.close());
     };
-    finishFirstSnapshot(log, images);
+    finishFirstSnapshot(log, snapshotDisk);
     const { hasSaved, isSavedNewer: isNewer } = settings;
-    if (hasSaved) takeSaved({ port, log, images, membership: initial.membership, genesis, isNewer }, begin, giveUp);
+    if (hasSaved)
+      takeSaved({ port, log, snapshotDisk, membership: initial.membership, genesis, isNewer }, begin, giveUp);
     else begin([]);
   });
 }

@@ -22,7 +22,7 @@ const VERSION_SHIFT = 2 ** 28;
 export const PLACES_MAX = 4096;
 
 /** No connection has this number. */
-const NOBODY = 0;
+const NO_CONNECTION = 0;
 
 /** Identifies the log entry that the following batches belong to. */
 export interface Mark {
@@ -52,6 +52,6 @@ export function silence(bytes: Uint8Array, start: number, end: number): void {
   for (let at = start; at < end; at += view.getUint32(at + BATCH_SIZE, true)) {
     const flags = bytes[at + BATCH_FLAGS] as number;
     bytes[at + BATCH_FLAGS] = (flags | BATCH_SILENT) & ~BATCH_TRACK;
-    view.setUint32(at + BATCH_CONNECTION, NOBODY, true);
+    view.setUint32(at + BATCH_CONNECTION, NO_CONNECTION, true);
   }
 }

@@ -5,8 +5,17 @@
  *   payload   40 bytes cluster id | u64, u64 hash key | u32 shards | u32 databases
  *             u32 number of commands (commands/numbers.ts)
  */
-import type { Genesis } from './consensus.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_GENESIS } from './log-entry.js';
+
+export interface Genesis {
+  /** 40 hexadecimal digits. */
+  readonly clusterId: string;
+  readonly hashKey: readonly [bigint, bigint];
+  readonly shards: number;
+  readonly databases: number;
+  /** The number of shard commands when the log was created. */
+  readonly commands: number;
+}
 
 const ID = ENTRY_HEADER;
 const ID_BYTES = 40;

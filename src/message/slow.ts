@@ -1,7 +1,7 @@
 /**
  * Notes on slow commands. A shard sends them to the acceptor in reply records with exchange SLOW_NOTES.
  *
- *   record   header | f64 milliseconds since 1970 | f64 microseconds | u32 connection | u32 spare | the frame's beginning
+ *   record   header | f64 Unix milliseconds | f64 microseconds | u32 connection | u32 spare | the frame's beginning
  */
 import { REPLY_BYTES, REPLY_HEADER } from '../engine/layout/reply.js';
 import { beginNoteRecord } from './note-record.js';

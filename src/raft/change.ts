@@ -73,7 +73,7 @@ function keepsUp({ tick, options }: Core, { peers }: Leadership, node: NodeId): 
 }
 
 /** Terms that takeOver() skips, because the lost voters may have reached terms that this node never saw. */
-const TERMS_LEFT_OUT = 1000;
+const TERMS_SKIPPED = 1000;
 
 /**
  * Disaster recovery, outside Raft: an operator has declared the quorum lost for good. Appends a membership with this
@@ -85,7 +85,7 @@ export function takeOver(core: Core): boolean {
   const { voters, outgoing, learners, learnersNext, nominees = [] } = latest;
   if (leader !== '' || !isVoter(latest, id) || log.unstable.snapshot !== undefined) return false;
   const others = (ids: readonly NodeId[]) => [...new Set(ids)].filter((other) => other !== id).sort();
-  becomeFollower(core, core.term + TERMS_LEFT_OUT, '');
+  becomeFollower(core, core.term + TERMS_SKIPPED, '');
   core.votedFor = id;
   appendMembership(core, {
     ...latest,

@@ -19,7 +19,7 @@ export function campaign(core: Core): void {
  * Vote requests are sent only once the node's own vote is durable. Otherwise it could lose that state in a crash,
  * campaign again in the same term with a shorter log, and be elected by replies to its earlier requests.
  */
-export function campaignForReal(core: Core, isTransfer: boolean): void {
+export function startElection(core: Core, isTransfer: boolean): void {
   becomeCandidate(core);
   const { lastIndex, lastTerm } = core.log;
   sendToVoters(core, core.durable, { type: 'vote', term: core.term, lastIndex, lastTerm, isTransfer });
@@ -44,7 +44,7 @@ function countVote(core: Core, voter: NodeId, granted: boolean): void {
   const outcome: Outcome = tallyJoint(core.history.latest, core.votes, core.rules.majority);
   if (outcome === 'lost') becomeFollower(core, core.term, '');
   if (outcome !== 'won') return;
-  if (core.role === 'pre-candidate') campaignForReal(core, false);
+  if (core.role === 'pre-candidate') startElection(core, false);
   else becomeLeader(core);
 }
 

@@ -20,7 +20,7 @@ export class RaftLog {
   applied: number;
   /** The highest index handed to the state machine. */
   #applying: number;
-  readonly #underway = new Window();
+  readonly #inFlight = new Window();
   /** A received snapshot that is durable but not yet handed to the state machine. */
   #restored: SnapshotMeta | undefined = undefined;
 
@@ -145,10 +145,10 @@ export class RaftLog {
       this.#restored = undefined;
       this.#applying = snapshot.index;
     }
-    const entries = this.#applicable(maxBytes - this.#underway.bytes);
+    const entries = this.#applicable(maxBytes - this.#inFlight.bytes);
     if (snapshot === undefined && entries.length === 0) return undefined;
     this.#applying += entries.length;
-    this.#underway.add(this.#applying, bytesOf(entries));
+    this.#inFlight.add(this.#applying, bytesOf(entries));
     return { snapshot, entries };
   }
 
@@ -168,7 +168,7 @@ export class RaftLog {
   appliedTo(index: number): void {
     assert(index <= this.#applying, `entry ${index} was not handed to the state machine`);
     this.applied = Math.max(this.applied, index);
-    this.#underway.release(index);
+    this.#inFlight.release(index);
   }
 }
 

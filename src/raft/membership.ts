@@ -57,7 +57,7 @@ export function changeMembership(
   const next = { voters: sorted(voters), outgoing: [], learners: sorted(learners), learnersNext: [], autoLeave: false };
   const addresses = { ...membership.addresses };
   for (const { node, address } of changes) if (address !== undefined) addresses[node] = address;
-  if (next.voters.join() === membership.voters.join()) return withRest(next, sorted(nominees), addresses);
+  if (next.voters.join() === membership.voters.join()) return withOptionalFields(next, sorted(nominees), addresses);
   const outgoing = membership.voters;
   const joint = {
     voters: next.voters,
@@ -66,7 +66,7 @@ export function changeMembership(
     learnersNext: next.learners.filter((id) => outgoing.includes(id)),
     autoLeave,
   };
-  return withRest(joint, sorted(nominees), addresses);
+  return withOptionalFields(joint, sorted(nominees), addresses);
 }
 
 function change({ voters, learners, nominees }: Draft, type: MembershipChange['type'], node: NodeId): boolean {
@@ -98,11 +98,11 @@ function change({ voters, learners, nominees }: Draft, type: MembershipChange['t
 export function leaveJoint({ voters, learners, learnersNext, nominees = [], addresses = {} }: Membership): Membership {
   const all = sorted([...learners, ...learnersNext]);
   const next = { voters, outgoing: [], learners: all, learnersNext: [], autoLeave: false };
-  return withRest(next, nominees, addresses);
+  return withOptionalFields(next, nominees, addresses);
 }
 
 /** Adds the optional fields, unless they would be empty. */
-function withRest(
+function withOptionalFields(
   membership: Membership,
   nominees: readonly NodeId[],
   addresses: Readonly<Record<NodeId, string>>,

@@ -34,8 +34,8 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
   if (couldSend && isHeld) leadership.isLearnerHeld = true;
   const hasEntries = couldSend && !isHeld;
   const isAwaited = peer.sentCommit < peer.awaitsCommit;
-  const isCommitNews = !isProbe && isAwaited && peer.sentCommit < Math.min(log.committed, peer.next - 1);
-  if (!hasEntries && !peer.isAppendDue && !isCommitNews) return false;
+  const isCommitDue = !isProbe && isAwaited && peer.sentCommit < Math.min(log.committed, peer.next - 1);
+  if (!hasEntries && !peer.isAppendDue && !isCommitDue) return false;
   const prevIndex = peer.next - 1;
   const prevTerm = log.term(prevIndex);
   if (prevTerm < 0 || peer.next < log.firstIndex) {
@@ -67,10 +67,10 @@ export function handleAppendReply(core: Core, leadership: Leadership, message: A
     retryAppend(core, peer, message);
     return;
   }
-  const isNews = peer.accept(message.index);
+  const hasAdvanced = peer.accept(message.index);
   if (peer.state === 'probe') peer.becomeReplicate();
   else if (peer.state === 'snapshot' && peer.match >= (peer.snapshot?.index ?? 0)) peer.becomeProbe();
-  if (!isNews) return;
+  if (!hasAdvanced) return;
   peer.noteRound(core.tick, core.log.lastIndex, core.options.electionTicks);
   maybeCommit(core, leadership);
 }

@@ -1,12 +1,12 @@
 /** Handles an incoming message: compares terms (section 3.3), then dispatches by type. */
 import type { Core } from './core.js';
 import {
-  campaignForReal,
   handlePreVote,
   handlePreVoteReply,
   handleVote,
   handleVoteReply,
   isLeaderProtected,
+  startElection,
 } from './election.js';
 import { followLeader, handleAppend, handleHeartbeat } from './follow.js';
 import type { Message } from './message.js';
@@ -18,7 +18,7 @@ import { beginTransfer, maybeHandOver } from './transfer.js';
 
 export function step(core: Core, message: Message): void {
   if (message.term < core.term) {
-    answerLate(core, message);
+    answerStale(core, message);
     return;
   }
   if (message.term > core.term && !admitLaterTerm(core, message)) return;
@@ -48,7 +48,7 @@ export function step(core: Core, message: Message): void {
       handleSnapshotChunk(core, message);
       break;
     case 'timeout-now':
-      if (core.role !== 'leader' && core.isPromotable) campaignForReal(core, true);
+      if (core.role !== 'leader' && core.isPromotable) startElection(core, true);
       break;
     case 'transfer':
       beginTransfer(core, message.target);
@@ -100,7 +100,7 @@ function admitLaterTerm(core: Core, message: Message): boolean {
  * Reports the current term to a stale leader or candidate. Otherwise a node whose term is ahead of its leader's would
  * be stuck: it rejects that leader's entries, and wins no votes while the others follow that leader.
  */
-function answerLate(core: Core, { type, from: to }: Message): void {
+function answerStale(core: Core, { type, from: to }: Message): void {
   const { id: from, term } = core;
   if (type === 'append' || type === 'heartbeat' || type === 'snapshot') {
     core.messages.push({ type: 'heartbeat-reply', from, to, term, tick: 0, round: 0 });

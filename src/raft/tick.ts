@@ -4,7 +4,7 @@ import { campaign } from './election.js';
 import { hasQuorumContact } from './lease.js';
 import { expireReads } from './read.js';
 import { becomeFollower } from './role.js';
-import { maybeGiveUpTransfer } from './transfer.js';
+import { maybeAbortTransfer } from './transfer.js';
 
 export function tick(core: Core): void {
   core.tick++;
@@ -25,7 +25,7 @@ function tickLeader(core: Core, leadership: Leadership): void {
     leadership.heartbeatElapsed = 0;
     leadership.isHeartbeatDue = true;
   }
-  maybeGiveUpTransfer(core, leadership);
+  maybeAbortTransfer(core, leadership);
   if (!hasQuorumContact(core, leadership)) becomeFollower(core, core.term, '');
 }
 

@@ -29,7 +29,7 @@ export function handOver(core: Core, leadership: Leadership, { id: to }: Progres
 }
 
 /** Aborts a transfer after an election timeout: the target is presumably down or partitioned. */
-export function maybeGiveUpTransfer(core: Core, leadership: Leadership): void {
+export function maybeAbortTransfer(core: Core, leadership: Leadership): void {
   const { transfer } = leadership;
   if (transfer === undefined || core.tick - transfer.tick < core.options.electionTicks) return;
   leadership.transfer = undefined;

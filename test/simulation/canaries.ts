@@ -20,7 +20,7 @@ export type CanaryName =
 export interface Breach {
   readonly rules?: Partial<Rules>;
   /** Votes and acknowledgements are sent before the sync. */
-  readonly isHasty?: boolean;
+  readonly acksBeforeSync?: boolean;
   /** A crash loses the latest entries even though they were synced. */
   readonly losesSynced?: boolean;
   /** A node that believes it is the leader serves reads without a lease. */
@@ -30,7 +30,7 @@ export interface Breach {
   /** A snapshot's data is older than its index. */
   readonly savesEarly?: boolean;
   /** A snapshot's third chunk is sent in place of its second. */
-  readonly skipsPiece?: boolean;
+  readonly skipsChunk?: boolean;
   /** A node that has lost its disk rejoins without readmission. */
   readonly forgetsLoss?: boolean;
 }
@@ -47,12 +47,12 @@ export const CANARIES: Readonly<Record<CanaryName, Canary>> = {
   'half-is-a-majority': { plan: 'all', voters: 3, rules: { majority: (voters) => voters >> 1 } },
   'count-old-terms': { plan: 'all', voters: 3, rules: { mayCount: () => true } },
   'own-disk-unsynced': { plan: 'assaults', voters: 3, rules: { ownMatch: (_, last) => last } },
-  'acknowledge-before-sync': { plan: 'assaults', voters: 3, isHasty: true },
+  'acknowledge-before-sync': { plan: 'assaults', voters: 3, acksBeforeSync: true },
   'disk-that-lies': { plan: 'all', voters: 3, losesSynced: true },
   'read-without-lease': { plan: 'all', voters: 3, readsAnyway: true },
   'lease-across-a-stall': { plan: 'naps', voters: 3, trustsClock: true },
   'snapshot-lacks-an-entry': { plan: 'all', voters: 3, savesEarly: true },
-  'snapshot-lacks-a-piece': { plan: 'all', voters: 3, skipsPiece: true },
+  'snapshot-lacks-a-piece': { plan: 'all', voters: 3, skipsChunk: true },
   'empty-disk-votes': { plan: 'losses', voters: 3, forgetsLoss: true },
 };
 

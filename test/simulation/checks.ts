@@ -3,7 +3,7 @@ import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js
 import type { StorageAppend } from '../../src/raft/ready.js';
 import type { RaftStatus } from '../../src/raft/status.js';
 import { must } from './failure.js';
-import type { LogSnapshot } from './snapshot.js';
+import type { StoredLog } from './stored-log.js';
 
 /** An upper bound on terms, for packing an index and a term into one number. */
 const TERMS = 2 ** 20;
@@ -40,14 +40,14 @@ export class SafetyChecks {
     return this.#committed.length - 1;
   }
 
-  onStart(id: NodeId, image: LogSnapshot): void {
-    const first = image.firstIndex - 1;
+  onStart(id: NodeId, stored: StoredLog): void {
+    const first = stored.firstIndex - 1;
     const terms: number[] = [];
-    for (let index = first; index <= image.lastIndex; index++) terms.push(image.term(index));
+    for (let index = first; index <= stored.lastIndex; index++) terms.push(stored.term(index));
     this.#shadows.set(id, { first, terms });
-    this.#commits.set(id, image.snapshot.index);
+    this.#commits.set(id, stored.snapshot.index);
     // A crash may lose a term that was never persisted.
-    this.#terms.set(id, image.hardState.term);
+    this.#terms.set(id, stored.hardState.term);
   }
 
   /** Leader append-only, and log matching: an entry's index and term determine its data and the previous term. */

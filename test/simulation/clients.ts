@@ -9,7 +9,7 @@ import { encodeCommand } from './machine.js';
 const CLIENTS = 6;
 const KEYS = ['a', 'b', 'c'];
 /** A client's timeout in milliseconds. */
-const PATIENCE = 300;
+const TIMEOUT_MS = 300;
 const PAUSE = 20;
 
 export type Recorded = Operation<RegisterInput, RegisterOutput>;
@@ -73,7 +73,7 @@ export class Clients {
   /** Calls either `onAnswer` or, after the timeout, `onSilence`, exactly once. */
   #once<T>(onAnswer: (answer: T) => void, onSilence: () => void): (answer: T) => void {
     let isOver = false;
-    this.#cluster.timeline.after(PATIENCE, () => {
+    this.#cluster.timeline.after(TIMEOUT_MS, () => {
       if (isOver) return;
       isOver = true;
       onSilence();

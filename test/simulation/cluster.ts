@@ -8,7 +8,7 @@ import { Host, type World } from './host.js';
 import { Machine } from './machine.js';
 import { Network, type Packet } from './network.js';
 import type { SimulationOptions } from './options.js';
-import { LogSnapshot } from './snapshot.js';
+import { StoredLog } from './stored-log.js';
 import { Timeline } from './timeline.js';
 
 /** Machines that may join the initial voters. */
@@ -46,7 +46,7 @@ export class Cluster {
     const members = { ...NO_MEMBERS, voters: ids.slice(0, voters) };
     this.hosts = ids.map((id, i) => {
       const membership = i < voters ? members : NO_MEMBERS;
-      return new Host(id, world, () => new LogSnapshot({ index: 0, term: 0, membership }, new Machine().save()));
+      return new Host(id, world, () => new StoredLog({ index: 0, term: 0, membership }, new Machine().save()));
     });
     for (const host of this.hosts) host.start();
   }

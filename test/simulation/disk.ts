@@ -5,40 +5,40 @@
 import type { SnapshotMeta } from '../../src/raft/entry.js';
 import type { StorageAppend } from '../../src/raft/ready.js';
 import type { Random } from '../support/random.js';
-import { type LogSnapshot, recordsOf } from './snapshot.js';
+import { recordsOf, type StoredLog } from './stored-log.js';
 import type { Timeline } from './timeline.js';
 
 export class Disk {
-  image: LogSnapshot;
+  stored: StoredLog;
   /** Maximum sync latency in milliseconds. */
   slowness = 2;
   #pending: { readonly append: StorageAppend; readonly snapshot: Uint8Array | undefined }[] = [];
   /** Incremented on each crash, which cancels the appends in flight. */
-  #life = 0;
+  #generation = 0;
   #busyUntil = 0;
   /** The snapshot that is being received. */
   #receiving: { readonly meta: SnapshotMeta; readonly pieces: Uint8Array[] } | undefined = undefined;
   readonly #timeline: Timeline;
   readonly #random: Random;
 
-  constructor(timeline: Timeline, random: Random, image: LogSnapshot) {
+  constructor(timeline: Timeline, random: Random, stored: StoredLog) {
     this.#timeline = timeline;
     this.#random = random;
-    this.image = image;
+    this.stored = stored;
   }
 
   append(append: StorageAppend, onDurable: () => void): void {
     this.#receive(append);
     const snapshot = append.snapshot === undefined ? undefined : this.#received();
     this.#pending.push({ append, snapshot });
-    const life = this.#life;
+    const generation = this.#generation;
     const start = Math.max(this.#busyUntil, this.#timeline.now);
     const cost = append.mustSync ? 0.1 + this.#random.below(1000) * 0.001 * this.slowness : 0.05;
     this.#busyUntil = start + cost;
     this.#timeline.after(this.#busyUntil - this.#timeline.now, () => {
-      if (life !== this.#life) return;
+      if (generation !== this.#generation) return;
       this.#pending.shift();
-      this.image.write(append, snapshot);
+      this.stored.write(append, snapshot);
       onDurable();
     });
   }
@@ -55,13 +55,13 @@ export class Disk {
   }
 
   crash(): void {
-    this.#life++;
+    this.#generation++;
     this.#busyUntil = 0;
     this.#receiving = undefined;
     const records = this.#pending.reduce((sum, { append }) => sum + recordsOf(append), 0);
     let left = this.#random.below(records + 1);
     for (const { append, snapshot } of this.#pending) {
-      this.image.write(append, snapshot, left);
+      this.stored.write(append, snapshot, left);
       left = Math.max(0, left - recordsOf(append));
     }
     this.#pending = [];

@@ -13,8 +13,8 @@ import type { SafetyChecks } from './checks.js';
 import { Clock, TICK_MS } from './clock.js';
 import { Disk } from './disk.js';
 import { Machine } from './machine.js';
-import { Newcomer, type Note } from './newcomer.js';
-import type { LogSnapshot } from './snapshot.js';
+import { type ControlPacket, Newcomer } from './newcomer.js';
+import type { StoredLog } from './stored-log.js';
 import type { Timeline } from './timeline.js';
 
 /** A tick that is late by more than this many ticks counts as a stall. */
@@ -33,7 +33,7 @@ export interface World {
   readonly maxMessageBytes: number;
   /** Disks can be lost, so nodes run the readmission protocol. */
   readonly hasLosses: boolean;
-  send(message: Message | Note): void;
+  send(message: Message | ControlPacket): void;
 }
 
 type Action = (node: RaftNode) => void;
@@ -49,9 +49,9 @@ export class Host {
   /** Undefined while it is down. */
   node: RaftNode | undefined = undefined;
   readonly #world: World;
-  readonly #emptyLog: () => LogSnapshot;
+  readonly #emptyLog: () => StoredLog;
   #newcomer: Newcomer | undefined = undefined;
-  #life = 0;
+  #generation = 0;
   #nextTick = 0;
   /** Events queued while the process is stalled; undefined while it runs. */
   #backlog: { readonly own: Action[]; readonly foreign: Action[] } | undefined = undefined;
@@ -61,12 +61,12 @@ export class Host {
   #before: Uint8Array = new Uint8Array(0);
   /** Snapshots installed, chunks sent, and chunks resent. */
   readonly counts = { installs: 0, pieces: 0, repeats: 0 };
-  #lastPiece = '';
+  #lastChunk = '';
   #writes: Map<number, { readonly term: number; readonly onOutcome: OnOutcome }[]> = new Map();
   #reads: Map<number, (index: number) => void> = new Map();
   #waiting: { readonly index: number; readonly read: () => void }[] = [];
 
-  constructor(id: NodeId, world: World, emptyLog: () => LogSnapshot) {
+  constructor(id: NodeId, world: World, emptyLog: () => StoredLog) {
     this.id = id;
     this.#world = world;
     this.clock = new Clock(world.timeline);
@@ -76,18 +76,18 @@ export class Host {
 
   start(): void {
     const { random, checks, canary, maxMessageBytes } = this.#world;
-    const { image } = this.disk;
-    const { hardState, snapshot } = image;
+    const { stored } = this.disk;
+    const { hardState, snapshot } = stored;
     this.machine = new Machine();
-    this.machine.restore(snapshot.index, image.snapshotData);
+    this.machine.restore(snapshot.index, stored.snapshotData);
     this.#snapshotAt = snapshot.index;
-    checks.onStart(this.id, image);
+    checks.onStart(this.id, stored);
     this.node = new RaftNode({
       ...RAFT_DEFAULTS,
       ...LIMITS,
       maxMessageBytes,
       id: this.id,
-      log: image,
+      log: stored,
       hardState,
       applied: snapshot.index,
       random: () => random.below(1000) / 1000,
@@ -109,10 +109,10 @@ export class Host {
 
   crash(): void {
     this.node = undefined;
-    this.#life++;
+    this.#generation++;
     this.#backlog = undefined;
     this.disk.crash();
-    if (this.#world.canary.losesSynced) this.disk.image.lose(3);
+    if (this.#world.canary.losesSynced) this.disk.stored.lose(3);
     const writes = [...this.#writes.values()].flat();
     this.#writes = new Map();
     this.#reads = new Map();
@@ -123,7 +123,7 @@ export class Host {
   /** Crashes the node and wipes its disk. */
   lose(): void {
     this.crash();
-    this.disk.image = this.#emptyLog();
+    this.disk.stored = this.#emptyLog();
   }
 
   /** The node is waiting for bootstrap or readmission. */
@@ -132,7 +132,7 @@ export class Host {
   }
 
   /** Delivers a packet. */
-  take(packet: Message | Note, isLost: () => boolean): void {
+  take(packet: Message | ControlPacket, isLost: () => boolean): void {
     this.run((node) => {
       if (isLost()) return;
       if (packet.type === 'note') this.#newcomer?.take(packet);
@@ -171,9 +171,9 @@ export class Host {
   }
 
   #planTick(): void {
-    const life = this.#life;
+    const generation = this.#generation;
     this.#world.timeline.after(this.clock.until(this.#nextTick), () => {
-      if (life !== this.#life) return;
+      if (generation !== this.#generation) return;
       this.run(() => this.#planTick());
     });
   }
@@ -211,11 +211,11 @@ export class Host {
 
   #append(append: StorageAppend): void {
     const { sequence, messages } = append;
-    const { isHasty } = this.#world.canary;
-    if (isHasty) for (const message of messages) this.#world.send(message);
+    const { acksBeforeSync } = this.#world.canary;
+    if (acksBeforeSync) for (const message of messages) this.#world.send(message);
     this.disk.append(append, () => {
       this.run((node) => {
-        if (!isHasty) for (const message of messages) this.#world.send(message);
+        if (!acksBeforeSync) for (const message of messages) this.#world.send(message);
         node.advance({ type: 'appended', sequence });
       }, false);
     });
@@ -223,11 +223,11 @@ export class Host {
 
   #apply(apply: StorageApply): void {
     const { timeline, random } = this.#world;
-    const life = this.#life;
+    const generation = this.#generation;
     const start = Math.max(this.#applyBusyUntil, timeline.now);
     this.#applyBusyUntil = start + random.below(10) * 0.1;
     timeline.after(this.#applyBusyUntil - timeline.now, () => {
-      if (life !== this.#life) return;
+      if (generation !== this.#generation) return;
       this.run((node) => {
         this.#change(apply);
         const index = apply.entries.at(-1)?.index ?? apply.snapshot?.index ?? 0;
@@ -240,7 +240,7 @@ export class Host {
 
   #change({ snapshot, entries }: StorageApply): void {
     if (snapshot !== undefined) {
-      this.machine.restore(snapshot.index, this.disk.image.snapshotData);
+      this.machine.restore(snapshot.index, this.disk.stored.snapshotData);
       this.#snapshotAt = snapshot.index;
       this.counts.installs++;
       for (const index of this.#writes.keys()) if (index <= snapshot.index) this.#answer(index, () => undefined);
@@ -266,18 +266,18 @@ export class Host {
     if (applied < this.#snapshotAt + SNAPSHOT_EVERY) return;
     this.#snapshotAt = applied;
     const data = this.#world.canary.savesEarly ? this.#before : this.machine.save();
-    this.disk.image.compact(node.snapshotMeta(applied), data, this.#world.random.below(20));
+    this.disk.stored.compact(node.snapshotMeta(applied), data, this.#world.random.below(20));
   }
 
   #sendChunk({ to, term, meta, offset }: ChunkRequest): void {
-    const { snapshot, snapshotData } = this.disk.image;
+    const { snapshot, snapshotData } = this.disk.stored;
     if (snapshot.index !== meta.index) return;
-    const from = offset === CHUNK_BYTES && this.#world.canary.skipsPiece ? 2 * CHUNK_BYTES : offset;
+    const from = offset === CHUNK_BYTES && this.#world.canary.skipsChunk ? 2 * CHUNK_BYTES : offset;
     const data = snapshotData.slice(from, from + CHUNK_BYTES);
-    const piece = `${to} ${meta.index} ${offset}`;
+    const chunkKey = `${to} ${meta.index} ${offset}`;
     this.counts.pieces++;
-    if (piece === this.#lastPiece) this.counts.repeats++;
-    this.#lastPiece = piece;
+    if (chunkKey === this.#lastChunk) this.counts.repeats++;
+    this.#lastChunk = chunkKey;
     const isLast = offset + CHUNK_BYTES >= snapshotData.byteLength;
     const chunk: SnapshotChunk = { type: 'snapshot', from: this.id, to, term, meta, offset, data, isLast };
     this.#world.send(chunk);

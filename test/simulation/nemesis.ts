@@ -4,7 +4,7 @@ import type { MembershipChange } from '../../src/raft/membership.js';
 import { DRIFT_MAX, TICK_MS } from './clock.js';
 import type { Cluster } from './cluster.js';
 import type { Host } from './host.js';
-import { FAIR } from './network.js';
+import { RELIABLE } from './network.js';
 import type { Plan } from './options.js';
 
 /** Maximum milliseconds between faults. */
@@ -26,7 +26,7 @@ export class Nemesis {
     this.#isOver = true;
     const { network, hosts } = this.#cluster;
     network.heal();
-    network.weather = { ...FAIR };
+    network.conditions = { ...RELIABLE };
     for (const host of hosts) {
       host.disk.slowness = 2;
       host.resume();
@@ -56,7 +56,7 @@ export class Nemesis {
     () => this.#strand(this.#cluster.leader),
     () => this.#cluster.network.heal(),
     () => this.#cluster.network.heal(),
-    () => this.#changeWeather(),
+    () => this.#changeConditions(),
     () => this.#changeDisk(),
     () => this.#failDisk(this.#cluster.leader),
     () => this.#stall(this.#any),
@@ -84,7 +84,7 @@ export class Nemesis {
     () => this.#stall(this.#cluster.leader),
     () => this.#stall(this.#any),
     () => this.#changeClock(),
-    () => this.#changeWeather(),
+    () => this.#changeConditions(),
   ];
 
   /** Disks are lost, one at a time, amid other faults. */
@@ -100,7 +100,7 @@ export class Nemesis {
     () => this.#strand(this.#cluster.leader),
     () => this.#cluster.network.heal(),
     () => this.#cluster.network.heal(),
-    () => this.#changeWeather(),
+    () => this.#changeConditions(),
     () => this.#stall(this.#any),
     () => this.#transfer(),
   ];
@@ -123,7 +123,7 @@ export class Nemesis {
     const status = leader?.node?.status;
     const isWhole = status?.isMembershipCommitted === true && status.membership.outgoing.length === 0;
     if (!isWhole || !leader?.node?.hasCommittedInTerm || voters.length < this.#cluster.size) return;
-    if (voters.some(({ isBlank, disk }) => isBlank || disk.image.lastIndex === 0)) return;
+    if (voters.some(({ isBlank, disk }) => isBlank || disk.stored.lastIndex === 0)) return;
     const host = random.pick(voters);
     host.lose();
     network.disconnect(host.id);
@@ -185,9 +185,9 @@ export class Nemesis {
     for (let cuts = random.between(1, 4); cuts > 0; cuts--) network.cut(random.pick(ids), random.pick(ids));
   }
 
-  #changeWeather(): void {
+  #changeConditions(): void {
     const { random, network } = this.#cluster;
-    network.weather = {
+    network.conditions = {
       loss: random.chance(0.5) ? 0 : random.below(30) / 100,
       duplication: random.below(20) / 100,
       detour: random.below(20) / 100,

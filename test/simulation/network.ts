@@ -2,10 +2,10 @@
 import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { Random } from '../support/random.js';
-import type { Note } from './newcomer.js';
+import type { ControlPacket } from './newcomer.js';
 import type { Timeline } from './timeline.js';
 
-export interface Weather {
+export interface Conditions {
   /** Probabilities for each message. */
   loss: number;
   duplication: number;
@@ -17,12 +17,12 @@ export interface Weather {
 }
 
 /** A Raft message or a control frame. */
-export type Packet = Message | Note;
+export type Packet = Message | ControlPacket;
 
-export const FAIR: Readonly<Weather> = { loss: 0, duplication: 0, detour: 0, delay: 2, detourDelay: 0 };
+export const RELIABLE: Readonly<Conditions> = { loss: 0, duplication: 0, detour: 0, delay: 2, detourDelay: 0 };
 
 export class Network {
-  weather: Weather = { ...FAIR };
+  conditions: Conditions = { ...RELIABLE };
   readonly #cut: Set<string> = new Set();
   /** How often the connections of a node have broken. */
   readonly #breaks: Map<NodeId, number> = new Map();
@@ -37,14 +37,14 @@ export class Network {
   }
 
   send(message: Packet): void {
-    const { loss, duplication } = this.weather;
+    const { loss, duplication } = this.conditions;
     if (this.isCut(message.from, message.to) || this.#random.chance(loss)) return;
     this.#carry(message);
     if (this.#random.chance(duplication)) this.#carry(message);
   }
 
   #carry(message: Packet): void {
-    const { detour, delay, detourDelay } = this.weather;
+    const { detour, delay, detourDelay } = this.conditions;
     const most = this.#random.chance(detour) ? detourDelay : delay;
     const breaks = this.#breaksOf(message);
     // A stalled node reads the message later, unless the connection has broken by then.

@@ -10,10 +10,10 @@ import type { Message } from '../../src/raft/message.js';
 import type { RaftNode } from '../../src/raft/node.js';
 
 /** Simulated ticks are this many times shorter than a server's, so timeouts are scaled too. */
-const HASTE = 5;
+const TIME_SCALE = 5;
 
 /** A control frame. */
-export interface Note {
+export interface ControlPacket {
   readonly type: 'note';
   readonly from: NodeId;
   readonly to: NodeId;
@@ -23,7 +23,7 @@ export interface Note {
 export interface NewcomerParts {
   readonly id: NodeId;
   readonly raft: RaftNode;
-  readonly send: (note: Note) => void;
+  readonly send: (note: ControlPacket) => void;
   /** Milliseconds of the node's clock. */
   readonly clock: () => number;
   readonly firstNumber: number;
@@ -38,7 +38,7 @@ export class Newcomer {
   readonly #raft: RaftNode;
 
   constructor({ id, raft, send, clock, firstNumber }: NewcomerParts) {
-    const monotonic = () => clock() * HASTE;
+    const monotonic = () => clock() * TIME_SCALE;
     const control = (to: NodeId, value: ControlValue): boolean => {
       send({ type: 'note', from: id, to, value });
       return true;
@@ -60,7 +60,7 @@ export class Newcomer {
       isConnected: () => false,
       log: () => {},
       hadData: false,
-      returned: () => {},
+      readmitted: () => {},
     });
   }
 
@@ -75,7 +75,7 @@ export class Newcomer {
     return !this.#blank.isOn && !this.#blank.isOutdated(message);
   }
 
-  take({ from, value }: Note): void {
+  take({ from, value }: ControlPacket): void {
     this.#calls.take(from, value);
   }
 

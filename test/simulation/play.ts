@@ -10,7 +10,7 @@ import type { SimulationOptions } from './options.js';
 
 /** Limits in virtual milliseconds, for the fault period and for convergence. */
 const FAULTS_MAX = 60_000;
-const PEACE_MAX = 10_000;
+const CONVERGENCE_MAX = 10_000;
 /** Limit on the checker's search. A key usually takes a few thousand states, but millions once in a thousand runs. */
 const CHECK_MAX = 300_000;
 
@@ -68,7 +68,7 @@ function sum({ hosts }: Cluster, of: (counts: Host['counts']) => number): number
 /** Checks that a leader emerges, all voters reach the same state, and no committed entry is missing. */
 function converge(cluster: Cluster): void {
   const { timeline, checks } = cluster;
-  const end = timeline.now + PEACE_MAX;
+  const end = timeline.now + CONVERGENCE_MAX;
   let agreed = false;
   while (!agreed && timeline.now < end) {
     timeline.step();
@@ -98,7 +98,7 @@ function isAgreed(cluster: Cluster): boolean {
 
 function describe({ hosts }: Cluster): string[] {
   return hosts.map(({ id, node, disk }) => {
-    if (node === undefined) return `  ${id} is down; its log ends at ${disk.image.lastIndex}`;
+    if (node === undefined) return `  ${id} is down; its log ends at ${disk.stored.lastIndex}`;
     const { role, term, commit, lastIndex, applied, membership } = node.status;
     const { voters, outgoing, learners } = membership;
     const log = `log to ${lastIndex}, committed ${commit}, applied ${applied}`;

@@ -54,7 +54,7 @@ export class Applier {
   /** A local client or the acceptor is waiting for an entry of the current step. */
   #isAwaited = false;
   /** Set on an idle follower: other nodes' writes wake the shards only once per tick. */
-  mayWait = false;
+  mayDelayWake = false;
   #isHeld = false;
   /** The latest entry's time. Never decreases. */
   timeMs = 0;
@@ -123,20 +123,20 @@ export class Applier {
   /** Dispatches as many entries as possible. */
   step(): void {
     const before = this.index;
-    while (this.#head < this.#queue.length && this.#mayGoOn()) {
+    while (this.#head < this.#queue.length && this.#mayContinue()) {
       this.#apply(this.#queue[this.#head++] as Entry);
     }
     if (this.#head * 2 >= this.#queue.length) {
       this.#queue.splice(0, this.#head);
       this.#head = 0;
     }
-    for (const shard of this.#options.shards) shard.publish(!this.mayWait || this.#isAwaited);
+    for (const shard of this.#options.shards) shard.publish(!this.mayDelayWake || this.#isAwaited);
     this.#isAwaited = false;
     if (this.#localIndex !== 0 && !this.#isLocalBegun) this.#maybeBeginLocal();
     if (this.index !== before) this.#options.applied(this.index);
   }
 
-  #mayGoOn(): boolean {
+  #mayContinue(): boolean {
     return this.#localIndex === 0 && !this.#isHeld && this.budget > 0 && !this.#areShardsFull();
   }
 
@@ -187,13 +187,13 @@ export class Applier {
       this.#local = { type: 'local', index, data: data.slice(), isOwn };
       return;
     }
-    if (head.kind === LOG_BATCHES) this.#hand(index, data, isOwn);
+    if (head.kind === LOG_BATCHES) this.#dispatch(index, data, isOwn);
     this.index = index;
   }
 
   #local: LocalNext | undefined;
 
-  #hand(index: number, data: Uint8Array, isOwn: boolean): void {
+  #dispatch(index: number, data: Uint8Array, isOwn: boolean): void {
     for (const { shard, start, end } of readSections(data)) {
       const commits = this.#options.shards[shard];
       if (commits === undefined) throw new Error(`entry ${index} of the log is for shard ${shard}, which is not there`);

@@ -17,26 +17,26 @@ import type { Engine } from '../../wasm/engine.js';
 const IN_RING_MAX = 1024 * 1024;
 
 /** Above this many unfinished bytes the shard is woken even if no client is waiting, so that it keeps up. */
-const UNSEEN_MAX = 64 * 1024;
+const UNFINISHED_MAX = 64 * 1024;
 
 /** A block of this thread's memory that is freed once the shard has passed `position`. */
 interface Lent {
   readonly position: number;
-  readonly room: number;
-  readonly roomBytes: number;
+  readonly block: number;
+  readonly blockBytes: number;
 }
 
 /** A record in the backlog, and the address of the block that it refers to (0 if none). */
 interface Waiting {
   readonly bytes: Uint8Array;
-  readonly room: number;
-  readonly roomBytes: number;
+  readonly block: number;
+  readonly blockBytes: number;
 }
 
 export class ShardCommits {
   readonly shard: number;
   readonly #memoryNumber: number;
-  readonly #rooms: Engine;
+  readonly #allocator: Engine;
   #ring!: RingProducer;
   #view!: DataView;
   #bytes!: Uint8Array;
@@ -48,17 +48,17 @@ export class ShardCommits {
   readonly #backlog: Waiting[] = [];
   #backlogBytes = 0;
   readonly #lent: Lent[] = [];
-  #roomBytes = 0;
+  #blockBytes = 0;
   /** Records have been published without waking the shard. */
-  #isNews = false;
+  #needsWake = false;
 
   /**
    * `allocator` is the engine over this thread's memory, which shards know as `memoryNumber`. `runner` is the doorbell
    * of the thread that runs short batches while the shard is idle.
    */
-  constructor(shard: number, memory: WebAssembly.Memory, rooms: Engine, memoryNumber: number, runner?: Doorbell) {
+  constructor(shard: number, memory: WebAssembly.Memory, allocator: Engine, memoryNumber: number, runner?: Doorbell) {
     this.shard = shard;
-    this.#rooms = rooms;
+    this.#allocator = allocator;
     this.#memoryNumber = memoryNumber;
     this.#runner = runner;
     this.use(memory);
@@ -87,7 +87,7 @@ export class ShardCommits {
   }
 
   /** Bytes in the ring that the shard has not finished. */
-  get #unseenBytes(): number {
+  get #unfinishedBytes(): number {
     return (this.#ring.position - this.#done.get()) | 0;
   }
 
@@ -97,7 +97,7 @@ export class ShardCommits {
 
   /** Bytes in the backlog, plus large batches that the shard has not finished. */
   get waitingBytes(): number {
-    return this.#backlogBytes + this.#roomBytes;
+    return this.#backlogBytes + this.#blockBytes;
   }
 
   get #mayPut(): boolean {
@@ -119,7 +119,7 @@ export class ShardCommits {
     }
     const bytes = new Uint8Array(MARK_SIZE);
     writeMark(new DataView(bytes.buffer), 0, mark);
-    this.#wait({ bytes, room: 0, roomBytes: 0 });
+    this.#wait({ bytes, block: 0, blockBytes: 0 });
   }
 
   /** Queues the batches between byte offsets `start` and `end` of an entry. Silent batches produce no replies. */
@@ -132,7 +132,7 @@ export class ShardCommits {
     if (at < 0) {
       const copy = data.slice(start, end);
       if (isSilent) silence(copy, 0, copy.byteLength);
-      this.#wait({ bytes: copy, room: 0, roomBytes: 0 });
+      this.#wait({ bytes: copy, block: 0, blockBytes: 0 });
       return;
     }
     this.#bytes.set(data.subarray(start, end), at);
@@ -153,9 +153,9 @@ export class ShardCommits {
   /** Copies a large batch's only frame into this thread's memory and queues a reference to it. */
   #pushRemote(data: Uint8Array, at: number, size: number, isSilent: boolean): void {
     const bytes = size - BATCH_HEADER;
-    const room = this.#rooms.exports.takeRoom(bytes) >>> 0;
-    if (room === 0) throw new Error(`there is no memory for an entry of ${bytes} bytes`);
-    this.#rooms.bytes.set(data.subarray(at + BATCH_HEADER, at + size), room);
+    const block = this.#allocator.exports.takeRoom(bytes) >>> 0;
+    if (block === 0) throw new Error(`there is no memory for an entry of ${bytes} bytes`);
+    this.#allocator.bytes.set(data.subarray(at + BATCH_HEADER, at + size), block);
     const batch = new Uint8Array(BATCH_HEADER + FRAME_HEADER);
     batch.set(data.subarray(at, at + BATCH_HEADER));
     const view = new DataView(batch.buffer);
@@ -163,19 +163,19 @@ export class ShardCommits {
     batch[BATCH_FLAGS] = (batch[BATCH_FLAGS] as number) | BATCH_REMOTE;
     if (isSilent) silence(batch, 0, batch.byteLength);
     view.setUint32(BATCH_HEADER, this.#memoryNumber, true);
-    view.setUint32(BATCH_HEADER + 4, room, true);
+    view.setUint32(BATCH_HEADER + 4, block, true);
     view.setUint32(BATCH_HEADER + 8, bytes, true);
-    this.#roomBytes += bytes;
-    const waiting = { bytes: batch, room, roomBytes: bytes };
+    this.#blockBytes += bytes;
+    const waiting = { bytes: batch, block, blockBytes: bytes };
     if (!this.#mayPut || !this.#put(waiting)) this.#wait(waiting);
   }
 
-  #put({ bytes, room, roomBytes }: Waiting): boolean {
+  #put({ bytes, block, blockBytes }: Waiting): boolean {
     const at = this.#ring.claim(bytes.byteLength);
     if (at < 0) return false;
     this.#bytes.set(bytes, at);
     this.#ring.commit(bytes.byteLength);
-    if (room !== 0) this.#lent.push({ position: this.#ring.position, room, roomBytes });
+    if (block !== 0) this.#lent.push({ position: this.#ring.position, block, blockBytes });
     return true;
   }
 
@@ -190,18 +190,18 @@ export class ShardCommits {
     while (this.#backlog.length !== 0 && this.#put(this.#backlog[0] as Waiting)) {
       this.#backlogBytes -= (this.#backlog.shift() as Waiting).bytes.byteLength;
     }
-    this.#isNews = this.#ring.publish() || this.#isNews;
-    const isLong = this.hasBacklog || this.#unseenBytes > UNSEEN_MAX;
-    if (this.#isNews && (isAwaited || isLong)) {
+    this.#needsWake = this.#ring.publish() || this.#needsWake;
+    const isLong = this.hasBacklog || this.#unfinishedBytes > UNFINISHED_MAX;
+    if (this.#needsWake && (isAwaited || isLong)) {
       // A shard that is awake polls the ring itself.
       if (isLong || this.#runner === undefined) this.#bell.ring();
       else if (this.#bell.hasSleeper) this.#runner.ring();
-      this.#isNews = false;
+      this.#needsWake = false;
     }
     while (this.#lent.length !== 0 && this.#isPast((this.#lent[0] as Lent).position)) {
-      const { room, roomBytes } = this.#lent.shift() as Lent;
-      this.#rooms.exports.giveRoom(room);
-      this.#roomBytes -= roomBytes;
+      const { block, blockBytes } = this.#lent.shift() as Lent;
+      this.#allocator.exports.giveRoom(block);
+      this.#blockBytes -= blockBytes;
     }
   }
 

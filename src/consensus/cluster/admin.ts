@@ -73,7 +73,7 @@ export class AdminJobs {
     }
     const until = now + (action.action === 'transfer' ? TRANSFER_MS : CHANGE_MS);
     // An existing nominee needs no new entry. Readmission always does: only an entry newer than the loss is safe.
-    const index = action.action !== 'readmit' && isThere(action, status) ? status.membershipIndex : 0;
+    const index = action.action !== 'readmit' && isInEffect(action, status) ? status.membershipIndex : 0;
     this.#jobs.push({ action, since: now, until, answer, index });
     this.work(now);
   }
@@ -104,7 +104,7 @@ export class AdminJobs {
     const { action, index, since } = job;
     if (index !== 0) {
       const isSettled = status.commit >= index && status.isMembershipCommitted && !isJoint(status.membership);
-      if (isSettled && isThere(action, status)) {
+      if (isSettled && isInEffect(action, status)) {
         if (action.action === 'readmit' && status.role === 'leader') return { term: status.term };
         const waiting = nomineeOf(action, status);
         if (waiting === undefined) return DONE;
@@ -145,7 +145,7 @@ function changesOf(action: AdminAction, { membership }: RaftStatus): MembershipC
 }
 
 /** Whether the membership reflects the action. Another leader may have overwritten its entry. */
-function isThere(action: AdminAction, { membership }: RaftStatus): boolean {
+function isInEffect(action: AdminAction, { membership }: RaftStatus): boolean {
   switch (action.action) {
     case 'add':
       return isMember(membership, action.id);

@@ -24,7 +24,7 @@ const LATE_MS = 10_000;
 /** How long a sole voter waits. A peer that knows it would have connected by then (peers/backoff.ts). */
 const ALONE_MS = 1500;
 /** The pause between readmission requests, and their timeout. The leader's job outlives a timed-out request. */
-const AGAIN_MS = 200;
+const RETRY_MS = 200;
 const ANSWER_MS = 1000;
 
 export interface BlankParts {
@@ -38,7 +38,7 @@ export interface BlankParts {
   /** There is evidence (a snapshot) that this node once had data, so it never bootstraps. */
   readonly hadData: boolean;
   /** Called on readmission: any old data is obsolete. */
-  readonly returned: () => void;
+  readonly readmitted: () => void;
 }
 
 export class Blank {
@@ -48,11 +48,11 @@ export class Blank {
   /** The latest sender of an append, heartbeat or snapshot. */
   #leader: NodeId | '' = '';
   /** A leader has been seen since startup, so the cluster has data. */
-  #isClusterThere = false;
-  #hasReturned = false;
+  #hasSeenLeader = false;
+  #isReadmitted = false;
   #askAt = 0;
   #isAsking = false;
-  #told = '';
+  #logged = '';
 
   constructor(parts: BlankParts) {
     const { term, lastIndex } = parts.raft.status;
@@ -68,14 +68,14 @@ export class Blank {
 
   /** Detects a heartbeat from a leader that still believes this node has the lost entries. */
   isOutdated(message: Message): boolean {
-    return this.#hasReturned && message.type === 'heartbeat' && message.commit > this.#parts.raft.status.lastIndex;
+    return this.#isReadmitted && message.type === 'heartbeat' && message.commit > this.#parts.raft.status.lastIndex;
   }
 
   /** Observes a Raft message that is withheld from the core. */
   heard({ type, from }: Message): void {
     if (type !== 'append' && type !== 'heartbeat' && type !== 'snapshot') return;
     this.#leader = from;
-    this.#isClusterThere = true;
+    this.#hasSeenLeader = true;
   }
 
   /** Call periodically. */
@@ -83,66 +83,66 @@ export class Blank {
     if (!this.#isOn) return;
     const { survey, monotonic } = this.#parts;
     const now = monotonic();
-    if (this.#mayBegin(now)) {
+    if (this.#mayBootstrap(now)) {
       this.#isOn = false;
       // Lets a single-node group skip the election timeout.
       this.#parts.raft.campaign();
       return;
     }
     const leader = this.#leader === '' ? survey.leader : this.#leader;
-    if (leader !== '' && !this.#isAsking && now >= this.#askAt) this.#askToReturn(leader, now);
+    if (leader !== '' && !this.#isAsking && now >= this.#askAt) this.#requestReadmission(leader, now);
   }
 
-  #mayBegin(now: number): boolean {
+  #mayBootstrap(now: number): boolean {
     const { id, raft, survey, isConnected, hadData } = this.#parts;
     const { voters } = raft.status.membership;
     if (hadData || !voters.includes(id)) return false;
     const others = voters.filter((voter) => voter !== id);
     const unknown = others.filter((voter) => !survey.wasEmpty(voter));
     if (others.length > 0 && unknown.length === 0) return true;
-    if (this.#isClusterThere || survey.isAnyLogThere) return false;
+    if (this.#hasSeenLeader || survey.hasAnyLog) return false;
     if (now - this.#since < (others.length === 0 ? ALONE_MS : LATE_MS)) return false;
     return unknown.length * 2 < voters.length && !unknown.some(isConnected);
   }
 
-  #askToReturn(leader: NodeId, now: number): void {
+  #requestReadmission(leader: NodeId, now: number): void {
     const { id, ask, monotonic } = this.#parts;
     this.#isAsking = true;
     ask(leader, { what: 'admin', action: { action: 'readmit', id } }, now + ANSWER_MS, (answer) => {
       this.#isAsking = false;
-      this.#askAt = monotonic() + AGAIN_MS;
+      this.#askAt = monotonic() + RETRY_MS;
       if (!this.#isOn) return;
-      if (typeof answer?.term === 'number') this.#return(leader, answer.term);
+      if (typeof answer?.term === 'number') this.#readmit(leader, answer.term);
       else if (answer?.error === UNKNOWN_ACTION) this.#followEarlierVersion(leader);
       else {
         this.#leader = '';
         if (typeof answer?.error === 'string')
-          this.#tell('the leader does not take this node in yet', leader, answer.error);
+          this.#log('the leader does not take this node in yet', leader, answer.error);
       }
     });
   }
 
   /** Adopts the leader's term, to reject earlier leaders as this node may have promised before the loss. */
-  #return(from: NodeId, term: number): void {
-    const { id: to, raft, returned } = this.#parts;
+  #readmit(from: NodeId, term: number): void {
+    const { id: to, raft, readmitted } = this.#parts;
     this.#isOn = false;
-    this.#hasReturned = true;
-    returned();
+    this.#isReadmitted = true;
+    readmitted();
     raft.step({ type: 'heartbeat', from, to, term, commit: 0, tick: 0, round: 0 });
-    this.#tell('this node has no data: it gets all from the others, and votes when it has caught up', from);
+    this.#log('this node has no data: it gets all from the others, and votes when it has caught up', from);
   }
 
   /** An older leader cannot readmit, and counts this node as before. At least it was elected without this node. */
   #followEarlierVersion(leader: NodeId): void {
     this.#isOn = false;
-    this.#parts.returned();
-    this.#tell('the leader runs an earlier version, and takes this node in as if it had never had data', leader);
+    this.#parts.readmitted();
+    this.#log('the leader runs an earlier version, and takes this node in as if it had never had data', leader);
   }
 
-  #tell(message: string, leader: NodeId, reason?: string): void {
+  #log(message: string, leader: NodeId, reason?: string): void {
     const line = `${message} ${reason}`;
-    if (line === this.#told) return;
-    this.#told = line;
+    if (line === this.#logged) return;
+    this.#logged = line;
     const fields = { leader, ...(reason === undefined ? {} : { reason }) };
     this.#parts.log({ level: reason === undefined ? 'notice' : 'warning', message, fields });
   }

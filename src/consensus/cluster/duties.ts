@@ -17,10 +17,10 @@ import { Waits } from './waits.js';
 /** Timeout of a forwarded admin request. Longer than all of the leader's own timeouts. */
 const ADMIN_MS = 70_000;
 /** Minimum interval between membership checks. There are thousands of rounds per second. */
-const LOOK_MS = 10;
+const CHECK_MS = 10;
 /** After this long without a leader the node logs why. It repeats that on a change, or after WARN_AGAIN_MS. */
-const PATIENCE_MS = 5000;
-const TELL_AGAIN_MS = 60_000;
+const WARN_AFTER_MS = 5000;
+const WARN_AGAIN_MS = 60_000;
 
 const UNANSWERED: AdminOutcome = {
   error: 'ERR the leader has not answered: it may be done, or still be done later',
@@ -38,9 +38,9 @@ export interface DutiesParts {
   readonly post: (message: FromConsensus) => void;
   readonly firstNumber: number;
   /** The newest snapshot, if any. It may have survived the loss of the log. */
-  readonly image?: { readonly index: number; readonly term: number } | undefined;
+  readonly newestSnapshot?: { readonly index: number; readonly term: number } | undefined;
   /** Called on readmission: the local snapshots are obsolete. */
-  readonly returned?: () => void;
+  readonly readmitted?: () => void;
 }
 
 export class Duties {
@@ -52,8 +52,8 @@ export class Duties {
   readonly #survey: Survey;
   readonly #blank: Blank;
   #missing = '';
-  #toldAt = 0;
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  #warnedAt = 0;
+  #checkedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: DutiesParts) {
     const { id, raft, transport, pending, applied, addresses, monotonic, post, firstNumber } = parts;
@@ -70,18 +70,18 @@ export class Duties {
       ...{ id, raft, ask, monotonic, log },
       survey: this.#survey,
       isConnected: (node) => transport.isConnected(node),
-      hadData: parts.image !== undefined,
-      returned: () => parts.returned?.(),
+      hadData: parts.newestSnapshot !== undefined,
+      readmitted: () => parts.readmitted?.(),
     });
   }
 
   /** How much data this node has, as reported in the survey. */
   get #own(): KnownLog {
-    const { raft, image } = this.#parts;
+    const { raft, newestSnapshot } = this.#parts;
     const { lastIndex: index, lastTerm: term } = raft.status;
     const isBlank = this.#blank.isOn;
-    return isBlank && image !== undefined
-      ? { index: image.index, term: image.term, isBlank }
+    return isBlank && newestSnapshot !== undefined
+      ? { index: newestSnapshot.index, term: newestSnapshot.term, isBlank }
       : { index, term, isBlank };
   }
 
@@ -103,8 +103,8 @@ export class Duties {
   /** Call in every round, after the driver. */
   work(): void {
     const now = this.#parts.monotonic();
-    if (now - this.#lookedAt >= LOOK_MS) {
-      this.#lookedAt = now;
+    if (now - this.#checkedAt >= CHECK_MS) {
+      this.#checkedAt = now;
       this.#members.work(this.#parts.raft.status);
       this.#survey.work(this.#parts.raft.leader);
       this.#blank.work();
@@ -131,10 +131,10 @@ export class Duties {
     const before = this.#missing;
     // Stay quiet if the peers have a leader: blank.ts reports on a node that awaits readmission.
     const { leaderlessMs } = this.#survey;
-    const isQuiet = leaderlessMs < PATIENCE_MS || this.isRemoved || this.#survey.leader !== '';
-    this.#missing = isQuiet ? '' : whatIsMissing(this.#known, leaderlessMs >= TELL_AGAIN_MS);
-    if (this.#missing === '' || (this.#missing === before && now - this.#toldAt < TELL_AGAIN_MS)) return;
-    this.#toldAt = now;
+    const isQuiet = leaderlessMs < WARN_AFTER_MS || this.isRemoved || this.#survey.leader !== '';
+    this.#missing = isQuiet ? '' : whatIsMissing(this.#known, leaderlessMs >= WARN_AGAIN_MS);
+    if (this.#missing === '' || (this.#missing === before && now - this.#warnedAt < WARN_AGAIN_MS)) return;
+    this.#warnedAt = now;
     const fields = { missing: this.#missing };
     this.#parts.post({ type: 'log', level: 'warning', message: 'there is no leader: this node can not serve', fields });
   }

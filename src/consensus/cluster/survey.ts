@@ -12,7 +12,7 @@ const ASK_MS = 100;
 /** How long an answer stays valid. */
 const FRESH_MS = 3000;
 /** A node with data starts polling only after this long without a leader, to allow for a normal election. */
-const CALM_MS = 2000;
+const ELECTION_GRACE_MS = 2000;
 
 /** A node's last entry, or its newest snapshot if the log is gone. Index 0 means no data. */
 export interface KnownLog {
@@ -56,7 +56,7 @@ export class Survey {
       return;
     }
     this.#leaderlessSince ??= now;
-    if (now < this.#askAt || (!own().isBlank && this.leaderlessMs < CALM_MS)) return;
+    if (now < this.#askAt || (!own().isBlank && this.leaderlessMs < ELECTION_GRACE_MS)) return;
     this.#askAt = now + ASK_MS;
     const question = { what: 'log', ...own() };
     for (const to of votersOf(status().membership)) {
@@ -107,7 +107,7 @@ export class Survey {
   }
 
   /** Whether any node, member or not, has reported entries. */
-  get isAnyLogThere(): boolean {
+  get hasAnyLog(): boolean {
     return [...this.#answers.values()].some(({ index }) => index > 0);
   }
 

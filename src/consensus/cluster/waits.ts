@@ -13,7 +13,7 @@ const HOLD_MS = 1000;
 /** How much longer than that a follower waits for the response. */
 const GRACE_MS = 1000;
 /** Retry interval after a failed request. */
-const AGAIN_MS = 50;
+const RETRY_MS = 50;
 
 interface Wait {
   readonly replicas: number;
@@ -77,13 +77,13 @@ export class Waits {
     const all = this.#waits;
     this.#waits = [];
     for (const wait of all) {
-      this.#look(wait, status, now);
+      this.#update(wait, status, now);
       if (wait.found >= wait.replicas || now >= wait.until) wait.done(wait.found);
       else this.#waits.push(wait);
     }
   }
 
-  #look(wait: Wait, { role, leader, peers }: RaftStatus, now: number): void {
+  #update(wait: Wait, { role, leader, peers }: RaftStatus, now: number): void {
     const { id, pending, applied } = this.#parts;
     if (wait.index < 0 && pending.isDone(wait.sequence)) wait.index = applied();
     if (wait.index < 0) return;
@@ -105,7 +105,7 @@ export class Waits {
         wait.wasAsked = true;
         wait.found = Math.max(wait.found, answer.replicas);
       } else {
-        wait.askAt = now + AGAIN_MS;
+        wait.askAt = now + RETRY_MS;
       }
     });
   }

@@ -10,9 +10,9 @@ import type { Applier } from '../apply/applier.js';
 /** The apply rate doubles in this time. */
 const DOUBLE_MS = 10_000;
 /** Unused budget accumulates for at most this long. */
-const SAVED_MS = 5;
+const BURST_MS = 5;
 /** Minimum rate in bytes per millisecond. A transfer may look slow only because it was interrupted. */
-const LEAST_PACE = 4 * 1024;
+const MIN_PACE = 4 * 1024;
 
 export interface CatchingUpOptions {
   readonly applier: Pick<Applier, 'budget'>;
@@ -41,7 +41,7 @@ export class CatchingUp {
   /** Call when the snapshot is complete. Returns the rate limit for loading it, in bytes per second, or 0. */
   received(now: number, bytes: number): number {
     const begunAt = this.#begunAt;
-    this.#pace = begunAt === undefined ? 0 : Math.max(LEAST_PACE, bytes / Math.max(1, now - begunAt) / 2);
+    this.#pace = begunAt === undefined ? 0 : Math.max(MIN_PACE, bytes / Math.max(1, now - begunAt) / 2);
     return this.#pace * 1000;
   }
 
@@ -64,7 +64,7 @@ export class CatchingUp {
       return;
     }
     const pace = this.#pace * 2 ** ((now - this.#restoredAt) / DOUBLE_MS);
-    applier.budget = Math.min(applier.budget + (now - this.#at) * pace, SAVED_MS * pace);
+    applier.budget = Math.min(applier.budget + (now - this.#at) * pace, BURST_MS * pace);
     this.#at = now;
   }
 }

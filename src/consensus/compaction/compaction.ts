@@ -16,7 +16,7 @@ import { Learners } from './learners.js';
 import { Pace } from './pace.js';
 import { type CompactionParts, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
 import { Receiver } from './receiver.js';
-import { NO_MEMBERSHIP, NO_TERM, readWanted, sendPiece, wantNewer } from './rescue.js';
+import { NO_MEMBERSHIP, NO_TERM, readWanted, sendChunk, wantNewer } from './rescue.js';
 import { Restoring } from './restoring.js';
 import { Sender } from './sender.js';
 import { INCOMING, SnapshotStore, type StoredSnapshot } from './snapshot-store.js';
@@ -53,7 +53,7 @@ export class Compaction {
     this.#pace = new Pace({ bytesPerSecond, pieceBytes, grown: () => applier.bytes });
     this.#sender = new Sender({
       ...{ id, store, pieceBytes, pace: this.#pace },
-      send: (chunk) => (chunk.term === NO_TERM ? sendPiece(transport, chunk) : transport.send([chunk])),
+      send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
         warn(parts, 'the image that another node needs can not be read: a new one is taken', { index, error });
         taking.isWanted = true;
@@ -88,7 +88,7 @@ export class Compaction {
   }
 
   get newest(): StoredSnapshot | undefined {
-    return this.#store.images[0];
+    return this.#store.snapshots[0];
   }
 
   /** Deletes all local snapshots. The leader will send the data again. */
@@ -130,7 +130,7 @@ export class Compaction {
 
   /** Starts loading a received snapshot that has replaced the log. */
   install({ index }: SnapshotMeta): void {
-    const given = this.#store.images.filter((image) => image.index === index);
+    const given = this.#store.snapshots.filter((snapshot) => snapshot.index === index);
     const bytesPerSecond = this.#catchingUp.received(this.#parts.monotonic(), given[0]?.bytes ?? 0);
     this.#restoring.begin(given, bytesPerSecond);
   }
@@ -144,9 +144,9 @@ export class Compaction {
     }
     // Offer nothing during a restore: the local snapshots may be damaged too.
     if (this.#restoring.isOn) return true;
-    const image = wanted.index === 0 ? this.#store.images[0] : this.#store.at(wanted.index);
-    if (image !== undefined && image.index >= wanted.least) {
-      const meta = { index: image.index, term: image.term, membership: NO_MEMBERSHIP };
+    const snapshot = wanted.index === 0 ? this.#store.snapshots[0] : this.#store.at(wanted.index);
+    if (snapshot !== undefined && snapshot.index >= wanted.least) {
+      const meta = { index: snapshot.index, term: snapshot.term, membership: NO_MEMBERSHIP };
       this.#sender.ask([{ to: from, term: NO_TERM, meta, offset: wanted.offset }], now);
     } else {
       this.#taking.isWanted = true;

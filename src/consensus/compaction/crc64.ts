@@ -98,7 +98,7 @@ export class Crc64 implements Checksum {
     this.#high = high;
   }
 
-  isRight(): boolean {
+  isValid(): boolean {
     if (this.#tail.length !== CRC_BYTES) return false;
     return Buffer.from(this.#tail).readBigUInt64LE() === this.value;
   }

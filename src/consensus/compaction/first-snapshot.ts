@@ -25,7 +25,7 @@ const READ_BYTES = 1024 ** 2;
 
 export interface FirstSnapshotParts {
   readonly log: DiskLog;
-  readonly images: Disk;
+  readonly snapshotDisk: Disk;
   /** The initial membership: only this node. */
   readonly membership: Membership;
   /** Creates the genesis entry, whose contents go into the snapshot. */
@@ -39,10 +39,10 @@ export interface FirstSnapshotParts {
 
 /** Starts the log from the saved file, unless the log's own data takes precedence. `done` gets '' or an error. */
 export function beginWithSaved(parts: FirstSnapshotParts, done: (error: string) => void): void {
-  const { log, images, membership, genesis, now, isNewer, write } = parts;
-  const store = new SnapshotStore(images);
-  const goesOn = store.images.length !== 0 || !isUnwritten(log);
-  if (goesOn && !(isNewer && images.list().includes(`${ENDED}${log.lastIndex}`))) {
+  const { log, snapshotDisk, membership, genesis, now, isNewer, write } = parts;
+  const store = new SnapshotStore(snapshotDisk);
+  const goesOn = store.snapshots.length !== 0 || !isUnwritten(log);
+  if (goesOn && !(isNewer && snapshotDisk.list().includes(`${ENDED}${log.lastIndex}`))) {
     done('');
     return;
   }
@@ -64,25 +64,25 @@ export function beginWithSaved(parts: FirstSnapshotParts, done: (error: string) 
 }
 
 /** Completes or cleans up a first snapshot that a crash interrupted. Call before reading the snapshots. */
-export function finishFirstSnapshot(log: DiskLog, images: Disk): void {
-  const left = images.list().filter((name) => name.startsWith(FIRST));
+export function finishFirstSnapshot(log: DiskLog, snapshotDisk: Disk): void {
+  const left = snapshotDisk.list().filter((name) => name.startsWith(FIRST));
   if (left.length === 0) return;
-  const store = new SnapshotStore(images);
+  const store = new SnapshotStore(snapshotDisk);
   const { index, term } = log.snapshot;
   const isBegun = index !== 0 && index === log.lastIndex && log.firstIndex > index && store.at(index) === undefined;
   if (isBegun && left.includes(FIRST)) store.keep(FIRST, index, term);
-  for (const name of images.list()) if (name.startsWith(FIRST)) images.remove(name);
+  for (const name of snapshotDisk.list()) if (name.startsWith(FIRST)) snapshotDisk.remove(name);
 }
 
 /** Records that the log was switched off after entry `index`. */
-export function noteEnd(images: Disk, index: number): void {
-  images.create(`${ENDED}${index}`).close();
-  images.syncDirectory();
+export function noteEnd(snapshotDisk: Disk, index: number): void {
+  snapshotDisk.create(`${ENDED}${index}`).close();
+  snapshotDisk.syncDirectory();
 }
 
 /** Removes the `ended-` markers. Call before appending to the log. */
-export function forgetEnds(images: Disk): void {
-  for (const name of images.list()) if (name.startsWith(ENDED)) images.remove(name);
+export function forgetEnds(snapshotDisk: Disk): void {
+  for (const name of snapshotDisk.list()) if (name.startsWith(ENDED)) snapshotDisk.remove(name);
 }
 
 /** Whether the log has only housekeeping entries, such as genesis and ticks: no writes or membership changes. */

@@ -18,7 +18,7 @@ type Loaded = (loaded: Omit<SnapshotLoaded, 'type' | 'number'>) => void;
 
 interface Job {
   readonly number: number;
-  readonly kind: 'image' | 'digest' | 'load';
+  readonly kind: 'snapshot' | 'digest' | 'load';
   readonly since: number;
   readonly taken?: Taken;
   readonly loaded?: Loaded;
@@ -50,11 +50,11 @@ export class Jobs {
   }
 
   get isTaking(): boolean {
-    return this.#job?.kind === 'image';
+    return this.#job?.kind === 'snapshot';
   }
 
-  image(path: string, taken: Taken): void {
-    this.#begin({ kind: 'image', taken });
+  snapshot(path: string, taken: Taken): void {
+    this.#begin({ kind: 'snapshot', taken });
     this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path });
   }
 
@@ -88,13 +88,13 @@ export class Jobs {
     const job = this.#job;
     if (job === undefined || job.meta !== undefined) return;
     if (isLoading || (job.kind === 'digest' && now - job.since > DIGEST_MS)) this.#refuse(job);
-    else if (job.kind === 'image') this.#cutFor(job);
+    else if (job.kind === 'snapshot') this.#cutFor(job);
   }
 
   #makeCuts(isLoading: boolean): void {
     while (this.#cuts.length !== 0) {
       const { number, batches } = this.#cuts[0] as Cut;
-      if (isLoading) this.#tellRefused(number);
+      if (isLoading) this.#postRefusal(number);
       else if (this.#cut(number, batches) === undefined) return;
       this.#cuts.shift();
     }
@@ -118,10 +118,10 @@ export class Jobs {
   #refuse(job: Job): void {
     if (job.kind === 'load' || job.isRefused) return;
     job.isRefused = true;
-    if (job.batches !== undefined) this.#tellRefused(job.number);
+    if (job.batches !== undefined) this.#postRefusal(job.number);
   }
 
-  #tellRefused(number: number): void {
+  #postRefusal(number: number): void {
     this.#parts.post({ type: 'cut-made', number, state: '' });
   }
 
@@ -130,7 +130,7 @@ export class Jobs {
     if (number < 0) this.#cuts.push({ number, batches });
     if (job?.number !== number) return;
     job.batches = batches;
-    if (job.isRefused) this.#tellRefused(number);
+    if (job.isRefused) this.#postRefusal(number);
   }
 
   snapshotDone({ number, digest, error }: SnapshotDone): void {

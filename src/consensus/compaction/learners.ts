@@ -11,7 +11,7 @@ export class Learners {
   readonly #raft: Pick<RaftNode, 'learnerBytes' | 'isLearnerHeld'>;
   /** The byte budget (pace.ts), and the part of it granted to the core. */
   #left = 0;
-  #told = 0;
+  #granted = 0;
   #nextAt = 0;
 
   constructor(raft: Pick<RaftNode, 'learnerBytes' | 'isLearnerHeld'>) {
@@ -21,7 +21,7 @@ export class Learners {
 
   /** The remaining byte budget. */
   get left(): number {
-    return this.#left - (this.#told - this.#raft.learnerBytes);
+    return this.#left - (this.#granted - this.#raft.learnerBytes);
   }
 
   /** Sets the budget for the next round. Call once per round. */
@@ -29,7 +29,7 @@ export class Learners {
     const isDue = now >= this.#nextAt;
     if (isDue) this.#nextAt = now + PAUSE_MS;
     this.#left = left;
-    this.#told = isDue ? left : Math.min(0, left);
-    this.#raft.learnerBytes = this.#told;
+    this.#granted = isDue ? left : Math.min(0, left);
+    this.#raft.learnerBytes = this.#granted;
   }
 }

@@ -4,9 +4,9 @@
  */
 
 /** Interval at which the log's growth is sampled. */
-const LOOK_MS = 1000;
+const SAMPLE_MS = 1000;
 /** Unused budget accumulates for at most this long, to limit bursts. */
-const SAVED_MS = 20;
+const BURST_MS = 20;
 /** Growth below this many bytes per second counts as idle: even an idle log gets tick entries. */
 const IDLE_GROWTH = 1024;
 const IDLE_TIMES = 8;
@@ -22,7 +22,7 @@ export interface PaceOptions {
 export class Pace {
   readonly #options: PaceOptions;
   #earnedAt = 0;
-  #lookedAt = 0;
+  #sampledAt = 0;
   #grown = 0;
   /** Bytes per second. */
   rate: number;
@@ -34,10 +34,10 @@ export class Pace {
 
   /** Returns the budget `left` plus what has accrued since the last call. Negative while overdrawn. */
   earn(now: number, left: number): number {
-    if (now - this.#lookedAt >= LOOK_MS) this.#look(now);
+    if (now - this.#sampledAt >= SAMPLE_MS) this.#sample(now);
     const earned = ((now - this.#earnedAt) * this.rate) / 1000;
     this.#earnedAt = now;
-    return Math.min(Math.max(this.#options.pieceBytes, (SAVED_MS * this.rate) / 1000), left + earned);
+    return Math.min(Math.max(this.#options.pieceBytes, (BURST_MS * this.rate) / 1000), left + earned);
   }
 
   /** Milliseconds until the budget `left` is no longer overdrawn. */
@@ -45,11 +45,11 @@ export class Pace {
     return Math.max(1, Math.ceil((-left * 1000) / this.rate));
   }
 
-  #look(now: number): void {
+  #sample(now: number): void {
     const { bytesPerSecond, grown } = this.#options;
-    const growth = ((grown() - this.#grown) * 1000) / (now - this.#lookedAt);
+    const growth = ((grown() - this.#grown) * 1000) / (now - this.#sampledAt);
     this.#grown = grown();
-    this.#lookedAt = now;
+    this.#sampledAt = now;
     this.rate = growth < IDLE_GROWTH ? bytesPerSecond * IDLE_TIMES : Math.max(bytesPerSecond, 2 * growth);
   }
 }

@@ -14,7 +14,7 @@ const SYNC_BYTES = 4 * 1024 ** 2;
 export interface Checksum {
   add(bytes: Uint8Array): void;
   /** Whether the last bytes added are the checksum of all earlier ones. */
-  isRight(): boolean;
+  isValid(): boolean;
 }
 
 export interface ReceiverOptions {
@@ -72,7 +72,7 @@ export class Receiver {
       incoming.file.write(data, offset, (error) => {
         if (error !== undefined) this.#fail(chunk, error.message);
         else if (isLast) this.#finish(chunk, incoming);
-        else this.#goOn(chunk, incoming);
+        else this.#written(chunk, incoming);
       });
     } catch (error) {
       this.#fail(chunk, `${(error as Error).message} (image of entry ${meta.index} from ${from})`);
@@ -96,7 +96,7 @@ export class Receiver {
     return this.#incoming;
   }
 
-  #goOn(chunk: SnapshotChunk, incoming: Incoming): void {
+  #written(chunk: SnapshotChunk, incoming: Incoming): void {
     incoming.unsynced += chunk.data.byteLength;
     if (incoming.unsynced < SYNC_BYTES) {
       this.#pass(chunk, incoming);
@@ -116,7 +116,7 @@ export class Receiver {
   }
 
   #finish(chunk: SnapshotChunk, incoming: Incoming): void {
-    if (!incoming.checksum.isRight()) {
+    if (!incoming.checksum.isValid()) {
       this.#fail(chunk, 'its checksum is wrong');
       return;
     }

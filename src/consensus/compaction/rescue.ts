@@ -10,15 +10,15 @@ import { type Checksum, Receiver } from './receiver.js';
 import type { SnapshotStore, StoredSnapshot } from './snapshot-store.js';
 
 const WANTED = 'image-wanted';
-const PIECE = 'image-piece';
+const CHUNK = 'image-piece';
 /** The file's name until it is complete. */
 const FILE = 'incoming.rescue';
 /** Timeout of a chunk request. */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 /** The term that marks a rescue chunk. No leader has term 0. */
 export const NO_TERM = 0;
 
-const NOBODY = { voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
+export const NO_MEMBERSHIP = { voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
 
 export interface RescueParts {
   readonly id: NodeId;
@@ -32,7 +32,7 @@ export interface RescueParts {
   /** Whether a snapshot is still needed. The leader may have installed one through Raft meanwhile. */
   readonly isWanted: () => boolean;
   readonly failed: (from: NodeId, error: string) => void;
-  readonly done: (image: StoredSnapshot) => void;
+  readonly done: (snapshot: StoredSnapshot) => void;
 }
 
 export class Rescue {
@@ -42,7 +42,7 @@ export class Rescue {
   /** Position in the list of peers. */
   #turn = 0;
   /** Attempts since the last chunk arrived. */
-  #questions = 0;
+  #attempts = 0;
   #index = 0;
   #bytes = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -58,13 +58,13 @@ export class Rescue {
       step: ({ offset, data, isLast, meta }) => {
         if (offset < 0 || !isWanted()) return;
         this.#bytes += data.byteLength;
-        const image = isLast ? store.at(meta.index) : undefined;
-        if (image === undefined) {
+        const snapshot = isLast ? store.at(meta.index) : undefined;
+        if (snapshot === undefined) {
           this.#ask();
           return;
         }
         this.#bytes = 0;
-        done(image);
+        done(snapshot);
       },
       failed: (chunk, error) => {
         this.#bytes = 0;
@@ -77,11 +77,11 @@ export class Rescue {
 
   /** Call periodically while a snapshot is needed. */
   work(now: number): void {
-    if (now - this.#askedAt < PATIENCE_MS) return;
+    if (now - this.#askedAt < TIMEOUT_MS) return;
     const others = this.#parts.others();
     if (others.length === 0) return;
     // A peer that has sent chunks gets one retry. Then start over with the next peer and its own snapshot.
-    if (this.#questions++ !== 0) {
+    if (this.#attempts++ !== 0) {
       this.#turn++;
       this.#bytes = 0;
     }
@@ -100,14 +100,14 @@ export class Rescue {
   /** Handles a chunk. Returns false for other control frames. `now` is on the same clock as in work(). */
   take(from: NodeId, value: ControlValue, data: Uint8Array, now: number): boolean {
     const { kind, index, term, offset, isLast } = value;
-    if (kind !== PIECE) return false;
+    if (kind !== CHUNK) return false;
     if (!this.#parts.isWanted()) return true;
     if (typeof index !== 'number' || typeof term !== 'number' || typeof offset !== 'number') return true;
     if (from !== this.#from || (this.#bytes !== 0 && index !== this.#index)) return true;
     this.#index = index;
     this.#askedAt = now;
-    this.#questions = 0;
-    const meta = { index, term, membership: NOBODY };
+    this.#attempts = 0;
+    const meta = { index, term, membership: NO_MEMBERSHIP };
     this.#receiver.take({
       type: 'snapshot',
       from,
@@ -140,11 +140,9 @@ export function wantNewer(transport: Transport, { from, meta: { index } }: Snaps
 }
 
 /** Answers a rescue request with a chunk. */
-export function sendPiece(
+export function sendChunk(
   transport: Transport,
   { to, meta: { index, term }, offset, isLast, data }: SnapshotChunk,
 ): void {
-  transport.control(to, { kind: PIECE, index, term, offset, isLast }, data);
+  transport.control(to, { kind: CHUNK, index, term, offset, isLast }, data);
 }
-
-export const NO_MEMBERSHIP = NOBODY;

@@ -46,15 +46,15 @@ export class Restoring {
       least: () => log.firstIndex - 1,
       isWanted: () => this.#candidates?.length === 0,
       failed: (node, error) => warn(parts, 'an image from another node can not be used', { node, error }),
-      done: (image) => {
-        this.#candidates = [image];
+      done: (snapshot) => {
+        this.#candidates = [snapshot];
         wake();
       },
     });
     const isAlone = this.#others().length === 0;
     // A node killed while it received its first snapshot also has an empty log, but it has a term.
     const isLogGone = log.lastIndex === 0 && (isAlone || log.hardState.term === 0);
-    if (isLogGone && store.images.length !== 0) {
+    if (isLogGone && store.snapshots.length !== 0) {
       const problem = 'there are images of the data, but the log is gone: put it back, or move them away to begin anew';
       if (isAlone) this.#refuse(problem);
       // Peers may have all the data (cluster/blank.ts). Keep the snapshots until that is certain.
@@ -62,9 +62,10 @@ export class Restoring {
       return;
     }
     // A snapshot that does not match the log is too old, or arrived just before a crash and will be sent again.
-    const fitting = store.images.filter(({ index, term }) => log.term(index) === term);
+    const fitting = store.snapshots.filter(({ index, term }) => log.term(index) === term);
     // If a single node is about to fail for lack of a snapshot, keep the files for diagnosis.
-    if (fitting.length !== 0 || log.firstIndex === 1 || !isAlone) store.retain((image) => fitting.includes(image));
+    if (fitting.length !== 0 || log.firstIndex === 1 || !isAlone)
+      store.retain((snapshot) => fitting.includes(snapshot));
     if (fitting.length !== 0 || log.firstIndex > 1) this.begin(fitting);
   }
 
@@ -99,39 +100,39 @@ export class Restoring {
       this.#candidates = this.#doubtful.splice(0);
       this.#takesAny = true;
     }
-    const image = this.#candidates?.[0];
-    if (image === undefined && !isLogWhole) {
+    const snapshot = this.#candidates?.[0];
+    if (snapshot === undefined && !isLogWhole) {
       this.#needRescue(now);
       return;
     }
     // A peer's snapshot may be ahead of the local log: wait for replication to reach it.
-    if (image !== undefined && log.term(image.index) !== image.term) return;
+    if (snapshot !== undefined && log.term(snapshot.index) !== snapshot.term) return;
     // Without a snapshot, empty the shards and replay the whole log.
-    const path = image === undefined ? '' : store.pathOf(image.name);
+    const path = snapshot === undefined ? '' : store.pathOf(snapshot.name);
     const grade = isLogWhole ? 'sure' : this.#takesAny ? 'any' : 'single';
-    jobs.load({ path, grade, bytesPerSecond: this.#bytesPerSecond }, (loaded) => this.#loaded(image, loaded));
+    jobs.load({ path, grade, bytesPerSecond: this.#bytesPerSecond }, (loaded) => this.#loaded(snapshot, loaded));
   }
 
   #loaded(
-    image: StoredSnapshot | undefined,
+    snapshot: StoredSnapshot | undefined,
     { state: text, error, isDoubtful }: Omit<SnapshotLoaded, 'type' | 'number'>,
   ): void {
     const { store, damaged } = this.#parts;
     // A snapshot from the leader has replaced the log meanwhile. It is loaded next.
-    if (this.#candidates?.[0] !== image) return;
+    if (this.#candidates?.[0] !== snapshot) return;
     this.#candidates?.shift();
     try {
       if (error !== '') throw new Error(error);
-      const state = image === undefined ? undefined : readSharedState(text);
-      if (state?.index !== image?.index) throw new Error(`it says that it is of entry ${state?.index}`);
+      const state = snapshot === undefined ? undefined : readSharedState(text);
+      if (state?.index !== snapshot?.index) throw new Error(`it says that it is of entry ${state?.index}`);
       this.#restored(state);
-      if (image !== undefined)
-        note(this.#parts, 'data was loaded from an image', { index: image.index, bytes: image.bytes });
+      if (snapshot !== undefined)
+        note(this.#parts, 'data was loaded from an image', { index: snapshot.index, bytes: snapshot.bytes });
       else if (this.#doubtful.length !== 0)
         note(this.#parts, 'the data is made anew from the log, which goes back to the beginning', {});
     } catch (failure) {
-      if (image !== undefined) (isDoubtful ? this.#doubtful : this.#useless).push(image);
-      const file = image === undefined ? 'none' : store.pathOf(image.name);
+      if (snapshot !== undefined) (isDoubtful ? this.#doubtful : this.#useless).push(snapshot);
+      const file = snapshot === undefined ? 'none' : store.pathOf(snapshot.name);
       const message = isDoubtful
         ? 'an image may be wrong: what was there before it is tried'
         : 'an image can not be used';

@@ -30,7 +30,7 @@ export class Sender {
   #open: { readonly index: number; readonly file: DiskFile; readonly size: number } | undefined;
   #lastAsked = Number.NEGATIVE_INFINITY;
   /** The last chunk sent to each node. `isNew` is false for a retransmission. */
-  readonly #sent = new Map<NodeId, { readonly offset: number; readonly room: Buffer; readonly isNew: boolean }>();
+  readonly #sent = new Map<NodeId, { readonly offset: number; readonly buffer: Buffer; readonly isNew: boolean }>();
   /** Total since startup. */
   sentBytes = 0;
 
@@ -79,7 +79,7 @@ export class Sender {
     const { id: from, pieceBytes, send, missing } = this.#options;
     try {
       const { file, size } = this.#fileOf(meta);
-      const data = file.read(offset, pieceBytes, this.#roomFor(to, offset));
+      const data = file.read(offset, pieceBytes, this.#bufferFor(to, offset));
       const isLast = offset + data.byteLength >= size;
       send({ type: 'snapshot', from, to, term, meta, offset, data, isLast });
       this.sentBytes += data.byteLength;
@@ -94,20 +94,20 @@ export class Sender {
    * Reuses the previous chunk's buffer once the node asks for the next chunk, unless a retransmission may still be in
    * flight. A new buffer per chunk would cause several garbage collections a second, which delay clients.
    */
-  #roomFor(to: NodeId, offset: number): Buffer {
+  #bufferFor(to: NodeId, offset: number): Buffer {
     const last = this.#sent.get(to);
     const isFree = last?.isNew === true && offset > last.offset;
-    const room = isFree ? last.room : Buffer.allocUnsafeSlow(this.#options.pieceBytes);
-    this.#sent.set(to, { offset, room, isNew: offset !== last?.offset });
-    return room;
+    const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(this.#options.pieceBytes);
+    this.#sent.set(to, { offset, buffer, isNew: offset !== last?.offset });
+    return buffer;
   }
 
   #fileOf({ index }: SnapshotMeta): { readonly file: DiskFile; readonly size: number } {
     if (this.#open?.index === index) return this.#open;
     this.#close();
-    const image = this.#options.store.at(index);
-    if (image === undefined) throw new Error(`there is no image of entry ${index}`);
-    const file = this.#options.store.open(image.name);
+    const snapshot = this.#options.store.at(index);
+    if (snapshot === undefined) throw new Error(`there is no image of entry ${index}`);
+    const file = this.#options.store.open(snapshot.name);
     this.#open = { index, file, size: file.size() };
     return this.#open;
   }

@@ -32,7 +32,7 @@ export function newestSnapshot(files: readonly string[]): string | undefined {
 export class SnapshotStore {
   readonly #disk: Disk;
   /** Newest first. */
-  #images: StoredSnapshot[] = [];
+  #snapshots: StoredSnapshot[] = [];
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -45,16 +45,16 @@ export class SnapshotStore {
   }
 
   /** Newest first. */
-  get images(): readonly StoredSnapshot[] {
-    return this.#images;
+  get snapshots(): readonly StoredSnapshot[] {
+    return this.#snapshots;
   }
 
   get bytes(): number {
-    return this.#images.reduce((sum, { bytes }) => sum + bytes, 0);
+    return this.#snapshots.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   at(index: number): StoredSnapshot | undefined {
-    return this.#images.find((image) => image.index === index);
+    return this.#snapshots.find((snapshot) => snapshot.index === index);
   }
 
   pathOf(name: string): string {
@@ -72,25 +72,25 @@ export class SnapshotStore {
 
   /** Gives a complete, synced file its final name and registers it. */
   keep(name: string, index: number, term: number): StoredSnapshot {
-    const image = { index, term, name: `${String(index).padStart(16, '0')}-${term}.rdb`, bytes: this.#size(name) };
-    this.#disk.rename(name, image.name);
+    const snapshot = { index, term, name: `${String(index).padStart(16, '0')}-${term}.rdb`, bytes: this.#size(name) };
+    this.#disk.rename(name, snapshot.name);
     this.#disk.syncDirectory();
-    this.#images = this.#images.filter((one) => one.name !== image.name);
-    this.#add(image);
-    return image;
+    this.#snapshots = this.#snapshots.filter((one) => one.name !== snapshot.name);
+    this.#add(snapshot);
+    return snapshot;
   }
 
   /** Renames an unusable snapshot to DAMAGED, unless another has replaced it meanwhile. */
-  putAside(image: StoredSnapshot): void {
-    if (!this.#images.includes(image)) return;
-    this.#images = this.#images.filter((one) => one !== image);
-    this.#disk.rename(image.name, DAMAGED);
+  putAside(snapshot: StoredSnapshot): void {
+    if (!this.#snapshots.includes(snapshot)) return;
+    this.#snapshots = this.#snapshots.filter((one) => one !== snapshot);
+    this.#disk.rename(snapshot.name, DAMAGED);
   }
 
   /** Deletes the snapshots for which `isKept` is false. */
-  retain(isKept: (image: StoredSnapshot) => boolean): void {
-    const gone = this.#images.filter((image) => !isKept(image));
-    this.#images = this.#images.filter(isKept);
+  retain(isKept: (snapshot: StoredSnapshot) => boolean): void {
+    const gone = this.#snapshots.filter((snapshot) => !isKept(snapshot));
+    this.#snapshots = this.#snapshots.filter(isKept);
     for (const { name } of gone) this.#disk.remove(name);
   }
 
@@ -98,9 +98,9 @@ export class SnapshotStore {
     this.#disk.close();
   }
 
-  #add(image: StoredSnapshot): void {
-    this.#images.push(image);
-    this.#images.sort((a, b) => b.index - a.index || b.term - a.term);
+  #add(snapshot: StoredSnapshot): void {
+    this.#snapshots.push(snapshot);
+    this.#snapshots.sort((a, b) => b.index - a.index || b.term - a.term);
   }
 
   #size(name: string): number {

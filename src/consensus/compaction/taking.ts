@@ -8,7 +8,7 @@ import { type SnapshotStore, TAKEN } from './snapshot-store.js';
 const RETRY_MS = 10_000;
 const RETRY_TIMES = 10;
 /** The threshold is multiplied by this during a transfer, which a new snapshot would restart. */
-const PATIENCE = 4;
+const SENDING_FACTOR = 4;
 
 /** Gets undefined on success, or a client error reply. */
 export type TakenAnswer = (error: string | undefined) => void;
@@ -60,21 +60,21 @@ export class Taking {
       this.#ended('');
       return;
     }
-    if (!this.#hasRoom()) {
+    if (!this.#hasSpace()) {
       this.#ended('there is no room for it on the disk');
       return;
     }
     this.#bytesAtCut = this.#parts.applier.bytes;
-    this.#jobs.image(this.#store.pathOf(TAKEN), (meta, _, error) => {
+    this.#jobs.snapshot(this.#store.pathOf(TAKEN), (meta, _, error) => {
       if (meta === undefined || error !== '') this.#ended(error);
       else this.#keep(meta);
     });
   }
 
   /** Assumes the size of the last snapshot. A doomed attempt would use up the disk space that the log needs. */
-  #hasRoom(): boolean {
+  #hasSpace(): boolean {
     try {
-      return this.#parts.disk.freeBytes() >= (this.#store.images[0]?.bytes ?? 0);
+      return this.#parts.disk.freeBytes() >= (this.#store.snapshots[0]?.bytes ?? 0);
     } catch {
       return true;
     }
@@ -87,8 +87,8 @@ export class Taking {
     if (this.isWanted) return true;
     const { minBytes, percentage } = this.limits;
     if (percentage === 0) return false;
-    const least = Math.max(minBytes, ((this.#store.images[0]?.bytes ?? 0) * percentage) / 100);
-    return applier.bytes - this.#bytesBefore >= least * (isSending ? PATIENCE : 1);
+    const least = Math.max(minBytes, ((this.#store.snapshots[0]?.bytes ?? 0) * percentage) / 100);
+    return applier.bytes - this.#bytesBefore >= least * (isSending ? SENDING_FACTOR : 1);
   }
 
   /** Registers a completed snapshot, records it in the log, and compacts. */
@@ -118,7 +118,7 @@ export class Taking {
   #shorten(newest: SnapshotMeta): void {
     const { log } = this.#parts;
     try {
-      const before = this.#store.images.find(({ index }) => index < newest.index);
+      const before = this.#store.snapshots.find(({ index }) => index < newest.index);
       this.#store.retain(({ index }) => index >= (before?.index ?? 0));
       log.compact(before?.index ?? 0, this.#settings.keepBytes);
     } catch (error) {
@@ -131,7 +131,7 @@ export class Taking {
     this.isWanted = false;
     if (error === '') {
       this.takenMs = this.#parts.now();
-      const [newest] = this.#store.images;
+      const [newest] = this.#store.snapshots;
       const fields = { index: newest?.index ?? 0, bytes: newest?.bytes ?? 0, log: this.#parts.log.sizeBytes };
       note(this.#parts, 'an image was taken', fields);
     } else {

@@ -10,10 +10,10 @@
 import type { SnapshotMeta } from '../../raft/entry.js';
 import { BatchWriter, batchBytes, type LogAppend } from './batch.js';
 import type { Disk, Done } from './disk.js';
-import { goBack } from './go-back.js';
 import { LogError, systemMessage } from './log-error.js';
 import { nextSegment } from './next-segment.js';
 import type { Segment } from './recover.js';
+import { rollBack } from './roll-back.js';
 import { Spare } from './spare.js';
 import type { Store } from './store.js';
 
@@ -21,7 +21,7 @@ import type { Store } from './store.js';
 const BRIEF_BYTES = 256 * 1024;
 
 /** Maximum size of the reusable write buffer. */
-const ROOM_BYTES_MAX = 1024 * 1024;
+const BUFFER_BYTES_MAX = 1024 * 1024;
 
 export type AppendDone = (failure: LogError | undefined) => void;
 
@@ -66,13 +66,13 @@ export class Appender {
   #syncedEnd = 0;
   #freshEnd = 0;
   #isWriting = false;
-  #room = Buffer.alloc(0);
+  #buffer = Buffer.alloc(0);
   #isSyncing = false;
-  #isTurning = false;
+  #isRotating = false;
   /** Disk calls in flight, including those from before a failure. */
   #outstanding = 0;
   /** Incremented on each failure, to recognise callbacks from before it. */
-  #life = 0;
+  #generation = 0;
   #failure: LogError | undefined;
   #closing: (() => void) | undefined;
 
@@ -102,15 +102,15 @@ export class Appender {
   fail(error: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = failureOf(this.#disk, error);
-    this.#life++;
+    this.#generation++;
     this.#isWriting = false;
     this.#isSyncing = false;
-    this.#isTurning = false;
-    const told = [...this.#handed, ...this.#waiting];
+    this.#isRotating = false;
+    const pending = [...this.#handed, ...this.#waiting];
     this.#handed = [];
     this.#waiting = [];
     if (this.#failure.code !== 'closed') this.#settings.onFailure(this.#failure);
-    for (const { done } of told) done(this.#failure);
+    for (const { done } of pending) done(this.#failure);
   }
 
   /** Discards unsynced data, checks for disk space and reloads the log. On an error the log stays failed. */
@@ -120,16 +120,16 @@ export class Appender {
       return;
     }
     // Check first: a doomed attempt to preallocate a segment would fill the disk for its other users.
-    if (!this.#spare.isReady && !this.#hasRoom()) {
+    if (!this.#spare.isReady && !this.#hasSpace()) {
       done(this.#failure);
       return;
     }
-    const life = this.#life;
+    const generation = this.#generation;
     this.#outstanding++;
-    goBack(this.#disk, this.#store, this.#spare, this.#syncedEnd, (error) => {
+    rollBack(this.#disk, this.#store, this.#spare, this.#syncedEnd, (error) => {
       this.#outstanding--;
       // The log may have been closed meanwhile.
-      if (life === this.#life) {
+      if (generation === this.#generation) {
         this.#failure = error === undefined ? undefined : failureOf(this.#disk, error);
         if (error === undefined) this.#begin();
       }
@@ -138,7 +138,7 @@ export class Appender {
     });
   }
 
-  #hasRoom(): boolean {
+  #hasSpace(): boolean {
     try {
       return this.#disk.freeBytes() >= this.#settings.segmentBytes;
     } catch {
@@ -166,7 +166,7 @@ export class Appender {
     const closing = this.#closing;
     if (closing === undefined || this.#outstanding > 0) return;
     if (this.#spare.isBusy) {
-      this.#spare.giveUp();
+      this.#spare.cancel();
       this.#spare.prepare(() => this.#closeIfIdle());
       return;
     }
@@ -176,10 +176,10 @@ export class Appender {
   }
 
   #pump(): void {
-    if (this.#isWriting || this.#isTurning || this.#waiting.length === 0 || this.#failure !== undefined) return;
+    if (this.#isWriting || this.#isRotating || this.#waiting.length === 0 || this.#failure !== undefined) return;
     const { current } = this.#store;
     const batch = current === undefined ? [] : this.#fitting(current);
-    if (current === undefined || batch.length === 0) this.#turn();
+    if (current === undefined || batch.length === 0) this.#rotate();
     else this.#write(current, batch);
   }
 
@@ -197,7 +197,7 @@ export class Appender {
 
   #write(current: Segment, batch: readonly Waiting[]): void {
     const { contents, cache } = this.#store;
-    const buffer = this.#roomFor(batch.reduce((sum, { bytes }) => sum + bytes, 0));
+    const buffer = this.#bufferFor(batch.reduce((sum, { bytes }) => sum + bytes, 0));
     const start = current.end;
     const target = { segment: current.sequence, salt: current.salt, start, synced: this.#syncedEnd };
     const writer = new BatchWriter(buffer, target);
@@ -227,10 +227,10 @@ export class Appender {
   }
 
   /** The buffer is safe to reuse: no write is in flight, not even one from before a failure. */
-  #roomFor(bytes: number): Buffer {
-    if (bytes > ROOM_BYTES_MAX) return Buffer.allocUnsafeSlow(bytes);
-    if (bytes > this.#room.length) this.#room = Buffer.allocUnsafeSlow(Math.max(bytes, 2 * this.#room.length));
-    return this.#room;
+  #bufferFor(bytes: number): Buffer {
+    if (bytes > BUFFER_BYTES_MAX) return Buffer.allocUnsafeSlow(bytes);
+    if (bytes > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(Math.max(bytes, 2 * this.#buffer.length));
+    return this.#buffer;
   }
 
   #needsSync({ hardState, snapshot, mustSync }: LogAppend): boolean {
@@ -246,7 +246,7 @@ export class Appender {
   #sync(): void {
     const { current } = this.#store;
     if (this.#isSyncing || current === undefined || this.#syncedEnd === this.#writtenEnd) return;
-    if (!this.#isTurning && !this.#handed.some(({ needsSync }) => needsSync)) return;
+    if (!this.#isRotating && !this.#handed.some(({ needsSync }) => needsSync)) return;
     const end = this.#writtenEnd;
     // With `later`, syncs are rare and large, so they never run synchronously.
     const isBrief = this.#settings.sync === 'always' && end - this.#syncedEnd <= BRIEF_BYTES;
@@ -258,7 +258,7 @@ export class Appender {
         this.#syncedEnd = end;
         this.#acknowledge();
         this.#sync();
-        if (this.#isTurning) this.#beginSegment();
+        if (this.#isRotating) this.#beginSegment();
         else this.#pump();
       },
     );
@@ -275,8 +275,8 @@ export class Appender {
   }
 
   /** Rotates to the next segment once the current one is synced. */
-  #turn(): void {
-    this.#isTurning = true;
+  #rotate(): void {
+    this.#isRotating = true;
     if (this.#isSyncing) return;
     if (this.#syncedEnd < this.#writtenEnd) this.#sync();
     else this.#beginSegment();
@@ -301,7 +301,7 @@ export class Appender {
             this.#writtenEnd = segment.end;
             this.#syncedEnd = segment.end;
             this.#freshEnd = segment.end;
-            this.#isTurning = false;
+            this.#isRotating = false;
             this.#pump();
           },
         );
@@ -311,11 +311,11 @@ export class Appender {
 
   /** Makes a disk call. Its result is ignored if the log has failed in the meantime. */
   #call(start: (done: Done) => void, then: () => void): void {
-    const life = this.#life;
+    const generation = this.#generation;
     this.#outstanding++;
     start((error) => {
       this.#outstanding--;
-      if (life !== this.#life) this.#closeIfIdle();
+      if (generation !== this.#generation) this.#closeIfIdle();
       else if (error === undefined) then();
       else this.fail(error);
     });

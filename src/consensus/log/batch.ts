@@ -4,7 +4,7 @@
  */
 import type { HardState, SnapshotMeta } from '../../raft/entry.js';
 import type { StorageAppend } from '../../raft/ready.js';
-import { type Contents, membershipBytes, type Standing, TAKES_PLACE } from './contents.js';
+import { type BaseState, type Contents, membershipBytes, REPLACES_LOG } from './contents.js';
 import type { EntryCache } from './entry-cache.js';
 import { ENTRY, HARD_STATE, recordBytes, SNAPSHOT, TRUNCATION, writeRecord } from './record.js';
 
@@ -57,7 +57,7 @@ export class BatchWriter {
     const { index } = contents;
     if (hardState !== undefined) this.hardState(hardState);
     if (snapshot !== undefined) {
-      this.snapshot(snapshot, TAKES_PLACE);
+      this.snapshot(snapshot, REPLACES_LOG);
       contents.snapshot = snapshot;
       index.reset(snapshot.index, snapshot.term);
       cache.clear();
@@ -84,7 +84,7 @@ export class BatchWriter {
   }
 
   /** Writes the records that start a segment. */
-  standing({ hardState, snapshot }: Standing): void {
+  baseState({ hardState, snapshot }: BaseState): void {
     this.hardState(hardState);
     this.snapshot(snapshot, 0);
   }
@@ -106,6 +106,6 @@ export class BatchWriter {
 }
 
 /** An upper bound on the size of the records that start a segment. */
-export function standingBytes({ hardState, snapshot }: Standing): number {
+export function baseStateBytes({ hardState, snapshot }: BaseState): number {
   return batchBytes({ entries: [], hardState, snapshot, mustSync: true });
 }

@@ -6,10 +6,10 @@ import { EntryIndex } from './entry-index.js';
 import { dataOf, ENTRY, HARD_STATE, type RecordHead, SNAPSHOT, TRUNCATION } from './record.js';
 
 /** The `kind` of a SNAPSHOT record that replaces the whole log. */
-export const TAKES_PLACE = 1;
+export const REPLACES_LOG = 1;
 
 /** The state repeated at the start of each segment, so that older segments can be removed. */
-export interface Standing {
+export interface BaseState {
   readonly hardState: HardState;
   readonly snapshot: SnapshotMeta;
 }
@@ -41,7 +41,7 @@ export class Contents {
         return undefined;
       case SNAPSHOT:
         this.snapshot = readSnapshot(bytes, at, head);
-        if (head.kind === TAKES_PLACE) index.reset(head.index, head.term);
+        if (head.kind === REPLACES_LOG) index.reset(head.index, head.term);
         return undefined;
       default:
         return `record of type ${head.type}`;
@@ -49,7 +49,7 @@ export class Contents {
   }
 
   /** Clamps the commit index: a torn batch may have kept its hard state but lost its entries. */
-  get standing(): Standing {
+  get baseState(): BaseState {
     const { hardState, snapshot, index } = this;
     const commit = Math.max(snapshot.index, Math.min(hardState.commit, index.lastIndex));
     return { hardState: { ...hardState, commit }, snapshot };

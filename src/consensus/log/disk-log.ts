@@ -42,7 +42,7 @@ export function openLog(
     done(openError(disk, error), undefined);
     return;
   }
-  makeCertain(store, (error) => {
+  syncTail(store, (error) => {
     if (error === undefined) {
       done(undefined, new DiskLog(disk, store, new Appender(disk, store, settings)));
       return;
@@ -56,7 +56,7 @@ export function openLog(
  * Rewrites and syncs the log's tail, and zeroes any torn write. The rewrite is needed because after a failed sync the
  * kernel may mark pages clean that never reached the disk.
  */
-function makeCertain(store: Store, done: Done): void {
+function syncTail(store: Store, done: Done): void {
   const { current, tail, dirtyEnd } = store;
   // The tail is a view that would keep the whole segment in memory.
   store.tail = undefined;
@@ -100,7 +100,7 @@ export class DiskLog implements LogView {
   }
 
   get hardState(): HardState {
-    return this.#store.contents.standing.hardState;
+    return this.#store.contents.baseState.hardState;
   }
 
   /** Why appends are rejected; undefined while the log is healthy. */

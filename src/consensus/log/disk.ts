@@ -9,7 +9,7 @@ export interface DiskFile {
   /** Bytes. */
   size(): number;
   /** Returns fewer bytes at the end of the file. Reads into `buffer` if that is large enough. */
-  read(at: number, length: number, room?: Buffer): Buffer;
+  read(at: number, length: number, buffer?: Buffer): Buffer;
   /**
    * Writes all of `bytes`, or fails with an unknown part written. `bytes` must not change until `done`. With `isBrief`
    * the write and `done` may run synchronously.

@@ -90,7 +90,7 @@ export class EntryIndex {
   }
 
   /** The last index in the same extent as `index`. */
-  lastTogether(index: number): number {
+  lastInExtent(index: number): number {
     const { first, offsets } = this.#extent(index);
     return first + offsets.length - 1;
   }

@@ -7,15 +7,15 @@ import type { Done } from './disk.js';
 /** A call that takes longer is slow. For scale, heartbeats are 100 ms apart. */
 const SLOW_MS = 4;
 /** How many calls go to the thread pool after a slow one. */
-const CALLS_AWAY = 200;
+const ASYNC_CALLS = 200;
 
 export class InPlace {
-  #away = 0;
+  #asyncCallsLeft = 0;
 
   /** Read exactly once per disk call: it counts down. */
   get isQuick(): boolean {
-    if (this.#away === 0) return true;
-    this.#away--;
+    if (this.#asyncCallsLeft === 0) return true;
+    this.#asyncCallsLeft--;
     return false;
   }
 
@@ -27,7 +27,7 @@ export class InPlace {
     } catch (thrown) {
       error = thrown as Error;
     }
-    if (performance.now() - began > SLOW_MS) this.#away = CALLS_AWAY;
+    if (performance.now() - began > SLOW_MS) this.#asyncCallsLeft = ASYNC_CALLS;
     done(error);
   }
 }

@@ -1,5 +1,5 @@
 /** Starts a new segment. Earlier ones must be synced. The file gets its final name once its start is durable. */
-import { BatchWriter, standingBytes } from './batch.js';
+import { BatchWriter, baseStateBytes } from './batch.js';
 import type { Disk, Done } from './disk.js';
 import { SPARE_NAME } from './recover.js';
 import { SEGMENT_HEADER_BYTES, segmentName, writeSegmentHeader } from './segment-header.js';
@@ -18,11 +18,11 @@ interface NextSegment {
 /** Uses the spare file, which must be ready. */
 export function nextSegment(store: Store, spare: Spare, clusterId: string): NextSegment {
   const { contents, current } = store;
-  const { index, standing } = contents;
+  const { index, baseState } = contents;
   const file = spare.take();
   const sequence = (current?.sequence ?? 0) + 1;
   const start = SEGMENT_HEADER_BYTES;
-  const bytes = Buffer.alloc(start + standingBytes(standing));
+  const bytes = Buffer.alloc(start + baseStateBytes(baseState));
   const salt = writeSegmentHeader(bytes, {
     sequence,
     clusterId,
@@ -31,7 +31,7 @@ export function nextSegment(store: Store, spare: Spare, clusterId: string): Next
     previousEnd: current?.end ?? 0,
   });
   const writer = new BatchWriter(bytes.subarray(start), { segment: sequence, salt, start, synced: 0 });
-  writer.standing(standing);
+  writer.baseState(baseState);
   const end = start + writer.length;
   // Close the file on failure: the store does not own it yet.
   const closing =

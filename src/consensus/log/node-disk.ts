@@ -131,11 +131,11 @@ class NodeFile implements DiskFile {
     return fstatSync(this.#fd).size;
   }
 
-  read(at: number, length: number, room?: Buffer): Buffer {
+  read(at: number, length: number, buffer?: Buffer): Buffer {
     // Reading a long log blocks the event loop, so refresh the lock's heartbeat here.
     this.#lock.guard();
     const size = Math.max(0, Math.min(length, this.size() - at));
-    const bytes = room !== undefined && room.length >= size ? room.subarray(0, size) : Buffer.allocUnsafe(size);
+    const bytes = buffer !== undefined && buffer.length >= size ? buffer.subarray(0, size) : Buffer.allocUnsafe(size);
     let filled = 0;
     while (filled < bytes.length) {
       const read = readSync(this.#fd, bytes, filled, bytes.length - filled, at + filled);

@@ -7,13 +7,13 @@ import { ENTRY, HEAD_BYTES, hasBody, readHead } from './record.js';
 import type { Segment } from './recover.js';
 
 /** Bytes per read, unless one entry is larger. */
-const PIECE_BYTES = 256 * 1024;
+const READ_BYTES = 256 * 1024;
 
 /** Returns at least one of the entries `from` to `to`: as many as one read covers. */
 export function readEntries(segment: Segment, index: EntryIndex, from: number, to: number, path: string): Entry[] {
   const { offset } = index.place(from);
-  const last = Math.min(to, index.lastTogether(from));
-  let bytes = segment.file.read(offset, Math.min(PIECE_BYTES, segment.end - offset));
+  const last = Math.min(to, index.lastInExtent(from));
+  let bytes = segment.file.read(offset, Math.min(READ_BYTES, segment.end - offset));
   const entries: Entry[] = [];
   for (let next = from; next <= last; next++) {
     const at = index.place(next).offset - offset;

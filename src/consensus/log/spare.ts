@@ -6,7 +6,7 @@
 import type { Disk, DiskFile, Done } from './disk.js';
 import { SPARE_NAME } from './recover.js';
 
-const PIECE = Buffer.alloc(1024 ** 2);
+const ZEROS = Buffer.alloc(1024 ** 2);
 
 export class Spare {
   readonly #disk: Disk;
@@ -14,7 +14,7 @@ export class Spare {
   #file: DiskFile | undefined;
   #isReady = false;
   #wasTried = false;
-  #isGivenUp = false;
+  #isCancelled = false;
   /** Callbacks of the running preparation; undefined if there is none. */
   #waiting: Done[] | undefined;
 
@@ -69,8 +69,8 @@ export class Spare {
   }
 
   /** Makes a running preparation fail after its current chunk. */
-  giveUp(): void {
-    this.#isGivenUp = true;
+  cancel(): void {
+    this.#isCancelled = true;
   }
 
   /** Must not be called while isBusy. */
@@ -82,15 +82,15 @@ export class Spare {
 
   /** Syncs each chunk. One sync of the whole file would stall every log on the disk for 50 to 70 ms. */
   #fill(file: DiskFile, from: number): void {
-    const piece = PIECE.subarray(0, Math.min(PIECE.length, this.#bytes - from));
-    file.write(piece, from, (error) => {
+    const chunk = ZEROS.subarray(0, Math.min(ZEROS.length, this.#bytes - from));
+    file.write(chunk, from, (error) => {
       if (error !== undefined) {
         this.#end(error);
         return;
       }
       file.datasync((unsynced) => {
-        const next = from + piece.length;
-        if (this.#isGivenUp) this.#end(new Error('not needed'));
+        const next = from + chunk.length;
+        if (this.#isCancelled) this.#end(new Error('not needed'));
         else if (unsynced !== undefined || next >= this.#bytes) this.#end(unsynced);
         else this.#fill(file, next);
       });

@@ -74,18 +74,18 @@ export class SuccessorDisk implements Disk {
 }
 
 /** Replaces the old log with the new one, whose files must be synced. */
-export function succeed(log: SuccessorDisk, images: SuccessorDisk): void {
-  images.syncDirectory();
+export function succeed(log: SuccessorDisk, snapshotDisk: SuccessorDisk): void {
+  snapshotDisk.syncDirectory();
   log.syncDirectory();
   log.directory.create(WHOLE).close();
   log.syncDirectory();
-  finishSuccession(log.directory, images.directory);
-  for (const disk of [log, images]) disk.settle();
+  finishSuccession(log.directory, snapshotDisk.directory);
+  for (const disk of [log, snapshotDisk]) disk.settle();
 }
 
 /** Completes or cleans up a replacement that a crash interrupted. Call before reading the files. */
-export function finishSuccession(log: Disk, images: Disk): void {
-  const disks = [images, log];
+export function finishSuccession(log: Disk, snapshotDisk: Disk): void {
+  const disks = [snapshotDisk, log];
   if (log.list().includes(WHOLE)) {
     for (const disk of disks) {
       for (const name of disk.list()) if (FILES.test(name) && !name.startsWith(PREFIX)) disk.remove(name);

@@ -2,7 +2,7 @@
 
 const FIRST_MS = 50;
 /** A node that has come back is found within this time. */
-const MOST_MS = 1000;
+const MAX_MS = 1000;
 
 export class Backoff {
   readonly #random: () => number;
@@ -15,8 +15,8 @@ export class Backoff {
 
   /** Milliseconds to wait: a random 50 to 100% of the current delay. */
   next(): number {
-    const whole = Math.min(FIRST_MS * 2 ** this.#attempts, MOST_MS);
-    if (whole < MOST_MS) this.#attempts++;
+    const whole = Math.min(FIRST_MS * 2 ** this.#attempts, MAX_MS);
+    if (whole < MAX_MS) this.#attempts++;
     return whole / 2 + this.#random() * (whole / 2);
   }
 

@@ -14,7 +14,7 @@ import { FrameReader } from './frame-reader.js';
 const SILENT_TICKS = 6;
 const KEEP_ALIVE_MS = 10_000;
 /** How long a graceful close may take to flush. */
-const LAST_WORD_MS = 1000;
+const FLUSH_MS = 1000;
 
 /** Why a connection closed: invalid input, another protocol version, or any other reason. */
 export type Ending = 'malformed' | 'version' | 'ended';
@@ -30,7 +30,7 @@ export class PeerConnection {
   readonly #events: ConnectionEvents;
   readonly #reader: FrameReader;
   #silentTicks = 0;
-  #hasSpoken = false;
+  #hasSentPreamble = false;
   #isKnown = false;
   #isClosed = false;
 
@@ -65,9 +65,9 @@ export class PeerConnection {
     if (this.#isClosed) return;
     const socket = this.#socket;
     socket.cork();
-    if (!this.#hasSpoken) socket.write(preamble());
-    this.#hasSpoken = true;
-    for (const piece of batch.pieces) socket.write(piece);
+    if (!this.#hasSentPreamble) socket.write(preamble());
+    this.#hasSentPreamble = true;
+    for (const chunk of batch.pieces) socket.write(chunk);
     socket.uncork();
   }
 
@@ -78,7 +78,7 @@ export class PeerConnection {
       this.close('nothing has been heard of it');
       return;
     }
-    if (!this.#hasSpoken || this.queuedBytes !== 0) return;
+    if (!this.#hasSentPreamble || this.queuedBytes !== 0) return;
     const batch = new FrameBatch();
     batch.begin(ALIVE);
     batch.end();
@@ -120,7 +120,7 @@ export class PeerConnection {
     } else {
       socket.end();
       // Do not wait forever for a peer that has stopped reading.
-      setTimeout(() => socket.destroy(), LAST_WORD_MS).unref();
+      setTimeout(() => socket.destroy(), FLUSH_MS).unref();
     }
     this.#events.closed(reason, ending);
   }

@@ -7,25 +7,25 @@ import { FRAME_HEAD, FRAME_TYPE } from './frame.js';
 
 /** A separate write costs about as much as copying this many bytes. */
 export const COPY_MAX = 8192;
-const ROOM_BYTES = 4096;
+const BUFFER_BYTES = 4096;
 
 export class FrameBatch {
   /** The buffers to write, in order. */
   readonly pieces: Uint8Array[] = [];
-  #room: Buffer;
+  #buffer: Buffer;
   #start = 0;
   #at = 0;
   #head = 0;
-  #headRoom: Buffer;
+  #headBuffer: Buffer;
   /** The current frame's first chunk, and the number of bytes before it. */
-  #firstPiece = 0;
+  #firstChunk = 0;
   #before = 0;
   #bytes = 0;
 
   /** `capacity` is the expected number of copied bytes. */
-  constructor(roomBytes = ROOM_BYTES) {
-    this.#room = Buffer.allocUnsafe(Math.max(roomBytes, FRAME_HEAD));
-    this.#headRoom = this.#room;
+  constructor(capacity = BUFFER_BYTES) {
+    this.#buffer = Buffer.allocUnsafe(Math.max(capacity, FRAME_HEAD));
+    this.#headBuffer = this.#buffer;
   }
 
   /** Total size of the completed frames. */
@@ -35,11 +35,11 @@ export class FrameBatch {
 
   begin(type: number): void {
     this.#need(FRAME_HEAD);
-    this.#headRoom = this.#room;
+    this.#headBuffer = this.#buffer;
     this.#head = this.#at;
-    this.#firstPiece = this.pieces.length;
+    this.#firstChunk = this.pieces.length;
     this.#before = this.#bytes;
-    this.#room.writeUInt32LE(type, this.#at + FRAME_TYPE);
+    this.#buffer.writeUInt32LE(type, this.#at + FRAME_TYPE);
     this.#at += FRAME_HEAD;
   }
 
@@ -47,28 +47,28 @@ export class FrameBatch {
     this.#close();
     const { pieces } = this;
     let crc = 0;
-    for (let i = this.#firstPiece; i < pieces.length; i++) {
-      const piece = pieces[i] as Uint8Array;
-      crc = crc32(i === this.#firstPiece ? piece.subarray(FRAME_TYPE) : piece, crc);
+    for (let i = this.#firstChunk; i < pieces.length; i++) {
+      const chunk = pieces[i] as Uint8Array;
+      crc = crc32(i === this.#firstChunk ? chunk.subarray(FRAME_TYPE) : chunk, crc);
     }
-    this.#headRoom.writeUInt32LE(this.#bytes - this.#before - FRAME_HEAD, this.#head);
-    this.#headRoom.writeUInt32LE(crc, this.#head + 4);
+    this.#headBuffer.writeUInt32LE(this.#bytes - this.#before - FRAME_HEAD, this.#head);
+    this.#headBuffer.writeUInt32LE(crc, this.#head + 4);
   }
 
   u8(value: number): void {
     this.#need(1);
-    this.#room[this.#at++] = value;
+    this.#buffer[this.#at++] = value;
   }
 
   u32(value: number): void {
     this.#need(4);
-    this.#at = this.#room.writeUInt32LE(value, this.#at);
+    this.#at = this.#buffer.writeUInt32LE(value, this.#at);
   }
 
   /** For the core's integers, which may exceed 48 bits. */
   f64(value: number): void {
     this.#need(8);
-    this.#at = this.#room.writeDoubleLE(value, this.#at);
+    this.#at = this.#buffer.writeDoubleLE(value, this.#at);
   }
 
   bytesOf(data: Uint8Array): void {
@@ -78,26 +78,26 @@ export class FrameBatch {
       return;
     }
     this.#need(data.byteLength);
-    this.#room.set(data, this.#at);
+    this.#buffer.set(data, this.#at);
     this.#at += data.byteLength;
   }
 
   #need(bytes: number): void {
-    if (this.#at + bytes <= this.#room.length) return;
+    if (this.#at + bytes <= this.#buffer.length) return;
     this.#close();
-    this.#room = Buffer.allocUnsafe(Math.max(bytes, ROOM_BYTES));
+    this.#buffer = Buffer.allocUnsafe(Math.max(bytes, BUFFER_BYTES));
     this.#start = 0;
     this.#at = 0;
   }
 
   #close(): void {
     if (this.#at === this.#start) return;
-    this.#push(this.#room.subarray(this.#start, this.#at));
+    this.#push(this.#buffer.subarray(this.#start, this.#at));
     this.#start = this.#at;
   }
 
-  #push(piece: Uint8Array): void {
-    this.pieces.push(piece);
-    this.#bytes += piece.byteLength;
+  #push(chunk: Uint8Array): void {
+    this.pieces.push(chunk);
+    this.#bytes += chunk.byteLength;
   }
 }

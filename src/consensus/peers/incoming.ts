@@ -8,9 +8,9 @@ import { type Hello, problemWith, readHello, writeHello, writeRefusal } from './
 import type { Counters, PeersOptions } from './options.js';
 
 /** Limit on connections still in the handshake. Further ones are closed at once. */
-const STRANGERS_MAX = 64;
+const HANDSHAKES_MAX = 64;
 /** The same refusal is logged again after this many ticks. */
-const TELL_AGAIN_TICKS = 120;
+const LOG_AGAIN_TICKS = 120;
 
 export interface IncomingEvents {
   readonly hello: (hello: Hello) => void;
@@ -23,10 +23,10 @@ export class IncomingConnections {
   readonly #options: PeersOptions;
   readonly #counters: Counters;
   readonly #events: IncomingEvents;
-  readonly #strangers = new Set<PeerConnection>();
+  readonly #handshaking = new Set<PeerConnection>();
   readonly #nodes = new Map<NodeId, PeerConnection>();
   readonly #hellos = new Map<NodeId, Hello>();
-  readonly #told = new Set<string>();
+  readonly #logged = new Set<string>();
   #ticks = 0;
 
   constructor(options: PeersOptions, counters: Counters, events: IncomingEvents) {
@@ -36,13 +36,13 @@ export class IncomingConnections {
   }
 
   /** The hello of a connected node that has this node in its peer list. */
-  wishOf(id: NodeId): Hello | undefined {
+  initiatorHello(id: NodeId): Hello | undefined {
     const hello = this.#hellos.get(id);
     return hello?.isOwnWish === true ? hello : undefined;
   }
 
   accept(socket: Socket): void {
-    if (this.#strangers.size >= STRANGERS_MAX) {
+    if (this.#handshaking.size >= HANDSHAKES_MAX) {
       socket.destroy();
       return;
     }
@@ -55,13 +55,13 @@ export class IncomingConnections {
       },
       closed: (reason, ending) => {
         if (ending === 'malformed') this.#counters.malformed++;
-        this.#strangers.delete(connection);
+        this.#handshaking.delete(connection);
         if (id !== undefined) this.#ended(connection, id, reason, ending === 'malformed');
         else if (ending === 'version') this.#refuse({ address: remote, reason });
-        else this.#tell('verbose', 'a connection of no node', { address: remote, reason });
+        else this.#log('verbose', 'a connection of no node', { address: remote, reason });
       },
     });
-    this.#strangers.add(connection);
+    this.#handshaking.add(connection);
   }
 
   #greet(connection: PeerConnection, type: number, body: Uint8Array, remote: string): NodeId | undefined {
@@ -80,13 +80,13 @@ export class IncomingConnections {
     writeHello(answer, { ...own, to: hello.from, isOwnWish: false });
     connection.write(answer);
     connection.trust();
-    this.#strangers.delete(connection);
+    this.#handshaking.delete(connection);
     const older = this.#nodes.get(hello.from);
     this.#nodes.set(hello.from, connection);
     this.#hellos.set(hello.from, hello);
     if (older !== undefined) {
       // The old connection may be half-open, or two nodes may share this id.
-      this.#tell('notice', 'a node has connected again', { node: hello.from, address: remote });
+      this.#log('notice', 'a node has connected again', { node: hello.from, address: remote });
       older.close('the node has connected again');
     }
     this.#events.hello(hello);
@@ -103,23 +103,24 @@ export class IncomingConnections {
 
   #refuse(fields: Readonly<Record<string, string>>): void {
     this.#counters.refused++;
-    this.#tell('warning', 'a node is not let in', fields);
+    this.#log('warning', 'a node is not let in', fields);
   }
 
   /** Suppresses repeated lines, because a refused node retries every second. */
-  #tell(level: 'verbose' | 'notice' | 'warning', message: string, fields: Readonly<Record<string, string>>): void {
+  #log(level: 'verbose' | 'notice' | 'warning', message: string, fields: Readonly<Record<string, string>>): void {
     const line = JSON.stringify(fields);
-    if (this.#told.has(line)) return;
-    if (this.#told.size < STRANGERS_MAX) this.#told.add(line);
+    if (this.#logged.has(line)) return;
+    if (this.#logged.size < HANDSHAKES_MAX) this.#logged.add(line);
     this.#options.log(level, message, fields);
   }
 
   tick(): void {
-    if (++this.#ticks % TELL_AGAIN_TICKS === 0) this.#told.clear();
-    for (const connection of [...this.#strangers, ...this.#nodes.values()]) connection.tick();
+    if (++this.#ticks % LOG_AGAIN_TICKS === 0) this.#logged.clear();
+    for (const connection of [...this.#handshaking, ...this.#nodes.values()]) connection.tick();
   }
 
   close(): void {
-    for (const connection of [...this.#strangers, ...this.#nodes.values()]) connection.close('this node has closed it');
+    for (const connection of [...this.#handshaking, ...this.#nodes.values()])
+      connection.close('this node has closed it');
   }
 }

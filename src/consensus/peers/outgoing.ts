@@ -23,7 +23,7 @@ export interface Destination {
 
 export interface OutgoingEvents {
   /** The connection has opened or closed. `advertised` is the client address sent in the handshake. */
-  readonly connected: (isConnected: boolean, said: ClientAddress) => void;
+  readonly connected: (isConnected: boolean, advertised: ClientAddress) => void;
   readonly hello: (hello: Hello) => void;
 }
 
@@ -37,9 +37,9 @@ export class Outgoing {
   #timer: NodeJS.Timeout | undefined;
   #isOpen = false;
   #isEnded = false;
-  #said: ClientAddress;
+  #advertised: ClientAddress;
   /** The last reason written to the server log. */
-  #told = '';
+  #logged = '';
 
   constructor(destination: Destination, options: PeersOptions, counters: Counters, events: OutgoingEvents) {
     this.destination = destination;
@@ -47,7 +47,7 @@ export class Outgoing {
     this.#counters = counters;
     this.#events = events;
     this.#backoff = new Backoff(options.random);
-    this.#said = options.own.client;
+    this.#advertised = options.own.client;
     this.#dial();
   }
 
@@ -56,7 +56,7 @@ export class Outgoing {
   }
 
   /** Whether `bytes` fit into the send queue after `before` more bytes. An empty queue accepts any size. */
-  hasRoom(bytes: number, isData: boolean, before = 0): boolean {
+  hasSpace(bytes: number, isData: boolean, before = 0): boolean {
     if (!this.#isOpen) return false;
     const queued = before + (this.#connection?.queuedBytes ?? 0);
     const { queueBytes = QUEUE_BYTES } = this.#options;
@@ -68,7 +68,7 @@ export class Outgoing {
   }
 
   /** Skips the backoff because the peer is known to be up. */
-  hurry(): void {
+  retryNow(): void {
     if (this.#timer === undefined) return;
     clearTimeout(this.#timer);
     this.#backoff.reset();
@@ -97,7 +97,7 @@ export class Outgoing {
     const socket = dial(parseAddress(address) as Address, tls, () => {
       const batch = new FrameBatch();
       const { own } = this.#options;
-      this.#said = own.client;
+      this.#advertised = own.client;
       writeHello(batch, { ...own, to: id, isOwnWish });
       connection.write(batch);
     });
@@ -124,11 +124,11 @@ export class Outgoing {
     }
     connection.trust();
     this.#isOpen = true;
-    this.#told = '';
+    this.#logged = '';
     this.#backoff.reset();
     this.#options.log('notice', 'connected to a node', this.#fields);
     this.#events.hello(hello);
-    this.#events.connected(true, this.#said);
+    this.#events.connected(true, this.#advertised);
   }
 
   #closed(reason: string, ending: Ending): void {
@@ -138,16 +138,16 @@ export class Outgoing {
     const wasOpen = this.#isOpen;
     this.#isOpen = false;
     if (this.#isEnded) {
-      if (wasOpen) this.#events.connected(false, this.#said);
+      if (wasOpen) this.#events.connected(false, this.#advertised);
       return;
     }
     // Log each reason once: the connection is retried every second.
-    if (reason !== this.#told) {
+    if (reason !== this.#logged) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
       this.#options.log('warning', message, { ...this.#fields, reason });
     }
-    this.#told = reason;
+    this.#logged = reason;
     this.#timer = setTimeout(() => this.#dial(), this.#backoff.next());
-    if (wasOpen) this.#events.connected(false, this.#said);
+    if (wasOpen) this.#events.connected(false, this.#advertised);
   }
 }

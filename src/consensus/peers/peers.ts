@@ -19,7 +19,7 @@ import { IncomingConnections } from './incoming.js';
 import { ALIVE_MS, type Counters, type Peer, type PeersOptions } from './options.js';
 import { Outgoing } from './outgoing.js';
 import { readMessage } from './read-message.js';
-import { exchange, serve } from './sockets.js';
+import { replaceCertificates, serve } from './sockets.js';
 import { sizesOf, writeMessage } from './write-message.js';
 
 const NO_BYTES = new Uint8Array(0);
@@ -66,7 +66,7 @@ export class Peers implements Transport {
   /** Uses new certificates for future connections. */
   useTls(tls: SecureContextOptions): void {
     this.#options.tls = tls;
-    exchange(this.#server, tls);
+    replaceCertificates(this.#server, tls);
   }
 
   /** Advertises a new client address. */
@@ -94,7 +94,7 @@ export class Peers implements Transport {
   forward(to: NodeId, data: readonly Uint8Array[]): boolean {
     const bytes = data.reduce((sum, { byteLength }) => sum + byteLength, 0);
     const peer = this.#outgoing.get(to);
-    if (peer?.hasRoom(bytes, true) !== true) return false;
+    if (peer?.hasSpace(bytes, true) !== true) return false;
     const batch = new FrameBatch();
     writeForward(batch, data);
     peer.write(batch);
@@ -103,7 +103,7 @@ export class Peers implements Transport {
 
   control(to: NodeId, value: ControlValue, payload: Uint8Array = NO_BYTES): boolean {
     const peer = this.#outgoing.get(to);
-    if (peer?.hasRoom(payload.byteLength, payload.byteLength > 0) !== true) return false;
+    if (peer?.hasSpace(payload.byteLength, payload.byteLength > 0) !== true) return false;
     const batch = new FrameBatch();
     writeControl(batch, value, payload);
     peer.write(batch);
@@ -146,7 +146,7 @@ export class Peers implements Transport {
     let isDataLost = false;
     messages.forEach((message, i) => {
       const isData = (message.type === 'append' && message.entries.length > 0) || message.type === 'snapshot';
-      if (peer?.hasRoom(sizes[i]?.all ?? 0, isData, batch.bytes) === true) {
+      if (peer?.hasSpace(sizes[i]?.all ?? 0, isData, batch.bytes) === true) {
         writeMessage(batch, message);
         return;
       }
@@ -184,14 +184,14 @@ export class Peers implements Transport {
   #greeted(hello: Hello): void {
     this.#hellos.set(hello.from, hello);
     this.#review(hello.from);
-    this.#outgoing.get(hello.from)?.hurry();
+    this.#outgoing.get(hello.from)?.retryNow();
   }
 
   /** Opens, replaces or closes the outgoing connection to a node, as needed. */
   #review(id: NodeId): void {
     if (this.#isClosed) return;
     const member = this.#members.get(id);
-    const address = member ?? this.#incoming.wishOf(id)?.address;
+    const address = member ?? this.#incoming.initiatorHello(id)?.address;
     const isOwnWish = member !== undefined;
     const peer = this.#outgoing.get(id);
     if (peer?.destination.address === address && (peer === undefined || peer.destination.isOwnWish === isOwnWish))
@@ -200,10 +200,10 @@ export class Peers implements Transport {
     peer?.close();
     if (address === undefined) return;
     const events = {
-      connected: (isConnected: boolean, saidAddress: ClientAddress) => {
+      connected: (isConnected: boolean, advertised: ClientAddress) => {
         const { client } = this.#options.own;
         // The address may have changed since the hello was sent.
-        if (isConnected && saidAddress !== client) this.control(id, { kind: CLIENTS, ...writeClientAddress(client) });
+        if (isConnected && advertised !== client) this.control(id, { kind: CLIENTS, ...writeClientAddress(client) });
         this.#events.connected(id, isConnected);
       },
       hello: (hello: Hello) => this.#hellos.set(id, hello),

@@ -23,6 +23,6 @@ export function serve(tls: SecureContextOptions | undefined, accepted: (socket: 
 }
 
 /** Affects only future connections. */
-export function exchange(server: Server | TlsServer, tls: SecureContextOptions): void {
+export function replaceCertificates(server: Server | TlsServer, tls: SecureContextOptions): void {
   if ('setSecureContext' in server) server.setSecureContext(tls);
 }

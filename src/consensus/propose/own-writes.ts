@@ -67,7 +67,7 @@ export class OwnWrites {
   applied(sequence: number, now: number): boolean {
     const entry = this.pending.take(sequence);
     this.#passedAt = now;
-    return entry !== undefined && !entry.isGivenUp;
+    return entry !== undefined && !entry.isTimedOut;
   }
 
   /** Fails the writes that were never sent. The error reply starts with `reason`. */
@@ -77,13 +77,13 @@ export class OwnWrites {
   }
 
   /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
-  giveUp(before: number, reason: () => string): void {
+  expire(before: number, reason: () => string): void {
     const { oldest } = this.pending;
     if (oldest === undefined || oldest.since >= before) return;
     this.dropUnsent(reason());
     this.pending.eachBefore(before, (entry) => {
-      if (entry.isGivenUp) return;
-      entry.isGivenUp = true;
+      if (entry.isTimedOut) return;
+      entry.isTimedOut = true;
       this.#refuse(
         entry.data,
         'UNKNOWNOUTCOME the write was not confirmed in time: it may be done, or still be done later',
@@ -96,7 +96,7 @@ export class OwnWrites {
     const { pending } = this;
     for (let entry = pending.oldest; entry !== undefined && entry.sequence <= done; entry = pending.oldest) {
       pending.take(entry.sequence);
-      if (!entry.isGivenUp) this.#refuse(entry.data, 'UNKNOWNOUTCOME this node was far behind: the write may be done');
+      if (!entry.isTimedOut) this.#refuse(entry.data, 'UNKNOWNOUTCOME this node was far behind: the write may be done');
     }
   }
 

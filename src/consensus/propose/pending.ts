@@ -11,7 +11,7 @@ export interface PendingEntry {
   /** The entry may be in some node's log. */
   isSent: boolean;
   /** Its clients have been answered with UNKNOWNOUTCOME. */
-  isGivenUp: boolean;
+  isTimedOut: boolean;
 }
 
 export class Pending {
@@ -47,7 +47,7 @@ export class Pending {
 
   /** Queues `data` under the next sequence. */
   add(data: Uint8Array, since: number): PendingEntry {
-    const entry = { sequence: ++this.#sequence, data, since, isSent: false, isGivenUp: false };
+    const entry = { sequence: ++this.#sequence, data, since, isSent: false, isTimedOut: false };
     this.#entries.push(entry);
     this.bytes += data.byteLength;
     return entry;

@@ -54,8 +54,8 @@ export class Proposer {
   tick(): void {
     const { raft, applier } = this.#parts;
     if (raft.role !== 'leader') this.#isGenesisProposed = false;
-    else if (!this.hasGenesis) this.#maybeBegin();
-    else if (this.#time() - Math.max(this.#stampedMs, applier.timeMs) >= this.#idleTickMs) this.#tellTime();
+    else if (!this.hasGenesis) this.#maybeProposeGenesis();
+    else if (this.#time() - Math.max(this.#stampedMs, applier.timeMs) >= this.#idleTickMs) this.#proposeTick();
   }
 
   /** The time for a new entry. It keeps advancing even if the wall clock is behind the log. */
@@ -72,7 +72,7 @@ export class Proposer {
     this.#isGenesisProposed = false;
   }
 
-  #maybeBegin(): void {
+  #maybeProposeGenesis(): void {
     const { raft, genesis, applier } = this.#parts;
     if (this.#isGenesisProposed || applier.index < raft.commit) return;
     // Until the first commit in this term, an earlier leader's genesis entry may still be committed.
@@ -80,7 +80,7 @@ export class Proposer {
     this.#isGenesisProposed = this.propose([genesis()]);
   }
 
-  #tellTime(): void {
+  #proposeTick(): void {
     const tick = new Uint8Array(ENTRY_HEADER);
     writeEntryHead(tick, { kind: LOG_TICK, commands: 0, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
     this.propose([tick]);

@@ -12,7 +12,7 @@ const NONE = -1;
 export interface FreshnessOptions {
   /** The interval between requests, and the timeout after which an unanswered one is retried. */
   readonly everyMs: number;
-  readonly patienceMs: number;
+  readonly retryMs: number;
   /** Returns a unique request number. */
   readonly nextRequest: () => number;
 }
@@ -33,8 +33,8 @@ export class Freshness {
 
   /** Returns the number of a new request if one is due. `now` is in milliseconds. */
   question(now: number): number | undefined {
-    const { everyMs, patienceMs, nextRequest } = this.#options;
-    const pauseMs = this.#asked === undefined ? everyMs : patienceMs;
+    const { everyMs, retryMs, nextRequest } = this.#options;
+    const pauseMs = this.#asked === undefined ? everyMs : retryMs;
     if (this.#index !== NONE || now - this.#askedAt < pauseMs) return undefined;
     this.#askedAt = now;
     this.#asked = nextRequest();

@@ -6,7 +6,7 @@ import type { FromConsensus } from '../../message/consensus.js';
 import type { ReadState } from '../../raft/ready.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
 
-interface Question {
+interface PendingRequest {
   /** Covers all reads up to this number. */
   readonly number: number;
   readonly since: number;
@@ -23,7 +23,7 @@ export interface ReadsOptions {
   /** Returns a request number that is unique, even across restarts. */
   readonly nextRequest: () => number;
   /** An unanswered request is retried after this time. */
-  readonly patienceMs: number;
+  readonly retryMs: number;
   readonly post: (message: FromConsensus) => void;
   /** A read fails after this time. */
   readonly timeoutMs: number;
@@ -31,7 +31,7 @@ export interface ReadsOptions {
 
 export class Reads {
   readonly #options: ReadsOptions;
-  readonly #questions: Question[] = [];
+  readonly #pending: PendingRequest[] = [];
   #newest = 0;
 
   constructor(options: ReadsOptions) {
@@ -39,7 +39,7 @@ export class Reads {
   }
 
   get isEmpty(): boolean {
-    return this.#questions.length === 0 && this.#newest === 0;
+    return this.#pending.length === 0 && this.#newest === 0;
   }
 
   /** Registers the reads up to `number`. */
@@ -50,31 +50,31 @@ export class Reads {
   /** Sends one request for the reads registered since the last call. */
   ask(now: number): void {
     if (this.#newest === 0) return;
-    const question = { number: this.#newest, since: now, request: 0, askedAt: 0, index: -1 };
+    const pending = { number: this.#newest, since: now, request: 0, askedAt: 0, index: -1 };
     this.#newest = 0;
-    this.#questions.push(question);
-    this.#ask(question, now);
+    this.#pending.push(pending);
+    this.#ask(pending, now);
   }
 
-  #ask(question: Question, now: number): void {
-    question.request = this.#options.nextRequest();
-    question.askedAt = now;
-    this.#options.ask(question.request);
+  #ask(pending: PendingRequest, now: number): void {
+    pending.request = this.#options.nextRequest();
+    pending.askedAt = now;
+    this.#options.ask(pending.request);
   }
 
   /** Takes the core's result. After -1 the request is retried on timeout. */
   answer({ request, index }: ReadState): void {
-    const question = this.#questions.find((one) => one.request === request);
-    if (question !== undefined && index >= 0) question.index = index;
+    const pending = this.#pending.find((one) => one.request === request);
+    if (pending !== undefined && index >= 0) pending.index = index;
   }
 
   /** Releases the reads whose read index is at most `applied`. */
   settle(applied: number): void {
     let number = 0;
-    while (this.#questions.length !== 0) {
-      const first = this.#questions[0] as Question;
+    while (this.#pending.length !== 0) {
+      const first = this.#pending[0] as PendingRequest;
       if (first.index < 0 || first.index > applied || this.#options.shards.some((shard) => shard.hasBacklog)) break;
-      this.#questions.shift();
+      this.#pending.shift();
       number = first.number;
     }
     if (number !== 0) {
@@ -84,22 +84,22 @@ export class Reads {
 
   /** Fails all pending reads. */
   refuse(error: string): void {
-    const number = this.#newest === 0 ? (this.#questions.at(-1)?.number ?? 0) : this.#newest;
+    const number = this.#newest === 0 ? (this.#pending.at(-1)?.number ?? 0) : this.#newest;
     if (number === 0) return;
     this.#newest = 0;
-    this.#questions.length = 0;
+    this.#pending.length = 0;
     this.#options.post({ type: 'reads-refused', number, error });
   }
 
   /** Fails the reads that have timed out and retries unanswered requests. */
   review(now: number): void {
-    while (this.#questions.length !== 0 && now - (this.#questions[0] as Question).since >= this.#options.timeoutMs) {
-      const { number } = this.#questions.shift() as Question;
+    while (this.#pending.length !== 0 && now - (this.#pending[0] as PendingRequest).since >= this.#options.timeoutMs) {
+      const { number } = this.#pending.shift() as PendingRequest;
       const error = 'CLUSTERDOWN there is no leader that could say what the newest data is';
       this.#options.post({ type: 'reads-refused', number, error });
     }
-    for (const question of this.#questions) {
-      if (question.index < 0 && now - question.askedAt >= this.#options.patienceMs) this.#ask(question, now);
+    for (const pending of this.#pending) {
+      if (pending.index < 0 && now - pending.askedAt >= this.#options.retryMs) this.#ask(pending, now);
     }
   }
 }

@@ -102,9 +102,9 @@ const RUNS: Readonly<Record<string, Run>> = {
   },
   /** compact a 0: takes a snapshot at a's applied index and keeps that many entries before it */
   compact(group, [id = '', keep = '0']) {
-    const { image, state } = group.member(id);
+    const { stored, state } = group.member(id);
     const node = group.node(id);
-    image.compact(node.snapshotMeta(node.status.applied), Buffer.from(state), Number(keep));
+    stored.compact(node.snapshotMeta(node.status.applied), Buffer.from(state), Number(keep));
   },
   unreachable(group, [id = '', peer = '']) {
     group.node(id).reportUnreachable(peer);
@@ -126,15 +126,16 @@ const RUNS: Readonly<Record<string, Run>> = {
     for (const [id, { state }] of group.members) group.lines.push(`${id}: ${state}`);
   },
   logs(group) {
-    for (const [id, { image }] of group.members) {
-      const entries = image.lastIndex < image.firstIndex ? [] : image.entries(image.firstIndex, image.lastIndex, 1e9);
+    for (const [id, { stored }] of group.members) {
+      const entries =
+        stored.lastIndex < stored.firstIndex ? [] : stored.entries(stored.firstIndex, stored.lastIndex, 1e9);
       group.lines.push(`${id}: ${entries.map(entryText).join(', ')}`);
     }
   },
 };
 
 /** Commands that are not followed by settle(), so that scripts can inspect intermediate states. */
-const LOOKS = new Set(['status', 'peers', 'membership', 'state', 'logs', 'lease', 'drop', 'break', 'slow']);
+const NOT_SETTLING = new Set(['status', 'peers', 'membership', 'state', 'logs', 'lease', 'drop', 'break', 'slow']);
 
 export function runCommand(group: Group, command: string, words: readonly string[]): string {
   const run = RUNS[command];
@@ -143,7 +144,7 @@ export function runCommand(group: Group, command: string, words: readonly string
   group.lines = [];
   try {
     run(group, isQuiet ? words.slice(0, -1) : words);
-    if (!LOOKS.has(command)) group.settle();
+    if (!NOT_SETTLING.has(command)) group.settle();
   } catch (error) {
     group.lines.push(`error: ${(error as Error).message}`);
   }

@@ -6,14 +6,14 @@ import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
 import type { Ready, StorageAppend } from '../../../src/raft/ready.js';
 import { RULES, type Rules } from '../../../src/raft/rules.js';
-import { LogSnapshot } from '../../simulation/snapshot.js';
+import { StoredLog } from '../../simulation/stored-log.js';
 import { appendText, entryText, messageText } from './text.js';
 
 const CHUNK_BYTES = 4;
 export const ELECTION_TICKS = 10;
 
 interface Member {
-  readonly image: LogSnapshot;
+  readonly stored: StoredLog;
   node: RaftNode | undefined;
   /** Appends handed to the disk and not yet synced. */
   unsynced: StorageAppend[];
@@ -37,16 +37,16 @@ export class Group {
   create(ids: readonly NodeId[], voters: readonly NodeId[]): void {
     const membership = { ...NO_MEMBERS, voters };
     for (const id of ids) {
-      const image = new LogSnapshot({ index: 0, term: 0, membership }, new Uint8Array(0));
-      this.members.set(id, { image, node: undefined, unsynced: [], isSlow: false, state: '', received: [] });
+      const stored = new StoredLog({ index: 0, term: 0, membership }, new Uint8Array(0));
+      this.members.set(id, { stored, node: undefined, unsynced: [], isSlow: false, state: '', received: [] });
       this.start(id);
     }
   }
 
   start(id: NodeId): void {
     const member = this.member(id);
-    const { image } = member;
-    member.state = Buffer.from(image.snapshotData).toString();
+    const { stored } = member;
+    member.state = Buffer.from(stored.snapshotData).toString();
     const { maxMessageBytes, rules } = this;
     // No randomness: a node's position in the group determines its election timeout.
     const place = [...this.members.keys()].indexOf(id);
@@ -55,9 +55,9 @@ export class Group {
       electionTicks: ELECTION_TICKS,
       maxMessageBytes,
       id,
-      log: image,
-      hardState: image.hardState,
-      applied: image.snapshot.index,
+      log: stored,
+      hardState: stored.hardState,
+      applied: stored.snapshot.index,
       random: () => place / 10,
       rules,
     });
@@ -110,7 +110,7 @@ export class Group {
       member.unsynced.push(append);
     }
     if (apply !== undefined) {
-      if (apply.snapshot !== undefined) member.state = Buffer.from(member.image.snapshotData).toString();
+      if (apply.snapshot !== undefined) member.state = Buffer.from(member.stored.snapshotData).toString();
       for (const entry of apply.entries) member.state += commandOf(entry);
       const snapshot = apply.snapshot === undefined ? '' : `snapshot ${apply.snapshot.term}/${apply.snapshot.index} `;
       this.lines.push(`${id} applies ${snapshot}[${apply.entries.map(entryText).join(', ')}]`);
@@ -118,8 +118,8 @@ export class Group {
       member.node?.advance({ type: 'applied', index });
     }
     for (const { to, term, meta, offset } of chunks) {
-      const data = member.image.snapshotData.slice(offset, offset + CHUNK_BYTES);
-      const isLast = offset + CHUNK_BYTES >= member.image.snapshotData.byteLength;
+      const data = member.stored.snapshotData.slice(offset, offset + CHUNK_BYTES);
+      const isLast = offset + CHUNK_BYTES >= member.stored.snapshotData.byteLength;
       this.#send({ type: 'snapshot', from: id, to, term, meta, offset, data, isLast });
     }
     for (const { request, index } of reads) this.lines.push(`${id} read ${request}: index ${index}`);
@@ -138,7 +138,7 @@ export class Group {
       const { chunk, sequence, messages } = append;
       if (chunk?.offset === 0) member.received = [];
       if (chunk !== undefined) member.received.push(chunk.data);
-      member.image.write(append, Buffer.concat(member.received));
+      member.stored.write(append, Buffer.concat(member.received));
       for (const message of messages) this.#send(message);
       member.node?.advance({ type: 'appended', sequence });
     }

@@ -71,7 +71,7 @@ interface Node {
   readonly id: string;
   lane: Lane;
   disk: SimulatedDisk;
-  images: SimulatedDisk;
+  snapshotDisk: SimulatedDisk;
   driver: Driver | undefined;
   duties: Duties | undefined;
   raft: RaftNode | undefined;
@@ -118,7 +118,7 @@ export class DriverGroup {
   readonly seen = {
     starts: 0,
     outages: 0,
-    images: 0,
+    snapshots: 0,
     restores: 0,
     losses: 0,
     installs: 0,
@@ -136,7 +136,7 @@ export class DriverGroup {
       lane: new Lane(new SharedArrayBuffer(LANE_BYTES)),
       hasGenesis: false,
       disk: new SimulatedDisk(this.#random, (_call, run) => this.#calls.push(run)),
-      images: new SimulatedDisk(this.#random, (_call, run) => this.#calls.push(run)),
+      snapshotDisk: new SimulatedDisk(this.#random, (_call, run) => this.#calls.push(run)),
       driver: undefined,
       duties: undefined,
       raft: undefined,
@@ -173,7 +173,7 @@ export class DriverGroup {
     const { hardState, firstIndex } = log;
     const raft = new RaftNode({ ...RAFT_DEFAULTS, id: node.id, log, hardState, applied: firstIndex - 1, random });
     node.raft = raft;
-    const images = this.#images(node);
+    const main = this.#fakeSnapshots(node);
     const transport = this.#transport(node);
     const driver = new Driver(
       {
@@ -200,12 +200,12 @@ export class DriverGroup {
       {
         raft,
         log,
-        images: node.images,
+        snapshotDisk: node.snapshotDisk,
         checksum: () => new Crc64(),
         lane: node.lane,
         shards: [],
         transport,
-        post: (message) => images.take(message) || this.#take(node, message),
+        post: (message) => main.take(message) || this.#take(node, message),
         monotonic: () => this.#now,
         now: () => this.#now,
         clock: new SteadyClock({ monotonic: () => this.#now, system: () => this.#now, tell: () => {} }),
@@ -221,17 +221,17 @@ export class DriverGroup {
       monotonic: () => this.#now,
       post: (message) => this.#take(node, message),
       firstNumber: this.seen.starts * 1_000_000,
-      image: driver.snapshots.newest,
-      returned: () => driver.snapshots.forget(),
+      newestSnapshot: driver.compaction.newest,
+      readmitted: () => driver.compaction.forget(),
     });
     this.#options.change?.(driver);
     return driver;
   }
 
-  #images(node: Node): FakeSnapshots {
+  #fakeSnapshots(node: Node): FakeSnapshots {
     const { run: life } = node;
     return new FakeSnapshots({
-      disk: node.images,
+      disk: node.snapshotDisk,
       read: () => node.made,
       write: (made) => {
         node.made = made;
@@ -247,11 +247,11 @@ export class DriverGroup {
     });
   }
 
-  #answer(node: Node, { snapshots: { jobs } }: Driver, message: ToConsensus): void {
+  #answer(node: Node, { compaction: { jobs } }: Driver, message: ToConsensus): void {
     if (message.type === 'cut') {
       jobs.cutWanted(message);
     } else if (message.type === 'snapshot-done') {
-      if (message.error === '') this.seen.images++;
+      if (message.error === '') this.seen.snapshots++;
       jobs.snapshotDone(message);
     } else if (message.type === 'snapshot-loaded') {
       // A snapshot loaded after recovery must have come from a peer.
@@ -278,14 +278,14 @@ export class DriverGroup {
       },
       control: (to, value, payload = new Uint8Array(0)) => {
         this.#send(id, to, ({ driver, duties }) => {
-          if (!driver.snapshots.control(id, value, payload)) duties.take(id, value);
+          if (!driver.compaction.control(id, value, payload)) duties.take(id, value);
         });
         return true;
       },
       broadcast: (value) => {
         for (const other of this.#ids) {
           if (other !== id)
-            this.#send(id, other, ({ driver }) => driver.snapshots.control(id, value, new Uint8Array(0)));
+            this.#send(id, other, ({ driver }) => driver.compaction.control(id, value, new Uint8Array(0)));
         }
         return this.#ids.length - 1;
       },
@@ -399,7 +399,7 @@ export class DriverGroup {
   }
 
   /** Stalls a random node briefly, usually for less than the two ticks that are made up for. */
-  doze(): void {
+  stallBriefly(): void {
     this.sleep(this.#random.pick(this.#ids), this.#random.below(3 * TICK_MS));
   }
 
@@ -420,9 +420,9 @@ export class DriverGroup {
   }
 
   /** Toggles ENOSPC or EIO on a random node's disk. */
-  spoil(): void {
+  toggleDiskFault(): void {
     const node = this.#random.pick(this.#nodes);
-    const disk = this.#options.snapshotBytes !== undefined && this.#random.chance(0.5) ? node.images : node.disk;
+    const disk = this.#options.snapshotBytes !== undefined && this.#random.chance(0.5) ? node.snapshotDisk : node.disk;
     const isBroken = disk.writeFault !== undefined || disk.syncFault !== undefined;
     const isFull = this.#random.chance(0.5);
     disk.writeFault = !isBroken && isFull ? 'ENOSPC' : undefined;
@@ -435,7 +435,7 @@ export class DriverGroup {
     if (node.driver === undefined) return;
     this.#end(node);
     node.disk = node.disk.crash();
-    node.images = this.#damage(node);
+    node.snapshotDisk = this.#damage(node);
     this.#start(node);
   }
 
@@ -462,15 +462,15 @@ export class DriverGroup {
     const empty = () => new SimulatedDisk(this.#random, (_call, run) => this.#calls.push(run));
     node.disk.crash();
     node.disk = empty();
-    const images = node.images.crash();
-    node.images = this.#random.chance(0.5) ? empty() : images;
+    const snapshotDisk = node.snapshotDisk.crash();
+    node.snapshotDisk = this.#random.chance(0.5) ? empty() : snapshotDisk;
     this.seen.losses++;
     this.#start(node);
   }
 
   #damage(node: Node): SimulatedDisk {
     const { damages } = this.#options;
-    const disk = node.images.crash();
+    const disk = node.snapshotDisk.crash();
     if (damages === undefined || (damages === 'all' && node !== this.#nodes[0])) return disk;
     const { files } = disk;
     const names = [...files.keys()].filter((name) => /^\d/.test(name)).sort();
@@ -491,13 +491,13 @@ export class DriverGroup {
       node.isCutOff = false;
       node.disk.writeFault = undefined;
       node.disk.syncFault = undefined;
-      node.images.writeFault = undefined;
-      node.images.syncFault = undefined;
+      node.snapshotDisk.writeFault = undefined;
+      node.snapshotDisk.syncFault = undefined;
     }
     for (let i = 0; i < steps; i++) this.step();
     const [first] = this.#nodes as [Node];
     for (const { driver } of this.#nodes)
-      this.seen.agreed = Math.max(this.seen.agreed, driver?.snapshots.status().agreedIndex ?? 0);
+      this.seen.agreed = Math.max(this.seen.agreed, driver?.compaction.status().agreedIndex ?? 0);
     for (const node of this.#nodes) {
       if (node.made.length !== first.made.length) throw new Error(`${node.id} has come to ${node.made.length}`);
     }

@@ -22,8 +22,8 @@ function live({ losesDisks = false, ...options }: LifeOptions): DriverGroup {
       // A long partition would prevent readmission.
       if (step % 150 === 149 && !losesDisks) group.cut();
       if (step % 400 === 399) group.crash();
-      if (step % 20 === 19) group.doze();
-      if (step % 130 === 129 && !losesDisks) group.spoil();
+      if (step % 20 === 19) group.stallBriefly();
+      if (step % 130 === 129 && !losesDisks) group.toggleDiskFault();
       if (step % 30 === 29 && losesDisks) group.lose();
       if (step % 170 === 169 && losesDisks) group.hold(`n${step % 3}`, 500);
       group.step();
@@ -36,11 +36,30 @@ function live({ losesDisks = false, ...options }: LifeOptions): DriverGroup {
 }
 
 function lives(options: Omit<LifeOptions, 'seed'>): { done: number } & Omit<DriverGroup['seen'], 'warnings'> {
-  const sum = { done: 0, starts: 0, outages: 0, images: 0, restores: 0, losses: 0, installs: 0, agreed: 0, damaged: 0 };
+  const sum = {
+    done: 0,
+    starts: 0,
+    outages: 0,
+    snapshots: 0,
+    restores: 0,
+    losses: 0,
+    installs: 0,
+    agreed: 0,
+    damaged: 0,
+  };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { proposals, seen } = live({ ...options, seed });
     sum.done += proposals.filter(({ outcome }) => outcome === 'done').length;
-    for (const name of ['starts', 'outages', 'images', 'restores', 'losses', 'installs', 'agreed', 'damaged'] as const)
+    for (const name of [
+      'starts',
+      'outages',
+      'snapshots',
+      'restores',
+      'losses',
+      'installs',
+      'agreed',
+      'damaged',
+    ] as const)
       sum[name] += seen[name];
   }
   return sum;
@@ -93,9 +112,9 @@ describe('a driver', () => {
   });
 
   it('compacts the log and restarts from snapshots', { timeout: LIMIT_MS }, () => {
-    const { done, images, restores } = lives({ nodes: 1, snapshotBytes: 2000 });
+    const { done, snapshots, restores } = lives({ nodes: 1, snapshotBytes: 2000 });
     expect(done).toBeGreaterThan(SEEDS * 100);
-    expect(images).toBeGreaterThan(SEEDS * 3);
+    expect(snapshots).toBeGreaterThan(SEEDS * 3);
     expect(restores).toBeGreaterThan(SEEDS);
   });
 

@@ -88,7 +88,7 @@ export class FakeSnapshots {
     const bytes = file.read(0, file.size());
     const checksum = new Crc64();
     checksum.add(bytes);
-    if (!checksum.isRight()) {
+    if (!checksum.isValid()) {
       answer({ type: 'snapshot-loaded', number, state: '', error: 'its checksum is wrong', isDoubtful: false });
       return;
     }

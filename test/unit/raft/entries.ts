@@ -1,7 +1,7 @@
 /** Short ways to write entries and logs in the tests of the core. */
 import { ENTRY_COMMANDS, type Entry } from '../../../src/raft/entry.js';
 import { NO_MEMBERS } from '../../../src/raft/membership.js';
-import { LogSnapshot } from '../../simulation/snapshot.js';
+import { StoredLog } from '../../simulation/stored-log.js';
 
 export function entry(index: number, term: number, bytes = 0): Entry {
   return { index, term, kind: ENTRY_COMMANDS, data: new Uint8Array(bytes) };
@@ -13,15 +13,15 @@ export function entriesOf(first: number, ...terms: readonly number[]): Entry[] {
 }
 
 /** A log with these entries, from index 1. */
-export function snapshotOf(entries: readonly Entry[]): LogSnapshot {
-  const image = new LogSnapshot({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
-  write(image, entries);
-  return image;
+export function storedLogOf(entries: readonly Entry[]): StoredLog {
+  const stored = new StoredLog({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
+  write(stored, entries);
+  return stored;
 }
 
-export function write(image: LogSnapshot, entries: readonly Entry[]): void {
+export function write(stored: StoredLog, entries: readonly Entry[]): void {
   const nothing = { sequence: 1, chunk: undefined, snapshot: undefined, hardState: undefined, mustSync: true };
-  image.write({ ...nothing, entries, messages: [] }, undefined);
+  stored.write({ ...nothing, entries, messages: [] }, undefined);
 }
 
 export function placesOf(entries: readonly Entry[]): string[] {

@@ -3,7 +3,7 @@ import { ENTRY_MEMBERSHIP, type Entry } from '../../../src/raft/entry.js';
 import { NO_MEMBERS } from '../../../src/raft/membership.js';
 import { encodeMembership } from '../../../src/raft/membership-codec.js';
 import { MembershipHistory } from '../../../src/raft/membership-history.js';
-import { entry, snapshotOf } from './entries.js';
+import { entry, storedLogOf } from './entries.js';
 
 const withVoters = (...voters: readonly string[]) => ({ ...NO_MEMBERS, voters });
 
@@ -12,7 +12,7 @@ function membershipEntry(index: number, ...voters: readonly string[]): Entry {
 }
 
 it('finds the memberships in a log, and reverts on truncation', () => {
-  const history = new MembershipHistory(snapshotOf([entry(1, 1), membershipEntry(2, 'a'), entry(3, 1)]));
+  const history = new MembershipHistory(storedLogOf([entry(1, 1), membershipEntry(2, 'a'), entry(3, 1)]));
   expect([history.latest, history.latestIndex]).toEqual([withVoters('a'), 2]);
   expect(history.note([entry(4, 1)])).toBe(false);
   expect(history.note([membershipEntry(5, 'a', 'b')])).toBe(true);
@@ -26,7 +26,7 @@ it('finds the memberships in a log, and reverts on truncation', () => {
 });
 
 it('forgets superseded memberships but keeps the one in force', () => {
-  const history = new MembershipHistory(snapshotOf([membershipEntry(1, 'a'), entry(2, 1), membershipEntry(3, 'b')]));
+  const history = new MembershipHistory(storedLogOf([membershipEntry(1, 'a'), entry(2, 1), membershipEntry(3, 'b')]));
   history.forget(2);
   expect(history.at(2)).toEqual(withVoters('a'));
   expect(history.latest).toEqual(withVoters('b'));

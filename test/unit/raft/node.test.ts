@@ -12,27 +12,27 @@ import type { Append, Message } from '../../../src/raft/message.js';
 import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS, type RaftOptions } from '../../../src/raft/options.js';
 import type { Ready, StorageApply } from '../../../src/raft/ready.js';
-import { LogSnapshot } from '../../simulation/snapshot.js';
+import { StoredLog } from '../../simulation/stored-log.js';
 
 const NEW = { term: 0, votedFor: '', commit: 0 } as const;
 
-function nodeOf(voters: readonly string[], options: Partial<RaftOptions> = {}): { node: RaftNode; image: LogSnapshot } {
-  const image = new LogSnapshot({ index: 0, term: 0, membership: { ...NO_MEMBERS, voters } }, new Uint8Array(0));
+function nodeOf(voters: readonly string[], options: Partial<RaftOptions> = {}): { node: RaftNode; stored: StoredLog } {
+  const stored = new StoredLog({ index: 0, term: 0, membership: { ...NO_MEMBERS, voters } }, new Uint8Array(0));
   const node = new RaftNode({
     ...RAFT_DEFAULTS,
     id: 'a',
-    log: image,
+    log: stored,
     hardState: NEW,
     applied: 0,
     random: () => 0,
     ...options,
   });
-  return { node, image };
+  return { node, stored };
 }
 
 /** Carries out all of the node's work, and returns the messages and applies. */
 function drive(
-  { node, image }: ReturnType<typeof nodeOf>,
+  { node, stored }: ReturnType<typeof nodeOf>,
   applies = true,
 ): { sent: Message[]; applied: StorageApply[] } {
   const sent: Message[] = [];
@@ -41,7 +41,7 @@ function drive(
     const { append, apply } = ready;
     sent.push(...ready.messages);
     if (append !== undefined) {
-      image.write(append, undefined);
+      stored.write(append, undefined);
       sent.push(...append.messages);
       node.advance({ type: 'appended', sequence: append.sequence });
     }
@@ -81,7 +81,7 @@ const bytes = (length: number) => new Uint8Array(length);
 describe('a single-node group', () => {
   it('leads once its vote is durable, and commits entries once they are', () => {
     const group = nodeOf(['a']);
-    const { node, image } = group;
+    const { node, stored } = group;
     node.campaign();
     expect(node.status.role).toBe('candidate');
     expect(node.ready()?.append?.hardState).toEqual({ term: 1, votedFor: 'a', commit: 0 });
@@ -91,7 +91,7 @@ describe('a single-node group', () => {
     expect(node.propose([bytes(3), bytes(4)])).toBe(2);
     expect(node.status.commit).toBe(1);
     drive(group);
-    expect([node.status.commit, node.status.applied, image.lastIndex]).toEqual([3, 3, 3]);
+    expect([node.status.commit, node.status.applied, stored.lastIndex]).toEqual([3, 3, 3]);
   });
 
   it('confirms reads by itself', () => {
@@ -103,14 +103,14 @@ describe('a single-node group', () => {
   });
 
   it('continues its log after a restart', () => {
-    const { node, image } = nodeOf(['a']);
+    const { node, stored } = nodeOf(['a']);
     node.campaign();
-    drive({ node, image });
+    drive({ node, stored });
     node.propose([bytes(1)]);
-    drive({ node, image });
-    const again = nodeOf(['a'], { log: image, hardState: image.hardState });
+    drive({ node, stored });
+    const again = nodeOf(['a'], { log: stored, hardState: stored.hardState });
     again.node.campaign();
-    drive({ node: again.node, image });
+    drive({ node: again.node, stored });
     const { term, lastIndex, commit } = again.node.status;
     expect([term, lastIndex, commit]).toEqual([2, 3, 3]);
   });
@@ -289,10 +289,10 @@ it('takes the term of its last entry if the hard state was lost', () => {
     commit: 0,
   });
   const append = node.ready()?.append;
-  const image = new LogSnapshot({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
-  if (append !== undefined) image.write(append, undefined, 1);
-  expect(image.hardState.term).toBe(0);
-  expect(nodeOf([], { log: image, hardState: image.hardState }).node.status.term).toBe(4);
+  const stored = new StoredLog({ index: 0, term: 0, membership: NO_MEMBERS }, new Uint8Array(0));
+  if (append !== undefined) stored.write(append, undefined, 1);
+  expect(stored.hardState.term).toBe(0);
+  expect(nodeOf([], { log: stored, hardState: stored.hardState }).node.status.term).toBe(4);
 });
 
 it.each([

@@ -162,7 +162,7 @@ describe('an applier', () => {
   });
 
   it('on an idle follower, wakes shards only for its own writes', () => {
-    applier.mayWait = true;
+    applier.mayDelayWake = true;
     expect(run(entryOf(1, LOG_BATCHES, 'b', 1, [0]))[0]?.at(-1)).toBe('show');
     expect(run(entryOf(2, LOG_BATCHES, 'a', 1, [0]))[0]?.at(-1)).toBe('ring');
     expect(run(entryOf(3, LOG_BATCHES, 'b', 2, [0]))[0]?.at(-1)).toBe('show');

@@ -21,7 +21,7 @@ const CONNECTION = 7;
 const module = new WebAssembly.Module(readFileSync(new URL('../../../../dist/engine-checked.wasm', import.meta.url)));
 
 let words: Int32Array;
-let rooms: Engine;
+let allocator: Engine;
 let commits: ShardCommits;
 let shard: RingConsumer;
 let bell: Doorbell;
@@ -29,9 +29,9 @@ let bell: Doorbell;
 beforeEach(() => {
   const memory = reserveMemory();
   words = new Int32Array(memory.buffer);
-  rooms = new Engine(module, reserveMemory());
-  rooms.exports.initRooms(PAGES);
-  commits = new ShardCommits(0, memory, rooms, MEMORY_NUMBER);
+  allocator = new Engine(module, reserveMemory());
+  allocator.exports.initRooms(PAGES);
+  commits = new ShardCommits(0, memory, allocator, MEMORY_NUMBER);
   shard = new RingConsumer(commitRing(words));
   bell = new Doorbell(words, DOORBELL);
 });

@@ -31,7 +31,7 @@ function start(voters: readonly string[], hadData = false): { blank: Blank; live
     done(answers[`${to} ${body.what}`]);
   const survey = new Survey({ id: 'a', status: () => raft.status, own: () => NOTHING, ask, monotonic });
   const isConnected = (node: string) => connected.includes(node);
-  const rest = { log: () => {}, hadData, returned: () => {} };
+  const rest = { log: () => {}, hadData, readmitted: () => {} };
   const blank = new Blank({ id: 'a', raft, survey, ask, monotonic, isConnected, ...rest });
   const live = (ms: number) => {
     for (const until = now + ms; now < until; now += 10) {

@@ -25,9 +25,9 @@ it('is independent of chunking, and verifies only if the checksum comes last', (
         at += cut;
       }
       inPieces.add(all.subarray(at));
-      expect(inPieces.isRight()).toBe(true);
+      expect(inPieces.isValid()).toBe(true);
       inPieces.add(Buffer.of(1));
-      expect(inPieces.isRight()).toBe(false);
+      expect(inPieces.isValid()).toBe(false);
     }),
   );
 });

@@ -21,20 +21,20 @@ const genesis = () =>
 
 type Write = (state: string, done: (error: string) => void) => void;
 
-function begin(log: Log, images: Disk, write: Write, isNewer = false): Promise<string> {
+function begin(log: Log, snapshotDisk: Disk, write: Write, isNewer = false): Promise<string> {
   const { membership } = INITIAL;
   return new Promise((resolve) => {
     beginWithSaved(
-      { log, images, membership, genesis, now: () => 5, isNewer, write: (_, state, done) => write(state, done) },
+      { log, snapshotDisk, membership, genesis, now: () => 5, isNewer, write: (_, state, done) => write(state, done) },
       resolve,
     );
   });
 }
 
 /** Stands in for the main thread, which writes the snapshot file. */
-function save(images: Disk, state: string): void {
-  images.create(FIRST).write(Buffer.from(state), 0, () => {});
-  images.syncDirectory();
+function save(snapshotDisk: Disk, state: string): void {
+  snapshotDisk.create(FIRST).write(Buffer.from(state), 0, () => {});
+  snapshotDisk.syncDirectory();
 }
 
 function entryOf(index: number, kind: number, origin: string): Entry {
@@ -44,16 +44,16 @@ function entryOf(index: number, kind: number, origin: string): Entry {
 }
 
 it('starts the log after a snapshot with matching metadata', async () => {
-  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const [disk, snapshotDisk] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   let head = '';
-  const error = await begin(log, images, (state, done) => {
+  const error = await begin(log, snapshotDisk, (state, done) => {
     head = state;
-    save(images, state);
+    save(snapshotDisk, state);
     done('');
   });
   expect([error, log.firstIndex, log.lastIndex]).toEqual(['', 2, 1]);
-  expect(images.list()).toEqual(['0000000000000001-1.rdb']);
+  expect(snapshotDisk.list()).toEqual(['0000000000000001-1.rdb']);
   expect(readSharedState(head)).toMatchObject({
     index: 1,
     term: 1,
@@ -63,15 +63,15 @@ it('starts the log after a snapshot with matching metadata', async () => {
   const again = await opened(disk.crash());
   expect(again.snapshot).toMatchObject({ index: 1, term: 1 });
   expect(again.hardState).toMatchObject({ term: 1 });
-  finishFirstSnapshot(again, images);
-  expect(images.list()).toEqual(['0000000000000001-1.rdb']);
+  finishFirstSnapshot(again, snapshotDisk);
+  expect(snapshotDisk.list()).toEqual(['0000000000000001-1.rdb']);
 });
 
 it('starts over after a crash before the log recorded the snapshot', async () => {
-  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const [disk, snapshotDisk] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
-  void begin(log, images, (state) => save(images, state));
-  const [diskAfter, snapshotsAfter] = [disk.crash(), images.crash()];
+  void begin(log, snapshotDisk, (state) => save(snapshotDisk, state));
+  const [diskAfter, snapshotsAfter] = [disk.crash(), snapshotDisk.crash()];
   const again = await opened(diskAfter);
   expect(snapshotsAfter.list()).toEqual([FIRST]);
   finishFirstSnapshot(again, snapshotsAfter);
@@ -79,12 +79,12 @@ it('starts over after a crash before the log recorded the snapshot', async () =>
 });
 
 it('finishes the rename after a crash once the log has recorded the snapshot', async () => {
-  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const [disk, snapshotDisk] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   let before: ReadonlyMap<string, Buffer> = new Map();
-  await begin(log, images, (state, done) => {
-    save(images, state);
-    before = images.files;
+  await begin(log, snapshotDisk, (state, done) => {
+    save(snapshotDisk, state);
+    before = snapshotDisk.files;
     done('');
   });
   const left = diskAtOnce(before);
@@ -93,9 +93,9 @@ it('finishes the rename after a crash once the log has recorded the snapshot', a
 });
 
 it('leaves the log unchanged if the snapshot cannot be written', async () => {
-  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const [disk, snapshotDisk] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
-  expect(await begin(log, images, (_, done) => done('the file is damaged'))).toBe('the file is damaged');
+  expect(await begin(log, snapshotDisk, (_, done) => done('the file is damaged'))).toBe('the file is damaged');
   expect([log.firstIndex, log.lastIndex]).toEqual([1, 0]);
 });
 
@@ -104,13 +104,13 @@ it.each([
   ['a client has written', [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_BATCHES, 'single')], false],
   ['another node was added', [{ ...entryOf(1, LOG_TICK, ''), kind: ENTRY_MEMBERSHIP }], false],
 ] as const)('replaces only an unwritten log, %s: %j', async (_, entries, isTaken) => {
-  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const [disk, snapshotDisk] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   await appended(log, { entries, hardState: { term: 1, votedFor: 'a', commit: 1 } });
   let isAsked = false;
-  await begin(log, images, (state, done) => {
+  await begin(log, snapshotDisk, (state, done) => {
     isAsked = true;
-    save(images, state);
+    save(snapshotDisk, state);
     done('');
   });
   expect([isAsked, log.firstIndex]).toEqual([isTaken, isTaken ? entries.length + 2 : 1]);
@@ -121,18 +121,18 @@ it.each([
   ['an older file', false, 0, false],
   ['a newer file, but the log has grown since', true, 1, false],
 ] as const)('chooses between a switched-off log and %s', async (_, isNewer, more, isTaken) => {
-  const [disk, images] = [diskAtOnce(), diskAtOnce()];
+  const [disk, snapshotDisk] = [diskAtOnce(), diskAtOnce()];
   const log = await opened(disk);
   const entries = [entryOf(1, LOG_TICK, ''), entryOf(2, LOG_BATCHES, 'single')];
   await appended(log, { entries, hardState: { term: 1, votedFor: 'a', commit: 2 } });
-  noteEnd(images, log.lastIndex);
+  noteEnd(snapshotDisk, log.lastIndex);
   if (more !== 0) await appended(log, { entries: [entryOf(3, LOG_BATCHES, 'single')], hardState: undefined });
   const write: Write = (state, done) => {
-    save(images, state);
+    save(snapshotDisk, state);
     done('');
   };
-  await begin(log, images, write, isNewer);
+  await begin(log, snapshotDisk, write, isNewer);
   expect(log.firstIndex).toBe(isTaken ? 4 : 1);
-  forgetEnds(images);
-  expect(images.list()).toEqual(isTaken ? ['0000000000000003-1.rdb'] : []);
+  forgetEnds(snapshotDisk);
+  expect(snapshotDisk.list()).toEqual(isTaken ? ['0000000000000003-1.rdb'] : []);
 });

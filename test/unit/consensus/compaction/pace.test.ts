@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Pace } from '../../../../src/consensus/compaction/pace.js';
 
-const PIECE = 1000;
+const CHUNK = 1000;
 
 /** A slowly growing log. */
 function few(): () => number {
@@ -13,7 +13,7 @@ function few(): () => number {
 }
 
 function paceOf(grown = few()): Pace {
-  return new Pace({ bytesPerSecond: 10_000, pieceBytes: PIECE, grown });
+  return new Pace({ bytesPerSecond: 10_000, pieceBytes: CHUNK, grown });
 }
 
 /** Sends chunks as fast as allowed, polling every `step` milliseconds. Returns the bytes sent. */
@@ -22,20 +22,20 @@ function send(pace: Pace, from: number, to: number, step: number): number {
   let left = 0;
   for (let now = from; now < to; now += step) {
     left = pace.earn(now, left);
-    for (; left > 0; left -= PIECE) sent += PIECE;
+    for (; left > 0; left -= CHUNK) sent += CHUNK;
   }
   return sent;
 }
 
 describe('the catch-up rate', () => {
   it.each([1, 7, 50])('is the configured one when polled every %i ms', (step) => {
-    expect(Math.abs(send(paceOf(), 0, 10_000, step) - 100_000)).toBeLessThanOrEqual(2 * PIECE);
+    expect(Math.abs(send(paceOf(), 0, 10_000, step) - 100_000)).toBeLessThanOrEqual(2 * CHUNK);
   });
 
   it('allows no burst after a pause', () => {
     const pace = paceOf();
     send(pace, 0, 1000, 10);
-    expect(pace.earn(1900, 0)).toBe(PIECE);
+    expect(pace.earn(1900, 0)).toBe(CHUNK);
   });
 
   it('gives the time until the next send', () => {

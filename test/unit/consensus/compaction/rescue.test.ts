@@ -7,8 +7,8 @@ import type { ControlValue } from '../../../../src/consensus/peers/control.js';
 import { ALONE } from '../../../../src/consensus/transport.js';
 import { diskAtOnce } from '../../../support/simulated-disk/at-once.js';
 
-const PATIENCE_MS = 1000;
-const PIECE = 16;
+const TIMEOUT_MS = 1000;
+const CHUNK = 16;
 
 let rescue: Rescue;
 let others: string[];
@@ -42,7 +42,7 @@ beforeEach(() => {
   });
 });
 
-const image = snapshotOf(Buffer.alloc(40, 'data'));
+const snapshot = snapshotOf(Buffer.alloc(40, 'data'));
 
 function snapshotOf(data: Buffer): Buffer {
   const checksum = new Crc64();
@@ -55,13 +55,13 @@ function snapshotOf(data: Buffer): Buffer {
 /** Answers the latest chunk request. */
 async function answer(bytes: Buffer, index: number): Promise<void> {
   const { to, offset } = asked.at(-1) as (typeof asked)[number] & { readonly offset: number };
-  const isLast = offset + PIECE >= bytes.length;
-  rescue.take(to, { kind: 'image-piece', index, term: 1, offset, isLast }, bytes.subarray(offset, offset + PIECE), now);
+  const isLast = offset + CHUNK >= bytes.length;
+  rescue.take(to, { kind: 'image-piece', index, term: 1, offset, isLast }, bytes.subarray(offset, offset + CHUNK), now);
   await new Promise((resolve) => setImmediate(resolve));
 }
 
 function wait(): void {
-  now += PATIENCE_MS;
+  now += TIMEOUT_MS;
   rescue.work(now);
 }
 
@@ -70,24 +70,24 @@ const last = () => asked.map(({ to, index, offset }) => [to, index, offset]).at(
 
 it('fetches a snapshot chunk by chunk', async () => {
   wait();
-  while (done.length === 0) await answer(image, 12);
+  while (done.length === 0) await answer(snapshot, 12);
   expect(asked.map(({ offset }) => offset)).toEqual([0, 16, 32]);
   expect(done).toEqual([12]);
 });
 
 it('stops if the leader has installed a snapshot meanwhile', async () => {
   wait();
-  await answer(image, 12);
-  await answer(image, 12);
+  await answer(snapshot, 12);
+  await answer(snapshot, 12);
   isWanted = false;
-  await answer(image, 12);
+  await answer(snapshot, 12);
   expect([done, asked.length]).toEqual([[], 3]);
 });
 
 it('starts over if the peer stops sending its snapshot', async () => {
   others = ['b'];
   wait();
-  await answer(image, 12);
+  await answer(snapshot, 12);
   expect(last()).toEqual(['b', 12, 16]);
   wait();
   expect(last()).toEqual(['b', 12, 16]);
@@ -96,7 +96,7 @@ it('starts over if the peer stops sending its snapshot', async () => {
 });
 
 it('reports a damaged snapshot to its sender and asks another peer', async () => {
-  const damaged = Buffer.from(image);
+  const damaged = Buffer.from(snapshot);
   damaged[20] = 0;
   wait();
   for (let i = 0; i < 3; i++) await answer(damaged, 12);

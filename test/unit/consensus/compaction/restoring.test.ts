@@ -18,13 +18,13 @@ interface Log {
 }
 
 let disk: ReturnType<typeof diskAtOnce>;
-let told: string[];
+let events: string[];
 /** The snapshots can be loaded but have duplicate keys. */
 let isDoubtful: boolean;
 
 beforeEach(() => {
   disk = diskAtOnce(new Map([OLDER, NEWER].map((name) => [name, Buffer.from(name)])));
-  told = [];
+  events = [];
   isDoubtful = false;
 });
 
@@ -47,7 +47,7 @@ function start(voters: readonly string[], { firstIndex, lastIndex, term }: Log):
       term: (index: number) => (index >= firstIndex - 1 && index <= lastIndex ? term : -1),
     },
     raft: { status: { leader: '', membership: { voters } }, campaign: () => {}, skipTo: () => {} },
-    applier: { hold: () => {}, isQuiet: true, restored: () => told.push('restored') },
+    applier: { hold: () => {}, isQuiet: true, restored: () => events.push('restored') },
     origins: { restore: () => {} },
     restored: () => {},
     done: () => {},
@@ -55,7 +55,7 @@ function start(voters: readonly string[], { firstIndex, lastIndex, term }: Log):
       isFree: true,
       load: (({ path, grade }, loaded) => {
         const name = path.slice(path.lastIndexOf('/') + 1);
-        told.push(`${isDoubtful ? grade : 'load'} ${name}`);
+        events.push(`${isDoubtful ? grade : 'load'} ${name}`);
         if (isDoubtful && (name === '' || grade === 'any')) {
           loaded({ state: name === '' ? '' : stateOf(Number(name.slice(0, 16))), error: '', isDoubtful: false });
           return;
@@ -69,8 +69,8 @@ function start(voters: readonly string[], { firstIndex, lastIndex, term }: Log):
     },
     transport: { control: () => true },
     post: (message: FromConsensus) => {
-      if (message.type === 'fatal') told.push(message.reason);
-      if (message.type === 'log' && message.message.includes('log is gone')) told.push(message.message);
+      if (message.type === 'fatal') events.push(message.reason);
+      if (message.type === 'log' && message.message.includes('log is gone')) events.push(message.message);
     },
     damaged: () => {},
     wake: () => {},
@@ -83,7 +83,7 @@ const files = () => disk.list().sort();
 it('keeps all snapshots if none can be loaded', () => {
   const restoring = start(['a'], { firstIndex: 50, lastIndex: 300, term: 2 });
   for (let now = 0; now < 5; now++) restoring.work(now);
-  expect(told).toEqual([
+  expect(events).toEqual([
     `load ${NEWER}`,
     `load ${OLDER}`,
     '/simulated: there is no image of the data that could be used, and the log begins behind it',
@@ -94,20 +94,20 @@ it('keeps all snapshots if none can be loaded', () => {
 it('keeps the snapshots of a single node if none matches its log', () => {
   const restoring = start(['a'], { firstIndex: 50, lastIndex: 90, term: 2 });
   for (let now = 0; now < 5; now++) restoring.work(now);
-  expect(told).toHaveLength(1);
+  expect(events).toHaveLength(1);
   expect(files()).toEqual([OLDER, NEWER]);
 });
 
 // In a cluster, the node can get its data from the others (cluster/blank.ts).
 it.each([['a'], ['a', 'b', 'c']])('keeps the snapshots if the log is gone: %s', (...voters) => {
   const restoring = start(voters, { firstIndex: 1, lastIndex: 0, term: 0 });
-  expect(told).toEqual([expect.stringContaining('there are images of the data, but the log is gone')]);
+  expect(events).toEqual([expect.stringContaining('there are images of the data, but the log is gone')]);
   expect([restoring.isOn, files()]).toEqual([voters.length === 1, [OLDER, NEWER]]);
 });
 
 it('removes snapshots received just before a crash', () => {
   const restoring = start(['a', 'b', 'c'], { firstIndex: 1, lastIndex: 0, term: 2 });
-  expect([told, restoring.isOn, files()]).toEqual([[], false, []]);
+  expect([events, restoring.isOn, files()]).toEqual([[], false, []]);
 });
 
 it.each([
@@ -119,6 +119,6 @@ it.each([
   isDoubtful = true;
   const restoring = start(['a'], { firstIndex, lastIndex: 300, term: 2 });
   for (let now = 0; now < 6; now++) restoring.work(now);
-  expect(told).toEqual(steps.map((step) => step.replace('NEWER', NEWER).replace('OLDER', OLDER)));
+  expect(events).toEqual(steps.map((step) => step.replace('NEWER', NEWER).replace('OLDER', OLDER)));
   expect(files()).toEqual(left);
 });

@@ -95,10 +95,10 @@ it('completes appends in order even if a later one needs no sync', () => {
 it('ignores a local snapshot if a received one has replaced the log meanwhile', async () => {
   const bench = new Bench();
   bench.append('a', { entries: [entry(2, 'a')] });
-  bench.append('image', { snapshot: { ...INITIAL, index: 10, term: 2 } });
+  bench.append('snapshot', { snapshot: { ...INITIAL, index: 10, term: 2 } });
   bench.log.mark({ ...INITIAL, index: 1, term: 1 }, () => bench.answers.push('marked'));
   bench.runAll();
-  expect(bench.answers).toEqual(['a', 'image', 'marked']);
+  expect(bench.answers).toEqual(['a', 'snapshot', 'marked']);
   expect(bench.log.snapshot.index).toBe(10);
   const again = await opened(diskAtOnce(bench.disk.files));
   expect([again.snapshot.index, again.firstIndex]).toEqual([10, 11]);

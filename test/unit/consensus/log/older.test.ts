@@ -4,10 +4,7 @@ import { RaftNode } from '../../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../../src/raft/options.js';
 import { diskAtOnce, opened } from '../../../support/simulated-disk/at-once.js';
 
-/**
- * A segment as it was written before memberships had nominees: node b is added (entry 1), a snapshot is marked (2), and b is
- * promoted (3).
- */
+/** A segment from before nominees existed: node b is added (entry 1), a snapshot is marked (2), b is promoted (3). */
 const SEGMENT = [
   'UklOR1NMT0cBAAAA3LnfwQEAAAAAAAAAAQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAAAAAAAAB0ZXN0AAAAAAAAAAAAAAAAAAAAAAAAAAAA',
   'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAADcw5ottiElrQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAIgAA',

@@ -62,12 +62,12 @@ it('leaves either the old or the new log after a power failure at any moment', a
       } catch (error) {
         expect(error).toBeInstanceOf(PowerFailure);
       }
-      const [log, images] = disks.map((disk) => disk.crash()) as [SimulatedDisk, SimulatedDisk];
-      finishSuccession(log, images);
+      const [log, snapshotDisk] = disks.map((disk) => disk.crash()) as [SimulatedDisk, SimulatedDisk];
+      finishSuccession(log, snapshotDisk);
       const isNew = log.files.get(NAMES[0] as string)?.toString() === 'new';
       outcomes.add(isNew ? 'new' : 'old');
       expect(contentsOf(log)).toEqual(isNew ? all(NAMES, 'new') : all([...NAMES, '000000000003.log'], 'old'));
-      expect(contentsOf(images)).toEqual([...all(SNAPSHOTS, isNew ? 'new' : 'old'), 'lost+found old'].sort());
+      expect(contentsOf(snapshotDisk)).toEqual([...all(SNAPSHOTS, isNew ? 'new' : 'old'), 'lost+found old'].sort());
       if (isOver) expect(isNew).toBe(true);
     }
   }

@@ -56,15 +56,15 @@ describe('writes of this node', () => {
     node.takes = false;
     node.add(1);
     node.writes.pass(0, 'b');
-    node.writes.giveUp(0, () => 'ERR nobody leads');
+    node.writes.expire(0, () => 'ERR nobody leads');
     expect(node.errors).toEqual([]);
-    node.writes.giveUp(1, () => 'ERR nobody leads');
+    node.writes.expire(1, () => 'ERR nobody leads');
     expect(node.errors).toEqual([
       'ERR nobody leads: the write was not done',
       expect.stringMatching(/^UNKNOWNOUTCOME .*may be done, or still be done later$/),
     ]);
     // The entry stays pending until it is applied, but its clients get no second reply.
-    node.writes.giveUp(4000, () => '');
+    node.writes.expire(4000, () => '');
     expect(node.errors).toHaveLength(2);
     expect(node.writes.applied(1, 5000)).toBe(false);
     expect(node.writes.pending.count).toBe(0);

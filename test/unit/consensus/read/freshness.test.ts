@@ -2,14 +2,14 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { Freshness } from '../../../../src/consensus/read/freshness.js';
 
 const EVERY_MS = 250;
-const PATIENCE_MS = 400;
+const RETRY_MS = 400;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 let freshness: Freshness;
 
 beforeEach(() => {
   let request = 0;
-  freshness = new Freshness({ everyMs: EVERY_MS, patienceMs: PATIENCE_MS, nextRequest: () => ++request });
+  freshness = new Freshness({ everyMs: EVERY_MS, retryMs: RETRY_MS, nextRequest: () => ++request });
 });
 
 describe('freshness', () => {
@@ -36,8 +36,8 @@ describe('freshness', () => {
   it('is requested again after a timeout, and ignores a late answer', () => {
     freshness.question(1000);
     freshness.answer({ request: 1, index: -1 });
-    expect(freshness.question(1000 + PATIENCE_MS - 1)).toBeUndefined();
-    expect(freshness.question(1000 + PATIENCE_MS)).toBe(2);
+    expect(freshness.question(1000 + RETRY_MS - 1)).toBeUndefined();
+    expect(freshness.question(1000 + RETRY_MS)).toBe(2);
     freshness.answer({ request: 1, index: 7 });
     freshness.applied(7);
     expect(freshness.since).toBe(NEVER);

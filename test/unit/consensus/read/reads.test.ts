@@ -8,19 +8,19 @@ const FIRST = 500;
 
 let shard: { position: number; hasBacklog: boolean };
 let asked: number[];
-let told: FromConsensus[];
+let posted: FromConsensus[];
 let reads: Reads;
 
 beforeEach(() => {
   shard = { position: 64, hasBacklog: false };
   asked = [];
-  told = [];
+  posted = [];
   reads = new Reads({
     shards: [shard as ShardCommits],
     ask: (request) => asked.push(request),
-    post: (message) => told.push(message),
+    post: (message) => posted.push(message),
     timeoutMs: TIMEOUT_MS,
-    patienceMs: 250,
+    retryMs: 250,
     nextRequest: () => FIRST + asked.length,
   });
 });
@@ -35,9 +35,9 @@ describe('reads', () => {
     reads.settle(100);
     reads.answer({ request: FIRST, index: 7 });
     reads.settle(6);
-    expect(told).toEqual([]);
+    expect(posted).toEqual([]);
     reads.settle(7);
-    expect(told).toEqual([{ type: 'reads', number: 3, positions: [64] }]);
+    expect(posted).toEqual([{ type: 'reads', number: 3, positions: [64] }]);
     expect(reads.isEmpty).toBe(true);
   });
 
@@ -47,10 +47,10 @@ describe('reads', () => {
     reads.answer({ request: FIRST, index: 1 });
     shard.hasBacklog = true;
     reads.settle(1);
-    expect(told).toEqual([]);
+    expect(posted).toEqual([]);
     shard.hasBacklog = false;
     reads.settle(1);
-    expect(told).toHaveLength(1);
+    expect(posted).toHaveLength(1);
   });
 
   it('are released in order even if the answers are not', () => {
@@ -60,10 +60,10 @@ describe('reads', () => {
     }
     reads.answer({ request: FIRST + 1, index: 1 });
     reads.settle(5);
-    expect(told).toEqual([]);
+    expect(posted).toEqual([]);
     reads.answer({ request: FIRST, index: 5 });
     reads.settle(5);
-    expect(told).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
+    expect(posted).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
   });
 
   it('are retried under a new request number', () => {
@@ -77,16 +77,16 @@ describe('reads', () => {
     // A late answer to the superseded request.
     reads.answer({ request: FIRST, index: 1 });
     reads.settle(1);
-    expect(told).toEqual([]);
+    expect(posted).toEqual([]);
   });
 
   it('time out', () => {
     reads.add(1);
     reads.ask(0);
     reads.review(TIMEOUT_MS - 1);
-    expect(told).toEqual([]);
+    expect(posted).toEqual([]);
     reads.review(TIMEOUT_MS);
-    expect(told).toEqual([{ type: 'reads-refused', number: 1, error: expect.stringMatching(/^CLUSTERDOWN /) }]);
+    expect(posted).toEqual([{ type: 'reads-refused', number: 1, error: expect.stringMatching(/^CLUSTERDOWN /) }]);
     expect(reads.isEmpty).toBe(true);
   });
 
@@ -96,7 +96,7 @@ describe('reads', () => {
     reads.ask(0);
     reads.add(2);
     reads.refuse('ERR none');
-    expect(told).toEqual([{ type: 'reads-refused', number: 2, error: 'ERR none' }]);
+    expect(posted).toEqual([{ type: 'reads-refused', number: 2, error: 'ERR none' }]);
     expect(reads.isEmpty).toBe(true);
   });
 });

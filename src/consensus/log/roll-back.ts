@@ -5,15 +5,15 @@ import type { Store } from './store.js';
 import { writeZeros } from './write-zeros.js';
 
 /** Data after `syncedEnd` in the last segment may or may not be on disk, so it is zeroed. */
-export function goBack(disk: Disk, store: Store, spare: Spare, syncedEnd: number, done: Done): void {
+export function rollBack(disk: Disk, store: Store, spare: Spare, syncedEnd: number, done: Done): void {
   const { current, dirtyEnd } = store;
-  const seeWhetherThereIsRoom: Done = (error) => {
+  const prepareSpare: Done = (error) => {
     if (error === undefined) spare.prepare(readAgain);
     else done(error);
   };
-  const readAgain: Done = (noRoom) => {
-    if (noRoom !== undefined) {
-      done(noRoom);
+  const readAgain: Done = (noSpace) => {
+    if (noSpace !== undefined) {
+      done(noSpace);
       return;
     }
     try {
@@ -25,6 +25,6 @@ export function goBack(disk: Disk, store: Store, spare: Spare, syncedEnd: number
     }
     done(undefined);
   };
-  if (current === undefined) seeWhetherThereIsRoom(undefined);
-  else writeZeros(current.file, syncedEnd, dirtyEnd, seeWhetherThereIsRoom);
+  if (current === undefined) prepareSpare(undefined);
+  else writeZeros(current.file, syncedEnd, dirtyEnd, prepareSpare);
 }

@@ -1,9 +1,9 @@
 /** Entries from older versions are applied. Those from newer versions are refused before they run. */
 import { describe, expect, it } from 'vitest';
-import { Applier } from '../../../src/consensus/apply/applier.js';
-import { Origins } from '../../../src/consensus/apply/origins.js';
-import { ENTRY_HEADER, LOG_LOCAL, writeEntryHead } from '../../../src/message/log-entry.js';
-import { ENTRY_COMMANDS, type Entry } from '../../../src/raft/entry.js';
+import { Applier } from '../../../../src/consensus/apply/applier.js';
+import { Origins } from '../../../../src/consensus/apply/origins.js';
+import { ENTRY_HEADER, LOG_LOCAL, writeEntryHead } from '../../../../src/message/log-entry.js';
+import { ENTRY_COMMANDS, type Entry } from '../../../../src/raft/entry.js';
 
 /** The number of commands that the version under test knows. */
 const COMMANDS = 100;

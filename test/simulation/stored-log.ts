@@ -4,7 +4,7 @@ import type { Entry, HardState, SnapshotMeta } from '../../src/raft/entry.js';
 import type { LogView } from '../../src/raft/log-view.js';
 import type { StorageAppend } from '../../src/raft/ready.js';
 
-export class LogSnapshot implements LogView {
+export class StoredLog implements LogView {
   hardState: HardState = { term: 0, votedFor: '', commit: 0 };
   snapshot: SnapshotMeta;
   snapshotData: Uint8Array;

@@ -1,0 +1,127 @@
+/**
+ * Handles the main thread's messages (message/to-consensus.ts). A PUBLISH goes from here through peers/peers.ts to
+ * peer-messages.ts on the other nodes.
+ */
+import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
+import type { FromConsensus, ToConsensus } from '../message/consensus.js';
+import type { ShardCommits } from './apply/shard-commits.js';
+import type { Duties } from './cluster/duties.js';
+import type { Driver } from './driver.js';
+import { PUBLISHED } from './peer-messages.js';
+import { Peers } from './peers/peers.js';
+import type { Succession } from './succession.js';
+import { ALONE, type Transport } from './transport.js';
+
+/** Operations on the thread as a whole (worker.ts). */
+export interface ThreadControl {
+  /** Schedules a round. */
+  wake(): void;
+  drainProposals(): void;
+  reportStatus(): void;
+  shardMoved(shard: number, memory: WebAssembly.Memory): void;
+  stop(goesOn: boolean): void;
+}
+
+export interface MainMessagesParts {
+  readonly port: MessagePort;
+  readonly post: (message: FromConsensus) => void;
+  readonly thread: ThreadControl;
+  readonly driver: Driver;
+  readonly duties: Duties;
+  readonly transport: Transport;
+  readonly shards: readonly ShardCommits[];
+  readonly succession: Succession | undefined;
+}
+
+export class MainMessages {
+  readonly #parts: MainMessagesParts;
+  /** Data of large proposals whose ring records have not been read yet, by number. */
+  readonly #large = new Map<number, Uint8Array>();
+
+  constructor(parts: MainMessagesParts) {
+    this.#parts = parts;
+  }
+
+  /** Cases that end with `break` schedule a round; those that `return` need none. */
+  handle(message: ToConsensus): void {
+    const { driver, duties, transport, succession, shards, post, thread } = this.#parts;
+    switch (message.type) {
+      case 'large':
+        this.#large.set(message.number, message.data);
+        return;
+      case 'local-done':
+        driver.applier.localDone(message.index);
+        break;
+      case 'wait':
+        // The writes that WAIT refers to may still be in the ring.
+        thread.drainProposals();
+        duties.wait(message);
+        break;
+      case 'admin':
+        if (transport !== ALONE) duties.administer(message);
+        else post({ type: 'admin-result', number: message.number, error: 'ERR this node has no peers' });
+        break;
+      case 'snapshot': {
+        const { number } = message;
+        driver.compaction.take((error) => {
+          // Status first, so that the client's next command sees the new snapshot.
+          thread.reportStatus();
+          post({ type: 'admin-result', number, error });
+        });
+        break;
+      }
+      case 'succeed':
+        succession?.begin((error) => post({ type: 'admin-result', number: message.number, error }));
+        break;
+      case 'hold-shard':
+        shards[message.shard]?.hold();
+        post({ type: 'shard-held' });
+        return;
+      case 'shard-moved':
+        thread.shardMoved(message.shard, message.memory as WebAssembly.Memory);
+        break;
+      case 'snapshot-limits':
+        driver.compaction.limit(message);
+        return;
+      case 'cut':
+        driver.compaction.jobs.cutWanted(message);
+        break;
+      case 'snapshot-done':
+        driver.compaction.jobs.snapshotDone(message);
+        break;
+      case 'snapshot-loaded':
+        driver.compaction.jobs.snapshotLoaded(message);
+        break;
+      case 'publish':
+        transport.broadcast({ kind: PUBLISHED, heads: message.heads }, message.bytes);
+        return;
+      case 'tls':
+        if (transport instanceof Peers) transport.useTls(message.tls);
+        return;
+      case 'clients':
+        if (transport instanceof Peers) transport.serveClientsAt(message.address);
+        return;
+      case 'stop':
+        thread.stop(message.goesOn);
+        return;
+    }
+    thread.wake();
+  }
+
+  /** Returns the data for a PROPOSAL_LARGE record. */
+  takeLarge(number: number): Uint8Array {
+    // The message was posted before its ring record, so it is at least queued on the port.
+    for (let data = this.#large.get(number); ; data = this.#large.get(number)) {
+      if (data !== undefined) {
+        this.#large.delete(number);
+        return data;
+      }
+      const received = receiveMessageOnPort(this.#parts.port);
+      if (received === undefined) throw new Error(`proposal ${number} has no data`);
+      const message = received.message as ToConsensus;
+      // This runs inside a round, so other messages are deferred until it is over.
+      if (message.type === 'large') this.#large.set(message.number, message.data);
+      else setImmediate(() => this.handle(message));
+    }
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Routes input from other nodes. Raft messages and forwarded writes go to driver.ts, published messages to the main
+ * thread (acceptor/replicated/replication.ts), and other control frames to compaction or cluster/duties.ts.
+ */
+import type { FromConsensus, PublishedHead } from '../message/consensus.js';
+import type { RaftNode } from '../raft/node.js';
+import type { Duties } from './cluster/duties.js';
+import type { Driver } from './driver.js';
+import type { ControlValue } from './peers/control.js';
+import type { TransportEvents } from './transport.js';
+
+/** Kind of the control frames that carry published messages. */
+export const PUBLISHED = 'published';
+
+export interface PeerMessagesParts {
+  readonly raft: RaftNode;
+  /** Functions, because both depend on the transport and are created after it. */
+  readonly driver: () => Driver;
+  readonly duties: () => Duties;
+  readonly post: (message: FromConsensus) => void;
+  /** Schedules a round. */
+  readonly wake: () => void;
+}
+
+export function peerEvents({ raft, driver, duties, post, wake }: PeerMessagesParts): TransportEvents {
+  return {
+    message: (message) => {
+      if (duties().heard(message)) driver().step(message);
+      wake();
+    },
+    forwarded: (sender, data) => {
+      driver().takeForwarded(sender, data);
+      wake();
+    },
+    control: (sender, value, payload) => {
+      if (value.kind === PUBLISHED) postPublished(post, value, payload);
+      else if (!driver().compaction.control(sender, value, payload)) duties().take(sender, value);
+      wake();
+    },
+    connected: (id, isConnected) => {
+      if (!isConnected) raft.reportUnreachable(id);
+    },
+    unreachable: (id) => raft.reportUnreachable(id),
+  };
+}
+
+/** Validates messages published on another node and passes them to the main thread. */
+function postPublished(post: PeerMessagesParts['post'], { heads }: ControlValue, bytes: Uint8Array): void {
+  const isHead = (head: unknown): head is PublishedHead =>
+    Array.isArray(head) && typeof head[0] === 'boolean' && typeof head[1] === 'string' && Number.isInteger(head[2]);
+  if (!Array.isArray(heads) || !heads.every(isHead)) return;
+  const total = heads.reduce((sum, [, , length]) => sum + length, 0);
+  if (total === bytes.byteLength && heads.every(([, , length]) => length >= 0))
+    post({ type: 'published', heads, bytes });
+}

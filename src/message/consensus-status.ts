@@ -1,0 +1,76 @@
+/** The status report that the consensus thread posts periodically and on important changes. */
+import type { ClientAddress } from './client-address.js';
+
+type ConsensusRole = 'leader' | 'follower' | 'candidate' | 'learner';
+
+export interface PeerStatus {
+  readonly id: string;
+  /** host:port for peers; '' if it is not known. */
+  readonly peerAddress: string;
+  readonly clientAddress: ClientAddress;
+  readonly isVoter: boolean;
+  readonly isConnected: boolean;
+  /** Known only on the leader; 0 elsewhere. */
+  readonly matchIndex: number;
+  readonly lagEntries: number;
+  /** A learner that is promoted automatically once it has caught up. */
+  readonly isNominee: boolean;
+  /** Progress of a snapshot transfer to this peer, known only on the leader. The field name is public JSON. */
+  readonly image: SnapshotProgress | undefined;
+}
+
+/** In bytes. */
+export interface SnapshotProgress {
+  readonly sent: number;
+  readonly size: number;
+}
+
+export interface SnapshotStatus {
+  /** The last entry that the newest snapshot covers; 0 if there is no snapshot. */
+  readonly index: number;
+  /** Total size of the stored snapshots. */
+  readonly bytes: number;
+  readonly isTaking: boolean;
+  /** This node cannot serve yet: it is loading a snapshot or waiting for one from a peer. */
+  readonly isLoading: boolean;
+  /** Bytes received so far of an incoming snapshot. */
+  readonly received: number;
+  /** Snapshot bytes sent to peers since startup. */
+  readonly sentBytes: number;
+  /** When the last snapshot completed, in Unix milliseconds; 0 if none has since startup. */
+  readonly takenMs: number;
+  /** Why the last attempt failed; '' if it succeeded. */
+  readonly error: string;
+  /** The latest index at which this node's digest matched a peer's; 0 if none yet. */
+  readonly agreedIndex: number;
+  /** The number of digest mismatches, and a description of the last one or ''. */
+  readonly mismatches: number;
+  readonly mismatch: string;
+}
+
+export interface ConsensusStatus {
+  readonly type: 'status';
+  readonly id: string;
+  readonly role: ConsensusRole;
+  readonly term: number;
+  /** '' when none is known. */
+  readonly leader: string;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  readonly firstIndex: number;
+  readonly logBytes: number;
+  readonly logSegments: number;
+  readonly syncs: number;
+  readonly lastSyncMs: number;
+  /** '' while the log can be written. */
+  readonly logError: string;
+  /** Why no leader can be elected; '' if there is a leader or an election can succeed. */
+  readonly missing: string;
+  readonly snapshots: SnapshotStatus;
+  /** Proposed here and not yet applied. */
+  readonly pendingEntries: number;
+  readonly pendingBytes: number;
+  readonly elections: number;
+  readonly peers: readonly PeerStatus[];
+}
