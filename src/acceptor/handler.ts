@@ -15,22 +15,22 @@ export interface CommandContext<Parts = object> {
   readonly connection: Connection;
   /** The command, or the subcommand that was named. */
   readonly command: Command;
-  /** Arguments without the names. */
+  /** The arguments, without the command and subcommand names. */
   readonly args: readonly Uint8Array[];
-  /** Where the request lies in the acceptor's memory: who can do without `args`, which makes an object of each, is faster. */
+  /** Address of the request's frame in the acceptor's memory. Faster than `args`, which allocates per argument. */
   readonly frame?: number | undefined;
   /** The arguments as text. */
   readonly words: readonly string[];
-  /** It is made because the log says so: on every node, at the time of its entry (acceptor/replicated). */
+  /** The command is applied from the log: on every node, with its entry's time (replicated/local-changes.ts). */
   readonly isLogged?: boolean;
-  /** Milliseconds for which the client only waited: the command is not slow for that. A handler that waits sets it. */
+  /** Milliseconds spent waiting, which do not count as execution time. Set by handlers that wait. */
   waited?: number;
 }
 
-/** Nothing is sent. */
+/** Returned by a handler that sends no reply. */
 export const NO_REPLY = Symbol('no reply');
 
-/** A reply that is already protocol text, with long values where they lie. */
+/** An already encoded reply. Long values are referenced, not copied. */
 export class Pieces {
   readonly pieces: readonly (Buffer | Reference)[];
   constructor(pieces: readonly (Buffer | Reference)[]) {

@@ -24,13 +24,12 @@ interface Recoveries {
   readonly emptied: number;
 }
 
-/** What whoever ends the server may say of it. */
 export interface HowToEnd {
-  /** Whether all is saved in a file before; undefined: if there are save points. */
+  /** Whether to save a snapshot first. By default, only if save points are configured. */
   readonly saves?: boolean;
-  /** It ends also if the data can't be saved. */
+  /** Shut down even if saving fails. */
   readonly isForced?: boolean;
-  /** No client is waited for. */
+  /** Do not wait for clients. */
   readonly isHurried?: boolean;
 }
 

@@ -43,22 +43,22 @@ export interface Loading {
 export interface LoadingStatus {
   readonly bytes: number;
   readonly totalBytes: number;
-  /** Milliseconds since 1970. */
+  /** Start time, in Unix milliseconds. */
   readonly since: number;
-  /** What the rest may take, in seconds. */
+  /** An estimate. */
   readonly secondsLeft: number;
 }
 
-/** How a server comes to keep a log while it runs, or ceases to. */
+/** Turns the log on or off at run time. */
 export interface LogKeeping {
   /**
-   * Changes options, and settles when there is a log, or none, as they say. Rejects with a ConfigError if that can't be: then all is as
-   * it was. `change` returns what takes it back.
+   * Applies a configuration change, and resolves once the log is on or off accordingly. `change` returns its undo
+   * function. On failure, rolls back and rejects with a ConfigError.
    */
   follow(change: () => () => void): Promise<void>;
-  /** Writes a log that has all data of this moment, although none is kept. */
+  /** Writes a one-off log with the current data while the log is off. */
   write(): Promise<void>;
-  /** Whether it is being written, and why that failed the last time; '' if it has not. */
+  /** Whether a log is being written, and the error of the last attempt ('' if none). */
   readonly isWriting: boolean;
   readonly problem: string;
 }

@@ -1,4 +1,4 @@
-/** What the engine knows of a connection (engine/layout/connection.ts), for the commands that the acceptor answers. */
+/** Accessors for the engine's per-connection record (engine/layout/connection.ts). */
 import {
   CONN_ARGS_LEFT,
   CONN_CARRY,
@@ -52,12 +52,12 @@ export class ConnectionRecords {
     this.#engine.halves[at] = on ? flags | flag : flags & ~flag;
   }
 
-  /** Where the engine finds what the client's user may do. */
+  /** Sets the address of the block with the user's ACL rights. */
   setRights(connection: Connection, block: number): void {
     this.#engine.unsigned[(this.#record(connection) + CONN_RIGHTS) >> 2] = block;
   }
 
-  /** Takes the number of the client's next exchange, for one that is not the framer's. */
+  /** Allocates the next exchange id, for an exchange that the framer did not stage. */
   beginExchange(connection: Connection): number {
     const at = (this.#record(connection) + CONN_EXCHANGE) >> 2;
     const id = this.#engine.unsigned[at] as number;
@@ -70,7 +70,7 @@ export class ConnectionRecords {
     return this.#engine.halves[(this.#record(connection) + CONN_COMMAND) >> 1] as number;
   }
 
-  /** Bytes in the engine's memory that the request takes which a client has sent in part. */
+  /** Bytes of engine memory used by a partly received request. */
   partial(connection: Connection): number {
     const { unsigned } = this.#engine;
     const record = this.#record(connection) >> 2;
@@ -78,7 +78,7 @@ export class ConnectionRecords {
     return carried + (unsigned[record + (CONN_HELD >> 2)] ?? 0);
   }
 
-  /** Whether a part of a request has come. */
+  /** Whether a request has been partly received. */
   isAmidRequest(connection: Connection): boolean {
     const { unsigned } = this.#engine;
     const record = this.#record(connection) >> 2;

@@ -1,6 +1,8 @@
 /**
- * One client: its socket, the exchanges that it is owed replies for, and the input that has to wait. Replies leave in
- * the order of the requests, whichever way each of them took.
+ * One client connection: its socket, open exchanges and pending input. Replies arrive from turn/reply-delivery.ts and
+ * leave in request order, whichever lane each request took. gather.ts merges the replies of several shards.
+ *
+ * Next: output.ts.
  */
 
 import { isAfter } from '../../base/serial-number.js';
@@ -14,7 +16,7 @@ import { Output } from './output.js';
 import type { Text } from './slab.js';
 import type { WritePool } from './write-pool.js';
 
-/** A command that the acceptor answers, as something that is being answered. */
+/** Stands in for an exchange id while the acceptor answers a command itself. */
 const COMMAND = 'command';
 export type Answering = number | typeof COMMAND;
 
@@ -22,65 +24,64 @@ export class Connection {
   readonly id: number;
   readonly socket: ClientSocket;
   readonly output: Output;
-  /** Number of the last exchange that ended; those before it have ended too. */
+  /** Id of the last exchange that ended. All earlier ones have ended too. */
   delivered = -1;
-  /** Replies that have been sent of the one after it, if only some of them have. */
+  /** Number of replies already sent for the next exchange, if it is partly answered. */
   deliveredPart = 0;
-  /** Exchanges that wait for this turn to be dispatched. */
+  /** Number of exchanges staged in this turn and not yet dispatched. */
   staged = 0;
   /** Some requests of this turn change data (replicated/log-lane.ts). */
   writes = false;
-  /** What it has staged in this turn goes to the log; and waits there for what is answered without it. */
+  /** This turn's batches go to the log. `defers`: only after earlier reads have been answered. */
   goesToLog = false;
   defers = false;
   /** Open exchanges that go through the log. */
   logged = 0;
   deferred: DeferredBatch[] = [];
-  /** Bytes that it has for the log in this turn. */
+  /** Bytes staged for the log in this turn. */
   logBytes = 0;
-  /** Frame in the acceptor's memory of a request that waits until all before it is answered; 0: none. */
+  /** Frame address of a request that waits for all earlier ones to be answered, or 0. */
   waitingFrame = 0;
-  /** It has said that reads may be answered from what this node has (READONLY). */
+  /** The client accepts stale reads (READONLY). */
   readsStale = false;
   /** Exchanges that have not ended, oldest first. */
   readonly exchanges: Exchange[] = [];
-  /** Received but not framed yet: something must be finished first. */
+  /** Bytes received but not yet framed (pending-input.ts). */
   input: Buffer | undefined;
-  /** Reasons why nothing is read from the client now. */
+  /** Number of `hold` calls not yet released. */
   #holds = 0;
   #watches = 0;
   #ending = false;
   #brokenOff = false;
   closed = false;
-  /** It ends when what it is being told has been sent. */
+  /** The connection closes once its pending output is sent. */
   endsAfterReply = false;
-  /** Bytes received since all that had come before was answered. */
+  /** Request bytes received since the connection was last fully answered. */
   unanswered = 0;
-  /** It is held until all of that has been answered. */
+  /** The connection is held until those requests are answered. */
   awaitsAnswers = false;
-  /** The client sends no more. */
+  /** The client has closed its sending side. */
   ended = false;
-  /** When the client last sent something, in milliseconds since 1970. */
+  /** When the client last sent data, in monotonic milliseconds. */
   lastActive = 0;
-  /** Called once when nothing is being answered any more. */
+  /** Called once, when no request is in flight any more. */
   onIdle: (() => void) | undefined;
-  /** A command of the acceptor is being answered. */
+  /** The acceptor is running a command for this client. */
   isInCommand = false;
-  /** Called when a command of the acceptor, or an exchange, has been answered. */
+  /** Called after each acceptor command and each exchange has been answered. */
   onAnswered: (() => void) | undefined;
-  /** Called when a request has been taken; requests must be framed one by one. */
+  /** Called after each request is framed. Requires framing one request at a time (CONN_SINGLE). */
   afterRequest: (() => void) | undefined;
-  /** It has published: the next requests are looked at for more of the same. */
+  /** The client has used PUBLISH, so the framer tries to gather runs of it. */
   publishes = false;
   /** Replies are not sent (CLIENT REPLY OFF, or SKIP while it applies). */
   muted = false;
-  /** Requests, from the next one on, whose replies are not sent (CLIENT REPLY SKIP). */
+  /** Number of upcoming requests whose replies are dropped (CLIENT REPLY SKIP). */
   skips = 0;
 
-  /** Who it is; nobody: it may do everything. */
+  /** The ACL user. A connection without one is unrestricted. */
   user: User | undefined;
 
-  /** It speaks memcached's protocols. */
   readonly isMemcached: boolean;
 
   constructor(id: number, socket: ClientSocket, pool: WritePool, isMemcached = false) {
@@ -104,8 +105,8 @@ export class Connection {
   }
 
   /**
-   * Goes on reading while the client is held, so that it is noticed when the client goes; what it sends is kept. Ends
-   * when it has been called as often with false.
+   * Keeps reading while the connection is held, to detect a disconnect. The input is buffered. Calls nest: each `true`
+   * needs a `false`.
    */
   watch(on: boolean): void {
     this.#watches += on ? 1 : -1;
@@ -120,7 +121,7 @@ export class Connection {
     this.onReleased?.();
   }
 
-  /** Runs something once all that the client has asked for has been answered; nothing more is taken from it before. */
+  /** Calls `run` once all open exchanges have ended. Holds the connection until then. */
   whenIdle(run: () => void): void {
     if (this.exchanges.length === 0) {
       run();
@@ -133,29 +134,29 @@ export class Connection {
     };
   }
 
-  /** Reads no more; what has been read is still answered. */
+  /** Stops reading. Requests already read are still answered. */
   stopReading(): void {
     this.#ending = true;
     this.socket.pause();
   }
 
-  /** Reads on after `stopReading`. */
+  /** Undoes `stopReading`. */
   startReading(): void {
     this.#ending = false;
     if (!this.closed && (this.#holds === 0 || this.#watches !== 0)) this.socket.resume();
   }
 
-  /** Whether something that was received has not been answered, or an answer not been taken. */
+  /** Whether there are unanswered requests or unsent replies. */
   get isBusy(): boolean {
     return this.exchanges.length !== 0 || this.input !== undefined || this.output.pending !== 0;
   }
 
-  /** What is being answered and was asked last: an exchange, or `COMMAND`; undefined: nothing is. */
+  /** The newest work in flight: an exchange id, `COMMAND`, or undefined when idle. */
   get answering(): Answering | undefined {
     return this.isInCommand ? COMMAND : this.exchanges.at(-1)?.id;
   }
 
-  /** Whether that has been answered in full. */
+  /** Whether an earlier value of `answering` has been fully answered. */
   hasAnswered(what: Answering): boolean {
     return what === COMMAND ? !this.isInCommand : this.hasDelivered(what);
   }
@@ -165,7 +166,7 @@ export class Connection {
     return first?.id === id ? first : this.exchanges.find((exchange) => exchange.id === id);
   }
 
-  /** Takes a record of `count` replies for an exchange; `last` if its shard has no more for it. */
+  /** Accepts a record with `count` replies. `last` marks the shard's final record for this exchange. */
   deliver(exchange: Exchange, part: Part, count: number, last: boolean, gatherer: Gatherer): void {
     exchange.answered += count;
     if (exchange.parts !== undefined) gatherer.add(exchange, part);
@@ -176,7 +177,7 @@ export class Connection {
     if (exchange.isComplete && this.exchanges[0] === exchange) this.#endExchanges(gatherer);
   }
 
-  /** Adds an exchange, behind those that began before it. */
+  /** Inserts an exchange in id order. */
   open(exchange: Exchange): void {
     if (exchange.isLogged) this.logged++;
     let at = this.exchanges.length;
@@ -184,12 +185,12 @@ export class Connection {
     this.exchanges.splice(at, 0, exchange);
   }
 
-  /** Whether the exchange of this number has been answered although it was never open. */
+  /** Whether an exchange has been answered. Also works for one that was never opened. */
   hasDelivered(id: number): boolean {
     return !isAfter(id, this.delivered);
   }
 
-  /** A shard has lost what it had in hand: what it owes, or owes for one exchange, is answered with an error. */
+  /** Replaces a shard's outstanding replies with an error, in all exchanges or in exchange `only`. */
   failShard(shard: number, error: Buffer, gatherer: Gatherer, only?: number): void {
     for (const exchange of this.exchanges) {
       if (!exchange.isWaitingFor(shard) || (only !== undefined && exchange.id !== only)) continue;
@@ -226,7 +227,7 @@ export class Connection {
     this.#becomeIdle();
   }
 
-  /** A command of the acceptor has been answered. */
+  /** Marks the current acceptor command as answered. */
   endCommand(): void {
     this.isInCommand = false;
     this.onAnswered?.();
@@ -239,14 +240,14 @@ export class Connection {
     onIdle?.();
   }
 
-  /** Sends an error in place of replies of which only some pieces are there, and ends the connection. */
+  /** Sends an error in place of incomplete replies, and closes the connection. */
   #breakOff(error: Buffer): void {
     this.#sendAll([error], false);
     this.#brokenOff = true;
     this.endAfterReply();
   }
 
-  /** Whether nothing can be sent any more. */
+  /** Whether all further output is discarded. */
   #isSilent(): boolean {
     return this.closed || this.#brokenOff;
   }
@@ -257,17 +258,17 @@ export class Connection {
   /** Called when the client may be read from again. */
   onReleased: (() => void) | undefined;
 
-  /** Sends bytes of a memory that will change. */
+  /** Sends a copy of the bytes. */
   sendBytes(from: Uint8Array, start: number, end: number): void {
     if (!this.#isSilent()) this.output.write(from, start, end - start);
   }
 
-  /** Sends a text with others (posts.ts), or before whatever is sent until then: a message, or a short reply. */
+  /** Queues a message or short reply until pubsub/posts.ts flushes it, or until the next ordinary write. */
   post(text: Text, posts: { note(connection: Connection): void }): void {
     if (!this.#isSilent() && this.output.post(text)) posts.note(this);
   }
 
-  /** Sends a reply that never changes, and that nothing follows in this turn; false: something else goes first. */
+  /** Sends an immutable reply, the last of this turn. Returns false without sending if output is pending. */
   answerAtOnce(reply: Buffer): boolean {
     return this.#isSilent() || this.output.sendAtOnce(reply);
   }
@@ -281,7 +282,7 @@ export class Connection {
     this.#sendAll(pieces, muted);
   }
 
-  /** Ends the connection once what is being answered has been sent; nothing more is taken from the client. */
+  /** Stops reading, and closes the connection once the current reply is sent. */
   endAfterReply(): void {
     this.endsAfterReply = true;
     this.hold();
@@ -289,7 +290,7 @@ export class Connection {
     setImmediate(() => this.output.end());
   }
 
-  /** Sends a payload and what it refers to. */
+  /** Sends a payload and the values it references. */
   send(part: Part, muted = this.muted): void {
     if (part.references.length !== 0) this.#sendAll(piecesOf(part), muted);
     else if (!muted) this.sendBytes(part.from, part.start, part.end);
@@ -304,12 +305,12 @@ export class Connection {
   }
 }
 
-/** An error of RESP as memcached would say it. */
+/** Converts a RESP error to memcached's format. */
 export function memcachedError(error: Buffer): Buffer {
   return Buffer.from(error.toString('latin1').replace(/^-(ERR )?/, 'SERVER_ERROR '), 'latin1');
 }
 
-/** A payload and its references in order, copied out of memory that will change. */
+/** Splits a payload at its references. The text is copied, because its memory will be reused. */
 function piecesOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
   const pieces: (Buffer | Reference)[] = [];
   let at = start;

@@ -1,10 +1,10 @@
 /**
- * An exchange: what one connection asked for in one go, and the replies it is owed. Exchanges end in the order in which
- * they began; what was answered too early waits.
+ * An exchange: the requests of one connection that were framed together, and their outstanding replies. Exchanges end
+ * in the order they began, so replies that arrive early are buffered.
  */
 import type { PlacedReference, Reference } from '../shards/reference.js';
 
-/** Replies of one shard: payload in some memory, and references with their positions in it. */
+/** One shard's replies: a byte range with the payload, and the references to insert into it. */
 export interface Part {
   readonly shard: number;
   readonly from: Uint8Array;
@@ -15,29 +15,29 @@ export interface Part {
 
 export class Exchange {
   readonly id: number;
-  /** Replies in all, and those of a single shard that have been handed on. */
+  /** Number of replies expected, and number received so far. */
   readonly count: number;
   answered = 0;
-  /** Shards that have not said their last word: bit k for shard k, in two words. */
+  /** Shards whose final record is outstanding: bit k for shard k, in two words. */
   #low: number;
   #high: number;
-  /** Replies of several shards must be put in order: what each has answered. */
+  /** The parts to merge. Undefined if only one shard answers. */
   readonly parts: Part[] | undefined;
   /** Output that is ready but must wait for earlier exchanges. */
   ready: (Buffer | Reference)[] = [];
-  /** Frame in the acceptor's memory that is to be released when the exchange ends; 0: none. */
+  /** Address of a frame in the acceptor's memory to free when the exchange ends, or 0. */
   frame = 0;
-  /** It goes through the log. */
+  /** The exchange goes through the log. */
   isLogged = false;
   /** Some of its requests change data. */
   changes = false;
-  /** Bytes of its batches there. */
+  /** Size of its batches in the log. */
   logBytes = 0;
-  /** Nothing of it is sent (CLIENT REPLY). */
+  /** The replies are discarded (CLIENT REPLY). */
   readonly muted: boolean;
-  /** Set when a shard has failed: its replies are errors. */
+  /** The error that replaces the replies of a failed shard. */
   failure: Buffer | undefined;
-  /** Some replies are the parts of arrays: with one of them missing, nobody can tell where a reply begins. */
+  /** Some replies are array fragments. If one is lost, the reply boundaries cannot be recovered. */
   readonly hasArrays: boolean;
 
   constructor(id: number, count: number, low: number, high: number, muted: boolean, hasArrays = false) {
@@ -60,14 +60,14 @@ export class Exchange {
     return ((word >>> (shard & 31)) & 1) !== 0;
   }
 
-  /** A shard has said its last word. */
+  /** Records that a shard has sent its final record. */
   finishShard(shard: number): void {
     if (shard < 32) this.#low &= ~(1 << shard);
     else this.#high &= ~(1 << (shard - 32));
   }
 }
 
-/** A batch for the log that waits for reads of its connection. */
+/** A batch that is proposed only after its connection's earlier reads have been answered. */
 export interface DeferredBatch {
   readonly shard: number;
   readonly bytes: Uint8Array;

@@ -1,6 +1,6 @@
 /**
- * Brings the replies of several shards into the order of their requests. The engine does it, on copies in the
- * acceptor's memory; where long values are among the replies, or these are too long for that, it is done here.
+ * Merges the replies of several shards into request order. Normally the engine does it (engine/wire/gather.ts), on
+ * copies in the acceptor's memory. Replies that reference long values, or that don't fit, are merged here.
  */
 import { JOIN_NONE, JOIN_SUM } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
@@ -14,7 +14,7 @@ import type { Output } from './output.js';
 export const GATHER_ROOM = 8 * 1024 * 1024;
 const OUT_ROOM = 4 * 1024 * 1024;
 const LIST_BYTES = 512;
-/** Replies are joined into no more than they were, but a sum may be longer than its addends. */
+/** Spare output bytes. Merging never grows the replies, except that a sum may be longer than its addends. */
 const SLACK = 64;
 
 export class Gatherer {
@@ -38,7 +38,7 @@ export class Gatherer {
     this.#next = this.#arena;
   }
 
-  /** Adds a part, which lies in memory that will change, to an exchange. */
+  /** Adds a copy of a part to an exchange. */
   add(exchange: Exchange, part: Part): void {
     const size = part.end - part.start;
     let kept: Part;
@@ -53,7 +53,7 @@ export class Gatherer {
     exchange.parts?.push(kept);
   }
 
-  /** The turn ends: parts of exchanges that are still waiting for others move out of the arena. */
+  /** Resets the arena. Parts of incomplete exchanges are copied out first. */
   endTurn(): void {
     this.#next = this.#arena;
     if (this.#open.size === 0) return;
@@ -64,13 +64,13 @@ export class Gatherer {
     this.#open.clear();
   }
 
-  /** Forgets what an exchange has been answered. */
+  /** Discards an exchange's replies. */
   drop(exchange: Exchange): void {
     this.#open.delete(exchange);
     for (const { references } of exchange.parts ?? []) letGo(references);
   }
 
-  /** Hands the complete replies of an exchange over, in order; or returns them when this is not the way. */
+  /** Merges a complete exchange. The fast path writes to `output`; the slow path returns the chunks to send. */
   finish(exchange: Exchange, output: Output | undefined): (Buffer | Reference)[] | undefined {
     const parts = exchange.parts as Part[];
     this.#open.delete(exchange);
@@ -86,7 +86,7 @@ export class Gatherer {
     return undefined;
   }
 
-  /** Writes where each shard's replies are, bringing them together if need be; -1 when there is no room for that. */
+  /** Makes each shard's replies contiguous and lists their ranges. Returns the count, or -1 if the arena is full. */
   #writeLists(parts: readonly Part[]): number {
     const { unsigned, bytes } = this.#engine;
     let entry = this.#list >> 2;
@@ -130,7 +130,7 @@ function ownPart(part: Part): Part {
   return { ...part, from, start: 0, end: from.byteLength };
 }
 
-/** One numbered reply, or a piece of one. */
+/** One numbered reply, or a fragment of one. */
 interface Piece {
   readonly index: number;
   readonly join: number;
@@ -138,8 +138,8 @@ interface Piece {
 }
 
 /**
- * Merges parts without the engine; the result lists what is to be sent. When a shard has failed, its replies are
- * `failure`, and so is what it had a share in.
+ * Merges parts without the engine and returns the chunks to send. If a shard has failed, `failure` replaces every
+ * missing reply and every reply that is joined from several parts.
  */
 function gatherSlowly(parts: readonly Part[], count: number, failure?: Buffer): (Buffer | Reference)[] {
   const replies: Piece[][] = Array.from({ length: count }, () => []);

@@ -1,15 +1,15 @@
 /**
- * The text of a reply that comes in many parts. It is gathered in the acceptor's linear memory: megabytes of short-lived
- * buffers would keep the garbage collector busy, and everybody waiting for it.
+ * Accumulates a reply that arrives in many parts. It uses the acceptor's linear memory, because megabytes of
+ * short-lived Buffers would cause garbage collection pauses.
  */
 import type { Engine } from '../../wasm/engine.js';
 import { type Keeper, letGo, type Reference } from '../shards/reference.js';
 
-/** So much is kept in buffers. */
+/** Up to this many bytes are kept in ordinary Buffers. */
 const SHORT = 16 * 1024;
 const ROOM = 256 * 1024;
 
-/** The acceptor's memory as a place where bytes wait to be sent. */
+/** Allocates blocks in the acceptor's memory for bytes that wait to be sent. */
 export class Rooms implements Keeper {
   readonly engine: Engine;
   readonly epoch = 0;
@@ -18,7 +18,7 @@ export class Rooms implements Keeper {
     this.engine = engine;
   }
 
-  /** Address of ROOM bytes; 0: there is no memory for them. */
+  /** Returns the address of a new block, or 0 if memory is exhausted. */
   take(): number {
     return this.engine.exports.takeRoom(ROOM) >>> 0;
   }
@@ -31,7 +31,7 @@ export class Rooms implements Keeper {
 export class LongText {
   readonly #rooms: Rooms;
   readonly #pieces: (Buffer | Reference)[] = [];
-  /** The room that is being filled, and how far it is. */
+  /** Address of the current block, and the bytes used in it. */
   #room = 0;
   #used = 0;
   #short = 0;
@@ -40,7 +40,7 @@ export class LongText {
     this.#rooms = rooms;
   }
 
-  /** Adds bytes of a memory that will change. */
+  /** Appends a copy of the bytes. */
   add(bytes: Uint8Array): void {
     if (this.#room === 0 && this.#short + bytes.byteLength <= SHORT) {
       this.#short += bytes.byteLength;
@@ -72,13 +72,13 @@ export class LongText {
     this.#room = 0;
   }
 
-  /** All of it, for whoever sends it. */
+  /** Returns all chunks. The caller must send or release them. */
   end(): (Buffer | Reference)[] {
     if (this.#room !== 0) this.#finish();
     return this.#pieces;
   }
 
-  /** Nobody will send it. */
+  /** Frees the text without sending it. */
   drop(): void {
     letGo(this.end());
   }

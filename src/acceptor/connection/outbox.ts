@@ -1,13 +1,10 @@
-/**
- * What one client is to be sent together: pieces of slabs, in order. Pieces that lie one behind the other
- * are one.
- */
+/** The slab ranges queued for one client's next write, in order. Adjacent ranges are merged. */
 import { isSlab, type Text } from './slab.js';
 
-/** Several pieces are copied together up to this size. */
+/** Chunks are concatenated up to this total size. */
 const JOIN_MAX = 64 * 1024;
 
-/** The view that was made last: all subscribers of a message are sent the same. */
+/** Caches the last view, since all subscribers of a message get the same range. */
 let shown: Buffer = Buffer.alloc(0);
 let shownOf: Buffer | undefined;
 let shownStart = 0;
@@ -26,9 +23,9 @@ export class Outbox {
   #bytes: Buffer | undefined;
   #start = 0;
   #end = 0;
-  /** Before the last piece. */
+  /** All chunks but the last. */
   #before: Buffer[] = [];
-  /** Bytes in all. */
+  /** Total bytes. */
   size = 0;
 
   add({ bytes, start, end }: Text): void {
@@ -43,7 +40,7 @@ export class Outbox {
     this.#end = end;
   }
 
-  /** Empties it if all there is is one piece, which may lie in a slab; undefined: `take` is to be used. */
+  /** Removes and returns the only chunk, which may point into a slab. If undefined, use `take`. */
   takeOnly(): Buffer | undefined {
     if (this.#bytes === undefined || this.#before.length !== 0) return undefined;
     const only = view(this.#bytes, this.#start, this.#end);
@@ -51,7 +48,7 @@ export class Outbox {
     return only;
   }
 
-  /** Empties it. With `own`, the pieces are the caller's to keep: none lies in a slab. */
+  /** Removes and returns all chunks. With `own`, none points into a slab, so the caller may keep them. */
   take(own: boolean): Buffer[] {
     if (this.#bytes === undefined) return [];
     const last = view(this.#bytes, this.#start, this.#end);

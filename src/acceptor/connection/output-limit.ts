@@ -1,28 +1,25 @@
-/** When somebody has left too much of what they were sent unread: a limit of client-output-buffer-limit, watched over time. */
+/** Checks a client's unread output against client-output-buffer-limit. */
 import type { Config } from '../../config/index.js';
 
-/** What was seen at the last look. Times in milliseconds; 0: it is not so. */
+/** State kept between checks. Times are in milliseconds, and 0 while the condition does not hold. */
 export interface UnreadWatch {
-  /** Bytes taken since the beginning. */
+  /** Total bytes that the client has consumed. */
   taken: number;
-  /** Since when nothing was taken although something waits. */
+  /** Since when pending output has made no progress. */
   stalledSince: number;
-  /** Since when more waits than the soft limit allows. */
+  /** Since when the soft limit has been exceeded. */
   aboveSince: number;
 }
 
 export interface Unread {
-  /** Bytes that have not been taken, and the part of them that takes memory. */
+  /** Unsent bytes, and how many of them occupy buffer memory. */
   readonly pending: number;
   readonly buffered: number;
-  /** Bytes taken since the beginning. */
+  /** Total bytes that the client has consumed. */
   readonly taken: number;
 }
 
-/**
- * Whether it is too much: more than the hard limit; more than the soft one for its time; or nothing at all of what waits
- * was taken for as long.
- */
+/** True if output is above the hard limit, or has been above the soft limit or stalled for `softSeconds`. */
 export function leavesTooMuch(
   watch: UnreadWatch,
   { pending, buffered, taken }: Unread,

@@ -1,6 +1,8 @@
 /**
- * What goes out to one client. Replies are copied out of the shards' memories and handed to the socket; long values
- * stay where they are, and the socket is shown piece after piece of them, as the client takes them.
+ * One client's output queue. Replies are copied out of shard memory and written to the socket. Long values are not
+ * copied: the socket gets views of them, chunk by chunk, as fast as the client reads.
+ *
+ * Next: write-pool.ts.
  */
 import { copyOf } from '../../wasm/copy.js';
 import { type Keeper, letGo, type Reference } from '../shards/reference.js';
@@ -9,14 +11,14 @@ import { Outbox } from './outbox.js';
 import type { Text } from './slab.js';
 import { type Place, WRITE_MOST, type WritePool } from './write-pool.js';
 
-/** A long value is copied at once up to this size, unless the client has as much before it already. */
+/** A referenced value up to this size is copied, unless this much output is already pending. */
 const COPY_AT_ONCE = 128 * 1024;
-/** Pieces of longer ones, and how much of long replies the socket is given ahead. */
+/** Chunk size for longer values, and the high-water mark of the socket's buffer. */
 const PIECE = 256 * 1024;
-/** One client is given no more than this at once, so that the others don't wait for it. */
+/** Bytes written to one client per event-loop iteration, so that it cannot starve the others. */
 const PUMP_MOST = 2 * PIECE;
 
-/** A long value, and how much of it the socket has been shown. */
+/** A long value, and how many of its bytes have been passed to the socket. */
 interface LongValue {
   readonly reference: Reference;
   sent: number;
@@ -25,19 +27,19 @@ interface LongValue {
 export class Output {
   readonly #socket: ClientSocket;
   readonly #pool: WritePool;
-  /** What waits behind a reference, in order. */
+  /** Long values and the output queued after them, in order. */
   readonly #waiting: (Buffer | LongValue)[] = [];
   #waitingBytes = 0;
   #referenced = 0;
-  /** Values that the socket may still read from, the waiting ones apart. */
+  /** Values that have left the queue but that the socket may still be reading. */
   readonly #shown = new Set<Reference>();
-  /** What is sent together (pubsub/posts.ts), or before what is sent until then. */
+  /** Posted output. It is flushed by pubsub/posts.ts or before the next ordinary write. */
   readonly #outbox = new Outbox();
-  /** The socket has kept a piece of a slab since the last `flushPosts`. */
+  /** The socket has retained a slab range since the last `flushPosts`. */
   #keepsSlab = false;
   #ending = false;
   #pumping = false;
-  /** Called when the client has taken what it has been sent. */
+  /** Callbacks of `whenDrained`. */
   #onDrained: (() => void)[] = [];
 
   constructor(socket: ClientSocket, pool: WritePool) {
@@ -46,27 +48,27 @@ export class Output {
     socket.on('drain', () => this.#drain());
   }
 
-  /** Bytes that the client has not taken yet. */
+  /** Bytes not yet sent. */
   get pending(): number {
     return this.#socket.writableLength + this.#waitingBytes + this.#outbox.size;
   }
 
-  /** The part of it that takes memory: long values wait where they are. */
+  /** Pending bytes that occupy buffer memory. Referenced values do not count. */
   get buffered(): number {
     return this.pending - this.#referenced;
   }
 
-  /** Pieces that wait behind a long value. */
+  /** Number of queued chunks. */
   get pieces(): number {
     return this.#waiting.length;
   }
 
-  /** For the limits on unread replies (clients.ts): bytes taken at the last look, and since when none were, or too many. */
+  /** State for output-limit.ts: see `UnreadWatch`. */
   taken = 0;
   stalledSince = 0;
   aboveSince = 0;
 
-  /** Sends bytes of a memory that will change. */
+  /** Sends a copy of the bytes. */
   write(from: Uint8Array, start: number, length: number): void {
     if (length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
@@ -74,7 +76,7 @@ export class Output {
     else this.#wait(copyOf(from, start, start + length), length);
   }
 
-  /** Sends bytes that nobody else changes. */
+  /** Sends a buffer without copying. It must not change afterwards. */
   writeBuffer(bytes: Buffer): void {
     if (bytes.length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
@@ -86,7 +88,7 @@ export class Output {
     this.#pumpLater();
   }
 
-  /** Sends bytes that a reply refers to; the shard is told when they have been read. */
+  /** Sends a referenced value, and releases it once it has been read. */
   writeReference(reference: Reference): void {
     if (this.#outbox.size !== 0) this.#sendPosts();
     const { keeper, address, length, blob, epoch } = reference;
@@ -99,7 +101,7 @@ export class Output {
     this.#pumpLater();
   }
 
-  /** Sends pieces in order; what is short enough goes out together, in one write. */
+  /** Sends chunks in order, combining short ones into one write. */
   writeAll(pieces: readonly (Buffer | Reference)[]): void {
     let group: (Buffer | Reference)[] = [];
     let bytes = 0;
@@ -115,7 +117,7 @@ export class Output {
     this.#writeGroup(group);
   }
 
-  /** No more than WRITE_MOST bytes, or one piece. */
+  /** `group` is a single chunk, or has at most WRITE_MOST bytes. */
   #writeGroup(group: readonly (Buffer | Reference)[]): void {
     const isCurrent = (piece: Buffer | Reference) => Buffer.isBuffer(piece) || piece.epoch === piece.keeper.epoch;
     if (group.length < 2 || this.#waiting.length !== 0 || this.pending >= COPY_AT_ONCE || !group.every(isCurrent)) {
@@ -130,7 +132,7 @@ export class Output {
     letGo(group);
   }
 
-  /** Sends a text when flushPosts() is called; whether it is the first one. */
+  /** Queues a text until `flushPosts`. Returns true if the outbox was empty. */
   post(text: Text): boolean {
     if (this.#ending) return false;
     const isFirst = this.#outbox.size === 0;
@@ -138,14 +140,14 @@ export class Output {
     return isFirst;
   }
 
-  /** Sends bytes that never change if nothing is before them; false: they have to wait their turn. */
+  /** Sends an immutable buffer. Returns false without sending if output is pending or ending. */
   sendAtOnce(bytes: Buffer): boolean {
     if (this.#ending || this.pending !== 0) return false;
     this.#socket.write(bytes);
     return true;
   }
 
-  /** Sends what was posted. Whether the socket has kept a piece of a slab. */
+  /** Sends the posted texts. Returns true if the socket has retained a slab range. */
   flushPosts(): boolean {
     if (this.#outbox.size !== 0) this.#sendPosts();
     const kept = this.#keepsSlab;
@@ -158,7 +160,7 @@ export class Output {
       for (const piece of this.#outbox.take(true)) this.#wait(piece, piece.length);
       return;
     }
-    // A client that has not taken what it was sent before is given copies: it must not keep whole slabs.
+    // A slow client gets copies, so that it does not keep whole slabs alive.
     const isBehind = this.#socket.writableLength !== 0;
     const only = isBehind ? undefined : this.#outbox.takeOnly();
     if (only === undefined) this.#writePieces(this.#outbox.take(isBehind));
@@ -188,7 +190,7 @@ export class Output {
     setImmediate(this.#pump);
   }
 
-  /** Gives the socket some of what it takes. */
+  /** Moves queued output to the socket, until its buffer is full or this iteration's budget is spent. */
   readonly #pump = (): void => {
     this.#pumping = false;
     const enough = this.#waitingBytes - PUMP_MOST;
@@ -234,14 +236,14 @@ export class Output {
     }
     this.#waiting.shift();
     this.#shown.add(reference);
-    // Also called when the socket is closed before.
+    // The callback also runs if the socket closes first.
     this.#socket.write(piece, () => {
       this.#shown.delete(reference);
       keeper.noteRead(blob, epoch);
     });
   }
 
-  /** A shard has lost what it kept: a reply that has begun with it can't be finished. */
+  /** Called when a shard has lost its data. Disconnects if one of its values is partly sent. */
   lose(keeper: Keeper): void {
     const isIn = (reference: Reference) => reference.keeper === keeper;
     const first = this.#waiting[0];
@@ -249,20 +251,20 @@ export class Output {
     if (isBegun || [...this.#shown].some(isIn)) this.#breakOff();
   }
 
-  /** Nothing can be said in the middle of a value: the client learns of it by losing its connection. */
+  /** Disconnects, because no error can be sent in the middle of a value. */
   #breakOff(): void {
     this.abandon();
     this.#socket.destroy();
   }
 
-  /** Ends the connection when the client has been given all that there is for it. */
+  /** Closes the connection once all output is sent. */
   end(): void {
     if (this.#outbox.size !== 0) this.#sendPosts();
     this.#ending = true;
     if (this.#waiting.length === 0) this.#socket.end(() => this.#socket.destroySoon());
   }
 
-  /** The client has taken all, or nearly all: the socket will not say when it has taken the rest. */
+  /** Nothing is queued and no 'drain' event is due. The socket may still buffer a few bytes. */
   get isDrained(): boolean {
     return this.#waiting.length === 0 && !this.#socket.writableNeedDrain;
   }
@@ -284,7 +286,7 @@ export class Output {
     this.#onDrained.push(callback);
   }
 
-  /** The client is gone: lets go of what it did not take. */
+  /** Releases all unsent output after a disconnect. */
   abandon(): void {
     this.#outbox.clear();
     for (const item of this.#waiting) {

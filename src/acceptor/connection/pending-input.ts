@@ -1,39 +1,39 @@
 /**
- * Input that has to wait: what a client has sent while something that it had asked for before must be finished first. It is
- * copied out of the read buffer, which others need, and goes on through it, piece by piece and in order.
+ * Buffers input that arrives while a connection is held. The bytes are copied out of the shared read buffer, and later
+ * fed back through it in order, one chunk at a time.
  */
 import { copyBytes, copyOf } from '../../wasm/copy.js';
 import type { Connection } from './connection.js';
 
 export interface KeptInputOptions {
   readonly readBuffer: Uint8Array;
-  /** Frames so many bytes in the read buffer; what it can't take now it gives back to `keep`. */
+  /** Frames `length` bytes of the read buffer. Passes any bytes that must wait back to `keep`. */
   readonly frame: (connection: Connection, length: number) => void;
-  /** Called when as much has been framed as could be. */
+  /** Called after each attempt to frame a connection's pending input. */
   readonly tried: (connection: Connection) => void;
 }
 
 export class PendingInput {
   readonly #options: KeptInputOptions;
-  /** Clients that may be read from again. */
+  /** Connections scheduled to resume. */
   #goingOn: Connection[] = [];
 
   constructor(options: KeptInputOptions) {
     this.#options = options;
   }
 
-  /** Keeps bytes of the read buffer, behind those that it has kept of the client. */
+  /** Appends a range of the read buffer to the connection's pending input. */
   keep(connection: Connection, start: number, end: number): void {
     if (start === end) return;
     const { readBuffer } = this.#options;
     append(connection, copyOf(readBuffer, start, end));
-    // Who is watched is read from all the same.
+    // A watched connection is read even while held, so its input needs a bound.
     if (connection.isHeld && (connection.input as Buffer).length >= readBuffer.length) connection.socket.pause();
   }
 
   /**
-   * Goes on with a client's. Not at once: this is called from within a turn or while another client's input is being
-   * framed, when the rings are being read and the read buffer is in use.
+   * Resumes framing in a microtask. The caller may be inside a turn or framing another client's input, when the rings
+   * and the read buffer are in use.
    */
   goOn(connection: Connection): void {
     if (this.#goingOn.push(connection) === 1) queueMicrotask(() => this.#goOnAll());

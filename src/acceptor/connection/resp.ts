@@ -3,10 +3,10 @@ import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../../message/value.js';
 
 const NO_LINE_END = /[\r\n]/g;
-/** Short texts and byte strings are put together to pieces of that size. */
+/** Short strings are combined into chunks of this size. */
 const PIECE = 16 * 1024;
 
-/** A value as bytes of the protocol (PROTOCOL_RESP2 or PROTOCOL_RESP3). */
+/** Encodes a value. `protocol` is PROTOCOL_RESP2 or PROTOCOL_RESP3. */
 export function encodeReply(value: Value, protocol: number): Buffer {
   const writer = new RespWriter(protocol);
   writer.write(value);
@@ -17,9 +17,9 @@ export function encodeReply(value: Value, protocol: number): Buffer {
 export class RespWriter {
   readonly isResp3: boolean;
   readonly #parts: Buffer[] = [];
-  /** Bytes that are in no part yet, one a character. */
+  /** Bytes not yet flushed to `#parts`, as latin1. */
   #text = '';
-  /** Of all that has been written. */
+  /** Total bytes written. */
   bytes = 0;
 
   constructor(protocol: number) {
@@ -37,7 +37,7 @@ export class RespWriter {
     this.#text = '';
   }
 
-  /** Text that belongs to no value; `bytes`: how many it has. */
+  /** Appends raw protocol text. `bytes` is its encoded length. */
   add(text: string, bytes = Buffer.byteLength(text)): void {
     if (bytes !== text.length || bytes > PIECE) {
       this.#addBytes(Buffer.from(text));
@@ -119,12 +119,12 @@ export class RespWriter {
   }
 }
 
-/** What a map of so many members begins with. */
+/** The header of a map. */
 export function mapHead(members: number, isResp3: boolean): string {
   return isResp3 ? `%${members}\r\n` : `*${members * 2}\r\n`;
 }
 
-/** What a text of so many bytes begins with. */
+/** The header of a verbatim string. */
 export function verbatimHead(bytes: number, isResp3: boolean): string {
   return isResp3 ? `=${bytes + 4}\r\ntxt:` : `$${bytes}\r\n`;
 }

@@ -1,19 +1,19 @@
 /**
- * Where texts lie that several clients are sent: one behind another, so that what one client gets of one turn is mostly
- * one piece, and the same piece for all. The place is used again as soon as no socket needs what lies there.
+ * A bump allocator for encoded messages that go to several clients. They are stored back to back, so a client's
+ * messages of one turn usually form one range, shared by all subscribers. Space is reused once no socket needs it.
  */
 const SLAB_SIZE = 256 * 1024;
-/** A longer text gets memory of its own. */
+/** Texts of at least this size get their own buffer. */
 const OWN_MIN = SLAB_SIZE / 4;
 
-/** A piece of a buffer. */
+/** A range of a buffer. */
 export interface Text {
   readonly bytes: Buffer;
   readonly start: number;
   readonly end: number;
 }
 
-/** All of a buffer that is no slab. */
+/** Wraps a whole buffer, which must not be a slab. */
 export function wholeOf(bytes: Buffer): Text {
   return { bytes, start: 0, end: bytes.length };
 }
@@ -21,14 +21,14 @@ export function wholeOf(bytes: Buffer): Text {
 export class Slab implements Text {
   #slab = Buffer.allocUnsafeSlow(SLAB_SIZE);
   #used = 0;
-  /** Sockets may still need what lies before it. */
+  /** Sockets may still need the bytes before this offset. */
   #kept = 0;
-  /** The text that was begun last. */
+  /** The range that `begin` allocated last. */
   bytes = this.#slab;
   start = 0;
   end = 0;
 
-  /** Makes room for a text of so many bytes, for the caller to write. */
+  /** Allocates `size` bytes for the caller to fill. */
   begin(size: number): this {
     if (size >= OWN_MIN) {
       this.bytes = Buffer.allocUnsafeSlow(size);
@@ -48,12 +48,12 @@ export class Slab implements Text {
     return this;
   }
 
-  /** Bytes that texts take. */
+  /** Bytes allocated in the current slab. */
   get used(): number {
     return this.#used;
   }
 
-  /** All texts have been handed to sockets; `kept`: some of these have not taken theirs yet. */
+  /** Call after all texts have been written to sockets. `kept`: some of those writes are still pending. */
   reuse(kept: boolean): void {
     if (kept) this.#kept = this.#used;
     else this.#used = this.#kept;

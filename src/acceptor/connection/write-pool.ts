@@ -1,20 +1,20 @@
 /**
- * Where replies lie while the socket takes them. A write to a socket mostly completes at once; the place is then used for
- * the next reply, while it is still in the processor's cache. When it does not, the socket keeps what it was given, and
- * the pool goes on behind it. A slab is used again when no socket needs anything in it: fresh memory costs a page fault
- * for each 4 KiB, which takes longer than copying a reply there.
+ * Reusable buffers for socket writes. Most writes complete synchronously, and the next reply then reuses the same space
+ * while it is still in the CPU cache. After a pending write, allocation continues past it. A slab is recycled once no
+ * socket needs it, because fresh memory costs a page fault per 4 KiB, which is slower than the copy.
+ *
+ * Next: sockets/plain-socket.ts, a TLS socket, or in-process/socket.ts.
  */
 import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
 import type { ClientSocket } from './client-socket.js';
 
 const SLAB_SIZE = 1024 * 1024;
-/** Longer replies are written in pieces of this size. */
+/** Longer replies are written in chunks of this size. */
 export const WRITE_MOST = SLAB_SIZE / 4;
-/** Slabs that are kept for later at the most, those that sockets still need apart. */
+/** Maximum number of free slabs to keep. */
 const FREE_MAX = 32;
 const NOTHING = Buffer.alloc(0);
 
-/** Some bytes of a memory. */
 export interface Place {
   readonly from: Uint8Array;
   readonly start: number;
@@ -24,11 +24,11 @@ export interface Place {
 interface Slab {
   readonly bytes: Buffer;
   readonly words: BigInt64Array;
-  /** Its first bytes, by their number up to WORDS_MOST; made when they are first needed. */
+  /** Cached views of the slab's first n bytes, for n up to WORDS_MOST. Created lazily. */
   readonly beginnings: (Buffer | undefined)[];
-  /** The socket may still need what lies before it. */
+  /** Sockets may still need the bytes before this offset. */
   used: number;
-  /** Writes out of it of which the socket has not said yet that they are done. */
+  /** Number of pending writes from this slab. */
   writes: number;
   readonly taken: () => void;
 }
@@ -36,18 +36,18 @@ interface Slab {
 export class WritePool {
   #slab = this.#newSlab();
   readonly #free: Slab[] = [];
-  /** The fewest that were free since the last `trim`. */
+  /** Minimum length of the free list since the last `trim`. */
   #spare = 0;
-  /** The memory that was written from last, and its words. */
+  /** The last source buffer, and a 64-bit view of it. */
   #source: Uint8Array = NOTHING;
   #sourceWords: BigInt64Array = new BigInt64Array(0);
 
-  /** Bytes of slabs that nobody needs now. */
+  /** Total size of the free slabs. */
   get idleBytes(): number {
     return this.#free.length * SLAB_SIZE;
   }
 
-  /** Writes a copy of bytes in a memory that will change. */
+  /** Writes a copy of the bytes. */
   write(socket: ClientSocket, from: Uint8Array, start: number, length: number): void {
     const end = start + length;
     for (let at = start; at < end; at += WRITE_MOST) {
@@ -65,7 +65,7 @@ export class WritePool {
     this.#hand(socket, slab, length);
   }
 
-  /** Whether a memory consists of whole words, which `#sourceWords` are then. */
+  /** Whether `from` consists of aligned 64-bit words. If so, points `#sourceWords` at it. */
   #hasWords(from: Uint8Array): boolean {
     if (from === this.#source) return true;
     if (((from.byteOffset | from.length) & 7) !== 0) return false;
@@ -74,7 +74,7 @@ export class WritePool {
     return true;
   }
 
-  /** Writes copies of several places with one write; they are no longer than WRITE_MOST together. */
+  /** Copies several ranges into one write. Their total size must not exceed WRITE_MOST. */
   writeTogether(socket: ClientSocket, places: readonly Place[]): void {
     const length = places.reduce((sum, place) => sum + place.length, 0);
     if (length === 0) return;
@@ -87,7 +87,7 @@ export class WritePool {
     this.#hand(socket, slab, length);
   }
 
-  /** The current slab, with room for so many bytes. */
+  /** Returns a slab with `length` free bytes. */
   #slabFor(length: number): Slab {
     let slab = this.#slab;
     if (slab.writes === 0) slab.used = 0;
@@ -102,8 +102,8 @@ export class WritePool {
 
   #hand(socket: ClientSocket, slab: Slab, length: number): void {
     const bytes = this.#view(slab, length);
-    // To be told of a write costs a microsecond, and mostly it is over when the call returns: only then one asks, with a
-    // write of nothing behind it. Encrypted ones are never over at once, and telling costs them nothing.
+    // A write callback costs a microsecond, and most writes complete synchronously. So ask for one only if the write is
+    // pending, by adding an empty write. TLS writes are always asynchronous, and their callback is free.
     if (socket.encrypted === true) {
       socket.write(bytes, slab.taken);
     } else {
@@ -112,7 +112,7 @@ export class WritePool {
       socket.write(NOTHING, slab.taken);
     }
     slab.writes++;
-    // The next piece begins where copying is fastest: at a word's beginning.
+    // Keep the next chunk word-aligned, for fast copying.
     slab.used += (length + 7) & ~7;
   }
 
@@ -140,7 +140,7 @@ export class WritePool {
     return slab;
   }
 
-  /** Gives up the slabs that were not needed since the last call. */
+  /** Frees the slabs that were not needed since the last call. */
   trim(): void {
     this.#free.splice(0, this.#spare);
     this.#spare = this.#free.length;

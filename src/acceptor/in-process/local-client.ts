@@ -1,4 +1,9 @@
-/** A client within the process: a promise for each call. All calls of one turn of the event loop travel together. */
+/**
+ * The in-process client, used by HTTP and by embedding programs. Each call returns a promise, and the calls of one
+ * event-loop iteration are pipelined. request-writer.ts encodes them, and reply-parser.ts decodes the replies.
+ *
+ * Next: connection.ts in this folder.
+ */
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import type { Client } from '../clients/client.js';
 import type { Steps } from '../scheduling/slices.js';
@@ -14,20 +19,20 @@ interface Call {
 
 export interface LocalClientOptions {
   readonly database?: number;
-  /** As CLIENT LIST shows it. */
+  /** The name in CLIENT LIST. */
   readonly name?: string;
-  /** The server itself needs it: it does not count among `maxclients`. */
+  /** The client belongs to the server itself and does not count towards `maxclients`. */
   readonly isOwn?: boolean;
-  /** There is a call to be answered; there is none any more. */
+  /** Called with true when the first call becomes pending, and with false when none is left. */
   readonly onBusy?: (isBusy: boolean) => void;
 }
 
-/** Words that are written in one go. Longer requests need a client that nobody else uses meanwhile. */
+/** Words encoded without yielding. Longer requests need exclusive use of a client. */
 export const WORDS_AT_ONCE = 1024;
-/** Answered calls at the head of the queue from which on they are thrown away. */
+/** The queue is compacted after this many answered calls. */
 const COMPACT_FROM = 1024;
 
-/** What has another number of replies than one: promises and replies would no longer fit together. */
+/** Commands that don't have exactly one reply, so replies could not be matched to promises. */
 const NOT_HERE: ReadonlySet<string> = new Set([
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe', 'monitor'],
 ]);
@@ -75,7 +80,7 @@ export class LocalClient {
     });
   }
 
-  /** What the server knows of it. */
+  /** The server-side state of this client. */
   get identity(): Client {
     return this.#connection.client;
   }
@@ -90,8 +95,8 @@ export class LocalClient {
   }
 
   /**
-   * Runs a command; the promise is rejected with a `ReplyError` when the reply is an error. Strings are text, or
-   * `Buffer`s for who asks for bytes. Buffers among the words must not change until the reply has come.
+   * Runs a command. Rejects with a `ReplyError` on an error reply. With `wantsBytes`, bulk strings are returned as
+   * `Buffer`s. Buffers in `words` must not change until the reply arrives.
    */
   call(words: readonly Word[], wantsBytes = false): Promise<Reply> {
     const problem = this.#problemOf(words);
@@ -103,14 +108,14 @@ export class LocalClient {
     });
   }
 
-  /** The same for very many calls, or words: a little at a time. */
+  /** Like `call`, but encodes in slices, for very many calls or words. */
   *callEach(requests: readonly (readonly Word[])[], wantsBytes: boolean): Steps<readonly Promise<Reply>[]> {
     const replies: Promise<Reply>[] = [];
     for (const words of requests) {
       const problem = this.#refusalOf(words);
       if (problem !== undefined) throw problem;
       const reply = new Promise<Reply>((resolve, reject) => this.#calls.push({ resolve, reject, wantsBytes }));
-      // It may fail before anybody has been given it.
+      // Avoid an unhandled rejection before the caller receives the promise.
       reply.catch(() => {});
       replies.push(reply);
       this.#writer.begin(words.length);
@@ -131,7 +136,7 @@ export class LocalClient {
   }
 
   #problemOf(words: readonly Word[]): Error | undefined {
-    // Programs call it that may be written in JavaScript.
+    // Callers may be untyped JavaScript.
     for (const word of words) {
       const type = typeof word;
       if (type === 'string' || type === 'number' || type === 'bigint' || word instanceof Uint8Array) continue;
@@ -154,7 +159,7 @@ export class LocalClient {
     this.#writer.flush();
   };
 
-  /** Resolves when more calls should be made: at once, unless a lot is waiting to be taken. */
+  /** Backpressure: resolves when the connection can accept more calls. */
   ready(): Promise<void> {
     if (!this.#isFull || this.isClosed) return Promise.resolve();
     return new Promise((resolve) => this.#onDrained.push(resolve));

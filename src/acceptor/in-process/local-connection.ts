@@ -1,6 +1,8 @@
 /**
- * A connection without a network: bytes of requests in, bytes of replies out. It goes through the same framer, turn and
- * order of replies as one over TCP, and is a client like any other.
+ * An in-process connection: request bytes in, reply bytes out. It uses the same framer, turn and reply ordering as a
+ * TCP connection, and counts as an ordinary client.
+ *
+ * Next: `received` in turn/acceptor.ts. Replies return through socket.ts.
  */
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import { copyBytes } from '../../wasm/copy.js';
@@ -11,7 +13,7 @@ import { type Acceptor, READ_BYTES } from '../turn/acceptor.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
 import { LocalSocket } from './local-socket.js';
 
-/** The parts of a server that a connection within the process goes through. */
+/** The server parts that an in-process connection uses. */
 export interface LocalParts {
   readonly acceptor: Acceptor;
   readonly dispatcher: Dispatcher;
@@ -19,14 +21,14 @@ export interface LocalParts {
 }
 
 export interface LocalEvents {
-  /** Bytes of replies. They may change when the call returns. */
+  /** Receives reply bytes, which are valid only during the call. */
   readonly received: (bytes: Buffer) => void;
-  /** All that was written has been taken, after `write` has said that it should wait. */
+  /** Called when the input queue has emptied after `write` returned false. */
   readonly drained?: () => void;
   readonly closed: () => void;
 }
 
-/** Requests that wait to be framed, from which on whoever writes should wait. */
+/** High-water mark of the input queue, in bytes. */
 const WAITING_MAX = 1024 * 1024;
 
 export class LocalConnection {
@@ -36,7 +38,7 @@ export class LocalConnection {
   readonly #connection: Connection;
   readonly #readBuffer: Uint8Array;
   readonly client: Client;
-  /** Bytes that have not been received by the acceptor; of the first piece only those from `#at` on. */
+  /** Chunks not yet passed to the acceptor. `#at` is the read offset in the first. */
   #waiting: Uint8Array[] = [];
   #at = 0;
   #waitingBytes = 0;
@@ -45,7 +47,7 @@ export class LocalConnection {
   /** Nothing more will be written. */
   #ending = false;
 
-  /** `isOwn`: the server itself needs it. Else it throws when there are too many clients. */
+  /** Throws if there are too many clients, unless the connection is the server's own (`isOwn`). */
   constructor(parts: LocalParts, events: LocalEvents, isOwn = false) {
     const { acceptor, clients } = parts;
     this.#parts = parts;
@@ -58,7 +60,7 @@ export class LocalConnection {
     const refusal = isOwn ? undefined : clients.refuse(this.#socket);
     if (refusal !== undefined) throw new Error(refusal.replace(/^ERR /, ''));
     this.#readBuffer = acceptor.readBuffer;
-    // Whoever runs in this process needs no password.
+    // In-process clients need no password.
     this.#connection = acceptor.open(this.#socket, CONN_AUTHENTICATED);
     clients.opened(this.#connection, isOwn);
     this.client = clients.of(this.#connection);
@@ -78,8 +80,8 @@ export class LocalConnection {
   }
 
   /**
-   * Hands in bytes of requests; they are framed at the end of this turn of the event loop, and must not be changed until
-   * their replies have come. False: too much is waiting, and `drained` will tell when not.
+   * Queues request bytes for the next turn. They must not change until their replies arrive. Returns false if the
+   * caller should wait for `drained`.
    */
   write(bytes: Uint8Array): boolean {
     if (this.isClosed || bytes.byteLength === 0) return true;
@@ -91,7 +93,7 @@ export class LocalConnection {
     return false;
   }
 
-  /** Takes no replies for now. */
+  /** Pauses the delivery of replies. */
   stopReading(): void {
     this.#socket.stopReading();
   }
@@ -109,7 +111,7 @@ export class LocalConnection {
   readonly #feed = (): void => {
     this.#announced = false;
     if (this.#socket.isPaused || this.isClosed) return;
-    // As much as is read of any client in a turn.
+    // One read buffer per turn, as for any other client.
     if (this.#waiting.length !== 0) this.#parts.acceptor.received(this.#connection, this.#fill());
     if (this.#waiting.length !== 0 || this.isClosed) {
       this.#announce();
@@ -121,7 +123,7 @@ export class LocalConnection {
     this.#events.drained?.();
   };
 
-  /** Moves as much as there is room for into the read buffer; returns how much that was. */
+  /** Fills the read buffer from the queue and returns the byte count. */
   #fill(): number {
     let filled = 0;
     while (filled < READ_BYTES) {
@@ -139,14 +141,14 @@ export class LocalConnection {
     return filled;
   }
 
-  /** Ends the connection when what was asked for in it has been answered. */
+  /** Closes the connection once all its requests are answered. */
   end(): void {
     if (this.isClosed || this.#ending) return;
     this.#ending = true;
     if (this.#waiting.length === 0) this.#parts.acceptor.end(this.#connection);
   }
 
-  /** Ends it at once. */
+  /** Closes the connection immediately. */
   destroy(): void {
     this.#socket.destroy();
   }

@@ -1,23 +1,24 @@
 /**
- * A client's end without a network: replies are handed to a function. Its other half is a LocalConnection, which hands
- * requests in.
+ * The reply side of an in-process connection (connection.ts): a socket that passes its output to a callback.
+ *
+ * Next: client.ts, which parses the replies and settles the calls.
  */
 import { performance } from 'node:perf_hooks';
 import type { ClientSocket } from '../connection/client-socket.js';
 
 export interface LocalSocketEvents {
-  /** Bytes of replies. They may change when the call returns. */
+  /** Receives reply bytes, which are valid only during the call. */
   readonly received: (bytes: Buffer) => void;
-  /** The acceptor takes requests again. */
+  /** The acceptor accepts requests again. */
   readonly resumed: () => void;
-  /** Told once, not from within another call. */
+  /** Called once, asynchronously. */
   readonly closed: () => void;
 }
 
-/** What the reader is given in one go, and for how many milliseconds it is given more in a turn: others have theirs. */
+/** Bytes per callback, and the time budget per turn, so that one reader cannot starve other clients. */
 const PORTION = 8 * 1024;
 const TURN_MS = 0.25;
-/** What it is given at once before it has to wait for a turn. */
+/** Bytes delivered synchronously before output is queued for a later turn. */
 const AT_ONCE = 32 * 1024;
 
 interface Waiting {
@@ -32,10 +33,10 @@ export class LocalSocket implements ClientSocket {
   isPaused = false;
   isClosed = false;
   readonly #events: LocalSocketEvents;
-  /** The reader wants nothing for now; what it is sent waits here. */
+  /** The reader has paused, so output is queued. */
   #stopped = false;
   #waiting: Waiting[] = [];
-  /** Bytes that it has been given at once since it last had to wait. */
+  /** Bytes written since the queue was last served. */
   #given = 0;
   #isLater = false;
   #endsSoon = false;
@@ -65,7 +66,7 @@ export class LocalSocket implements ClientSocket {
     return true;
   }
 
-  /** The reader takes no replies until it says so: the acceptor lets them wait, and at last reads no more requests. */
+  /** Pauses delivery. Replies queue up, and eventually the acceptor stops reading requests. */
   stopReading(): void {
     this.#stopped = true;
   }

@@ -1,4 +1,4 @@
-/** Reads replies in RESP3, or RESP2, out of bytes that come in any pieces, as JavaScript values. */
+/** A streaming parser that turns RESP2 and RESP3 replies into JavaScript values. */
 
 /** An error reply: `code` is its first word, such as ERR or WRONGTYPE. */
 export class ReplyError extends Error {
@@ -11,7 +11,7 @@ export class ReplyError extends Error {
   }
 }
 
-/** Integers are numbers where a number can tell them. Strings are `Buffer`s for who asks for bytes. */
+/** Integers outside the safe range are bigints. Bulk strings are `Buffer`s if `wantsBytes` returns true. */
 export type Reply =
   | null
   | boolean
@@ -25,21 +25,21 @@ export type Reply =
   | Set<Reply>;
 
 export interface ReplyEvents {
-  /** Whether strings of the reply that comes next are wanted as bytes. */
+  /** Whether to return the next reply's bulk strings as bytes. */
   readonly wantsBytes: () => boolean;
   readonly reply: (reply: Reply) => void;
-  /** A message that answers nothing. */
+  /** Receives out-of-band push messages. */
   readonly push: (message: Reply[]) => void;
 }
 
-/** A list of which elements are still to come. */
+/** An aggregate with elements still to come. */
 interface Open {
   readonly kind: number;
   readonly items: Reply[];
   left: number;
 }
 
-/** A string of which only the beginning has come, with the line end after it. */
+/** A partly received bulk string. `bytes` includes the final CRLF. */
 interface Blob {
   readonly kind: number;
   readonly bytes: Buffer;
@@ -57,7 +57,7 @@ const [MAP, SET, PUSH, ATTRIBUTE] = [0x25, 0x7e, 0x3e, 0x7c];
 
 export class ReplyParser {
   readonly #events: ReplyEvents;
-  /** The beginning of a line whose end has not come. */
+  /** A partly received line. */
   #line: Buffer | undefined;
   #blob: Blob | undefined;
   readonly #open: Open[] = [];
@@ -66,7 +66,7 @@ export class ReplyParser {
     this.#events = events;
   }
 
-  /** Takes what was received; keeps no reference to it. */
+  /** Parses a chunk, without retaining it. */
   feed(piece: Buffer): void {
     let bytes = piece;
     if (this.#line !== undefined) {
@@ -84,7 +84,7 @@ export class ReplyParser {
     }
   }
 
-  /** Takes the line from `at` to `end`, and the string after it if there is one; returns where to go on. */
+  /** Parses the line from `at` to `end` and its bulk string, if any. Returns the next offset. */
   #take(bytes: Buffer, at: number, end: number): number {
     const kind = bytes[at] as number;
     const next = end + LINE_END;
@@ -135,10 +135,10 @@ export class ReplyParser {
     else this.#open.push({ kind, items: [], left: kind === MAP || kind === ATTRIBUTE ? 2 * length : length });
   }
 
-  /** Puts a value where it belongs; `kind` is that of a list that has just been finished. */
+  /** Adds a value to the open aggregate, or emits it. `kind` is set if the value is itself an aggregate. */
   #put(value: Reply, kind = 0): void {
     for (;;) {
-      // Nobody here sends attributes; they would say something of the value after them.
+      // Attributes only annotate the next value, and are ignored.
       if (kind === ATTRIBUTE) return;
       const open = this.#open.at(-1);
       if (open === undefined) {
@@ -188,7 +188,7 @@ function doubleOf(text: string): number {
   return text === '-inf' ? Number.NEGATIVE_INFINITY : Number(text);
 }
 
-/** Digits that a number can tell for sure. */
+/** An integer with up to this many digits is always exact as a number. */
 const SAFE_DIGITS = 15;
 
 function integerOf(bytes: Buffer, start: number, end: number): number | bigint {

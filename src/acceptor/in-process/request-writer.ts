@@ -1,4 +1,4 @@
-/** Writes requests as bytes: small ones together into pieces, long arguments as they are. */
+/** Encodes requests as RESP. Small ones are packed into chunks; long arguments are passed on without copying. */
 
 /** A word of a request. Numbers are written in decimal. */
 export type Word = string | number | bigint | Uint8Array;
@@ -6,17 +6,17 @@ export type Word = string | number | bigint | Uint8Array;
 const PIECE = 16 * 1024;
 /** Longer arguments are not copied. */
 const OWN_PIECE = 8 * 1024;
-/** A line end, a mark, digits of a length, a line end. */
+/** Upper bound for a length line: CRLF, type byte, digits, CRLF. */
 const LENGTH_LINE = 24;
 
 export class RequestWriter {
   readonly #write: (bytes: Uint8Array) => void;
   #piece = Buffer.allocUnsafeSlow(PIECE);
-  /** The part of the piece that has been handed on, and the part that has been written. */
+  /** The range of the chunk that is written but not yet flushed. */
   #from = 0;
   #to = 0;
 
-  /** `write` is given the pieces, which don't change any more. */
+  /** `write` receives the chunks and may keep them. */
   constructor(write: (bytes: Uint8Array) => void) {
     this.#write = write;
   }
@@ -26,7 +26,7 @@ export class RequestWriter {
     for (const word of words) this.word(word);
   }
 
-  /** A request of so many words, which come one by one. */
+  /** Starts a request. Call `word` for each of its words. */
   begin(words: number): void {
     this.#line('*', words);
   }
@@ -42,7 +42,7 @@ export class RequestWriter {
   }
 
   #text(text: string): void {
-    // No character takes more than three bytes of its own.
+    // A UTF-16 code unit takes at most three bytes in UTF-8.
     if (text.length * 3 > OWN_PIECE) {
       this.#bytes(Buffer.from(text));
       return;
@@ -82,7 +82,6 @@ export class RequestWriter {
     this.#to = 0;
   }
 
-  /** Hands on what has been written so far. */
   flush(): void {
     if (this.#to === this.#from) return;
     this.#write(this.#piece.subarray(this.#from, this.#to));

@@ -1,4 +1,4 @@
-/** Requests that the acceptor makes for itself: of one shard, with the reply as a promise. */
+/** Requests that the acceptor itself sends to a shard. Each returns a promise of the reply. */
 import type { Command } from '../../commands/table.js';
 import { COMMANDS, commandId } from '../../commands/table.js';
 import {
@@ -30,10 +30,10 @@ import type { InternalReply } from '../turn/reply-delivery.js';
 
 const MINUS = 0x2d;
 
-/** A reply in protocol text, with the values that have stayed in the shard's memory. */
+/** An encoded reply, with references to long values in the shard's memory. */
 export class InternalResult {
   readonly references: readonly PlacedReference[];
-  /** Elements of an array that came in parts, without its first line; -1 for any other reply. */
+  /** Element count of an array that arrived in parts (its text has no header line). -1 for other replies. */
   readonly count: number;
   #chunks: readonly (Buffer | Reference)[];
 
@@ -43,12 +43,11 @@ export class InternalResult {
     this.count = count;
   }
 
-  /** The text, in pieces. */
   get chunks(): readonly (Buffer | Reference)[] {
     return this.#chunks;
   }
 
-  /** All of the text in one piece, for who wants to read it. */
+  /** The whole text as one buffer. */
   get payload(): Buffer {
     const [first] = this.#chunks;
     if (this.#chunks.length === 1 && Buffer.isBuffer(first)) return first;
@@ -57,14 +56,14 @@ export class InternalResult {
     return payload;
   }
 
-  /** What went wrong, without the mark and the line's end; undefined if this is no error. */
+  /** The error message without `-` and CRLF, or undefined if the reply is not an error. */
   get error(): string | undefined {
     const [first] = this.#chunks;
     if (!Buffer.isBuffer(first) || first[0] !== MINUS) return undefined;
     return this.payload.toString('utf8', 1, this.payload.length - 2);
   }
 
-  /** Nobody will read or send this. */
+  /** Releases a result that will not be read or sent. */
   drop(): void {
     letGo(this.#chunks);
     letGo(this.references);
@@ -74,9 +73,9 @@ export class InternalResult {
 export interface CallOptions {
   readonly database?: number;
   readonly protocol?: number;
-  /** It belongs to the entry of the log that the shards have come to. */
+  /** The call is part of the log entry that is being applied. */
   readonly logged?: boolean;
-  /** Goes past held keys: the caller holds them. */
+  /** Ignores holds on keys, because the caller owns them. */
   readonly force?: boolean;
 }
 
@@ -85,18 +84,18 @@ interface Pending {
   /** Address of its frame in the acceptor's memory, 0 when it travels in the ring. */
   readonly frame: number;
   readonly chunks: Buffer[];
-  /** Bytes in these. */
+  /** Bytes of text received so far. */
   bytes: number;
   readonly references: PlacedReference[];
-  /** The text in place of these, and its elements, if it is an array that comes in parts. */
+  /** For an array that arrives in parts: its text (replacing `chunks`) and element count. */
   text: LongText | undefined;
   count: number;
   readonly resolve: (result: InternalResult) => void;
-  /** Called when its shard is ready to begin, if it does not do so by itself. */
+  /** Called when the shard is ready and waits for `_go` (see `callTogether`). */
   ready?: () => void;
 }
 
-/** The part of a command that a shard has: address of its frame in the acceptor's memory. */
+/** One shard's part of a command. `frame` is an address in the acceptor's memory. */
 export interface FramedPart {
   readonly shard: number;
   readonly frame: number;
@@ -104,10 +103,10 @@ export interface FramedPart {
 
 /** Larger requests than this don't travel in the ring. */
 const IN_RING_MAX = 128 * 1024;
-/** Exchanges from here on are notes that a shard sends unasked (message/notes.ts, message/slow.ts). */
+/** Exchange ids from here up are reserved for notes (message/notes.ts, message/slow.ts). */
 const FIRST_NOTES = Math.min(KEY_NOTES, SLOW_NOTES);
 export const NO_MEMORY = 'ERR no memory for a request of this size';
-/** Room for a key whose hash is asked for. */
+/** Size of the scratch buffer for hashing keys. */
 export const HASH_ROOM = 64 * 1024;
 
 export class InternalRequests {
@@ -116,7 +115,7 @@ export class InternalRequests {
   readonly #pending = new Map<number, Pending>();
   readonly #room: number;
   readonly #dispatcher: Dispatcher;
-  /** Number of the last request. */
+  /** Exchange id of the last request. */
   #last = 0;
   readonly #calls = new Map<number, number>();
 
@@ -142,7 +141,10 @@ export class InternalRequests {
     return BigInt.asUintN(64, this.#withKey(key, 0n, this.#engine.exports.hashOf));
   }
 
-  /** Has the engine look at a key. Without memory for a long one it is `none`: its requests will fail, wherever they go. */
+  /**
+   * Copies a key into engine memory and calls a function on it. Returns `none` if memory is exhausted: requests with
+   * that key then fail on any shard.
+   */
   #withKey<T>(key: Uint8Array, none: T, look: (at: number, length: number) => T): T {
     const { bytes, exports } = this.#engine;
     if (key.byteLength <= HASH_ROOM) {
@@ -176,7 +178,7 @@ export class InternalRequests {
     const result = this.#expect(header.exchange, shard, 0);
     const port = this.#ports[shard] as ShardPort;
     const isForced = options.force === true;
-    // Others may wait for the keys that are held. What the log brings does not begin before what it has brought earlier.
+    // Urgent, because other clients may be waiting for the held keys. A logged hold must not overtake earlier entries.
     if (isForced || command === HOLD) {
       dispatcher.sendUrgent(port, batch, isForced || options.logged !== true);
     } else {
@@ -186,8 +188,8 @@ export class InternalRequests {
   }
 
   /**
-   * Has shards run their parts of one command, as one step for everybody else. Their frames lie in the acceptor's memory: the shards
-   * fetch them, and they are given back with the replies.
+   * Runs one command's parts on several shards atomically. The shards fetch the frames from the acceptor's memory. Each
+   * frame is freed when its reply arrives.
    */
   async callTogether(parts: readonly FramedPart[], command: number, options: CallOptions): Promise<InternalResult[]> {
     const together = parts.length > 1 ? BATCH_TOGETHER : 0;
@@ -204,13 +206,13 @@ export class InternalRequests {
     return results;
   }
 
-  /** Tells a shard that is ready that others are, too, or that nothing comes of it. */
+  /** Tells a ready shard to start (`begins`) or to abort. */
   #go(shard: number, exchange: number, begins: boolean, options: CallOptions = {}): void {
     const args = [exchange, begins ? 1 : 0].map((word) => Buffer.from(`${word}`));
     void this.call(shard, GO, args, { ...options, force: true });
   }
 
-  /** Runs a command on a shard whose frame lies in the acceptor's memory, until the reply is there. */
+  /** Sends a frame by reference. It stays in the acceptor's memory until the reply arrives. */
   #callFrame(shard: number, command: number, frame: number, options: CallOptions, flags = 0) {
     const header = this.#begin(command, options, flags);
     const { exchange } = header;
@@ -236,8 +238,8 @@ export class InternalRequests {
   }
 
   /**
-   * The same for a command without keys whose only argument lies at `at` in `bytes`, a multiple of 8 long; WRAP_BYTES before it
-   * are written to, 4 behind it are read. All of it must fit into a ring.
+   * Like `call`, for a keyless command whose only argument is at `at` in `bytes`. `length` must be a multiple of 8. The
+   * WRAP_BYTES before the argument are overwritten, and 4 bytes after it are read. The batch must fit in a ring.
    */
   callWith(shard: number, command: number, bytes: Uint8Array, at: number, length: number): Promise<InternalResult> {
     const dispatcher = this.#dispatcher;
@@ -250,10 +252,7 @@ export class InternalRequests {
     return result;
   }
 
-  /**
-   * The same for a command that changes data when there is a log: `propose` sends the batch there, and what the shard says
-   * to it comes when it has been committed.
-   */
+  /** Like `call`, for a write through the log. `propose` submits the batch; the shard replies after the commit. */
   callThroughLog(
     shard: number,
     command: number,
@@ -270,7 +269,7 @@ export class InternalRequests {
     return result;
   }
 
-  /** Numbers travel in 32 bits, and the highest ones are those of notes; those of requests that are under way are left out. */
+  /** Allocates a 32-bit id. Wraps around before the ids of notes, and skips ids in use. */
   #nextExchange(): number {
     do this.#last = this.#last + 1 < FIRST_NOTES ? this.#last + 1 : 1;
     while (this.#pending.has(this.#last));
@@ -292,12 +291,12 @@ export class InternalRequests {
     });
   }
 
-  /** How often a command was run here. The shards count these too, although no client has asked for them. */
+  /** Number of internal calls of a command. The shards' statistics include them, although no client sent them. */
   calls(command: number): number {
     return this.#calls.get(command) ?? 0;
   }
 
-  /** Puts a frame that is too large for the ring into the acceptor's memory; 0: there is no room for it. */
+  /** Writes a frame that is too large for the ring to the acceptor's memory. Returns 0 if memory is exhausted. */
   writeFrame(command: number, args: readonly Uint8Array[], hash = 0n): number {
     const { exports, bytes } = this.#engine;
     const size = frameSize(args);
@@ -320,7 +319,7 @@ export class InternalRequests {
     return key === undefined ? 0n : this.#hashOf(key);
   }
 
-  /** Takes a reply record for one of these requests. */
+  /** Handles a reply record for an internal request. */
   onReply({ exchange, part, count, isPart, isReady, last }: InternalReply): void {
     const pending = this.#pending.get(exchange);
     if (pending === undefined) {
@@ -343,7 +342,7 @@ export class InternalRequests {
     pending.resolve(new InternalResult(chunks, pending.references, pending.count));
   }
 
-  /** Answers what a shard will not answer any more. */
+  /** Fails all pending requests to a shard. */
   fail(shard: number, error: Buffer): void {
     for (const [exchange, pending] of this.#pending) if (pending.shard === shard) this.failExchange(exchange, error);
   }
@@ -364,7 +363,7 @@ export class InternalRequests {
   }
 }
 
-/** Adds what a record says to a reply: all of its text, wherever that lies; values stay where they are. */
+/** Appends a record to a reply. Text is copied, even if referenced; values remain references. */
 function addText(pending: Pending, { from, start, end, references: all }: Part): void {
   const { chunks, references, text } = pending;
   let at = 0;

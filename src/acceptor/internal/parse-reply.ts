@@ -1,4 +1,4 @@
-/** Reads replies in RESP2 that a shard has given to a request of the acceptor's own. */
+/** Parses a shard's RESP2 reply to an internal request. */
 
 /** A long value that has stayed in its shard's memory. */
 interface Elsewhere<R> {
@@ -6,7 +6,7 @@ interface Elsewhere<R> {
   readonly length: number;
 }
 
-/** Integers are numbers where a number can tell them. */
+/** Integers outside the safe range are bigints. */
 export type Parsed<R> = null | number | bigint | string | Buffer | Elsewhere<R> | Error | Parsed<R>[];
 
 interface Placed {
@@ -14,7 +14,7 @@ interface Placed {
   readonly length: number;
 }
 
-/** The first reply in a payload. References stand for bytes that belong before their place in it. */
+/** Parses the first reply in a payload. Each reference stands for bytes to insert at its offset. */
 export function parseReply<R extends Placed>(payload: Buffer, references: readonly R[] = []): Parsed<R> {
   return new Parser(payload, references).next();
 }

@@ -1,4 +1,4 @@
-/** Changes of several keys that shards make without the acceptor: how it learns that none is half made (long-changes.ts). */
+/** Polls the shards until no multi-key change is partly applied, for scheduling/long-changes.ts. */
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
 import { commandId } from '../../commands/table.js';
 import type { Gate } from '../scheduling/gate.js';
@@ -7,7 +7,7 @@ import type { InternalRequests } from './internal-requests.js';
 
 const HALF_MADE = commandId('_half-made');
 const YES = ':1\r\n';
-/** Milliseconds between two questions: what is waited for is made in slices. */
+/** Polling interval. The changes run in slices, so they take a while. */
 const PAUSE_MS = 1;
 
 export interface ShardChangesParts {
@@ -24,7 +24,7 @@ export function shardChanges({ gate, internal, ports }: ShardChangesParts): Shar
   return {
     divert: (on) => gate.set({ divertsSplit: on }),
     async made() {
-      // What has been framed before is with the shards then.
+      // After one turn, all requests framed so far have been dispatched.
       await nextTurn();
       while (await areHalfMade()) await after(PAUSE_MS);
     },

@@ -1,6 +1,6 @@
 /**
- * A message on its way to its subscribers. Its text is made when the first one asks for it, once for each version of the
- * protocol, and is the same bytes for all.
+ * A message being delivered. It is encoded lazily, once per protocol version, into a slab (connection/slab.ts).
+ * All subscribers share those bytes.
  *
  *   RESP2   *3 message channel payload      *4 pmessage pattern channel payload
  *   RESP3   >3 ...                          >4 ...
@@ -12,10 +12,10 @@ import type { Written } from './written.js';
 
 export type MessageKind = 'message' | 'pmessage' | 'smessage';
 
-/** Names of channels and patterns are their bytes, one character for each. */
+/** A channel or pattern name as latin1: one character per byte. */
 export type Name = string;
 
-/** What comes before the payload, by protocol. */
+/** The encoded prefix before the payload, per protocol. */
 export interface Heads {
   readonly resp2: Buffer;
   readonly resp3: Buffer;
@@ -30,10 +30,10 @@ export function headsOf(kind: MessageKind, ...names: readonly Name[]): Heads {
   };
 }
 
-/** Writes a message in a way of its own. */
+/** A custom message encoder, such as for Server-Sent Events. */
 export type Form = (delivery: Delivery) => Buffer;
 
-/** The text that a slab was given last; the slab goes on, so it is remembered where that is. */
+/** The slab range of an encoded message. Saved because the slab's own range changes with each allocation. */
 interface Made {
   bytes: Buffer;
   start: number;
@@ -46,7 +46,7 @@ export class Delivery {
   readonly #posts: Posts;
   kind: MessageKind = 'message';
   channel: Name = '';
-  /** Of a pmessage. */
+  /** Set for a pmessage only. */
   pattern: Name | undefined;
   #heads: Heads | undefined;
   #written: Written | undefined;
@@ -61,14 +61,14 @@ export class Delivery {
     this.#posts = posts;
   }
 
-  /** The payload of what comes next: bytes of some memory, which must not change until all have been told. */
+  /** Sets the payload. The bytes must not change until all subscribers have been called. */
   carry(from: Uint8Array, start: number, end: number): void {
     this.#from = from;
     this.#start = start;
     this.#end = end;
   }
 
-  /** The same payload as a message of one kind. */
+  /** Starts a new message with the current payload. */
   as(kind: MessageKind, channel: Name, pattern: Name | undefined, heads: Heads): this {
     this.kind = kind;
     this.channel = channel;
@@ -81,7 +81,7 @@ export class Delivery {
     return this;
   }
 
-  /** Several messages at once, of which only the text may be asked for. */
+  /** Starts a run of already encoded messages. Subscribers may call only `text` on it. */
   ofWritten(written: Written): this {
     this.#written = written;
     this.#made2.end = 0;
@@ -89,7 +89,7 @@ export class Delivery {
     return this;
   }
 
-  /** The message in some other form, made once for all who want it so; theirs to keep, but not to change. */
+  /** Encodes the message once per encoder. Callers may keep the result but must not change it. */
   formed(form: Form): Buffer {
     let bytes = this.#formed.get(form);
     if (bytes === undefined) {
@@ -99,12 +99,12 @@ export class Delivery {
     return bytes;
   }
 
-  /** The payload, for who keeps it. */
+  /** Returns a copy of the payload. */
   payload(): Buffer {
     return Buffer.from(this.#from.subarray(this.#start, this.#end));
   }
 
-  /** The message as a client is sent it; valid until the turn ends. */
+  /** The message in RESP. Valid until the turn ends. */
   text(isResp3: boolean): Text {
     const made = isResp3 ? this.#made3 : this.#made2;
     if (made.end !== 0) return made;
@@ -139,10 +139,10 @@ export class Delivery {
   }
 }
 
-/** Shorter pieces are copied byte by byte: that is faster than a call. */
+/** Up to this length, a byte loop is faster than a call. */
 const LOOP_MAX = 96;
 
-/** Copies bytes; returns where they end. */
+/** Returns the end offset in `to`. */
 function copy(from: Uint8Array, start: number, end: number, to: Buffer, at: number): number {
   if (end - start > LOOP_MAX) to.set(from.subarray(start, end), at);
   else for (let i = start, j = at; i < end; i++, j++) to[j] = from[i] as number;

@@ -1,9 +1,9 @@
-/** `:n\r\n`, once or several times: bytes that never change, so a socket may keep them, and they need not be written again. */
+/** Cached `:n\r\n` replies, single or repeated. The buffers are immutable, so a socket may keep them. */
 const ONCE: readonly Buffer[] = Array.from({ length: 256 }, (_, n) => Buffer.from(`:${n}\r\n`));
-/** Longer runs are made each time. */
+/** Longer runs are not cached. */
 const KEPT_MAX = 256;
 
-/** The number that was asked for last is mostly asked for again. */
+/** Runs are cached for the last number only, since it usually repeats. */
 let number = 0;
 let runs: (Buffer | undefined)[] = [];
 

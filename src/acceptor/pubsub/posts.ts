@@ -1,43 +1,45 @@
 /**
- * Small texts that clients are sent together, each client all of its own at once: a pipeline of PUBLISH costs each subscriber
- * one write, and the publisher one for its replies. Replies go out at the end of the turn. Messages wait for the next turn, and
- * as long as each turn brings more, for a quarter of a millisecond: a write costs as much as some hundred messages do.
+ * Coalesces small writes: a pipeline of PUBLISH costs one write per subscriber and one for the publisher's replies.
+ * Replies are flushed at the end of the turn. Messages wait for as long as each turn brings more, up to 0.25 ms,
+ * because one write costs as much as a few hundred messages.
+ *
+ * Next: `flushPosts` in connection/output.ts.
  */
 import { performance } from 'node:perf_hooks';
 import type { Connection } from '../connection/connection.js';
 import { Slab } from '../connection/slab.js';
 
-/** The longest that a message waits for others, in milliseconds. */
+/** Maximum time that a message waits for more. */
 const GATHER_MS = 0.25;
-/** With so many bytes of texts nobody waits any longer. */
+/** Flush without waiting once the slabs hold this many bytes. */
 const GATHER_BYTES = 32 * 1024;
 
 export class Posts {
-  /** Messages by protocol: each is written once for all that speak it. */
+  /** Encoded messages, one slab per protocol version. */
   readonly resp2 = new Slab();
   readonly resp3 = new Slab();
   readonly #slabs = [this.resp2, this.resp3];
   #waiting: Connection[] = [];
   readonly #onSent: ((connection: Connection) => void) | undefined;
-  /** When the first one came that waits. */
+  /** When the oldest pending text was posted. */
   #since = 0;
-  /** Bytes of texts at the end of the last turn. */
+  /** Slab bytes in use at the end of the last turn. */
   #bytes = 0;
   #isHurried = false;
 
-  /** `onSent` is called for each connection when it has been given what was posted to it. */
+  /** `onSent` is called for each connection after it is flushed. */
   constructor(onSent?: (connection: Connection) => void) {
     this.#onSent = onSent;
   }
 
-  /** Notes that a connection has been posted its first text that waits. */
+  /** Schedules a flush for a connection whose outbox was empty until now. */
   note(connection: Connection): void {
     if (this.#waiting.push(connection) !== 1) return;
     this.#since = performance.now();
     setImmediate(this.#endTurn);
   }
 
-  /** A reply is among them: all goes out when this turn ends. */
+  /** Forces a flush at the end of this turn. Call it after posting a reply. */
   hurry(): void {
     this.#isHurried = true;
   }

@@ -1,7 +1,8 @@
 /**
- * PUBLISH and SPUBLISH without detours: the message goes from the framer's memory into the text for the subscribers, and
- * the reply waits for the end of the turn like the messages. What is not ordinary about a request is left to the command
- * (commands/pubsub.ts).
+ * The fast path of PUBLISH and SPUBLISH. The payload is copied straight from the framer's memory into the encoded
+ * message, and the reply is coalesced like the messages. Special cases fall back to commands/pubsub.ts.
+ *
+ * Next: publisher.ts.
  */
 import { performance } from 'node:perf_hooks';
 import { type Command, commandById, commandId } from '../../commands/table.js';
@@ -19,23 +20,23 @@ export interface QuickPublishOptions {
   readonly engine: Engine;
   readonly publisher: Pick<PubSub, 'publish' | 'publishWritten' | 'publishToShard'>;
   readonly posts: Posts;
-  /** Whether the connection may publish just so: it is not subscribed in RESP2, and clients are not paused. */
+  /** Whether the fast path applies: the connection is not subscribed in RESP2, and clients are not paused. */
   readonly isOrdinary: (connection: Connection) => boolean;
   /** Whether its user may use the channel. */
   readonly mayPublish: (connection: Connection, command: Command, channel: Name) => boolean;
-  /** Counts and times what was done; `words` are the request's. */
+  /** Records one call and its duration. `words` returns the request. */
   readonly note: (command: Command, connection: Connection, micros: number, words: () => string[]) => void;
-  /** Counts several that took so long each. */
+  /** Records `count` calls of `micros` each. */
   readonly noteMany: (command: Command, count: number, micros: number) => void;
-  /** Whether a command that took so long must be noted by itself. */
+  /** Whether a call of this duration must be recorded individually. */
   readonly mayBeSlow: (micros: number) => boolean;
 }
 
-/** A look at the clock costs as much as publishing to a few: of these, one in so many is timed. */
+/** Reading the clock costs as much as a small publish. Below MANY receivers, only one call in this many is timed. */
 const TIME_EVERY = 16;
 const MANY = 64;
 
-/** Where commands that take so long must be noted, each is looked at by itself. */
+/** Requests are not gathered if a call of this duration would count as slow. */
 const GATHERED_MICROS = 1000;
 
 const PUBLISH = commandId('publish');
@@ -47,10 +48,10 @@ export class QuickPublish {
   /** The framer's memory. */
   readonly #bytes: Buffer;
   readonly #written: Written;
-  /** The channel of the last message: often that of the next one too. */
+  /** The last channel name, cached because it often repeats. */
   #channel = '';
   #untimed = 0;
-  /** What the last one took, in microseconds, and how many it told. */
+  /** The last measured duration, and the last message's receiver count. */
   #micros = 0;
   #told = 0;
 
@@ -68,7 +69,7 @@ export class QuickPublish {
     return this.#channel;
   }
 
-  /** Answers the request in the frame at that address; false if it is another one, or not an ordinary one. */
+  /** Answers the request at address `frame`. Returns false if the fast path does not apply. */
   take(connection: Connection, frame: number): boolean {
     const { engine, publisher, isOrdinary, mayPublish, note } = this.#options;
     const { halves, unsigned } = engine;
@@ -104,14 +105,14 @@ export class QuickPublish {
     ]);
     return true;
   }
-  /** Id of the command whose next requests the framer may gather: the client has published, and may do so freely. */
+  /** Returns PUBLISH's id if the framer may gather a run of this client's requests, or else 0. */
   gathered(connection: Connection): number {
     const { isOrdinary, mayBeSlow } = this.#options;
     const isFree = connection.user?.isUnrestricted !== false && !connection.muted;
     return isFree && !mayBeSlow(GATHERED_MICROS) && isOrdinary(connection) ? PUBLISH : 0;
   }
 
-  /** Answers what has been gathered; `isLast`: nothing else of the client waits to be taken. */
+  /** Answers a gathered run. `isLast`: no further input of the client is waiting. */
   takeGathered(connection: Connection, isLast: boolean): void {
     const { note, noteMany, mayBeSlow } = this.#options;
     const written = this.#written;
@@ -136,7 +137,7 @@ export class QuickPublish {
     });
   }
 
-  /** All of it together, or one after the other if somebody must be told so; returns how many were told. */
+  /** Delivers the run at once, or message by message if required. Returns the receivers per message. */
   #tellGathered(connection: Connection, channel: Name, isLast: boolean): number {
     const { publisher } = this.#options;
     const written = this.#written;
@@ -155,7 +156,7 @@ export class QuickPublish {
     return told;
   }
 
-  /** To as many messages, which as many subscribers were told each. */
+  /** Posts `count` identical replies. */
   #reply(connection: Connection, told: number, count: number): void {
     const { posts } = this.#options;
     connection.post(wholeOf(integerReplies(told, count)), posts);

@@ -1,6 +1,8 @@
 /**
- * Who is subscribed to what, and publishing. Channels, patterns and shard channels are three kinds of topics; a
- * subscriber remembers its own, so that it can be taken out of all of them when it goes.
+ * The subscription registry, which fans a message out to its subscribers. A topic is a channel, a pattern or a shard
+ * channel. Each subscriber also lists its own topics, so that it can be removed from them on disconnect.
+ *
+ * Next: resp-subscriber.ts, or http/channels for HTTP subscribers.
  */
 import { matchesGlob } from '../../base/glob.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
@@ -10,19 +12,19 @@ import type { Written } from './written.js';
 
 export type TopicKind = 'channel' | 'pattern' | 'shard';
 
-/** Something that can be subscribed to, as long as somebody is. */
+/** A topic exists only while it has subscribers. */
 export interface Topic {
   readonly name: Name;
   readonly subscribers: Set<Subscriber>;
-  /** How many of them must be given each message by itself. */
+  /** Number of subscribers that need messages one at a time. */
   choosy: number;
-  /** Of its messages; a pattern's name the channel too, so they have none. */
+  /** The encoded message prefix. Undefined for a pattern, where it depends on the channel. */
   readonly heads: Heads | undefined;
 }
 
 type Topics = Map<Name, Topic>;
 
-/** What one subscriber is subscribed to, in the order in which it asked. */
+/** One subscriber's topics, in subscription order. */
 export class Subscriptions {
   readonly channel: Topics = new Map();
   readonly pattern: Topics = new Map();
@@ -33,32 +35,29 @@ export class Subscriptions {
   }
 }
 
-/** Somebody who gets messages: a connection, or anything else that makes itself one. */
+/** A receiver of messages, usually a connection. */
 export interface Subscriber {
   readonly subscriptions: Subscriptions;
-  /** Several messages may be given to it as one text. */
+  /** Accepts several messages as one encoded text. */
   readonly takesSeveral?: boolean;
-  /** Called for each message at once; the delivery is valid until it returns. Must not subscribe or throw. */
+  /** Called synchronously for each message. `delivery` is valid only during the call. Must not subscribe or throw. */
   take(delivery: Delivery): void;
 }
 
-/** What the commands, and other protocols, know of the registry. */
+/** The registry's interface for commands and other protocols. */
 export interface PubSub {
-  /** Whether that is new. */
+  /** Returns false if already subscribed. */
   subscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean;
-  /** Whether it was subscribed. */
+  /** Returns false if not subscribed. */
   unsubscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean;
   unsubscribeAll(subscriber: Subscriber): void;
-  /** The same for somebody who may be subscribed to very much. */
+  /** Like `unsubscribeAll`, in slices. */
   endAll(subscriber: Subscriber): Steps<void>;
-  /** Sends a payload, some bytes of a memory, to all who listen on a channel; returns how many that were. */
+  /** Sends a byte range to a channel's subscribers. Returns the number of receivers. */
   publish(channel: Name, from: Uint8Array, start: number, end: number): number;
-  /**
-   * The same for several messages whose texts are written already; undefined: nobody has been told, since somebody must be
-   * given each by itself.
-   */
+  /** Publishes a run of encoded messages. Returns undefined, sending nothing, if they must go one at a time. */
   publishWritten(channel: Name, written: Written): number | undefined;
-  /** The same on a shard channel. */
+  /** Like `publish`, for a shard channel. */
   publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number;
   names(kind: TopicKind): IterableIterator<Name>;
   count(kind: TopicKind): number;

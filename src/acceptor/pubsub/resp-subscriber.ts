@@ -1,4 +1,8 @@
-/** A connection of the Redis protocol as a subscriber. */
+/**
+ * A RESP connection as a subscriber. It queues each message, encoded by delivery.ts, in the connection's outbox.
+ *
+ * Next: posts.ts, which decides when to flush.
+ */
 import type { Connection } from '../connection/connection.js';
 import { wholeOf } from '../connection/slab.js';
 import type { Delivery, Name } from './delivery.js';
@@ -10,7 +14,7 @@ export class RespSubscriber implements Subscriber {
   readonly takesSeveral = true;
   readonly #connection: Connection;
   readonly #posts: Posts;
-  /** It speaks RESP3: messages are pushes. */
+  /** In RESP3, messages are pushes. */
   isResp3 = false;
 
   constructor(connection: Connection, posts: Posts) {
@@ -22,7 +26,7 @@ export class RespSubscriber implements Subscriber {
     this.#connection.post(delivery.text(this.isResp3), this.#posts);
   }
 
-  /** Says that a subscription has begun or ended; `name` null: there was none to end. */
+  /** Confirms a subscribe or unsubscribe. `name` is null if there was no subscription to end. */
   confirm(event: string, name: Name | null, count: number): void {
     const mark = this.isResp3 ? '>' : '*';
     const none = this.isResp3 ? '_' : '$-1';

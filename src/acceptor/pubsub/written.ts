@@ -1,4 +1,4 @@
-/** Messages to one channel that the framer has written as subscribers of RESP2 are sent them, one behind another. */
+/** A run of messages to one channel, which the framer has already encoded in RESP2 (engine/wire/publish.ts). */
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import {
   PUBLISH_CHANNEL,
@@ -11,7 +11,7 @@ import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 
 const PUSH = 0x3e;
-/** A single short text is copied byte by byte: that is faster than a call. */
+/** Up to this length, a byte loop is faster than a call. */
 const LOOP_MAX = 128;
 
 export class Written {
@@ -41,14 +41,14 @@ export class Written {
     return this.#word(PUBLISH_CHANNEL);
   }
 
-  /** Address of the channel's name: every text has it at the same place. */
+  /** Address of the channel name in the first message. Its offset is the same in all of them. */
   get channelAt(): number {
     const { channelBytes } = this;
     const digits = channelBytes < 10 ? 1 : channelBytes < 100 ? 2 : String(channelBytes).length;
     return this.start + PUBLISH_HEAD + digits + 2;
   }
 
-  /** Calls back with where each text and its payload lie. */
+  /** Calls `found` with each message's address and payload range. */
   each(found: (text: number, payload: number, end: number) => void): void {
     const { bytes, end } = this;
     const toLength = this.channelAt + this.channelBytes + 3 - this.start;
@@ -61,7 +61,7 @@ export class Written {
     }
   }
 
-  /** Copies the texts, as pushes of RESP3 if so wanted. */
+  /** Copies the messages, converting them to pushes for RESP3. */
   copyTo(to: Buffer, at: number, isResp3: boolean): void {
     const { bytes, start, end } = this;
     if (end - start > LOOP_MAX) copyBytes(to, at, bytes, start, end - start);

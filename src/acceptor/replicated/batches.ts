@@ -1,9 +1,9 @@
-/** Batches that lie one behind the other (engine/layout/batch.ts): in an entry, in a copy, or in a shard's staging area. */
+/** Iterates over consecutive batches (engine/layout/batch.ts) in a log entry, a buffer or a staging area. */
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from '../../engine/layout/batch.js';
 import { eachBatch } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
 
-/** Calls `visit` with the connection and the exchange of each. */
+/** Calls `visit` with each batch's connection and exchange id. */
 export function eachSender(
   from: Uint8Array,
   start: number,
@@ -17,8 +17,8 @@ export function eachSender(
 }
 
 /**
- * Takes batches out of a shard's staging area in the acceptor's memory: those for which `take` returns true, having made
- * of them what it likes. The others close up.
+ * Removes the batches for which `take` returns true from a shard's staging area, and compacts the rest. `take` must
+ * copy any bytes that it needs.
  */
 export function takeBatches(
   { exports, bytes, unsigned }: Engine,

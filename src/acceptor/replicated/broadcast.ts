@@ -1,7 +1,8 @@
 /**
- * Messages between the clients of different nodes, as in Redis Cluster: each node tells all others what its clients
- * publish, once and without waiting. A node that can't be reached misses it. What is published in one turn of the event
- * loop travels together.
+ * Pub/sub between nodes, as in Redis Cluster: each node forwards its clients' messages to all others, at most once and
+ * without waiting. An unreachable node misses them. The messages of one event-loop iteration are sent together.
+ *
+ * Next: the consensus thread sends them to its peers, where they arrive through replication.ts.
  */
 import type { Published, PublishedHead, ToConsensus } from '../../message/consensus.js';
 import type { PassOn } from '../pubsub/publisher.js';
@@ -16,7 +17,7 @@ export class Broadcast {
     this.#post = post;
   }
 
-  /** Passes a message on at the end of the turn; it must not change any more. */
+  /** Forwards a message at the end of the turn. Its bytes must not change. */
   readonly passOn: PassOn = (isShard, channel, message) => {
     this.#heads.push([isShard, channel, message.byteLength]);
     this.#messages.push(message);
@@ -27,11 +28,11 @@ export class Broadcast {
     const [heads, messages] = [this.#heads, this.#messages];
     this.#heads = [];
     this.#messages = [];
-    // Not a piece of Node's pool: it is copied to the other thread as a whole.
+    // Avoid Node's buffer pool: postMessage would copy the whole underlying buffer.
     this.#post({ type: 'publish', heads, bytes: new Uint8Array(Buffer.concat(messages)) });
   };
 
-  /** Tells the clients here what those of another node have published. */
+  /** Delivers another node's messages to this node's subscribers. */
   tell(pubsub: PubSub, { heads, bytes }: Published): void {
     let at = 0;
     for (const [isShard, channel, length] of heads) {

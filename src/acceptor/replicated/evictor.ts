@@ -1,11 +1,11 @@
 /**
- * `maxmemory` when there is a log. Replicas must give up the same keys at the same place in the log, and must never differ
- * in what they have room for. So the engine refuses nothing then; this node, before it proposes anything, looks at what
- * its shards hold and what it has under way:
+ * Enforces `maxmemory` when there is a log. Replicas must evict the same keys at the same log index and accept the
+ * same writes, so the engine neither evicts nor refuses. Instead each node checks its shards' memory use, plus its
+ * writes in flight, before it proposes more:
  *
- *   past a shard's share    the node that leads asks the shard for victims, and proposes that they be given up
- *   past it, nothing to be
- *   given up, or too far    what needs more memory is refused until there is room (gate.ts), as by Redis
+ *   over a shard's share    the leader asks the shard for victims and proposes their eviction
+ *   far over it, or over
+ *   with nothing to evict   commands that need memory are refused, as in Redis (scheduling/gate.ts)
  */
 import { commandId } from '../../commands/table.js';
 import { type LiveConfig, shardShare } from '../../config/index.js';
@@ -18,11 +18,11 @@ import type { LogLane } from './log-lane.js';
 const VICTIMS = commandId('_victims');
 const EVICT = commandId('_evict');
 
-/** Victims of one shard in one go: some hundred microseconds' work for it. */
+/** Maximum victims per shard and round: a few hundred microseconds of work. */
 const MOST = 2048;
-/** A go frees this part of the share more than it must, so that not every write is followed by one. */
+/** A round frees an extra 1/SPARE of the share, so that not every write triggers one. */
 const SPARE = 64;
-/** As long as something can be given up, memory may go past the share by this part of it, and by no less than this. */
+/** While keys can be evicted, use may exceed the share by 1/SLACK of it or by SLACK_MIN, whichever is more. */
 const SLACK = 4;
 const SLACK_MIN = 8 * 1024 ** 2;
 
@@ -32,20 +32,20 @@ export interface EvictorOptions {
   readonly internal: InternalRequests;
   readonly lane: LogLane;
   readonly gate: Gate;
-  /** This node leads, and has all that was acknowledged. */
+  /** Whether this node is the leader and has all acknowledged writes. */
   readonly leads: () => boolean;
   readonly fatal: (reason: string) => void;
 }
 
 export class Evictor {
   readonly #options: EvictorOptions;
-  /** Shards that are being asked, or give up what they have named. */
+  /** Shards with an eviction round in progress. */
   readonly #busy = new Set<number>();
-  /** Shards that have named nothing when they were asked last. */
+  /** Shards whose last round found no victims or failed. */
   readonly #barren = new Set<number>();
   readonly #unlisten: readonly (() => void)[];
   #isStopped = false;
-  /** Rounds in which keys were given up, for tests and for whoever wonders. */
+  /** Number of eviction rounds, for tests and diagnostics. */
   rounds = 0;
 
   constructor(options: EvictorOptions) {
@@ -56,18 +56,18 @@ export class Evictor {
     this.#unlisten = [config.on('maxmemory', again), config.on('maxmemory-policy', again)];
   }
 
-  /** Whether keys are being given up. */
+  /** Whether an eviction round is in progress. */
   get isBusy(): boolean {
     return this.#busy.size !== 0;
   }
 
-  /** The log ends: the engine sees to it from now on. */
+  /** Called when the log is turned off. The engine then enforces `maxmemory` again. */
   stop(): void {
     this.#isStopped = true;
     for (const end of this.#unlisten) end();
   }
 
-  /** Called often, turn or none: others write too, and what could not be given up may be by now. */
+  /** Called periodically, even without turns: other nodes write too, and keys may have become evictable. */
   review(): void {
     this.#barren.clear();
     this.look();
@@ -79,7 +79,7 @@ export class Evictor {
     );
   }
 
-  /** Looks whether there is room, and makes some. */
+  /** Checks memory use, starts eviction where needed, and updates the gate. */
   look(): void {
     if (this.#isStopped) return;
     const { config, ports, lane, gate, leads } = this.#options;
@@ -89,7 +89,7 @@ export class Evictor {
     const underWay = lane.unanswered / ports.length;
     let isFull = false;
     for (const { shard, engine } of ports) {
-      // A snapshot's pieces lie beside the data.
+      // Snapshot buffers do not count as data.
       const used = engine.exports.usedBytes() - (engine.exports.snapshotBytes() >>> 0);
       const most = evicts && !this.#barren.has(shard) ? share + slack : share;
       isFull ||= used + underWay > most;
@@ -108,7 +108,7 @@ export class Evictor {
     });
   }
 
-  /** Gives up to so many bytes of a shard; false if nothing could be. */
+  /** Evicts up to `bytes` from a shard. Returns false if there were no victims or the proposal failed. */
   async #round(shard: number, bytes: number): Promise<boolean> {
     const { config, internal, lane } = this.#options;
     const asked = [Buffer.from(String(bytes)), Buffer.from(String(MOST))];
@@ -130,7 +130,7 @@ export class Evictor {
         ),
       ),
     );
-    // An error: the log does not take it now. None was there any more: somebody else has made room.
+    // An error means that the log refused. Any integer is success: with 0, the keys were already gone.
     return results.every(({ payload }) => payload[0] === 0x3a);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Changes that need several shards one after the other, when there is a log. They are proposed as they were asked for;
- * when one has been committed, and the shards have run all that comes before it, every node makes it as a server without
- * a log would, with nothing else of the log in between.
+ * Local changes: writes that take several steps across shards (RENAME, FLUSHALL) when there is a log. The command
+ * itself is proposed. Once it is committed and the shards have applied all earlier entries, every node's acceptor runs
+ * it as it would without a log. Later entries wait until it is done.
  */
 
 import { setTimeout as after } from 'node:timers/promises';
@@ -26,7 +26,7 @@ import { LocalConnection } from '../in-process/local-connection.js';
 import type { RequestParts } from '../internal/parts.js';
 import { LOOK_MS } from '../shards/committed.js';
 
-/** In whose name, and in which protocol, a change is answered. */
+/** The database, reply protocol and client of a change. */
 export interface ChangeOptions {
   readonly database: number;
   readonly protocol: number;
@@ -40,13 +40,13 @@ interface Pending {
 
 export interface LocalChangesOptions {
   readonly server: RequestParts & ClientParts;
-  /** Makes a change, whatever command it is. */
+  /** Runs the change's command. */
   readonly handler: (change: Omit<CommandContext, 'server'>) => Answer | Promise<Answer>;
   /** Proposes an entry's data. */
   readonly propose: (data: Uint8Array) => void;
-  /** Whether the shards have run all that the log has brought; idle ones do it now. */
+  /** Applies committed entries on idle shards. Returns true if all shards have caught up. */
   readonly catchUp: () => boolean;
-  /** The change of that index has been made. */
+  /** Reports that the change at this log index has been applied. */
   readonly done: (index: number) => void;
 }
 
@@ -54,14 +54,14 @@ export class LocalChanges {
   readonly #options: LocalChangesOptions;
   readonly #pending = new Map<number, Pending>();
   #next = 1;
-  /** In whose name changes are made here. */
+  /** The in-process connection that runs the changes. */
   #connection: LocalConnection | undefined;
 
   constructor(options: LocalChangesOptions) {
     this.#options = options;
   }
 
-  /** Proposes what a client asks for; the answer comes when it has been made. */
+  /** Proposes a command. Resolves to its reply once it has been applied. */
   propose(command: Command, args: readonly Uint8Array[] | FramedArguments, options: ChangeOptions): Promise<Answer> {
     const number = this.#next++ >>> 0;
     const { database, protocol, client } = options;
@@ -73,7 +73,7 @@ export class LocalChanges {
     });
   }
 
-  /** It will not be made, or nobody knows. */
+  /** Fails a change that was rejected or whose outcome is unknown. */
   refuse(data: Uint8Array, error: string): void {
     this.#take(readLocalChange(data).number)?.resolve(new Failure(error));
   }
@@ -84,7 +84,7 @@ export class LocalChanges {
     return pending;
   }
 
-  /** Makes the change that is next in the log. */
+  /** Applies the next change in the log. */
   async make({ index, data, isOwn }: LocalNext): Promise<void> {
     const { server, handler, catchUp, done } = this.#options;
     while (!catchUp()) await after(LOOK_MS);
@@ -121,7 +121,7 @@ export class LocalChanges {
     pending?.resolve(answer);
   }
 
-  /** Puts a request with perhaps many keys where the engine can divide it; 0: there is no room for it. */
+  /** Writes a multi-key request to engine memory, to be divided by shard. Returns 0 if memory is exhausted. */
   #writeFrame(command: Command, { count, bytes }: FramedArguments): number {
     const { engine } = this.#options.server.acceptor;
     const size = (FRAME_HEADER + bytes.byteLength + 7) & ~7;

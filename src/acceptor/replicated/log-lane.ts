@@ -1,10 +1,12 @@
 /**
- * The third way of a request, when there is a log: what changes data is proposed to the consensus thread, comes to the
- * shards through their commit rings when it is committed, and is answered from there. A connection's requests go to the
- * log as a whole for as long as one of them does, so that none overtakes another.
+ * The log lane: the path of a write when there is a log. At the end of a turn, the staged batches of connections that
+ * write become one log entry. Once committed, they reach the shards through the commit rings (shards/committed.ts) and
+ * are answered as usual.
  *
- * A request for the log also waits for reads of its connection that were asked for before and have not been answered:
- * shards have no order between their two rings.
+ * A shard does not order its request ring against its commit ring, so two rules keep a connection's requests in order.
+ * While one of them is in the log, all later ones go there too. And a write waits for earlier reads to be answered.
+ *
+ * Next: proposals.ts. Reads without a lease go to staged-reads.ts.
  */
 
 import type { Refused, ToConsensus } from '../../message/consensus.js';
@@ -24,24 +26,24 @@ import { Proposals } from './proposals.js';
 import { StagedReads } from './staged-reads.js';
 
 export interface LogLaneOptions {
-  /** The acceptor's. */
+  /** The acceptor's engine. */
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
   readonly lane: LaneMemory;
   /** Sends the consensus thread a message. */
   readonly post: (message: ToConsensus) => void;
   readonly connection: (id: number) => Connection | undefined;
-  /** What a client asked of a shard in an exchange will not be answered but with an error. */
+  /** Fails one shard's part of an exchange. */
   readonly fail: (connection: Connection, shard: number, exchange: number, error: Buffer) => void;
-  /** Takes note of batches whose requests are answered with an error. */
+  /** Counts refused batches in the command statistics. */
   readonly refused: (batches: readonly Uint8Array[], error: string) => void;
-  /** Takes nothing more from a client until there is room in the rings. */
+  /** Holds a connection until the rings have space. */
   readonly holdUntilRoom: (connection: Connection) => void;
-  /** Has idle shards run what the log has brought. */
+  /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
-  /** Dispatches what has been staged, and sends what was sent to shards. */
+  /** Runs a dispatcher turn. */
   readonly turn: () => void;
-  /** The same for what the acceptor itself has asked for. */
+  /** Like `fail`, for an internal request. */
   readonly failInternal: (exchange: number, error: Buffer) => void;
 }
 
@@ -53,7 +55,7 @@ export class LogLane implements LogRoute {
   /** Entries proposed, and batches in them, for INFO. */
   entries = 0;
   batches = 0;
-  /** Bytes of batches of clients of this node that have not been answered. */
+  /** Total size of the unanswered batches from this node's clients. */
   unanswered = 0;
   /** Called at the end of each turn. */
   onTurn: (() => void) | undefined;
@@ -69,33 +71,33 @@ export class LogLane implements LogRoute {
     this.#stagedReads = new StagedReads({ ...options, parked: this.reads });
   }
 
-  /** Whether this node may begin reads without asking, at this moment. */
+  /** Whether reads may start now, without a read index. */
   hasLease(): boolean {
     return this.#options.lane.hasLease() && this.#isCaughtUp();
   }
 
-  /** Whether the shards have run all that the log has brought. */
+  /** Whether the shards have applied everything in their commit rings. */
   #isCaughtUp(): boolean {
     return this.#options.ports.every(({ committed }) => committed.isDone);
   }
 
-  /** The same, after idle ones have done so. */
+  /** Applies committed entries on idle shards. Returns true if all shards have caught up. */
   catchUp(): boolean {
     this.#options.runCommitted();
     return this.#isCaughtUp();
   }
 
-  /** The same for a connection, which may be content with less, and whose reads go behind those that wait. */
+  /** Whether a connection may read now. It may accept stale data, but must not overtake parked reads. */
   mayRead(connection: Connection): boolean {
     return this.reads.isEmpty && (this.hasLease() || (connection.readsStale && this.isFresh()));
   }
 
-  /** Whether a client that has asked for it may read what this node has. */
+  /** Whether this node's data is recent enough for READONLY clients. */
   isFresh(): boolean {
     return this.#options.lane.isFresh();
   }
 
-  /** Takes what goes to the log out of the staging areas, and reads that can't be answered now. */
+  /** Moves this turn's writes from the staging areas to the log, and parks reads that must wait. */
   takeTurn(staged: StagedExchanges): void {
     let any = false;
     for (let i = 0; i < staged.count; i++) {
@@ -119,7 +121,7 @@ export class LogLane implements LogRoute {
     if (!this.reads.isEmpty || !this.hasLease()) this.#stagedReads.park(staged, this.isFresh());
   }
 
-  /** Takes the batches of connections with `goesToLog`. */
+  /** Writes the batches of connections marked `goesToLog` into an entry. */
   #takeBatches(): void {
     const { engine, ports } = this.#options;
     const { areaNext, areaStart } = engine.exports;
@@ -149,7 +151,7 @@ export class LogLane implements LogRoute {
     });
   }
 
-  /** An exchange of a connection has ended: what waited for it is proposed. */
+  /** Called when an exchange ends. Proposes the batches that were deferred for it. */
   noteEnded(connection: Connection, { logBytes }: Exchange): void {
     this.unanswered -= logBytes;
     if (connection.deferred.length === 0 || connection.exchanges[0]?.isLogged === false) return;
@@ -158,26 +160,26 @@ export class LogLane implements LogRoute {
     this.proposals.publish();
   }
 
-  /** The turn ends: what has been proposed in it is sent. */
+  /** Publishes this turn's proposals. */
   endTurn(): void {
     this.onTurn?.();
     this.proposals.publish();
   }
 
-  /** Proposes a batch that is too large for staging; nothing else of its connection is under way. */
+  /** Proposes a batch that is too large for staging. Its connection must have no other request in flight. */
   proposeLarge(shard: number, batch: Uint8Array): void {
     this.unanswered += batch.byteLength;
     this.proposeOwn(shard, batch);
   }
 
-  /** Proposes a batch of the acceptor's own. */
+  /** Proposes the batch of an internal request. */
   proposeOwn(shard: number, batch: Uint8Array): void {
     this.batches++;
     this.#propose([{ shard, bytes: batch }]);
     this.proposals.publish();
   }
 
-  /** Proposes batches as one entry, or several where one has no place for all. */
+  /** Proposes batches as one entry, or as several if they don't fit. */
   #propose(batches: readonly DeferredBatch[]): void {
     let rest = [...batches].sort((a, b) => a.shard - b.shard);
     while (rest.length !== 0) {
@@ -194,7 +196,7 @@ export class LogLane implements LogRoute {
     }
   }
 
-  /** An entry from here will not take effect, or nobody knows whether it will: its clients are told. */
+  /** Fails the requests of an entry that was rejected or whose outcome is unknown. */
   refuse({ data, error }: Refused): void {
     if (data[ENTRY_KIND] !== LOG_BATCHES) return;
     const text = Buffer.from(`-${error}\r\n`);
@@ -213,7 +215,7 @@ export class LogLane implements LogRoute {
   }
 }
 
-/** Whether what a connection has staged in this turn goes to the log. */
+/** Whether the connection's batches of this turn go to the log. */
 function goesToLog({ writes, logged, deferred }: Connection): boolean {
   return writes || logged !== 0 || deferred.length !== 0;
 }

@@ -1,6 +1,6 @@
 /**
- * Reads that this node can't answer by itself at the moment: it is no leader, or not sure of it. They wait until the
- * leader has said how much of the log they must see, and the shards have run so much of it (dissertation, section 6.4).
+ * The queue of reads that wait for a read index, because this node is a follower or has no lease. They run once the
+ * leader has returned the index and the shards have applied the log up to it (Raft dissertation, section 6.4).
  */
 import { isAfter, numberAfter } from '../../base/serial-number.js';
 import type { ReadsAllowed } from '../../message/consensus.js';
@@ -16,17 +16,17 @@ export interface ReadBatches {
 interface Parked {
   readonly number: number;
   readonly reads: readonly ReadBatches[];
-  /** Called when they may be answered; with an error when they can't be. */
+  /** Called when the reads may run, or with an error if they must fail. */
   readonly settle: (error: string | undefined) => void;
 }
 
 export interface ParkedReadsOptions {
   readonly ports: readonly ShardPort[];
-  /** Asks about the reads of a number, and all before. */
+  /** Requests a read index for all reads up to this sequence number. */
   readonly ask: (number: number) => void;
-  /** Nobody else leads: nobody is asked, and reads only wait until the shards have run what is in their commit rings. */
+  /** Whether this node holds the lease. Reads then wait only for the shards to apply their commit rings. */
   readonly isSure: () => boolean;
-  /** Has idle shards run what is there. */
+  /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
 }
 
@@ -45,7 +45,7 @@ export class ParkedReads {
     return this.#parked.length === 0;
   }
 
-  /** Some may be answered, and wait for the shards. */
+  /** Whether some reads have their read index and wait only for the shards. */
   get hasAllowed(): boolean {
     return this.#allowed.length !== 0;
   }
@@ -60,11 +60,11 @@ export class ParkedReads {
       return;
     }
     const positions = ports.map(({ committed }) => committed.head);
-    // Not within the turn that parks them.
+    // Reads must not be released within the turn that parks them.
     setImmediate(() => this.allow({ type: 'reads', number, positions }));
   }
 
-  /** Settles when what is asked from now on sees all that was acknowledged before; rejects when nobody can tell. */
+  /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */
   wait(): Promise<void> {
     return new Promise((resolve, reject) =>
       this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error)))),

@@ -1,4 +1,8 @@
-/** The acceptor's end of the proposal ring: entries for the log, and questions about reads, in order. */
+/**
+ * The acceptor's end of the proposal ring, which carries log entries and read index requests in order.
+ *
+ * Next: the consensus thread (consensus/driver.ts).
+ */
 
 import type { ToConsensus } from '../../message/consensus.js';
 import { EntryWriter } from '../../message/entry-writer.js';
@@ -16,7 +20,7 @@ import { Doorbell } from '../../ring/doorbell.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import { RingProducer, recordSize } from '../../ring/ring.js';
 
-/** Longer entries go beside the ring. */
+/** Larger entries are sent by postMessage, with a placeholder in the ring. */
 const IN_RING_MAX = 2 * 1024 * 1024;
 
 interface Waiting {
@@ -32,10 +36,10 @@ export class Proposals {
   readonly #view: DataView;
   readonly #post: (message: ToConsensus) => void;
   #nextLarge = 1;
-  /** What the ring had no room for, in order. */
+  /** Proposals that did not fit in the ring, in order. */
   readonly #backlog: Waiting[] = [];
 
-  /** `post` sends a message beside the ring. */
+  /** `post` sends a message to the consensus thread, outside the ring. */
   constructor(lane: LaneMemory, post: (message: ToConsensus) => void) {
     this.#lane = lane;
     this.#ring = new RingProducer(lane.proposals);
@@ -44,12 +48,12 @@ export class Proposals {
     this.#post = post;
   }
 
-  /** The ring is full: whoever fills it should wait. */
+  /** The ring is full, so producers should wait. */
   get hasBacklog(): boolean {
     return this.#backlog.length !== 0;
   }
 
-  /** Has `write` write an entry of at most `bound` bytes: into the ring if there is room. */
+  /** Calls `write` to build an entry of at most `bound` bytes, directly in the ring if it fits. */
   writeEntry(bound: number, write: (writer: EntryWriter) => void): void {
     const room =
       this.#backlog.length !== 0 || bound > IN_RING_MAX ? -1 : this.#ring.claim(recordSize(PROPOSAL_HEADER + bound));
@@ -66,7 +70,7 @@ export class Proposals {
     if (!writer.isEmpty) this.#commit(room, PROPOSAL_ENTRY, writer.length, 0);
   }
 
-  /** Sends the data of an entry, whose head is still to be filled in. */
+  /** Sends an entry. Its header is filled in later. */
   sendEntry(data: Uint8Array): void {
     if (data.byteLength <= IN_RING_MAX) {
       this.#send({ kind: PROPOSAL_ENTRY, number: 0, data });
@@ -77,7 +81,7 @@ export class Proposals {
     this.#send({ kind: PROPOSAL_LARGE, number, data: data.subarray(0, 0) });
   }
 
-  /** Asks when reads of that number, and all before, may be answered. */
+  /** Requests a read index for all reads up to this sequence number. */
   askRead(number: number): void {
     this.#send({ kind: PROPOSAL_READ, number, data: new Uint8Array(0) });
   }
@@ -103,12 +107,12 @@ export class Proposals {
     this.#ring.commit(size);
   }
 
-  /** The turn ends: sends what there was no room for before, and wakes the consensus thread. */
+  /** Retries the backlog, publishes the ring and wakes the consensus thread. */
   publish(): void {
     this.#putBacklog();
     if (this.#backlog.length !== 0) {
       this.#lane.roomWanted.set(1);
-      // Room that was made before that is told of by nobody.
+      // Retry: space freed before the flag was set causes no wake-up.
       this.#putBacklog();
     }
     if (this.#ring.publish()) this.#bell.ring();

@@ -1,6 +1,6 @@
 /**
- * Requests that were staged and that no shard is given: there is no leader, or the log takes nothing. What they were is found out
- * from their batches, so that they count as refused.
+ * Counts staged requests as rejected when they never reach a shard, because there is no leader or the log refuses them.
+ * The commands are recovered from their batches.
  */
 import { type Command, commandByFullName, commandById, commandId } from '../../commands/table.js';
 import {
@@ -18,15 +18,15 @@ import { eachBatch } from '../../message/frames.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import { type CommandStats, isRefusal } from '../stats/command-stats.js';
 
-/** An MGET that was taken apart is a header and a part for each key. */
+/** A split MGET consists of a header frame and one frame per key. */
 const ARRAY_HEADER = commandId('array|header');
 const ARRAY_PART = commandId('mget|part');
 const MGET = commandByFullName('mget') as Command;
 
-/** `pieces`: batches that lie one behind the other. */
+/** Each buffer contains consecutive batches. */
 export function noteRefused(stats: CommandStats, pieces: readonly Uint8Array[], error: string): void {
   if (!isRefusal(error)) return;
-  /** Requests whose parts are spread over several shards, and of which one was seen. */
+  /** Split requests that have already been counted. */
   const seen = new Set<string>();
   for (const { id, request, isJoined } of pieces.flatMap(framesOf)) {
     const command = id === ARRAY_HEADER || id === ARRAY_PART ? MGET : (commandById(id) as Command);
@@ -39,13 +39,13 @@ export function noteRefused(stats: CommandStats, pieces: readonly Uint8Array[], 
 
 interface Frame {
   readonly id: number;
-  /** Who has asked, in which exchange, and its place there. */
+  /** Identifies the request: connection, exchange and index. */
   readonly request: string;
   /** Its reply is one with those of other frames of the request. */
   readonly isJoined: boolean;
 }
 
-/** All that clients have sent. */
+/** Lists the frames from clients, skipping internal requests. */
 function framesOf(piece: Uint8Array): Frame[] {
   const frames: Frame[] = [];
   const view = new DataView(piece.buffer, piece.byteOffset, piece.byteLength);

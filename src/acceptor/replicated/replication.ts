@@ -1,4 +1,7 @@
-/** The log as the acceptor sees it: its lane, its local changes, what the consensus thread tells and is told. */
+/**
+ * The acceptor's interface to the consensus thread. It wires up the log lane, local changes, eviction and broadcast,
+ * and handles control messages. To follow a replicated write, start at log-lane.ts.
+ */
 
 import type { Command } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
@@ -36,13 +39,13 @@ export interface ReplicationOptions {
   readonly server: Parts;
   readonly lane: LaneMemory;
   readonly post: (message: ToConsensus) => void;
-  /** Makes local changes. */
+  /** Runs local changes. */
   readonly handler: LocalChangesOptions['handler'];
-  /** All nodes work with what this says. False: this one can't, and the server ends. */
+  /** Adopts the cluster's genesis. Returns false if this node cannot, in which case the server stops. */
   readonly genesis: (genesis: Genesis) => boolean;
   readonly log: (line: LogLine) => void;
   readonly cut: (args: readonly Uint8Array[]) => Promise<Readonly<Record<string, string>>>;
-  /** The server can't go on. */
+  /** Stops the server after an unrecoverable error. */
   readonly fatal: (reason: string) => void;
 }
 
@@ -54,15 +57,15 @@ export class Replication {
   readonly #options: ReplicationOptions;
   readonly #results = new Map<number, (result: unknown) => void>();
   #nextNumber = 1;
-  /** The latest that is known. */
+  /** The consensus thread's latest status report. */
   status: ConsensusStatus | undefined;
   /** 40 hexadecimal digits; '' before it is known. */
   clusterId = '';
-  /** All that was committed when the server started is there. */
+  /** All entries that were committed at startup have been applied. */
   isRecovered = false;
   #onRecovered: (() => void)[] = [];
   #onHeld: () => void = () => {};
-  /** Has all shards begin a snapshot at the same place of the log (log-snapshots.ts). */
+  /** Starts a snapshot on all shards at the same log index (snapshot/log-snapshots.ts). */
   readonly cut: ReplicationOptions['cut'];
 
   constructor(options: ReplicationOptions) {
@@ -106,14 +109,14 @@ export class Replication {
     if (server.config.current.clusterEnabled) server.publisher.passOn = this.#broadcast.passOn;
   }
 
-  /** What changes data goes through the log from now on. Nothing may be under way that changes any. */
+  /** Routes writes through the log from now on. No write may be in flight. */
   attach(): void {
     const { dispatcher } = this.#options.server;
     dispatcher.log = this.lane;
     dispatcher.awaited.listen('log');
   }
 
-  /** The same the other way round: nobody may wait for the log. */
+  /** Undoes `attach`. No request may be waiting for the log. */
   detach(): void {
     const { dispatcher, gate } = this.#options.server;
     this.evictor.stop();
@@ -122,24 +125,24 @@ export class Replication {
     gate.set({ isFull: false, isBroken: false });
   }
 
-  /** Nobody waits for the log, and the shards have run all of it. */
+  /** Whether nothing waits for the log and the shards have applied all of it. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
     return lane.reads.isEmpty && !evictor.isBusy && !lane.proposals.hasBacklog && lane.catchUp();
   }
 
-  /** Has the log take the place of the one that lay in its directory. An error, or undefined when that is done. */
+  /** Replaces the previous log in the directory with this one. Resolves to an error text, or undefined. */
   async succeed(): Promise<string | undefined> {
     const { error } = await this.#ask<AdminOutcome>((number) => ({ type: 'succeed', number }));
     return error;
   }
 
-  /** Whether reads may be answered from what is here, at this moment. */
+  /** Whether reads may start now, without a read index. */
   get hasLease(): boolean {
     return this.lane.hasLease();
   }
 
-  /** Makes a change that needs several shards. */
+  /** Proposes a client's command as a local change. */
   change(context: CommandContext): Promise<Answer> {
     const { records } = this.#options.server.acceptor;
     const { command, client, connection, frame } = context;
@@ -159,12 +162,12 @@ export class Replication {
     });
   }
 
-  /** The same for any command, whoever wants it. */
+  /** Like `change`, without a command context. */
   run(command: Command, args: readonly Uint8Array[] | FramedArguments, options: ChangeOptions): Promise<Answer> {
     return this.#changes.propose(command, args, options);
   }
 
-  /** Settles when what is read from now on is the newest; rejects with an error for the client. */
+  /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
   async confirmed(): Promise<void> {
     if (this.hasLease && this.lane.reads.isEmpty) return;
     const confirmed = this.lane.reads.wait();
@@ -172,24 +175,24 @@ export class Replication {
     await confirmed;
   }
 
-  /** Settles when the server may serve. */
+  /** Resolves once `isRecovered` is true. */
   recovered(): Promise<void> {
     if (this.isRecovered) return Promise.resolve();
     return new Promise((resolve) => this.#onRecovered.push(resolve));
   }
 
-  /** What an operator asks for. */
+  /** Sends an administrative action to the consensus thread. */
   administer(action: AdminAction): Promise<AdminOutcome> {
     return this.#ask((number) => ({ ...action, type: 'admin', number }));
   }
 
-  /** Has a snapshot of this node's data taken, so that the log gets short; an error, or undefined when it is there. */
+  /** Takes a snapshot to compact the log. Resolves to an error text, or undefined. */
   async snapshot(): Promise<string | undefined> {
     const { error } = await this.#ask<AdminOutcome>((number) => ({ type: 'snapshot', number }));
     return error;
   }
 
-  /** Settles when the log puts nothing more into a shard's memory, until shardMoved() is called. */
+  /** Resolves once the consensus thread has stopped writing to a shard's memory. `shardMoved` resumes it. */
   holdShard(shard: number): Promise<void> {
     return new Promise((resolve) => {
       this.#onHeld = resolve;
@@ -201,7 +204,7 @@ export class Replication {
     this.#options.post({ type: 'shard-moved', shard, memory });
   }
 
-  /** How many other nodes have what was written here until now. */
+  /** Waits for other nodes to replicate this node's writes so far, and reports how many have. */
   wait(replicas: number, timeoutMs: number): Promise<WaitResult> {
     return this.#ask((number) => ({ type: 'wait', number, replicas, timeoutMs }));
   }
@@ -224,13 +227,13 @@ export class Replication {
     if (gate.isBroken !== isBroken) gate.set({ isBroken });
   }
 
-  /** Has this node work with what the cluster's log begins with; false: it can't. */
+  /** Adopts the cluster's genesis. Returns false if this node cannot. */
   begin(genesis: Genesis): boolean {
     this.clusterId = genesis.clusterId;
     return this.#options.genesis(genesis);
   }
 
-  /** Takes what the consensus thread says. */
+  /** Handles a message from the consensus thread. */
   take(message: FromConsensus): void {
     const { post, fatal, log } = this.#options;
     switch (message.type) {

@@ -1,10 +1,10 @@
 /**
- * Reads that were staged in a turn in which this node can't be sure that what they would find is the newest: they are taken
- * out of the staging areas and parked (parked-reads.ts), except those whose clients don't need to know.
+ * Without a lease, reads wait for a read index. This file moves them from the staging areas to parked-reads.ts, except
+ * for clients that accept stale reads.
  *
- * Under a lease nothing more has to be looked at later: at this moment nobody else can have acknowledged anything, and all
- * that was acknowledged is with the shards or in their rings, before the reads. What others acknowledge while a read is
- * under way may come before it or after it.
+ * With a lease, one check at dispatch is enough. No other node can have acknowledged a write, and every acknowledged
+ * write is in the shards or their rings, ahead of the read. A write acknowledged later is concurrent with the read, so
+ * either order is valid.
  */
 import { COMMANDS } from '../../commands/table.js';
 import {
@@ -22,22 +22,22 @@ import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from './batches.js';
 import type { ParkedReads, ReadBatches } from './parked-reads.js';
 
-/** PING and what else is about no data: whoever asks whether this node lives need not wait for a leader. */
+/** Commands that touch no data, such as PING. A health check must not wait for a leader. */
 const ABOUT_NO_DATA: ReadonlySet<number> = new Set(
   COMMANDS.filter(({ place }) => place === 'anywhere').map(({ id }) => id),
 );
 
 export interface StagedReadsOptions {
-  /** The acceptor's. */
+  /** The acceptor's engine. */
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
   readonly parked: ParkedReads;
   readonly connection: (id: number) => Connection | undefined;
-  /** What a client asked of a shard in an exchange will not be answered but with an error. */
+  /** Fails one shard's part of an exchange. */
   readonly fail: (connection: Connection, shard: number, exchange: number, error: Buffer) => void;
-  /** Takes note of batches whose requests are answered with an error. */
+  /** Counts refused batches in the command statistics. */
   readonly refused: (batches: readonly Uint8Array[], error: string) => void;
-  /** Sends what was sent to shards. */
+  /** Runs a dispatcher turn, which publishes the request rings. */
   readonly turn: () => void;
 }
 
@@ -48,7 +48,7 @@ export class StagedReads {
     this.#options = options;
   }
 
-  /** Parks all reads of a turn; `isFresh`: but those of clients that are content with what is here. */
+  /** Parks this turn's reads. If `isFresh`, READONLY clients are exempt. */
   park(staged: StagedExchanges, isFresh: boolean): void {
     const { ports, parked, turn } = this.#options;
     const reads: ReadBatches[] = [];
@@ -68,7 +68,7 @@ export class StagedReads {
     });
   }
 
-  /** Takes a shard's batches out of its area. */
+  /** Removes the batches that must wait from a shard's staging area. */
   #take({ shard }: ShardPort, isFresh: boolean): Uint8Array {
     const { engine, connection } = this.#options;
     const taken: Uint8Array[] = [];

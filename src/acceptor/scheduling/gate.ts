@@ -1,6 +1,6 @@
 /**
- * Commands that are not taken at the moment, whoever sends them. The framer gives them back to the acceptor as
- * LOCAL_PAUSED, which costs the others nothing; what they are told is said here, in the words of each protocol.
+ * The gate blocks classes of commands for all clients, for example while loading or out of memory. The framer returns a
+ * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 import type { Command } from '../../commands/table.js';
 import {
@@ -25,15 +25,15 @@ const MISCONF =
 export interface GateState {
   /** CLIENT PAUSE WRITE: writes wait. */
   readonly isPaused: boolean;
-  /** Not all that was acknowledged is here yet. */
+  /** The data is still being loaded or recovered. */
   readonly isLoading: boolean;
-  /** What needs more memory is refused. */
+  /** Commands that need more memory are refused. */
   readonly isFull: boolean;
-  /** The last save has failed, and changes that would not be saved are not wanted. */
+  /** The last save failed, so writes are refused (stop-writes-on-bgsave-error). */
   readonly isUnsaved: boolean;
-  /** The log can't be written: nothing may change. */
+  /** The log can't be written, so writes are refused. */
   readonly isBroken: boolean;
-  /** Changes of several keys are not given to shards by the framer: the acceptor makes them (long-changes.ts). */
+  /** The framer passes multi-key changes to the acceptor instead of staging them (long-changes.ts). */
   readonly divertsSplit: boolean;
 }
 
@@ -78,7 +78,7 @@ export class Gate {
     this.#engine.exports.setPaused(flags);
   }
 
-  /** Why a command is refused now, as an error of RESP; undefined: it is not. */
+  /** The RESP error for a command that is currently refused, or undefined. */
   refusal({ flags }: Command): string | undefined {
     const { isLoading, isFull, isUnsaved, isBroken } = this.#state;
     if (isLoading && !flags.has('loading')) return LOADING;

@@ -1,15 +1,15 @@
 /**
- * Changes that concern several keys one after the other, and those who need a moment at which none of them is half made: an
- * snapshot of all shards. Whoever comes while somebody waits for such a moment begins behind it.
+ * A barrier for multi-key changes that take several steps. A snapshot of all shards must start when none of them is
+ * partly applied. Changes that arrive while a barrier is pending wait until it is lifted.
  *
- *   made here         those that need several shards (acceptor/commands/multi-shard/held.ts, acceptor/commands/multi-shard/spread.ts): counted
- *   made by shards    MSET, DEL ...: taken apart by the framer, or made in slices. Nobody counts them, so the shards are asked;
- *                     as long as somebody waits, new ones come here
+ *   run by the acceptor   counted here (held.ts and spread.ts in commands/multi-shard)
+ *   run by shards         MSET, DEL ..., split by the framer or run in slices. They are not counted, so the shards
+ *                         are polled. While a barrier is pending, new ones are diverted to the acceptor.
  */
 export interface ShardChanges {
-  /** Whether new ones are to come here. */
+  /** Turns the diversion of new multi-key changes to the acceptor on or off. */
   readonly divert: (on: boolean) => void;
-  /** Waits until those are made that the framer has taken before. */
+  /** Resolves when all changes framed so far are complete. */
   readonly made: () => Promise<void>;
 }
 
@@ -17,7 +17,7 @@ export class LongChanges {
   readonly #ofShards: ShardChanges;
   #underWay = 0;
   #moments = 0;
-  /** Called when none is under way, and when nobody wants a moment any more. */
+  /** Barriers that wait for changes to finish, and changes that wait for barriers to be lifted. */
   #onIdle: (() => void)[] = [];
   #waiting: (() => void)[] = [];
 
@@ -25,7 +25,7 @@ export class LongChanges {
     this.#ofShards = ofShards;
   }
 
-  /** Makes a change. */
+  /** Runs a change once no barrier is pending. */
   async make<T>(change: () => Promise<T>): Promise<T> {
     while (this.#moments !== 0) await new Promise<void>((go) => this.#waiting.push(go));
     this.#underWay++;
@@ -36,12 +36,12 @@ export class LongChanges {
     }
   }
 
-  /** Whether none that came here is being made, or waits to be. */
+  /** Whether no change is running or waiting in the acceptor. */
   get isIdle(): boolean {
     return this.#underWay === 0 && this.#waiting.length === 0;
   }
 
-  /** Lets none begin until it is called with false. */
+  /** Blocks new changes until called with false. */
   hold(on: boolean): void {
     if (on) this.#beginMoment();
     else this.#endMoment();
@@ -57,12 +57,12 @@ export class LongChanges {
     callAll(this.#waiting.splice(0));
   }
 
-  /** Calls `act` when no change is half made, and before any other begins. */
+  /** Calls `act` when no change is partly applied, before any new one starts. */
   async between<T>(act: () => T): Promise<T> {
     this.#beginMoment();
     try {
       if (this.#underWay !== 0) await new Promise<void>((go) => this.#onIdle.push(go));
-      // What has been let go of may have kept others waiting in the middle.
+      // The keys just released may have blocked a shard's change halfway.
       await this.#ofShards.made();
       return act();
     } finally {

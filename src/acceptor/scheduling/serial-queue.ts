@@ -1,9 +1,9 @@
-/** Changes that may take several turns, and must not come between each other: each begins when those before it have ended. */
+/** Runs possibly asynchronous changes one at a time, in order. */
 export class SerialQueue {
-  /** Settles when the last one has ended; undefined when none is under way. */
+  /** The last queued change, or undefined when idle. */
   #last: Promise<unknown> | undefined;
 
-  /** Begins at once if it can. */
+  /** Starts synchronously if the queue is idle. */
   run<T>(change: () => T | Promise<T>): T | Promise<T> {
     const result = this.#last === undefined ? change() : this.#last.then(change, change);
     if (!(result instanceof Promise)) return result;

@@ -1,20 +1,20 @@
 /**
- * Long work on the main thread, done a little at a time. In each round of the event loop some of it goes on for a quarter of a
- * millisecond, one piece after the other; what has just come has as much time of its own, so that short work need not wait.
+ * Cooperative time slicing for long work on the main thread. Suspended tasks share 0.25 ms per event-loop iteration.
+ * New tasks have a separate budget of the same size, so short work need not wait.
  */
 import { performance } from 'node:perf_hooks';
 
-/** Work that may be left alone for a while wherever it yields: every some ten microseconds. */
+/** Work that can be suspended at each yield. It should yield every few tens of microseconds. */
 export type Steps<T> = Generator<void, T, void>;
 
-/** Is told for how many milliseconds the work was left alone. */
+/** Accumulates the milliseconds that a task spent suspended. */
 export interface Waiting {
   waited?: number;
 }
 
 const SLICE_MS = 0.25;
 
-/** Work that has been left alone. */
+/** A suspended task. */
 interface Piece {
   readonly steps: Steps<unknown>;
   readonly waiting: Waiting;
@@ -24,13 +24,13 @@ interface Piece {
 }
 
 export class Slices {
-  /** First come, first served; what is not done by then comes last again. */
+  /** A round-robin queue. */
   readonly #pieces: Piece[] = [];
-  /** Milliseconds that have gone to what had just come. Counted until they are too many for a round. */
+  /** Milliseconds spent on new tasks since the last scheduled slice. */
   #taken = 0;
   #isScheduled = false;
 
-  /** Does the work: at once if it is short, else in turns. */
+  /** Runs a task: synchronously if it fits the budget, or else in slices. */
   run<T>(steps: Steps<T>, waiting: Waiting = {}): T | Promise<T> {
     if (this.#taken < SLICE_MS) {
       const since = performance.now();
@@ -69,7 +69,7 @@ export class Slices {
   };
 }
 
-/** Whether it is done, or has failed. */
+/** Returns true if the task has finished or failed. */
 function goOnWith(piece: Piece, until: number): boolean {
   const { steps, waiting, resolve, reject, since } = piece;
   waiting.waited = (waiting.waited ?? 0) + performance.now() - since;
@@ -84,7 +84,7 @@ function goOnWith(piece: Piece, until: number): boolean {
   return true;
 }
 
-/** Does some of the work; undefined if there is more. */
+/** Runs steps until the deadline. Returns undefined if work remains. */
 function advance<T>(steps: Steps<T>, until: number): IteratorReturnResult<T> | undefined {
   do {
     const result = steps.next();
@@ -93,7 +93,7 @@ function advance<T>(steps: Steps<T>, until: number): IteratorReturnResult<T> | u
   return undefined;
 }
 
-/** Does all of the work without a pause: before there are clients, or where nobody may come between. */
+/** Runs all steps without pausing: at startup, or where the work must be atomic. */
 export function atOnce<T>(steps: Steps<T>): T {
   for (;;) {
     const { done, value } = steps.next();

@@ -1,6 +1,8 @@
 /**
- * What the log has brought to a shard. As long as the shard is idle the acceptor runs it here: it has to be woken for the replies
- * anyway, and the shard's thread need not be. The commit ring is consumed by whoever owns the shard.
+ * The acceptor's view of a shard's commit ring, which the shard's current owner consumes. If the shard is idle, the
+ * acceptor applies committed batches itself: it must wake for the replies anyway, and the shard's thread can sleep.
+ *
+ * Next: engine/command/execute.ts, then turn/reply-delivery.ts.
  */
 
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memory.js';
@@ -10,7 +12,7 @@ import { commitRing, commitsDone } from '../../ring/shard-rings.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Deliver, ShardView } from './shard-view.js';
 
-/** How long to wait before shards that are behind are looked at again, in milliseconds. */
+/** Polling interval while waiting for shards to catch up. */
 export const LOOK_MS = 1;
 
 export class Committed {
@@ -24,29 +26,29 @@ export class Committed {
     this.#done = commitsDone(words);
   }
 
-  /** Whether the shard has begun with all of it. */
+  /** Whether all batches have been consumed. One may still be running as a job. */
   get isEmpty(): boolean {
     return isEmpty(this.#memory);
   }
 
-  /** Position in the commit ring behind all of it. */
+  /** The ring position after the last batch. */
   get head(): number {
     return headOf(this.#memory);
   }
 
-  /** Whether the shard has run, and finished, what lies before a position. */
+  /** Whether all batches before a ring position have finished. */
   hasRun(position: number): boolean {
     return ((this.#done.get() - position) | 0) >= 0;
   }
 
-  /** Whether it has run all of it. */
+  /** Whether all batches have finished. */
   get isDone(): boolean {
     return this.hasRun(this.head);
   }
 
   /**
-   * Runs it on a shard that was borrowed, up to what only the shard's thread can do: fetch long values, work in slices. Throws
-   * what the engine throws; then nobody may use the shard any more.
+   * Applies batches on a borrowed shard. Stops at work that needs the shard's thread: fetching long values, or a job.
+   * If the engine throws, the shard must not be used again.
    */
   run(port: ShardView, nowMs: number, deliver: Deliver): void {
     const { exports } = port.engine;

@@ -1,7 +1,10 @@
 /**
- * The direct way: the acceptor itself runs the engine on a shard that it has borrowed. The engine may fail here as it may
- * in the shard's thread, and the same becomes of it: what was finished is delivered, the request in hand is lost, the
- * rest goes on; only a shard that was being changed has to be emptied, and then all that was brought to it is lost.
+ * The direct lane: the acceptor runs the engine on a borrowed shard.
+ *
+ * An engine failure is handled as in the shard's thread: finished replies are delivered, the current batch is lost, and
+ * the rest continue. If it failed during a change, the shard must be emptied and all remaining batches are lost.
+ *
+ * Next: engine/command/execute.ts, then turn/reply-delivery.ts.
  */
 
 import { BATCH_SIZE } from '../../engine/layout/batch.js';
@@ -11,12 +14,11 @@ import { STAT_COMMANDS } from '../../engine/layout/stats.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
-/** How a run has failed. */
 export interface DirectFailure {
   readonly error: Error;
-  /** In the middle of a change: the shard must be emptied before anybody uses it again. */
+  /** The engine failed during a change, so the shard must be emptied before further use. */
   readonly changing: boolean;
-  /** What will not be answered. */
+  /** Batches that will get no reply. */
   readonly lost: readonly LostBatch[];
 }
 
@@ -24,18 +26,18 @@ export type OnDirectFailure = (port: ShardView, failure: DirectFailure) => void;
 
 export class DirectLane {
   readonly #port: ShardView;
-  /** For tests of recovery: what the next run shall do before it begins (ORDER_...). */
+  /** For recovery tests: a fault to inject before the next run (ORDER_...). */
   order: number = ORDER_NONE;
-  /** Commands that were run this way. */
+  /** Number of commands run in this lane. */
   commands = 0;
-  /** Word of the shard's count of commands; its low half is enough for differences. */
+  /** Word index of the shard's command counter. Its low half is enough for differences. */
   readonly #counted = (STATS + STAT_COMMANDS) >> 2;
 
   constructor(port: ShardView) {
     this.#port = port;
   }
 
-  /** Executes batches from another memory, on a borrowed shard. `onFailure` is told when the engine fails. */
+  /** Copies batches into the borrowed shard and executes them. Calls `onFailure` if the engine fails. */
   execute(
     from: Uint8Array,
     start: number,
@@ -52,7 +54,7 @@ export class DirectLane {
     this.commands += ((unsigned[this.#counted] as number) - before) >>> 0;
   }
 
-  /** Calls the engine once; returns where to go on. */
+  /** Calls the engine once. Returns the address to continue at. */
   #run(at: number, last: number, nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): number {
     const port = this.#port;
     const { exports } = port.engine;
@@ -63,7 +65,7 @@ export class DirectLane {
       begun = true;
       written = port.meter.execute(at, last, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE, nowMs);
     } catch (error) {
-      // Before it has begun, the engine only knows how far it came the last time.
+      // If the run never started, `recordsEnd` still describes the previous one.
       port.deliverAll(DIRECT_OUT, begun ? exports.recordsEnd() >>> 0 : DIRECT_OUT, deliver);
       port.passKeyNotes();
       return this.#fail(at, last, error instanceof Error ? error : new Error(String(error)), onFailure);
@@ -81,7 +83,7 @@ export class DirectLane {
     throw new Error('told to throw');
   }
 
-  /** Finds out what is lost, and tells of it; returns where to go on. */
+  /** Reports the lost batches. Returns the address to continue at. */
   #fail(at: number, last: number, error: Error, onFailure: OnDirectFailure): number {
     const { exports } = this.#port.engine;
     const batch = exports.currentBatch() >>> 0;

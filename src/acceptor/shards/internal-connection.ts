@@ -1,2 +1,2 @@
-/** Connection number of the acceptor's own requests: no client has it. */
+/** The connection id reserved for the acceptor's internal requests. */
 export const INTERNAL = 0;

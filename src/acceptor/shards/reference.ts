@@ -1,11 +1,11 @@
-/** Bytes that stay in a shard's memory, or in the acceptor's own, until they have been sent. */
+/** References to bytes that stay pinned in a shard's or the acceptor's memory until they are sent. */
 
-/** In whose memory they lie. */
+/** The owner of the referenced memory. */
 export interface Keeper {
   readonly engine: { readonly bytes: Uint8Array };
-  /** Another number than that of a reference: its bytes are gone. */
+  /** References with a different epoch are invalid. */
   readonly epoch: number;
-  /** They have been read, or nobody wants to read them any more. */
+  /** Releases a blob that has been read or is no longer needed. */
   noteRead(blob: number, epoch?: number): void;
 }
 
@@ -14,18 +14,18 @@ export interface Reference {
   readonly address: number;
   readonly length: number;
   readonly blob: number;
-  /** The keeper's at that time. */
+  /** The keeper's epoch when the reference was made. */
   readonly epoch: number;
 }
 
 export interface PlacedReference extends Reference {
-  /** Offset in the payload before which the bytes belong. */
+  /** The payload offset at which the bytes are inserted. */
   readonly at: number;
-  /** They are a piece of the reply's text, not a whole value. */
+  /** The bytes are part of the reply's protocol text, not a whole value. */
   readonly isText: boolean;
 }
 
-/** The bytes themselves, copied out of their keeper's memory, which may let them go. */
+/** Returns a chunk's bytes. A reference is copied and released. */
 export function takeBytes(piece: Buffer | Reference): Buffer {
   if (Buffer.isBuffer(piece)) return piece;
   const { keeper, address, length } = piece;
@@ -34,7 +34,7 @@ export function takeBytes(piece: Buffer | Reference): Buffer {
   return copy;
 }
 
-/** Tells the keepers that these pieces have been read, or that nobody will. */
+/** Releases all references among the chunks. */
 export function letGo(pieces: readonly (Buffer | Reference)[]): void {
   for (const piece of pieces) if (!Buffer.isBuffer(piece)) piece.keeper.noteRead(piece.blob, piece.epoch);
 }

@@ -1,4 +1,4 @@
-/** Reading reply records where they lie (layout: engine/layout/reply.ts). */
+/** Reads reply records in place (layout: engine/layout/reply.ts). */
 
 import {
   REFERENCE_ADDRESS,
@@ -16,7 +16,7 @@ import type { ShardView } from './shard-view.js';
 
 const NONE: readonly PlacedReference[] = [];
 
-/** References of a record, in the order of their places. */
+/** A record's references, in payload order. */
 export function readReferences(port: ShardView, record: number): readonly PlacedReference[] {
   const { unsigned } = port.engine;
   const count = unsigned[(record + REPLY_REFERENCES) >> 2] as number;

@@ -1,4 +1,4 @@
-/** A cursor of SCAN, which the engine makes (engine/command/scan.ts): its low bits are the number of the shard to ask next. */
+/** Decodes a SCAN cursor (engine/command/scan.ts). Its low bits name the shard to scan next. */
 const SHARD_MASK = 0x3fn;
 
 export function shardOfCursor(cursor: bigint): number {

@@ -1,6 +1,8 @@
 /**
- * A shard as the acceptor sees it: its rings, its doorbell, and an instance of the engine over its memory, for the time
- * that the acceptor borrows it.
+ * The acceptor's handle on one shard: its rings, its doorbell, and an engine instance over its memory for borrowing. In
+ * the ring lane, `send` and `publish` pass batches to the shard's thread, and `drain` collects the reply records.
+ *
+ * Next: shard/duty-cycle.ts, or direct-lane.ts for a borrowed shard. Replies go to turn/reply-delivery.ts.
  */
 
 import { BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_SIZE, FRAME_SIZE } from '../../engine/layout/batch.js';
@@ -39,28 +41,28 @@ export class ShardPort implements ShardView {
   readonly direct: DirectLane = new DirectLane(this);
   #requests!: RingProducer;
   #replies!: RingConsumer;
-  /** What the log brings: clients of other nodes may have been told of it already. */
+  /** The commit ring. Other nodes may already have acknowledged its writes. */
   committed!: Committed;
   #bell!: Doorbell;
   /** How often the acceptor has woken the shard's thread. */
   rings = 0;
   #ringsBack!: Flag;
-  /** The most bytes that ever waited in the request ring. */
+  /** Peak number of bytes in the request ring. */
   queuedPeak = 0;
   #roomWanted!: Flag;
   #slowThreshold!: Flag;
-  /** Called when a command that ran here was slow. */
+  /** Called for a slow command that ran while the shard was borrowed. */
   onSlow: ((note: SlowNote) => void) | undefined;
-  /** Called with what has become of keys, in order. */
+  /** Receives the shard's key notes, in order. */
   onKeyNotes: ((notes: readonly KeyNote[]) => void) | undefined;
   readonly #noteTaker: NoteTaker;
-  /** Since the shard has this memory, the most pages that were in use; undefined: it has had no other one. */
+  /** Peak pages in use since the last `moveTo`. Undefined if the shard has never moved. */
   #mostPages: number | undefined;
-  /** Batches that the ring had no room for, in order. */
+  /** Batches that did not fit in the ring, in order. */
   #backlog: Uint8Array[] = [];
   /** How often the shard has been emptied after a crash. */
   epoch = 0;
-  /** Blobs of replies that have been read. */
+  /** Blobs that have been read and can be unpinned. */
   #readBlobs: number[] = [];
 
   constructor(shard: number, engine: Engine) {
@@ -70,7 +72,7 @@ export class ShardPort implements ShardView {
     this.#look();
   }
 
-  /** What it sees of the memory. */
+  /** Creates all views of the shard's current memory. */
   #look(): void {
     const { engine } = this;
     this.ownership = new Ownership(engine.words, CONTROL);
@@ -93,7 +95,7 @@ export class ShardPort implements ShardView {
     );
   }
 
-  /** All that the shard has lies in another memory from now on, at the same places. */
+  /** Switches to a new memory that holds the shard's data at the same addresses. */
   moveTo(memory: WebAssembly.Memory): void {
     this.engine.use(memory);
     this.#look();
@@ -101,13 +103,13 @@ export class ShardPort implements ShardView {
     this.notePages();
   }
 
-  /** To be called often. */
+  /** Samples the page count for its peak. Call it often. */
   notePages(): void {
     if (this.#mostPages === undefined) return;
     this.#mostPages = Math.max(this.#mostPages, this.engine.exports.usedPages() >>> 0);
   }
 
-  /** Pages that the system has given to the shard for data, and does not get back by itself. */
+  /** Data pages that are resident. The operating system does not reclaim them by itself. */
   get residentPages(): number {
     this.notePages();
     return this.#mostPages ?? this.engine.exports.touchedPages() >>> 0;
@@ -119,11 +121,11 @@ export class ShardPort implements ShardView {
 
   /** Bytes that wait in the request ring. */
   get queuedBytes(): number {
-    // The ring looks at how far the shard has come only when it must; here it must.
+    // The producer caches the consumer's position; `isDrained` refreshes it.
     return this.#requests.isDrained() ? 0 : this.#requests.used;
   }
 
-  /** Bytes that wait for room in it. */
+  /** Bytes that wait for space in the request ring. */
   get backlogBytes(): number {
     return this.#backlog.reduce((sum, { byteLength }) => sum + byteLength, 0);
   }
@@ -133,12 +135,12 @@ export class ShardPort implements ShardView {
     return this.#ringsBack.get() >>> 0;
   }
 
-  /** Borrows the shard if it is idle: nothing on its way to it, nothing suspended in it, or `amidHolds` only what waits. */
+  /** Borrows the shard if it has no queued or suspended batches. `amidHolds` tolerates ones that only wait. */
   tryBorrow(amidHolds = false): boolean {
     return this.committed.isEmpty && this.#tryBorrow(amidHolds);
   }
 
-  /** Runs what the log has brought if the shard is idle, else has its thread do it. */
+  /** Applies the commit ring if the shard is idle, or else wakes its thread. */
   runCommitted(nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): void {
     if (this.committed.isEmpty) return;
     const { exports } = this.engine;
@@ -147,7 +149,7 @@ export class ShardPort implements ShardView {
       try {
         this.committed.run(this, nowMs, deliver);
       } catch (error) {
-        // Other nodes have run it, and this one can't: the shard stays taken until the server has ended.
+        // This node cannot apply an entry that others have applied. Keep the shard locked until the server stops.
         onFailure(this, { error: error as Error, changing: true, lost: [] });
         return;
       }
@@ -159,7 +161,7 @@ export class ShardPort implements ShardView {
   #tryBorrow(amidHolds: boolean): boolean {
     if (this.#backlog.length !== 0 || !this.#requests.isDrained()) return false;
     if (!this.ownership.tryBorrow()) return false;
-    // Replies of what it did last must go before those of what is done now.
+    // Replies still in the ring must be delivered before any new ones.
     const { exports } = this.engine;
     const isIdle = exports.suspendedBatches() === 0 || (amidHolds && exports.wantsRescan() === 0);
     if (isIdle && !this.#replies.hasMore()) return true;
@@ -167,12 +169,12 @@ export class ShardPort implements ShardView {
     return false;
   }
 
-  /** Passes on what has become of keys in a run here. */
+  /** Forwards the key notes of a run on the borrowed shard. */
   passKeyNotes(): void {
     if (!this.#noteTaker.isEmpty) this.onKeyNotes?.(this.#noteTaker.take());
   }
 
-  /** Gives a borrowed shard back, and wakes its thread if there is something left for it to do. */
+  /** Returns a borrowed shard, and wakes its thread if work remains. */
   giveBack(): void {
     const { exports } = this.engine;
     const left = exports.suspendedBatches() !== 0 && exports.wantsRescan() !== 0;
@@ -180,7 +182,7 @@ export class ShardPort implements ShardView {
     if (left) this.wake();
   }
 
-  /** Passes reply records on that lie from `start` to `end`. */
+  /** Delivers the reply records between `start` and `end`. */
   deliverAll(start: number, end: number, deliver: Deliver): void {
     const { words } = this.engine;
     for (let at = start; at < end; ) {
@@ -190,7 +192,7 @@ export class ShardPort implements ShardView {
     }
   }
 
-  /** Puts batches into the ring, or behind those that wait for room in it. */
+  /** Writes batches to the request ring, or to the backlog if the ring is full. */
   send(from: Uint8Array, start: number, end: number): void {
     if (this.#backlog.length === 0) {
       const to = this.#requests.claim(end - start);
@@ -204,7 +206,7 @@ export class ShardPort implements ShardView {
     if (start < end) this.#backlog.push(from.slice(start, end));
   }
 
-  /** One by one, as long as there is room; returns where the first one is that found none. */
+  /** Sends batches one by one while they fit. Returns the offset of the first unsent one. */
   #sendEach(from: Uint8Array, start: number, end: number): number {
     const view = new DataView(from.buffer, from.byteOffset);
     while (start < end) {
@@ -225,7 +227,7 @@ export class ShardPort implements ShardView {
     this.wake();
   }
 
-  /** Takes replies out of the ring; whether there were any. */
+  /** Delivers all records in the reply ring. Returns true if there were any. */
   drain(deliver: Deliver): boolean {
     let any = false;
     for (let start = this.#replies.next(); start >= 0; start = this.#replies.next()) {
@@ -244,7 +246,7 @@ export class ShardPort implements ShardView {
     return this.#replies.hasMore();
   }
 
-  /** Whether the log has brought something that the shard's thread will not see to by itself. */
+  /** Whether committed batches are waiting while the shard's thread sleeps. */
   hasCommitted(): boolean {
     return !this.committed.isEmpty && this.#bell.hasSleeper;
   }
@@ -261,7 +263,7 @@ export class ShardPort implements ShardView {
     this.publish();
   }
 
-  /** Microseconds from which a command is slow; negative: none is. */
+  /** Sets the duration from which a command counts as slow. A negative value disables this. */
   setSlowThreshold(micros: number): void {
     this.#slowThreshold.set(micros);
   }
@@ -289,8 +291,8 @@ export class ShardPort implements ShardView {
   }
 
   /**
-   * Passes over the requests that have been answered, and gives up those that can't go on, which are returned: the one
-   * that the thread died in, and those that it was bringing in.
+   * After the shard's thread has died: skips the answered batches. Abandons and returns the batch that it was running
+   * and those that it was fetching.
    */
   recoverRequests(): LostBatch[] {
     const { exports, unsigned } = this.engine;
@@ -312,7 +314,7 @@ export class ShardPort implements ShardView {
     return lost;
   }
 
-  /** Whose a batch is. */
+  /** The connection and exchange of a batch. */
   senderOf(batch: number): LostBatch {
     const { unsigned } = this.engine;
     return {
@@ -321,19 +323,19 @@ export class ShardPort implements ShardView {
     };
   }
 
-  /** Forgets what was on its way, after the shard has been emptied. */
+  /** Discards queued requests after the shard has been emptied. */
   reset(): void {
     this.#backlog = [];
     discard(requestRing(this.engine.words));
   }
 
-  /** What replies refer to is gone: the shard has been emptied. */
+  /** Invalidates all references after the shard has been emptied. */
   forgetBlobs(): void {
     this.#readBlobs = [];
     this.epoch++;
   }
 
-  /** For tests of recovery: has the shard's thread fail, or the acceptor when it next runs the engine here. */
+  /** For recovery tests: injects a fault into the shard's thread, or into the next direct run. */
   order(order: number, lane: 'ring' | 'direct'): void {
     if (lane === 'direct') {
       this.direct.order = order;

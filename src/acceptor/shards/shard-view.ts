@@ -16,7 +16,7 @@ export interface ShardView extends Keeper {
 /** Called with the byte offset of each reply record, in the shard's memory. */
 export type Deliver = (port: ShardView, record: number) => void;
 
-/** Whose batch will not be answered. */
+/** Identifies a batch that will get no reply. */
 export interface LostBatch {
   readonly connection: number;
   readonly exchange: number;

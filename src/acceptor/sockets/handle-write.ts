@@ -1,19 +1,19 @@
 /**
- * How Node's streams write to a socket's handle, for who wants to do without the streams. It is nobody's promise and has changed
- * once, so it is learnt from the first ordinary write of the process:
+ * Writes directly to a socket's handle, bypassing Node's streams. This API is undocumented and has changed once, so
+ * its form is detected from the process's first ordinary write:
  *
- *   up to Node 22   writeBuffer(request, bytes) returns an error's number or 0; what the system has not taken is the request's
+ *   up to Node 22   writeBuffer(request, bytes) returns an error code or 0; the request tracks a pending write
  *   since Node 24   writeBuffer(null, bytes) returns a request where one is needed
  *
- * Where it is neither, there is no such writing, and everything goes through streams.
+ * If neither form is detected, all writes go through streams.
  */
 
-/** A write that was not over when the call returned. */
+/** A write that did not complete synchronously. */
 export interface WriteRequest {
-  /** -1: it is of no write that is under way. Only those up to Node 22 are asked. */
+  /** Returns -1 if the request is not in use. Needed only up to Node 22. */
   getAsyncId?(): number;
   oncomplete: ((status: number) => void) | null;
-  /** So that what is being written is not collected. */
+  /** Protects the bytes from garbage collection. */
   buffer: Uint8Array | null;
 }
 
@@ -24,20 +24,20 @@ export interface Handle {
 
 type WritingHandle = Required<Handle>;
 
-/** 0: all is written; another number: an error; else the system has not taken everything, and the handle goes on by itself. */
+/** Returns 0 if all bytes were written, an error code, or the request of a write that completes later. */
 export type WriteToHandle = (handle: Handle, bytes: Uint8Array) => number | WriteRequest;
 
 let learnt: WriteToHandle | undefined;
 
-/** Undefined: not known yet, or not to be had. */
+/** Undefined until detected, or if unsupported. */
 export function handleWriter(): WriteToHandle | undefined {
   return learnt;
 }
 
-/** Looks at how the handle's next write is made. To be followed by one. */
+/** Observes the handle's next write to detect the API. The caller must then write through the stream. */
 export function learnFrom(handle: Handle): void {
   if (handle.writeBuffer === undefined) return;
-  // The method of the class is hidden for one call.
+  // Shadow the prototype's method for one call.
   handle.writeBuffer = (shown, bytes) => {
     delete handle.writeBuffer;
     if (shown === null) learnt = (to, piece) => (to as WritingHandle).writeBuffer(null, piece);
@@ -49,11 +49,11 @@ export function learnFrom(handle: Handle): void {
 type Request = Required<WriteRequest>;
 
 /**
- * Whether the system has taken everything does not say that a write is over: what was left by its first try may have been taken by
- * the second, and then the request is in use until the event loop has told it so. To use it again before ends the process.
+ * An empty write queue does not mean that a write is complete. If the kernel accepted the rest on a second attempt, the
+ * request stays in use until its callback runs. Reusing it earlier aborts the process.
  */
 function withRequests(NewRequest: new () => Request): WriteToHandle {
-  /** Of no write that is under way: it serves the next one on any socket. */
+  /** An idle request, for the next write on any socket. */
   let request = new NewRequest();
   return (handle, bytes) => {
     const error = (handle as WritingHandle).writeBuffer(request, bytes);

@@ -1,4 +1,4 @@
-/** Listening on the addresses that an option names, whatever it is that listens. */
+/** Binds any kind of listener to the addresses of a `bind` option. */
 
 import { type Config, listenAddresses } from '../../config/index.js';
 import type { Address } from '../lifecycle.js';
@@ -6,7 +6,7 @@ import type { Address } from '../lifecycle.js';
 /** Listens on one address; resolves to the port. With port 0 the system chooses one. */
 export type Listen = (host: string, port: number) => Promise<number>;
 
-/** Listens on all of them. With port 0 the system chooses one for the first address, and the others get the same. */
+/** Listens on all addresses. With port 0, the port chosen for the first address is used for the others. */
 export async function listenOn(listen: Listen, bind: Config['bind'], port: number): Promise<readonly Address[]> {
   const addresses: Address[] = [];
   let given = port;
@@ -21,7 +21,7 @@ export async function listenOn(listen: Listen, bind: Config['bind'], port: numbe
   return addresses;
 }
 
-/** A port that somebody else has, or that only others may have. */
+/** Whether the port is in use or privileged. */
 export function isTaken(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === 'EADDRINUSE' || code === 'EACCES';

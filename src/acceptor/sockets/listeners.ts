@@ -1,6 +1,7 @@
 /**
- * Where clients come in: Redis's protocol and memcached's, each without TLS and with it, and memcached's over UDP. Options
- * say which of them there are.
+ * Opens the configured client ports: RESP and memcached, each with and without TLS, and memcached over UDP.
+ *
+ * Next: tcp.ts or udp/listener.ts.
  */
 
 import { ANY, AUTO, type Config } from '../../config/index.js';
@@ -22,13 +23,12 @@ import { UdpListener } from './udp/listener.js';
 
 type Parts = Environment & Lifecycle & RequestParts & ClientParts & ClusterParts & TlsParts;
 
-/** Where memcached's clients look for it. */
+/** memcached's default port. */
 const MEMCACHED_PORT = 11211;
 
-/** Linux refuses more. */
+/** The maximum that Linux accepts. */
 const KEEPALIVE_MAX_S = 32_767;
 
-/** What listens on addresses. */
 interface Listener {
   listen(host: string, port: number): Promise<number>;
   close(): void;
@@ -41,7 +41,7 @@ export class Listeners {
   readonly #memcached: TcpListener;
   readonly #memcachedTls: TcpListener;
   readonly udp: UdpListener;
-  /** Where there are any, without TLS and with it. */
+  /** The bound addresses, per protocol. */
   addresses: readonly Address[] = [];
   tlsAddresses: readonly Address[] = [];
   memcachedAddresses: readonly Address[] = [];
@@ -104,7 +104,7 @@ export class Listeners {
     return [this.#resp, this.#respTls, this.#memcached, this.#memcachedTls];
   }
 
-  /** Brings the traffic up to date. */
+  /** Updates the traffic counters. */
   *count(): Steps<void> {
     for (const listener of this.#tcp) yield* listener.count();
   }
@@ -120,12 +120,12 @@ export class Listeners {
     return traffic;
   }
 
-  /** Rejects when an address that was asked for can't be listened on. */
+  /** Rejects if a required address cannot be bound. */
   async listen(): Promise<void> {
     const { config, log, access } = this.#server;
     const { port, tlsPort, bind, memcachedPort, memcachedTlsPort, memcachedUdpPort, udpBind } = config.current;
     this.tlsAddresses = await this.#listenIfWanted(this.#respTls, tlsPort);
-    // As in Redis, port 0 is no port; only that a server that listened nowhere would be of no use.
+    // As in Redis, port 0 disables the port. If there is no TLS port either, the system chooses one.
     this.addresses = await this.#listenIfWanted(this.#resp, port === 0 && tlsPort === 0 ? ANY : port);
     if (this.addresses.length + this.tlsAddresses.length === 0) {
       throw new Error('none of the addresses to bind to is available');
@@ -133,7 +133,7 @@ export class Listeners {
     this.memcachedTlsAddresses = await this.#listenIfWanted(this.#memcachedTls, memcachedTlsPort);
     this.memcachedAddresses = await this.#listenIfFree(this.#memcached, bind, memcachedPort, MEMCACHED_PORT);
     const tcpPort = this.memcachedAddresses[0]?.port ?? 0;
-    // Where there is no TCP, nobody expects UDP; unless it is asked for.
+    // Without memcached over TCP, UDP is off unless configured explicitly.
     const udpPort = memcachedUdpPort === AUTO && tcpPort === 0 ? 0 : memcachedUdpPort;
     const udpAddresses = await this.#listenIfFree(this.udp, udpBind, udpPort, tcpPort);
     if (udpAddresses.length !== 0 && !access.users.default.isOpen) {
@@ -148,7 +148,7 @@ export class Listeners {
     return listenOn((host, at) => listener.listen(host, at), bind, port === ANY ? 0 : port);
   }
 
-  /** Listens on a port; `auto` stands for `usual`, which can be done without if somebody else has it. */
+  /** Listens on a port. `auto` means `usual`, and is skipped if that port is taken. */
   async #listenIfFree(
     listener: Listener,
     bind: Config['bind'],
@@ -168,12 +168,12 @@ export class Listeners {
     }
   }
 
-  /** Waiting for clients does not keep the process alive. */
+  /** Stops the listeners from keeping the process alive. */
   unref(): void {
     for (const listener of [...this.#tcp, this.udp]) listener.unref();
   }
 
-  /** Takes no more connections; those that there are stay, and datagrams are refused (`udp`). */
+  /** Stops accepting connections. Existing ones stay open, and `udp` refuses datagrams. */
   close(): void {
     for (const listener of this.#tcp) listener.close();
   }

@@ -1,26 +1,25 @@
 /**
- * A TCP socket that short replies are written to past Node's streams. A stream makes several objects for a write and takes
- * it through a dozen functions, which costs a microsecond and a half, a third of what the system call does; mostly all of it is gone
- * when the call returns, and nobody needs any of that. What the system does not take at once is kept by the handle as ever,
- * and until it has gone, all else goes through the stream, behind it.
+ * The last step of a reply: a TCP socket whose writes bypass Node's streams (handle-write.ts). A stream write allocates
+ * several objects and costs 1.5 microseconds, a third as much as the system call. Most writes complete synchronously
+ * and need none of that. While a write is pending in the handle, later ones queue in the stream.
  */
 import type { Socket } from 'node:net';
 import type { ClientSocket } from '../connection/client-socket.js';
 import { type Handle, handleWriter, learnFrom, type WriteRequest } from './handle-write.js';
 
-/** `_handle` is null when the socket has been closed. Nobody promises that it is there. */
+/** `_handle` is undocumented and may be missing. It is null once the socket is closed. */
 type SocketWithHandle = Socket & { readonly _handle?: Handle | null };
 
 export class PlainSocket implements ClientSocket {
   readonly #socket: SocketWithHandle;
   readonly #onDrain: (() => void)[] = [];
-  /** Bytes of a write past the stream that is not over. */
+  /** Size of the pending direct write, or 0. */
   #kept = 0;
-  /** Everything goes through the stream: it gathers writes, or has been ended. */
+  /** All writes go through the stream, because it is corked or ended. */
   #isOrdinary = false;
-  /** Something has gone through the stream, which may not have passed it on yet. */
+  /** The stream may still have buffered bytes. */
   #streamHolds = false;
-  /** Undefined when the socket has been closed: to ask the socket each time takes as long as the rest of a write here. */
+  /** Undefined once closed. Cached because the socket's getter costs as much as the rest of `write`. */
   #handle: Handle | undefined;
 
   constructor(socket: Socket) {
@@ -89,7 +88,7 @@ export class PlainSocket implements ClientSocket {
     return this.#socket.write(bytes, taken);
   }
 
-  /** The system has not taken everything: the handle goes on by itself. */
+  /** Tracks a direct write that the handle completes asynchronously. */
   #keep(request: WriteRequest, bytes: Uint8Array): void {
     this.#kept = bytes.byteLength;
     request.buffer = bytes;

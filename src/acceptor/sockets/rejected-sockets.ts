@@ -1,6 +1,6 @@
 /**
- * Clients that are told why they may not come in. They get time to read it, but only a few at once: the system's open files must not
- * be used up by those who don't go.
+ * Keeps rejected sockets open so that their clients can read the error. Only a few are kept, so that clients which
+ * never disconnect cannot exhaust the file descriptors.
  */
 import type { Socket } from 'node:net';
 
@@ -9,7 +9,7 @@ const MOST = 8;
 export class RejectedSockets {
   readonly #sockets = new Set<Socket>();
 
-  /** Sends a client its reason and parts from it. */
+  /** Sends the reason and ends the socket. */
   add(socket: Socket, reason: string): void {
     this.#sockets.add(socket);
     socket.on('error', () => socket.destroy());
@@ -17,7 +17,7 @@ export class RejectedSockets {
     socket.end(reason);
     socket.resume();
     if (this.#sockets.size <= MOST) return;
-    // What has been written is on its way.
+    // Close the oldest. Its error has already been written.
     const [first] = this.#sockets;
     first?.destroy();
     this.#sockets.delete(first as Socket);

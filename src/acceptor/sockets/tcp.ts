@@ -1,6 +1,9 @@
 /**
- * TCP: listens, accepts, and reads. All connections share one read buffer, which is free again when the call that announces its
- * bytes returns. Over TLS, clients get this far after their handshake.
+ * The first step of a request: accepts TCP connections and reads from them. All connections share one read buffer
+ * (turn/read-window.ts), which is free again when the read callback returns. TLS clients first pass through
+ * tls/handshaker.ts.
+ *
+ * Next: `received` in turn/acceptor.ts.
  */
 import { createServer, type OnReadOpts, type Server, Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
@@ -19,29 +22,29 @@ export interface TcpOptions {
   readonly backlog: number;
   /** Seconds, 0: off. */
   readonly keepAlive: () => number;
-  /** Says why a client may not come in, as an error reply; undefined lets it in. */
+  /** Returns the error to reject a client with, or undefined to accept it. */
   readonly refuse: (socket: Socket) => string | undefined;
-  /** What sees clients through their handshake and hands them on, if the port has TLS. Throws when it can't. */
+  /** Creates the handshaker of a TLS port. Throws if the TLS configuration is invalid. */
   readonly door?: (opened: (socket: TLSSocket) => void) => TlsDoor;
-  /** A client speaks TLS to a port without; it is closed. */
+  /** Called before closing a client that speaks TLS to a plaintext port. */
   readonly unwantedTls: (socket: Socket) => void;
-  /** That error as the client's protocol says it. */
+  /** Encodes an error from `refuse` in the port's protocol. */
   readonly refusal: (error: string) => string;
   readonly turnedAway: RejectedSockets;
-  /** A client could not be accepted: the system has no more open files, for example. */
+  /** Called when accepting fails, for example for lack of file descriptors. */
   readonly failed: (error: Error) => void;
   readonly opened: (connection: Connection) => void;
-  /** The client sends no more, but may still read. */
+  /** The client has closed its sending side, but may still read. */
   readonly ended: (connection: Connection) => void;
-  /** With the client's address, which its socket has forgotten. */
+  /** The address is passed because a closed socket no longer has it. */
   readonly closed: (connection: Connection, address: string | undefined) => void;
   /** CONN_... of a new connection. */
   readonly flags: () => number;
 }
 
 /**
- * What Node.js keeps a socket's handle in. Only with it an accepted socket reads into a buffer that is there already (`onread`),
- * instead of a new one for each read. It is nobody's promise: where it is missing, sockets read as usual.
+ * Node's undocumented socket handle. An accepted socket needs it to read into an existing buffer (`onread`) instead of
+ * allocating one per read. Without it, sockets fall back to 'data' events.
  */
 interface WithHandle {
   readonly _handle?: object | null;
@@ -55,7 +58,7 @@ export class TcpListener {
   bytesRead = 0;
   reads = 0;
   #bytesWritten = 0;
-  /** Bytes that each client had been sent when it was last looked at. */
+  /** Each socket's `bytesWritten` when it was last counted. */
   readonly #sockets = new Map<Socket, number>();
   #door: TlsDoor | undefined;
 
@@ -86,7 +89,7 @@ export class TcpListener {
     });
   }
 
-  /** With many clients, what they had been sent when they were last counted. */
+  /** Exact with few clients. With many, it is the total as of the last `count`. */
   get bytesWritten(): number {
     if (this.#sockets.size <= FEW) atOnce(this.count());
     return this.#bytesWritten;
@@ -105,12 +108,12 @@ export class TcpListener {
     this.#sockets.set(socket, bytesWritten);
   }
 
-  /** Waiting for clients does not keep the process alive; those that there are do. */
+  /** Stops the listener from keeping the process alive. Open connections still do. */
   unref(): void {
     for (const server of this.#servers) server.unref();
   }
 
-  /** Takes no more connections; those that there are stay. */
+  /** Stops accepting connections. Existing ones stay open. */
   close(): void {
     for (const server of this.#servers) server.close();
     this.#servers.length = 0;
@@ -161,14 +164,14 @@ export class TcpListener {
     this.#read(socket, connection, (length) => this.#received(connection, length));
   }
 
-  /** Begins to read. What comes by `onread` brings no 'data'. */
+  /** Starts reading. A socket with `onread` emits no 'data' events. */
   #read(socket: Socket, connection: Connection, received: (length: number) => void): void {
     socket.on('data', (bytes: Buffer) => this.#window.passAll(bytes, received));
     if (connection.isHeld && !connection.isWatched) socket.pause();
     else socket.resume();
   }
 
-  /** The engine's read buffer holds so many bytes of a client. */
+  /** Called with `length` new bytes in the engine's read buffer. */
   #received(connection: Connection, length: number): void {
     this.bytesRead += length;
     this.reads++;
@@ -193,7 +196,7 @@ export class TcpListener {
   }
 }
 
-/** The same connection as a socket with `onread`; undefined where Node.js has no such way. */
+/** Wraps the handle in a new socket with `onread`. Returns undefined if Node.js does not support that. */
 function takeOver(accepted: Socket, onread: OnReadOpts): Socket | undefined {
   const { _handle: handle } = accepted as WithHandle;
   if (handle === undefined || handle === null) return undefined;

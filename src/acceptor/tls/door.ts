@@ -1,6 +1,6 @@
 /**
- * Where connections of one port become encrypted ones. Takes accepted sockets, sees them through their handshake and
- * hands on those that may come in. Settings can be exchanged at any time: who is in stays in, under the old ones.
+ * Runs the TLS handshakes of one port and passes on the sockets that are authorized. Settings can be replaced at any
+ * time; established connections keep the old ones.
  */
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
@@ -10,23 +10,23 @@ import type { TlsSettings } from './settings.js';
 export interface DoorOptions {
   readonly settings: TlsSettings;
   readonly failures: TlsFailures;
-  /** Milliseconds from the connection to the end of the handshake. */
+  /** The handshake timeout, counted from accepting the connection. */
   readonly handshakeMs: () => number;
-  /** Whether one more would be too many, with so many under way here. */
+  /** Whether the client limit is reached, given the handshakes in progress. */
   readonly isFull: (underWay: number) => boolean;
   readonly opened: (socket: TLSSocket) => void;
 }
 
-/** What Node keeps the socket in that an encrypted one is made of. Addresses would not do: who has gone has none. */
+/** Node's link from a TLS socket to its raw socket. Matching by address fails once the peer has disconnected. */
 interface WithParent {
   readonly _parent?: Socket;
 }
 
-/** Somebody in the middle of a handshake. */
+/** A handshake in progress. */
 interface UnderWay {
   readonly address: string | undefined;
   readonly limit: NodeJS.Timeout;
-  /** Why it has failed, if that has been told. */
+  /** Its failure has already been reported. */
   isTold: boolean;
 }
 
@@ -34,9 +34,9 @@ export class TlsDoor {
   readonly #options: DoorOptions;
   #server: Server;
   #authClients: TlsSettings['authClients'];
-  /** By the socket without encryption. */
+  /** Keyed by raw socket. */
   readonly #underWay = new Map<Socket, UnderWay>();
-  /** Handshakes that were finished, and those of them that took up an older session. */
+  /** Completed handshakes, and how many of them resumed a session. */
   handshakes = 0;
   resumed = 0;
 
@@ -46,13 +46,13 @@ export class TlsDoor {
     this.#authClients = options.settings.authClients;
   }
 
-  /** From now on handshakes are made with these. */
+  /** Sets the settings for future handshakes. */
   use(settings: TlsSettings): void {
     this.#server = this.#serverFor(settings);
     this.#authClients = settings.authClients;
   }
 
-  /** Listens to nothing: connections are handed to it. */
+  /** This server never listens: `admit` passes connections to it. */
   #serverFor(settings: TlsSettings): Server {
     const server = createServer(settings.options, (socket) => this.#finished(socket));
     server.on('tlsClientError', (error, socket) => this.#failed(socket, error));
@@ -70,7 +70,7 @@ export class TlsDoor {
     }
     const limit = setTimeout(() => this.#giveUp(raw), handshakeMs());
     this.#underWay.set(raw, { address, limit, isTold: false });
-    // Who sends no more in the middle of it has gone.
+    // Treat a half-close during the handshake as a disconnect.
     raw.allowHalfOpen = false;
     raw.on('error', () => raw.destroy());
     raw.once('close', () => {
@@ -80,7 +80,7 @@ export class TlsDoor {
     this.#server.emit('connection', raw);
   }
 
-  /** It is not under way any more; undefined if it was not. */
+  /** Stops tracking a handshake. Returns undefined if it was not in progress. */
   #end(raw: Socket | undefined): UnderWay | undefined {
     const entry = raw === undefined ? undefined : this.#underWay.get(raw);
     if (raw === undefined || entry === undefined) return undefined;
@@ -101,7 +101,7 @@ export class TlsDoor {
     this.#options.failures.note(reason, entry.address, detail);
   }
 
-  /** OpenSSL's reason says it in fewer words than the error's message. */
+  /** Prefers OpenSSL's `reason`, which is shorter than the message. */
   #failed(socket: TLSSocket, error: Error & { readonly reason?: string }): void {
     const entry = this.#end((socket as WithParent)._parent);
     if (entry !== undefined) this.#tell(entry, reasonOf(error), error.reason ?? error.message);
@@ -110,7 +110,7 @@ export class TlsDoor {
 
   #finished(socket: TLSSocket): void {
     const entry = this.#end((socket as WithParent)._parent);
-    // It has been given up in the meantime.
+    // The handshake has timed out or been closed in the meantime.
     if (entry === undefined || entry.isTold) {
       socket.destroy();
       return;
@@ -127,7 +127,7 @@ export class TlsDoor {
     this.#options.opened(socket);
   }
 
-  /** What is wrong with the client's certificate, or with its having none. */
+  /** Returns the reason to reject a missing or invalid client certificate, if any. */
   #problemWith(socket: TLSSocket): string | undefined {
     if (this.#authClients === 'no' || socket.authorized) return undefined;
     if (Object.keys(socket.getPeerCertificate()).length === 0) {
@@ -136,7 +136,7 @@ export class TlsDoor {
     return String(socket.authorizationError);
   }
 
-  /** Ends all that are not in yet. */
+  /** Aborts all handshakes in progress. */
   close(): void {
     for (const raw of this.#underWay.keys()) raw.destroy();
   }

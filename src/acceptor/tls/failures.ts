@@ -1,7 +1,7 @@
-/** Handshakes that came to nothing: counted by their reason, and logged, of each reason one line in a while. */
+/** Counts failed TLS handshakes by reason, and writes rate-limited lines to the server log. */
 import type { Logger } from '../../logger/index.js';
 
-/** What went wrong, and the words of the log for it. */
+/** The server log text for each reason. */
 const REASONS = {
   plain: 'it does not speak TLS',
   gone: 'it left during the handshake',
@@ -11,13 +11,13 @@ const REASONS = {
   certificate: 'its certificate is missing or not good',
   full: 'too many clients',
   other: 'its handshake failed',
-  /** The other way round: TLS on a port without it. */
+  /** TLS on a plaintext port. */
   unwanted: 'it speaks TLS, on a port without TLS',
 } as const;
 export type FailureReason = keyof typeof REASONS;
 export const FAILURE_REASONS = Object.keys(REASONS) as readonly FailureReason[];
 
-/** Of each reason no more than one line in this time. */
+/** Minimum interval between log lines with the same reason. */
 const QUIET_MS = 10_000;
 
 interface State {
@@ -45,7 +45,7 @@ export class TlsFailures {
     return FAILURE_REASONS.reduce((sum, reason) => sum + this.count(reason), 0);
   }
 
-  /** `detail` is what OpenSSL or the system say. */
+  /** `detail` is the message from OpenSSL or the operating system. */
   note(reason: FailureReason, address: string | undefined, detail?: string): void {
     const now = this.#now();
     const state = this.#states.get(reason) ?? { count: 0, untold: 0, toldAt: Number.NEGATIVE_INFINITY };
@@ -60,7 +60,7 @@ export class TlsFailures {
       ...(detail === undefined ? {} : { detail }),
       ...(state.untold === 0 ? {} : { 'more like this': state.untold }),
     };
-    // Who only looks whether the port is open does so often.
+    // Health checks connect and disconnect often.
     const level = reason === 'gone' ? 'verbose' : 'warning';
     this.#log[level](`a client was turned away: ${REASONS[reason]}`, fields);
     state.untold = 0;
@@ -73,7 +73,7 @@ export function reasonOf({ code = '', message }: NodeJS.ErrnoException): Failure
   if (code === 'ECONNRESET' || code === 'EPIPE') return 'gone';
   if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return 'timeout';
   const text = `${code} ${message}`.toUpperCase().replaceAll(' ', '_');
-  // An alert is what the client has to say.
+  // Alerts come from the client.
   if (/ALERT_(UNKNOWN_CA|BAD_CERTIFICATE|CERTIFICATE|UNSUPPORTED_CERTIFICATE|NO_CERTIFICATE)/.test(text))
     return 'refused';
   if (

@@ -1,10 +1,10 @@
-/** Option tls-protocols as Node and OpenSSL say it: the lowest and the highest version, and those between that are off. */
+/** Converts `tls-protocols` to Node's form: a version range, and flags that disable versions within it. */
 import { constants } from 'node:crypto';
 import type { SecureVersion } from 'node:tls';
 
 interface Version {
   readonly name: SecureVersion;
-  /** Turns it off. */
+  /** The OpenSSL flag that disables this version. */
   readonly off: number;
 }
 
@@ -23,7 +23,7 @@ export interface Protocols {
   readonly secureOptions: number;
 }
 
-/** Throws when a word is no version. */
+/** Throws on an unknown version. */
 export function protocolsOf(text: string): Protocols {
   const words = (text.trim() === '' ? USUAL : text.trim()).toLowerCase().split(/[\s,]+/);
   const unknown = words.find((word) => VERSIONS.every(({ name }) => name.toLowerCase() !== word));

@@ -1,4 +1,4 @@
-/** From the options `tls-*` to what node:tls takes. Reads and checks the files: what is wrong is one clear line. */
+/** Converts the `tls-*` options to node:tls options. Reads and validates the files, with one-line errors. */
 import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,18 +10,18 @@ import { protocolsOf } from './protocols.js';
 type AuthClients = Config['tlsAuthClients'];
 
 export interface TlsSettings {
-  /** What a server of node:tls is made with. */
+  /** Options for `tls.createServer`. */
   readonly options: TlsOptions;
   readonly authClients: AuthClients;
-  /** Until when the certificate is valid, in milliseconds since 1970. */
+  /** The certificate's expiry, in Unix milliseconds. */
   readonly expires: number;
 }
 
-/** Sessions of servers that share a certificate are not mixed up. */
+/** Separates our sessions from those of other servers with the same certificate. */
 const SESSION_CONTEXT = 'ringshard';
 const CERTIFICATE = /-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----/;
 
-/** Throws when the options can't be served with. */
+/** Throws if the configuration is invalid. */
 export function readTlsSettings(config: Config): TlsSettings {
   const { tlsCertFile, tlsKeyFile, tlsAuthClients, tlsDhParamsFile } = config;
   const cert = readPem(config, 'tls-cert-file', tlsCertFile);
@@ -36,14 +36,14 @@ export function readTlsSettings(config: Config): TlsSettings {
     ...(ca === undefined ? {} : { ca: [...ca] }),
     ...(tlsDhParamsFile === '' ? {} : { dhparam: readDhParams(config, tlsDhParamsFile) }),
     ...versions,
-    // Without tickets and without a cache of its own, the server can't take up a session again.
+    // The server has no session cache, so disabling tickets disables resumption.
     secureOptions: secureOptions | (config.tlsSessionCaching ? 0 : constants.SSL_OP_NO_TICKET),
     ciphers: ciphersOf(config),
     honorCipherOrder: config.tlsPreferServerCiphers,
     sessionTimeout: config.tlsSessionCacheTimeout,
     sessionIdContext: SESSION_CONTEXT,
     requestCert: tlsAuthClients !== 'no',
-    // Who it is that has no good certificate, and why, is for the log: so it is looked at after the handshake.
+    // Client certificates are checked after the handshake, so that the address and reason can be logged.
     rejectUnauthorized: false,
   };
   try {
@@ -54,10 +54,10 @@ export function readTlsSettings(config: Config): TlsSettings {
   return { options, authClients: tlsAuthClients, expires: Date.parse(certificate.validTo) };
 }
 
-/** For connections between nodes: each shows its certificate to the other, whatever is asked of clients. */
+/** Options for connections between nodes, which use mutual TLS regardless of `tls-auth-clients`. */
 export function readNodeTls(config: Config): SecureContextOptions {
   const { options } = readTlsSettings({ ...config, tlsAuthClients: 'yes' });
-  // What is asked of the other side is up to those who make the connections.
+  // The code that opens the connections sets the verification options.
   const { requestCert: _, rejectUnauthorized: _rejects, ...rest } = options;
   return rest;
 }
@@ -71,7 +71,7 @@ function readPem(config: Config, name: string, path: string): string {
   }
 }
 
-/** Node takes no notice of what are none. */
+/** Validates the file, because Node silently ignores invalid parameters. */
 function readDhParams(config: Config, path: string): string {
   const text = readPem(config, 'tls-dh-params-file', path);
   if (!/-----BEGIN (X9\.42 )?DH PARAMETERS-----/.test(text)) {
@@ -80,7 +80,7 @@ function readDhParams(config: Config, path: string): string {
   return text;
 }
 
-/** The certificate, if the key belongs to it. */
+/** Returns the certificate. Throws if the key does not match it. */
 function checkPair({ tlsCertFile, tlsKeyFile, tlsKeyFilePass }: Config, cert: string, key: string): X509Certificate {
   let certificate: X509Certificate;
   try {
@@ -99,7 +99,7 @@ function checkPair({ tlsCertFile, tlsKeyFile, tlsKeyFilePass }: Config, cert: st
   return certificate;
 }
 
-/** The certificates of those whom clients' certificates must come from. */
+/** The CA certificates for verifying clients. */
 function authoritiesOf(config: Config): readonly string[] {
   const { tlsCaCertFile, tlsCaCertDir, tlsAuthClients } = config;
   if (tlsCaCertFile === '' && tlsCaCertDir === '') {
@@ -128,7 +128,7 @@ function filesOf(folder: string): readonly string[] {
   }
 }
 
-/** Node takes the ciphers of all versions in one list, and tells them apart by the names of those of TLS 1.3. */
+/** Node takes one cipher list for all versions, and recognizes TLS 1.3 suites by their prefix. */
 function ciphersOf({ tlsCiphers, tlsCiphersuites }: Config): string {
   const usual = DEFAULT_CIPHERS.split(':');
   const isNew = (name: string) => name.startsWith('TLS_');

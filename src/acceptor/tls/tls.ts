@@ -1,4 +1,4 @@
-/** TLS of all protocols: what the settings are now, the doors that use them, and what has come of it. */
+/** TLS state shared by all protocols: the current settings, each port's handshaker, and statistics. */
 import type { TLSSocket } from 'node:tls';
 import { timerMs } from '../../base/timer.js';
 import type { LiveConfig, OptionName } from '../../config/index.js';
@@ -7,7 +7,7 @@ import { TlsDoor } from './door.js';
 import { TlsFailures } from './failures.js';
 import { readTlsSettings, type TlsSettings } from './settings.js';
 
-/** Options that the settings are made of. */
+/** Changing one of these options reloads the settings. */
 export const TLS_OPTIONS = [
   'tls-cert-file',
   'tls-key-file',
@@ -42,7 +42,7 @@ export class Tls {
     this.failures = new TlsFailures(parts.log, parts.now);
   }
 
-  /** A door for one port; throws when the options can't be served with. Whoever uses it closes it. */
+  /** Creates a port's handshaker, which the caller must close. Throws if the configuration is invalid. */
   door(isFull: (underWay: number) => boolean, opened: (socket: TLSSocket) => void): TlsDoor {
     const { config } = this.#parts;
     this.#settings ??= this.#begin();
@@ -86,22 +86,22 @@ export class Tls {
     for (const door of this.#doors) door.use(settings);
   }
 
-  /** Reads the files again. Throws when they can't be served with: then all stays as it is. */
+  /** Reloads the files. If they are invalid, throws and keeps the old settings. */
   reload(): void {
     if (this.#settings !== undefined) this.#use(this.#read());
   }
 
-  /** Whether any port has it. */
+  /** Whether any port uses TLS. */
   get isOn(): boolean {
     return this.#settings !== undefined;
   }
 
-  /** Until when the certificate is valid, in milliseconds since 1970; 0 without one. */
+  /** The certificate's expiry in Unix milliseconds, or 0 without a certificate. */
   get expires(): number {
     return this.#settings?.expires ?? 0;
   }
 
-  /** Handshakes that were finished, and those of them that took up an older session. */
+  /** Completed handshakes, including resumed sessions. */
   get handshakes(): number {
     return this.#doors.reduce((sum, door) => sum + door.handshakes, 0);
   }

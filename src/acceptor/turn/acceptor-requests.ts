@@ -1,6 +1,8 @@
 /**
- * Requests that no shard answers but the acceptor's own commands. Each is run when everything that its client has asked for
- * before has been answered; and what comes behind it waits until it has been answered itself.
+ * Requests that the acceptor answers itself, such as INFO, CLIENT and PUBLISH. Each runs after all earlier requests of
+ * its connection have been answered, and later ones wait for it.
+ *
+ * Next: commands/router.ts, which passes PUBLISH to pubsub/quick-publish.ts.
  */
 import { commandById } from '../../commands/table.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
@@ -11,29 +13,28 @@ import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import type { Dispatcher } from './dispatcher.js';
 
-/** A request that is answered here. */
 export interface LocalRequest extends Request {
   /** Why it was not staged: LOCAL_... */
   readonly reason: number;
-  /** Where its frame lies in the acceptor's memory, until it has been answered; undefined: its arguments are all there is. */
+  /** Address of its frame in the acceptor's memory, valid until it is answered. Undefined if only `args` is kept. */
   readonly frame?: number;
 }
 
-/** Answers requests that are not for one shard. A promise holds the client up until it is settled. */
+/** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
 export interface LocalCommands {
   run(connection: Connection, request: LocalRequest): LocalReply | Promise<LocalReply>;
-  /** Answers the request in the frame at that address, if it can be done with less ado; nothing is due before it. */
+  /** Tries a fast path for the request at `frame`, and returns true if answered. No earlier reply is outstanding. */
   runQuickly(connection: Connection, frame: number): boolean;
-  /** Id of the command that the framer may gather the client's next requests of (engine/layout/publish.ts), 0: none. */
+  /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;
-  /** Answers the requests that it has gathered; `isLast`: they end what has come from the client. */
+  /** Answers a gathered run. `isLast`: no further input of the client is waiting. */
   runGathered(connection: Connection, isLast: boolean): void;
 }
 
-/** What is to be sent, in order; nothing for commands that have no reply. */
+/** The chunks to send, in order. Empty for a command without a reply. */
 export type LocalReply = readonly (Buffer | Reference)[];
 
-/** One that may have many keys: an object for each would take longer than all else, so its arguments are read only for who asks. */
+/** A request that may have many keys. Arguments are decoded lazily: an object for each would dominate its cost. */
 class FramedRequest implements LocalRequest {
   readonly command: number;
   readonly reason: number;
@@ -59,7 +60,7 @@ export class AcceptorRequests {
   readonly #dispatcher: Dispatcher;
   readonly #commands: LocalCommands;
   #arePaused = false;
-  /** Those whose turn has come since. */
+  /** Requests that became runnable during the pause. */
   #afterPause: (() => void)[] = [];
 
   /** `engine` is the acceptor's. */
@@ -69,7 +70,7 @@ export class AcceptorRequests {
     this.#commands = commands;
   }
 
-  /** Begins none that has waited for others, until it is called with false. */
+  /** Keeps queued requests from starting, until called with false. */
   pause(on: boolean): void {
     this.#arePaused = on;
     if (on) return;
@@ -78,7 +79,7 @@ export class AcceptorRequests {
     for (const go of waiting) go();
   }
 
-  /** Takes the request that the framer has stopped at. */
+  /** Handles the request at which the framer stopped. */
   take(connection: Connection): void {
     const { exports } = this.#engine;
     const frame = exports.stoppedFrame() >>> 0;

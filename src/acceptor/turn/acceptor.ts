@@ -1,6 +1,10 @@
 /**
- * The acceptor: has framed what clients send, and passes the requests on: to the dispatcher, which takes them to the
- * shards, or to the commands that are answered here.
+ * The acceptor's input side. `received` gets the bytes of every client and runs the engine's framer on them
+ * (engine/wire/resp-framer.ts), which parses requests and stages them by shard. This file also opens and closes
+ * connections and applies backpressure.
+ *
+ * Next: dispatcher.ts for staged requests (GET, SET), acceptor-requests.ts for those that the acceptor answers itself
+ * (PUBLISH, INFO), large-requests.ts for those too large to stage.
  */
 import { performance } from 'node:perf_hooks';
 import {
@@ -30,31 +34,30 @@ export interface AcceptorOptions {
   readonly engine: Engine;
   readonly dispatcher: Dispatcher;
   readonly commands: LocalCommands;
-  /** Bytes of replies that a client has not read at which it is no longer read from. */
+  /** Reading from a client pauses at this many bytes of pending output. */
   readonly outputPause: () => number;
-  /** A client has sent something that is no request, and was told so with this error. */
+  /** Called on a protocol error, with its text. */
   readonly onBroken: (connection: Connection, error: string) => void;
 }
 
-/** Bytes that one read takes at the most. */
+/** Maximum size of one read. */
 export const READ_BYTES = 64 * 1024;
-/** Milliseconds that those requests in one read may take that are answered here, and how many of them between two looks at the clock. */
+/** Time budget for the acceptor requests of one read, and the number of requests between clock checks. */
 const SHARE_MS = 0.5;
 const LOOK_EVERY = 16;
-/** From that one on, their replies are sent together. */
+/** The socket is corked after this many acceptor requests in one read. */
 const GATHER_FROM = 2;
-/** Bytes of requests that one client may have under way. */
+/** Maximum request bytes in flight per client. */
 const UNANSWERED_MAX = 128 * 1024;
 
 export class Acceptor {
   readonly engine: Engine;
-  /** What the engine knows of each client. */
   readonly records: ConnectionRecords;
   readonly pool = new WritePool();
-  /** By number; 0 is nobody. */
+  /** Indexed by connection id. Id 0 is reserved for internal requests. */
   readonly connections: (Connection | undefined)[] = [undefined];
   readonly #freeIds: number[] = [];
-  /** Where sockets put what they read, in the engine's memory: READ_BYTES, free again when `received` returns. */
+  /** The shared input buffer in the engine's memory. It is free again when `received` returns. */
   readonly readBuffer: Uint8Array;
   readonly #dispatcher: Dispatcher;
   readonly #commands: LocalCommands;
@@ -63,14 +66,14 @@ export class Acceptor {
   readonly #kept: PendingInput;
   readonly #outputPause: () => number;
   readonly #onBroken: AcceptorOptions['onBroken'];
-  /** Whose input is being framed, and how many bytes of it came in this read. */
+  /** The connection being framed, and the size of its current read. */
   #framed: Connection | undefined;
   #framedBytes = 0;
   #holdsAll = false;
-  /** How often framing has stopped in this read for a request that is answered here, and when first. */
+  /** How often the framer has stopped during this read, and the time of the first stop. */
   #stops = 0;
   #firstStop = 0;
-  /** Milliseconds of the clock that nobody sets, as of the last look at it. */
+  /** A cached reading of the monotonic clock, in milliseconds. */
   time = 0;
 
   constructor({ engine, dispatcher, commands, outputPause, onBroken }: AcceptorOptions) {
@@ -106,7 +109,7 @@ export class Acceptor {
     return connection;
   }
 
-  /** Takes nothing from any client, also from those yet to come, until it is called with false. */
+  /** Holds all connections, including new ones, until called with false. */
   holdAll(hold: boolean): void {
     if (this.#holdsAll === hold) return;
     this.#holdsAll = hold;
@@ -133,10 +136,10 @@ export class Acceptor {
     this.#closeIfDone(connection);
   }
 
-  /** A client sends no more: it is closed when all that it has sent has been answered. */
+  /** Handles a half-close: the connection closes once all its requests are answered. */
   end(connection: Connection): void {
     connection.ended = true;
-    // What it has sent last is dispatched at the end of this turn.
+    // Its last requests are dispatched at the end of this turn.
     setImmediate(() => this.#closeIfDone(connection));
   }
 
@@ -145,18 +148,18 @@ export class Acceptor {
     if (connection.exchanges.length === 0 && connection.input === undefined) connection.endAfterReply();
   }
 
-  /** A client is gone. */
+  /** Handles a disconnect. */
   close(connection: Connection): void {
     if (connection.closed) return;
     connection.closed = true;
     connection.input = undefined;
     connection.output.abandon();
-    // What it has asked for last must be on its way, or its replies would be taken for those of the number's next owner.
+    // Dispatch its staged requests now, or their replies would go to the next connection with this id.
     if (connection.staged !== 0) this.#dispatcher.turn();
     this.#forgetWhenDone(connection);
   }
 
-  /** The number is used again when nobody works for the client any more: the work knows it, and its database, by that. */
+  /** Frees the id once no request is in flight. Running commands use it to find the client and its database. */
   #forgetWhenDone(connection: Connection): void {
     if (connection.exchanges.length !== 0 || connection.isInCommand) {
       connection.onIdle = () => this.#forgetWhenDone(connection);
@@ -168,7 +171,7 @@ export class Acceptor {
     this.#freeIds.push(connection.id);
   }
 
-  /** A client has sent `length` bytes, which lie in the read buffer. */
+  /** Handles `length` bytes that a client's socket has put in the read buffer. */
   received(connection: Connection, length: number): void {
     connection.lastActive = this.time;
     if (connection.isHeld || connection.input !== undefined || this.#mustPause(connection)) {
@@ -189,7 +192,7 @@ export class Acceptor {
     if (connection.unanswered >= UNANSWERED_MAX) this.#awaitAnswers(connection);
   }
 
-  /** Takes no more of a client that has sent much: short requests may have long replies. */
+  /** Holds a client until its requests are answered, because short requests may have long replies. */
   #awaitAnswers(connection: Connection): void {
     this.#dispatcher.turn();
     if (connection.exchanges.length === 0) {
@@ -200,7 +203,7 @@ export class Acceptor {
     }
   }
 
-  /** Takes all requests in the first `length` bytes of the read buffer, or as many as can be taken now. */
+  /** Frames the first `length` bytes of the read buffer. Saves the rest if the connection must wait. */
   #frameAll(connection: Connection, length: number): void {
     const { exports } = this.engine;
     const dispatcher = this.#dispatcher;
@@ -221,7 +224,7 @@ export class Acceptor {
         this.#endBroken(connection);
         return;
       }
-      // What was framed before goes first.
+      // Each branch dispatches the connection's staged requests first.
       if (result === FRAMED_LOCAL) this.#local.take(connection);
       else if (result === FRAMED_REMOTE)
         this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
@@ -237,28 +240,28 @@ export class Acceptor {
     }
   }
 
-  /** Whether a read's requests have taken long so far; asked wherever framing has stopped. */
+  /** Whether this read has used up its budget. Called at each stop of the framer. */
   #isLong(connection: Connection, result: number): boolean {
     if (result === FRAMED_FULL) return true;
     if (++this.#stops === 1) this.#firstStop = performance.now();
-    // The replies to the next ones are sent together: to write each takes longer than to answer it.
+    // Coalesce the following replies: a write costs more than answering a request.
     if (this.#stops === GATHER_FROM) connection.socket.cork?.();
     return this.#stops % LOOK_EVERY === 0 && performance.now() - this.#firstStop >= SHARE_MS;
   }
 
-  /** A client that has sent very many requests at once has had its share: it goes on when others have been read. */
+  /** Holds a client until the next event-loop iteration, so that a long pipeline cannot starve others. */
   #letOthers(connection: Connection): void {
     connection.hold();
     setImmediate(() => connection.release());
   }
 
-  /** Up to the next request that the engine can't take; returns FRAMED_... */
+  /** Frames up to the next request that the engine cannot stage. Returns FRAMED_... */
   #frameSome(connection: Connection, record: number, start: number, end: number): number {
     const { exports } = this.engine;
     if (connection.isMemcached) return exports.frameMemcached(record, connection.id, start, end);
     if (!connection.publishes) return exports.frameResp(record, connection.id, start, end);
     const { unsigned } = this.engine;
-    // They are answered past all others: so no other may be under way.
+    // Gathered PUBLISH requests bypass reply ordering, so no other request may be in flight.
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     unsigned[(DIRECT_IN + PUBLISH_COMMAND) >> 2] = isNext ? this.#commands.gathered(connection) : 0;
     const result = exports.frameResp(record, connection.id, start, end);
@@ -270,14 +273,14 @@ export class Acceptor {
     return result;
   }
 
-  /** The request whose reply was to be skipped has been taken, unless it was one that has ended the skipping. */
+  /** Counts a request against CLIENT REPLY SKIP, unless that request has cancelled the skipping. */
   #endSkip(connection: Connection): void {
     if (connection.skips === 0 || --connection.skips !== 0) return;
     connection.muted = false;
     if (connection.afterRequest === undefined) this.records.setFlag(connection, CONN_SINGLE, false);
   }
 
-  /** Whether a client that does not read its replies must wait; then it does, until it has read them. */
+  /** Backpressure: if too much output is pending, holds the connection until it drains and returns true. */
   #mustPause(connection: Connection): boolean {
     if (connection.output.pending < this.#outputPause() || connection.output.isDrained) return false;
     connection.hold();
@@ -285,16 +288,16 @@ export class Acceptor {
     return true;
   }
 
-  /** A client may be read from again. */
+  /** Called when a connection's last hold is released. */
   #goOn(connection: Connection): void {
     if (connection.input === undefined) this.#closeIfDone(connection);
     else this.#kept.goOn(connection);
   }
 
-  /** The client sent something that is no request: says what, and ends the connection. */
+  /** Replies with a protocol error and closes the connection. */
   #endBroken(connection: Connection): void {
     const { exports } = this.engine;
-    // memcached says nothing to those who don't speak its protocols.
+    // memcached closes the connection without a reply.
     const text = connection.isMemcached ? '' : brokenText(exports.brokenReason(), exports.brokenByte());
     this.#dispatcher.turn();
     this.#onBroken(connection, text === '' ? 'not memcached' : text.slice(1).trimEnd());
@@ -304,7 +307,7 @@ export class Acceptor {
     });
   }
 
-  /** Bytes received from a client of which no request has been made yet; all of a read counts until it is done. */
+  /** Bytes received but not yet framed. The current read counts in full until it is done. */
   unframed(connection: Connection): number {
     return (connection.input?.length ?? 0) + (this.#framed === connection ? this.#framedBytes : 0);
   }

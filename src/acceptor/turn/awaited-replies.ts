@@ -1,29 +1,29 @@
 /**
- * What shards still have to say, and how the acceptor is woken for it: they ring as long as something is awaited. So does the
- * consensus thread when it has brought them something that the acceptor may run.
+ * Counts outstanding replies and wakes the acceptor for them. While any are expected, the acceptor's doorbell is armed.
+ * Shards ring it for replies, and the consensus thread for committed batches that the acceptor may apply.
  */
 import { Doorbell } from '../../ring/doorbell.js';
 import { DOORBELL } from '../../ring/shard-rings.js';
 import type { Engine } from '../../wasm/engine.js';
 
-/** What may come by itself. */
+/** Events that arrive without a request. */
 type Unasked = 'key notes' | 'log';
 
 export interface AwaitedRepliesOptions {
-  /** The acceptor's. */
+  /** The acceptor's engine. */
   readonly engine: Engine;
-  /** Whether there is something for the acceptor to look at. */
+  /** Whether the rings have work for the acceptor. */
   readonly hasNews: () => boolean;
-  /** Some have come. Not called by `arm` itself. */
+  /** Called asynchronously when the doorbell rings. */
   readonly rung: () => void;
-  /** The same, when they were there before anybody had to ring. */
+  /** Called synchronously by `arm` if work is already waiting. */
   readonly found: () => void;
 }
 
 export class AwaitedReplies {
   readonly #options: AwaitedRepliesOptions;
   readonly #bell: Doorbell;
-  /** Exchanges and internal requests that shards still owe replies for. */
+  /** Number of exchanges and internal requests with outstanding replies. */
   count = 0;
   readonly #listensFor = new Set<Unasked>();
   #isArmed = false;
@@ -38,14 +38,14 @@ export class AwaitedReplies {
     return this.count !== 0 || this.#listensFor.size !== 0;
   }
 
-  /** Whether there may be something that nobody has asked for. */
+  /** Keeps the doorbell armed for an event source, even with no replies outstanding. */
   listen(what: Unasked, on = true): void {
     if (on) this.#listensFor.add(what);
     else this.#listensFor.delete(what);
     this.arm();
   }
 
-  /** Has the shards ring when they have replies. To be called when something was sent, and when the rings have been read. */
+  /** Arms the doorbell. Call it after sending requests and after draining the rings. */
   arm(): void {
     if (!this.mayCome || this.#isArmed) return;
     this.#bell.announce();

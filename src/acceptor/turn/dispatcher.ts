@@ -1,11 +1,12 @@
 /**
  * The acceptor's turn. While the event loop reads sockets, the framer stages their requests by shard; at the end of the
- * turn each shard's requests go one of two ways:
+ * turn each shard's batches take one of three lanes:
  *
- *   direct   the shard is idle: borrow it and run them here and now
- *   ring     hand them over to the shard's thread, with one wake-up at the most
+ *   direct   the shard is idle: borrow it and run them on this thread     next: shards/direct-lane.ts
+ *   ring     pass them to the shard's thread, with at most one wake-up    next: shards/shard-port.ts
+ *   log      writes, if there is a log: propose them, run them on commit  next: replicated/log-lane.ts
  *
- * Replies come back in the order of the requests (connection.ts).
+ * Replies from all lanes return through reply-delivery.ts.
  */
 
 import type { Engine } from '../../wasm/engine.js';
@@ -22,9 +23,9 @@ import { TurnVolume } from './turn-volume.js';
 export type Dispatch = 'auto' | 'direct' | 'ring';
 
 /**
- * In auto mode, a turn that has at least so many bytes for a shard hands them over, if there are cores to spare for the
- * shards: a turn grows that long only when the acceptor is busy. With two cores, one of them the client's, running
- * them here is faster at every length (measured: native-free-notes.md).
+ * In auto mode, a shard with this many staged bytes gets them by ring, if there are spare cores. Turns grow that large
+ * only when the acceptor is busy. With two cores, one of them the client's, the direct lane is faster at every size
+ * (see native-free-notes.md).
  */
 const AUTO_RING_BYTES = 64 * 1024;
 const AUTO_RING_CORES = 3;
@@ -48,7 +49,7 @@ export class Dispatcher {
   readonly #now: () => number;
   readonly dispatch: Dispatch;
   readonly #handsOver: boolean;
-  /** The way of what changes data, if there is a log. */
+  /** The log lane, if there is a log. */
   log: LogRoute | undefined;
   readonly awaited: AwaitedReplies;
   readonly #staged: StagedExchanges;
@@ -56,9 +57,9 @@ export class Dispatcher {
   readonly #deliver: ReplyDelivery['deliver'];
   #scheduled = false;
   #feeds: (() => void)[] = [];
-  /** Clients that are held until there is room in the rings. */
+  /** Connections held until the rings have space. */
   #withoutRoom: Connection[] = [];
-  /** Commands by the way they went, for INFO. */
+  /** Dispatches per lane, counted once per shard and turn, for INFO. */
   directTurns = 0;
   ringTurns = 0;
 
@@ -87,12 +88,12 @@ export class Dispatcher {
     this.#schedule();
   }
 
-  /** A client's input has been framed: ends the turn when it has become long. */
+  /** Ends the turn early if it has grown large. Called after each read is framed. */
   endLongTurn(): void {
     if (this.#staged.count !== 0 && this.#volume.isLong) this.turn();
   }
 
-  /** Calls `feed` once, before the next turn that begins by itself: that is when clients without a socket are read. */
+  /** Calls `feed` once before the next scheduled turn. In-process clients supply their input this way. */
   beforeTurn(feed: () => void): void {
     this.#feeds.push(feed);
     this.#schedule();
@@ -104,15 +105,15 @@ export class Dispatcher {
     setImmediate(this.#begin);
   }
 
-  /** A turn may also be asked for while input is being framed: then nobody else's can be. */
+  /** Only scheduled turns read feeds. Other turns may run during framing, when the read buffer is in use. */
   readonly #begin = (): void => {
     this.readFeeds();
     this.turn();
-    // What a feed has caused may have asked for another, when this turn still counted as the next one.
+    // A feed added by another feed could not schedule a turn, because `#scheduled` was still set.
     if (this.#feeds.length !== 0) this.#schedule();
   };
 
-  /** Reads clients without a socket that have something to say. */
+  /** Reads once from each in-process client that has input. */
   readFeeds(): void {
     const feeds = this.#feeds;
     if (feeds.length === 0) return;
@@ -120,12 +121,12 @@ export class Dispatcher {
     for (const feed of feeds) feed();
   }
 
-  /** Reads all that they have said, however long that takes. */
+  /** Reads all input of in-process clients, however long that takes. */
   readAllFeeds(): void {
     while (this.#feeds.length !== 0) this.readFeeds();
   }
 
-  /** Dispatches what has been staged, and takes what has come back. */
+  /** Runs one turn: delivers replies from the rings, applies committed batches and dispatches staged ones. */
   readonly turn = (): void => {
     this.#scheduled = false;
     if (this.awaited.mayCome) this.drain();
@@ -171,7 +172,7 @@ export class Dispatcher {
     return this.log !== undefined && this.dispatch !== 'ring';
   }
 
-  /** Runs what the log has brought to shards that are idle. */
+  /** Applies committed batches on idle shards. */
   readonly runCommitted = (): void => {
     if (!this.#runsCommitted) return;
     const nowMs = this.#now();
@@ -193,11 +194,11 @@ export class Dispatcher {
     exports.emptyArea(port.shard);
     port.publish();
     if (!port.hasBacklog) return;
-    // The ring is full: nothing more is read from those who feed it until there is room.
+    // The ring is full: stop reading from this turn's clients until it has space.
     for (let i = 0; i < this.#staged.count; i++) this.holdUntilRoom(this.#staged.at(i).connection);
   }
 
-  /** Takes nothing more from a client until all that waits for room in a ring has found some. */
+  /** Holds a connection until no ring has a backlog. */
   holdUntilRoom(connection: Connection): void {
     connection.hold();
     this.#withoutRoom.push(connection);
@@ -227,13 +228,13 @@ export class Dispatcher {
   /** Called when the engine has failed on a shard that was borrowed. */
   onDirectFailure: ((port: ShardPort, failure: DirectFailure) => void) | undefined;
 
-  /** Sends a batch for the acceptor itself, or one that is too large for staging. */
+  /** Sends a batch by ring, for an internal request or one too large to stage. */
   send(port: ShardPort, batch: Uint8Array): void {
     port.send(batch, 0, batch.byteLength);
     this.#noteSent(port);
   }
 
-  /** The same for one that takes no time and is waited for. */
+  /** Like `sendShort`, but publishes the ring immediately. */
   sendUrgent(port: ShardPort, batch: Uint8Array, amidHolds: boolean): void {
     this.sendShort(port, batch, amidHolds);
     this.#noteSent(port);
@@ -245,8 +246,8 @@ export class Dispatcher {
   }
 
   /**
-   * Has one run at once if the shard is idle, since waking its thread takes longer; else with the end of the turn. `amidHolds`:
-   * also while somebody holds keys there.
+   * Runs a short batch directly if the shard is idle, which is faster than waking its thread. Otherwise it goes by ring
+   * at the end of the turn. With `amidHolds`, the shard is borrowed even while keys are held.
    */
   sendShort(port: ShardPort, batch: Uint8Array, amidHolds: boolean): void {
     if (this.dispatch === 'ring' || !port.tryBorrow(amidHolds)) {
@@ -257,7 +258,7 @@ export class Dispatcher {
     port.giveBack();
   }
 
-  /** Takes replies from all rings. */
+  /** Delivers the replies in all rings, and releases connections that waited for space. */
   drain(): void {
     for (const port of this.ports) port.drain(this.#deliver);
     if (this.#withoutRoom.length === 0) return;
@@ -267,12 +268,12 @@ export class Dispatcher {
     for (const connection of waiting) connection.release();
   }
 
-  /** A shard will not answer what it owes a connection, or for one exchange of it: an error is sent instead. */
+  /** Replaces a shard's outstanding replies to a connection with an error, in all exchanges or in `only`. */
   failShard(connection: Connection, shard: number, error: Buffer, only?: number): void {
     connection.failShard(shard, error, this.#gatherer, only);
   }
 
-  /** Tells the shards which blobs have been read. */
+  /** Tells a shard which blobs it can unpin. */
   #sendRead(port: ShardPort): void {
     const blobs = port.takeRead();
     if (blobs.length !== 0) this.onRead?.(port, blobs);

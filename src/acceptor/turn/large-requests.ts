@@ -1,6 +1,6 @@
 /**
- * Requests that are too large for staging. Each travels alone: its frame stays in the acceptor's memory, from where the
- * shard fetches it slice by slice (shard/loader.ts); or it is proposed for the log, if it changes data and there is one.
+ * Requests too large for a staging area, each sent as its own batch. The frame stays in the acceptor's memory, and the
+ * shard fetches it in slices (shard/loader.ts). With a log, a write is proposed instead (replicated/log-lane.ts).
  */
 
 import { commandById } from '../../commands/table.js';
@@ -23,7 +23,7 @@ import type { ShardPort } from '../shards/shard-port.js';
 import type { Dispatcher } from './dispatcher.js';
 import type { LogRoute } from './log-route.js';
 
-/** Whose a batch is until its header is written. */
+/** Used until the real header is written. */
 const NOBODY: BatchHeader = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: 0 };
 
 export class LargeRequests {
@@ -38,7 +38,7 @@ export class LargeRequests {
     this.#dispatcher = dispatcher;
   }
 
-  /** Sends the request in a frame to the shard that its key belongs to, behind all that the client has asked for before. */
+  /** Sends a frame to its shard, after the connection's earlier requests. */
   send(connection: Connection, frame: number, shard: number): void {
     const { log } = this.#dispatcher;
     const { muted } = connection;
@@ -55,12 +55,11 @@ export class LargeRequests {
       send();
       return;
     }
-    // Between the log and the requests a shard knows no order.
+    // Wait for the logged requests: a shard does not order its request ring against its commit ring.
     connection.waitingFrame = frame;
     connection.whenIdle(send);
   }
 
-  /** Whether the request changes data. */
   #isWrite(frame: number): boolean {
     return commandById(this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number)?.flags.has('write') === true;
   }
@@ -100,7 +99,7 @@ export class LargeRequests {
     });
   }
 
-  /** A batch of a frame with long arguments that lie elsewhere. */
+  /** Builds a contiguous batch from a frame whose long arguments are stored outside it. */
   #gather(frame: number): Uint8Array {
     const { bytes } = this.#engine;
     const { command, args } = readFrame(bytes, frame);

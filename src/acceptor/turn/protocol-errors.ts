@@ -1,4 +1,4 @@
-/** What a client is told whose bytes are not RESP: Redis's texts. */
+/** Error replies for malformed RESP, in Redis's wording. */
 import {
   BROKEN_BIG_BULK_COUNT,
   BROKEN_BIG_COUNT,
@@ -24,7 +24,7 @@ const TEXTS: Readonly<Record<number, string>> = {
   [BROKEN_TOO_LARGE]: 'request exceeds client-query-buffer-limit',
 };
 
-/** The error reply for a reason of the framer (BROKEN_...); `byte` is what stood where a `$` was expected. */
+/** The error reply for a BROKEN_... code. `byte` is the byte found in place of an expected `$`. */
 export function brokenText(reason: number, byte: number): string {
   const text = reason === BROKEN_EXPECTED_DOLLAR ? `expected '$', got '${printable(byte)}'` : TEXTS[reason];
   return `-ERR Protocol error: ${text ?? 'invalid request'}\r\n`;

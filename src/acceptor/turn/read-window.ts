@@ -1,6 +1,6 @@
 /**
- * How what clients send comes to the engine. Node.js promises to read into ordinary memory only, and has versions that end the
- * process for any other; the engine reads nothing but its own, which threads share. So it is copied there.
+ * Copies socket input into the engine's read buffer, for acceptor.ts to frame. The engine can read only its own memory,
+ * which is shared. Node.js supports reads only into unshared memory, and some versions abort otherwise.
  */
 import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
 
@@ -11,7 +11,7 @@ export class ReadWindow {
   readonly #target: Uint8Array;
   readonly #targetWords: BigInt64Array;
 
-  /** `target` is the engine's read buffer, in whole words. */
+  /** `target` is the engine's read buffer. Its offset and length must be multiples of 8. */
   constructor(target: Uint8Array) {
     this.bytes = Buffer.allocUnsafeSlow(target.length);
     this.#words = new BigInt64Array(this.bytes.buffer);
@@ -19,14 +19,14 @@ export class ReadWindow {
     this.#targetWords = new BigInt64Array(target.buffer, target.byteOffset, target.length / 8);
   }
 
-  /** Gives the engine the first `length` bytes that have been read. */
+  /** Copies the first `length` bytes to the engine. */
   pass(length: number): void {
-    // Up to seven bytes more than were read: nobody looks at them.
+    // May copy up to seven extra bytes, which are ignored.
     if (length <= WORDS_MOST) copyWords(this.#targetWords, 0, this.#words, 0, (length + 7) >> 3);
     else copyBytes(this.#target, 0, this.bytes, 0, length);
   }
 
-  /** Gives it bytes that Node.js has read elsewhere, and calls `received` for as many as there is room for at a time. */
+  /** Copies bytes from another buffer in chunks that fit, calling `received` after each. */
   passAll(bytes: Uint8Array, received: (length: number) => void): void {
     for (let at = 0; at < bytes.length; at += this.#target.length) {
       const length = Math.min(bytes.length - at, this.#target.length);

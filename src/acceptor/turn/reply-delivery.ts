@@ -1,4 +1,8 @@
-/** Takes what shards have answered, record by record (engine/layout/reply.ts), to the connections that are owed it. */
+/**
+ * Routes each reply record (engine/layout/reply.ts) from a shard to its connection.
+ *
+ * Next: connection/connection.ts, or internal/internal-requests.ts for the acceptor's own requests.
+ */
 
 import {
   REPLY_BYTES,
@@ -20,13 +24,13 @@ import { readReferences } from '../shards/reply-records.js';
 import type { ShardView } from '../shards/shard-view.js';
 import type { TurnVolume } from './turn-volume.js';
 
-/** What one record brings for a request that the acceptor itself has made. */
+/** A reply record for an internal request. */
 export interface InternalReply {
   readonly exchange: number;
   readonly part: Part;
   readonly count: number;
   readonly isPart: boolean;
-  /** It is no reply yet: the shard is ready to begin. */
+  /** Not a reply: the shard signals that it is ready to start. */
   readonly isReady: boolean;
   readonly last: boolean;
 }
@@ -51,7 +55,7 @@ export class ReplyDelivery {
     this.#onInternal = onInternal;
   }
 
-  /** Takes the record at that address in a shard's memory. */
+  /** Delivers the record at address `record` in the shard's memory. */
   readonly deliver = (port: ShardView, record: number): void => {
     const { unsigned, halves } = port.engine;
     const id = unsigned[(record + REPLY_CONNECTION) >> 2] as number;
@@ -89,7 +93,7 @@ export class ReplyDelivery {
   };
 }
 
-/** Replies have been sent of an exchange that was not opened. */
+/** Records the progress of an exchange that was never opened. */
 function noteDelivered(connection: Connection, exchange: number, count: number, last: boolean): void {
   if (last) connection.delivered = exchange;
   connection.deliveredPart = last ? 0 : connection.deliveredPart + count;

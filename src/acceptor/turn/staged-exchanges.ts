@@ -1,7 +1,6 @@
 /**
- * What connections have asked for in this turn: for each of them one exchange or several, whose requests lie in the staging
- * areas of the shards. Those that will be answered later are opened when the turn ends; to open one costs something, and
- * most are answered before it is needed.
+ * The exchanges staged in this turn, one or more per connection. Opening an exchange allocates an `Exchange` to track
+ * its replies. Most are answered within the turn and in order, so only the others are opened.
  */
 
 import type { Engine } from '../../wasm/engine.js';
@@ -13,7 +12,7 @@ import type { AwaitedReplies } from './awaited-replies.js';
 export interface StagedExchange {
   connection: Connection;
   exchange: number;
-  /** Replies, and shards that give them: bit k for shard k, in two words. */
+  /** Number of replies and of shards. `low` and `high` form a mask with bit k for shard k. */
   count: number;
   shards: number;
   low: number;
@@ -22,7 +21,7 @@ export interface StagedExchange {
   /** Some of its requests change data. */
   changes: boolean;
   isLogged: boolean;
-  /** Its reads wait until it is sure that they find the newest. */
+  /** Its reads wait for a read index. */
   isParked: boolean;
 }
 
@@ -30,9 +29,9 @@ export class StagedExchanges {
   readonly #engine: Engine;
   readonly #shards: number;
   readonly #awaited: AwaitedReplies;
-  /** Used again in each turn. */
+  /** The objects are reused in each turn. */
   readonly #entries: StagedExchange[] = [];
-  /** How many there are now. */
+  /** Number of entries in use. */
   count = 0;
 
   /** `engine` is the acceptor's. */
@@ -46,7 +45,7 @@ export class StagedExchanges {
     return this.#entries[index] as StagedExchange;
   }
 
-  /** Adds what the framer has just staged of a connection. */
+  /** Records the exchange that the framer has just staged. */
   add(connection: Connection): StagedExchange {
     const { exports } = this.#engine;
     const entry = this.#entries[this.count] ?? this.#newEntry(connection);
@@ -87,7 +86,7 @@ export class StagedExchanges {
     return entry;
   }
 
-  /** Opens all but those that the shards in `low` and `high`, which are about to run here, will have answered then. */
+  /** Opens all exchanges except those that the borrowed shards (mask `low`, `high`) will answer immediately. */
   open(low: number, high: number): void {
     for (let i = 0; i < this.count; i++) {
       const staged = this.at(i);
@@ -96,7 +95,7 @@ export class StagedExchanges {
     for (let i = 0; i < this.count; i++) this.at(i).connection.staged = 0;
   }
 
-  /** Whether all its replies will be there, in order, when these shards have run. */
+  /** Whether running the borrowed shards produces all its replies, in order. */
   #isAnsweredAtOnce(staged: StagedExchange, low: number, high: number): boolean {
     if (staged.isLogged || staged.isParked || staged.shards > 1) return false;
     const { connection } = staged;
@@ -117,7 +116,7 @@ export class StagedExchanges {
     connection.open(exchange);
   }
 
-  /** A shard that has run here has not finished all batches at once: their replies will come through the ring. */
+  /** Opens the exchanges that a borrowed shard left unfinished. Their replies will come through the ring. */
   openSuspended(shard: number): void {
     for (let i = 0; i < this.count; i++) {
       const staged = this.at(i);
@@ -126,7 +125,7 @@ export class StagedExchanges {
     }
   }
 
-  /** A shard that was to run here will not answer these: only an exchange can be answered with an error. */
+  /** Opens the exchanges of lost batches, because only an open exchange can be failed. */
   openLost(lost: readonly LostBatch[]): void {
     for (let i = 0; i < this.count; i++) {
       const staged = this.at(i);
@@ -136,7 +135,7 @@ export class StagedExchanges {
     }
   }
 
-  /** Opens one that was to be answered at once and has not been, though some of its replies may have been sent. */
+  /** Opens an exchange that was expected to finish immediately but did not. Some replies may already be sent. */
   #openLate(staged: StagedExchange): void {
     const { connection, exchange } = staged;
     if (connection.hasDelivered(exchange) || connection.find(exchange) !== undefined) return;
@@ -145,7 +144,7 @@ export class StagedExchanges {
     connection.deliveredPart = 0;
   }
 
-  /** The turn has been dispatched. */
+  /** Called after the turn has been dispatched. */
   clear(): void {
     this.count = 0;
   }

@@ -1,12 +1,11 @@
 /**
- * How much a turn will have to copy: the replies that are to be expected of its requests. A long turn ends before the event
- * loop has read all sockets, so that what is copied again and again on its way is still in the processor's cache, and
- * replies of several shards are put in order before there are too many of them to be kept.
+ * Estimates a turn's reply bytes. A large turn ends before the event loop has read all sockets. This keeps replies in
+ * the CPU cache while they are copied, and limits how many must be buffered for merging.
  */
 
-/** Bytes of replies at which a turn is long: a quarter of a core's own cache, mostly. */
+/** Reply bytes at which a turn ends early: a quarter of a typical per-core cache. */
 const LONG = 128 * 1024;
-/** Turns that the mean length of a reply is taken over. */
+/** Window of the moving average of reply size, in turns. */
 const MEAN_OVER = 8;
 
 export class TurnVolume {
@@ -15,7 +14,7 @@ export class TurnVolume {
   #replyBytes = 0;
   #replies = 0;
 
-  /** So many replies will be due when the turn ends. */
+  /** Adds to the number of replies expected in this turn. */
   noteDue(replies: number): void {
     this.#due += replies;
   }
@@ -24,18 +23,17 @@ export class TurnVolume {
     return this.#due * this.#mean >= LONG;
   }
 
-  /** What was framed is dispatched. */
+  /** Called when dispatch starts. */
   begin(): void {
     this.#due = 0;
   }
 
-  /** Replies have come. */
   noteReplies(count: number, bytes: number): void {
     this.#replies += count;
     this.#replyBytes += bytes;
   }
 
-  /** The turn is over. */
+  /** Updates the average at the end of a turn. */
   end(): void {
     if (this.#replies === 0) return;
     this.#mean += (this.#replyBytes / this.#replies - this.#mean) / MEAN_OVER;

@@ -14,14 +14,14 @@ function item(key: string, value: string, expiry = 0, type = 1) {
 }
 
 describe('DEBUG DIGEST', () => {
-  it('is of keys, databases and values, and of whether they expire but not when', () => {
+  it('covers key, database, value and whether there is an expiry, but not its time', () => {
     const one = keyDigest(0, item('a', 'b'));
     const others = [keyDigest(1, item('a', 'b')), keyDigest(0, item('ab', '')), keyDigest(0, item('a', 'b', 9))];
     for (const other of others) expect(other).not.toEqual(one);
     expect(keyDigest(0, item('a', 'b', 8))).toEqual(others[2]);
   });
 
-  it('is zero for nothing', () => {
+  it('is zero for a missing key', () => {
     expect(valueDigest(item('a', '', 0, 0))).toEqual(Buffer.alloc(20));
     expect(keyDigest(3, item('a', '', 0, 0))).toEqual(Buffer.alloc(20));
   });
@@ -54,7 +54,7 @@ describe('DEBUG PROTOCOL', () => {
     expect(wire(type, PROTOCOL_RESP2)).toBe(resp2);
   });
 
-  it('puts a reply behind what is none', () => {
+  it('follows an attribute or push with a real reply', () => {
     expect(wire('attrib', PROTOCOL_RESP3)).toMatch(/^\|1\r\n[\s\S]*:90\r\n\$39\r\nSome real reply/);
     expect(wire('push', PROTOCOL_RESP3)).toMatch(/^>2\r\n[\s\S]*:42\r\n\$40\r\nSome real reply/);
     expect(protocolReply('push', PROTOCOL_RESP2)).toBeInstanceOf(Failure);

@@ -1,14 +1,14 @@
-/** A command whose keys several shards have, one of which fails. */
+/** Multi-shard commands when one shard fails. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
 const SHARDS = 3;
 const ERROR = '-ERR shard 1 has failed\r\n';
-/** So many that the acceptor takes the commands apart, not the framer. */
+/** Enough keys that the acceptor splits the commands, not the framer. */
 const keys = Array.from({ length: 40_000 }, (_, i) => `key:${i}`);
 
-/** Until the shards have been asked: many keys are divided among them in slices. */
+/** Waits until every shard has its part. Dividing many keys takes several slices. */
 async function untilAsked(stack: Stack): Promise<void> {
   while (stack.dispatcher.awaited.count < SHARDS) await new Promise(setImmediate);
 }
@@ -30,12 +30,12 @@ it.each([
   expect(stack.shards.map(({ exports }) => exports.suspendedBatches())).toEqual([0, 0, 0]);
 });
 
-it('what other shards have answered is let go', async () => {
+it('releases the replies of the other shards', async () => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'ring' });
   const usedBytes = () => stack.shards.reduce((sum, { exports }) => sum + exports.usedBytes(), 0);
   const some = keys.slice(0, 100);
   const before = usedBytes();
-  // So long that they stay in their shard's memory until they have been sent.
+  // Values this long stay pinned in shard memory until they are sent.
   await stack.askAll(...some.map((key) => ['SET', key, 'x'.repeat(30_000)]));
   const client = stack.connect();
   client.send(request('MGET', ...keys));

@@ -1,9 +1,9 @@
-/** Clients without a socket are read before a turn, also when what they do makes others write. */
+/** In-process clients are read before a turn, even if reading one makes another write. */
 import { expect, it } from 'vitest';
 import { Stack } from '../../support/stack.js';
 import { waitFor } from '../../support/wait.js';
 
-it('reads what was written while others were read', async () => {
+it('runs a feed that another feed has added', async () => {
   const { dispatcher } = new Stack();
   const read: string[] = [];
   dispatcher.beforeTurn(() => {

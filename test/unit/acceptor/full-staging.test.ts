@@ -1,4 +1,4 @@
-/** What many clients send between two turns is staged for them all: the turn ends early when there is no room for more. */
+/** All clients share the staging areas. The turn ends early when one is full. */
 import { expect, it } from 'vitest';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { DIRECT_SIZE } from '../../../src/engine/layout/memory.js';
@@ -7,7 +7,7 @@ import { Stack } from '../../support/stack.js';
 
 const BYTES = 16_000;
 const CLIENTS = 30;
-/** Requests of each client, one a read: together more than twice what can be staged. */
+/** Requests per client, one per read. In total, more than twice the staging capacity. */
 const EACH = Math.ceil((2.2 * DIRECT_SIZE) / BYTES / CLIENTS);
 
 const SPEAKERS = [

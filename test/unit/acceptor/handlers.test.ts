@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HANDLERS } from '../../../src/acceptor/commands/index.js';
 import { COMMANDS, type Command } from '../../../src/commands/table.js';
 
-/** A command that is nothing without a subcommand is never run itself. */
+/** A command that requires a subcommand never runs itself. */
 function needsSubcommand({ subcommands, arity }: Command): boolean {
   return subcommands.size > 0 && arity < -1;
 }

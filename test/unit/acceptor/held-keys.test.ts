@@ -1,11 +1,11 @@
-/** Commands that hold keys of several shards: on idle shards the acceptor makes them alone, and nobody waits for a thread. */
+/** Commands that hold keys on several shards. On idle shards the acceptor runs them without waking a thread. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
 const SHARDS = 3;
 
-/** What a client is told without any shard's thread doing anything. */
+/** Returns the replies that arrive without any shard thread running. */
 async function askAcceptor(stack: Stack, ...requests: readonly (readonly string[])[]): Promise<string[]> {
   const client = stack.connect();
   const replies: string[] = [];
@@ -19,7 +19,7 @@ async function askAcceptor(stack: Stack, ...requests: readonly (readonly string[
   return replies;
 }
 
-it('are made at once, and let the keys go', async () => {
+it('commands run immediately and release their keys', async () => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'direct' });
   const [a, b, c] = stack.keyOfEach() as [string, string, string];
   await stack.ask('SET', a, 'x');
@@ -37,7 +37,7 @@ it('are made at once, and let the keys go', async () => {
   expect(stack.ports.map(({ rings }) => rings)).toEqual([0, 0, 0]);
 });
 
-it('wait for each other', async () => {
+it('commands on the same keys wait for each other', async () => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'direct' });
   const [a, b] = stack.keyOfEach() as [string, string];
   await stack.askAll(['SET', a, '1'], ['SET', b, '2']);

@@ -29,14 +29,14 @@ describe('LATENCY HISTOGRAM', () => {
     ]);
   });
 
-  it('lets the calls that were timed stand for all', () => {
+  it('scales the sampled calls to the total', () => {
     expect(usecOf('set')).toEqual([
       [2, 50],
       [8, 100],
     ]);
   });
 
-  it('knows containers, and passes over what was not called or is no command', () => {
+  it('expands container commands, and skips unused and unknown ones', () => {
     expect([...of(['client', 'nosuch', 'mget', 'CLIENT|ID']).keys()]).toEqual(['client|id']);
     expect([...of([]).keys()]).toEqual(['get', 'set', 'client|id']);
   });
@@ -55,18 +55,18 @@ describe('LATENCY GRAPH', () => {
     expect(lines.slice(2)).toEqual([' # ', ' | ', ' |o', '_||', '', '615', 'mms', '']);
   });
 
-  it('draws equal samples on the ground', () => {
+  it('draws equal samples on the baseline', () => {
     expect(latencyGraph('e', { samples: [{ at: 5, ms: 7 }], worst: 7 }, 5000)).toContain('\n_\n');
   });
 });
 
 describe('LATENCY DOCTOR', () => {
-  it('says when nothing is watched, and when nothing was seen', () => {
+  it('reports that monitoring is off, or that there were no spikes', () => {
     expect(latencyReport(new Map(), 0, 10000)).toContain('disabled');
     expect(latencyReport(new Map(), 100, 10000)).toContain('No latency spike');
   });
 
-  it('tells of spikes and advises on a slow log that would not have them', () => {
+  it('reports spikes, and suggests a slow log threshold that would catch them', () => {
     const monitor = new LatencyMonitor(() => 10);
     monitor.note('command', 1_000_000, 20);
     monitor.note('command', 1_010_000, 40);

@@ -1,4 +1,4 @@
-/** Of very many requests that a client sends at once, some are answered before others are served. */
+/** A very long pipeline is answered in parts, so that other clients are served in between. */
 import { expect, it } from 'vitest';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { Stack } from '../../support/stack.js';
@@ -13,7 +13,7 @@ it.each([1, 3])('%i shards', async (shards) => {
   const first = client.takeReplies().length;
   expect(first).toBeGreaterThan(0);
   expect(first).toBeLessThan(COUNT / 2);
-  // What it sends now has to wait for the rest.
+  // New input must wait for the rest of the pipeline.
   client.send(Buffer.from('ECHO last\r\n'));
   await stack.settle();
   const rest = client.takeReplies().map(String);
@@ -22,7 +22,7 @@ it.each([1, 3])('%i shards', async (shards) => {
   expect(client.connection.isHeld).toBe(false);
 });
 
-it("memcached's", async () => {
+it('a memcached pipeline is answered in parts', async () => {
   const stack = new Stack();
   const client = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);
   client.send(Buffer.from('get k\r\n'.repeat(COUNT)));
@@ -34,7 +34,7 @@ it("memcached's", async () => {
   expect(first + client.takeBytes().length).toBe(COUNT * 'END\r\n'.length);
 });
 
-it('a client that goes in the middle leaves nothing behind', async () => {
+it('a disconnect in mid-pipeline leaves no replies outstanding', async () => {
   const stack = new Stack();
   const client = stack.connect();
   client.send(Buffer.from('PING\r\n'.repeat(COUNT)));

@@ -1,15 +1,15 @@
-/** INFO commandstats: what was refused is no call, whatever the reason. */
+/** INFO commandstats: a rejected request never counts as a call. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
-/** Figures of a command behind its first letters, such as `calls=1 rejected=2 failed=3`. */
+/** A command's statistics, such as `calls=1 rejected=2 failed=3`. */
 function told({ stats }: Stack, name: string): string {
   const { calls = 0, rejected = 0, failed = 0 } = stats.figures().get(name) ?? {};
   return `calls=${calls} rejected=${rejected} failed=${failed}`;
 }
 
-it('counts what failed as a call, and what was refused as none', async () => {
+it('counts failed requests as calls, but not rejected ones', async () => {
   const stack = new Stack({ shards: 2 });
   expect(await stack.line('SET a text')).toBe('+OK\r\n');
   expect(await stack.line('INCR a')).toMatch(/^-ERR value/);
@@ -31,7 +31,7 @@ it.each([
   ['MISCONF', { isUnsaved: true }],
   ['MISCONF', { isBroken: true }],
   ['OOM', { isFull: true }],
-])('counts %s, also behind a pause', async (code, state) => {
+])('counts %s, also after a pause', async (code, state) => {
   const stack = new Stack({ shards: 2 });
   await stack.line('CLIENT PAUSE 100000 WRITE');
   const paused = stack.connect();
@@ -56,6 +56,6 @@ it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shar
     stack.ask('MSET', ...Array.from({ length: 10 }, (_, key) => [`${i}:${key}`, short]).flat());
   let done = 0;
   while ((await setTen(done)) === '+OK\r\n') done++;
-  // On several shards some of the keys may have been set: that was a call.
+  // With several shards, some keys may have been set, which counts as a call.
   expect(told(stack, 'mset')).toContain(shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `);
 });

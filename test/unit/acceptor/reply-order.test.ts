@@ -1,9 +1,9 @@
-/** Replies leave a connection in the order of its requests, whichever way these went. */
+/** Replies are sent in request order, whichever lane each request took. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
-/** Keys of shard 0, 1... of so many. */
+/** Returns one key per shard, in shard order. */
 async function keysByShard(stack: Stack): Promise<string[]> {
   const keys: string[] = [];
   for (let i = 0; keys.filter((key) => key !== undefined).length < stack.shards.length; i++) {
@@ -15,22 +15,22 @@ async function keysByShard(stack: Stack): Promise<string[]> {
   return keys;
 }
 
-it('keeps the order of two reads in one turn, each for another shard', async () => {
+it('keeps the order of requests for different shards in one turn', async () => {
   const stack = new Stack({ shards: 4 });
   const keys = await keysByShard(stack);
   const client = stack.connect();
-  // The last shard first: shards are gone through in the order of their numbers.
+  // Send to the last shard first, because shards are dispatched in ascending order.
   for (const [i, key] of [...keys].reverse().entries()) client.send(request('SETRANGE', key, i, 'x'));
   await stack.settle();
   expect(client.takeBytes().toString()).toBe(':1\r\n:2\r\n:3\r\n:4\r\n');
 });
 
-it('keeps it when one shard has to be asked through its ring', async () => {
+it('keeps the order when one shard is reached by ring', async () => {
   const stack = new Stack({ shards: 4 });
   const keys = await keysByShard(stack);
   for (const busy of [0, 1, 2, 3]) {
     const client = stack.connect();
-    // It works, and so can't be borrowed.
+    // A busy shard cannot be borrowed.
     stack.cycles[busy]?.doWork();
     for (const [i, key] of keys.entries()) client.send(request('SETRANGE', key, i, 'x'));
     await stack.settle();
@@ -40,11 +40,11 @@ it('keeps it when one shard has to be asked through its ring', async () => {
   }
 });
 
-it('does not wait again for what has been answered when another client is put off', async () => {
+it('does not reopen answered exchanges when another batch is suspended', async () => {
   const stack = new Stack();
   await stack.ask('SETBIT', 'long', 80_000_000, 1);
   const [quick, slow] = [stack.connect(), stack.connect()];
-  // Two exchanges of one turn, and in the same turn somebody whose command takes long.
+  // Two exchanges in one turn, plus another client's long command.
   quick.send(request('PING'));
   quick.send(request('GET', 'none'));
   slow.send(request('BITCOUNT', 'long'));
@@ -54,7 +54,7 @@ it('does not wait again for what has been answered when another client is put of
   expect(quick.connection.exchanges).toHaveLength(0);
 });
 
-it('keeps what has been sent while an earlier command waits for several shards', async () => {
+it('keeps pipelined requests while a multi-shard command runs', async () => {
   const stack = new Stack({ shards: 4 });
   const keys = await keysByShard(stack);
   const client = stack.connect();
@@ -93,7 +93,7 @@ it('loses nothing for a client that reads slowly', async () => {
   );
 });
 
-it('sends nothing to the next client that was meant for one that has gone', async () => {
+it("does not send a closed connection's replies to the next client", async () => {
   for (const dispatch of ['direct', 'ring'] as const) {
     const stack = new Stack({ dispatch });
     await stack.ask('SET', 'secret', 'x');

@@ -13,7 +13,7 @@ const told = (...words: string[]) =>
     words.map((word) => Buffer.from(word)),
   ).text;
 
-it('says what is missing for a command that only Redis has, behind the words that libraries look for', () => {
+it('explains an unsupported Redis command after the standard error prefix', () => {
   const begin = (name: string) => `ERR unknown command '${name}', with args beginning with: `;
   expect(told('NIX', 'a')).toBe(`${begin('NIX')}'a' `);
   expect(lines).toEqual([]);
@@ -27,7 +27,7 @@ it('says what is missing for a command that only Redis has, behind the words tha
   expect(unknown.subcommand(container, 'NIX').text).toBe("ERR unknown subcommand 'NIX'. Try FUNCTION HELP.");
 });
 
-it('names each of them once in the log', () => {
+it('reports each unsupported command once in the server log', () => {
   lines.length = 0;
   for (const name of ['GEOADD', 'geoadd', 'XADD', 'GEOADD']) told(name);
   expect(lines.map((line) => line.replace(/.* # /, ''))).toEqual([

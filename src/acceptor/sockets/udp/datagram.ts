@@ -4,7 +4,7 @@
  *   u16 request id, which the reply repeats | u16 number of this datagram | u16 datagrams in all | u16 reserved, 0
  */
 export const HEADER_BYTES = 8;
-/** Longest datagram of a reply; longer ones would be taken apart on the way. */
+/** Maximum size of a reply datagram, to avoid IP fragmentation. */
 const DATAGRAM_MOST = 1400;
 const DATA_MOST = DATAGRAM_MOST - HEADER_BYTES;
 
@@ -14,7 +14,7 @@ export interface RequestHeader {
   readonly isWhole: boolean;
 }
 
-/** The header of a request; undefined when it is none. */
+/** Returns undefined for a malformed request. */
 export function readHeader(datagram: Buffer): RequestHeader | undefined {
   if (datagram.length <= HEADER_BYTES) return undefined;
   const number = datagram.readUInt16BE(2);
@@ -35,7 +35,7 @@ function writeHeader(to: Buffer, id: number, number: number, total: number): voi
   to.writeUInt16BE(0, 6);
 }
 
-/** The datagrams of a reply. `reply` begins with HEADER_BYTES that are free. */
+/** Splits a reply into datagrams. `reply` must start with HEADER_BYTES of free space. */
 export function datagramsOf(id: number, reply: Buffer): readonly Buffer[] {
   const total = Math.ceil((reply.length - HEADER_BYTES) / DATA_MOST);
   if (total <= 1) {

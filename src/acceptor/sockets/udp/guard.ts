@@ -1,31 +1,30 @@
 /**
- * Keeps UDP from being of use to those who send requests in somebody else's name. The sender of a datagram can be forged;
- * so an address that has not proved itself gets
+ * Protects against UDP reflection and amplification attacks. A datagram's source address can be spoofed, so an
+ * unverified address gets
  *
  *   - no more datagrams answered in a second than `udp-rate`,
  *   - no reply that is more than `udp-reply-factor` times as long as its request.
  *
- * An address proves itself by a TCP connection to this server, for as long as there is one: that can't be had in
- * somebody else's name. Loopback addresses can't be forged from outside; `udp-trust-loopback` says whether they count as
- * proved.
+ * An address is verified while it has a TCP connection to this server, which cannot be spoofed. Loopback addresses
+ * cannot be spoofed from outside either; `udp-trust-loopback` decides whether they count as verified.
  */
 import { isLoopback } from '../../clients/client.js';
 
 export interface GuardOptions {
-  /** Times; datagrams a second from one address, 0: no limit. */
+  /** Maximum ratio of reply size to request size. `rate`: datagrams per second and address, 0 for no limit. */
   readonly replyFactor: () => number;
   readonly rate: () => number;
   readonly trustLoopback: () => boolean;
   readonly now: () => number;
 }
 
-/** Addresses share their counts with others when there are more than this. */
+/** Addresses are hashed to this many counters, and share one on collision. */
 const COUNTERS = 65536;
 const SECOND_MS = 1000;
 
 export class UdpGuard {
   readonly #options: GuardOptions;
-  /** Connections by address. */
+  /** Number of open TCP connections per address. */
   readonly #proved = new Map<string, number>();
   readonly #counts = new Uint32Array(COUNTERS);
   /** The second that is being counted. */
@@ -50,12 +49,12 @@ export class UdpGuard {
     else this.#proved.delete(plain);
   }
 
-  /** Whether nobody else can be behind an address. */
+  /** Whether the address is verified. */
   isProved(address: string): boolean {
     return (isLoopback(address) && this.#options.trustLoopback()) || this.#proved.has(withoutPrefix(address));
   }
 
-  /** Counts a datagram of an address that has not proved itself; false when it has sent too many. */
+  /** Counts a datagram from an unverified address. Returns false if it exceeds the rate limit. */
   admits(address: string): boolean {
     const rate = this.#options.rate();
     if (rate === 0) return true;
@@ -70,13 +69,13 @@ export class UdpGuard {
     return count <= rate;
   }
 
-  /** Bytes that a request of so many bytes may be answered with, of an address that has not proved itself. */
+  /** Maximum reply size for an unverified address. */
   mostFor(requestBytes: number): number {
     return requestBytes * this.#options.replyFactor();
   }
 }
 
-/** An IPv4 address that came over an IPv6 socket, as it would have come over its own. */
+/** Converts an IPv4-mapped IPv6 address to plain IPv4. */
 function withoutPrefix(address: string): string {
   return address.startsWith('::ffff:') ? address.slice(7) : address;
 }

@@ -1,20 +1,19 @@
 /**
- * Stands for a client while one of its datagrams is answered: to the acceptor it is a connection like any other. What is
- * written to it is gathered until all of the reply is there.
+ * A reusable pseudo-socket that serves one datagram at a time, so that the acceptor sees an ordinary connection. It
+ * buffers its output until the reply is complete.
  */
 import type { ClientSocket } from '../../connection/client-socket.js';
 import type { Connection } from '../../connection/connection.js';
 import { HEADER_BYTES } from './datagram.js';
 
-/** Longest reply. */
 const REPLY_MOST = 4 * 1024 * 1024;
 
-/** Whom to answer, and what. */
+/** The sender and id of a request. */
 export interface Asker {
   readonly address: string;
   readonly port: number;
   readonly id: number;
-  /** Bytes of the datagrams that it may be sent. */
+  /** Maximum total size of the reply datagrams. */
   readonly most: number;
 }
 
@@ -25,15 +24,15 @@ export class Lane implements ClientSocket {
   /** Set when the acceptor has opened it. */
   connection: Connection | undefined;
   asker: Asker | undefined;
-  /** The reply has been too long to be kept. */
+  /** The reply exceeded the size limit. */
   isOverfull = false;
-  /** The connection has been ended from this side. */
+  /** The server has ended the connection. */
   isEnded = false;
   #reply: Buffer | undefined;
   #scheduled = false;
   readonly #onDone: (lane: Lane) => void;
 
-  /** `onDone` is called when all that was asked for has been answered. */
+  /** `onDone` is called when a datagram's reply is complete. */
   constructor(onDone: (lane: Lane) => void) {
     this.#onDone = onDone;
   }
@@ -44,7 +43,7 @@ export class Lane implements ClientSocket {
     return this.isEnded || (connection.staged === 0 && !connection.isHeld && !connection.isBusy);
   }
 
-  /** The reply, with HEADER_BYTES before it, if there is any. */
+  /** Removes and returns the reply, if any. It starts with HEADER_BYTES of free space. */
   take(): Buffer | undefined {
     const reply = this.#reply;
     this.#reply = undefined;
@@ -72,7 +71,7 @@ export class Lane implements ClientSocket {
     this.#reply = reply;
   }
 
-  /** Looks whether the reply is complete, when what is being done now has been done. */
+  /** Checks in a microtask whether the reply is complete. */
   look(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
@@ -98,7 +97,7 @@ export class Lane implements ClientSocket {
     this.end();
   }
 
-  // A datagram has come as a whole: there is nothing to be held up.
+  // A datagram arrives whole, so there is no flow control.
   on(): void {}
   pause(): void {}
   resume(): void {}

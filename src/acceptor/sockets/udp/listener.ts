@@ -1,4 +1,4 @@
-/** memcached over UDP: one request a datagram, any number of datagrams a reply. */
+/** memcached over UDP. A request is one datagram; a reply may be several. Next: turn/acceptor.ts. */
 
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../engine/layout/connection.js';
@@ -13,18 +13,18 @@ import { type Asker, Lane } from './lane.js';
 export interface UdpOptions {
   readonly acceptor: Acceptor;
   readonly guard: UdpGuard;
-  /** Whether nobody is served: there is a password, and datagrams have none. */
+  /** Whether to refuse all datagrams, for example because a password is required and UDP cannot authenticate. */
   readonly isClosed: () => boolean;
-  /** There is another one that requests are framed on: it gets its user. */
+  /** Called for each new pooled connection, to assign its user. */
   readonly opened: (connection: Connection) => void;
   /** Whether only this machine is served. */
   readonly isProtected: () => boolean;
 }
 
-/** Datagrams that are being answered at the same time. */
+/** Maximum number of datagrams in flight. */
 const LANES_MOST = 1024;
 const FLAGS = CONN_AUTHENTICATED | CONN_MEMCACHED | CONN_UNDECIDED;
-/** Of the socket, so that a burst is not lost. */
+/** Socket buffer size, large enough to absorb bursts. */
 const BUFFER_BYTES = 1024 * 1024;
 
 const SEVERAL = Buffer.from('SERVER_ERROR multi-packet request not supported\r\n');
@@ -51,7 +51,7 @@ export class UdpListener {
     const socket = createSocket({
       type: isV6 ? 'udp6' : 'udp4',
       ipv6Only: isV6,
-      // Addresses of senders are no names: there is nothing to be looked up.
+      // Sender addresses are numeric, so skip the DNS lookup.
       lookup: (address, _options, callback) => callback(null, address, isV6 ? 6 : 4),
     });
     socket.on('message', (datagram, sender) => this.#receive(socket, datagram, sender));
@@ -59,7 +59,7 @@ export class UdpListener {
       socket.once('error', reject);
       socket.bind({ port, address: host, exclusive: true }, () => {
         socket.off('error', reject);
-        // A reply that can't be sent is one that has been lost on the way.
+        // Treat a failed send as packet loss.
         socket.on('error', () => {});
         enlarge(socket);
         this.#sockets.push(socket);
@@ -131,7 +131,7 @@ export class UdpListener {
     lane.look();
   }
 
-  /** A lane that answers nobody; undefined when there are too many. */
+  /** Returns an idle pseudo-socket, or undefined if too many are busy. */
   #takeLane(): Lane | undefined {
     if (this.#free.length === 0) for (const lane of this.#busy.keys()) if (lane.isDone) this.#finish(lane);
     const free = this.#free.pop();
@@ -177,7 +177,7 @@ export class UdpListener {
     this.#sendError(socket, asker, TOO_LONG);
   }
 
-  /** Even an error is sent only to those who may be sent as much. */
+  /** The reply size limit also applies to errors. */
   #sendError(socket: Socket, asker: Asker, text: Buffer): void {
     if (sizeOfReply(text.length) > asker.most) return;
     this.#send(socket, asker, Buffer.concat([Buffer.alloc(HEADER_BYTES), text]));
@@ -189,6 +189,6 @@ function enlarge(socket: Socket): void {
     socket.setRecvBufferSize(BUFFER_BYTES);
     socket.setSendBufferSize(BUFFER_BYTES);
   } catch {
-    // The system's own size will have to do.
+    // Keep the system's default size.
   }
 }

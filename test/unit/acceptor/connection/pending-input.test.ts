@@ -9,7 +9,7 @@ const ROOM = 8;
 let readBuffer: Uint8Array;
 let connection: Connection;
 let framed: string[];
-/** Takes the pieces; returns how much of one it can take now. */
+/** Returns how many bytes of a chunk the fake framer consumes. */
 let take: (text: string) => number;
 let kept: PendingInput;
 
@@ -35,7 +35,7 @@ function receive(text: string): void {
   kept.keep(connection, 0, text.length);
 }
 
-it('goes on in order, through a buffer that holds a part of it, and not before the caller has returned', async () => {
+it('resumes asynchronously and in order, one read buffer at a time', async () => {
   connection.hold();
   for (const text of ['abcdef', 'ghij', 'klmnopqr', 's']) receive(text);
   connection.release();
@@ -46,7 +46,7 @@ it('goes on in order, through a buffer that holds a part of it, and not before t
   expect(connection.input).toBeUndefined();
 });
 
-it('keeps what can not be taken in front of what comes behind it', async () => {
+it('keeps unconsumed bytes ahead of later input', async () => {
   receive('abcdefgh');
   receive('ijkl');
   take = () => {
@@ -59,7 +59,7 @@ it('keeps what can not be taken in front of what comes behind it', async () => {
   expect(connection.input?.toString()).toBe('defghijkl');
 });
 
-it('takes nothing of a client that has gone', async () => {
+it('frames nothing for a closed connection', async () => {
   receive('abc');
   connection.closed = true;
   kept.goOn(connection);

@@ -1,4 +1,4 @@
-/** The pool that replies are written from: nothing that a socket still needs is touched, and memory is used again. */
+/** The write pool reuses memory without overwriting bytes that a socket still needs. */
 import { setImmediate as untilImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { WritePool } from '../../../../src/acceptor/connection/write-pool.js';
@@ -16,7 +16,7 @@ class CountingSocket extends FakeSocket {
   }
 }
 
-test('what slow sockets have not taken stays as it was written, whatever is written after it', () => {
+test('later writes do not overwrite bytes pending on slow sockets', () => {
   const random = new Random(7);
   const pool = new WritePool();
   const memory = new Uint8Array(new SharedArrayBuffer(2 * MIB));
@@ -41,7 +41,7 @@ test('what slow sockets have not taken stays as it was written, whatever is writ
   }
 });
 
-test('slabs that have been taken are used again, and given up when they have not been needed', async () => {
+test('slabs are reused once sent, and freed when unused', async () => {
   const pool = new WritePool();
   const memory = new Uint8Array(MIB);
   const fill = async () => {
@@ -54,7 +54,7 @@ test('slabs that have been taken are used again, and given up when they have not
     expect(pool.idleBytes).toBe(7 * MIB);
   };
   await fill();
-  // Each round takes all seven that are free, and the current one: no more than that is ever there.
+  // Each round uses the seven free slabs and the current one, so the pool does not grow.
   await fill();
   pool.trim();
   expect(pool.idleBytes).toBe(7 * MIB);
@@ -62,7 +62,7 @@ test('slabs that have been taken are used again, and given up when they have not
   expect(pool.idleBytes).toBe(0);
 });
 
-test('what one burst has taken is kept up to a limit', async () => {
+test('the free list is capped after a burst', async () => {
   const pool = new WritePool();
   const memory = new Uint8Array(MIB);
   const socket = new FakeSocket();
@@ -73,7 +73,7 @@ test('what one burst has taken is kept up to a limit', async () => {
   expect(pool.idleBytes).toBe(32 * MIB);
 });
 
-test('several places go out with one write, in order', () => {
+test('several ranges are sent in one write, in order', () => {
   const pool = new WritePool();
   const socket = new CountingSocket();
   const value = new Uint8Array(new SharedArrayBuffer(1000)).fill(0x78);
@@ -88,7 +88,7 @@ test('several places go out with one write, in order', () => {
   expect(socket.writes).toBe(1);
 });
 
-test('short replies come whole from any memory, whatever its length', () => {
+test('short replies are copied intact from buffers of any length', () => {
   const pool = new WritePool();
   const socket = new FakeSocket();
   for (const length of [8, 13, 21]) {

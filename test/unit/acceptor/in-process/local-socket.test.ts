@@ -12,14 +12,14 @@ function open() {
   return { socket, seen };
 }
 
-describe('LocalSocket', () => {
-  it('hands on what is written at once', () => {
+describe('InProcessSocket', () => {
+  it('delivers a small write synchronously', () => {
     const { socket, seen } = open();
     expect(socket.write(Buffer.from('a'))).toBe(true);
     expect([seen, socket.writableLength, socket.bytesWritten]).toEqual([['a'], 0, 1]);
   });
 
-  it('lets replies wait while the reader has stopped, and tells when they have been taken', async () => {
+  it('queues replies while the reader is paused, and reports their delivery', async () => {
     const { socket, seen } = open();
     socket.stopReading();
     expect(socket.write(Buffer.from('a'), () => seen.push('taken'))).toBe(false);
@@ -30,7 +30,7 @@ describe('LocalSocket', () => {
     expect([seen, socket.writableLength]).toEqual([['a', 'b', 'drain', 'taken'], 0]);
   });
 
-  it('hands on much a little at a time', async () => {
+  it('delivers a large write in chunks', async () => {
     const { socket, seen } = open();
     const bytes = Buffer.alloc(1_000_000, 'abcdefg');
     expect(socket.write(bytes, () => seen.push('taken'))).toBe(false);
@@ -42,7 +42,7 @@ describe('LocalSocket', () => {
     expect(pieces.join('')).toBe(`${bytes}last`);
   });
 
-  it('hands on many short pieces a little at a time, too', async () => {
+  it('spreads many small writes over turns', async () => {
     const { socket, seen } = open();
     for (let i = 0; i < 1000; i++) socket.write(Buffer.from(String(i % 10).repeat(1000)));
     expect(seen.length).toBeLessThan(100);
@@ -50,11 +50,11 @@ describe('LocalSocket', () => {
     expect(seen.slice(0, -1).join('')).toBe(
       Array.from({ length: 1000 }, (_, i) => String(i % 10).repeat(1000)).join(''),
     );
-    // Who has waited may be given something at once again.
+    // After draining, writes are synchronous again.
     expect(socket.write(Buffer.from('a'))).toBe(true);
   });
 
-  it('closes once, not from within the call, and lets go of what waited', async () => {
+  it('closes once, asynchronously, and releases queued writes', async () => {
     const { socket, seen } = open();
     socket.stopReading();
     socket.write(Buffer.from('a'), () => seen.push('taken'));

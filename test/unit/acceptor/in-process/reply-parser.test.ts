@@ -10,7 +10,7 @@ function read(pieces: readonly Buffer[], wantsBytes = false): { replies: Reply[]
     push: (message) => pushed.push(message),
   });
   for (const piece of pieces) {
-    // What was handed in may change afterwards.
+    // The parser must not retain its input.
     const copy = Buffer.from(piece);
     parser.feed(copy);
     copy.fill(0x21);
@@ -59,19 +59,19 @@ describe('ReplyParser', () => {
     expect(read(Array.from(all, (_, i) => all.subarray(i, i + 1))).replies).toEqual(expected);
   });
 
-  it('gives strings as bytes to who wants them', () => {
+  it('returns strings as bytes on request', () => {
     const bytes = Buffer.from([0xff, 0x0d, 0x0a, 0x00]);
     const reply = Buffer.concat([Buffer.from('$4\r\n'), bytes, Buffer.from('\r\n')]);
     expect(read([reply], true).replies).toEqual([bytes]);
     expect(read([reply.subarray(0, 5), reply.subarray(5)], true).replies).toEqual([bytes]);
   });
 
-  it('keeps messages and replies apart, and passes over attributes', () => {
+  it('separates pushes from replies, and skips attributes', () => {
     const text = '|1\r\n+ttl\r\n:3\r\n>2\r\n+message\r\n+x\r\n+OK\r\n';
     expect(read([Buffer.from(text)])).toEqual({ replies: ['OK'], pushed: [['message', 'x']] });
   });
 
-  it('tells the code of an error', () => {
+  it('extracts the error code', () => {
     const [error] = read([Buffer.from('-WRONGTYPE Operation against\r\n')]).replies;
     expect(error).toMatchObject({ code: 'WRONGTYPE', message: 'WRONGTYPE Operation against' });
   });

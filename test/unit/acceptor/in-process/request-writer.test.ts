@@ -21,7 +21,7 @@ describe('RequestWriter', () => {
     expect(written(words)).toEqual(plain(words));
   });
 
-  it('writes words of every length around the ends of its pieces', () => {
+  it('writes words of many lengths across chunk boundaries', () => {
     const requests: Word[][] = [];
     for (let length = 0; length < 20_000; length += 61) {
       requests.push(['A', 'x'.repeat(length), Buffer.alloc(length, 'y'), '\u00e9'.repeat(length >> 1)]);

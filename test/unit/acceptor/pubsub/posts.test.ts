@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../../../src/acceptor/connection/connection.js';
 import { Posts } from '../../../../src/acceptor/pubsub/posts.js';
 
-/** A subscriber that counts how often it is given what waits for it. */
+/** A subscriber that counts its flushes. */
 function subscriber(): { readonly connection: Connection; flushes: number } {
   const counted = { flushes: 0, connection: {} as Connection };
   counted.connection = {
@@ -15,8 +15,8 @@ function subscriber(): { readonly connection: Connection; flushes: number } {
   return counted;
 }
 
-describe('messages that are posted', () => {
-  it('go out when a turn has brought no more of them', async () => {
+describe('posted messages', () => {
+  it('are flushed after a turn without new ones', async () => {
     const posts = new Posts();
     const one = subscriber();
     posts.resp2.begin(100);
@@ -28,7 +28,7 @@ describe('messages that are posted', () => {
     expect(posts.resp2.used).toBe(0);
   });
 
-  it('go out although more and more come', async () => {
+  it('are flushed even if more keep arriving', async () => {
     const posts = new Posts();
     const one = subscriber();
     posts.note(one.connection);
@@ -39,7 +39,7 @@ describe('messages that are posted', () => {
     expect(one.flushes).toBe(1);
   });
 
-  it('go out at the end of the turn with a reply among them, or when they are many', async () => {
+  it('are flushed at the end of the turn if they include a reply or are large', async () => {
     for (const isMany of [false, true]) {
       const posts = new Posts();
       const one = subscriber();

@@ -31,7 +31,7 @@ function registry() {
 }
 
 describe('the registry of subscriptions', () => {
-  it('tells everybody who listens, and counts them', () => {
+  it('delivers to all subscribers and counts them', () => {
     const { pubsub, say } = registry();
     const [a, b] = [new Listener(), new Listener()];
     expect(pubsub.subscribe(a, 'channel', 'news')).toBe(true);
@@ -88,7 +88,7 @@ describe('an outbox', () => {
     return slab;
   }
 
-  it('makes one piece of texts that lie together, and keeps the order of others', () => {
+  it('merges adjacent ranges and preserves order', () => {
     const [one, other] = [new Slab(), new Slab()];
     const outbox = new Outbox();
     outbox.add(write(one, 'ab'));
@@ -103,7 +103,7 @@ describe('an outbox', () => {
     expect(outbox.size).toBe(0);
   });
 
-  it('gives copies to who may keep them', () => {
+  it('returns copies if the caller keeps the chunks', () => {
     const slab = new Slab();
     const outbox = new Outbox();
     outbox.add(write(slab, 'kept'));
@@ -115,7 +115,7 @@ describe('an outbox', () => {
 });
 
 describe('posts', () => {
-  it('use the place again unless a socket has kept what lies there', async () => {
+  it('reuse slab space unless a socket still needs it', async () => {
     const sent: number[] = [];
     const posts = new Posts();
     const connection = (kept: boolean) => ({ flushPosts: () => kept }) as unknown as Connection;

@@ -1,4 +1,4 @@
-/** Reads that can't be answered at the moment wait outside of the staging areas, and of no others. */
+/** Reads that need a read index are parked outside the staging areas. Other requests proceed. */
 import { beforeEach, expect, it } from 'vitest';
 import type { LogLane } from '../../../../src/acceptor/replicated/log-lane.js';
 import { ParkedReads } from '../../../../src/acceptor/replicated/parked-reads.js';
@@ -11,7 +11,7 @@ import type { TestClient } from '../../../support/test-client.js';
 let stack: Stack;
 let parked: ParkedReads;
 let asked: number[];
-/** One that is content with what is here, and one that is not. */
+/** One client that accepts stale reads, and one that does not. */
 let content: TestClient;
 let strict: TestClient;
 
@@ -51,7 +51,7 @@ beforeEach(async () => {
 
 const REPLIES = '$1\r\n1\r\n$1\r\n2\r\n$1\r\n3\r\n';
 
-it('lets those go on who have said that they may be answered with what is here', async () => {
+it('does not park the reads of READONLY clients', async () => {
   expect(content.takeBytes().toString()).toBe(REPLIES);
   expect(strict.takeBytes()).toHaveLength(0);
   expect(asked).toEqual([1]);
@@ -60,7 +60,7 @@ it('lets those go on who have said that they may be answered with what is here',
   expect(strict.takeBytes().toString()).toBe(REPLIES);
 });
 
-it('does not ask anybody for what is about no data, and keeps the order', async () => {
+it('needs no read index for commands without data, and preserves order', async () => {
   const another = stack.connect();
   another.send(Buffer.concat([request('PING'), request('ECHO', 'x')]));
   strict.send(request('PING'));
@@ -76,13 +76,13 @@ it('does not ask anybody for what is about no data, and keeps the order', async 
   expect(strict.takeBytes().toString()).toBe(`${'-CLUSTERDOWN nobody leads\r\n'.repeat(3)}+PONG\r\n`);
 });
 
-it('answers each with the error when nobody can say what the newest is', async () => {
+it('fails each read when no read index is available', async () => {
   parked.refuse(1, 'CLUSTERDOWN nobody leads');
   await stack.settle();
   expect(strict.takeBytes().toString()).toBe('-CLUSTERDOWN nobody leads\r\n'.repeat(3));
 });
 
-it('counts what was refused as no call, however many shards it was for', async () => {
+it('counts a refused request once, as rejected, however many shards it spans', async () => {
   strict.send(Buffer.concat([request('MGET', 'a', 'b', 'c'), request('EXISTS', 'a', 'b', 'c', 'd')]));
   stack.step();
   const before = stack.stats.ownCalls;
@@ -93,6 +93,6 @@ it('counts what was refused as no call, however many shards it was for', async (
   expect(figures.get('get')).toMatchObject({ calls: 3, rejected: 3, failed: 0 });
   expect(figures.get('mget')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });
   expect(figures.get('exists')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });
-  // What the framer has taken off for parts that were to run.
+  // The framer had already discounted the parts that were going to run.
   expect(stack.stats.ownCalls - before).toBe(3 + 3);
 });

@@ -3,7 +3,7 @@ import { LongChanges, type ShardChanges } from '../../../../src/acceptor/schedul
 
 const NONE: ShardChanges = { divert: () => {}, made: () => Promise.resolve() };
 
-/** A change that ends when it is told to. */
+/** Starts a change and returns a function that finishes it. */
 function change(changes: LongChanges, log: string[], name: string): () => Promise<void> {
   let end = () => {};
   const made = changes.make(async () => {
@@ -19,7 +19,7 @@ function change(changes: LongChanges, log: string[], name: string): () => Promis
   };
 }
 
-it('finds a moment at which no change is half made, before those that come later', async () => {
+it('runs a barrier after running changes and before later ones', async () => {
   const changes = new LongChanges(NONE);
   const log: string[] = [];
   const endA = change(changes, log, 'a');
@@ -30,7 +30,7 @@ it('finds a moment at which no change is half made, before those that come later
   expect(log).toEqual(['a begins', 'b begins', 'a ends']);
   await endB();
   await moment;
-  // It has waited for the moment only.
+  // Change c waited only for the barrier.
   for (let i = 0; i < 5; i++) await Promise.resolve();
   await endC();
   expect(log).toEqual(['a begins', 'b begins', 'a ends', 'b ends', 'moment', 'c begins', 'c ends']);
@@ -38,7 +38,7 @@ it('finds a moment at which no change is half made, before those that come later
   expect(log.at(-1)).toBe('at once');
 });
 
-it('passes errors on, and goes on', async () => {
+it('propagates errors and stays usable', async () => {
   const changes = new LongChanges(NONE);
   await expect(changes.make(() => Promise.reject(new Error('a change')))).rejects.toThrow('a change');
   const failing = changes.between(() => {
@@ -48,7 +48,7 @@ it('passes errors on, and goes on', async () => {
   expect(await changes.make(async () => 1)).toBe(1);
 });
 
-it('has changes come to it as long as a moment is waited for, and waits for those that shards have', async () => {
+it('diverts changes while a barrier is pending, and waits for those in the shards', async () => {
   const log: string[] = [];
   let finish = () => {};
   const changes = new LongChanges({

@@ -13,7 +13,7 @@ function* work(steps: number, note: (step: number) => void = () => {}): Steps<st
   return 'done';
 }
 
-it('short work is done at once, long work in turns', async () => {
+it('short work runs synchronously, long work in slices', async () => {
   const slices = new Slices();
   expect(slices.run(work(0))).toBe('done');
   const waiting: { waited?: number } = {};
@@ -30,17 +30,17 @@ it('short work is done at once, long work in turns', async () => {
   expect(atOnce(work(3))).toBe('done');
 });
 
-it('of much that comes at once only a little is done at once, and all of it in the end', async () => {
+it('only a few tasks of a burst start synchronously, and all finish', async () => {
   const slices = new Slices();
   let begun = 0;
   const all = Array.from({ length: 50 }, () => slices.run(work(1, () => begun++)));
   expect(begun).toBeLessThan(5);
   expect(await Promise.all(all)).toEqual(all.map(() => 'done'));
-  // Nobody is turned away for what others have taken.
+  // The budget for new tasks has been reset.
   expect(slices.run(work(0))).toBe('done');
 });
 
-it('long pieces go on in turn, and short work that comes meanwhile is done at once', async () => {
+it('long tasks alternate, and new short ones still run synchronously', async () => {
   const slices = new Slices();
   const order: string[] = [];
   const each = (name: string) => slices.run(work(8, () => order.push(name)));
@@ -51,7 +51,7 @@ it('long pieces go on in turn, and short work that comes meanwhile is done at on
   expect(order.slice(-8).join('')).toMatch(/ab|ba/);
 });
 
-it('what goes wrong in a later turn is told', async () => {
+it('an error in a later slice rejects the promise', async () => {
   const failing = function* (): Steps<void> {
     yield* work(5);
     throw new Error('no');
@@ -59,7 +59,7 @@ it('what goes wrong in a later turn is told', async () => {
   await expect(new Slices().run(failing())).rejects.toThrow('no');
 });
 
-it('changes come one after the other, whether they take long or fail', async () => {
+it('SerialQueue runs changes in order, even if they are slow or fail', async () => {
   const changes = new SerialQueue();
   const order: number[] = [];
   expect(changes.run(() => order.push(0))).toBe(1);

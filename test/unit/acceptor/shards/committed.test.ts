@@ -1,4 +1,4 @@
-/** What the log has brought is run by the shard's thread or by the acceptor, whoever comes first, and in one order. */
+/** Committed batches are applied in order by the shard's thread or the acceptor, whichever comes first. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogLane } from '../../../../src/acceptor/replicated/log-lane.js';
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
@@ -34,7 +34,7 @@ beforeEach(() => {
   index = 0;
 });
 
-/** An entry of the log with one command; its reply as text. */
+/** Commits an entry with one command, and returns its reply as text. */
 async function commit(command: string, ...args: Uint8Array[]): Promise<string> {
   const reply = await stack.internal.callThroughLog(0, commandId(command), args, 0, (batch) => {
     commits.mark({ index: ++index, timeMs: stack.clock.now(), aheadMs: 0 });
@@ -44,15 +44,15 @@ async function commit(command: string, ...args: Uint8Array[]): Promise<string> {
   return reply.payload.toString();
 }
 
-/** 1 if it had something to run. */
+/** Returns 1 if the acceptor applied anything. */
 function runByAcceptor(): number {
   const { isDone } = commits;
   stack.dispatcher.turn();
   return !isDone && commits.isDone ? 1 : 0;
 }
 
-describe('what the log has brought to a shard', () => {
-  it('is run by the acceptor while the shard sleeps, which goes on sleeping', async () => {
+describe('a committed batch', () => {
+  it('is applied by the acceptor without waking the shard', async () => {
     stack.stepShard(0);
     const reply = commit('append', KEY, Buffer.from('abc'));
     expect(commits.isDone).toBe(false);
@@ -63,14 +63,14 @@ describe('what the log has brought to a shard', () => {
     expect(await stack.ask('GET', KEY)).toBe('$3\r\nabc\r\n');
   });
 
-  it('is run once and in order, whoever takes it', async () => {
+  it('is applied once and in order, by either thread', async () => {
     const random = new Random(7);
     const replies: Promise<string>[] = [];
     let length = 0;
     let byAcceptor = 0;
     const lengths: number[] = [];
     for (let i = 0; i < 3000; i++) {
-      // The ring comes round several times.
+      // The ring wraps around several times.
       const value = Buffer.alloc(1 + random.below(4000), 97 + (i % 26));
       length = i % 100 === 0 ? value.length : length + value.length;
       lengths.push(length);
@@ -78,7 +78,7 @@ describe('what the log has brought to a shard', () => {
       else replies.push(commit('append', KEY, value));
       const who = random.below(3);
       if (who === 0) byAcceptor += runByAcceptor();
-      // The shard's thread keeps what it has until it finds nothing to do.
+      // The shard's thread keeps ownership until it runs out of work.
       if (who === 1) while (stack.stepShard(0));
     }
     expect(byAcceptor).toBeGreaterThan(200);
@@ -86,7 +86,7 @@ describe('what the log has brought to a shard', () => {
     expect(await Promise.all(replies)).toEqual(lengths.map((each) => `:${each}\r\n`));
   });
 
-  it('is left to the shard if it has to fetch something', async () => {
+  it('is left to the shard if it must be fetched', async () => {
     stack.stepShard(0);
     void commit('set', KEY, Buffer.alloc(2 * 1024 * 1024));
     stack.dispatcher.turn();
@@ -94,7 +94,7 @@ describe('what the log has brought to a shard', () => {
     expect(shardBell.hasSleeper).toBe(false);
   });
 
-  it('ends the server when the engine fails in it, and nobody uses the shard any more', () => {
+  it('reports an engine failure as fatal, and leaves the shard locked', () => {
     stack.stepShard(0);
     const onFailure = vi.fn();
     stack.dispatcher.onDirectFailure = onFailure;

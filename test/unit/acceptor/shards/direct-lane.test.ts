@@ -93,7 +93,7 @@ function run(port: FakePort, order = 0): DirectFailure[] {
 }
 
 describe('the direct lane', () => {
-  it('goes on behind a batch in which the engine has failed between changes', () => {
+  it('continues with the next batch if the engine fails outside a change', () => {
     const port = new FakePort(2, false);
     const failures = run(port);
     expect(failures).toMatchObject([{ changing: false, lost: [{ connection: 7, exchange: 2 }] }]);
@@ -105,7 +105,7 @@ describe('the direct lane', () => {
     expect(port.single).toBe(0);
   });
 
-  it('gives up all that is left when the engine has failed within a change', () => {
+  it('drops all remaining batches if the engine fails during a change', () => {
     const port = new FakePort(3, true);
     const failures = run(port);
     expect(failures).toHaveLength(1);

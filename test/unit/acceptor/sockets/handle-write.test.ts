@@ -6,7 +6,7 @@ import {
   type WriteRequest,
 } from '../../../../src/acceptor/sockets/handle-write.js';
 
-/** As Node's, up to version 22. */
+/** Mimics Node's class up to version 22. */
 class WriteWrap implements WriteRequest {
   oncomplete = null;
   buffer = null;
@@ -16,7 +16,7 @@ class WriteWrap implements WriteRequest {
   }
 }
 
-it('a write may be under way although the system has taken everything', () => {
+it('a write may be pending although the write queue is empty', () => {
   let goesOn = false;
   const requests: WriteRequest[] = [];
   class TCP implements Handle {

@@ -1,4 +1,4 @@
-/** Writes past Node's streams: over real sockets, since it is what Node does that they rely on. */
+/** Writes that bypass Node's streams. Uses real sockets, because the code relies on Node's internals. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
@@ -12,7 +12,7 @@ afterEach(() => {
   for (const end of ends.splice(0)) end.destroy();
 });
 
-/** What the server has accepted, and the client's end of it, which reads nothing yet. */
+/** A connected socket pair. The client is not reading yet. */
 async function pair(): Promise<{ socket: PlainSocket; accepted: Socket; client: Socket }> {
   const server = createServer({ noDelay: true });
   server.listen(0, '127.0.0.1');
@@ -25,7 +25,7 @@ async function pair(): Promise<{ socket: PlainSocket; accepted: Socket; client: 
   return { socket: new PlainSocket(accepted), accepted, client };
 }
 
-it('short writes are over at once, and past the stream', async () => {
+it('short writes complete synchronously and bypass the stream', async () => {
   const { socket, accepted, client } = await pair();
   let viaStream = 0;
   const write = accepted.write.bind(accepted);
@@ -35,7 +35,7 @@ it('short writes are over at once, and past the stream', async () => {
   }) as Socket['write'];
   for (let i = 0; i < 100; i++) expect(socket.write(Buffer.from([i]))).toBe(true);
   expect(socket.writableLength).toBe(0);
-  // The first write of the process shows what the others need.
+  // The process's first write uses the stream, to detect the API.
   expect(viaStream).toBeLessThan(2);
   let received = Buffer.alloc(0);
   client.on('data', (piece) => {
@@ -46,7 +46,7 @@ it('short writes are over at once, and past the stream', async () => {
   expect(socket.bytesWritten).toBe(100);
 });
 
-it('what a slow client has not taken stays in order, counts, and is announced when it has gone', async () => {
+it('output for a slow client stays in order, is counted, and is followed by drain', async () => {
   const random = new Random(5);
   const { socket, client } = await pair();
   let drained = 0;
@@ -82,7 +82,7 @@ it('what a slow client has not taken stays in order, counts, and is announced wh
   expect(socket.write(Buffer.from('x'))).toBe(true);
 });
 
-it('ends after what was written, and survives clients that are gone', async () => {
+it('flushes before ending, and survives a connection reset', async () => {
   const { socket, accepted, client } = await pair();
   const text = Buffer.alloc(3_000_000, 'a');
   socket.write(text);
@@ -104,7 +104,7 @@ it('ends after what was written, and survives clients that are gone', async () =
   expect(other.socket.write(Buffer.from('x'))).toBe(false);
 });
 
-/** Reads all that comes, in a thread of its own: while this one is still in its call. */
+/** Reads in another thread, so that the socket can drain during a write call. */
 const READER = `
   const { workerData, parentPort } = require('node:worker_threads');
   let length = 0;
@@ -113,7 +113,7 @@ const READER = `
     .on('end', () => parentPort.postMessage(length));
 `;
 
-it('a write that the system takes with its second try is not over before Node says so', async () => {
+it('a write that the kernel accepts on the second attempt stays pending until its callback', async () => {
   const server = createServer();
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -10,7 +10,7 @@ function started() {
 }
 
 describe('failed handshakes', () => {
-  it('are counted, but of each reason only one line in ten seconds is logged', () => {
+  it('are all counted, but logged once per reason in ten seconds', () => {
     const { failures, lines, clock } = started();
     for (let i = 0; i < 5; i++) failures.note('plain', '10.0.0.1', 'wrong version number');
     failures.note('timeout', undefined);
@@ -25,7 +25,7 @@ describe('failed handshakes', () => {
     expect(lines[2]).toMatch(/more like this.?=4/);
   });
 
-  it('are not worth a line when somebody only looked whether the port is open', () => {
+  it('are not logged for a client that only connects and leaves', () => {
     const { failures, lines } = started();
     failures.note('gone', '10.0.0.1');
     expect(failures.count('gone')).toBe(1);
@@ -42,6 +42,6 @@ it.each([
   ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', 'tlsv1 alert unknown ca', 'refused'],
   ['ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED', 'sslv3 alert certificate expired', 'refused'],
   ['ERR_SSL_DIGEST_CHECK_FAILED', 'digest check failed', 'other'],
-])('takes %s for %s: %s', (code, message, reason) => {
+])('classifies %s (%s) as %s', (code, message, reason) => {
   expect(reasonOf(Object.assign(new Error(message), { code }))).toBe(reason);
 });

@@ -12,6 +12,6 @@ it.each([
   expect(protocolsOf(text)).toEqual({ minVersion, maxVersion, secureOptions });
 });
 
-it('refuses what is no version', () => {
+it('rejects an unknown version', () => {
   expect(() => protocolsOf('TLSv1.2 SSLv3')).toThrow("tls-protocols: 'sslv3' is none of");
 });

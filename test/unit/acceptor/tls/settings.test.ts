@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(files.folder, { recursive: true }));
 
-/** Names of files in place of paths. */
+/** Reads the settings, resolving file names in the test's folder. */
 function read(given: ConfigOptions = {}) {
   const options = { tlsCertFile: 'own.crt', tlsKeyFile: 'own.key', tlsCaCertFile: 'ca.crt', ...given };
   const withPaths = Object.entries(options).map(([name, value]) => [
@@ -51,22 +51,22 @@ describe('settings', () => {
     expect(expires).toBeGreaterThan(Date.now());
   });
 
-  it('ask nobody for a certificate if clients need none', () => {
+  it('request no client certificate if none is needed', () => {
     const { options } = read({ tlsAuthClients: 'no', tlsCaCertFile: '' });
     expect(options.requestCert).toBe(false);
     expect(options.ca).toBeUndefined();
   });
 
-  it('take authorities from a folder', () => {
+  it('load CA certificates from a folder', () => {
     expect(read({ tlsCaCertFile: '', tlsCaCertDir: 'many' }).options.ca).toHaveLength(1);
   });
 
-  it('open a locked key with its password', () => {
+  it('decrypt a key with its password', () => {
     expect(read({ tlsKeyFile: 'locked.key', tlsKeyFilePass: '1234' }).options.passphrase).toBe('1234');
   });
 });
 
-describe('what can not be served with is said in one line:', () => {
+describe('an invalid configuration gives a one-line error:', () => {
   const cases: readonly [string, ConfigOptions, RegExp][] = [
     ['no certificate', { tlsCertFile: '' }, /^no tls-cert-file configured$/],
     ['no key', { tlsKeyFile: '' }, /^no tls-key-file configured$/],

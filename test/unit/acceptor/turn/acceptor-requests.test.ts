@@ -1,4 +1,4 @@
-/** The acceptor's own commands take their turn among requests that shards answer. */
+/** Acceptor requests stay in order with the requests that shards answer. */
 import { beforeEach, expect, it } from 'vitest';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
@@ -16,14 +16,14 @@ beforeEach(async () => {
   expect(client.takeBytes().toString()).toBe('+OK\r\n');
 });
 
-it('are answered behind what was asked for before, and before what comes after', async () => {
+it('an acceptor request is answered in pipeline order', async () => {
   client.send(Buffer.concat([request('SET', 'a', '1'), OWN, request('GET', 'a')]));
   expect(client.takeBytes()).toHaveLength(0);
   await stack.settle();
   expect(client.takeBytes().toString()).toBe('+OK\r\n$2\r\nme\r\n$1\r\n1\r\n');
 });
 
-it('wait when their turn comes while nothing is taken from anybody', async () => {
+it('a queued acceptor request waits while all connections are held', async () => {
   client.send(Buffer.concat([request('SET', 'a', '1'), OWN]));
   stack.acceptor.holdAll(true);
   while (client.connection.exchanges.length !== 0) stack.step();

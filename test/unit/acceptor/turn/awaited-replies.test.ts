@@ -12,7 +12,7 @@ let awaited: AwaitedReplies;
 let bell: Doorbell;
 
 beforeEach(() => {
-  // Of this test alone: another one's may still be told.
+  // A new array per test, because an earlier test's callback may still fire.
   const events: string[] = [];
   told = events;
   hasNews = false;
@@ -26,14 +26,14 @@ beforeEach(() => {
   bell = new Doorbell(words, DOORBELL);
 });
 
-it('has nobody ring as long as nothing is awaited', () => {
+it('does not arm the doorbell while nothing is expected', () => {
   awaited.arm();
   expect(bell.ring()).toBe(false);
   awaited.listen('key notes');
   expect(bell.ring()).toBe(true);
 });
 
-it('is woken once by what has come, and again when it has looked', async () => {
+it('wakes once each time it is armed', async () => {
   awaited.count = 2;
   for (const times of [1, 2]) {
     awaited.arm();
@@ -45,7 +45,7 @@ it('is woken once by what has come, and again when it has looked', async () => {
   expect(told).toEqual(['rung', 'rung']);
 });
 
-it('does not sleep over what is there already', () => {
+it('does not sleep if work is already waiting', () => {
   awaited.count = 1;
   hasNews = true;
   awaited.arm();

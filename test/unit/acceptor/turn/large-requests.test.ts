@@ -1,4 +1,4 @@
-/** Requests that no staging area has room for keep their place among those that do. */
+/** Requests too large to stage stay in order with staged ones. */
 import { expect, it } from 'vitest';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';

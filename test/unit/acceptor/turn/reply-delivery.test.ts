@@ -1,4 +1,4 @@
-/** Each record finds whoever is owed it. */
+/** Each reply record reaches its connection. */
 import { beforeEach, expect, it } from 'vitest';
 import { Connection } from '../../../../src/acceptor/connection/connection.js';
 import { Exchange } from '../../../../src/acceptor/connection/exchange.js';
@@ -72,7 +72,7 @@ beforeEach(() => {
   };
 });
 
-it('sends what nobody has to wait for, and notes how far that exchange is', () => {
+it('sends replies of an unopened exchange immediately, and tracks its progress', () => {
   deliver(1, '+a\r\n', { count: 2, last: false });
   expect([client.delivered, client.deliveredPart]).toEqual([-1, 2]);
   deliver(1, '+b\r\n');
@@ -80,7 +80,7 @@ it('sends what nobody has to wait for, and notes how far that exchange is', () =
   expect(socket.take().toString()).toBe('+a\r\n+b\r\n');
 });
 
-it('keeps what comes before an earlier exchange has ended', () => {
+it('buffers replies until earlier exchanges have ended', () => {
   client.open(new Exchange(1, 1, 1, 0, false));
   client.open(new Exchange(2, 1, 1, 0, false));
   deliver(2, '+second\r\n');
@@ -90,12 +90,12 @@ it('keeps what comes before an earlier exchange has ended', () => {
   expect(client.exchanges).toHaveLength(0);
 });
 
-it("hands on what the acceptor's own requests have brought", () => {
+it('forwards replies to internal requests', () => {
   deliver(7, '+OK\r\n', { connection: INTERNAL });
   expect(internal).toMatchObject([{ exchange: 7, count: 1, last: true, isPart: false }]);
 });
 
-it('lets go of values for a client that has gone', () => {
+it('releases values meant for a closed connection', () => {
   deliver(1, '', { connection: CLIENT + 1, blob: 8 });
   expect(unread).toEqual([8]);
   expect(socket.take()).toHaveLength(0);

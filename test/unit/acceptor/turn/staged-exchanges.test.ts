@@ -1,4 +1,4 @@
-/** An exchange is opened only for those who will wait for their replies. */
+/** An exchange is opened only if its replies need tracking. */
 import { beforeEach, expect, it } from 'vitest';
 import { Connection } from '../../../../src/acceptor/connection/connection.js';
 import { WritePool } from '../../../../src/acceptor/connection/write-pool.js';
@@ -12,7 +12,7 @@ const SHARDS = 40;
 let staged: StagedExchanges;
 let awaited: { count: number };
 let exchanges: number;
-/** Shards that the requests to be staged are for. */
+/** The shards that the next staged exchange touches. */
 let touched: readonly number[];
 
 beforeEach(() => {
@@ -34,7 +34,7 @@ function maskOf(shards: readonly number[]): number {
   return shards.reduce((mask, shard) => mask | (1 << (shard & 31)), 0);
 }
 
-/** Somebody who asks for something of some shards; of another one in each exchange. */
+/** Creates a connection and stages one exchange per list of shards. */
 function connectionThatAsks(id: number, ...asked: (readonly number[])[]): Connection {
   const connection = new Connection(id, new FakeSocket().asSocket, new WritePool());
   for (const shards of asked) {
@@ -46,7 +46,7 @@ function connectionThatAsks(id: number, ...asked: (readonly number[])[]): Connec
 
 const openOf = ({ exchanges: open }: Connection) => open.map(({ id }) => id);
 
-it('opens none that a borrowed shard will have answered', () => {
+it('does not open exchanges that a borrowed shard answers immediately', () => {
   const direct = [connectionThatAsks(1, [2]), connectionThatAsks(2, [33])];
   const byRing = [connectionThatAsks(3, [1]), connectionThatAsks(4, [34])];
   staged.open(maskOf([2]), maskOf([33]));
@@ -55,7 +55,7 @@ it('opens none that a borrowed shard will have answered', () => {
   expect(awaited.count).toBe(2);
 });
 
-it('opens those whose replies may come in another order, or in pieces', () => {
+it('opens exchanges whose replies may arrive out of order or in parts', () => {
   const ofTwo = connectionThatAsks(1, [2], [3]);
   const inPieces = connectionThatAsks(2, [2, 3]);
   staged.open(maskOf([2, 3]), 0);
@@ -63,7 +63,7 @@ it('opens those whose replies may come in another order, or in pieces', () => {
   expect(openOf(inPieces)).toEqual([3]);
 });
 
-it('opens late what a borrowed shard has put off, with what has been answered of it', () => {
+it('opens a suspended exchange late, keeping its reply count', () => {
   const [finished, putOff, other] = [
     connectionThatAsks(1, [33]),
     connectionThatAsks(2, [33]),
@@ -78,7 +78,7 @@ it('opens late what a borrowed shard has put off, with what has been answered of
   expect(putOff.deliveredPart).toBe(0);
 });
 
-it('opens what was lost, and nothing twice', () => {
+it('opens lost exchanges, each only once', () => {
   const [lost, other] = [connectionThatAsks(1, [2]), connectionThatAsks(2, [2])];
   staged.open(maskOf([2]), 0);
   for (let i = 0; i < 2; i++) staged.openLost([{ connection: 1, exchange: 1 }]);
@@ -86,7 +86,7 @@ it('opens what was lost, and nothing twice', () => {
   expect(awaited.count).toBe(1);
 });
 
-it('knows nothing of the last turn', () => {
+it('keeps no state from the previous turn', () => {
   const before = connectionThatAsks(1, [2]);
   staged.open(maskOf([2]), 0);
   staged.clear();

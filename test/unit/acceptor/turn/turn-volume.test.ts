@@ -1,10 +1,10 @@
-/** When a turn is long: by what the replies to its requests are likely to be. */
+/** A turn's size is estimated from recent reply sizes. */
 import { expect, test } from 'vitest';
 import { TurnVolume } from '../../../../src/acceptor/turn/turn-volume.js';
 
 const KIB = 1024;
 
-test('a turn is long when replies are due that have been long of late', () => {
+test('a turn is long if replies are due and recent ones were large', () => {
   const volume = new TurnVolume();
   volume.noteDue(16);
   expect(volume.isLong).toBe(false);
