@@ -1,7 +1,7 @@
 /** The machine's clocks: a monotonic clock that reads the same in all threads, and the wall clock. */
 import { performance } from 'node:perf_hooks';
 
-const LOOKS = 5;
+const SAMPLES = 5;
 
 /**
  * Offset from this thread's `performance.now()` to the process-wide clock. Sampled several times because the thread may
@@ -9,7 +9,7 @@ const LOOKS = 5;
  */
 function findOrigin(): number {
   let origin = Number.NEGATIVE_INFINITY;
-  for (let i = 0; i < LOOKS; i++) {
+  for (let i = 0; i < SAMPLES; i++) {
     origin = Math.max(origin, Number(process.hrtime.bigint() / 1000n) / 1000 - performance.now());
   }
   return origin;

@@ -14,7 +14,7 @@ const PROPOSALS_HEAD = 0;
 const PROPOSALS_TAIL = 64;
 const SLEEPING = 128;
 const LEASE_UNTIL = 192;
-const ROOM_WANTED = 320;
+const SPACE_WANTED = 320;
 const FRESH_UNTIL = 384;
 const BEHIND = 448;
 const DATA = 4096;
@@ -56,7 +56,7 @@ export class LaneMemory {
       data: DATA,
       capacity: CAPACITY,
     };
-    this.roomWanted = new Flag(this.words, ROOM_WANTED);
+    this.roomWanted = new Flag(this.words, SPACE_WANTED);
     this.behind = new Flag(this.words, BEHIND);
     this.#leaseUntil = new Flag(this.words, LEASE_UNTIL);
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
@@ -74,12 +74,12 @@ export class LaneMemory {
 
   /** Acceptor: whether the shards and their commit rings are known to hold every committed write right now. */
   hasLease(): boolean {
-    return isAhead(this.#leaseUntil) && this.behind.get() === 0;
+    return isInFuture(this.#leaseUntil) && this.behind.get() === 0;
   }
 
   /** Acceptor: whether the data is within the staleness limit right now. */
   isFresh(): boolean {
-    return isAhead(this.#freshUntil);
+    return isInFuture(this.#freshUntil);
   }
 }
 
@@ -91,7 +91,7 @@ function setUntil(flag: Flag, now: number, ms: number): void {
   flag.set(ms <= 0 ? NEVER : (now + Math.floor(ms)) % WRAP);
 }
 
-function isAhead(flag: Flag): boolean {
+function isInFuture(flag: Flag): boolean {
   const until = flag.get();
   if (until === NEVER) return false;
   const left = (until - (monotonicMs() % WRAP) + WRAP) % WRAP;

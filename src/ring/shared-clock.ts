@@ -16,13 +16,13 @@ export class SharedClock {
   readonly #words: Float64Array;
 
   constructor(memories: readonly WebAssembly.Memory[]) {
-    this.#copies = memories.map(copyIn);
+    this.#copies = memories.map(clockWordsOf);
     this.#words = this.#copies[0] as Float64Array;
   }
 
   /** Replaces a memory. The new one must already contain the clock's words. */
   replace(number: number, memory: WebAssembly.Memory): void {
-    this.#copies[number] = copyIn(memory);
+    this.#copies[number] = clockWordsOf(memory);
   }
 
   /** Milliseconds since 1970, by which keys expire. */
@@ -53,6 +53,6 @@ export class SharedClock {
   }
 }
 
-function copyIn({ buffer }: WebAssembly.Memory): Float64Array {
+function clockWordsOf({ buffer }: WebAssembly.Memory): Float64Array {
   return new Float64Array(buffer, CONTROL + CLOCK_OFFSET, MOVED + 1);
 }

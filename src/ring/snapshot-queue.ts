@@ -19,14 +19,14 @@ import { DOORBELL } from './shard-rings.js';
 class SnapshotQueue {
   readonly number: Flag;
   readonly first: Flag;
-  readonly pieces: Flag;
+  readonly chunks: Flag;
   readonly ended: Flag;
   readonly read: Flag;
 
   constructor(words: Int32Array) {
     this.number = new Flag(words, CONTROL + SNAPSHOT_NUMBER);
     this.first = new Flag(words, CONTROL + SNAPSHOT_FIRST);
-    this.pieces = new Flag(words, CONTROL + SNAPSHOT_PIECES);
+    this.chunks = new Flag(words, CONTROL + SNAPSHOT_PIECES);
     this.ended = new Flag(words, CONTROL + SNAPSHOT_ENDED);
     this.read = new Flag(words, CONTROL + SNAPSHOT_READ);
   }
@@ -34,13 +34,13 @@ class SnapshotQueue {
 
 /** The shard's end. */
 export class SnapshotSender {
-  readonly #lane: SnapshotQueue;
+  readonly #queue: SnapshotQueue;
   /** Number of the snapshot being sent, or 0. A restarted shard thread continues the same snapshot. */
   #number: number;
 
   constructor(words: Int32Array) {
-    this.#lane = new SnapshotQueue(words);
-    this.#number = this.#lane.ended.get() === 0 ? this.#lane.number.get() : 0;
+    this.#queue = new SnapshotQueue(words);
+    this.#number = this.#queue.ended.get() === 0 ? this.#queue.number.get() : 0;
   }
 
   /** Whether the reader expects more chunks. */
@@ -53,36 +53,36 @@ export class SnapshotSender {
   }
 
   begin(number: number): void {
-    this.#lane.first.set(0);
-    this.#lane.pieces.set(0);
-    this.#lane.read.set(0);
-    this.#lane.ended.set(0);
-    this.#lane.number.set(number);
+    this.#queue.first.set(0);
+    this.#queue.chunks.set(0);
+    this.#queue.read.set(0);
+    this.#queue.ended.set(0);
+    this.#queue.number.set(number);
     this.#number = number;
   }
 
   /** Publishes chunks. `count` is the total so far, `first` the address of the snapshot's first chunk. */
   send(count: number, first: number): void {
-    const before = this.#lane.pieces.get();
+    const before = this.#queue.chunks.get();
     if (count === before) return;
-    if (before === 0) this.#lane.first.set(first | 0);
-    this.#lane.pieces.set(count);
+    if (before === 0) this.#queue.first.set(first | 0);
+    this.#queue.chunks.set(count);
   }
 
   /** Marks the end of the chunks. `how` is a SNAPSHOT_... status. */
   end(how: number): void {
-    this.#lane.ended.set(how);
+    this.#queue.ended.set(how);
     this.#number = 0;
   }
 
   /** Number of the most recently started snapshot, even if it has ended. */
   get last(): number {
-    return this.#lane.number.get();
+    return this.#queue.number.get();
   }
 
   /** Number of chunks that have been read and can be freed. */
   get read(): number {
-    return this.#lane.read.get();
+    return this.#queue.read.get();
   }
 }
 
@@ -91,57 +91,59 @@ export class SnapshotSender {
  * memory's new contents for chunks.
  */
 export function loseSnapshot(words: Int32Array, number: number): void {
-  const lane = new SnapshotQueue(words);
-  lane.ended.set(SNAPSHOT_LOST);
-  lane.number.set(number);
+  const queue = new SnapshotQueue(words);
+  queue.ended.set(SNAPSHOT_LOST);
+  queue.number.set(number);
 }
 
 /** The address range of a chunk's records in the shard's memory. */
-export interface PieceOfSnapshot {
+export interface SnapshotChunk {
   readonly from: number;
   readonly end: number;
 }
 
 /** The reader's end. */
 export class SnapshotReceiver {
-  readonly #lane: SnapshotQueue;
+  readonly #queue: SnapshotQueue;
   readonly #unsigned: Uint32Array;
   readonly #bell: Doorbell;
   readonly #number: number;
   #taken = 0;
-  #piece = 0;
+  #chunk = 0;
 
   constructor(memory: WebAssembly.Memory, number: number) {
     const words = new Int32Array(memory.buffer);
-    this.#lane = new SnapshotQueue(words);
+    this.#queue = new SnapshotQueue(words);
     this.#unsigned = new Uint32Array(memory.buffer);
     this.#bell = new Doorbell(words, DOORBELL);
     this.#number = number;
   }
 
   /** Returns the next chunk, if any. It is valid until the next call. */
-  next(): PieceOfSnapshot | undefined {
-    if (this.#lane.number.get() !== this.#number) return undefined;
-    const hasNext = this.#taken !== this.#lane.pieces.get();
+  next(): SnapshotChunk | undefined {
+    if (this.#queue.number.get() !== this.#number) return undefined;
+    const hasNext = this.#taken !== this.#queue.chunks.get();
     if (hasNext) {
-      this.#piece =
-        this.#taken === 0 ? this.#lane.first.get() >>> 0 : (this.#unsigned[(this.#piece + PIECE_NEXT) >>> 2] as number);
+      this.#chunk =
+        this.#taken === 0
+          ? this.#queue.first.get() >>> 0
+          : (this.#unsigned[(this.#chunk + PIECE_NEXT) >>> 2] as number);
     }
-    if (this.#lane.read.get() !== this.#taken) {
-      this.#lane.read.set(this.#taken);
+    if (this.#queue.read.get() !== this.#taken) {
+      this.#queue.read.set(this.#taken);
       // The shard may be waiting for the reader to catch up.
       this.#bell.ring();
     }
     if (!hasNext) return undefined;
     this.#taken++;
-    const from = this.#piece + PIECE_HEADER;
-    return { from, end: from + (this.#unsigned[(this.#piece + PIECE_BYTES) >>> 2] as number) };
+    const from = this.#chunk + PIECE_HEADER;
+    return { from, end: from + (this.#unsigned[(this.#chunk + PIECE_BYTES) >>> 2] as number) };
   }
 
   /** The shard's final status (SNAPSHOT_...), or 0 until then. SNAPSHOT_LOST invalidates all chunks read so far. */
   get ended(): number {
-    if (this.#lane.number.get() !== this.#number) return 0;
-    const ended = this.#lane.ended.get();
-    return ended === SNAPSHOT_LOST || this.#taken === this.#lane.pieces.get() ? ended : 0;
+    if (this.#queue.number.get() !== this.#number) return 0;
+    const ended = this.#queue.ended.get();
+    return ended === SNAPSHOT_LOST || this.#taken === this.#queue.chunks.get() ? ended : 0;
   }
 }

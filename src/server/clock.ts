@@ -8,16 +8,16 @@ import { monotonic, systemMs } from '../ring/clocks.js';
 import { SharedClock } from '../ring/shared-clock.js';
 
 /** Clock skew is reported only if it changes by at least SKEW_MS for SKEW_CHECKS checks in a row. */
-const DIFFERENT_MS = 2000;
-const LOOKS = 20;
+const SKEW_MS = 2000;
+const SKEW_CHECKS = 20;
 
 export class ServerClock extends SharedClock {
   readonly #steady: SteadyClock;
   #hasLog: boolean;
   /** Last reported skews: of the expiry clock from the wall clock, and of this wall clock from the leader's. */
   #ahead = 0;
-  #wrong = 0;
-  #looks = 0;
+  #leaderSkew = 0;
+  #checks = 0;
 
   constructor(memories: readonly WebAssembly.Memory[], hasLog: boolean) {
     super(memories);
@@ -40,18 +40,18 @@ export class ServerClock extends SharedClock {
   }
 
   /** Warns about clock skew, once per change. Call after `review`. */
-  tell(log: Logger): void {
+  reportSkew(log: Logger): void {
     const now = this.now();
     const ahead = now - this.shown(now);
-    const wrong = systemMs() + this.moved - this.shown(now);
-    if (Math.abs(ahead - this.#ahead) < DIFFERENT_MS && Math.abs(wrong - this.#wrong) < DIFFERENT_MS) {
-      this.#looks = 0;
+    const leaderSkew = systemMs() + this.moved - this.shown(now);
+    if (Math.abs(ahead - this.#ahead) < SKEW_MS && Math.abs(leaderSkew - this.#leaderSkew) < SKEW_MS) {
+      this.#checks = 0;
       return;
     }
-    if (++this.#looks < LOOKS) return;
+    if (++this.#checks < SKEW_CHECKS) return;
     this.#ahead = ahead;
-    this.#wrong = wrong;
-    const seconds = { secondsBehind: Math.round(ahead / 1000), secondsAheadOfLeader: Math.round(wrong / 1000) };
+    this.#leaderSkew = leaderSkew;
+    const seconds = { secondsBehind: Math.round(ahead / 1000), secondsAheadOfLeader: Math.round(leaderSkew / 1000) };
     log.warning("the system's clock is not the time that keys live by", seconds);
   }
 

@@ -5,11 +5,11 @@ import type { Environment } from '../acceptor/environment.js';
 import { atOnce } from '../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../acceptor/stats/parts.js';
 import { formatMemory, SHARD_MAX_BYTES } from '../config/index.js';
-import { roomForClients } from './memories.js';
+import { clientCapacity } from './memories.js';
 
 /** Registers CONFIG SET hooks. Options that are read on every use need none. */
 export function watchOptions({ config, access, slowLog, stats }: Environment & ClientParts & StatsParts): void {
-  const most = roomForClients(config.current);
+  const most = clientCapacity(config.current);
   config.on('maxclients', (count) => {
     if (count > most) throw new Error(`the server can't handle so many clients: at most ${most}, or a restart`);
   });

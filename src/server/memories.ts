@@ -30,7 +30,7 @@ interface AcceptorCapacity {
 }
 
 /** Number of clients for which connection records are reserved. */
-export function roomForClients({ maxclients }: Config): number {
+export function clientCapacity({ maxclients }: Config): number {
   return Math.max(maxclients, CLIENTS_MAX);
 }
 
@@ -45,7 +45,7 @@ export function makeMemories(
   key: HashKey,
   now: number,
   { connections, bytes }: AcceptorCapacity = {
-    connections: roomForClients(config.current) + SPARE_CONNECTIONS,
+    connections: clientCapacity(config.current) + SPARE_CONNECTIONS,
     bytes: ACCEPTOR_BYTES,
   },
 ): Memories {
@@ -58,7 +58,7 @@ export function makeMemories(
   }
   const [acceptor, ...shards] = all.slice(0, -1).map((memory) => new Engine(module, memory)) as [Engine, ...Engine[]];
   if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, bytes / PAGE, ...key) === 0) {
-    throw new Error(`too little memory for ${roomForClients(config.current)} clients`);
+    throw new Error(`too little memory for ${clientCapacity(config.current)} clients`);
   }
   acceptor.writeTables();
   for (const [i, shard] of shards.entries()) {

@@ -59,13 +59,13 @@ export class Server {
   readonly supervisor: Supervisor;
   readonly listeners: Listeners;
   #http: HttpService | undefined;
-  readonly #keeper: LogSwitch;
+  readonly #logSwitch: LogSwitch;
   readonly #spareMemory: SpareMemory;
   readonly #snapshots: Snapshots;
-  readonly #kept: StoredData;
+  readonly #storedData: StoredData;
   readonly #shutdown: Shutdown;
   /** Whether startup has finished. Until then the saved file may not be fully loaded. */
-  #isComplete = false;
+  #hasStarted = false;
   /** Makes a pending `start` reject. */
   #onEndedEarly: (reason: Error) => void = () => {};
   #stopping: Promise<string | undefined> | undefined;
@@ -88,7 +88,7 @@ export class Server {
   async #begin(): Promise<void> {
     const { config } = this.#options;
     let began = performance.now();
-    const { durability } = this.#keeper;
+    const { durability } = this.#logSwitch;
     const loads = durability === undefined && this.#snapshots.hasSaved;
     if (loads) {
       this.parts.gate.set({ isLoading: true });
@@ -106,33 +106,33 @@ export class Server {
       this.parts.gate.set({ isLoading: false });
       this.parts.pause.end();
     }
-    this.#isComplete = true;
+    this.#hasStarted = true;
     void (durability?.replication.recovered() ?? Promise.resolve()).then(() => {
-      this.#tellLoaded(began);
+      this.#reportLoaded(began);
       // Only after recovery is it known which files the log covers.
-      this.#tellUnread();
+      this.#reportUnread();
     });
     if (durability !== undefined || config.current.save.length !== 0) this.#snapshots.prepare();
   }
 
   /** Writes the same server log line whether the data came from the saved file or from the log. */
-  #tellLoaded(since: number): void {
-    const file = this.#snapshots.begunWith ?? this.#kept.log;
+  #reportLoaded(since: number): void {
+    const file = this.#snapshots.loadedPath ?? this.#storedData.log;
     if (file === undefined) return;
     const ms = Math.round(performance.now() - since);
     this.#options.log.notice('DB loaded from disk', { keys: this.#snapshots.keys, file, ms });
   }
 
-  #tellUnread(): void {
+  #reportUnread(): void {
     const { hasUnread, isFresh } = this.#snapshots;
-    const beside = isFresh ? undefined : this.#kept.beside(hasUnread);
-    if (beside !== undefined) this.#options.log[beside.level](beside.text);
+    const line = isFresh ? undefined : this.#storedData.describeUnread(hasUnread);
+    if (line !== undefined) this.#options.log[line.level](line.text);
   }
 
   private constructor(options: ServerOptions) {
     this.#options = options;
     const { config, log } = options;
-    this.#kept = new StoredData(config.current);
+    this.#storedData = new StoredData(config.current);
     const module = compileEngine(options.checked);
     const key = hashKey(config.current.hashSeed);
     const memories = makeMemories(module, config, key, Date.now());
@@ -140,8 +140,8 @@ export class Server {
     const { now, shown, elapsed } = this.clock;
     const { acceptor: engine } = memories;
     const isLogged = hasLog(config.current);
-    const replication = (): Replication | undefined => this.#keeper?.durability?.replication;
-    const { parts, snapshots, memcached, tellShards } = wire({
+    const replication = (): Replication | undefined => this.#logSwitch?.durability?.replication;
+    const { parts, snapshots, memcached, configureShards } = wire({
       environment: { config, log, now, shown, elapsed },
       lifecycle: this.#lifecycle(),
       module,
@@ -152,8 +152,8 @@ export class Server {
       replication,
       consensus: replication,
       // The shards get their first settings before the log switch exists.
-      keepsLog: () => (this.#keeper === undefined ? isLogged : this.#keeper.durability !== undefined),
-      logKeeping: () => this.#keeper,
+      keepsLog: () => (this.#logSwitch === undefined ? isLogged : this.#logSwitch.durability !== undefined),
+      logKeeping: () => this.#logSwitch,
     });
     const { dispatcher, internal, acceptor, ports, keyNotes, gate } = parts;
     this.parts = parts;
@@ -167,7 +167,7 @@ export class Server {
       dispatcher,
       internal,
       connections: () => acceptor.connections,
-      isReplica: () => this.#keeper.durability !== undefined,
+      isReplica: () => this.#logSwitch.durability !== undefined,
       // The log's genesis may have replaced the initial hash key.
       empty: (shard) =>
         initShard(memories.shards[shard] as Engine, shard, config, engine.hashKey, now(), keyNotes.classes),
@@ -184,20 +184,20 @@ export class Server {
       onFailure: (shard, error) => this.supervisor.onFailure(shard, error),
     });
     for (const port of ports) this.#pool.start(port.shard);
-    this.#keeper = new LogSwitch({
+    this.#logSwitch = new LogSwitch({
       server: this.parts,
       module,
       memories: memories.all,
       engines: [engine, ...memories.shards],
-      images: this.#snapshots,
+      snapshots: this.#snapshots,
       clock: this.clock,
-      tellShards,
+      configureShards,
       holdMemories: (on) => this.#spareMemory.hold(on),
-      hasReadLog: !this.#kept.hasUnreadLog,
-      isSavedNewer: this.#kept.isSavedNewer,
+      hasReadLog: !this.#storedData.hasUnreadLog,
+      isSavedNewer: this.#storedData.isSavedNewer,
       fatal: (reason) => void this.#endBySelf(1, reason),
     });
-    const { durability } = this.#keeper;
+    const { durability } = this.#logSwitch;
     if (durability !== undefined) {
       gate.set({ isLoading: true });
       void durability.replication.recovered().then(() => gate.set({ isLoading: false }));
@@ -214,8 +214,8 @@ export class Server {
       saves: snapshots.saves,
       udp: this.listeners.udp,
       http: () => this.#http,
-      durability: () => this.#keeper.durability,
-      closeDoors: () => {
+      durability: () => this.#logSwitch.durability,
+      stopAccepting: () => {
         this.listeners.close();
         this.#memcached.stop();
         this.#http?.closeDoors();
@@ -240,7 +240,7 @@ export class Server {
 
   /** From now on only external clients keep the process alive. */
   unref(): void {
-    for (const part of [this.#reviews, this.#pool, this.listeners, this.#http, this.#keeper]) part?.unref();
+    for (const part of [this.#reviews, this.#pool, this.listeners, this.#http, this.#logSwitch]) part?.unref();
   }
 
   get httpAddresses(): readonly Address[] {
@@ -254,7 +254,7 @@ export class Server {
   /** Reloads the TLS files. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void {
     this.parts.tls.reload();
-    this.#keeper.durability?.reloadTls();
+    this.#logSwitch.durability?.reloadTls();
   }
 
   /** The HTTP code is imported only if it is enabled, to keep startup fast. */
@@ -275,7 +275,7 @@ export class Server {
 
   #review(): void {
     this.clock.review();
-    if (!this.parts.gate.isLoading) this.clock.tell(this.parts.log);
+    if (!this.parts.gate.isLoading) this.clock.reportSkew(this.parts.log);
     const { now, shown, elapsed } = this.parts;
     this.parts.acceptor.time = elapsed();
     this.parts.sampler.tick(elapsed());
@@ -302,7 +302,7 @@ export class Server {
 
   /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */
   async #endBySelf(exitCode: number, reason?: string, how: HowToEnd = { isForced: true }): Promise<void> {
-    if (!this.#isComplete && reason !== undefined) {
+    if (!this.#hasStarted && reason !== undefined) {
       this.#onEndedEarly(new Error(reason));
       return;
     }
@@ -317,7 +317,7 @@ export class Server {
 
   /** Whether shutdown is still writing data to disk. */
   get isKeeping(): boolean {
-    return this.#shutdown.isKeeping;
+    return this.#shutdown.isPersisting;
   }
 
   get isStopping(): boolean {
@@ -338,11 +338,11 @@ export class Server {
   }
 
   async #stop(how: HowToEnd): Promise<string | undefined> {
-    await this.#keeper.settle();
+    await this.#logSwitch.settle();
     const { save, shutdownTimeout } = this.#options.config.current;
     // A save during startup could replace the saved file with partial data.
-    const saves = this.#isComplete && (how.saves ?? save.length !== 0);
-    const problem = await this.#shutdown.run({ ...how, saves }, this.#isComplete ? shutdownTimeout * 1000 : 0);
+    const saves = this.#hasStarted && (how.saves ?? save.length !== 0);
+    const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;
       const { log } = this.#options;

@@ -93,7 +93,7 @@ export function watchSettings(
   acceptor: Engine,
   { notify, keepsLog }: { readonly notify: () => number; readonly keepsLog: () => boolean },
 ): () => Promise<void> {
-  const tellShards = async () => {
+  const configureShards = async () => {
     // `appendonly` changes before the log has actually been switched.
     const settings = settingsOf({ ...config.current, appendonly: keepsLog() }, notify());
     const args = settings.map((n) => Buffer.from(String(n)));
@@ -104,14 +104,14 @@ export function watchSettings(
     // Deferred until CONFIG SET has applied all its options or rolled them back.
     queueMicrotask(() => {
       applyToAcceptor(config, acceptor);
-      void tellShards();
+      void configureShards();
     });
   config.on('maxmemory', apply);
   config.on('maxmemory-policy', apply);
   config.on('proto-max-bulk-len', apply);
   config.on('client-query-buffer-limit', apply);
   config.on('memcached-item-size-max', apply);
-  return tellShards;
+  return configureShards;
 }
 
 const CONFIGURE = commandId('_config');

@@ -24,7 +24,7 @@ import { isInChange } from './durability/without-changes.js';
 /** Deadlines for finishing and draining, as fractions of `shutdown-timeout`. The rest is for the process to exit. */
 const RECEIVED_PART = 0.2;
 const CLIENTS_PART = 0.9;
-const LOOK_MS = 5;
+const POLL_MS = 5;
 
 export interface ShutdownParts {
   readonly server: RequestParts & SchedulingParts & ClientParts;
@@ -33,15 +33,15 @@ export interface ShutdownParts {
   readonly http: () => HttpService | undefined;
   readonly durability: () => Durability | undefined;
   /** Stops accepting connections. */
-  readonly closeDoors: () => void;
+  readonly stopAccepting: () => void;
 }
 
 export class Shutdown {
   readonly #parts: ShutdownParts;
   /** True while exiting would lose acknowledged writes. */
-  isKeeping = false;
+  isPersisting = false;
   /** The shutdown can still be cancelled. */
-  #mayStay = false;
+  #isCancellable = false;
   /** Writes are being held. */
   #isHolding = false;
   /** Requests that still wait for the log will get no reply. */
@@ -59,41 +59,41 @@ export class Shutdown {
     { saves = false, isForced = false, isHurried = false }: HowToEnd,
     limitMs: number,
   ): Promise<string | undefined> {
-    const { server, closeDoors } = this.#parts;
+    const { server, stopAccepting } = this.#parts;
     const durability = this.#parts.durability();
     const began = performance.now();
     const soon = began + limitMs * RECEIVED_PART;
     const until = isHurried ? soon : began + limitMs * CLIENTS_PART;
     const handedOver = durability?.handOver();
     const isLogged = durability !== undefined;
-    if (isLogged || !saves) closeDoors();
+    if (isLogged || !saves) stopAccepting();
     server.pause.end();
     // Include calls that in-process clients make in the current tick.
     await Promise.resolve();
     server.dispatcher.readAllFeeds();
     server.dispatcher.turn();
     if (isLogged) {
-      this.isKeeping = true;
+      this.isPersisting = true;
       await this.#finish(soon);
-      await Promise.all([this.#closeLog(durability, saves, handedOver), this.#part(until)]);
+      await Promise.all([this.#closeLog(durability, saves, handedOver), this.#drain(until)]);
       return undefined;
     }
-    this.#mayStay = saves && !isForced;
+    this.#isCancellable = saves && !isForced;
     const problem = saves ? await this.#save(soon) : undefined;
     const stays = problem !== undefined && !isForced;
-    this.#mayStay = false;
+    this.#isCancellable = false;
     if (stays) {
       this.#holdChanges(false);
       return problem;
     }
-    closeDoors();
-    await this.#part(until);
+    stopAccepting();
+    await this.#drain(until);
     return problem;
   }
 
   /** Aborts the final save. Returns false if it has not started or the shutdown cannot be cancelled. */
   abort(): boolean {
-    return this.#mayStay && this.#isHolding && this.#parts.saves.abort();
+    return this.#isCancellable && this.#isHolding && this.#parts.saves.abort();
   }
 
   /** `handedOver` resolves when the leadership transfer has finished or timed out. */
@@ -103,13 +103,13 @@ export class Shutdown {
     await handedOver;
     await durability.stop();
     this.#isLogClosed = true;
-    this.isKeeping = false;
+    this.isPersisting = false;
   }
 
   /** Saves all acknowledged writes. Returns the reason if that fails. */
   async #save(soon: number): Promise<string | undefined> {
     const { clients, dispatcher } = this.#parts.server;
-    this.isKeeping = true;
+    this.isPersisting = true;
     await this.#finish(soon);
     this.#holdChanges(true);
     dispatcher.turn();
@@ -124,7 +124,7 @@ export class Shutdown {
     } catch (error) {
       return (error as Error).message;
     } finally {
-      this.isKeeping = false;
+      this.isPersisting = false;
     }
   }
 
@@ -155,7 +155,7 @@ export class Shutdown {
     if (dispatcher.awaited.count !== 0 || udp.isBusy || http()?.isAnswering === true) return true;
     for (const client of clients) {
       const { connection } = client;
-      if (blocked.has(client) || asksForEnd(client)) continue;
+      if (blocked.has(client) || awaitsShutdown(client)) continue;
       if (connection.exchanges.length !== 0 || connection.isInCommand) return true;
       // While output is pending, buffered input waits for the client to read and does not count as work.
       if (connection.input !== undefined && connection.output.isDrained) return true;
@@ -169,7 +169,7 @@ export class Shutdown {
   }
 
   /** Gives clients until the deadline to read their replies, then closes all connections. */
-  async #part(until: number): Promise<void> {
+  async #drain(until: number): Promise<void> {
     const { udp, server } = this.#parts;
     const { clients, pause } = server;
     pause.end();
@@ -179,7 +179,7 @@ export class Shutdown {
     const web = http?.stop(until).then(() => {
       hasWeb = false;
     });
-    await waitUntil(until, () => !this.#letGo() && !hasWeb);
+    await waitUntil(until, () => !this.#closeFinished() && !hasWeb);
     udp.close();
     for (const { connection } of clients) connection.socket.destroy();
     await web;
@@ -187,7 +187,7 @@ export class Shutdown {
   }
 
   /** Closes the connections that have all their replies. Returns whether any replies are outstanding. */
-  #letGo(): boolean {
+  #closeFinished(): boolean {
     const { server, udp } = this.#parts;
     const { clients, dispatcher, blocked } = server;
     let isOwing = !this.#isLogClosed && (dispatcher.awaited.count !== 0 || udp.isBusy);
@@ -197,7 +197,7 @@ export class Shutdown {
       // A stuck client's request will never be answered.
       const isStuck = this.#isLogClosed || blocked.has(client) || (this.#isHolding && this.#isChanging(client));
       if (output.pending !== 0) isOwing = true;
-      else if (asksForEnd(client)) continue;
+      else if (awaitsShutdown(client)) continue;
       else if (isStuck) clients.close(client);
       else if (exchanges.length !== 0 || input !== undefined || isInCommand) isOwing = true;
       else if (!socket.inProcess) clients.close(client);
@@ -207,11 +207,11 @@ export class Shutdown {
 }
 
 /** Such a client is closed last, because it takes the close to mean that the server has stopped. */
-function asksForEnd({ connection, lastLocal }: Client): boolean {
+function awaitsShutdown({ connection, lastLocal }: Client): boolean {
   return connection.isInCommand && lastLocal?.name === 'shutdown';
 }
 
 /** Polls until the condition holds or `performance.now()` reaches `time`. */
-async function waitUntil(time: number, isSo: () => boolean): Promise<void> {
-  while (!isSo() && performance.now() < time) await after(LOOK_MS);
+async function waitUntil(time: number, condition: () => boolean): Promise<void> {
+  while (!condition() && performance.now() < time) await after(POLL_MS);
 }

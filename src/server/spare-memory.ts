@@ -27,15 +27,15 @@ import { reserveMemory } from '../wasm/engine.js';
 import type { ServerClock } from './clock.js';
 
 /** A move must free at least this much. */
-const WORTH_PAGES = (64 * 1024 ** 2) / PAGE;
+const MIN_FREED_PAGES = (64 * 1024 ** 2) / PAGE;
 /** A move must also free this fraction of the shard's resident pages. */
 const FREE_PART = 0.75;
 /** A shard that uses more is moved only on request (`purge`), because its clients would wait too long. */
-const QUICK_PAGES = (16 * 1024 ** 2) / PAGE;
+const AUTO_MAX_PAGES = (16 * 1024 ** 2) / PAGE;
 /** Delay before collecting garbage again if an old memory survives. Doubles each time. */
-const AGAIN_MS = 500;
+const COLLECT_RETRY_MS = 500;
 /** Memory must be spare for this long, so that a cache that is flushed and refilled repeatedly keeps it. */
-const PATIENCE_MS = 5000;
+const MIN_SPARE_MS = 5000;
 /** Duration of a slice of copying, during which all clients wait. */
 const SLICE_MS = 0.5;
 const SLICE_BYTES = 256 * 1024;
@@ -57,8 +57,8 @@ export class SpareMemory {
   #underWay: Promise<void> | undefined;
   #holds = 0;
   /** Replaced memories. Replies that are being sent may refer to them for a while. */
-  #left: WeakRef<WebAssembly.Memory>[] = [];
-  #lookAt = 0;
+  #oldMemories: WeakRef<WebAssembly.Memory>[] = [];
+  #collectAt = 0;
   #pauseMs = 0;
   /** When a move first became worthwhile. Undefined if none is. */
   #spareSince: number | undefined;
@@ -71,19 +71,19 @@ export class SpareMemory {
   review(): void {
     const { ports, elapsed } = this.#options.server;
     for (const port of ports) port.notePages();
-    if (this.#left.length !== 0 && elapsed() >= this.#lookAt) this.#collectLeft();
-    if (ports.some((port) => isWorthIt(port, QUICK_PAGES))) this.#spareSince ??= elapsed();
+    if (this.#oldMemories.length !== 0 && elapsed() >= this.#collectAt) this.#collectOld();
+    if (ports.some((port) => isWorthMoving(port, AUTO_MAX_PAGES))) this.#spareSince ??= elapsed();
     else this.#spareSince = undefined;
-    if (this.#spareSince === undefined || elapsed() - this.#spareSince < PATIENCE_MS || !this.#isPossible) return;
+    if (this.#spareSince === undefined || elapsed() - this.#spareSince < MIN_SPARE_MS || !this.#isPossible) return;
     this.#spareSince = undefined;
-    void this.#begin(QUICK_PAGES);
+    void this.#begin(AUTO_MAX_PAGES);
   }
 
   /** Moves every shard that is worth moving now, however large it is. */
   async purge(): Promise<void> {
     await this.#underWay;
     // Wait for pending snapshots, which read the current memories.
-    await this.#options.snapshots.without(async () => {});
+    await this.#options.snapshots.exclusively(async () => {});
     if (this.#isPossible) await this.#begin(Number.POSITIVE_INFINITY);
   }
 
@@ -101,20 +101,20 @@ export class SpareMemory {
 
   #begin(most: number): Promise<void> {
     this.#underWay = this.#options.snapshots
-      .without(() => this.#giveBack(most))
+      .exclusively(() => this.#reclaim(most))
       .finally(() => {
         this.#underWay = undefined;
       });
     return this.#underWay;
   }
 
-  async #giveBack(most: number): Promise<void> {
+  async #reclaim(most: number): Promise<void> {
     const { server, snapshots } = this.#options;
     const resident = () => server.ports.reduce((total, { residentPages }) => total + residentPages, 0) * PAGE;
     const before = resident();
     let shards = 0;
     try {
-      for (const port of server.ports) if (isWorthIt(port, most) && (await this.#move(port))) shards++;
+      for (const port of server.ports) if (isWorthMoving(port, most) && (await this.#move(port))) shards++;
     } catch (error) {
       // There is no address space for another memory.
       if (!(error instanceof RangeError)) throw error;
@@ -123,17 +123,17 @@ export class SpareMemory {
     if (shards === 0) return;
     await snapshots.forgetMemories();
     collectGarbage();
-    this.#pauseMs = AGAIN_MS;
-    this.#lookAt = server.elapsed() + AGAIN_MS;
+    this.#pauseMs = COLLECT_RETRY_MS;
+    this.#collectAt = server.elapsed() + COLLECT_RETRY_MS;
     server.log.notice('memory was given back', { shards, bytes: before - resident() });
   }
 
-  #collectLeft(): void {
-    this.#left = this.#left.filter((memory) => memory.deref() !== undefined);
+  #collectOld(): void {
+    this.#oldMemories = this.#oldMemories.filter((memory) => memory.deref() !== undefined);
     this.#pauseMs *= 2;
-    this.#lookAt = this.#options.server.elapsed() + this.#pauseMs;
+    this.#collectAt = this.#options.server.elapsed() + this.#pauseMs;
     // `deref` keeps its target alive until the current task ends, so collect later.
-    if (this.#left.length !== 0) setImmediate(collectGarbage);
+    if (this.#oldMemories.length !== 0) setImmediate(collectGarbage);
   }
 
   async #move(port: ShardPort): Promise<boolean> {
@@ -173,7 +173,7 @@ export class SpareMemory {
     for (const ring of [requestRing, replyRing, commitRing]) copyRing(ring(engine.words), to, from);
     memories[shard + 1] = memory;
     clock.replace(shard + 1, memory);
-    this.#left.push(new WeakRef(engine.memory));
+    this.#oldMemories.push(new WeakRef(engine.memory));
     port.moveTo(memory);
     log?.shardMoved(shard, memory);
     pool.start(shard, true);
@@ -187,8 +187,8 @@ function copyRing(ring: RingMemory, to: Uint8Array, from: Uint8Array): void {
   if (!isEmpty(ring)) copyBytes(to, ring.data, from, ring.data, ring.capacity);
 }
 
-function isWorthIt(port: ShardPort, most: number): boolean {
+function isWorthMoving(port: ShardPort, most: number): boolean {
   const used = port.engine.exports.usedPages() >>> 0;
   const resident = port.residentPages;
-  return used <= most && resident - used >= Math.max(WORTH_PAGES, resident * FREE_PART);
+  return used <= most && resident - used >= Math.max(MIN_FREED_PAGES, resident * FREE_PART);
 }

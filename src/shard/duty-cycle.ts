@@ -40,8 +40,8 @@ import { NoteTaker } from '../wasm/note-taker.js';
 import { Loader } from './loader.js';
 
 /** Reply area per engine call: enough to fill a socket buffer, but only a small part of the ring. */
-const AREA_LEAST = 64 * 1024;
-const AREA_MOST = 256 * 1024;
+const AREA_MIN = 64 * 1024;
+const AREA_MAX = 256 * 1024;
 /** Request bytes per engine call: a few hundred requests. */
 const RUN_BYTES = 32 * 1024;
 /** How long the thread does long work before it checks the rings again. */
@@ -80,7 +80,7 @@ export class DutyCycle {
   readonly #bell: Doorbell;
   readonly #acceptorBell: Doorbell;
   readonly #loader: Loader;
-  readonly #image: ShardWalker;
+  readonly #walker: ShardWalker;
   readonly #order;
   readonly #roomWanted;
   readonly #heartbeat;
@@ -96,7 +96,7 @@ export class DutyCycle {
   #nextTick = 0;
   #dueLeft = false;
   /** The round came to an end because the reply ring was full. */
-  #lacksRoom = false;
+  #isReplyRingFull = false;
 
   /** `memories`: as in ShardTask. */
   constructor(engine: Engine, memories: readonly (WebAssembly.Memory | undefined)[], clock: Clock) {
@@ -111,7 +111,7 @@ export class DutyCycle {
     this.#bell = new Doorbell(words, DOORBELL);
     this.#acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
     this.#loader = new Loader(engine, memories);
-    this.#image = new ShardWalker(engine);
+    this.#walker = new ShardWalker(engine);
     this.#order = orderFlag(words);
     this.#roomWanted = roomWantedFlag(words);
     this.#heartbeat = heartbeat(words);
@@ -128,22 +128,22 @@ export class DutyCycle {
     while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#keyNotes.length !== 0) {
       this.#heartbeat.add(1);
       const worked = this.doWork();
-      const pause = worked ? PAUSE_MS : this.#image.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
-      if (this.#lacksRoom) this.#waitForRoom();
+      const pause = worked ? PAUSE_MS : this.#walker.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
+      if (this.#isReplyRingFull) this.#waitForSpace();
       else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(pause);
     }
-    this.#letGo();
+    this.#release();
   }
 
   /** Runs one round, blocking only while the shard is borrowed. Returns false if there was no work. */
   doWork(): boolean {
-    this.#lacksRoom = false;
-    this.#take();
+    this.#isReplyRingFull = false;
+    this.#acquire();
     if (this.#keyNotes.length !== 0) this.#publish();
-    this.#obey();
+    this.#injectFault();
     let worked = this.#drainBoth();
     if (this.#isBusy()) worked = this.#workSlices() || worked;
-    if (this.#image.isBusy) worked = this.#workOnSnapshot() || worked;
+    if (this.#walker.isBusy) worked = this.#workOnSnapshot() || worked;
     const now = this.#clock.elapsed();
     if (this.#dueLeft || now >= this.#nextTick) {
       worked = this.#tick(now) || worked;
@@ -151,7 +151,7 @@ export class DutyCycle {
     return worked;
   }
 
-  #take(): void {
+  #acquire(): void {
     if (this.#owns) return;
     this.#ownership.takeForShard();
     this.#owns = true;
@@ -159,14 +159,14 @@ export class DutyCycle {
     this.#commits.follow();
   }
 
-  #letGo(): void {
+  #release(): void {
     if (!this.#owns) return;
     this.#owns = false;
     this.#ownership.release();
   }
 
   /** For tests: fails on request, either between two commands or as if during a write. */
-  #obey(): void {
+  #injectFault(): void {
     const order = this.#order.get();
     if (order === ORDER_NONE || order === ORDER_STOP) return;
     this.#order.set(ORDER_NONE);
@@ -175,7 +175,7 @@ export class DutyCycle {
   }
 
   #hasLongWork(): boolean {
-    return this.#dueLeft || this.#isBusy() || this.#image.isBusy;
+    return this.#dueLeft || this.#isBusy() || this.#walker.isBusy;
   }
 
   #isBusy(): boolean {
@@ -215,9 +215,9 @@ export class DutyCycle {
     for (let start = ring.next(); start >= 0; start = ring.next()) {
       if (ring === this.#commits && exports.suspendedLogged() !== 0) break;
       const end = Math.min(ring.end, start + RUN_BYTES);
-      const area = this.#replies.claimArea(AREA_LEAST, AREA_MOST);
+      const area = this.#replies.claimArea(AREA_MIN, AREA_MAX);
       if (area < 0) {
-        this.#lacksRoom = true;
+        this.#isReplyRingFull = true;
         break;
       }
       worked = true;
@@ -286,7 +286,7 @@ export class DutyCycle {
       const to = this.#replies.claim(size);
       if (to < 0) {
         // Keep ownership until these are sent, or a borrower's notes would overtake them.
-        this.#lacksRoom = true;
+        this.#isReplyRingFull = true;
         return;
       }
       writeNotes(this.#engine.bytes, to, this.#keyNotes.slice(0, count), size);
@@ -312,9 +312,9 @@ export class DutyCycle {
       const loaded = this.#loader.step();
       if (!loaded && exports.wantsRescan() === 0) break;
       worked = true;
-      const area = this.#replies.claimArea(AREA_LEAST, AREA_MOST);
+      const area = this.#replies.claimArea(AREA_MIN, AREA_MAX);
       if (area < 0) {
-        this.#lacksRoom = true;
+        this.#isReplyRingFull = true;
         break;
       }
       this.#replies.commit(exports.runJobs(area, area + this.#replies.claimed, this.#clock.now()));
@@ -326,7 +326,7 @@ export class DutyCycle {
 
   #workOnSnapshot(): boolean {
     const until = this.#clock.elapsed() + SLICE_MS;
-    return this.#image.work(() => this.#clock.elapsed() < until);
+    return this.#walker.work(() => this.#clock.elapsed() < until);
   }
 
   /** Frees expired keys and does housekeeping for one slice. Returns whether work remains. */
@@ -345,11 +345,11 @@ export class DutyCycle {
   }
 
   /** Backpressure: waits until the acceptor has freed space in the reply ring. */
-  #waitForRoom(): void {
+  #waitForSpace(): void {
     this.#publish();
     this.#bell.announce();
     this.#roomWanted.set(1);
-    if (this.#replies.claimArea(AREA_LEAST, AREA_MOST) >= 0) {
+    if (this.#replies.claimArea(AREA_MIN, AREA_MAX) >= 0) {
       this.#bell.cancel();
       return;
     }
@@ -364,7 +364,7 @@ export class DutyCycle {
   /** Prepares to sleep: releases the memory and checks for work once more. Returns false if there is work. */
   rest(): boolean {
     // While batches are suspended the acceptor must not run others before them.
-    if (!this.#isBusy()) this.#letGo();
+    if (!this.#isBusy()) this.#release();
     this.#bell.announce();
     if (!this.#hasMore() && this.#order.get() === ORDER_NONE) return true;
     this.#bell.cancel();

@@ -22,7 +22,7 @@ export interface ShardPoolOptions {
 }
 
 /** Piscina's internal record of a thread. It keeps the process alive while a task runs. */
-interface Holder {
+interface WorkerInfo {
   unref(): void;
 }
 
@@ -30,7 +30,7 @@ export class ShardPool {
   readonly #options: ShardPoolOptions;
   readonly #piscina: Piscina;
   readonly #running: Promise<void>[] = [];
-  readonly #holders = new Set<Holder>();
+  readonly #workers = new Set<WorkerInfo>();
   /** Shards that are being stopped on purpose and will be restarted. */
   readonly #pausing = new Set<number>();
   #holdsProcess = true;
@@ -50,12 +50,12 @@ export class ShardPool {
     // Piscina replaces an idle thread that dies. A busy thread's death rejects its task.
     this.#piscina.on('error', () => {});
     this.#piscina.on('workerCreate', (worker: object) => {
-      const holder = holderOf(worker);
-      this.#holders.add(holder);
+      const info = infoOf(worker);
+      this.#workers.add(info);
       // Deferred because the worker gets its task, and is referenced again, after this event.
-      setImmediate(() => !this.#holdsProcess && holder.unref());
+      setImmediate(() => !this.#holdsProcess && info.unref());
     });
-    this.#piscina.on('workerDestroy', (worker: object) => this.#holders.delete(holderOf(worker)));
+    this.#piscina.on('workerDestroy', (worker: object) => this.#workers.delete(infoOf(worker)));
   }
 
   get threads(): readonly { readonly threadId: number }[] {
@@ -86,7 +86,7 @@ export class ShardPool {
   /** From now on the threads don't keep the process alive. */
   unref(): void {
     this.#holdsProcess = false;
-    for (const holder of this.#holders) holder.unref();
+    for (const info of this.#workers) info.unref();
   }
 
   /**
@@ -95,12 +95,12 @@ export class ShardPool {
    */
   async pause(shard: number): Promise<boolean> {
     this.#pausing.add(shard);
-    this.#tellStop(shard);
+    this.#requestStop(shard);
     await this.#running[shard];
     return this.#pausing.has(shard);
   }
 
-  #tellStop(shard: number): void {
+  #requestStop(shard: number): void {
     const words = this.#words(shard);
     orderFlag(words).set(ORDER_STOP);
     new Doorbell(words, DOORBELL).ring();
@@ -113,7 +113,7 @@ export class ShardPool {
   /** Asks all shards to finish their work, and waits up to STOP_MS for them. */
   async stop(): Promise<void> {
     this.#stopping = true;
-    for (let shard = 0; shard < this.#running.length; shard++) this.#tellStop(shard);
+    for (let shard = 0; shard < this.#running.length; shard++) this.#requestStop(shard);
     const late = new Promise((resolve) => setTimeout(resolve, STOP_MS).unref());
     await Promise.race([Promise.all(this.#running), late]);
     await this.#piscina.destroy();
@@ -121,7 +121,7 @@ export class ShardPool {
 }
 
 /** The record is stored under a symbol that Piscina does not export. */
-function holderOf(worker: object): Holder {
+function infoOf(worker: object): WorkerInfo {
   const [key] = Object.getOwnPropertySymbols(worker);
-  return (worker as Record<symbol, Holder>)[key as symbol] as Holder;
+  return (worker as Record<symbol, WorkerInfo>)[key as symbol] as WorkerInfo;
 }

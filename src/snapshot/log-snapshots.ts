@@ -26,12 +26,12 @@ import { readSharedState, STATE_FIELD, SURE_FIELD } from '../message/shared-stat
 import { VERSION } from '../version.js';
 import { readHead } from './load/head.js';
 import { assertBegun } from './save/save.js';
-import { type Snapshots, tellOfDoubles } from './snapshots.js';
+import { type Snapshots, warnOfDuplicates } from './snapshots.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts;
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
-const LOOK_MS = 2;
+const POLL_MS = 2;
 
 /** The snapshot is below the requested SnapshotGrade. A better one may exist. */
 class DoubtfulSnapshot extends Error {}
@@ -41,7 +41,7 @@ export interface LogSnapshotsOptions {
   readonly server: Parts;
   readonly module: WebAssembly.Module;
   readonly post: (message: ToConsensus) => void;
-  readonly images: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast'>;
+  readonly snapshots: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast'>;
 }
 
 export class LogSnapshots {
@@ -78,9 +78,9 @@ export class LogSnapshots {
   }
 
   async #convert({ path, state }: FirstSnapshotWanted): Promise<void> {
-    const { images, post } = this.#options;
+    const { snapshots, post } = this.#options;
     try {
-      await images.convertLast(path, { 'ringshard-ver': VERSION, [STATE_FIELD]: state });
+      await snapshots.convertLast(path, { 'ringshard-ver': VERSION, [STATE_FIELD]: state });
       post({ type: 'first-snapshot-done', error: '' });
     } catch (error) {
       post({ type: 'first-snapshot-done', error: (error as Error).message });
@@ -88,10 +88,10 @@ export class LogSnapshots {
   }
 
   async #save({ number, path }: SnapshotWanted): Promise<void> {
-    const { images, post } = this.#options;
+    const { snapshots, post } = this.#options;
     const cut = (args: readonly Uint8Array[]) => this.cut(args, number);
     try {
-      const { digest, unfound } = await images.take({
+      const { digest, unfound } = await snapshots.take({
         path: path === '' ? undefined : path,
         aux: { 'ringshard-ver': VERSION, [SURE_FIELD]: '1' },
         cut,
@@ -155,7 +155,7 @@ export class LogSnapshots {
 
   /** Loads the file and returns the shared state stored in it. */
   async #fill(path: string, grade: SnapshotGrade, bytesPerSecond: number): Promise<string> {
-    const { server, module, images } = this.#options;
+    const { server, module, snapshots } = this.#options;
     const head = readHead(module, path);
     if (grade === 'sure' && head[SURE_FIELD] === undefined)
       throw new DoubtfulSnapshot('the version that took it could lose sight of keys');
@@ -163,12 +163,13 @@ export class LogSnapshots {
     const { genesis } = readSharedState(state);
     // Keys still waiting to be freed can only be found with the old hash key.
     const hasNewKey = server.ports.some(({ engine }) => String(engine.hashKey) !== String(genesis.hashKey));
-    while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(LOOK_MS);
+    while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(POLL_MS);
     // Adopt the cluster's hash key before any key is inserted.
     if (server.replication()?.begin(genesis) === false) throw new Error('it is of another kind of server');
-    const image = await images.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond });
-    if (grade !== 'any' && image.doubles !== 0) throw new DoubtfulSnapshot(`it has ${image.doubles} keys twice`);
-    tellOfDoubles(server.log, image);
+    const snapshot = await snapshots.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond });
+    if (grade !== 'any' && snapshot.duplicates !== 0)
+      throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);
+    warnOfDuplicates(server.log, snapshot);
     return state;
   }
 
@@ -183,8 +184,8 @@ export class LogSnapshots {
       void log.recovered().then(() => gate.set({ isLoading: false }));
     }
     // Reads that have already been allowed are answered from the old data.
-    while (log.lane.reads.hasAllowed) await after(LOOK_MS);
-    await this.#options.images.empty();
+    while (log.lane.reads.hasAllowed) await after(POLL_MS);
+    await this.#options.snapshots.empty();
     tracking.forgetAll();
   }
 }

@@ -40,7 +40,7 @@ import { Loads } from './load/loads.js';
 import { describeCounts } from './rdb/types.js';
 import type { Aux, Progress } from './save/messages.js';
 import { assertBegun, type SaveOptions, type SaveParts, saveSnapshot } from './save/save.js';
-import { hasBegunWith, keepFile, noteBegunWith, SavedFiles, unkeepFile } from './save/saved-files.js';
+import { backUpFile, hasBegunWith, noteBegunWith, removeBackup, SavedFiles } from './save/saved-files.js';
 import { Saves } from './save/saves.js';
 import { SnapshotThread } from './save/thread.js';
 
@@ -65,7 +65,7 @@ export class Snapshots {
   /** The server starts empty even if there is a saved file. */
   isFresh = false;
   /** Path of the saved file that was loaded at startup, if any. */
-  begunWith: string | undefined;
+  loadedPath: string | undefined;
 
   constructor(server: Parts, module: WebAssembly.Module) {
     const { config, log, ports, internal, counters, gate, now } = server;
@@ -90,15 +90,15 @@ export class Snapshots {
       points: () => config.current.save,
       log,
       now,
-      onStatus: () => this.#tellGate(),
+      onStatus: () => this.#updateGate(),
     });
     config.on('save', () =>
       queueMicrotask(() => {
-        this.#tellGate();
+        this.#updateGate();
         if (config.current.save.length !== 0) this.prepare();
       }),
     );
-    config.on('stop-writes-on-bgsave-error', () => queueMicrotask(() => this.#tellGate()));
+    config.on('stop-writes-on-bgsave-error', () => queueMicrotask(() => this.#updateGate()));
     gate.set({ isUnsaved: false });
   }
 
@@ -113,7 +113,7 @@ export class Snapshots {
   }
 
   /** Runs `act` after the queued snapshots. Later ones wait until it settles. */
-  without<T>(act: () => Promise<T>): Promise<T> {
+  exclusively<T>(act: () => Promise<T>): Promise<T> {
     const done = this.#last.then(act);
     this.#last = done.catch(() => {});
     return done;
@@ -143,13 +143,13 @@ export class Snapshots {
   }
 
   async #take(options: SaveOptions): Promise<TakenSnapshot> {
-    const image = await saveSnapshot(this.#parts, options);
-    if (image.unfound !== 0) {
+    const snapshot = await saveSnapshot(this.#parts, options);
+    if (snapshot.unfound !== 0) {
       const message =
         'Clients do not find all keys that there are. A restart mends it; without a log only after a SAVE';
-      this.#server.log.warning(message, { keys: image.unfound });
+      this.#server.log.warning(message, { keys: snapshot.unfound });
     }
-    return image;
+    return snapshot;
   }
 
   /**
@@ -157,7 +157,7 @@ export class Snapshots {
    * Clients must see no data until this settles.
    */
   load(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadedSnapshot> {
-    return this.loads.follow((onProgress) => loadSnapshot(this.#loadParts(), { ...options, onProgress }));
+    return this.loads.track((onProgress) => loadSnapshot(this.#loadParts(), { ...options, onProgress }));
   }
 
   /** Empties the shards, bypassing the log. */
@@ -207,10 +207,10 @@ export class Snapshots {
     const { config, log, now, shown } = this.#server;
     const { path } = this;
     this.#files.note(path);
-    const image = await this.load({ path, unknownTypes: config.current.rdbUnknownTypes, now: shown(now()) });
-    this.begunWith = path;
-    const { skipped } = image;
-    tellOfDoubles(log, image);
+    const snapshot = await this.load({ path, unknownTypes: config.current.rdbUnknownTypes, now: shown(now()) });
+    this.loadedPath = path;
+    const { skipped } = snapshot;
+    warnOfDuplicates(log, snapshot);
     if (Object.keys(skipped).length !== 0) log.warning(`Not loaded: ${describeCounts(skipped)}`);
   }
 
@@ -250,14 +250,14 @@ export class Snapshots {
       'ringshard-ver': VERSION,
       ...(this.isFresh ? { [FRESH_FIELD]: '1' } : {}),
     };
-    const kept = this.hasUnread ? await keepFile(path) : undefined;
+    const kept = this.hasUnread ? await backUpFile(path) : undefined;
     try {
       const file = await this.take({ path, aux, ahead, cut: (args) => this.#cut(args), onProgress, signal });
       this.#files.note(path);
       if (kept !== undefined) this.#server.log.warning(`This server had not read ${path}: it is kept as ${kept}`);
       return file;
     } catch (error) {
-      if (kept !== undefined) await unkeepFile(path, kept);
+      if (kept !== undefined) await removeBackup(path, kept);
       throw error;
     }
   }
@@ -282,7 +282,7 @@ export class Snapshots {
   }
 
   /** Implements `stop-writes-on-bgsave-error`: refuses writes if there are save points and the last save failed. */
-  #tellGate(): void {
+  #updateGate(): void {
     const { save, stopWritesOnBgsaveError } = this.#server.config.current;
     this.#server.gate.set({ isUnsaved: stopWritesOnBgsaveError && save.length !== 0 && !this.saves.isOk });
   }
@@ -293,8 +293,8 @@ function sum<T>(all: readonly T[], of: (each: T) => number): number {
 }
 
 /** Warns if a loaded file had duplicate keys. The shards hold each key only once. */
-export function tellOfDoubles(log: Pick<Logger, 'warning'>, { path, doubles }: LoadedSnapshot): void {
-  if (doubles === 0) return;
+export function warnOfDuplicates(log: Pick<Logger, 'warning'>, { path, duplicates }: LoadedSnapshot): void {
+  if (duplicates === 0) return;
   const message = 'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operations.md)';
-  log.warning(message, { file: path, keys: doubles });
+  log.warning(message, { file: path, keys: duplicates });
 }

@@ -5,14 +5,14 @@
  */
 
 /** Measured sizes in bytes from which `fill` is faster, for equal and for different alignment. */
-const FILL_ALIKE = 4096;
-const FILL_ODD = 256;
+const FILL_ALIGNED = 4096;
+const FILL_MISALIGNED = 256;
 
 /** Copies `length` bytes from offset `start` of one array to offset `at` of another. */
 export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: number, length: number): void {
   const source = from.subarray(start, start + length);
-  const isOdd = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
-  if (length < (isOdd ? FILL_ODD : FILL_ALIKE)) to.set(source, at);
+  const isMisaligned = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
+  if (length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
   else Buffer.from(to.buffer, to.byteOffset + at, length).fill(source);
 }
 

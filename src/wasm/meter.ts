@@ -32,7 +32,7 @@ export class Meter {
   readonly #timedAt = new Float64Array(COMMAND_MAX).fill(Number.NEGATIVE_INFINITY);
   #calls = 0;
   /** The last clock reading. */
-  #lookedAt = 0;
+  #lapStart = 0;
 
   /** `threshold` is in microseconds. A negative value disables slow command reports. */
   constructor(engine: Engine, threshold: () => number, onSlow: OnSlow) {
@@ -45,7 +45,7 @@ export class Meter {
 
   /** See `EngineExports.execute`. */
   execute(batches: number, end: number, area: number, areaEnd: number, nowMs: number): number {
-    this.#lookedAt = performance.now();
+    this.#lapStart = performance.now();
     const threshold = this.#threshold();
     let frames = threshold >= 0 && threshold < TIME_EACH_BELOW ? Number.POSITIVE_INFINITY : 0;
     if (++this.#calls % SAMPLE_EVERY === 0) frames = Math.max(frames, SAMPLE_FRAMES);
@@ -58,14 +58,14 @@ export class Meter {
   /** Whether the first command has not been timed recently. This gives rare commands samples too. */
   #isDue(batches: number): boolean {
     const timedAt = this.#timedAt[this.#engine.halves[(batches + BATCH_HEADER + FRAME_COMMAND) >> 1] as number];
-    return timedAt !== undefined && this.#lookedAt - timedAt >= TIME_AGAIN_MS;
+    return timedAt !== undefined && this.#lapStart - timedAt >= TIME_AGAIN_MS;
   }
 
   /** Reads the clock and returns the microseconds since the previous reading. */
   #lap(): number {
-    const before = this.#lookedAt;
-    this.#lookedAt = performance.now();
-    return (this.#lookedAt - before) * 1000;
+    const before = this.#lapStart;
+    this.#lapStart = performance.now();
+    return (this.#lapStart - before) * 1000;
   }
 
   #executeAll(batches: number, end: number, area: number, areaEnd: number, nowMs: number, threshold: number): number {
@@ -114,7 +114,7 @@ export class Meter {
       if (threshold >= 0 && micros >= threshold) {
         this.#onSlow(frame, unsigned[(batch + BATCH_CONNECTION) >> 2] as number, micros);
       }
-      this.#lookedAt = performance.now();
+      this.#lapStart = performance.now();
     } while (at < end && --frames > 0);
     exports.setSingle(0);
     if (at >= end || frames > 0) return written;
@@ -124,7 +124,7 @@ export class Meter {
   #note(frame: number, micros: number): void {
     this.#busy[0] = (this.#busy[0] as number) + micros;
     const command = this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number;
-    this.#timedAt[command] = this.#lookedAt;
+    this.#timedAt[command] = this.#lapStart;
     const entry = (command * STAT_SAMPLE_ENTRY) >> 3;
     this.#samples[entry] = (this.#samples[entry] as number) + 1;
     this.#samples[entry + 1] = (this.#samples[entry + 1] as number) + micros;

@@ -115,10 +115,10 @@ export function decodeFile(
   const roomOf = (shard: number) => ROOM + shard * ROOM_BYTES;
   const starts = Array.from({ length: shards }, (_, shard) => roomOf(shard));
   const take = (shard: number, bytes: number) => {
-    keys.push(...readRecords(memory, starts[shard] as number, decoder.roomEnd(shard)));
+    keys.push(...readRecords(memory, starts[shard] as number, decoder.bufferEnd(shard)));
     const isLarge = bytes > ROOM_BYTES;
     starts[shard] = isLarge ? LARGE_ROOM : roomOf(shard);
-    decoder.setRoom(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, ROOM_BYTES));
+    decoder.setBuffer(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, ROOM_BYTES));
   };
   for (let shard = 0; shard < shards; shard++) take(shard, 0);
   for (let step = decoder.next(); step.type !== 'end'; step = decoder.next()) {

@@ -42,11 +42,11 @@ type Parts = Environment &
   PersistenceParts;
 
 /** Node id of a standalone server. */
-const ALONE = 'single';
+const STANDALONE_ID = 'single';
 /** Timeout for the leadership transfer at shutdown. */
 const TRANSFER_MS = 1000;
 /** Chunk size for sending snapshots to peers. */
-const PIECE_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
 const ANNOUNCED = [
   'cluster-announce-ip',
@@ -61,7 +61,7 @@ export interface DurabilityOptions {
   /** In order: the acceptor's memory, the shards' and the consensus thread's. */
   readonly memories: readonly WebAssembly.Memory[];
   readonly engines: readonly Engine[];
-  readonly images: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast' | 'hasSaved'>;
+  readonly snapshots: Pick<Snapshots, 'take' | 'load' | 'empty' | 'convertLast' | 'hasSaved'>;
   /** Keeps shards from moving to new memories (../spare-memory.ts) until called with false. */
   readonly holdMemories: (on: boolean) => Promise<void>;
   /** Whether the saved file is newer than the log. See ConsensusSettings. */
@@ -77,18 +77,18 @@ export class Durability {
   readonly #server: Parts;
   /** Resolves once peers can connect. */
   readonly #isListening: Promise<void>;
-  readonly #images: LogSnapshots;
+  readonly #logSnapshots: LogSnapshots;
   readonly #unlisten: readonly (() => void)[];
 
   constructor(options: DurabilityOptions) {
-    const { server, module, memories, engines, images, fatal } = options;
+    const { server, module, memories, engines, snapshots, fatal } = options;
     const { log } = server;
     const { current } = server.config;
     this.#server = server;
     const lane = reserveLane();
     const post = (message: ToConsensus) => this.#consensus.post(message);
-    const logSnapshots = new LogSnapshots({ server, module, post, images, holdMemories: options.holdMemories });
-    this.#images = logSnapshots;
+    const logSnapshots = new LogSnapshots({ server, module, post, snapshots, holdMemories: options.holdMemories });
+    this.#logSnapshots = logSnapshots;
     this.replication = new Replication({
       server,
       lane: new LaneMemory(lane),
@@ -113,7 +113,7 @@ export class Durability {
       listening = resolve;
     });
     this.#consensus = new Consensus(
-      { settings: settingsOf(current, { ...options, hasSaved: images.hasSaved }), module, memories, lane },
+      { settings: settingsOf(current, { ...options, hasSaved: snapshots.hasSaved }), module, memories, lane },
       {
         message: (message) => {
           if (message.type === 'listening') listening();
@@ -137,13 +137,13 @@ export class Durability {
 
   /** Whether nothing is waiting for the log. */
   get isQuiet(): boolean {
-    return this.#images.isIdle && this.replication.isQuiet;
+    return this.#logSnapshots.isIdle && this.replication.isQuiet;
   }
 
   /** Disconnects the log from the running server. Requires `isQuiet`. */
   detach(): void {
     this.replication.detach();
-    this.#images.close();
+    this.#logSnapshots.close();
     for (const end of this.#unlisten) end();
   }
 
@@ -172,7 +172,7 @@ export class Durability {
 
   /** Transfers leadership to a peer if possible, so that clients need not wait for an election. */
   async handOver(): Promise<void> {
-    const target = this.#successor();
+    const target = this.#transferTarget();
     if (target === undefined) return;
     const late = new Promise((resolve) => setTimeout(resolve, TRANSFER_MS).unref());
     await Promise.race([this.replication.administer({ action: 'transfer', target }), late]);
@@ -183,12 +183,12 @@ export class Durability {
   }
 
   /** Syncs and closes the log. `keepsServing`: the server continues without it. */
-  async stop(goesOn = false): Promise<void> {
-    await this.#consensus.stop(goesOn);
+  async stop(keepsServing = false): Promise<void> {
+    await this.#consensus.stop(keepsServing);
   }
 
   /** The connected voter with the longest log, if this node is the leader. */
-  #successor(): string | undefined {
+  #transferTarget(): string | undefined {
     const { status } = this.replication;
     if (status?.role !== 'leader') return undefined;
     const others = status.peers.filter(({ id, isVoter, isConnected }) => id !== status.id && isVoter && isConnected);
@@ -209,7 +209,7 @@ function settingsOf(
 ): ConsensusSettings {
   const peers = config.clusterEnabled ? parsePeers(config.peers) : [];
   return {
-    id: config.nodeId === '' ? ALONE : config.nodeId,
+    id: config.nodeId === '' ? STANDALONE_ID : config.nodeId,
     clusterName: config.clusterName,
     directory: join(config.dir, config.appenddirname),
     segmentBytes: config.logSegmentSize,
@@ -219,7 +219,7 @@ function settingsOf(
       minBytes: config.autoAofRewriteMinSize,
       percentage: config.autoAofRewritePercentage,
       keepBytes: config.logKeepSize,
-      pieceBytes: PIECE_BYTES,
+      pieceBytes: CHUNK_BYTES,
       sendBytesPerSecond: config.snapshotSendRate,
       compareMs: config.clusterCompareInterval * 1000,
     },

@@ -12,11 +12,11 @@ import { Durability, type DurabilityOptions } from './durability.js';
 import { hasLogIn } from './stored-data.js';
 import { withoutChanges } from './without-changes.js';
 
-export interface LogSwitchOptions extends Omit<DurabilityOptions, 'successor' | 'images'> {
+export interface LogSwitchOptions extends Omit<DurabilityOptions, 'successor' | 'snapshots'> {
   readonly clock: ServerClock;
-  readonly images: Snapshots;
+  readonly snapshots: Snapshots;
   /** Sends the shards their settings, which depend on whether there is a log. */
-  readonly tellShards: () => Promise<void>;
+  readonly configureShards: () => Promise<void>;
   /** Whether the log found at startup may be replaced, because the server has its data or newer data. */
   readonly hasReadLog: boolean;
 }
@@ -30,14 +30,14 @@ export class LogSwitch implements LogKeeping {
   /** The last queued operation. Operations run one at a time. */
   #last: Promise<void> = Promise.resolve();
   /** Directories whose logs may be replaced. */
-  readonly #known = new Set<string>();
+  readonly #replaceable = new Set<string>();
   /** Aborts a log that is still starting. */
-  #giveUp: (reason: string) => void = () => {};
+  #abortStart: (reason: string) => void = () => {};
 
   constructor(options: LogSwitchOptions) {
     this.#options = options;
     const { config } = options.server;
-    if (options.hasReadLog) this.#known.add(this.#directory);
+    if (options.hasReadLog) this.#replaceable.add(this.#directory);
     if (!hasLog(config.current)) return;
     for (const { exports } of options.engines.slice(1)) exports.setReplicated(1);
     this.#durability = new Durability(options);
@@ -62,7 +62,7 @@ export class LogSwitch implements LogKeeping {
 
   follow(change: () => () => void): Promise<void> {
     const { current } = this.#options.server.config;
-    const followed = this.#alone(async () => {
+    const followed = this.#exclusively(async () => {
       const before = current.appendonly;
       const undo = change();
       try {
@@ -77,7 +77,7 @@ export class LogSwitch implements LogKeeping {
   }
 
   write(): Promise<void> {
-    const written = this.#alone(async () => {
+    const written = this.#exclusively(async () => {
       // The log may have been turned on in the meantime.
       if (this.#durability === undefined) await this.#begin();
       if (!this.#options.server.config.current.appendonly) await this.#end();
@@ -90,7 +90,7 @@ export class LogSwitch implements LogKeeping {
     return written;
   }
 
-  async #alone(act: () => Promise<void>): Promise<void> {
+  async #exclusively(act: () => Promise<void>): Promise<void> {
     const { holdMemories } = this.#options;
     await this.#last;
     await holdMemories(true);
@@ -117,10 +117,10 @@ export class LogSwitch implements LogKeeping {
   }
 
   async #begin(): Promise<void> {
-    const { server, clock, engines, images, tellShards, fatal } = this.#options;
+    const { server, clock, engines, snapshots, configureShards, fatal } = this.#options;
     if (server.isStopping()) throw new Error('the server ends');
     const directory = this.#directory;
-    if (hasLogIn(directory) && !this.#known.has(directory)) {
+    if (hasLogIn(directory) && !this.#replaceable.has(directory)) {
       const { dir, snapshotDirname } = server.config.current;
       throw new Error(
         `the log in ${directory} has not been read: start with --appendonly yes to begin with what it has, or move it away ` +
@@ -128,14 +128,14 @@ export class LogSwitch implements LogKeeping {
       );
     }
     const failed = new Promise<never>((_, reject) => {
-      this.#giveUp = (reason) => reject(new Error(reason));
+      this.#abortStart = (reason) => reject(new Error(reason));
     });
     failed.catch(() => {});
     clock.followLog(true);
     const durability: Durability = new Durability({
       ...this.#options,
       successor: { hashKey: (engines[0] as (typeof engines)[number]).hashKey, timeMs: server.now() },
-      fatal: (reason) => (this.#durability === durability ? fatal(reason) : this.#giveUp(reason)),
+      fatal: (reason) => (this.#durability === durability ? fatal(reason) : this.#abortStart(reason)),
     });
     if (this.#isUnref) durability.unref();
     try {
@@ -145,29 +145,29 @@ export class LogSwitch implements LogKeeping {
         () => true,
         async () => {
           this.#durability = durability;
-          await tellShards();
+          await configureShards();
           for (const { exports } of engines.slice(1)) exports.setReplicated(1);
           durability.replication.attach();
         },
       );
       const problem = await Promise.race([durability.replication.succeed(), failed]);
       if (problem !== undefined) throw new Error(problem);
-      this.#known.add(directory);
-      images.noteInLog();
+      this.#replaceable.add(directory);
+      snapshots.noteInLog();
     } catch (error) {
-      await this.#leave(durability);
+      await this.#detachAndStop(durability);
       throw error;
     }
     server.log.notice(`A log is kept from now on: ${directory}`);
   }
 
   async #end(): Promise<void> {
-    await this.#leave(this.#durability as Durability);
+    await this.#detachAndStop(this.#durability as Durability);
     this.#options.server.log.notice('No log is kept any more: what changes from now on is not in it');
   }
 
-  async #leave(durability: Durability): Promise<void> {
-    const { server, clock, engines, tellShards } = this.#options;
+  async #detachAndStop(durability: Durability): Promise<void> {
+    const { server, clock, engines, configureShards } = this.#options;
     if (this.#durability === durability) {
       await withoutChanges(
         server,
@@ -176,7 +176,7 @@ export class LogSwitch implements LogKeeping {
           durability.detach();
           this.#durability = undefined;
           for (const { exports } of engines.slice(1)) exports.setReplicated(0);
-          await tellShards();
+          await configureShards();
         },
       );
     }
@@ -186,7 +186,7 @@ export class LogSwitch implements LogKeeping {
 
   /** For shutdown: aborts a log that is still starting, and waits for queued operations. */
   async settle(): Promise<void> {
-    this.#giveUp('the server ends');
+    this.#abortStart('the server ends');
     await this.#last;
   }
 }

@@ -40,7 +40,7 @@ export class StoredData {
   }
 
   /** A line about stored data that is not loaded. `hasUnread`: there is a saved file that the log does not cover. */
-  beside(hasUnread: boolean): Line | undefined {
+  describeUnread(hasUnread: boolean): Line | undefined {
     return hasLog(this.#config) ? this.#unreadFile(hasUnread) : this.#unreadLog();
   }
 

@@ -6,7 +6,7 @@ import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 
-const LOOK_MS = 1;
+const POLL_MS = 1;
 
 type Parts = Pick<
   RequestParts & SchedulingParts & ClientParts,
@@ -27,7 +27,7 @@ export async function withoutChanges(
   try {
     dispatcher.readFeeds();
     dispatcher.turn();
-    while (isAnyUnderWay(server) || !isReady()) await after(LOOK_MS);
+    while (isAnyUnderWay(server) || !isReady()) await after(POLL_MS);
     longChanges.hold(true);
     try {
       await act();

@@ -74,7 +74,7 @@ export interface Wiring {
   readonly snapshots: Snapshots;
   readonly memcached: MemcachedCommands;
   /** Sends the current settings to the shards. */
-  readonly tellShards: () => Promise<void>;
+  readonly configureShards: () => Promise<void>;
 }
 
 export function wire(options: WiringOptions): Wiring {
@@ -105,7 +105,7 @@ export function wire(options: WiringOptions): Wiring {
   const core = { ...environment, ...lifecycle, ...requestParts, gate, longChanges, slices: new Slices() };
 
   const clientParts = makeClientParts(core, (connection) => describeConnection(parts, connection));
-  const messageParts = makeMessageParts({ ...core, ...clientParts }, () => void tellShards());
+  const messageParts = makeMessageParts({ ...core, ...clientParts }, () => void configureShards());
   const statsParts = makeStatsParts({ ...core, ...clientParts }, options.traffic);
   const { clients, blocked } = clientParts;
   const { keyNotes, tracking, pubsub } = messageParts;
@@ -137,8 +137,11 @@ export function wire(options: WiringOptions): Wiring {
     tracking.disable(client);
     if (client.subscriber !== undefined) void parts.slices.run(pubsub.endAll(client.subscriber));
   };
-  const tellShards = watchSettings(config, internal, acceptor.engine, { notify: () => keyNotes.classes, keepsLog });
+  const configureShards = watchSettings(config, internal, acceptor.engine, {
+    notify: () => keyNotes.classes,
+    keepsLog,
+  });
   keyNotes.update();
   watchOptions(parts);
-  return { parts, snapshots, memcached, tellShards };
+  return { parts, snapshots, memcached, configureShards };
 }

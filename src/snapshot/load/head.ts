@@ -14,7 +14,7 @@ export function readHead(module: WebAssembly.Module, path: string): Readonly<Rec
     const decoder = new Decoder(new Engine(module, reserveMemory()), (into) => readSync(fd, into), options);
     decoder.begin();
     // With an empty output buffer the decoder stops at the first key.
-    decoder.setRoom(0, 0, 0);
+    decoder.setBuffer(0, 0, 0);
     decoder.next();
     return decoder.aux;
   } finally {

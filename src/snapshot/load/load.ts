@@ -54,7 +54,7 @@ export interface LoadedSnapshot extends SnapshotFile {
   /** Number of skipped values per unsupported type. */
   readonly skipped: Readonly<Record<string, number>>;
   /** Number of extra records that repeated a key's name (../rdb/duplicates.ts). Not counted in `keys`. */
-  readonly doubles: number;
+  readonly duplicates: number;
   /** Number of keys skipped as expired. Not counted in `keys`. */
   readonly expired: number;
 }
@@ -74,13 +74,13 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
   const { path, unknownTypes } = options;
   const began = performance.now();
   try {
-    const { bytes, keys: records, doubles, digest, aux, skipped, expired } = await runLoader(parts, options);
+    const { bytes, keys: records, duplicates, digest, aux, skipped, expired } = await runLoader(parts, options);
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
       throw new Error(`it has ${kinds}, of types that are not here yet; --rdb-unknown-types skip loads the rest`);
     }
-    const keys = records - doubles;
-    return { path, bytes, keys, doubles, digest, aux, skipped, expired, ms: performance.now() - began };
+    const keys = records - duplicates;
+    return { path, bytes, keys, duplicates, digest, aux, skipped, expired, ms: performance.now() - began };
   } catch (error) {
     await emptyShards(parts);
     throw new LoadError(path, (error as Error).message);
@@ -104,7 +104,7 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
   signal?.addEventListener('abort', stop);
   if (signal?.aborted === true) void stop();
   /** `_load` requests in flight. They must be awaited, because later requests can overtake a large one. */
-  const passes = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   return new Promise<Done>((resolve, reject) => {
     const pass = async (shard: number, records: Range, value: Range | undefined) => {
       const { from, end } = records;
@@ -122,8 +122,8 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
     worker.on('message', (message: FromLoader) => {
       if (message.type === 'records') {
         const passed = pass(message.shard, message.records, message.value);
-        passes.add(passed);
-        void passed.then(() => passes.delete(passed));
+        inFlight.add(passed);
+        void passed.then(() => inFlight.delete(passed));
       } else if (message.type === 'size') reserve(message.database, message.keys);
       else if (message.type === 'progress') onProgress(message);
       else if (message.type === 'done') resolve(message);
@@ -134,7 +134,7 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
   }).finally(async () => {
     signal?.removeEventListener('abort', stop);
     await worker.terminate();
-    await Promise.all(passes);
+    await Promise.all(inFlight);
   });
 }
 

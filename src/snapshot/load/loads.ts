@@ -26,18 +26,18 @@ export class Loads implements Loading {
   }
 
   /** Runs `load`, recording its progress and result. */
-  async follow(
+  async track(
     load: (onProgress: (progress: LoadProgress) => void) => Promise<LoadedSnapshot>,
   ): Promise<LoadedSnapshot> {
     this.#since = this.#now();
     this.#progress = NOTHING;
     try {
-      const image = await load((progress) => {
+      const snapshot = await load((progress) => {
         this.#progress = progress;
       });
-      this.keys = image.keys;
-      this.expired = image.expired;
-      return image;
+      this.keys = snapshot.keys;
+      this.expired = snapshot.expired;
+      return snapshot;
     } finally {
       this.#progress = undefined;
     }

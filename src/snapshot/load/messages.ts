@@ -39,7 +39,7 @@ export type FromLoader =
       readonly bytes: number;
       readonly keys: number;
       /** How many of `keys` repeated an earlier name. */
-      readonly doubles: number;
+      readonly duplicates: number;
       readonly expired: number;
       readonly digest: string;
       readonly aux: Readonly<Record<string, Uint8Array>>;

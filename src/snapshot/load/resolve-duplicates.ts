@@ -16,55 +16,55 @@ import {
 import { readSharedState, STATE_FIELD } from '../../message/shared-state.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Decoder } from '../rdb/decoder.js';
-import { Doubles } from '../rdb/duplicates.js';
+import { Duplicates } from '../rdb/duplicates.js';
 import { fileRecords } from '../rdb/file-records.js';
 import type { LoadTask, Range } from './messages.js';
 
 /** Sends a record to a shard and resolves once it is stored. */
-type Give = (shard: number, record: Range, value: Range | undefined) => Promise<void>;
+type Send = (shard: number, record: Range, value: Range | undefined) => Promise<void>;
 
 /** `records` is the number of records in the file. */
-export async function settleDoubles(engine: Engine, task: LoadTask, records: number, give: Give): Promise<void> {
+export async function resolveDuplicates(engine: Engine, task: LoadTask, records: number, send: Send): Promise<void> {
   const { path, now, hashKey, shards } = task;
-  const right = findDoubles(engine, path, now, records).right();
+  const winners = findDuplicates(engine, path, now, records).winners();
   const { bytes, unsigned, exports } = engine;
   let number = 0;
   let next = 0;
   for (const [{ from, end, value }] of fileRecords(engine, path, now)) {
     exports.setHashKey(...hashKey);
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
-      if (right[next] !== number++) continue;
+      if (winners[next] !== number++) continue;
       next++;
       const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
       const shard = Number(((hashAt(engine, at) >> 32n) * BigInt(shards)) >> 32n);
       // Send a copy, because the main thread builds a frame in the bytes around the record.
       bytes.copyWithin(COPY, at, at + size);
-      await give(shard, { from: COPY, end: COPY + size }, value);
+      await send(shard, { from: COPY, end: COPY + size }, value);
     }
   }
 }
 
-function findDoubles(engine: Engine, path: string, now: number, records: number): Doubles {
+function findDuplicates(engine: Engine, path: string, now: number, records: number): Duplicates {
   const { bytes, unsigned, exports } = engine;
   const view = new DataView(bytes.buffer);
-  let doubles: Doubles | undefined;
+  let duplicates: Duplicates | undefined;
   for (const [{ from, end }, decoder] of fileRecords(engine, path, now)) {
-    doubles ??= doublesOf(decoder, records, (key) => exports.setHashKey(...key));
+    duplicates ??= duplicatesOf(decoder, records, (key) => exports.setHashKey(...key));
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
       const cas = isExtended(engine, at) ? view.getBigUint64(at + SNAPSHOT_CAS, true) : 0n;
-      doubles.add(hashAt(engine, at), bytes[at + SNAPSHOT_DATABASE] as number, cas);
+      duplicates.add(hashAt(engine, at), bytes[at + SNAPSHOT_DATABASE] as number, cas);
     }
   }
-  return doubles ?? new Doubles(0, 0);
+  return duplicates ?? new Duplicates(0, 0);
 }
 
 /** Uses the writer's hash key if the file has it, which it does if the writer kept a log. */
-function doublesOf(decoder: Decoder, records: number, setKey: (key: readonly [bigint, bigint]) => void): Doubles {
+function duplicatesOf(decoder: Decoder, records: number, setKey: (key: readonly [bigint, bigint]) => void): Duplicates {
   const state = decoder.aux[STATE_FIELD];
-  if (state === undefined) return new Doubles(records, 0);
+  if (state === undefined) return new Duplicates(records, 0);
   const { hashKey, shards } = readSharedState(Buffer.from(state).toString()).genesis;
   setKey(hashKey);
-  return new Doubles(records, shards);
+  return new Duplicates(records, shards);
 }
 
 function isExtended({ bytes }: Engine, record: number): boolean {

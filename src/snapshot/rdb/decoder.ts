@@ -17,7 +17,7 @@ import {
 } from '../../engine/layout/codec.js';
 import { RDB_VERSION_KNOWN } from '../../engine/layout/rdb.js';
 import type { Engine, HashKey } from '../../wasm/engine.js';
-import { countPassed } from './types.js';
+import { countSkipped } from './types.js';
 
 /** The file cannot be decoded. The message is one line. */
 export class RdbError extends Error {}
@@ -104,7 +104,7 @@ export class Decoder {
 
   /** Number of skipped values per unsupported type. */
   get skipped(): Readonly<Record<string, number>> {
-    return countPassed((type) => this.#engine.exports.passedValues(type));
+    return countSkipped((type) => this.#engine.exports.passedValues(type));
   }
 
   /** Reads the file's signature. Throws an RdbError if it is invalid. */
@@ -114,7 +114,7 @@ export class Decoder {
     exports.initCodec();
     exports.setHashKey(...hashKey);
     while (this.#end - this.#at < SIGNATURE_BYTES) {
-      if (!this.#more(SIGNATURE_BYTES)) throw new RdbError('it is no file of Redis: it is too short');
+      if (!this.#readMore(SIGNATURE_BYTES)) throw new RdbError('it is no file of Redis: it is too short');
     }
     const signature = Buffer.from(bytes.subarray(this.#at, this.#at + SIGNATURE_BYTES)).toString('latin1');
     const [, redis, valkey] = SIGNATURE.exec(signature) ?? [];
@@ -126,12 +126,12 @@ export class Decoder {
   }
 
   /** Sets the output buffer for a shard's records. */
-  setRoom(shard: number, from: number, end: number): void {
+  setBuffer(shard: number, from: number, end: number): void {
     this.#engine.exports.setRoom(shard, from, end);
   }
 
   /** End of the records in a shard's buffer. */
-  roomEnd(shard: number): number {
+  bufferEnd(shard: number): number {
     return this.#engine.exports.roomEnd(shard) >>> 0;
   }
 
@@ -143,7 +143,7 @@ export class Decoder {
       this.#advance(exports.codecConsumed() >>> 0);
       switch (reason) {
         case DECODE_MORE:
-          if (!this.#more(exports.missingBytes() >>> 0)) throw this.#cut();
+          if (!this.#readMore(exports.missingBytes() >>> 0)) throw this.#truncated();
           break;
         case DECODE_AUX:
           this.#addAux();
@@ -185,7 +185,7 @@ export class Decoder {
     return new RdbError(`it has keys in database ${database}, and 'databases' is ${this.#options.databases}`);
   }
 
-  #cut(): RdbError {
+  #truncated(): RdbError {
     return new RdbError(`it has been cut off: it ends after ${this.#bytes} bytes, in the middle`);
   }
 
@@ -196,7 +196,7 @@ export class Decoder {
   }
 
   /** Reads at least `missing` more bytes, or up to the end of the file. Returns whether it read any. */
-  #more(missing: number): boolean {
+  #readMore(missing: number): boolean {
     const { bytes } = this.#engine;
     const left = this.#end - this.#at;
     bytes.copyWithin(CODEC_INPUT, this.#at, this.#end);
@@ -225,13 +225,13 @@ export class Decoder {
     const { bytes, exports } = this.#engine;
     const computed = BigInt.asUintN(64, exports.codecCrc());
     if (this.#version >= CHECKSUM_VERSION) {
-      while (this.#end - this.#at < CHECKSUM_BYTES) if (!this.#more(CHECKSUM_BYTES)) throw this.#cut();
+      while (this.#end - this.#at < CHECKSUM_BYTES) if (!this.#readMore(CHECKSUM_BYTES)) throw this.#truncated();
       const stored = new DataView(bytes.buffer).getBigUint64(this.#at, true);
       // Redis writes 0 with `rdbchecksum no`.
       if (stored !== 0n && stored !== computed) throw new RdbError('it is damaged: its checksum is wrong');
       this.#at += CHECKSUM_BYTES;
     }
-    if (this.#end > this.#at || this.#more(1)) {
+    if (this.#end > this.#at || this.#readMore(1)) {
       throw new RdbError(`it goes on behind its end, at byte ${this.bytes}: is it an append-only file?`);
     }
   }

@@ -10,9 +10,9 @@ const SEGMENT_ITEMS = 500;
 /** Records on each side that are compared to judge whether a record is in place: about one bucket. */
 const NEIGHBOURS = 12;
 /** CAS ids from here up are derived from the value. Lower ones grow over time (engine/keyspace/extension.ts). */
-const OF_VALUE = 1n << 63n;
+const DERIVED_CAS_MIN = 1n << 63n;
 
-export class Doubles {
+export class Duplicates {
   readonly #hashes: BigUint64Array;
   /** Low and high words of the hashes. */
   readonly #words: Uint32Array;
@@ -39,9 +39,9 @@ export class Doubles {
   }
 
   /** Returns the index of the winning record of each duplicated key, in ascending order. */
-  right(): Uint32Array {
+  winners(): Uint32Array {
     const places = new Int32Array(2 ** Math.ceil(Math.log2(this.#count * 2 + 1))).fill(-1);
-    const isRight = new Uint8Array(this.#count);
+    const isWinner = new Uint8Array(this.#count);
     let count = 0;
     for (let record = 0; record < this.#count; record++) {
       let at = this.#low(record) & (places.length - 1);
@@ -50,13 +50,13 @@ export class Doubles {
       const best = before === -1 ? record : this.#better(before, record);
       places[at] = best;
       if (before === -1) continue;
-      count += 1 - (isRight[before] as number);
-      isRight[before] = 0;
-      isRight[best] = 1;
+      count += 1 - (isWinner[before] as number);
+      isWinner[before] = 0;
+      isWinner[best] = 1;
     }
-    const right = new Uint32Array(count);
-    for (let record = 0, next = 0; next < count; record++) if (isRight[record] === 1) right[next++] = record;
-    return right;
+    const winners = new Uint32Array(count);
+    for (let record = 0, next = 0; next < count; record++) if (isWinner[record] === 1) winners[next++] = record;
+    return winners;
   }
 
   #low(record: number): number {
@@ -74,7 +74,7 @@ export class Doubles {
   #better(earlier: number, later: number): number {
     if (this.#span < 0) return later;
     const [a, b] = [this.#casIds[earlier] as bigint, this.#casIds[later] as bigint];
-    if (a !== 0n && b !== 0n && a !== b && a < OF_VALUE && b < OF_VALUE) return a > b ? earlier : later;
+    if (a !== 0n && b !== 0n && a !== b && a < DERIVED_CAS_MIN && b < DERIVED_CAS_MIN) return a > b ? earlier : later;
     // Within one bucket, a lookup finds the first record.
     if (later - earlier < NEIGHBOURS) return earlier;
     return this.#fits(later) > this.#fits(earlier) ? later : earlier;

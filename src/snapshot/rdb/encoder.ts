@@ -17,7 +17,7 @@ import {
 import type { Engine } from '../../wasm/engine.js';
 
 /** Receives a chunk of the file, which is valid only during the call. */
-export type TakePiece = (piece: Uint8Array) => void;
+export type WriteChunk = (chunk: Uint8Array) => void;
 
 /** A database's number of keys and of keys with an expiry, so that readers can reserve capacity. */
 export interface DatabaseSize {
@@ -36,13 +36,13 @@ const CHECKSUM_BYTES = 8;
 
 export class Encoder {
   readonly #engine: Engine;
-  readonly #take: TakePiece | undefined;
+  readonly #write: WriteChunk | undefined;
   #bytes = 0;
 
   /** `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed. */
-  constructor(engine: Engine, take?: TakePiece) {
+  constructor(engine: Engine, write?: WriteChunk) {
     this.#engine = engine;
-    this.#take = take;
+    this.#write = write;
   }
 
   /** Bytes of the file so far. */
@@ -65,11 +65,11 @@ export class Encoder {
     exports.initCodec();
     exports.setCodecAhead(ahead);
     for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
-    if (this.#take === undefined) return;
+    if (this.#write === undefined) return;
     const signature = Buffer.from(`REDIS${String(RDB_VERSION_WRITTEN).padStart(4, '0')}`);
     bytes.set(signature, OUTPUT);
     exports.addToCrc(OUTPUT, signature.length);
-    this.#give(OUTPUT, OUTPUT + signature.length);
+    this.#emit(OUTPUT, OUTPUT + signature.length);
     for (const [name, value] of Object.entries(aux)) this.#aux(Buffer.from(name), Buffer.from(value));
   }
 
@@ -77,7 +77,7 @@ export class Encoder {
     const { exports, bytes } = this.#engine;
     bytes.set(name, INPUT);
     bytes.set(value, VALUE);
-    this.#give(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
+    this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
   }
 
   /** Encodes the records between two offsets of `source`, a shard's memory, which also holds their blobs. */
@@ -87,8 +87,8 @@ export class Encoder {
     const inputEnd = INPUT + end - from;
     let at = INPUT;
     while (at < inputEnd) {
-      if (this.#take === undefined) exports.digestRecords(at, inputEnd);
-      else this.#give(OUTPUT, exports.encodeRecords(at, inputEnd, OUTPUT) >>> 0);
+      if (this.#write === undefined) exports.digestRecords(at, inputEnd);
+      else this.#emit(OUTPUT, exports.encodeRecords(at, inputEnd, OUTPUT) >>> 0);
       at = exports.codecConsumed() >>> 0;
       if (at < inputEnd) at += this.#addSeparate(source, at);
     }
@@ -100,12 +100,12 @@ export class Encoder {
     const flags = bytes[record + SNAPSHOT_FLAGS] as number;
     if ((flags & SNAPSHOT_BLOB) === 0) throw new Error('the codec stopped at a record that is complete');
     const extension = (flags & SNAPSHOT_EXTENDED) === 0 ? 0 : SNAPSHOT_EXTENSION;
-    const behindKey = record + SNAPSHOT_HEADER + extension + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
-    const value = new DataView(bytes.buffer).getUint32(behindKey, true) + BLOB_HEADER;
+    const keyEnd = record + SNAPSHOT_HEADER + extension + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
+    const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
     const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
-    if (this.#take !== undefined && length <= LONG_BYTES) {
+    if (this.#write !== undefined && length <= LONG_BYTES) {
       bytes.set(source.subarray(value, value + length), VALUE);
-      this.#give(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
+      this.#emit(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
     } else {
       this.#addLong(record, source.subarray(value, value + length));
     }
@@ -114,32 +114,32 @@ export class Encoder {
 
   #addLong(record: number, value: Uint8Array): void {
     const { exports, bytes } = this.#engine;
-    if (this.#take !== undefined) this.#give(OUTPUT, exports.encodeLong(record, OUTPUT) >>> 0);
+    if (this.#write !== undefined) this.#emit(OUTPUT, exports.encodeLong(record, OUTPUT) >>> 0);
     exports.digestLong(record);
     // An empty value also needs one chunk, because the last chunk is what counts the key.
     for (let at = 0; at === 0 || at < value.length; at += LONG_BYTES) {
-      const piece = value.subarray(at, at + LONG_BYTES);
-      bytes.set(piece, VALUE);
-      exports.digestPiece(VALUE, piece.length, at + piece.length === value.length ? 1 : 0);
-      if (this.#take === undefined) continue;
-      exports.addToCrc(VALUE, piece.length);
-      this.#give(VALUE, VALUE + piece.length);
+      const chunk = value.subarray(at, at + LONG_BYTES);
+      bytes.set(chunk, VALUE);
+      exports.digestPiece(VALUE, chunk.length, at + chunk.length === value.length ? 1 : 0);
+      if (this.#write === undefined) continue;
+      exports.addToCrc(VALUE, chunk.length);
+      this.#emit(VALUE, VALUE + chunk.length);
     }
   }
 
   /** Writes the EOF marker and the checksum. */
   end(): void {
-    if (this.#take === undefined) return;
+    if (this.#write === undefined) return;
     const { exports, bytes } = this.#engine;
     bytes[OUTPUT] = RDB_EOF;
     exports.addToCrc(OUTPUT, 1);
     new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);
-    this.#give(OUTPUT, OUTPUT + 1 + CHECKSUM_BYTES);
+    this.#emit(OUTPUT, OUTPUT + 1 + CHECKSUM_BYTES);
   }
 
-  #give(from: number, end: number): void {
+  #emit(from: number, end: number): void {
     if (from === end) return;
     this.#bytes += end - from;
-    this.#take?.(this.#engine.bytes.subarray(from, end));
+    this.#write?.(this.#engine.bytes.subarray(from, end));
   }
 }

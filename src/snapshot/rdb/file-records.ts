@@ -4,7 +4,7 @@ import { CODEC_OUTPUT } from '../../engine/layout/codec.js';
 import type { Engine } from '../../wasm/engine.js';
 import { Decoder } from './decoder.js';
 
-const ROOM_BYTES = 64 * 1024;
+const BUFFER_BYTES = 64 * 1024;
 /** High enough for any file. */
 const DATABASES = 256;
 
@@ -27,19 +27,19 @@ export function* fileRecords(engine: Engine, path: string, now = 0): Generator<[
   const from = CODEC_OUTPUT;
   try {
     decoder.begin();
-    decoder.setRoom(0, from, from + ROOM_BYTES);
+    decoder.setBuffer(0, from, from + BUFFER_BYTES);
     for (let step = decoder.next(); ; step = decoder.next()) {
       if (step.type === 'size') continue;
       // Buffered records go before a long one, to keep file order.
-      yield [{ from, end: decoder.roomEnd(0) }, decoder];
+      yield [{ from, end: decoder.bufferEnd(0) }, decoder];
       if (step.type === 'long') {
         const value = { from: step.value, end: step.value + step.valueBytes };
         yield [{ from: step.record, end: step.record + step.recordBytes, value }, decoder];
-        decoder.setRoom(0, from, from + ROOM_BYTES);
+        decoder.setBuffer(0, from, from + BUFFER_BYTES);
         continue;
       }
       if (step.type === 'end') return;
-      decoder.setRoom(0, from, from + Math.max(step.bytes, ROOM_BYTES));
+      decoder.setBuffer(0, from, from + Math.max(step.bytes, BUFFER_BYTES));
     }
   } finally {
     closeSync(fd);

@@ -63,7 +63,7 @@ export function* readRecords(memory: Buffer, from: number, end: number, value?: 
   for (let at = from; at < end; at += memory.readUInt32LE(at + SNAPSHOT_SIZE)) {
     const isExtended = ((memory[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;
     const key = at + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
-    const behind = key + memory.readUInt32LE(at + SNAPSHOT_KEY_BYTES);
+    const keyEnd = key + memory.readUInt32LE(at + SNAPSHOT_KEY_BYTES);
     const extension = () => ({
       cas: memory.readBigUInt64LE(at + SNAPSHOT_CAS),
       flags: memory.readUInt32LE(at + SNAPSHOT_CLIENT_FLAGS),
@@ -71,8 +71,8 @@ export function* readRecords(memory: Buffer, from: number, end: number, value?: 
     });
     yield {
       database: memory[at + SNAPSHOT_DATABASE] as number,
-      key: Buffer.from(memory.subarray(key, behind)),
-      value: value ?? Buffer.from(memory.subarray(behind, behind + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES))),
+      key: Buffer.from(memory.subarray(key, keyEnd)),
+      value: value ?? Buffer.from(memory.subarray(keyEnd, keyEnd + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES))),
       expiry: Number(memory.readBigInt64LE(at + SNAPSHOT_EXPIRY)),
       ...(isExtended ? { extension: extension() } : {}),
     };

@@ -37,7 +37,7 @@ const NAMES: Readonly<Record<number, string>> = {
   [RDB_SLOT_IMPORT]: 'unfinished slot migration',
 };
 
-export function countPassed(countOf: (type: number) => number): Readonly<Record<string, number>> {
+export function countSkipped(countOf: (type: number) => number): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const [type, name] of Object.entries(NAMES)) {
     const count = countOf(Number(type));

@@ -7,7 +7,7 @@ export interface SaveTask {
   readonly module: WebAssembly.Module;
   /** The shards' memories. */
   readonly memories: readonly WebAssembly.Memory[];
-  readonly image: number;
+  readonly snapshot: number;
   /** Undefined: only the digest is wanted. */
   readonly file: { readonly path: string; readonly temporary: string } | undefined;
   /** Milliseconds to subtract from expiry times. */

@@ -12,7 +12,7 @@ import type { SnapshotThread } from './thread.js';
 
 const END_SNAPSHOT = commandId('_end-snapshot');
 /** Polling interval while the shards clean up after the previous snapshot. */
-const LOOK_MS = 2;
+const POLL_MS = 2;
 
 export interface SaveParts {
   readonly thread: SnapshotThread;
@@ -51,7 +51,7 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   const { thread, module, engines, call } = parts;
   const { path, aux, ahead = 0, cut, onProgress = () => {}, signal } = options;
   const began = performance.now();
-  const image = ++lastSnapshot;
+  const snapshot = ++lastSnapshot;
   const memories = engines.map(({ memory }) => memory);
   const file = path === undefined ? undefined : { path, temporary: temporaryName(path) };
   const stop = () => void thread.end();
@@ -59,12 +59,15 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   const alive = setInterval(() => {}, 1000);
   signal?.addEventListener('abort', stop);
   try {
-    const { ready, done } = thread.write({ module, memories, image, file, ahead, sizes: sizesOf(parts) }, onProgress);
+    const { ready, done } = thread.write(
+      { module, memories, snapshot, file, ahead, sizes: sizesOf(parts) },
+      onProgress,
+    );
     if (signal?.aborted === true) stop();
     await Promise.race([ready, done]);
-    while (engines.some(({ exports }) => exports.hasSnapshot() !== 0)) await Promise.race([after(LOOK_MS), done]);
+    while (engines.some(({ exports }) => exports.hasSnapshot() !== 0)) await Promise.race([after(POLL_MS), done]);
     const more = await cut(
-      [image, Math.floor(parts.memoryLimit() / engines.length)].map((n) => Buffer.from(String(n))),
+      [snapshot, Math.floor(parts.memoryLimit() / engines.length)].map((n) => Buffer.from(String(n))),
     );
     thread.begin({ ...aux, ...more });
     const { bytes, keys, digest } = await done;

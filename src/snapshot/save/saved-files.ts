@@ -42,7 +42,7 @@ function lastingIdentityOf(path: string): string {
 }
 
 /** Links or copies a file to a backup name, and returns that name. */
-export async function keepFile(path: string): Promise<string> {
+export async function backUpFile(path: string): Promise<string> {
   for (let number = 1; ; number++) {
     const name = number === 1 ? `${path}.kept` : `${path}.kept-${number}`;
     if (existsSync(name)) continue;
@@ -57,7 +57,7 @@ export async function keepFile(path: string): Promise<string> {
 }
 
 /** Removes the backup after a failed save, if the original still exists. */
-export async function unkeepFile(path: string, name: string): Promise<void> {
+export async function removeBackup(path: string, name: string): Promise<void> {
   if (existsSync(path)) await rm(name, { force: true });
 }
 

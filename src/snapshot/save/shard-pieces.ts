@@ -12,15 +12,15 @@ interface Part {
 /** Consumes the records between two offsets of `source`. Long values are stored elsewhere in `source`. */
 export type TakeRecords = (source: Uint8Array, from: number, end: number) => void;
 
-export class ShardPieces {
+export class ShardChunks {
   #open: readonly Part[];
 
   /** `memories` are the shards'. */
-  constructor(memories: readonly WebAssembly.Memory[], image: number) {
+  constructor(memories: readonly WebAssembly.Memory[], snapshot: number) {
     this.#open = memories.map((memory, shard) => ({
       shard,
       bytes: new Uint8Array(memory.buffer),
-      receiver: new SnapshotReceiver(memory, image),
+      receiver: new SnapshotReceiver(memory, snapshot),
     }));
   }
 
@@ -34,10 +34,10 @@ export class ShardPieces {
     let any = false;
     let ended = false;
     for (const part of this.#open) {
-      const piece = part.receiver.next();
-      if (piece !== undefined) {
+      const chunk = part.receiver.next();
+      if (chunk !== undefined) {
         any = true;
-        records(part.bytes, piece.from, piece.end);
+        records(part.bytes, chunk.from, chunk.end);
       }
       ended = hasEnded(part) || ended;
     }

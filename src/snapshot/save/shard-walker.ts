@@ -21,7 +21,7 @@ export class ShardWalker {
   }
 
   /** Works while `hasTime` returns true. Returns false if there was nothing to do. */
-  work(goesOn: () => boolean): boolean {
+  work(hasTime: () => boolean): boolean {
     const { exports } = this.#engine;
     const number = exports.snapshotNumber();
     if (number !== this.#sender.number) this.#change(number);
@@ -30,7 +30,7 @@ export class ShardWalker {
     do {
       if (exports.walk() === 0) break;
       worked = true;
-    } while (goesOn());
+    } while (hasTime());
     this.#send();
     return worked;
   }

@@ -11,7 +11,7 @@ import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { SnapshotError } from '../file.js';
 import { Encoder } from '../rdb/encoder.js';
 import type { FromSnapshot, SaveTask, ToSnapshot } from './messages.js';
-import { ShardPieces } from './shard-pieces.js';
+import { ShardChunks } from './shard-pieces.js';
 
 /** Sleep when no chunk is ready. The shards can work this far ahead. */
 const PAUSE_MS = 0.5;
@@ -20,11 +20,11 @@ const PROGRESS_MS = 100;
 /** An engine over the codec's own memory, reused for all snapshots. */
 let codec: Engine | undefined;
 
-function tell(message: FromSnapshot): void {
+function post(message: FromSnapshot): void {
   parentPort?.postMessage(message);
 }
 
-function begun(): ToSnapshot {
+function waitForCut(): ToSnapshot {
   for (;;) {
     const received = receiveMessageOnPort(parentPort as MessagePort);
     if (received !== undefined) return received.message;
@@ -32,31 +32,31 @@ function begun(): ToSnapshot {
   }
 }
 
-function save({ module, memories, image, file: names, ahead, sizes }: SaveTask): void {
+function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTask): void {
   codec ??= new Engine(module, reserveMemory());
   const file = names && new NewFile(names.path, names);
   try {
     file?.removeRests();
-    const encoder = new Encoder(codec, file && ((piece) => file.write(piece)));
-    tell({ type: 'ready' });
-    encoder.begin(begun(), sizes, ahead);
-    collect(new ShardPieces(memories, image), encoder);
+    const encoder = new Encoder(codec, file && ((chunk) => file.write(chunk)));
+    post({ type: 'ready' });
+    encoder.begin(waitForCut(), sizes, ahead);
+    collect(new ShardChunks(memories, snapshot), encoder);
     encoder.end();
     file?.finish();
-    tell({ type: 'done', keys: encoder.keys, bytes: encoder.bytes, digest: encoder.digest });
+    post({ type: 'done', keys: encoder.keys, bytes: encoder.bytes, digest: encoder.digest });
   } catch (error) {
     file?.abandon();
     throw error;
   }
 }
 
-function collect(images: ShardPieces, encoder: Encoder): void {
-  let told = performance.now();
-  while (!images.isComplete) {
-    if (!images.take((source, from, end) => encoder.add(source, from, end))) sleepThread(PAUSE_MS);
-    if (performance.now() - told < PROGRESS_MS) continue;
-    told = performance.now();
-    tell({ type: 'progress', keys: encoder.keys, bytes: encoder.bytes });
+function collect(chunks: ShardChunks, encoder: Encoder): void {
+  let reportedAt = performance.now();
+  while (!chunks.isComplete) {
+    if (!chunks.take((source, from, end) => encoder.add(source, from, end))) sleepThread(PAUSE_MS);
+    if (performance.now() - reportedAt < PROGRESS_MS) continue;
+    reportedAt = performance.now();
+    post({ type: 'progress', keys: encoder.keys, bytes: encoder.bytes });
   }
 }
 
@@ -65,6 +65,6 @@ parentPort?.on('message', (task: SaveTask) => {
     save(task);
   } catch (error) {
     const code = error instanceof SnapshotError ? error.code : 'disk';
-    tell({ type: 'failed', code, message: (error as Error).message });
+    post({ type: 'failed', code, message: (error as Error).message });
   }
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Doubles } from '../../../../src/snapshot/rdb/duplicates.js';
+import { Duplicates } from '../../../../src/snapshot/rdb/duplicates.js';
 import { Random } from '../../../support/random.js';
 
 const SHARDS = 2;
@@ -27,9 +27,9 @@ function orderly(random: Random): Record[] {
 }
 
 function right(records: readonly Record[], shards = SHARDS): Record[] {
-  const doubles = new Doubles(records.length, shards);
+  const doubles = new Duplicates(records.length, shards);
   for (const { hash, cas = 0n } of records) doubles.add(hash, 0, cas);
-  return [...doubles.right()].map((i) => records[i] as Record);
+  return [...doubles.winners()].map((i) => records[i] as Record);
 }
 
 it('finds nothing in a file that has each key once', () => {
@@ -72,8 +72,8 @@ it('takes the last one of a file that somebody else has written', () => {
 });
 
 it('tells databases apart', () => {
-  const doubles = new Doubles(2, 0);
+  const doubles = new Duplicates(2, 0);
   doubles.add(1n, 0, 0n);
   doubles.add(1n, 1, 0n);
-  expect(doubles.right()).toHaveLength(0);
+  expect(doubles.winners()).toHaveLength(0);
 });
