@@ -8,7 +8,7 @@
 import { isAfter } from '../../base/serial-number.js';
 import { copyOf } from '../../wasm/copy.js';
 import type { User } from '../acl/user.js';
-import { letGo, type Reference } from '../shards/reference.js';
+import { type Reference, releaseReferences } from '../shards/reference.js';
 import type { ClientSocket } from './client-socket.js';
 import type { DeferredBatch, Exchange, Part } from './exchange.js';
 import type { Gatherer } from './gather.js';
@@ -52,7 +52,7 @@ export class Connection {
   #holds = 0;
   #watches = 0;
   #ending = false;
-  #brokenOff = false;
+  #aborted = false;
   closed = false;
   /** The connection closes once its pending output is sent. */
   endsAfterReply = false;
@@ -171,7 +171,7 @@ export class Connection {
     exchange.answered += count;
     if (exchange.parts !== undefined) gatherer.add(exchange, part);
     else if (this.exchanges[0] === exchange) this.send(part, exchange.muted);
-    else exchange.ready.push(...piecesOf(part));
+    else exchange.ready.push(...chunksOf(part));
     if (!last) return;
     exchange.finishShard(part.shard);
     if (exchange.isComplete && this.exchanges[0] === exchange) this.#endExchanges(gatherer);
@@ -213,7 +213,7 @@ export class Connection {
       }
       if (!first.isComplete) return;
       if (first.failure !== undefined && first.hasArrays) {
-        this.#breakOff(first.failure);
+        this.#abort(first.failure);
         gatherer.drop(first);
       } else if (first.parts !== undefined) {
         const pieces = gatherer.finish(first, first.muted || this.#isSilent() ? undefined : this.output);
@@ -241,15 +241,15 @@ export class Connection {
   }
 
   /** Sends an error in place of incomplete replies, and closes the connection. */
-  #breakOff(error: Buffer): void {
+  #abort(error: Buffer): void {
     this.#sendAll([error], false);
-    this.#brokenOff = true;
+    this.#aborted = true;
     this.endAfterReply();
   }
 
   /** Whether all further output is discarded. */
   #isSilent(): boolean {
-    return this.closed || this.#brokenOff;
+    return this.closed || this.#aborted;
   }
 
   /** Called when an exchange has ended. */
@@ -292,7 +292,7 @@ export class Connection {
 
   /** Sends a payload and the values it references. */
   send(part: Part, muted = this.muted): void {
-    if (part.references.length !== 0) this.#sendAll(piecesOf(part), muted);
+    if (part.references.length !== 0) this.#sendAll(chunksOf(part), muted);
     else if (!muted) this.sendBytes(part.from, part.start, part.end);
   }
 
@@ -301,7 +301,7 @@ export class Connection {
       this.output.writeAll(pieces);
       return;
     }
-    letGo(pieces);
+    releaseReferences(pieces);
   }
 }
 
@@ -311,7 +311,7 @@ export function memcachedError(error: Buffer): Buffer {
 }
 
 /** Splits a payload at its references. The text is copied, because its memory will be reused. */
-function piecesOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
+function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
   const pieces: (Buffer | Reference)[] = [];
   let at = start;
   for (const reference of references) {

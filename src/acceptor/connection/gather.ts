@@ -6,13 +6,13 @@ import { JOIN_NONE, JOIN_SUM } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
 import { copyBytes, copyOf } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
-import { letGo, type PlacedReference, type Reference } from '../shards/reference.js';
+import { type PlacedReference, type Reference, releaseReferences } from '../shards/reference.js';
 import type { Exchange, Part } from './exchange.js';
 import type { Output } from './output.js';
 
 /** Bytes that the gatherer needs in the acceptor's memory. */
 export const GATHER_ROOM = 8 * 1024 * 1024;
-const OUT_ROOM = 4 * 1024 * 1024;
+const OUT_BYTES = 4 * 1024 * 1024;
 const LIST_BYTES = 512;
 /** Spare output bytes. Merging never grows the replies, except that a sum may be longer than its addends. */
 const SLACK = 64;
@@ -28,12 +28,12 @@ export class Gatherer {
   /** Exchanges that have parts in the arena. */
   readonly #open = new Set<Exchange>();
 
-  /** `room` is the address of GATHER_ROOM bytes in the acceptor's memory. */
+  /** `room` is the address of its work buffer in the acceptor's memory. */
   constructor(engine: Engine, room: number) {
     this.#engine = engine;
     this.#list = room;
     this.#out = room + LIST_BYTES;
-    this.#arena = this.#out + OUT_ROOM;
+    this.#arena = this.#out + OUT_BYTES;
     this.#arenaEnd = room + GATHER_ROOM;
     this.#next = this.#arena;
   }
@@ -67,7 +67,7 @@ export class Gatherer {
   /** Discards an exchange's replies. */
   drop(exchange: Exchange): void {
     this.#open.delete(exchange);
-    for (const { references } of exchange.parts ?? []) letGo(references);
+    for (const { references } of exchange.parts ?? []) releaseReferences(references);
   }
 
   /** Merges a complete exchange. The fast path writes to `output`; the slow path returns the chunks to send. */
@@ -122,7 +122,7 @@ function fits(parts: readonly Part[]): boolean {
     if (part.references.length !== 0) return false;
     size += part.end - part.start;
   }
-  return size <= OUT_ROOM;
+  return size <= OUT_BYTES;
 }
 
 function ownPart(part: Part): Part {
@@ -131,7 +131,7 @@ function ownPart(part: Part): Part {
 }
 
 /** One numbered reply, or a fragment of one. */
-interface Piece {
+interface Fragment {
   readonly index: number;
   readonly join: number;
   readonly content: (Buffer | Reference)[];
@@ -142,8 +142,8 @@ interface Piece {
  * missing reply and every reply that is joined from several parts.
  */
 function gatherSlowly(parts: readonly Part[], count: number, failure?: Buffer): (Buffer | Reference)[] {
-  const replies: Piece[][] = Array.from({ length: count }, () => []);
-  for (const piece of parts.flatMap(piecesOf)) replies[piece.index]?.push(piece);
+  const replies: Fragment[][] = Array.from({ length: count }, () => []);
+  for (const piece of parts.flatMap(fragmentsOf)) replies[piece.index]?.push(piece);
   return replies.flatMap((pieces) => {
     const join = pieces[0]?.join ?? JOIN_NONE;
     if (failure !== undefined && (pieces.length === 0 || join !== JOIN_NONE)) return [failure];
@@ -151,9 +151,9 @@ function gatherSlowly(parts: readonly Part[], count: number, failure?: Buffer): 
   });
 }
 
-function piecesOf(part: Part): Piece[] {
+function fragmentsOf(part: Part): Fragment[] {
   const view = new DataView(part.from.buffer, part.from.byteOffset);
-  const pieces: Piece[] = [];
+  const pieces: Fragment[] = [];
   let reference = 0;
   for (let at = part.start; at < part.end; ) {
     const bytes = view.getUint32(at + GATHER_BYTES, true);
@@ -177,7 +177,7 @@ function piecesOf(part: Part): Piece[] {
   return pieces;
 }
 
-function joined(pieces: readonly Piece[], join: number): Buffer {
+function joined(pieces: readonly Fragment[], join: number): Buffer {
   const replies = pieces.map((piece) => Buffer.concat(piece.content.filter(Buffer.isBuffer)).toString('latin1'));
   const failure = replies.find((reply) => reply.startsWith('-'));
   if (failure !== undefined) return Buffer.from(failure, 'latin1');

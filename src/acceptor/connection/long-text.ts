@@ -3,14 +3,14 @@
  * short-lived Buffers would cause garbage collection pauses.
  */
 import type { Engine } from '../../wasm/engine.js';
-import { type Keeper, letGo, type Reference } from '../shards/reference.js';
+import { type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
 
 /** Up to this many bytes are kept in ordinary Buffers. */
 const SHORT = 16 * 1024;
-const ROOM = 256 * 1024;
+const BLOCK_BYTES = 256 * 1024;
 
 /** Allocates blocks in the acceptor's memory for bytes that wait to be sent. */
-export class Rooms implements Keeper {
+export class BlockAllocator implements Keeper {
   readonly engine: Engine;
   readonly epoch = 0;
 
@@ -19,67 +19,67 @@ export class Rooms implements Keeper {
   }
 
   /** Returns the address of a new block, or 0 if memory is exhausted. */
-  take(): number {
-    return this.engine.exports.takeRoom(ROOM) >>> 0;
+  allocate(): number {
+    return this.engine.exports.takeRoom(BLOCK_BYTES) >>> 0;
   }
 
-  noteRead(room: number): void {
-    this.engine.exports.giveRoom(room);
+  noteRead(block: number): void {
+    this.engine.exports.giveRoom(block);
   }
 }
 
 export class LongText {
-  readonly #rooms: Rooms;
+  readonly #allocator: BlockAllocator;
   readonly #pieces: (Buffer | Reference)[] = [];
   /** Address of the current block, and the bytes used in it. */
-  #room = 0;
+  #block = 0;
   #used = 0;
   #short = 0;
 
-  constructor(rooms: Rooms) {
-    this.#rooms = rooms;
+  constructor(allocator: BlockAllocator) {
+    this.#allocator = allocator;
   }
 
   /** Appends a copy of the bytes. */
   add(bytes: Uint8Array): void {
-    if (this.#room === 0 && this.#short + bytes.byteLength <= SHORT) {
+    if (this.#block === 0 && this.#short + bytes.byteLength <= SHORT) {
       this.#short += bytes.byteLength;
       this.#pieces.push(Buffer.from(bytes));
       return;
     }
     for (let at = 0; at < bytes.byteLength; ) {
-      if (this.#room === 0 && !this.#begin()) {
+      if (this.#block === 0 && !this.#begin()) {
         this.#pieces.push(Buffer.from(bytes.subarray(at)));
         return;
       }
-      const part = Math.min(bytes.byteLength - at, ROOM - this.#used);
-      this.#rooms.engine.bytes.set(bytes.subarray(at, at + part), this.#room + this.#used);
+      const part = Math.min(bytes.byteLength - at, BLOCK_BYTES - this.#used);
+      this.#allocator.engine.bytes.set(bytes.subarray(at, at + part), this.#block + this.#used);
       this.#used += part;
       at += part;
-      if (this.#used === ROOM) this.#finish();
+      if (this.#used === BLOCK_BYTES) this.#finish();
     }
   }
 
   #begin(): boolean {
-    this.#room = this.#rooms.take();
+    this.#block = this.#allocator.allocate();
     this.#used = 0;
-    return this.#room !== 0;
+    return this.#block !== 0;
   }
 
   #finish(): void {
-    const { epoch } = this.#rooms;
-    this.#pieces.push({ keeper: this.#rooms, address: this.#room, length: this.#used, blob: this.#room, epoch });
-    this.#room = 0;
+    const { epoch } = this.#allocator;
+    this.#pieces.push({ keeper: this.#allocator, address: this.#block, length: this.#used, blob: this.#block, epoch });
+    this.#block = 0;
   }
 
   /** Returns all chunks. The caller must send or release them. */
   end(): (Buffer | Reference)[] {
-    if (this.#room !== 0) this.#finish();
+    if (this.#block !== 0) this.#finish();
     return this.#pieces;
   }
 
   /** Frees the text without sending it. */
   drop(): void {
-    letGo(this.end());
+    releaseReferences(this.end());
   }
 }

@@ -5,18 +5,18 @@ import { isSlab, type Text } from './slab.js';
 const JOIN_MAX = 64 * 1024;
 
 /** Caches the last view, since all subscribers of a message get the same range. */
-let shown: Buffer = Buffer.alloc(0);
-let shownOf: Buffer | undefined;
-let shownStart = 0;
+let lastView: Buffer = Buffer.alloc(0);
+let lastBuffer: Buffer | undefined;
+let lastStart = 0;
 
 function view(bytes: Buffer, start: number, end: number): Buffer {
   if (start === 0 && end === bytes.length) return bytes;
-  if (bytes !== shownOf || start !== shownStart || end - start !== shown.length) {
-    shown = bytes.subarray(start, end);
-    shownOf = bytes;
-    shownStart = start;
+  if (bytes !== lastBuffer || start !== lastStart || end - start !== lastView.length) {
+    lastView = bytes.subarray(start, end);
+    lastBuffer = bytes;
+    lastStart = start;
   }
-  return shown;
+  return lastView;
 }
 
 export class Outbox {

@@ -5,18 +5,18 @@
  * Next: write-pool.ts.
  */
 import { copyOf } from '../../wasm/copy.js';
-import { type Keeper, letGo, type Reference } from '../shards/reference.js';
+import { type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
 import type { ClientSocket } from './client-socket.js';
 import { Outbox } from './outbox.js';
 import type { Text } from './slab.js';
-import { type Place, WRITE_MOST, type WritePool } from './write-pool.js';
+import { type ByteRange, WRITE_MAX, type WritePool } from './write-pool.js';
 
 /** A referenced value up to this size is copied, unless this much output is already pending. */
 const COPY_AT_ONCE = 128 * 1024;
 /** Chunk size for longer values, and the high-water mark of the socket's buffer. */
-const PIECE = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 /** Bytes written to one client per event-loop iteration, so that it cannot starve the others. */
-const PUMP_MOST = 2 * PIECE;
+const PUMP_MAX = 2 * CHUNK_BYTES;
 
 /** A long value, and how many of its bytes have been passed to the socket. */
 interface LongValue {
@@ -32,7 +32,7 @@ export class Output {
   #waitingBytes = 0;
   #referenced = 0;
   /** Values that have left the queue but that the socket may still be reading. */
-  readonly #shown = new Set<Reference>();
+  readonly #inFlight = new Set<Reference>();
   /** Posted output. It is flushed by pubsub/posts.ts or before the next ordinary write. */
   readonly #outbox = new Outbox();
   /** The socket has retained a slab range since the last `flushPosts`. */
@@ -73,18 +73,18 @@ export class Output {
     if (length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
     if (this.#waiting.length === 0) this.#pool.write(this.#socket, from, start, length);
-    else this.#wait(copyOf(from, start, start + length), length);
+    else this.#enqueue(copyOf(from, start, start + length), length);
   }
 
   /** Sends a buffer without copying. It must not change afterwards. */
   writeBuffer(bytes: Buffer): void {
     if (bytes.length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
-    if (this.#waiting.length === 0 && this.pending + bytes.length <= PIECE) {
+    if (this.#waiting.length === 0 && this.pending + bytes.length <= CHUNK_BYTES) {
       this.#socket.write(bytes);
       return;
     }
-    this.#wait(bytes, bytes.length);
+    this.#enqueue(bytes, bytes.length);
     this.#pumpLater();
   }
 
@@ -97,7 +97,7 @@ export class Output {
       keeper.noteRead(blob);
       return;
     }
-    this.#wait({ reference, sent: 0 }, length);
+    this.#enqueue({ reference, sent: 0 }, length);
     this.#pumpLater();
   }
 
@@ -106,7 +106,7 @@ export class Output {
     let group: (Buffer | Reference)[] = [];
     let bytes = 0;
     for (const piece of pieces) {
-      if (bytes + piece.length > WRITE_MOST) {
+      if (bytes + piece.length > WRITE_MAX) {
         this.#writeGroup(group);
         group = [];
         bytes = 0;
@@ -117,7 +117,7 @@ export class Output {
     this.#writeGroup(group);
   }
 
-  /** `group` is a single chunk, or has at most WRITE_MOST bytes. */
+  /** `group` is a single chunk, or has at most WRITE_MAX bytes. */
   #writeGroup(group: readonly (Buffer | Reference)[]): void {
     const isCurrent = (piece: Buffer | Reference) => Buffer.isBuffer(piece) || piece.epoch === piece.keeper.epoch;
     if (group.length < 2 || this.#waiting.length !== 0 || this.pending >= COPY_AT_ONCE || !group.every(isCurrent)) {
@@ -128,8 +128,8 @@ export class Output {
       return;
     }
     if (this.#outbox.size !== 0) this.#sendPosts();
-    this.#pool.writeTogether(this.#socket, group.map(placeOf));
-    letGo(group);
+    this.#pool.writeTogether(this.#socket, group.map(rangeOf));
+    releaseReferences(group);
   }
 
   /** Queues a text until `flushPosts`. Returns true if the outbox was empty. */
@@ -157,18 +157,18 @@ export class Output {
 
   #sendPosts(): void {
     if (this.#waiting.length !== 0) {
-      for (const piece of this.#outbox.take(true)) this.#wait(piece, piece.length);
+      for (const piece of this.#outbox.take(true)) this.#enqueue(piece, piece.length);
       return;
     }
     // A slow client gets copies, so that it does not keep whole slabs alive.
     const isBehind = this.#socket.writableLength !== 0;
     const only = isBehind ? undefined : this.#outbox.takeOnly();
-    if (only === undefined) this.#writePieces(this.#outbox.take(isBehind));
+    if (only === undefined) this.#writeChunks(this.#outbox.take(isBehind));
     else this.#socket.write(only);
     if (!isBehind && this.#socket.writableLength !== 0) this.#keepsSlab = true;
   }
 
-  #writePieces(pieces: readonly Buffer[]): void {
+  #writeChunks(pieces: readonly Buffer[]): void {
     if (pieces.length === 1) {
       this.#socket.write(pieces[0] as Buffer);
       return;
@@ -178,7 +178,7 @@ export class Output {
     this.#socket.uncork?.();
   }
 
-  #wait(item: Buffer | LongValue, bytes: number): void {
+  #enqueue(item: Buffer | LongValue, bytes: number): void {
     this.#waiting.push(item);
     this.#waitingBytes += bytes;
     if (!Buffer.isBuffer(item)) this.#referenced += bytes;
@@ -193,15 +193,15 @@ export class Output {
   /** Moves queued output to the socket, until its buffer is full or this iteration's budget is spent. */
   readonly #pump = (): void => {
     this.#pumping = false;
-    const enough = this.#waitingBytes - PUMP_MOST;
-    while (this.#waiting.length !== 0 && this.#socket.writableLength < PIECE) {
+    const enough = this.#waitingBytes - PUMP_MAX;
+    while (this.#waiting.length !== 0 && this.#socket.writableLength < CHUNK_BYTES) {
       if (this.#waitingBytes < enough) {
         this.#pumpLater();
         return;
       }
       const first = this.#waiting[0] as Buffer | LongValue;
       if (Buffer.isBuffer(first)) this.#writeFirst(first);
-      else this.#writePiece(first);
+      else this.#writeValueChunk(first);
     }
     if (this.#waiting.length !== 0) return;
     if (this.#ending) this.end();
@@ -209,22 +209,22 @@ export class Output {
   };
 
   #writeFirst(bytes: Buffer): void {
-    const rest = bytes.subarray(PIECE);
+    const rest = bytes.subarray(CHUNK_BYTES);
     if (rest.length === 0) this.#waiting.shift();
     else this.#waiting[0] = rest;
-    const piece = bytes.subarray(0, PIECE);
+    const piece = bytes.subarray(0, CHUNK_BYTES);
     this.#waitingBytes -= piece.length;
     this.#socket.write(piece);
   }
 
-  #writePiece(value: LongValue): void {
+  #writeValueChunk(value: LongValue): void {
     const { reference } = value;
     const { keeper, address, length, blob, epoch } = reference;
     if (epoch !== keeper.epoch) {
-      this.#breakOff();
+      this.#abort();
       return;
     }
-    const bytes = Math.min(length - value.sent, PIECE);
+    const bytes = Math.min(length - value.sent, CHUNK_BYTES);
     const memory = keeper.engine.bytes;
     const piece = Buffer.from(memory.buffer, memory.byteOffset + address + value.sent, bytes);
     value.sent += bytes;
@@ -235,10 +235,10 @@ export class Output {
       return;
     }
     this.#waiting.shift();
-    this.#shown.add(reference);
+    this.#inFlight.add(reference);
     // The callback also runs if the socket closes first.
     this.#socket.write(piece, () => {
-      this.#shown.delete(reference);
+      this.#inFlight.delete(reference);
       keeper.noteRead(blob, epoch);
     });
   }
@@ -248,11 +248,11 @@ export class Output {
     const isIn = (reference: Reference) => reference.keeper === keeper;
     const first = this.#waiting[0];
     const isBegun = first !== undefined && !Buffer.isBuffer(first) && first.sent !== 0 && isIn(first.reference);
-    if (isBegun || [...this.#shown].some(isIn)) this.#breakOff();
+    if (isBegun || [...this.#inFlight].some(isIn)) this.#abort();
   }
 
   /** Disconnects, because no error can be sent in the middle of a value. */
-  #breakOff(): void {
+  #abort(): void {
     this.abandon();
     this.#socket.destroy();
   }
@@ -298,7 +298,7 @@ export class Output {
   }
 }
 
-function placeOf(piece: Buffer | Reference): Place {
+function rangeOf(piece: Buffer | Reference): ByteRange {
   if (Buffer.isBuffer(piece)) return { from: piece, start: 0, length: piece.length };
   return { from: piece.keeper.engine.bytes, start: piece.address, length: piece.length };
 }

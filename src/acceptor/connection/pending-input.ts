@@ -5,7 +5,7 @@
 import { copyBytes, copyOf } from '../../wasm/copy.js';
 import type { Connection } from './connection.js';
 
-export interface KeptInputOptions {
+export interface PendingInputOptions {
   readonly readBuffer: Uint8Array;
   /** Frames `length` bytes of the read buffer. Passes any bytes that must wait back to `keep`. */
   readonly frame: (connection: Connection, length: number) => void;
@@ -14,11 +14,11 @@ export interface KeptInputOptions {
 }
 
 export class PendingInput {
-  readonly #options: KeptInputOptions;
+  readonly #options: PendingInputOptions;
   /** Connections scheduled to resume. */
-  #goingOn: Connection[] = [];
+  #resuming: Connection[] = [];
 
-  constructor(options: KeptInputOptions) {
+  constructor(options: PendingInputOptions) {
     this.#options = options;
   }
 
@@ -35,13 +35,13 @@ export class PendingInput {
    * Resumes framing in a microtask. The caller may be inside a turn or framing another client's input, when the rings
    * and the read buffer are in use.
    */
-  goOn(connection: Connection): void {
-    if (this.#goingOn.push(connection) === 1) queueMicrotask(() => this.#goOnAll());
+  resume(connection: Connection): void {
+    if (this.#resuming.push(connection) === 1) queueMicrotask(() => this.#resumeAll());
   }
 
-  #goOnAll(): void {
-    const connections = this.#goingOn;
-    this.#goingOn = [];
+  #resumeAll(): void {
+    const connections = this.#resuming;
+    this.#resuming = [];
     for (const connection of connections) this.#take(connection);
   }
 

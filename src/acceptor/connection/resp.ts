@@ -4,7 +4,7 @@ import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../..
 
 const NO_LINE_END = /[\r\n]/g;
 /** Short strings are combined into chunks of this size. */
-const PIECE = 16 * 1024;
+const CHUNK_BYTES = 16 * 1024;
 
 /** Encodes a value. `protocol` is PROTOCOL_RESP2 or PROTOCOL_RESP3. */
 export function encodeReply(value: Value, protocol: number): Buffer {
@@ -39,18 +39,18 @@ export class RespWriter {
 
   /** Appends raw protocol text. `bytes` is its encoded length. */
   add(text: string, bytes = Buffer.byteLength(text)): void {
-    if (bytes !== text.length || bytes > PIECE) {
+    if (bytes !== text.length || bytes > CHUNK_BYTES) {
       this.#addBytes(Buffer.from(text));
       return;
     }
     this.bytes += bytes;
     this.#text += text;
-    if (this.#text.length > PIECE) this.#flush();
+    if (this.#text.length > CHUNK_BYTES) this.#flush();
   }
 
   #addBytes({ buffer, byteOffset, byteLength }: Uint8Array): void {
     const bytes = Buffer.from(buffer, byteOffset, byteLength);
-    if (byteLength <= PIECE) {
+    if (byteLength <= CHUNK_BYTES) {
       this.add(bytes.toString('latin1'), byteLength);
       return;
     }

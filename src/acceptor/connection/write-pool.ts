@@ -10,12 +10,12 @@ import type { ClientSocket } from './client-socket.js';
 
 const SLAB_SIZE = 1024 * 1024;
 /** Longer replies are written in chunks of this size. */
-export const WRITE_MOST = SLAB_SIZE / 4;
+export const WRITE_MAX = SLAB_SIZE / 4;
 /** Maximum number of free slabs to keep. */
 const FREE_MAX = 32;
 const NOTHING = Buffer.alloc(0);
 
-export interface Place {
+export interface ByteRange {
   readonly from: Uint8Array;
   readonly start: number;
   readonly length: number;
@@ -25,7 +25,7 @@ interface Slab {
   readonly bytes: Buffer;
   readonly words: BigInt64Array;
   /** Cached views of the slab's first n bytes, for n up to WORDS_MOST. Created lazily. */
-  readonly beginnings: (Buffer | undefined)[];
+  readonly prefixes: (Buffer | undefined)[];
   /** Sockets may still need the bytes before this offset. */
   used: number;
   /** Number of pending writes from this slab. */
@@ -50,19 +50,19 @@ export class WritePool {
   /** Writes a copy of the bytes. */
   write(socket: ClientSocket, from: Uint8Array, start: number, length: number): void {
     const end = start + length;
-    for (let at = start; at < end; at += WRITE_MOST) {
-      this.#writePiece(socket, from, at, Math.min(WRITE_MOST, end - at));
+    for (let at = start; at < end; at += WRITE_MAX) {
+      this.#writeChunk(socket, from, at, Math.min(WRITE_MAX, end - at));
     }
   }
 
-  #writePiece(socket: ClientSocket, from: Uint8Array, start: number, length: number): void {
+  #writeChunk(socket: ClientSocket, from: Uint8Array, start: number, length: number): void {
     const slab = this.#slabFor(length);
     if (length <= WORDS_MOST && (start & 7) === 0 && this.#hasWords(from)) {
       copyWords(slab.words, slab.used >> 3, this.#sourceWords, start / 8, (length + 7) >> 3);
     } else {
       copyBytes(slab.bytes, slab.used, from, start, length);
     }
-    this.#hand(socket, slab, length);
+    this.#submit(socket, slab, length);
   }
 
   /** Whether `from` consists of aligned 64-bit words. If so, points `#sourceWords` at it. */
@@ -74,17 +74,17 @@ export class WritePool {
     return true;
   }
 
-  /** Copies several ranges into one write. Their total size must not exceed WRITE_MOST. */
-  writeTogether(socket: ClientSocket, places: readonly Place[]): void {
-    const length = places.reduce((sum, place) => sum + place.length, 0);
+  /** Copies several ranges into one write. Their total size must not exceed WRITE_MAX. */
+  writeTogether(socket: ClientSocket, ranges: readonly ByteRange[]): void {
+    const length = ranges.reduce((sum, range) => sum + range.length, 0);
     if (length === 0) return;
     const slab = this.#slabFor(length);
     let at = slab.used;
-    for (const { from, start, length: bytes } of places) {
+    for (const { from, start, length: bytes } of ranges) {
       copyBytes(slab.bytes, at, from, start, bytes);
       at += bytes;
     }
-    this.#hand(socket, slab, length);
+    this.#submit(socket, slab, length);
   }
 
   /** Returns a slab with `length` free bytes. */
@@ -100,7 +100,7 @@ export class WritePool {
     return slab;
   }
 
-  #hand(socket: ClientSocket, slab: Slab, length: number): void {
+  #submit(socket: ClientSocket, slab: Slab, length: number): void {
     const bytes = this.#view(slab, length);
     // A write callback costs a microsecond, and most writes complete synchronously. So ask for one only if the write is
     // pending, by adding an empty write. TLS writes are always asynchronous, and their callback is free.
@@ -116,12 +116,12 @@ export class WritePool {
     slab.used += (length + 7) & ~7;
   }
 
-  #view({ bytes, used, beginnings }: Slab, length: number): Buffer {
+  #view({ bytes, used, prefixes }: Slab, length: number): Buffer {
     if (used !== 0 || length > WORDS_MOST) return bytes.subarray(used, used + length);
-    const known = beginnings[length];
+    const known = prefixes[length];
     if (known !== undefined) return known;
     const made = bytes.subarray(0, length);
-    beginnings[length] = made;
+    prefixes[length] = made;
     return made;
   }
 
@@ -130,7 +130,7 @@ export class WritePool {
     const slab: Slab = {
       bytes,
       words: new BigInt64Array(bytes.buffer),
-      beginnings: new Array(WORDS_MOST + 1).fill(undefined),
+      prefixes: new Array(WORDS_MOST + 1).fill(undefined),
       used: 0,
       writes: 0,
       taken: () => {

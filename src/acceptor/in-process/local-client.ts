@@ -7,7 +7,7 @@
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import type { Client } from '../clients/client.js';
 import type { Steps } from '../scheduling/slices.js';
-import { LocalConnection, type LocalParts } from './local-connection.js';
+import { InProcessConnection, type InProcessParts } from './connection.js';
 import { type Reply, ReplyError, ReplyParser } from './reply-parser.js';
 import { RequestWriter, type Word } from './request-writer.js';
 
@@ -17,7 +17,7 @@ interface Call {
   readonly wantsBytes: boolean;
 }
 
-export interface LocalClientOptions {
+export interface InProcessClientOptions {
   readonly database?: number;
   /** The name in CLIENT LIST. */
   readonly name?: string;
@@ -33,12 +33,12 @@ export const WORDS_AT_ONCE = 1024;
 const COMPACT_FROM = 1024;
 
 /** Commands that don't have exactly one reply, so replies could not be matched to promises. */
-const NOT_HERE: ReadonlySet<string> = new Set([
+const UNSUPPORTED: ReadonlySet<string> = new Set([
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe', 'monitor'],
 ]);
 
 export class LocalClient {
-  readonly #connection: LocalConnection;
+  readonly #connection: InProcessConnection;
   readonly #writer: RequestWriter;
   readonly #onBusy: ((isBusy: boolean) => void) | undefined;
   /** Calls in order; those before `#head` have been answered. */
@@ -52,7 +52,7 @@ export class LocalClient {
   readonly closed: Promise<void>;
 
   /** Throws when there are too many clients. */
-  constructor(parts: LocalParts, { database = 0, name = '', isOwn = false, onBusy }: LocalClientOptions = {}) {
+  constructor(parts: InProcessParts, { database = 0, name = '', isOwn = false, onBusy }: InProcessClientOptions = {}) {
     this.#onBusy = onBusy;
     const parser = new ReplyParser({
       wantsBytes: () => this.#calls[this.#head]?.wantsBytes ?? false,
@@ -71,7 +71,7 @@ export class LocalClient {
         noteClosed();
       },
     };
-    this.#connection = new LocalConnection(parts, events, isOwn);
+    this.#connection = new InProcessConnection(parts, events, isOwn);
     this.#connection.setProtocol(PROTOCOL_RESP3);
     this.#connection.setDatabase(database);
     this.#connection.client.name = name;
@@ -150,7 +150,7 @@ export class LocalClient {
     if (words.length === 0) return new TypeError('a call needs the name of a command');
     const name = String(words[0]).toLowerCase();
     const isMute = name === 'client' && String(words[1]).toLowerCase() === 'reply';
-    if (!isMute && !NOT_HERE.has(name)) return undefined;
+    if (!isMute && !UNSUPPORTED.has(name)) return undefined;
     return new Error(`${isMute ? 'client reply' : name} is not possible within the process`);
   }
 

@@ -3,15 +3,15 @@
 /** A word of a request. Numbers are written in decimal. */
 export type Word = string | number | bigint | Uint8Array;
 
-const PIECE = 16 * 1024;
+const CHUNK_BYTES = 16 * 1024;
 /** Longer arguments are not copied. */
-const OWN_PIECE = 8 * 1024;
+const COPY_MAX = 8 * 1024;
 /** Upper bound for a length line: CRLF, type byte, digits, CRLF. */
 const LENGTH_LINE = 24;
 
 export class RequestWriter {
   readonly #write: (bytes: Uint8Array) => void;
-  #piece = Buffer.allocUnsafeSlow(PIECE);
+  #chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   /** The range of the chunk that is written but not yet flushed. */
   #from = 0;
   #to = 0;
@@ -38,53 +38,53 @@ export class RequestWriter {
 
   #line(mark: string, count: number): void {
     this.#reserve(LENGTH_LINE);
-    this.#to += this.#piece.write(`${mark}${count}\r\n`, this.#to, 'latin1');
+    this.#to += this.#chunk.write(`${mark}${count}\r\n`, this.#to, 'latin1');
   }
 
   #text(text: string): void {
     // A UTF-16 code unit takes at most three bytes in UTF-8.
-    if (text.length * 3 > OWN_PIECE) {
+    if (text.length * 3 > COPY_MAX) {
       this.#bytes(Buffer.from(text));
       return;
     }
     const length = Buffer.byteLength(text);
     this.#line('$', length);
     this.#reserve(length + 2);
-    this.#piece.write(text, this.#to);
+    this.#chunk.write(text, this.#to);
     this.#to += length;
     this.#endLine();
   }
 
   #bytes(bytes: Uint8Array): void {
     this.#line('$', bytes.byteLength);
-    if (bytes.byteLength > OWN_PIECE) {
+    if (bytes.byteLength > COPY_MAX) {
       this.flush();
       this.#write(bytes);
       this.#reserve(2);
     } else {
       this.#reserve(bytes.byteLength + 2);
-      this.#piece.set(bytes, this.#to);
+      this.#chunk.set(bytes, this.#to);
       this.#to += bytes.byteLength;
     }
     this.#endLine();
   }
 
   #endLine(): void {
-    this.#piece[this.#to++] = 0x0d;
-    this.#piece[this.#to++] = 0x0a;
+    this.#chunk[this.#to++] = 0x0d;
+    this.#chunk[this.#to++] = 0x0a;
   }
 
   #reserve(bytes: number): void {
-    if (this.#to + bytes <= PIECE) return;
+    if (this.#to + bytes <= CHUNK_BYTES) return;
     this.flush();
-    this.#piece = Buffer.allocUnsafeSlow(PIECE);
+    this.#chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
     this.#from = 0;
     this.#to = 0;
   }
 
   flush(): void {
     if (this.#to === this.#from) return;
-    this.#write(this.#piece.subarray(this.#from, this.#to));
+    this.#write(this.#chunk.subarray(this.#from, this.#to));
     this.#from = this.#to;
   }
 }

@@ -21,9 +21,9 @@ import { KEY_NOTES } from '../../message/notes.js';
 import { SLOW_NOTES } from '../../message/slow.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Part } from '../connection/exchange.js';
-import { LongText, Rooms } from '../connection/long-text.js';
+import { BlockAllocator, LongText } from '../connection/long-text.js';
 import { INTERNAL } from '../shards/internal-connection.js';
-import { letGo, type PlacedReference, type Reference, takeBytes } from '../shards/reference.js';
+import { type PlacedReference, type Reference, releaseReferences, takeBytes } from '../shards/reference.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
 import type { InternalReply } from '../turn/reply-delivery.js';
@@ -65,8 +65,8 @@ export class InternalResult {
 
   /** Releases a result that will not be read or sent. */
   drop(): void {
-    letGo(this.#chunks);
-    letGo(this.references);
+    releaseReferences(this.#chunks);
+    releaseReferences(this.references);
   }
 }
 
@@ -111,21 +111,21 @@ export const HASH_ROOM = 64 * 1024;
 
 export class InternalRequests {
   readonly #engine: Engine;
-  readonly #rooms: Rooms;
+  readonly #allocator: BlockAllocator;
   readonly #pending = new Map<number, Pending>();
-  readonly #room: number;
+  readonly #scratch: number;
   readonly #dispatcher: Dispatcher;
   /** Exchange id of the last request. */
   #last = 0;
   readonly #calls = new Map<number, number>();
 
-  /** `room` is the address of HASH_ROOM bytes in the acceptor's memory. */
+  /** `room` is the address of the scratch buffer in the acceptor's memory. */
   constructor(engine: Engine, dispatcher: Dispatcher, room: number) {
     this.#engine = engine;
     this.#dispatcher = dispatcher;
-    this.#rooms = new Rooms(engine);
-    this.#room = room;
-    dispatcher.onRead = (port, blobs) => this.#tellRead(port, blobs);
+    this.#allocator = new BlockAllocator(engine);
+    this.#scratch = room;
+    dispatcher.onRead = (port, blobs) => this.#unpin(port, blobs);
   }
 
   get #ports(): readonly ShardPort[] {
@@ -145,18 +145,18 @@ export class InternalRequests {
    * Copies a key into engine memory and calls a function on it. Returns `none` if memory is exhausted: requests with
    * that key then fail on any shard.
    */
-  #withKey<T>(key: Uint8Array, none: T, look: (at: number, length: number) => T): T {
+  #withKey<T>(key: Uint8Array, none: T, compute: (at: number, length: number) => T): T {
     const { bytes, exports } = this.#engine;
     if (key.byteLength <= HASH_ROOM) {
-      bytes.set(key, this.#room);
-      return look(this.#room, key.byteLength);
+      bytes.set(key, this.#scratch);
+      return compute(this.#scratch, key.byteLength);
     }
     const room = exports.takeRoom(key.byteLength) >>> 0;
     if (room === 0) return none;
     bytes.set(key, room);
-    const seen = look(room, key.byteLength);
+    const result = compute(room, key.byteLength);
     exports.giveRoom(room);
-    return seen;
+    return result;
   }
 
   /** Runs a command on a shard. `args` are its arguments without its name. */
@@ -323,7 +323,7 @@ export class InternalRequests {
   onReply({ exchange, part, count, isPart, isReady, last }: InternalReply): void {
     const pending = this.#pending.get(exchange);
     if (pending === undefined) {
-      letGo(part.references);
+      releaseReferences(part.references);
       if (isReady) this.#go(part.shard, exchange, false);
       return;
     }
@@ -332,7 +332,7 @@ export class InternalRequests {
       return;
     }
     if (isPart) {
-      pending.text ??= new LongText(this.#rooms);
+      pending.text ??= new LongText(this.#allocator);
       pending.count = Math.max(pending.count, 0) + count;
     }
     addText(pending, part);
@@ -355,7 +355,7 @@ export class InternalRequests {
     pending.resolve(new InternalResult([error]));
   }
 
-  #tellRead(port: ShardPort, blobs: readonly number[]): void {
+  #unpin(port: ShardPort, blobs: readonly number[]): void {
     const args = blobs.map((blob) => Buffer.from(String(blob)));
     const header = { connection: INTERNAL, exchange: 0, flags: BATCH_FORCE | BATCH_SILENT, database: 0, protocol: 2 };
     const batch = writeBatch(header, UNPIN, args, 0n);

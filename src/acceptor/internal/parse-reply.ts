@@ -1,13 +1,13 @@
 /** Parses a shard's RESP2 reply to an internal request. */
 
 /** A long value that has stayed in its shard's memory. */
-interface Elsewhere<R> {
+interface ReferencedValue<R> {
   readonly reference: R;
   readonly length: number;
 }
 
 /** Integers outside the safe range are bigints. */
-export type Parsed<R> = null | number | bigint | string | Buffer | Elsewhere<R> | Error | Parsed<R>[];
+export type Parsed<R> = null | number | bigint | string | Buffer | ReferencedValue<R> | Error | Parsed<R>[];
 
 interface Placed {
   readonly at: number;
@@ -51,7 +51,7 @@ class Parser<R extends Placed> {
     return items;
   }
 
-  #bulk(length: number): Buffer | Elsewhere<R> {
+  #bulk(length: number): Buffer | ReferencedValue<R> {
     const reference = this.#references[this.#reference];
     if (reference !== undefined && reference.at === this.#at && reference.length === length) {
       this.#reference++;

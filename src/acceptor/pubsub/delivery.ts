@@ -7,8 +7,8 @@
  */
 
 import type { Slab, Text } from '../connection/slab.js';
+import type { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';
-import type { Written } from './written.js';
 
 export type MessageKind = 'message' | 'pmessage' | 'smessage';
 
@@ -34,7 +34,7 @@ export function headsOf(kind: MessageKind, ...names: readonly Name[]): Heads {
 export type Form = (delivery: Delivery) => Buffer;
 
 /** The slab range of an encoded message. Saved because the slab's own range changes with each allocation. */
-interface Made {
+interface EncodedRange {
   bytes: Buffer;
   start: number;
   end: number;
@@ -49,13 +49,13 @@ export class Delivery {
   /** Set for a pmessage only. */
   pattern: Name | undefined;
   #heads: Heads | undefined;
-  #written: Written | undefined;
+  #run: MessageRun | undefined;
   #from: Uint8Array = NOTHING;
   #start = 0;
   #end = 0;
-  readonly #made2: Made = { bytes: NOTHING, start: 0, end: 0 };
-  readonly #made3: Made = { bytes: NOTHING, start: 0, end: 0 };
-  readonly #formed = new Map<Form, Buffer>();
+  readonly #encoded2: EncodedRange = { bytes: NOTHING, start: 0, end: 0 };
+  readonly #encoded3: EncodedRange = { bytes: NOTHING, start: 0, end: 0 };
+  readonly #customEncoded = new Map<Form, Buffer>();
 
   constructor(posts: Posts) {
     this.#posts = posts;
@@ -74,27 +74,27 @@ export class Delivery {
     this.channel = channel;
     this.pattern = pattern;
     this.#heads = heads;
-    this.#written = undefined;
-    this.#made2.end = 0;
-    this.#made3.end = 0;
-    if (this.#formed.size !== 0) this.#formed.clear();
+    this.#run = undefined;
+    this.#encoded2.end = 0;
+    this.#encoded3.end = 0;
+    if (this.#customEncoded.size !== 0) this.#customEncoded.clear();
     return this;
   }
 
   /** Starts a run of already encoded messages. Subscribers may call only `text` on it. */
-  ofWritten(written: Written): this {
-    this.#written = written;
-    this.#made2.end = 0;
-    this.#made3.end = 0;
+  ofRun(run: MessageRun): this {
+    this.#run = run;
+    this.#encoded2.end = 0;
+    this.#encoded3.end = 0;
     return this;
   }
 
   /** Encodes the message once per encoder. Callers may keep the result but must not change it. */
   formed(form: Form): Buffer {
-    let bytes = this.#formed.get(form);
+    let bytes = this.#customEncoded.get(form);
     if (bytes === undefined) {
       bytes = form(this);
-      this.#formed.set(form, bytes);
+      this.#customEncoded.set(form, bytes);
     }
     return bytes;
   }
@@ -106,24 +106,24 @@ export class Delivery {
 
   /** The message in RESP. Valid until the turn ends. */
   text(isResp3: boolean): Text {
-    const made = isResp3 ? this.#made3 : this.#made2;
-    if (made.end !== 0) return made;
-    if (this.#written !== undefined) return this.#copy(this.#written, isResp3, made);
+    const encoded = isResp3 ? this.#encoded3 : this.#encoded2;
+    if (encoded.end !== 0) return encoded;
+    if (this.#run !== undefined) return this.#copy(this.#run, isResp3, encoded);
     const { resp2, resp3 } = this.#heads as Heads;
-    return isResp3 ? this.#write(resp3, this.#posts.resp3, made) : this.#write(resp2, this.#posts.resp2, made);
+    return isResp3 ? this.#write(resp3, this.#posts.resp3, encoded) : this.#write(resp2, this.#posts.resp2, encoded);
   }
 
-  #copy(written: Written, isResp3: boolean, made: Made): Text {
+  #copy(run: MessageRun, isResp3: boolean, encoded: EncodedRange): Text {
     const slab = isResp3 ? this.#posts.resp3 : this.#posts.resp2;
-    const { bytes, start, end } = slab.begin(written.end - written.start);
-    written.copyTo(bytes, start, isResp3);
-    made.bytes = bytes;
-    made.start = start;
-    made.end = end;
-    return made;
+    const { bytes, start, end } = slab.begin(run.end - run.start);
+    run.copyTo(bytes, start, isResp3);
+    encoded.bytes = bytes;
+    encoded.start = start;
+    encoded.end = end;
+    return encoded;
   }
 
-  #write(head: Buffer, slab: Slab, made: Made): Text {
+  #write(head: Buffer, slab: Slab, encoded: EncodedRange): Text {
     const length = this.#end - this.#start;
     const line = lengthLine(length);
     const { bytes, start, end } = slab.begin(head.length + line.length + length + 2);
@@ -132,10 +132,10 @@ export class Delivery {
     copy(this.#from, this.#start, this.#end, bytes, at);
     bytes[end - 2] = 0x0d;
     bytes[end - 1] = 0x0a;
-    made.bytes = bytes;
-    made.start = start;
-    made.end = end;
-    return made;
+    encoded.bytes = bytes;
+    encoded.start = start;
+    encoded.end = end;
+    return encoded;
   }
 }
 

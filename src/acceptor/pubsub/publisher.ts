@@ -5,16 +5,16 @@
  */
 import { copyOf } from '../../wasm/copy.js';
 import type { Name } from './delivery.js';
+import type { MessageRun } from './message-run.js';
 import type { PubSub } from './registry.js';
-import type { Written } from './written.js';
 
 /** Forwards a message to the other nodes. */
-export type PassOn = (isShard: boolean, channel: Name, message: Uint8Array) => void;
+export type Forward = (isShard: boolean, channel: Name, message: Uint8Array) => void;
 
-export class Publisher implements Pick<PubSub, 'publish' | 'publishWritten' | 'publishToShard'> {
+export class Publisher implements Pick<PubSub, 'publish' | 'publishRun' | 'publishToShard'> {
   readonly #pubsub: PubSub;
   /** Set in cluster mode. */
-  passOn: PassOn | undefined;
+  forward: Forward | undefined;
 
   constructor(pubsub: PubSub) {
     this.#pubsub = pubsub;
@@ -22,16 +22,16 @@ export class Publisher implements Pick<PubSub, 'publish' | 'publishWritten' | 'p
 
   /** Returns the number of receivers on this node. */
   publish(channel: Name, from: Uint8Array, start: number, end: number): number {
-    this.passOn?.(false, channel, copyOf(from, start, end));
+    this.forward?.(false, channel, copyOf(from, start, end));
     return this.#pubsub.publish(channel, from, start, end);
   }
 
-  publishWritten(channel: Name, written: Written): number | undefined {
-    return this.passOn === undefined ? this.#pubsub.publishWritten(channel, written) : undefined;
+  publishRun(channel: Name, run: MessageRun): number | undefined {
+    return this.forward === undefined ? this.#pubsub.publishRun(channel, run) : undefined;
   }
 
   publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number {
-    this.passOn?.(true, channel, copyOf(from, start, end));
+    this.forward?.(true, channel, copyOf(from, start, end));
     return this.#pubsub.publishToShard(channel, from, start, end);
   }
 }

@@ -12,13 +12,13 @@ import type { Connection } from '../connection/connection.js';
 import { wholeOf } from '../connection/slab.js';
 import type { Name } from './delivery.js';
 import { integerReplies } from './integer-replies.js';
+import { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';
 import type { PubSub } from './registry.js';
-import { Written } from './written.js';
 
 export interface QuickPublishOptions {
   readonly engine: Engine;
-  readonly publisher: Pick<PubSub, 'publish' | 'publishWritten' | 'publishToShard'>;
+  readonly publisher: Pick<PubSub, 'publish' | 'publishRun' | 'publishToShard'>;
   readonly posts: Posts;
   /** Whether the fast path applies: the connection is not subscribed in RESP2, and clients are not paused. */
   readonly isOrdinary: (connection: Connection) => boolean;
@@ -47,18 +47,18 @@ export class QuickPublish {
   readonly #options: QuickPublishOptions;
   /** The framer's memory. */
   readonly #bytes: Buffer;
-  readonly #written: Written;
+  readonly #run: MessageRun;
   /** The last channel name, cached because it often repeats. */
   #channel = '';
   #untimed = 0;
   /** The last measured duration, and the last message's receiver count. */
   #micros = 0;
-  #told = 0;
+  #receivers = 0;
 
   constructor(options: QuickPublishOptions) {
     this.#options = options;
-    this.#written = new Written(options.engine);
-    this.#bytes = this.#written.bytes;
+    this.#run = new MessageRun(options.engine);
+    this.#bytes = this.#run.bytes;
   }
 
   #nameAt(at: number, length: number): Name {
@@ -84,15 +84,15 @@ export class QuickPublish {
     const command = COMMANDS[id] as Command;
     const channel = this.#nameAt(channelAt, channelBytes);
     if (!mayPublish(connection, command, channel)) return false;
-    const isTimed = this.#told >= MANY || ++this.#untimed >= TIME_EVERY;
+    const isTimed = this.#receivers >= MANY || ++this.#untimed >= TIME_EVERY;
     const began = isTimed ? performance.now() : 0;
     const end = start + length;
-    const told =
+    const receivers =
       id === PUBLISH
         ? publisher.publish(channel, this.#bytes, start, end)
         : publisher.publishToShard(channel, this.#bytes, start, end);
-    if (!connection.muted) this.#reply(connection, told, 1);
-    this.#told = told;
+    if (!connection.muted) this.#reply(connection, receivers, 1);
+    this.#receivers = receivers;
     connection.publishes = id === PUBLISH;
     if (isTimed) {
       this.#untimed = 0;
@@ -115,14 +115,14 @@ export class QuickPublish {
   /** Answers a gathered run. `isLast`: no further input of the client is waiting. */
   takeGathered(connection: Connection, isLast: boolean): void {
     const { note, noteMany, mayBeSlow } = this.#options;
-    const written = this.#written;
-    const { count } = written;
+    const run = this.#run;
+    const { count } = run;
     const command = COMMANDS[PUBLISH] as Command;
     this.#untimed += count;
-    const isTimed = this.#told >= MANY || this.#untimed >= TIME_EVERY;
+    const isTimed = this.#receivers >= MANY || this.#untimed >= TIME_EVERY;
     const began = isTimed ? performance.now() : 0;
-    const channel = this.#nameAt(written.channelAt, written.channelBytes);
-    this.#told = this.#tellGathered(connection, channel, isLast);
+    const channel = this.#nameAt(run.channelAt, run.channelBytes);
+    this.#receivers = this.#deliverGathered(connection, channel, isLast);
     if (isTimed) {
       this.#untimed = 0;
       this.#micros = ((performance.now() - began) * 1000) / count;
@@ -132,34 +132,34 @@ export class QuickPublish {
       noteMany(command, count, micros);
       return;
     }
-    written.each((_, start, end) => {
+    run.each((_, start, end) => {
       note(command, connection, micros, () => [command.name, channel, this.#bytes.toString('utf8', start, end)]);
     });
   }
 
   /** Delivers the run at once, or message by message if required. Returns the receivers per message. */
-  #tellGathered(connection: Connection, channel: Name, isLast: boolean): number {
+  #deliverGathered(connection: Connection, channel: Name, isLast: boolean): number {
     const { publisher } = this.#options;
-    const written = this.#written;
-    const together = publisher.publishWritten(channel, written);
+    const run = this.#run;
+    const together = publisher.publishRun(channel, run);
     if (together !== undefined) {
-      const { count } = written;
+      const { count } = run;
       if (!isLast || !connection.answerAtOnce(integerReplies(together, count)))
         this.#reply(connection, together, count);
       return together;
     }
-    let told = 0;
-    written.each((_, start, end) => {
-      told = publisher.publish(channel, this.#bytes, start, end);
-      this.#reply(connection, told, 1);
+    let receivers = 0;
+    run.each((_, start, end) => {
+      receivers = publisher.publish(channel, this.#bytes, start, end);
+      this.#reply(connection, receivers, 1);
     });
-    return told;
+    return receivers;
   }
 
   /** Posts `count` identical replies. */
-  #reply(connection: Connection, told: number, count: number): void {
+  #reply(connection: Connection, receivers: number, count: number): void {
     const { posts } = this.#options;
-    connection.post(wholeOf(integerReplies(told, count)), posts);
+    connection.post(wholeOf(integerReplies(receivers, count)), posts);
     posts.hurry();
   }
 }

@@ -7,8 +7,8 @@
 import { matchesGlob } from '../../base/glob.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
 import { Delivery, type Heads, headsOf, type MessageKind, type Name } from './delivery.js';
+import type { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';
-import type { Written } from './written.js';
 
 export type TopicKind = 'channel' | 'pattern' | 'shard';
 
@@ -17,7 +17,7 @@ export interface Topic {
   readonly name: Name;
   readonly subscribers: Set<Subscriber>;
   /** Number of subscribers that need messages one at a time. */
-  choosy: number;
+  unbatched: number;
   /** The encoded message prefix. Undefined for a pattern, where it depends on the channel. */
   readonly heads: Heads | undefined;
 }
@@ -56,7 +56,7 @@ export interface PubSub {
   /** Sends a byte range to a channel's subscribers. Returns the number of receivers. */
   publish(channel: Name, from: Uint8Array, start: number, end: number): number;
   /** Publishes a run of encoded messages. Returns undefined, sending nothing, if they must go one at a time. */
-  publishWritten(channel: Name, written: Written): number | undefined;
+  publishRun(channel: Name, run: MessageRun): number | undefined;
   /** Like `publish`, for a shard channel. */
   publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number;
   names(kind: TopicKind): IterableIterator<Name>;
@@ -81,11 +81,11 @@ export class PubSubRegistry implements PubSub {
     let topic = topics.get(name);
     if (topic === undefined) {
       const heads = kind === 'pattern' ? undefined : headsOf(KINDS[kind], name);
-      topic = { name, subscribers: new Set(), choosy: 0, heads };
+      topic = { name, subscribers: new Set(), unbatched: 0, heads };
       topics.set(name, topic);
     }
     topic.subscribers.add(subscriber);
-    if (subscriber.takesSeveral !== true) topic.choosy++;
+    if (subscriber.takesSeveral !== true) topic.unbatched++;
     own.set(name, topic);
     return true;
   }
@@ -96,7 +96,7 @@ export class PubSubRegistry implements PubSub {
     if (topic === undefined) return false;
     own.delete(name);
     topic.subscribers.delete(subscriber);
-    if (subscriber.takesSeveral !== true) topic.choosy--;
+    if (subscriber.takesSeveral !== true) topic.unbatched--;
     if (topic.subscribers.size === 0) this.#topics[kind].delete(name);
     return true;
   }
@@ -117,16 +117,16 @@ export class PubSubRegistry implements PubSub {
   publish(channel: Name, from: Uint8Array, start: number, end: number): number {
     this.#delivery.carry(from, start, end);
     const topic = this.#topics.channel.get(channel);
-    const direct = topic === undefined ? 0 : this.#tell(topic, 'message', channel);
-    return this.#topics.pattern.size === 0 ? direct : direct + this.#tellPatterns(channel);
+    const direct = topic === undefined ? 0 : this.#deliver(topic, 'message', channel);
+    return this.#topics.pattern.size === 0 ? direct : direct + this.#deliverToPatterns(channel);
   }
 
-  publishWritten(channel: Name, written: Written): number | undefined {
+  publishRun(channel: Name, run: MessageRun): number | undefined {
     if (this.#topics.pattern.size !== 0) return undefined;
     const topic = this.#topics.channel.get(channel);
     if (topic === undefined) return 0;
-    if (topic.choosy !== 0) return undefined;
-    const delivery = this.#delivery.ofWritten(written);
+    if (topic.unbatched !== 0) return undefined;
+    const delivery = this.#delivery.ofRun(run);
     for (const subscriber of topic.subscribers) subscriber.take(delivery);
     return topic.subscribers.size;
   }
@@ -135,24 +135,24 @@ export class PubSubRegistry implements PubSub {
     const topic = this.#topics.shard.get(channel);
     if (topic === undefined) return 0;
     this.#delivery.carry(from, start, end);
-    return this.#tell(topic, 'smessage', channel);
+    return this.#deliver(topic, 'smessage', channel);
   }
 
-  #tell({ subscribers, heads }: Topic, kind: MessageKind, channel: Name): number {
+  #deliver({ subscribers, heads }: Topic, kind: MessageKind, channel: Name): number {
     const delivery = this.#delivery.as(kind, channel, undefined, heads as Heads);
     for (const subscriber of subscribers) subscriber.take(delivery);
     return subscribers.size;
   }
 
-  #tellPatterns(channel: Name): number {
-    let told = 0;
+  #deliverToPatterns(channel: Name): number {
+    let receivers = 0;
     for (const { name: pattern, subscribers } of this.#topics.pattern.values()) {
       if (!matchesGlob(pattern, channel)) continue;
       const delivery = this.#delivery.as('pmessage', channel, pattern, headsOf('pmessage', pattern, channel));
       for (const subscriber of subscribers) subscriber.take(delivery);
-      told += subscribers.size;
+      receivers += subscribers.size;
     }
-    return told;
+    return receivers;
   }
 
   names(kind: TopicKind): IterableIterator<Name> {

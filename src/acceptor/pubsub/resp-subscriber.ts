@@ -30,8 +30,8 @@ export class RespSubscriber implements Subscriber {
   confirm(event: string, name: Name | null, count: number): void {
     const mark = this.isResp3 ? '>' : '*';
     const none = this.isResp3 ? '_' : '$-1';
-    const shown = name === null ? none : `$${name.length}\r\n${name}`;
-    const bytes = Buffer.from(`${mark}3\r\n$${event.length}\r\n${event}\r\n${shown}\r\n:${count}\r\n`, 'latin1');
+    const encodedName = name === null ? none : `$${name.length}\r\n${name}`;
+    const bytes = Buffer.from(`${mark}3\r\n$${event.length}\r\n${event}\r\n${encodedName}\r\n:${count}\r\n`, 'latin1');
     this.#connection.post(wholeOf(bytes), this.#posts);
     this.#posts.hurry();
   }

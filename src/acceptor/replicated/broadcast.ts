@@ -5,7 +5,7 @@
  * Next: the consensus thread sends them to its peers, where they arrive through replication.ts.
  */
 import type { Published, PublishedHead, ToConsensus } from '../../message/consensus.js';
-import type { PassOn } from '../pubsub/publisher.js';
+import type { Forward } from '../pubsub/publisher.js';
 import type { PubSub } from '../pubsub/registry.js';
 
 export class Broadcast {
@@ -18,7 +18,7 @@ export class Broadcast {
   }
 
   /** Forwards a message at the end of the turn. Its bytes must not change. */
-  readonly passOn: PassOn = (isShard, channel, message) => {
+  readonly forward: Forward = (isShard, channel, message) => {
     this.#heads.push([isShard, channel, message.byteLength]);
     this.#messages.push(message);
     if (this.#heads.length === 1) setImmediate(this.#flush);
@@ -33,7 +33,7 @@ export class Broadcast {
   };
 
   /** Delivers another node's messages to this node's subscribers. */
-  tell(pubsub: PubSub, { heads, bytes }: Published): void {
+  deliver(pubsub: PubSub, { heads, bytes }: Published): void {
     let at = 0;
     for (const [isShard, channel, length] of heads) {
       if (isShard) pubsub.publishToShard(channel, bytes, at, at + length);

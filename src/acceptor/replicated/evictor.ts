@@ -19,7 +19,7 @@ const VICTIMS = commandId('_victims');
 const EVICT = commandId('_evict');
 
 /** Maximum victims per shard and round: a few hundred microseconds of work. */
-const MOST = 2048;
+const VICTIMS_MAX = 2048;
 /** A round frees an extra 1/SPARE of the share, so that not every write triggers one. */
 const SPARE = 64;
 /** While keys can be evicted, use may exceed the share by 1/SLACK of it or by SLACK_MIN, whichever is more. */
@@ -42,7 +42,7 @@ export class Evictor {
   /** Shards with an eviction round in progress. */
   readonly #busy = new Set<number>();
   /** Shards whose last round found no victims or failed. */
-  readonly #barren = new Set<number>();
+  readonly #exhausted = new Set<number>();
   readonly #unlisten: readonly (() => void)[];
   #isStopped = false;
   /** Number of eviction rounds, for tests and diagnostics. */
@@ -50,7 +50,7 @@ export class Evictor {
 
   constructor(options: EvictorOptions) {
     this.#options = options;
-    options.lane.onTurn = () => this.look();
+    options.lane.onTurn = () => this.check();
     const again = () => queueMicrotask(() => this.review());
     const { config } = options;
     this.#unlisten = [config.on('maxmemory', again), config.on('maxmemory-policy', again)];
@@ -69,8 +69,8 @@ export class Evictor {
 
   /** Called periodically, even without turns: other nodes write too, and keys may have become evictable. */
   review(): void {
-    this.#barren.clear();
-    this.look();
+    this.#exhausted.clear();
+    this.check();
     const failures = this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.logFailures() >>> 0), 0);
     if (failures === 0) return;
     this.#options.fatal(
@@ -80,38 +80,38 @@ export class Evictor {
   }
 
   /** Checks memory use, starts eviction where needed, and updates the gate. */
-  look(): void {
+  check(): void {
     if (this.#isStopped) return;
     const { config, ports, lane, gate, leads } = this.#options;
     const share = shardShare(config.current);
     const evicts = config.current.maxmemoryPolicy !== 'noeviction';
     const slack = Math.max(share / SLACK, SLACK_MIN);
-    const underWay = lane.unanswered / ports.length;
+    const inFlight = lane.unanswered / ports.length;
     let isFull = false;
     for (const { shard, engine } of ports) {
       // Snapshot buffers do not count as data.
       const used = engine.exports.usedBytes() - (engine.exports.snapshotBytes() >>> 0);
-      const most = evicts && !this.#barren.has(shard) ? share + slack : share;
-      isFull ||= used + underWay > most;
+      const limit = evicts && !this.#exhausted.has(shard) ? share + slack : share;
+      isFull ||= used + inFlight > limit;
       if (evicts && used > share && leads()) this.#start(shard, used - share + share / SPARE);
     }
     if (isFull !== gate.isFull) gate.set({ isFull });
   }
 
   #start(shard: number, bytes: number): void {
-    if (this.#busy.has(shard) || this.#barren.has(shard)) return;
+    if (this.#busy.has(shard) || this.#exhausted.has(shard)) return;
     this.#busy.add(shard);
     void this.#round(shard, Math.ceil(bytes)).then((wasAny) => {
       this.#busy.delete(shard);
-      if (!wasAny) this.#barren.add(shard);
-      this.look();
+      if (!wasAny) this.#exhausted.add(shard);
+      this.check();
     });
   }
 
   /** Evicts up to `bytes` from a shard. Returns false if there were no victims or the proposal failed. */
   async #round(shard: number, bytes: number): Promise<boolean> {
     const { config, internal, lane } = this.#options;
-    const asked = [Buffer.from(String(bytes)), Buffer.from(String(MOST))];
+    const asked = [Buffer.from(String(bytes)), Buffer.from(String(VICTIMS_MAX))];
     const reply = parseReply((await internal.call(shard, VICTIMS, asked)).payload);
     if (!Array.isArray(reply) || reply.length === 0) return false;
     const byDatabase = new Map<number, Buffer[]>();

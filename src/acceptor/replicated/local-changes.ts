@@ -22,9 +22,9 @@ import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
 import type { Answer, CommandContext } from '../handler.js';
-import { LocalConnection } from '../in-process/local-connection.js';
+import { InProcessConnection } from '../in-process/connection.js';
 import type { RequestParts } from '../internal/parts.js';
-import { LOOK_MS } from '../shards/committed.js';
+import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 
 /** The database, reply protocol and client of a change. */
 export interface ChangeOptions {
@@ -55,7 +55,7 @@ export class LocalChanges {
   readonly #pending = new Map<number, Pending>();
   #next = 1;
   /** The in-process connection that runs the changes. */
-  #connection: LocalConnection | undefined;
+  #connection: InProcessConnection | undefined;
 
   constructor(options: LocalChangesOptions) {
     this.#options = options;
@@ -85,15 +85,15 @@ export class LocalChanges {
   }
 
   /** Applies the next change in the log. */
-  async make({ index, data, isOwn }: LocalNext): Promise<void> {
+  async apply({ index, data, isOwn }: LocalNext): Promise<void> {
     const { server, handler, catchUp, done } = this.#options;
-    while (!catchUp()) await after(LOOK_MS);
+    while (!catchUp()) await after(CATCH_UP_POLL_MS);
     const change = readLocalChange(data);
     const { number, database, protocol, command: name } = change;
     const pending = isOwn ? this.#take(number) : undefined;
     const command = COMMANDS.find((one) => one.name === name);
     if (command === undefined) throw new Error(`the log has a command '${name}', which this version does not know`);
-    const { connection, client } = this.#name(database, protocol);
+    const { connection, client } = this.#prepareConnection(database, protocol);
     let words: readonly string[] | undefined;
     const frame = command.spec.split === undefined ? 0 : this.#writeFrame(command, framedArguments(data));
     const context = {
@@ -135,10 +135,10 @@ export class LocalChanges {
     return frame;
   }
 
-  #name(database: number, protocol: number): { readonly connection: Connection; readonly client: Client } {
+  #prepareConnection(database: number, protocol: number): { readonly connection: Connection; readonly client: Client } {
     // CLIENT KILL may have ended it.
     if (this.#connection?.isClosed !== false) {
-      this.#connection = new LocalConnection(this.#options.server, { received: () => {}, closed: () => {} }, true);
+      this.#connection = new InProcessConnection(this.#options.server, { received: () => {}, closed: () => {} }, true);
     }
     this.#connection.setDatabase(database);
     this.#connection.setProtocol(protocol);

@@ -66,7 +66,7 @@ export class LogLane implements LogRoute {
     this.reads = new ParkedReads({
       ...options,
       ask: (number) => this.proposals.askRead(number),
-      isSure: () => options.lane.hasLease(),
+      hasLease: () => options.lane.hasLease(),
     });
     this.#stagedReads = new StagedReads({ ...options, parked: this.reads });
   }

@@ -4,7 +4,7 @@
  */
 import { isAfter, numberAfter } from '../../base/serial-number.js';
 import type { ReadsAllowed } from '../../message/consensus.js';
-import { LOOK_MS } from '../shards/committed.js';
+import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import type { ShardPort } from '../shards/shard-port.js';
 
 /** Batches of reads for one shard. */
@@ -25,7 +25,7 @@ export interface ParkedReadsOptions {
   /** Requests a read index for all reads up to this sequence number. */
   readonly ask: (number: number) => void;
   /** Whether this node holds the lease. Reads then wait only for the shards to apply their commit rings. */
-  readonly isSure: () => boolean;
+  readonly hasLease: () => boolean;
   /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
 }
@@ -35,7 +35,7 @@ export class ParkedReads {
   readonly #parked: Parked[] = [];
   readonly #allowed: ReadsAllowed[] = [];
   #number = 0;
-  #looks = false;
+  #isPolling = false;
 
   constructor(options: ParkedReadsOptions) {
     this.#options = options;
@@ -54,8 +54,8 @@ export class ParkedReads {
     const number = numberAfter(this.#number);
     this.#number = number;
     this.#parked.push({ number, reads, settle });
-    const { ports, ask, isSure } = this.#options;
-    if (!isSure()) {
+    const { ports, ask, hasLease } = this.#options;
+    if (!hasLease()) {
       ask(number);
       return;
     }
@@ -73,21 +73,21 @@ export class ParkedReads {
 
   allow(allowed: ReadsAllowed): void {
     this.#allowed.push(allowed);
-    this.#look();
+    this.#poll();
   }
 
   refuse(number: number, error: string): void {
     this.#settle(number, error);
   }
 
-  #look(): void {
-    this.#looks = false;
+  #poll(): void {
+    this.#isPolling = false;
     const { ports, runCommitted } = this.#options;
     runCommitted();
     while (this.#allowed.length !== 0) {
       const { number, positions } = this.#allowed[0] as ReadsAllowed;
       if (!ports.every((port) => port.committed.hasRun(positions[port.shard] as number))) {
-        this.#lookLater();
+        this.#pollLater();
         return;
       }
       this.#allowed.shift();
@@ -95,10 +95,10 @@ export class ParkedReads {
     }
   }
 
-  #lookLater(): void {
-    if (this.#looks) return;
-    this.#looks = true;
-    setTimeout(() => this.#look(), LOOK_MS);
+  #pollLater(): void {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    setTimeout(() => this.#poll(), CATCH_UP_POLL_MS);
   }
 
   #settle(number: number, error: string | undefined): void {

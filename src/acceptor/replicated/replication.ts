@@ -106,7 +106,7 @@ export class Replication {
       done: (index) => post({ type: 'local-done', index }),
     });
     this.#broadcast = new Broadcast(post);
-    if (server.config.current.clusterEnabled) server.publisher.passOn = this.#broadcast.passOn;
+    if (server.config.current.clusterEnabled) server.publisher.forward = this.#broadcast.forward;
   }
 
   /** Routes writes through the log from now on. No write may be in flight. */
@@ -242,7 +242,7 @@ export class Replication {
         else this.lane.refuse(message);
         break;
       case 'local':
-        this.#changes.make(message).catch((error: Error) => fatal(error.message));
+        this.#changes.apply(message).catch((error: Error) => fatal(error.message));
         break;
       case 'reads':
         this.lane.reads.allow(message);
@@ -269,7 +269,7 @@ export class Replication {
         this.#onHeld();
         break;
       case 'published':
-        this.#broadcast.tell(this.#options.server.pubsub, message);
+        this.#broadcast.deliver(this.#options.server.pubsub, message);
         break;
       case 'fatal':
         fatal(message.reason);

@@ -23,7 +23,7 @@ import { eachSender, takeBatches } from './batches.js';
 import type { ParkedReads, ReadBatches } from './parked-reads.js';
 
 /** Commands that touch no data, such as PING. A health check must not wait for a leader. */
-const ABOUT_NO_DATA: ReadonlySet<number> = new Set(
+const DATALESS_COMMANDS: ReadonlySet<number> = new Set(
   COMMANDS.filter(({ place }) => place === 'anywhere').map(({ id }) => id),
 );
 
@@ -73,7 +73,7 @@ export class StagedReads {
     const { engine, connection } = this.#options;
     const taken: Uint8Array[] = [];
     takeBatches(engine, shard, (id, at, size) => {
-      if ((isFresh && connection(id)?.readsStale === true) || isAboutNoData(engine, at, size)) return false;
+      if ((isFresh && connection(id)?.readsStale === true) || touchesNoData(engine, at, size)) return false;
       taken.push(engine.bytes.slice(at, at + size));
       return true;
     });
@@ -96,12 +96,12 @@ export class StagedReads {
   }
 }
 
-function isAboutNoData({ bytes }: Engine, at: number, size: number): boolean {
+function touchesNoData({ bytes }: Engine, at: number, size: number): boolean {
   const view = new DataView(bytes.buffer, bytes.byteOffset + at, size);
   if ((view.getUint8(BATCH_FLAGS) & BATCH_REMOTE) !== 0) return false;
   let frame = BATCH_HEADER;
   for (let left = view.getUint16(BATCH_FRAMES, true); left > 0; left--) {
-    if (!ABOUT_NO_DATA.has(view.getUint16(frame + FRAME_COMMAND, true))) return false;
+    if (!DATALESS_COMMANDS.has(view.getUint16(frame + FRAME_COMMAND, true))) return false;
     frame += view.getUint32(frame + FRAME_SIZE, true);
   }
   return true;

@@ -15,8 +15,8 @@ export interface ShardChanges {
 
 export class LongChanges {
   readonly #ofShards: ShardChanges;
-  #underWay = 0;
-  #moments = 0;
+  #running = 0;
+  #barriers = 0;
   /** Barriers that wait for changes to finish, and changes that wait for barriers to be lifted. */
   #onIdle: (() => void)[] = [];
   #waiting: (() => void)[] = [];
@@ -27,46 +27,46 @@ export class LongChanges {
 
   /** Runs a change once no barrier is pending. */
   async make<T>(change: () => Promise<T>): Promise<T> {
-    while (this.#moments !== 0) await new Promise<void>((go) => this.#waiting.push(go));
-    this.#underWay++;
+    while (this.#barriers !== 0) await new Promise<void>((go) => this.#waiting.push(go));
+    this.#running++;
     try {
       return await change();
     } finally {
-      if (--this.#underWay === 0) callAll(this.#onIdle.splice(0));
+      if (--this.#running === 0) callAll(this.#onIdle.splice(0));
     }
   }
 
   /** Whether no change is running or waiting in the acceptor. */
   get isIdle(): boolean {
-    return this.#underWay === 0 && this.#waiting.length === 0;
+    return this.#running === 0 && this.#waiting.length === 0;
   }
 
   /** Blocks new changes until called with false. */
   hold(on: boolean): void {
-    if (on) this.#beginMoment();
-    else this.#endMoment();
+    if (on) this.#raiseBarrier();
+    else this.#liftBarrier();
   }
 
-  #beginMoment(): void {
-    if (this.#moments++ === 0) this.#ofShards.divert(true);
+  #raiseBarrier(): void {
+    if (this.#barriers++ === 0) this.#ofShards.divert(true);
   }
 
-  #endMoment(): void {
-    if (--this.#moments !== 0) return;
+  #liftBarrier(): void {
+    if (--this.#barriers !== 0) return;
     this.#ofShards.divert(false);
     callAll(this.#waiting.splice(0));
   }
 
   /** Calls `act` when no change is partly applied, before any new one starts. */
   async between<T>(act: () => T): Promise<T> {
-    this.#beginMoment();
+    this.#raiseBarrier();
     try {
-      if (this.#underWay !== 0) await new Promise<void>((go) => this.#onIdle.push(go));
+      if (this.#running !== 0) await new Promise<void>((go) => this.#onIdle.push(go));
       // The keys just released may have blocked a shard's change halfway.
       await this.#ofShards.made();
       return act();
     } finally {
-      this.#endMoment();
+      this.#liftBarrier();
     }
   }
 }

@@ -15,7 +15,7 @@ export interface Waiting {
 const SLICE_MS = 0.25;
 
 /** A suspended task. */
-interface Piece {
+interface Task {
   readonly steps: Steps<unknown>;
   readonly waiting: Waiting;
   readonly resolve: (value: unknown) => void;
@@ -25,25 +25,25 @@ interface Piece {
 
 export class Slices {
   /** A round-robin queue. */
-  readonly #pieces: Piece[] = [];
+  readonly #tasks: Task[] = [];
   /** Milliseconds spent on new tasks since the last scheduled slice. */
-  #taken = 0;
+  #spentMs = 0;
   #isScheduled = false;
 
   /** Runs a task: synchronously if it fits the budget, or else in slices. */
   run<T>(steps: Steps<T>, waiting: Waiting = {}): T | Promise<T> {
-    if (this.#taken < SLICE_MS) {
+    if (this.#spentMs < SLICE_MS) {
       const since = performance.now();
-      const result = advance(steps, since + SLICE_MS - this.#taken);
-      this.#taken += performance.now() - since;
-      if (this.#taken >= SLICE_MS) this.#schedule();
+      const result = advance(steps, since + SLICE_MS - this.#spentMs);
+      this.#spentMs += performance.now() - since;
+      if (this.#spentMs >= SLICE_MS) this.#schedule();
       if (result !== undefined) return result.value;
     }
     return new Promise<T>((resolve, reject) => {
-      this.#pieces.push({
+      this.#tasks.push({
         steps,
         waiting,
-        resolve: resolve as Piece['resolve'],
+        resolve: resolve as Task['resolve'],
         reject,
         since: performance.now(),
       });
@@ -54,28 +54,28 @@ export class Slices {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(this.#goOn);
+    setImmediate(this.#runSlice);
   }
 
-  readonly #goOn = (): void => {
+  readonly #runSlice = (): void => {
     this.#isScheduled = false;
-    this.#taken = 0;
+    this.#spentMs = 0;
     const until = performance.now() + SLICE_MS;
-    for (let piece = this.#pieces.shift(); piece !== undefined; piece = this.#pieces.shift()) {
-      if (!goOnWith(piece, until)) this.#pieces.push(piece);
+    for (let task = this.#tasks.shift(); task !== undefined; task = this.#tasks.shift()) {
+      if (!resumeTask(task, until)) this.#tasks.push(task);
       if (performance.now() >= until) break;
     }
-    if (this.#pieces.length !== 0) this.#schedule();
+    if (this.#tasks.length !== 0) this.#schedule();
   };
 }
 
 /** Returns true if the task has finished or failed. */
-function goOnWith(piece: Piece, until: number): boolean {
-  const { steps, waiting, resolve, reject, since } = piece;
+function resumeTask(task: Task, until: number): boolean {
+  const { steps, waiting, resolve, reject, since } = task;
   waiting.waited = (waiting.waited ?? 0) + performance.now() - since;
   try {
     const result = advance(steps, until);
-    piece.since = performance.now();
+    task.since = performance.now();
     if (result === undefined) return false;
     resolve(result.value);
   } catch (error) {

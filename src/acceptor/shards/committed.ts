@@ -13,7 +13,7 @@ import type { Engine } from '../../wasm/engine.js';
 import type { Deliver, ShardView } from './shard-view.js';
 
 /** Polling interval while waiting for shards to catch up. */
-export const LOOK_MS = 1;
+export const CATCH_UP_POLL_MS = 1;
 
 export class Committed {
   readonly #memory: RingMemory;

@@ -61,7 +61,7 @@ export class DirectLane {
     let begun = false;
     let written: number;
     try {
-      if (this.order !== ORDER_NONE) this.#obey();
+      if (this.order !== ORDER_NONE) this.#injectFault();
       begun = true;
       written = port.meter.execute(at, last, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE, nowMs);
     } catch (error) {
@@ -76,7 +76,7 @@ export class DirectLane {
     return next;
   }
 
-  #obey(): void {
+  #injectFault(): void {
     const { order } = this;
     this.order = ORDER_NONE;
     if (order === ORDER_TRAP) this.#port.engine.exports.trap();

@@ -30,11 +30,11 @@ export function takeBytes(piece: Buffer | Reference): Buffer {
   if (Buffer.isBuffer(piece)) return piece;
   const { keeper, address, length } = piece;
   const copy = Buffer.from(keeper.engine.bytes.subarray(address, address + length));
-  letGo([piece]);
+  releaseReferences([piece]);
   return copy;
 }
 
 /** Releases all references among the chunks. */
-export function letGo(pieces: readonly (Buffer | Reference)[]): void {
+export function releaseReferences(pieces: readonly (Buffer | Reference)[]): void {
   for (const piece of pieces) if (!Buffer.isBuffer(piece)) piece.keeper.noteRead(piece.blob, piece.epoch);
 }

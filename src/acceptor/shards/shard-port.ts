@@ -57,7 +57,7 @@ export class ShardPort implements ShardView {
   onKeyNotes: ((notes: readonly KeyNote[]) => void) | undefined;
   readonly #noteTaker: NoteTaker;
   /** Peak pages in use since the last `moveTo`. Undefined if the shard has never moved. */
-  #mostPages: number | undefined;
+  #peakPages: number | undefined;
   /** Batches that did not fit in the ring, in order. */
   #backlog: Uint8Array[] = [];
   /** How often the shard has been emptied after a crash. */
@@ -69,11 +69,11 @@ export class ShardPort implements ShardView {
     this.shard = shard;
     this.engine = engine;
     this.#noteTaker = new NoteTaker(engine);
-    this.#look();
+    this.#createViews();
   }
 
   /** Creates all views of the shard's current memory. */
-  #look(): void {
+  #createViews(): void {
     const { engine } = this;
     this.ownership = new Ownership(engine.words, CONTROL);
     this.#requests = new RingProducer(requestRing(engine.words));
@@ -98,21 +98,21 @@ export class ShardPort implements ShardView {
   /** Switches to a new memory that holds the shard's data at the same addresses. */
   moveTo(memory: WebAssembly.Memory): void {
     this.engine.use(memory);
-    this.#look();
-    this.#mostPages = 0;
+    this.#createViews();
+    this.#peakPages = 0;
     this.notePages();
   }
 
   /** Samples the page count for its peak. Call it often. */
   notePages(): void {
-    if (this.#mostPages === undefined) return;
-    this.#mostPages = Math.max(this.#mostPages, this.engine.exports.usedPages() >>> 0);
+    if (this.#peakPages === undefined) return;
+    this.#peakPages = Math.max(this.#peakPages, this.engine.exports.usedPages() >>> 0);
   }
 
   /** Data pages that are resident. The operating system does not reclaim them by itself. */
   get residentPages(): number {
     this.notePages();
-    return this.#mostPages ?? this.engine.exports.touchedPages() >>> 0;
+    return this.#peakPages ?? this.engine.exports.touchedPages() >>> 0;
   }
 
   get hasBacklog(): boolean {
@@ -144,7 +144,7 @@ export class ShardPort implements ShardView {
   runCommitted(nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): void {
     if (this.committed.isEmpty) return;
     const { exports } = this.engine;
-    const image = exports.snapshotNumber();
+    const snapshot = exports.snapshotNumber();
     if (this.#tryBorrow(false)) {
       try {
         this.committed.run(this, nowMs, deliver);
@@ -155,7 +155,7 @@ export class ShardPort implements ShardView {
       }
       this.giveBack();
     }
-    if (!this.committed.isEmpty || exports.snapshotNumber() !== image) this.wake();
+    if (!this.committed.isEmpty || exports.snapshotNumber() !== snapshot) this.wake();
   }
 
   #tryBorrow(amidHolds: boolean): boolean {

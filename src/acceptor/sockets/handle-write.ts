@@ -38,11 +38,11 @@ export function handleWriter(): WriteToHandle | undefined {
 export function learnFrom(handle: Handle): void {
   if (handle.writeBuffer === undefined) return;
   // Shadow the prototype's method for one call.
-  handle.writeBuffer = (shown, bytes) => {
+  handle.writeBuffer = (request, bytes) => {
     delete handle.writeBuffer;
-    if (shown === null) learnt = (to, piece) => (to as WritingHandle).writeBuffer(null, piece);
-    else if (shown.getAsyncId?.() === -1) learnt = withRequests(shown.constructor as new () => Request);
-    return (handle as WritingHandle).writeBuffer(shown, bytes);
+    if (request === null) learnt = (to, piece) => (to as WritingHandle).writeBuffer(null, piece);
+    else if (request.getAsyncId?.() === -1) learnt = withRequests(request.constructor as new () => Request);
+    return (handle as WritingHandle).writeBuffer(request, bytes);
   };
 }
 

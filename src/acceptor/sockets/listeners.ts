@@ -64,12 +64,12 @@ export class Listeners {
       isClosed: () => !users.default.isOpen || isStopping(),
       isProtected: () => config.current.protectedMode,
     });
-    const common: Omit<TcpOptions, 'flags' | 'refusal' | 'door'> = {
+    const common: Omit<TcpOptions, 'flags' | 'refusal'> = {
       unwantedTls: ({ remoteAddress }) => tls.failures.note('unwanted', remoteAddress),
       backlog: config.current.tcpBacklog,
       keepAlive: () => Math.min(config.current.tcpKeepalive, KEEPALIVE_MAX_S),
       refuse: (socket) => clients.refuse(socket),
-      turnedAway: new RejectedSockets(),
+      rejected: new RejectedSockets(),
       failed: (error) => clients.failed(error),
       opened: (connection) => {
         access.begin(connection);

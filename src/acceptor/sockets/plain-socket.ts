@@ -14,9 +14,9 @@ export class PlainSocket implements ClientSocket {
   readonly #socket: SocketWithHandle;
   readonly #onDrain: (() => void)[] = [];
   /** Size of the pending direct write, or 0. */
-  #kept = 0;
+  #pendingBytes = 0;
   /** All writes go through the stream, because it is corked or ended. */
-  #isOrdinary = false;
+  #streamOnly = false;
   /** The stream may still have buffered bytes. */
   #streamHolds = false;
   /** Undefined once closed. Cached because the socket's getter costs as much as the rest of `write`. */
@@ -56,19 +56,19 @@ export class PlainSocket implements ClientSocket {
   }
 
   get writableLength(): number {
-    if (!this.#streamHolds) return this.#kept;
+    if (!this.#streamHolds) return this.#pendingBytes;
     const { writableLength } = this.#socket;
     if (writableLength === 0) this.#streamHolds = false;
-    return this.#kept + writableLength;
+    return this.#pendingBytes + writableLength;
   }
 
   get writableNeedDrain(): boolean {
-    return this.#kept !== 0 || this.#socket.writableNeedDrain;
+    return this.#pendingBytes !== 0 || this.#socket.writableNeedDrain;
   }
 
   write(bytes: Uint8Array, taken?: () => void): boolean {
     const handle = this.#handle;
-    if (taken !== undefined || this.#isOrdinary || handle === undefined || this.writableLength !== 0) {
+    if (taken !== undefined || this.#streamOnly || handle === undefined || this.writableLength !== 0) {
       return this.#writeToStream(bytes, taken);
     }
     const writeTo = handleWriter();
@@ -90,10 +90,10 @@ export class PlainSocket implements ClientSocket {
 
   /** Tracks a direct write that the handle completes asynchronously. */
   #keep(request: WriteRequest, bytes: Uint8Array): void {
-    this.#kept = bytes.byteLength;
+    this.#pendingBytes = bytes.byteLength;
     request.buffer = bytes;
     request.oncomplete = (status) => {
-      this.#kept = 0;
+      this.#pendingBytes = 0;
       request.buffer = null;
       if (status < 0) this.#socket.destroy();
       else this.#drained();
@@ -105,17 +105,17 @@ export class PlainSocket implements ClientSocket {
   }
 
   cork(): void {
-    this.#isOrdinary = true;
+    this.#streamOnly = true;
     this.#socket.cork();
   }
 
   uncork(): void {
     this.#socket.uncork();
-    this.#isOrdinary = false;
+    this.#streamOnly = false;
   }
 
   end(taken?: () => void): void {
-    this.#isOrdinary = true;
+    this.#streamOnly = true;
     this.#socket.end(taken);
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 
-const MOST = 8;
+const SOCKETS_MAX = 8;
 
 export class RejectedSockets {
   readonly #sockets = new Set<Socket>();
@@ -16,7 +16,7 @@ export class RejectedSockets {
     socket.on('close', () => this.#sockets.delete(socket));
     socket.end(reason);
     socket.resume();
-    if (this.#sockets.size <= MOST) return;
+    if (this.#sockets.size <= SOCKETS_MAX) return;
     // Close the oldest. Its error has already been written.
     const [first] = this.#sockets;
     first?.destroy();

@@ -30,7 +30,7 @@ export interface TcpOptions {
   readonly unwantedTls: (socket: Socket) => void;
   /** Encodes an error from `refuse` in the port's protocol. */
   readonly refusal: (error: string) => string;
-  readonly turnedAway: RejectedSockets;
+  readonly rejected: RejectedSockets;
   /** Called when accepting fails, for example for lack of file descriptors. */
   readonly failed: (error: Error) => void;
   readonly opened: (connection: Connection) => void;
@@ -60,7 +60,7 @@ export class TcpListener {
   #bytesWritten = 0;
   /** Each socket's `bytesWritten` when it was last counted. */
   readonly #sockets = new Map<Socket, number>();
-  #door: TlsDoor | undefined;
+  #handshaker: TlsDoor | undefined;
 
   constructor(acceptor: Acceptor, options: TcpOptions) {
     this.#acceptor = acceptor;
@@ -70,12 +70,12 @@ export class TcpListener {
 
   /** Listens on an address; resolves to the port (0 asks for any). */
   listen(host: string, port: number): Promise<number> {
-    this.#door ??= this.#options.door?.((socket) => this.#admitSecure(socket));
-    const server = createServer({ pauseOnConnect: this.#door === undefined, noDelay: true }, (socket) => {
+    this.#handshaker ??= this.#options.door?.((socket) => this.#admitSecure(socket));
+    const server = createServer({ pauseOnConnect: this.#handshaker === undefined, noDelay: true }, (socket) => {
       const seconds = this.#options.keepAlive();
       if (seconds > 0) socket.setKeepAlive(true, seconds * 1000);
-      if (this.#door === undefined) this.#admit(socket);
-      else this.#door.admit(socket);
+      if (this.#handshaker === undefined) this.#admit(socket);
+      else this.#handshaker.admit(socket);
     });
     return new Promise((resolve, reject) => {
       server.once('error', reject);
@@ -117,7 +117,7 @@ export class TcpListener {
   close(): void {
     for (const server of this.#servers) server.close();
     this.#servers.length = 0;
-    this.#door?.close();
+    this.#handshaker?.close();
   }
 
   #admit(accepted: Socket): void {
@@ -131,7 +131,7 @@ export class TcpListener {
   #isRefused(socket: Socket): boolean {
     const reason = this.#options.refuse(socket);
     if (reason === undefined) return false;
-    this.#options.turnedAway.add(socket, this.#options.refusal(reason));
+    this.#options.rejected.add(socket, this.#options.refusal(reason));
     return true;
   }
 

@@ -7,7 +7,7 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { type FailureReason, reasonOf, type TlsFailures } from './failures.js';
 import type { TlsSettings } from './settings.js';
 
-export interface DoorOptions {
+export interface HandshakerOptions {
   readonly settings: TlsSettings;
   readonly failures: TlsFailures;
   /** The handshake timeout, counted from accepting the connection. */
@@ -23,24 +23,24 @@ interface WithParent {
 }
 
 /** A handshake in progress. */
-interface UnderWay {
+interface Handshake {
   readonly address: string | undefined;
   readonly limit: NodeJS.Timeout;
   /** Its failure has already been reported. */
-  isTold: boolean;
+  isReported: boolean;
 }
 
 export class TlsDoor {
-  readonly #options: DoorOptions;
+  readonly #options: HandshakerOptions;
   #server: Server;
   #authClients: TlsSettings['authClients'];
   /** Keyed by raw socket. */
-  readonly #underWay = new Map<Socket, UnderWay>();
+  readonly #pending = new Map<Socket, Handshake>();
   /** Completed handshakes, and how many of them resumed a session. */
   handshakes = 0;
   resumed = 0;
 
-  constructor(options: DoorOptions) {
+  constructor(options: HandshakerOptions) {
     this.#options = options;
     this.#server = this.#serverFor(options.settings);
     this.#authClients = options.settings.authClients;
@@ -63,61 +63,61 @@ export class TlsDoor {
   admit(raw: Socket): void {
     const { failures, handshakeMs, isFull } = this.#options;
     const { remoteAddress: address } = raw;
-    if (isFull(this.#underWay.size)) {
+    if (isFull(this.#pending.size)) {
       failures.note('full', address);
       raw.destroy();
       return;
     }
-    const limit = setTimeout(() => this.#giveUp(raw), handshakeMs());
-    this.#underWay.set(raw, { address, limit, isTold: false });
+    const limit = setTimeout(() => this.#timeOut(raw), handshakeMs());
+    this.#pending.set(raw, { address, limit, isReported: false });
     // Treat a half-close during the handshake as a disconnect.
     raw.allowHalfOpen = false;
     raw.on('error', () => raw.destroy());
     raw.once('close', () => {
       const entry = this.#end(raw);
-      if (entry !== undefined) this.#tell(entry, 'gone');
+      if (entry !== undefined) this.#report(entry, 'gone');
     });
     this.#server.emit('connection', raw);
   }
 
   /** Stops tracking a handshake. Returns undefined if it was not in progress. */
-  #end(raw: Socket | undefined): UnderWay | undefined {
-    const entry = raw === undefined ? undefined : this.#underWay.get(raw);
+  #end(raw: Socket | undefined): Handshake | undefined {
+    const entry = raw === undefined ? undefined : this.#pending.get(raw);
     if (raw === undefined || entry === undefined) return undefined;
     clearTimeout(entry.limit);
-    this.#underWay.delete(raw);
+    this.#pending.delete(raw);
     return entry;
   }
 
-  #giveUp(raw: Socket): void {
-    const entry = this.#underWay.get(raw);
-    if (entry !== undefined) this.#tell(entry, 'timeout');
+  #timeOut(raw: Socket): void {
+    const entry = this.#pending.get(raw);
+    if (entry !== undefined) this.#report(entry, 'timeout');
     raw.destroy();
   }
 
-  #tell(entry: UnderWay, reason: FailureReason, detail?: string): void {
-    if (entry.isTold) return;
-    entry.isTold = true;
+  #report(entry: Handshake, reason: FailureReason, detail?: string): void {
+    if (entry.isReported) return;
+    entry.isReported = true;
     this.#options.failures.note(reason, entry.address, detail);
   }
 
   /** Prefers OpenSSL's `reason`, which is shorter than the message. */
   #failed(socket: TLSSocket, error: Error & { readonly reason?: string }): void {
     const entry = this.#end((socket as WithParent)._parent);
-    if (entry !== undefined) this.#tell(entry, reasonOf(error), error.reason ?? error.message);
+    if (entry !== undefined) this.#report(entry, reasonOf(error), error.reason ?? error.message);
     socket.destroy();
   }
 
   #finished(socket: TLSSocket): void {
     const entry = this.#end((socket as WithParent)._parent);
     // The handshake has timed out or been closed in the meantime.
-    if (entry === undefined || entry.isTold) {
+    if (entry === undefined || entry.isReported) {
       socket.destroy();
       return;
     }
     const problem = this.#problemWith(socket);
     if (problem !== undefined) {
-      this.#tell(entry, 'certificate', problem);
+      this.#report(entry, 'certificate', problem);
       socket.on('error', () => socket.destroy());
       socket.destroy();
       return;
@@ -138,6 +138,6 @@ export class TlsDoor {
 
   /** Aborts all handshakes in progress. */
   close(): void {
-    for (const raw of this.#underWay.keys()) raw.destroy();
+    for (const raw of this.#pending.keys()) raw.destroy();
   }
 }

@@ -23,8 +23,8 @@ const QUIET_MS = 10_000;
 interface State {
   count: number;
   /** Failures since the last line. */
-  untold: number;
-  toldAt: number;
+  suppressed: number;
+  loggedAt: number;
 }
 
 export class TlsFailures {
@@ -48,23 +48,23 @@ export class TlsFailures {
   /** `detail` is the message from OpenSSL or the operating system. */
   note(reason: FailureReason, address: string | undefined, detail?: string): void {
     const now = this.#now();
-    const state = this.#states.get(reason) ?? { count: 0, untold: 0, toldAt: Number.NEGATIVE_INFINITY };
+    const state = this.#states.get(reason) ?? { count: 0, suppressed: 0, loggedAt: Number.NEGATIVE_INFINITY };
     this.#states.set(reason, state);
     state.count++;
-    if (now - state.toldAt < QUIET_MS) {
-      state.untold++;
+    if (now - state.loggedAt < QUIET_MS) {
+      state.suppressed++;
       return;
     }
     const fields = {
       address: address ?? '?',
       ...(detail === undefined ? {} : { detail }),
-      ...(state.untold === 0 ? {} : { 'more like this': state.untold }),
+      ...(state.suppressed === 0 ? {} : { 'more like this': state.suppressed }),
     };
     // Health checks connect and disconnect often.
     const level = reason === 'gone' ? 'verbose' : 'warning';
     this.#log[level](`a client was turned away: ${REASONS[reason]}`, fields);
-    state.untold = 0;
-    state.toldAt = now;
+    state.suppressed = 0;
+    state.loggedAt = now;
   }
 }
 

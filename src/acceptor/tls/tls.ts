@@ -34,7 +34,7 @@ export interface TlsOptions {
 export class Tls {
   readonly #parts: TlsOptions;
   #settings: TlsSettings | undefined;
-  readonly #doors: TlsDoor[] = [];
+  readonly #handshakers: TlsDoor[] = [];
   readonly failures: TlsFailures;
 
   constructor(parts: TlsOptions) {
@@ -53,7 +53,7 @@ export class Tls {
       isFull,
       opened,
     });
-    this.#doors.push(door);
+    this.#handshakers.push(door);
     return door;
   }
 
@@ -83,7 +83,7 @@ export class Tls {
 
   #use(settings: TlsSettings): void {
     this.#settings = settings;
-    for (const door of this.#doors) door.use(settings);
+    for (const door of this.#handshakers) door.use(settings);
   }
 
   /** Reloads the files. If they are invalid, throws and keeps the old settings. */
@@ -103,10 +103,10 @@ export class Tls {
 
   /** Completed handshakes, including resumed sessions. */
   get handshakes(): number {
-    return this.#doors.reduce((sum, door) => sum + door.handshakes, 0);
+    return this.#handshakers.reduce((sum, door) => sum + door.handshakes, 0);
   }
 
   get resumed(): number {
-    return this.#doors.reduce((sum, door) => sum + door.resumed, 0);
+    return this.#handshakers.reduce((sum, door) => sum + door.resumed, 0);
   }
 }

@@ -28,7 +28,7 @@ import { WritePool } from '../connection/write-pool.js';
 import { AcceptorRequests, type LocalCommands } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';
 import { LargeRequests } from './large-requests.js';
-import { brokenText } from './protocol-errors.js';
+import { protocolErrorReply } from './protocol-errors.js';
 
 export interface AcceptorOptions {
   readonly engine: Engine;
@@ -43,10 +43,10 @@ export interface AcceptorOptions {
 /** Maximum size of one read. */
 export const READ_BYTES = 64 * 1024;
 /** Time budget for the acceptor requests of one read, and the number of requests between clock checks. */
-const SHARE_MS = 0.5;
-const LOOK_EVERY = 16;
+const BUDGET_MS = 0.5;
+const CHECK_EVERY = 16;
 /** The socket is corked after this many acceptor requests in one read. */
-const GATHER_FROM = 2;
+const CORK_FROM = 2;
 /** Maximum request bytes in flight per client. */
 const UNANSWERED_MAX = 128 * 1024;
 
@@ -61,9 +61,9 @@ export class Acceptor {
   readonly readBuffer: Uint8Array;
   readonly #dispatcher: Dispatcher;
   readonly #commands: LocalCommands;
-  readonly #local: AcceptorRequests;
+  readonly #requests: AcceptorRequests;
   readonly #large: LargeRequests;
-  readonly #kept: PendingInput;
+  readonly #pendingInput: PendingInput;
   readonly #outputPause: () => number;
   readonly #onBroken: AcceptorOptions['onBroken'];
   /** The connection being framed, and the size of its current read. */
@@ -82,9 +82,9 @@ export class Acceptor {
     this.readBuffer = new Uint8Array(engine.memory.buffer, engine.exports.readBuffer() >>> 0, READ_BYTES);
     this.#dispatcher = dispatcher;
     this.#commands = commands;
-    this.#local = new AcceptorRequests(engine, dispatcher, commands);
+    this.#requests = new AcceptorRequests(engine, dispatcher, commands);
     this.#large = new LargeRequests(engine, this.records, dispatcher);
-    this.#kept = new PendingInput({
+    this.#pendingInput = new PendingInput({
       readBuffer: this.readBuffer,
       frame: (connection, length) => this.#frame(connection, length),
       tried: (connection) => connection.ended && this.end(connection),
@@ -101,7 +101,7 @@ export class Acceptor {
     this.connections[id] = connection;
     this.engine.exports.openConnection(id, flags);
     connection.onEnd = (exchange) => this.#endExchange(connection, exchange);
-    connection.onReleased = () => this.#goOn(connection);
+    connection.onReleased = () => this.#resume(connection);
     if (this.#holdsAll) {
       connection.watch(true);
       connection.hold();
@@ -119,7 +119,7 @@ export class Acceptor {
       if (hold) connection.hold();
       else connection.release();
     }
-    this.#local.pause(hold);
+    this.#requests.pause(hold);
   }
 
   #endExchange(connection: Connection, exchange: Exchange): void {
@@ -175,7 +175,7 @@ export class Acceptor {
   received(connection: Connection, length: number): void {
     connection.lastActive = this.time;
     if (connection.isHeld || connection.input !== undefined || this.#mustPause(connection)) {
-      this.#kept.keep(connection, 0, length);
+      this.#pendingInput.keep(connection, 0, length);
       return;
     }
     this.#frame(connection, length);
@@ -185,7 +185,7 @@ export class Acceptor {
     this.#framed = connection;
     this.#framedBytes = length;
     this.#frameAll(connection, length);
-    if (this.#stops >= GATHER_FROM) connection.socket.uncork?.();
+    if (this.#stops >= CORK_FROM) connection.socket.uncork?.();
     this.#framed = undefined;
     connection.unanswered += length;
     this.#dispatcher.endLongTurn();
@@ -225,16 +225,16 @@ export class Acceptor {
         return;
       }
       // Each branch dispatches the connection's staged requests first.
-      if (result === FRAMED_LOCAL) this.#local.take(connection);
+      if (result === FRAMED_LOCAL) this.#requests.take(connection);
       else if (result === FRAMED_REMOTE)
         this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
       else dispatcher.turn();
       if (skipping) this.#endSkip(connection);
       afterRequest?.();
       if (connection.closed) return;
-      if (this.#isLong(connection, result)) this.#letOthers(connection);
+      if (this.#isLong(connection, result)) this.#yieldToOthers(connection);
       if (connection.isHeld || this.#mustPause(connection)) {
-        this.#kept.keep(connection, at - start, length);
+        this.#pendingInput.keep(connection, at - start, length);
         return;
       }
     }
@@ -245,12 +245,12 @@ export class Acceptor {
     if (result === FRAMED_FULL) return true;
     if (++this.#stops === 1) this.#firstStop = performance.now();
     // Coalesce the following replies: a write costs more than answering a request.
-    if (this.#stops === GATHER_FROM) connection.socket.cork?.();
-    return this.#stops % LOOK_EVERY === 0 && performance.now() - this.#firstStop >= SHARE_MS;
+    if (this.#stops === CORK_FROM) connection.socket.cork?.();
+    return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
   }
 
   /** Holds a client until the next event-loop iteration, so that a long pipeline cannot starve others. */
-  #letOthers(connection: Connection): void {
+  #yieldToOthers(connection: Connection): void {
     connection.hold();
     setImmediate(() => connection.release());
   }
@@ -289,16 +289,16 @@ export class Acceptor {
   }
 
   /** Called when a connection's last hold is released. */
-  #goOn(connection: Connection): void {
+  #resume(connection: Connection): void {
     if (connection.input === undefined) this.#closeIfDone(connection);
-    else this.#kept.goOn(connection);
+    else this.#pendingInput.resume(connection);
   }
 
   /** Replies with a protocol error and closes the connection. */
   #endBroken(connection: Connection): void {
     const { exports } = this.engine;
     // memcached closes the connection without a reply.
-    const text = connection.isMemcached ? '' : brokenText(exports.brokenReason(), exports.brokenByte());
+    const text = connection.isMemcached ? '' : protocolErrorReply(exports.brokenReason(), exports.brokenByte());
     this.#dispatcher.turn();
     this.#onBroken(connection, text === '' ? 'not memcached' : text.slice(1).trimEnd());
     connection.whenIdle(() => {

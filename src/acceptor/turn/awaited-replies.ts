@@ -7,13 +7,13 @@ import { DOORBELL } from '../../ring/shard-rings.js';
 import type { Engine } from '../../wasm/engine.js';
 
 /** Events that arrive without a request. */
-type Unasked = 'key notes' | 'log';
+type UnsolicitedEvent = 'key notes' | 'log';
 
 export interface AwaitedRepliesOptions {
   /** The acceptor's engine. */
   readonly engine: Engine;
   /** Whether the rings have work for the acceptor. */
-  readonly hasNews: () => boolean;
+  readonly hasWork: () => boolean;
   /** Called asynchronously when the doorbell rings. */
   readonly rung: () => void;
   /** Called synchronously by `arm` if work is already waiting. */
@@ -25,7 +25,7 @@ export class AwaitedReplies {
   readonly #bell: Doorbell;
   /** Number of exchanges and internal requests with outstanding replies. */
   count = 0;
-  readonly #listensFor = new Set<Unasked>();
+  readonly #listensFor = new Set<UnsolicitedEvent>();
   #isArmed = false;
 
   constructor(options: AwaitedRepliesOptions) {
@@ -34,12 +34,12 @@ export class AwaitedReplies {
   }
 
   /** Whether there may be something in the rings. */
-  get mayCome(): boolean {
+  get isExpecting(): boolean {
     return this.count !== 0 || this.#listensFor.size !== 0;
   }
 
   /** Keeps the doorbell armed for an event source, even with no replies outstanding. */
-  listen(what: Unasked, on = true): void {
+  listen(what: UnsolicitedEvent, on = true): void {
     if (on) this.#listensFor.add(what);
     else this.#listensFor.delete(what);
     this.arm();
@@ -47,9 +47,9 @@ export class AwaitedReplies {
 
   /** Arms the doorbell. Call it after sending requests and after draining the rings. */
   arm(): void {
-    if (!this.mayCome || this.#isArmed) return;
+    if (!this.isExpecting || this.#isArmed) return;
     this.#bell.announce();
-    if (this.#options.hasNews()) {
+    if (this.#options.hasWork()) {
       this.#bell.cancel();
       this.#options.found();
       return;

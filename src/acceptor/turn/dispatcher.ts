@@ -58,7 +58,7 @@ export class Dispatcher {
   #scheduled = false;
   #feeds: (() => void)[] = [];
   /** Connections held until the rings have space. */
-  #withoutRoom: Connection[] = [];
+  #waitingForSpace: Connection[] = [];
   /** Dispatches per lane, counted once per shard and turn, for INFO. */
   directTurns = 0;
   ringTurns = 0;
@@ -72,7 +72,7 @@ export class Dispatcher {
     this.#now = now;
     this.awaited = new AwaitedReplies({
       engine,
-      hasNews: () => this.#hasNews(),
+      hasWork: () => this.#hasWork(),
       rung: this.turn,
       found: () => this.#schedule(),
     });
@@ -129,7 +129,7 @@ export class Dispatcher {
   /** Runs one turn: delivers replies from the rings, applies committed batches and dispatches staged ones. */
   readonly turn = (): void => {
     this.#scheduled = false;
-    if (this.awaited.mayCome) this.drain();
+    if (this.awaited.isExpecting) this.drain();
     this.runCommitted();
     if (this.#staged.count !== 0) this.#dispatchStaged();
     for (const port of this.ports) {
@@ -164,7 +164,7 @@ export class Dispatcher {
     this.#staged.clear();
   }
 
-  #hasNews(): boolean {
+  #hasWork(): boolean {
     return this.ports.some((port) => port.hasReplies() || (this.#runsCommitted && port.hasCommitted()));
   }
 
@@ -201,7 +201,7 @@ export class Dispatcher {
   /** Holds a connection until no ring has a backlog. */
   holdUntilRoom(connection: Connection): void {
     connection.hold();
-    this.#withoutRoom.push(connection);
+    this.#waitingForSpace.push(connection);
   }
 
   #runDirect(low: number, high: number, nowMs: number): void {
@@ -261,10 +261,10 @@ export class Dispatcher {
   /** Delivers the replies in all rings, and releases connections that waited for space. */
   drain(): void {
     for (const port of this.ports) port.drain(this.#deliver);
-    if (this.#withoutRoom.length === 0) return;
+    if (this.#waitingForSpace.length === 0) return;
     if (this.ports.some((port) => port.hasBacklog) || this.log?.proposals.hasBacklog === true) return;
-    const waiting = this.#withoutRoom;
-    this.#withoutRoom = [];
+    const waiting = this.#waitingForSpace;
+    this.#waitingForSpace = [];
     for (const connection of waiting) connection.release();
   }
 

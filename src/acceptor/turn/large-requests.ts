@@ -24,7 +24,7 @@ import type { Dispatcher } from './dispatcher.js';
 import type { LogRoute } from './log-route.js';
 
 /** Used until the real header is written. */
-const NOBODY: BatchHeader = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: 0 };
+const PLACEHOLDER_HEADER: BatchHeader = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: 0 };
 
 export class LargeRequests {
   readonly #engine: Engine;
@@ -49,7 +49,7 @@ export class LargeRequests {
     }
     const send = () => {
       connection.waitingFrame = 0;
-      this.#haveFetched(connection, frame, shard, muted);
+      this.#sendByReference(connection, frame, shard, muted);
     };
     if (connection.logged === 0) {
       send();
@@ -64,7 +64,7 @@ export class LargeRequests {
     return commandById(this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number)?.flags.has('write') === true;
   }
 
-  #haveFetched(connection: Connection, frame: number, shard: number, muted: boolean): void {
+  #sendByReference(connection: Connection, frame: number, shard: number, muted: boolean): void {
     const dispatcher = this.#dispatcher;
     const isTracked = (this.#records.flags(connection) & CONN_TRACKED) !== 0;
     const exchange = this.#open(connection, shard, muted, false);
@@ -104,7 +104,7 @@ export class LargeRequests {
     const { bytes } = this.#engine;
     const { command, args } = readFrame(bytes, frame);
     const hash = new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(frame + FRAME_HASH, true);
-    return writeBatch(NOBODY, command, args, hash);
+    return writeBatch(PLACEHOLDER_HEADER, command, args, hash);
   }
 
   /** Opens an exchange of a single request. */

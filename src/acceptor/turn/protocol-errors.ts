@@ -25,7 +25,7 @@ const TEXTS: Readonly<Record<number, string>> = {
 };
 
 /** The error reply for a BROKEN_... code. `byte` is the byte found in place of an expected `$`. */
-export function brokenText(reason: number, byte: number): string {
+export function protocolErrorReply(reason: number, byte: number): string {
   const text = reason === BROKEN_EXPECTED_DOLLAR ? `expected '$', got '${printable(byte)}'` : TEXTS[reason];
   return `-ERR Protocol error: ${text ?? 'invalid request'}\r\n`;
 }

@@ -19,7 +19,7 @@ import type { Connection } from '../connection/connection.js';
 import type { Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
 import { INTERNAL } from '../shards/internal-connection.js';
-import { letGo } from '../shards/reference.js';
+import { releaseReferences } from '../shards/reference.js';
 import { readReferences } from '../shards/reply-records.js';
 import type { ShardView } from '../shards/shard-view.js';
 import type { TurnVolume } from './turn-volume.js';
@@ -80,7 +80,7 @@ export class ReplyDelivery {
       return;
     }
     if (connection === undefined) {
-      letGo(references);
+      releaseReferences(references);
       return;
     }
     const exchange = connection.find(exchangeId);

@@ -4,7 +4,7 @@ import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
 /** A command's statistics, such as `calls=1 rejected=2 failed=3`. */
-function told({ stats }: Stack, name: string): string {
+function statsOf({ stats }: Stack, name: string): string {
   const { calls = 0, rejected = 0, failed = 0 } = stats.figures().get(name) ?? {};
   return `calls=${calls} rejected=${rejected} failed=${failed}`;
 }
@@ -13,7 +13,7 @@ it('counts failed requests as calls, but not rejected ones', async () => {
   const stack = new Stack({ shards: 2 });
   expect(await stack.line('SET a text')).toBe('+OK\r\n');
   expect(await stack.line('INCR a')).toMatch(/^-ERR value/);
-  expect(told(stack, 'incr')).toBe('calls=1 rejected=0 failed=1');
+  expect(statsOf(stack, 'incr')).toBe('calls=1 rejected=0 failed=1');
   await stack.line('SET a');
   const stranger = stack.connect(0);
   const limited = stack.connectAs('limited', 'on ~* +get');
@@ -21,9 +21,9 @@ it('counts failed requests as calls, but not rejected ones', async () => {
   await stack.settle();
   expect(stranger.takeBytes().toString()).toMatch(/^-NOAUTH /);
   expect(limited.takeBytes().toString()).toMatch(/^-NOPERM /);
-  expect(told(stack, 'set')).toBe('calls=1 rejected=3 failed=0');
+  expect(statsOf(stack, 'set')).toBe('calls=1 rejected=3 failed=0');
   await stack.line('CONFIG GET');
-  expect(told(stack, 'config|get')).toBe('calls=0 rejected=1 failed=0');
+  expect(statsOf(stack, 'config|get')).toBe('calls=0 rejected=1 failed=0');
 });
 
 it.each([
@@ -41,7 +41,7 @@ it.each([
   await stack.line('CLIENT UNPAUSE');
   expect(await stack.line('SET a 1')).toContain(`-${code} `);
   expect(paused.takeBytes().toString()).toContain(`-${code} `);
-  expect(told(stack, 'set')).toBe('calls=0 rejected=2 failed=0');
+  expect(statsOf(stack, 'set')).toBe('calls=0 rejected=2 failed=0');
 });
 
 it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shards) => {
@@ -50,12 +50,14 @@ it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shar
   const replies = await stack.askAll(...Array.from({ length: 200 }, (_, i) => ['SET', `key${i}`, value] as const));
   const refused = replies.filter((reply) => reply.startsWith('-OOM ')).length;
   expect(refused).toBeGreaterThan(50);
-  expect(told(stack, 'set')).toBe(`calls=${200 - refused} rejected=${refused} failed=0`);
+  expect(statsOf(stack, 'set')).toBe(`calls=${200 - refused} rejected=${refused} failed=0`);
   const short = Buffer.alloc(5000);
   const setTen = (i: number) =>
     stack.ask('MSET', ...Array.from({ length: 10 }, (_, key) => [`${i}:${key}`, short]).flat());
   let done = 0;
   while ((await setTen(done)) === '+OK\r\n') done++;
   // With several shards, some keys may have been set, which counts as a call.
-  expect(told(stack, 'mset')).toContain(shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `);
+  expect(statsOf(stack, 'mset')).toContain(
+    shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `,
+  );
 });

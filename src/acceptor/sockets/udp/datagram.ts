@@ -5,8 +5,8 @@
  */
 export const HEADER_BYTES = 8;
 /** Maximum size of a reply datagram, to avoid IP fragmentation. */
-const DATAGRAM_MOST = 1400;
-const DATA_MOST = DATAGRAM_MOST - HEADER_BYTES;
+const DATAGRAM_MAX = 1400;
+const DATA_MAX = DATAGRAM_MAX - HEADER_BYTES;
 
 export interface RequestHeader {
   readonly id: number;
@@ -25,7 +25,7 @@ export function readHeader(datagram: Buffer): RequestHeader | undefined {
 
 /** Bytes of all datagrams of a reply, headers included. */
 export function sizeOfReply(bytes: number): number {
-  return bytes + Math.ceil(bytes / DATA_MOST) * HEADER_BYTES;
+  return bytes + Math.ceil(bytes / DATA_MAX) * HEADER_BYTES;
 }
 
 function writeHeader(to: Buffer, id: number, number: number, total: number): void {
@@ -37,14 +37,14 @@ function writeHeader(to: Buffer, id: number, number: number, total: number): voi
 
 /** Splits a reply into datagrams. `reply` must start with HEADER_BYTES of free space. */
 export function datagramsOf(id: number, reply: Buffer): readonly Buffer[] {
-  const total = Math.ceil((reply.length - HEADER_BYTES) / DATA_MOST);
+  const total = Math.ceil((reply.length - HEADER_BYTES) / DATA_MAX);
   if (total <= 1) {
     writeHeader(reply, id, 0, total);
     return [reply];
   }
   return Array.from({ length: total }, (_, number) => {
-    const start = HEADER_BYTES + number * DATA_MOST;
-    const data = reply.subarray(start, start + DATA_MOST);
+    const start = HEADER_BYTES + number * DATA_MAX;
+    const data = reply.subarray(start, start + DATA_MAX);
     const datagram = Buffer.allocUnsafe(HEADER_BYTES + data.length);
     writeHeader(datagram, id, number, total);
     datagram.set(data, HEADER_BYTES);

@@ -25,7 +25,7 @@ const SECOND_MS = 1000;
 export class UdpGuard {
   readonly #options: GuardOptions;
   /** Number of open TCP connections per address. */
-  readonly #proved = new Map<string, number>();
+  readonly #verified = new Map<string, number>();
   readonly #counts = new Uint32Array(COUNTERS);
   /** The second that is being counted. */
   #second = 0;
@@ -38,20 +38,20 @@ export class UdpGuard {
   opened(address: string | undefined): void {
     if (address === undefined) return;
     const plain = withoutPrefix(address);
-    this.#proved.set(plain, (this.#proved.get(plain) ?? 0) + 1);
+    this.#verified.set(plain, (this.#verified.get(plain) ?? 0) + 1);
   }
 
   closed(address: string | undefined): void {
     if (address === undefined) return;
     const plain = withoutPrefix(address);
-    const left = (this.#proved.get(plain) ?? 0) - 1;
-    if (left > 0) this.#proved.set(plain, left);
-    else this.#proved.delete(plain);
+    const left = (this.#verified.get(plain) ?? 0) - 1;
+    if (left > 0) this.#verified.set(plain, left);
+    else this.#verified.delete(plain);
   }
 
   /** Whether the address is verified. */
   isProved(address: string): boolean {
-    return (isLoopback(address) && this.#options.trustLoopback()) || this.#proved.has(withoutPrefix(address));
+    return (isLoopback(address) && this.#options.trustLoopback()) || this.#verified.has(withoutPrefix(address));
   }
 
   /** Counts a datagram from an unverified address. Returns false if it exceeds the rate limit. */

@@ -8,7 +8,7 @@ import type { UdpCounts } from '../../stats/counters.js';
 import { type Acceptor, READ_BYTES } from '../../turn/acceptor.js';
 import { datagramsOf, HEADER_BYTES, readHeader, sizeOfReply } from './datagram.js';
 import type { UdpGuard } from './guard.js';
-import { type Asker, Lane } from './lane.js';
+import { type Requester, UdpSession } from './session.js';
 
 export interface UdpOptions {
   readonly acceptor: Acceptor;
@@ -22,7 +22,7 @@ export interface UdpOptions {
 }
 
 /** Maximum number of datagrams in flight. */
-const LANES_MOST = 1024;
+const SESSIONS_MAX = 1024;
 const FLAGS = CONN_AUTHENTICATED | CONN_MEMCACHED | CONN_UNDECIDED;
 /** Socket buffer size, large enough to absorb bursts. */
 const BUFFER_BYTES = 1024 * 1024;
@@ -34,8 +34,8 @@ export class UdpListener {
   readonly #options: UdpOptions;
   readonly #sockets: Socket[] = [];
   readonly #buffer: Uint8Array;
-  readonly #free: Lane[] = [];
-  readonly #busy = new Map<Lane, Socket>();
+  readonly #free: UdpSession[] = [];
+  readonly #busy = new Map<UdpSession, Socket>();
   readonly counts: UdpCounts = { received: 0, malformed: 0, refused: 0, shortened: 0, dropped: 0 };
   bytesRead = 0;
   bytesWritten = 0;
@@ -75,14 +75,14 @@ export class UdpListener {
   close(): void {
     for (const socket of this.#sockets) socket.close();
     this.#sockets.length = 0;
-    for (const lane of [...this.#busy.keys(), ...this.#free]) this.#discard(lane);
+    for (const session of [...this.#busy.keys(), ...this.#free]) this.#discard(session);
     this.#busy.clear();
     this.#free.length = 0;
   }
 
   /** Whether datagrams are being answered. */
   get isBusy(): boolean {
-    return [...this.#busy.keys()].some((lane) => !lane.isDone);
+    return [...this.#busy.keys()].some((session) => !session.isDone);
   }
 
   #receive(socket: Socket, datagram: Buffer, { address, port }: RemoteInfo): void {
@@ -94,93 +94,93 @@ export class UdpListener {
       this.counts.malformed++;
       return;
     }
-    const proved = guard.isProved(address);
-    if (isClosed() || (isProtected() && !isLoopback(address)) || (!proved && !guard.admits(address))) {
+    const verified = guard.isProved(address);
+    if (isClosed() || (isProtected() && !isLoopback(address)) || (!verified && !guard.admits(address))) {
       this.counts.refused++;
       return;
     }
-    const most = proved ? Number.POSITIVE_INFINITY : guard.mostFor(datagram.length);
-    const asker: Asker = { address, port, id: header.id, most };
+    const maxBytes = verified ? Number.POSITIVE_INFINITY : guard.mostFor(datagram.length);
+    const requester: Requester = { address, port, id: header.id, maxBytes };
     if (!header.isWhole) {
       this.counts.malformed++;
-      this.#sendError(socket, asker, SEVERAL);
+      this.#sendError(socket, requester, SEVERAL);
       return;
     }
-    const lane = this.#takeLane();
-    if (lane === undefined) {
+    const session = this.#takeSession();
+    if (session === undefined) {
       this.counts.dropped++;
       return;
     }
-    this.#busy.set(lane, socket);
-    this.#ask(lane, asker, datagram);
+    this.#busy.set(session, socket);
+    this.#submit(session, requester, datagram);
   }
 
-  #ask(lane: Lane, asker: Asker, datagram: Buffer): void {
+  #submit(session: UdpSession, requester: Requester, datagram: Buffer): void {
     const { acceptor } = this.#options;
-    const connection = lane.connection as Connection;
-    lane.asker = asker;
+    const connection = session.connection as Connection;
+    session.requester = requester;
     acceptor.records.setFlag(connection, CONN_UNDECIDED, true);
     this.#buffer.set(datagram.subarray(HEADER_BYTES));
     acceptor.received(connection, datagram.length - HEADER_BYTES);
     if (acceptor.records.isAmidRequest(connection)) {
       // The rest will never come.
       this.counts.malformed++;
-      lane.isEnded = true;
+      session.isEnded = true;
     }
     // A quiet request writes nothing.
-    lane.look();
+    session.checkDone();
   }
 
   /** Returns an idle pseudo-socket, or undefined if too many are busy. */
-  #takeLane(): Lane | undefined {
-    if (this.#free.length === 0) for (const lane of this.#busy.keys()) if (lane.isDone) this.#finish(lane);
+  #takeSession(): UdpSession | undefined {
+    if (this.#free.length === 0) for (const session of this.#busy.keys()) if (session.isDone) this.#finish(session);
     const free = this.#free.pop();
     if (free !== undefined) return free;
-    if (this.#busy.size >= LANES_MOST) return undefined;
-    const lane = new Lane((done) => this.#finish(done));
-    lane.connection = this.#options.acceptor.open(lane, FLAGS);
-    this.#options.opened(lane.connection);
-    return lane;
+    if (this.#busy.size >= SESSIONS_MAX) return undefined;
+    const session = new UdpSession((done) => this.#finish(done));
+    session.connection = this.#options.acceptor.open(session, FLAGS);
+    this.#options.opened(session.connection);
+    return session;
   }
 
-  #finish(lane: Lane): void {
-    const socket = this.#busy.get(lane);
+  #finish(session: UdpSession): void {
+    const socket = this.#busy.get(session);
     if (socket === undefined) return;
-    this.#busy.delete(lane);
-    const { asker } = lane;
-    lane.asker = undefined;
-    const reply = lane.take();
-    if (lane.isOverfull) this.#tooLong(socket, asker as Asker);
-    else if (reply !== undefined) this.#send(socket, asker as Asker, reply);
-    lane.isOverfull = false;
-    if (lane.isEnded) this.#discard(lane);
-    else this.#free.push(lane);
+    this.#busy.delete(session);
+    const { requester } = session;
+    session.requester = undefined;
+    const reply = session.take();
+    if (session.isOverfull) this.#tooLong(socket, requester as Requester);
+    else if (reply !== undefined) this.#send(socket, requester as Requester, reply);
+    session.isOverfull = false;
+    if (session.isEnded) this.#discard(session);
+    else this.#free.push(session);
   }
 
-  #discard(lane: Lane): void {
-    this.#options.acceptor.close(lane.connection as Connection);
+  #discard(session: UdpSession): void {
+    this.#options.acceptor.close(session.connection as Connection);
   }
 
-  #send(socket: Socket, asker: Asker, reply: Buffer): void {
-    if (sizeOfReply(reply.length - HEADER_BYTES) > asker.most) {
-      this.#tooLong(socket, asker);
+  #send(socket: Socket, requester: Requester, reply: Buffer): void {
+    if (sizeOfReply(reply.length - HEADER_BYTES) > requester.maxBytes) {
+      this.#tooLong(socket, requester);
       return;
     }
-    for (const datagram of datagramsOf(asker.id, reply)) {
+    for (const datagram of datagramsOf(requester.id, reply)) {
       this.bytesWritten += datagram.length;
-      socket.send(datagram, asker.port, asker.address);
+      socket.send(datagram, requester.port, requester.address);
     }
   }
 
-  #tooLong(socket: Socket, asker: Asker): void {
+  #tooLong(socket: Socket, requester: Requester): void {
     this.counts.shortened++;
-    this.#sendError(socket, asker, TOO_LONG);
+    this.#sendError(socket, requester, TOO_LONG);
   }
 
   /** The reply size limit also applies to errors. */
-  #sendError(socket: Socket, asker: Asker, text: Buffer): void {
-    if (sizeOfReply(text.length) > asker.most) return;
-    this.#send(socket, asker, Buffer.concat([Buffer.alloc(HEADER_BYTES), text]));
+  #sendError(socket: Socket, requester: Requester, text: Buffer): void {
+    if (sizeOfReply(text.length) > requester.maxBytes) return;
+    this.#send(socket, requester, Buffer.concat([Buffer.alloc(HEADER_BYTES), text]));
   }
 }
 

@@ -39,7 +39,7 @@ it('resumes asynchronously and in order, one read buffer at a time', async () =>
   connection.hold();
   for (const text of ['abcdef', 'ghij', 'klmnopqr', 's']) receive(text);
   connection.release();
-  kept.goOn(connection);
+  kept.resume(connection);
   expect(framed).toEqual([]);
   await Promise.resolve();
   expect(framed).toEqual(['abcdefgh', 'ijklmnop', 'qrs', '.']);
@@ -53,7 +53,7 @@ it('keeps unconsumed bytes ahead of later input', async () => {
     connection.hold();
     return 3;
   };
-  kept.goOn(connection);
+  kept.resume(connection);
   await Promise.resolve();
   expect(framed).toEqual(['abc', '.']);
   expect(connection.input?.toString()).toBe('defghijkl');
@@ -62,7 +62,7 @@ it('keeps unconsumed bytes ahead of later input', async () => {
 it('frames nothing for a closed connection', async () => {
   receive('abc');
   connection.closed = true;
-  kept.goOn(connection);
+  kept.resume(connection);
   await Promise.resolve();
   expect(framed).toEqual(['.']);
 });

@@ -12,7 +12,7 @@ let stack: Stack;
 let parked: ParkedReads;
 let asked: number[];
 /** One client that accepts stale reads, and one that does not. */
-let content: TestClient;
+let stale: TestClient;
 let strict: TestClient;
 
 beforeEach(async () => {
@@ -23,7 +23,7 @@ beforeEach(async () => {
   parked = new ParkedReads({
     ports,
     ask: (number) => asked.push(number),
-    isSure: () => false,
+    hasLease: () => false,
     runCommitted: () => {},
   });
   const reads = new StagedReads({
@@ -41,9 +41,9 @@ beforeEach(async () => {
     endTurn: () => {},
   };
   dispatcher.log = log as LogLane;
-  [content, strict] = [stack.connect(), stack.connect()];
-  content.connection.readsStale = true;
-  for (const client of [strict, content]) {
+  [stale, strict] = [stack.connect(), stack.connect()];
+  stale.connection.readsStale = true;
+  for (const client of [strict, stale]) {
     client.send(Buffer.concat([request('GET', 'a'), request('GET', 'b'), request('GET', 'c')]));
   }
   stack.step();
@@ -52,7 +52,7 @@ beforeEach(async () => {
 const REPLIES = '$1\r\n1\r\n$1\r\n2\r\n$1\r\n3\r\n';
 
 it('does not park the reads of READONLY clients', async () => {
-  expect(content.takeBytes().toString()).toBe(REPLIES);
+  expect(stale.takeBytes().toString()).toBe(REPLIES);
   expect(strict.takeBytes()).toHaveLength(0);
   expect(asked).toEqual([1]);
   parked.allow({ type: 'reads', number: 1, positions: stack.ports.map(({ committed }) => committed.head) });

@@ -5,8 +5,8 @@ import { DOORBELL } from '../../../../src/ring/shard-rings.js';
 import type { Engine } from '../../../../src/wasm/engine.js';
 import { waitFor } from '../../../support/wait.js';
 
-let told: string[];
-let hasNews: boolean;
+let reported: string[];
+let hasWork: boolean;
 let awaited: AwaitedReplies;
 /** The shards' end. */
 let bell: Doorbell;
@@ -14,12 +14,12 @@ let bell: Doorbell;
 beforeEach(() => {
   // A new array per test, because an earlier test's callback may still fire.
   const events: string[] = [];
-  told = events;
-  hasNews = false;
+  reported = events;
+  hasWork = false;
   const words = new Int32Array(new SharedArrayBuffer(DOORBELL + 8));
   awaited = new AwaitedReplies({
     engine: { words } as Engine,
-    hasNews: () => hasNews,
+    hasWork: () => hasWork,
     rung: () => events.push('rung'),
     found: () => events.push('found'),
   });
@@ -40,15 +40,15 @@ it('wakes once each time it is armed', async () => {
     awaited.arm();
     expect(bell.ring()).toBe(true);
     expect(bell.ring()).toBe(false);
-    await waitFor(() => told.length === times);
+    await waitFor(() => reported.length === times);
   }
-  expect(told).toEqual(['rung', 'rung']);
+  expect(reported).toEqual(['rung', 'rung']);
 });
 
 it('does not sleep if work is already waiting', () => {
   awaited.count = 1;
-  hasNews = true;
+  hasWork = true;
   awaited.arm();
-  expect(told).toEqual(['found']);
+  expect(reported).toEqual(['found']);
   expect(bell.ring()).toBe(false);
 });

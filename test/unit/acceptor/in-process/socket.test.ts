@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { LocalSocket } from '../../../../src/acceptor/in-process/local-socket.js';
+import { InProcessSocket } from '../../../../src/acceptor/in-process/socket.js';
 
 function open() {
   const seen: string[] = [];
-  const socket = new LocalSocket({
+  const socket = new InProcessSocket({
     received: (bytes) => seen.push(bytes.toString()),
     resumed: () => seen.push('resumed'),
     closed: () => seen.push('closed'),

@@ -11,16 +11,16 @@ import type { Clients } from '../clients/clients.js';
 import type { Connection } from '../connection/connection.js';
 import { type Acceptor, READ_BYTES } from '../turn/acceptor.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
-import { LocalSocket } from './local-socket.js';
+import { InProcessSocket } from './socket.js';
 
 /** The server parts that an in-process connection uses. */
-export interface LocalParts {
+export interface InProcessParts {
   readonly acceptor: Acceptor;
   readonly dispatcher: Dispatcher;
   readonly clients: Clients;
 }
 
-export interface LocalEvents {
+export interface InProcessEvents {
   /** Receives reply bytes, which are valid only during the call. */
   readonly received: (bytes: Buffer) => void;
   /** Called when the input queue has emptied after `write` returned false. */
@@ -31,10 +31,10 @@ export interface LocalEvents {
 /** High-water mark of the input queue, in bytes. */
 const WAITING_MAX = 1024 * 1024;
 
-export class LocalConnection {
-  readonly #parts: LocalParts;
-  readonly #events: LocalEvents;
-  readonly #socket: LocalSocket;
+export class InProcessConnection {
+  readonly #parts: InProcessParts;
+  readonly #events: InProcessEvents;
+  readonly #socket: InProcessSocket;
   readonly #connection: Connection;
   readonly #readBuffer: Uint8Array;
   readonly client: Client;
@@ -42,19 +42,19 @@ export class LocalConnection {
   #waiting: Uint8Array[] = [];
   #at = 0;
   #waitingBytes = 0;
-  #announced = false;
+  #isScheduled = false;
   #isFull = false;
   /** Nothing more will be written. */
   #ending = false;
 
   /** Throws if there are too many clients, unless the connection is the server's own (`isOwn`). */
-  constructor(parts: LocalParts, events: LocalEvents, isOwn = false) {
+  constructor(parts: InProcessParts, events: InProcessEvents, isOwn = false) {
     const { acceptor, clients } = parts;
     this.#parts = parts;
     this.#events = events;
-    this.#socket = new LocalSocket({
+    this.#socket = new InProcessSocket({
       received: events.received,
-      resumed: () => this.#announce(),
+      resumed: () => this.#scheduleFeed(),
       closed: () => this.#closed(),
     });
     const refusal = isOwn ? undefined : clients.refuse(this.#socket);
@@ -87,7 +87,7 @@ export class LocalConnection {
     if (this.isClosed || bytes.byteLength === 0) return true;
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.byteLength;
-    this.#announce();
+    this.#scheduleFeed();
     if (this.#waitingBytes < WAITING_MAX) return true;
     this.#isFull = true;
     return false;
@@ -102,19 +102,19 @@ export class LocalConnection {
     this.#socket.startReading();
   }
 
-  #announce(): void {
-    if (this.#announced || this.#waiting.length === 0) return;
-    this.#announced = true;
+  #scheduleFeed(): void {
+    if (this.#isScheduled || this.#waiting.length === 0) return;
+    this.#isScheduled = true;
     this.#parts.dispatcher.beforeTurn(this.#feed);
   }
 
   readonly #feed = (): void => {
-    this.#announced = false;
+    this.#isScheduled = false;
     if (this.#socket.isPaused || this.isClosed) return;
     // One read buffer per turn, as for any other client.
     if (this.#waiting.length !== 0) this.#parts.acceptor.received(this.#connection, this.#fill());
     if (this.#waiting.length !== 0 || this.isClosed) {
-      this.#announce();
+      this.#scheduleFeed();
       return;
     }
     if (this.#ending) this.#parts.acceptor.end(this.#connection);

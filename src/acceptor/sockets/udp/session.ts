@@ -6,34 +6,34 @@ import type { ClientSocket } from '../../connection/client-socket.js';
 import type { Connection } from '../../connection/connection.js';
 import { HEADER_BYTES } from './datagram.js';
 
-const REPLY_MOST = 4 * 1024 * 1024;
+const REPLY_MAX = 4 * 1024 * 1024;
 
 /** The sender and id of a request. */
-export interface Asker {
+export interface Requester {
   readonly address: string;
   readonly port: number;
   readonly id: number;
   /** Maximum total size of the reply datagrams. */
-  readonly most: number;
+  readonly maxBytes: number;
 }
 
-export class Lane implements ClientSocket {
+export class UdpSession implements ClientSocket {
   readonly writableNeedDrain = false;
   readonly writableLength = 0;
   bytesWritten = 0;
   /** Set when the acceptor has opened it. */
   connection: Connection | undefined;
-  asker: Asker | undefined;
+  requester: Requester | undefined;
   /** The reply exceeded the size limit. */
   isOverfull = false;
   /** The server has ended the connection. */
   isEnded = false;
   #reply: Buffer | undefined;
   #scheduled = false;
-  readonly #onDone: (lane: Lane) => void;
+  readonly #onDone: (session: UdpSession) => void;
 
   /** `onDone` is called when a datagram's reply is complete. */
-  constructor(onDone: (lane: Lane) => void) {
+  constructor(onDone: (session: UdpSession) => void) {
     this.#onDone = onDone;
   }
 
@@ -54,14 +54,14 @@ export class Lane implements ClientSocket {
     this.bytesWritten += bytes.byteLength;
     if (done !== undefined) queueMicrotask(done);
     this.#add(bytes);
-    this.look();
+    this.checkDone();
     return true;
   }
 
   #add(bytes: Uint8Array): void {
     const before = this.#reply;
     const length = before?.length ?? HEADER_BYTES;
-    if (this.isOverfull || length + bytes.byteLength > REPLY_MOST) {
+    if (this.isOverfull || length + bytes.byteLength > REPLY_MAX) {
       this.isOverfull = true;
       return;
     }
@@ -72,21 +72,21 @@ export class Lane implements ClientSocket {
   }
 
   /** Checks in a microtask whether the reply is complete. */
-  look(): void {
+  checkDone(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    queueMicrotask(this.#lookNow);
+    queueMicrotask(this.#checkNow);
   }
 
-  readonly #lookNow = (): void => {
+  readonly #checkNow = (): void => {
     this.#scheduled = false;
-    if (this.asker !== undefined && this.isDone) this.#onDone(this);
+    if (this.requester !== undefined && this.isDone) this.#onDone(this);
   };
 
   end(done?: () => void): void {
     this.isEnded = true;
     done?.();
-    this.look();
+    this.checkDone();
   }
 
   destroy(): void {

@@ -6,7 +6,7 @@
 import { performance } from 'node:perf_hooks';
 import type { ClientSocket } from '../connection/client-socket.js';
 
-export interface LocalSocketEvents {
+export interface InProcessSocketEvents {
   /** Receives reply bytes, which are valid only during the call. */
   readonly received: (bytes: Buffer) => void;
   /** The acceptor accepts requests again. */
@@ -26,23 +26,23 @@ interface Waiting {
   readonly taken: (() => void) | undefined;
 }
 
-export class LocalSocket implements ClientSocket {
+export class InProcessSocket implements ClientSocket {
   readonly inProcess = true;
   bytesWritten = 0;
   writableLength = 0;
   isPaused = false;
   isClosed = false;
-  readonly #events: LocalSocketEvents;
+  readonly #events: InProcessSocketEvents;
   /** The reader has paused, so output is queued. */
   #stopped = false;
   #waiting: Waiting[] = [];
   /** Bytes written since the queue was last served. */
   #given = 0;
-  #isLater = false;
+  #isScheduled = false;
   #endsSoon = false;
   readonly #onDrain: (() => void)[] = [];
 
-  constructor(events: LocalSocketEvents) {
+  constructor(events: InProcessSocketEvents) {
     this.#events = events;
   }
 
@@ -58,7 +58,7 @@ export class LocalSocket implements ClientSocket {
     if (this.#stopped || this.#waiting.length !== 0 || this.#given > AT_ONCE) {
       this.writableLength += byteLength;
       this.#waiting.push({ bytes: piece, taken });
-      this.#takeLater();
+      this.#deliverLater();
       return false;
     }
     if (!this.isClosed) this.#events.received(piece);
@@ -73,32 +73,32 @@ export class LocalSocket implements ClientSocket {
 
   startReading(): void {
     this.#stopped = false;
-    this.#takeSome();
+    this.#deliverSome();
   }
 
-  #takeLater(): void {
-    if (this.#isLater) return;
-    this.#isLater = true;
-    setImmediate(this.#takeSome);
+  #deliverLater(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(this.#deliverSome);
   }
 
-  readonly #takeSome = (): void => {
-    this.#isLater = false;
+  readonly #deliverSome = (): void => {
+    this.#isScheduled = false;
     this.#given = 0;
     const until = performance.now() + TURN_MS;
     while (this.#waiting.length !== 0 && !this.#stopped) {
       if (performance.now() >= until) {
-        this.#takeLater();
+        this.#deliverLater();
         return;
       }
-      this.#takePortion();
+      this.#deliverPortion();
     }
     if (this.#waiting.length !== 0) return;
     if (this.#endsSoon) this.destroy();
     else for (const listener of this.#onDrain) listener();
   };
 
-  #takePortion(): void {
+  #deliverPortion(): void {
     const { bytes, taken } = this.#waiting[0] as Waiting;
     const portion = bytes.subarray(0, PORTION);
     const isLast = portion.length === bytes.length;

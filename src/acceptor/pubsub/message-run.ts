@@ -14,7 +14,7 @@ const PUSH = 0x3e;
 /** Up to this length, a byte loop is faster than a call. */
 const LOOP_MAX = 128;
 
-export class Written {
+export class MessageRun {
   readonly #engine: Engine;
   /** The framer's memory. */
   readonly bytes: Buffer;
