@@ -1,4 +1,4 @@
-/** A file of users: a line `user <name> <rules>` each. It is written by the server, so it has no comments. */
+/** The ACL file format: one `user <name> <rules>` line per user. The server writes it, so it has no comments. */
 import type { Steps } from '../scheduling/slices.js';
 import { ByName } from './by-name.js';
 import { UNKNOWN } from './problems.js';
@@ -6,10 +6,10 @@ import { applyRule, mergeSelectors } from './rules.js';
 import { hasSpaces } from './selector.js';
 import { type RuleDefaults, User } from './user.js';
 
-/** Short lines are put together to pieces of that size. */
+/** Lines are joined into chunks of about this many bytes. */
 const PIECE = 16 * 1024;
 
-/** The users of the file, or all that is wrong with it, in one line. */
+/** Returns the file's users, or all of its errors as one line. */
 export function* parseAclFile(text: string, path: string, defaults: RuleDefaults): Steps<ByName<User> | string> {
   const users = new ByName<User>();
   const errors: string[] = [];
@@ -38,7 +38,10 @@ export function* parseAclFile(text: string, path: string, defaults: RuleDefaults
   return errors.join(' ');
 }
 
-/** All rules of which a command is not known, and the first that is wrong otherwise: it may be why the next one is. */
+/**
+ * Applies a line's rules and returns the errors: every unknown command, but only the first other error, because it may
+ * have caused the later ones.
+ */
 function* applyLine(
   user: User,
   words: readonly string[],
@@ -57,7 +60,7 @@ function* applyLine(
   return first === undefined ? unknown : [...unknown, first];
 }
 
-/** The file's text, in pieces. */
+/** Returns the file's contents in chunks. */
 export function* formatAclFile(users: Iterable<User>): Steps<readonly Buffer[]> {
   const pieces: Buffer[] = [];
   let text = '';

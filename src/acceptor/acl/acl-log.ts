@@ -1,13 +1,13 @@
-/** ACL LOG: what was refused, newest first. The same thing again, within a minute, is the same entry. */
+/** The entries of ACL LOG, newest first. A denial that repeats within a minute updates the existing entry. */
 import type { Refusal } from './check.js';
 
-/** How many of the newest entries are looked at for the same thing. */
+/** How many recent entries are searched for a duplicate. */
 const LOOKED_AT = 10;
-/** Redis's limit on how far apart two refusals of one entry are, in milliseconds. */
+/** Maximum gap between denials that share an entry, as in Redis. */
 const SAME_WITHIN_MS = 60_000;
 
 export interface AclEvent extends Refusal {
-  /** Who it was, as bytes: a name that need not be a user's. */
+  /** A latin1 string. After a failed login it may not name an existing user. */
   readonly username: string;
   /** A line of CLIENT LIST. */
   readonly clientInfo: string;
@@ -16,7 +16,7 @@ export interface AclEvent extends Refusal {
 export interface AclLogEntry extends AclEvent {
   readonly id: number;
   readonly count: number;
-  /** Milliseconds since 1970. */
+  /** Unix milliseconds. */
   readonly created: number;
   readonly updated: number;
 }
@@ -44,7 +44,7 @@ export class AclLog {
     this.trim();
   }
 
-  /** The log has become shorter. */
+  /** Drops the oldest entries beyond the limit. Call after lowering the limit. */
   trim(): void {
     this.#entries.length = Math.min(this.#entries.length, this.#most());
   }

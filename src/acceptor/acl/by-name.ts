@@ -1,4 +1,4 @@
-/** What has a name, in the order of the names: to list all of them nobody has to sort them. */
+/** A map of named objects that keeps the names sorted, so that listing needs no sort. */
 export class ByName<T extends { readonly name: string }> {
   readonly #all = new Map<string, T>();
   readonly #names: string[] = [];
@@ -7,12 +7,12 @@ export class ByName<T extends { readonly name: string }> {
     return this.#all.size;
   }
 
-  /** Whether it is this one that has the name. */
+  /** Whether this exact object is stored, not just one with the same name. */
   has(one: T): boolean {
     return this.#all.get(one.name) === one;
   }
 
-  /** In any order, and while others are added or deleted. */
+  /** Iterates in no particular order. Entries may be added or deleted during iteration. */
   [Symbol.iterator](): IterableIterator<T> {
     return this.#all.values();
   }
@@ -35,11 +35,11 @@ export class ByName<T extends { readonly name: string }> {
     return one;
   }
 
-  /** Where a name is, or would be. */
+  /** Binary search for the name's index or insertion point. */
   #placeOf(name: string): number {
     let from = 0;
     let to = this.#names.length;
-    // Who writes names down in their order adds them at the end.
+    // Fast path for names that are added in sorted order.
     if (to !== 0 && (this.#names[to - 1] as string) < name) return to;
     while (from < to) {
       const middle = (from + to) >> 1;
@@ -49,7 +49,7 @@ export class ByName<T extends { readonly name: string }> {
     return from;
   }
 
-  /** Those that there are now, one by one, but for who has gone when his turn comes. */
+  /** Yields the current entries sorted by name, skipping any that are deleted during iteration. */
   *inOrder(): Generator<T, void> {
     for (const name of [...this.#names]) {
       const one = this.#all.get(name);

@@ -1,4 +1,4 @@
-/** What a user may do: the whole of the rules. The engine knows a part of them (rights.ts). */
+/** The complete ACL check of a request. The engine has a fast check for a subset of the rules (rights.ts). */
 import { latin1 } from '../../commands/ascii.js';
 import { type KeyAmong, keysAmong, type Word } from '../../commands/command-keys.js';
 import { keyAccess } from '../../commands/key-spec.js';
@@ -6,16 +6,16 @@ import type { Command } from '../../commands/table.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';
 
-/** In the order of their weight: the heaviest reason of all selectors is told. */
+/** In ascending priority. If all selectors refuse, the reason with the highest priority is reported. */
 const REASONS = ['command', 'key', 'channel'] as const;
 
 export interface Refusal {
   readonly reason: (typeof REASONS)[number] | 'auth';
-  /** Name of the command, key or channel, as bytes. */
+  /** Name of the command, key or channel, as a latin1 string. */
   readonly object: string;
 }
 
-/** A word of a request that is a key or a channel. */
+/** A key or channel argument and its position. */
 interface Named {
   readonly name: string;
   readonly place: number;
@@ -25,7 +25,7 @@ interface Found extends Refusal {
   readonly place: number;
 }
 
-/** Commands whose arguments name channels: all of them, or only the first. */
+/** Commands that take channels, either in all arguments or only in the first. */
 const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly patterns: boolean }>> = {
   publish: { all: false, patterns: false },
   spublish: { all: false, patterns: false },
@@ -34,7 +34,7 @@ const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly patter
   psubscribe: { all: true, patterns: true },
 };
 
-/** A request, taken apart as far as rules look at it. */
+/** Extracts the parts of a request that ACL rules apply to. */
 class Request {
   readonly command: Command;
   readonly args: readonly Word[];
@@ -50,7 +50,7 @@ class Request {
     return first === undefined ? undefined : latin1(first);
   }
 
-  /** Keys; names of shard channels have the place of keys, and are none. */
+  /** Excludes shard channels, which the command table lists in key positions. */
   get keys(): readonly KeyAmong[] {
     const { command, args } = this;
     this.#keys ??= keysAmong(command, [...command.name.split('|', command.container === undefined ? 1 : 2), ...args]);
@@ -69,7 +69,7 @@ class Request {
   }
 }
 
-/** Why a user may not run a command with these arguments; undefined: it may. The command's name is none of them. */
+/** Returns why the user may not run the command, or undefined if it is allowed. `args` excludes the command name. */
 export function refusalOf(user: User, command: Command, args: readonly Word[]): Refusal | undefined {
   const request = new Request(command, args);
   let worst: Found = { reason: 'command', object: command.needs ?? command.name, place: 0 };
@@ -105,12 +105,12 @@ function refusalBy(selector: Selector, request: Request): Found | undefined {
   return undefined;
 }
 
-/** Whether some selector allows listening to a channel, or to a pattern. */
+/** Whether any selector allows subscribing to the channel or pattern. */
 export function mayListen(user: User, name: string, isPattern: boolean): boolean {
   return user.selectors.some((selector) => selector.allowsChannel(name, isPattern));
 }
 
-/** What the user is told, in Redis's words; DRYRUN also tells which key or channel it is. */
+/** Redis's message for a refusal. With `inDetail` (ACL DRYRUN), it names the key or channel. */
 export function refusalText(user: User, { reason, object }: Refusal, inDetail: boolean): string {
   if (reason === 'command') return `User ${user.name} has no permissions to run the '${object}' command`;
   return inDetail

@@ -1,6 +1,6 @@
 /**
- * A set of commands, as a bit for each id. A command stands for its subcommands too, and for the requests of memcached's
- * protocols that need it (commands/memcached.ts).
+ * A bit set of command ids. Setting a command also sets its subcommands and the memcached commands that require
+ * permission for it (src/commands/memcached.ts).
  */
 import { COMMANDS, type Command } from '../../commands/table.js';
 import { COMMAND_MAX } from '../../engine/layout/command.js';
@@ -9,7 +9,7 @@ const WORD_BITS = 32;
 const WORDS = COMMAND_MAX / WORD_BITS;
 const ALL_ONES = 0xffffffff;
 
-/** Ids of the requests that need a command, by that command's id. */
+/** Maps a command id to the ids of the memcached commands that require permission for it. */
 const NEEDED_BY: ReadonlyMap<number, readonly number[]> = neededBy();
 
 function neededBy(): Map<number, number[]> {
@@ -22,7 +22,7 @@ function neededBy(): Map<number, number[]> {
   return found;
 }
 
-/** All ids that a command stands for, by its own, once somebody has asked: a file of users has very many rules. */
+/** Cache for `idsOf`, indexed by command id. An ACL file can have very many rules. */
 const standsFor: (readonly number[] | undefined)[] = [];
 
 function idsOf(command: Command): readonly number[] {
@@ -56,7 +56,7 @@ export class CommandSet {
     this.words[id >> 5] = (this.words[id >> 5] as number) & ~(1 << (id & 31));
   }
 
-  /** Also the commands that there may be one day. */
+  /** Includes ids that no command uses yet. */
   setAll(on: boolean): void {
     this.words.fill(on ? ALL_ONES : 0);
   }

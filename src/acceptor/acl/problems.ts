@@ -1,4 +1,4 @@
-/** What can be wrong with a rule, in Redis's words. */
+/** Error messages for invalid ACL rules, as Redis words them. */
 export const UNKNOWN = 'Unknown command or category name in ACL';
 export const SYNTAX = 'Syntax error';
 export const AFTER_ALL_KEYS =
@@ -11,8 +11,8 @@ export const NO_SUCH_PASSWORD = 'The password you are trying to remove from the 
 export const BAD_HASH =
   'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters';
 export const FIRST_ARG_OF_SUBCOMMAND = 'Allowing first-arg of a subcommand is not supported';
-/** Of a rule of Valkey's. */
+/** For Valkey's per-database rules. */
 export const ALL_DATABASES = 'Users have all databases here, which can not be limited';
 
-/** What is wrong; undefined: nothing is. */
+/** An error message, or undefined on success. */
 export type Problem = string | undefined;

@@ -1,4 +1,4 @@
-/** What the engine knows of a restricted user's rights, so that it need not ask (engine/layout/rights.ts). */
+/** Encodes a restricted user's permissions for the engine's fast ACL check (engine/layout/rights.ts). */
 import { COMMANDS } from '../../commands/table.js';
 import {
   PATTERN_HEADER,
@@ -13,7 +13,7 @@ import { CommandSet } from './command-set.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';
 
-/** Commands that some selector allows whatever their keys are. Those with channels never get as far as the engine. */
+/** Commands that some selector allows for any keys. Commands with channels never reach the engine. */
 function freeCommands(user: User): CommandSet {
   const free = new CommandSet();
   for (const { id, keyRange, internal, needs } of COMMANDS) {

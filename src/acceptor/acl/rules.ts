@@ -1,10 +1,10 @@
-/** The rules of one user, as a command, a directive or a line of a file gives them. */
+/** Applies a list of ACL rules from ACL SETUSER, a `user` directive or a line of the ACL file. */
 import type { Steps } from '../scheduling/slices.js';
 import { type Problem, SYNTAX } from './problems.js';
 import { Selector } from './selector.js';
 import type { RuleDefaults, User } from './user.js';
 
-/** Words of a selector may be given one by one, from `(` to `)`; a text says which parenthesis is not closed. */
+/** Joins the words from `(` to `)` into one selector rule. Returns an error message for an unclosed parenthesis. */
 export function mergeSelectors(words: readonly string[]): readonly string[] | string {
   const merged: string[] = [];
   let open: { readonly first: string; text: string } | undefined;
@@ -20,10 +20,10 @@ export function mergeSelectors(words: readonly string[]): readonly string[] | st
   return open === undefined ? merged : `Unmatched parenthesis in acl selector starting at '${open.first}'.`;
 }
 
-/** Rules between two pauses. */
+/** Rules to apply between yields. */
 const AT_ONCE = 32;
 
-/** Applies rules one after the other; what is wrong with the first that is wrong, in a sentence. */
+/** Applies rules in order. Stops at the first invalid rule and returns its error message. */
 export function* applyRules(user: User, words: readonly string[], defaults: RuleDefaults): Steps<Problem> {
   const rules = mergeSelectors(words);
   if (typeof rules === 'string') return rules;
@@ -35,7 +35,7 @@ export function* applyRules(user: User, words: readonly string[], defaults: Rule
   return undefined;
 }
 
-/** One rule, which may be a selector of very many. */
+/** Applies one rule. Yields because a selector may contain very many rules. */
 export function* applyRule(user: User, rule: string, defaults: RuleDefaults): Steps<Problem> {
   if (!rule.startsWith('(')) return user.apply(rule, defaults);
   if (!rule.endsWith(')')) return SYNTAX;

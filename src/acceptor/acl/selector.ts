@@ -1,6 +1,6 @@
 /**
- * One set of rules of a user: commands, keys and channels that go together. A request is allowed if one of the user's
- * selectors allows all of it. Texts are bytes, one character each (latin1): patterns need not be UTF-8.
+ * An ACL selector: a set of commands, key patterns and channel patterns. A request is allowed only if a single selector
+ * of the user allows all of it. Strings are latin1, because patterns need not be UTF-8.
  */
 import { matchesGlob } from '../../base/glob.js';
 import { absentTopic, isAbsentCategory } from '../../commands/absent.js';
@@ -22,12 +22,12 @@ const READ_WRITE = READ | WRITE;
 
 const SPACES = /[\s\0]/;
 
-/** Whether a name or a pattern has what would break a line of an ACL file. */
+/** Whether a name or pattern contains whitespace or NUL, which would break a line of an ACL file. */
 export function hasSpaces(text: string): boolean {
   return SPACES.test(text);
 }
 
-/** Commands and subcommands by their categories, once somebody has asked for one. */
+/** Cache for `commandsIn`: commands and subcommands by category. */
 const byCategory = new Map<string, readonly Command[]>();
 
 function commandsIn(category: string): readonly Command[] {
@@ -44,19 +44,19 @@ function commandsIn(category: string): readonly Command[] {
 export class Selector {
   allKeys = false;
   allChannels = false;
-  /** Began with +@all: so does what it is described by. */
+  /** Whether the command rules start from `+@all` rather than `-@all`. */
   #fromAll = false;
   commands = new CommandSet();
-  /** Words behind `+@all` or `-@all` without their signs, and whether those are `+`: none of them says the same as another. */
+  /** The command rules after `+@all` or `-@all`, without duplicates. Maps each name to true for `+`, false for `-`. */
   #rules = new Map<string, boolean>();
-  /** First arguments with which a command is allowed that is not allowed otherwise, by its id. */
+  /** By command id: first arguments that allow an otherwise forbidden command, as in `+select|0`. */
   #firstArguments = new Map<number, Set<string>>();
-  /** Patterns of keys, and what may be done to them: ACCESS_READ, ACCESS_WRITE or both. */
+  /** Maps each key pattern to ACCESS_READ, ACCESS_WRITE or both. */
   #keys = new Map<string, number>();
   #channels = new Set<string>();
-  /** There may be very many patterns: copies have them together until one of them changes its own. */
+  /** Clones share their patterns copy-on-write, because there may be very many. */
   #sharesPatterns = false;
-  /** Never among the commands, and never mentioned. */
+  /** Commands disabled by `rename-command`. They are never allowed and add no rule to the description. */
   readonly #off: readonly Command[];
 
   constructor(off: readonly Command[] = []) {
@@ -103,7 +103,7 @@ export class Selector {
     return this.#firstArguments.get(id)?.has(firstArgument.toLowerCase()) ?? false;
   }
 
-  /** `access`: all that is to be done to the key; 0 for what any pattern allows. */
+  /** `access` holds all required access bits. With 0, any matching pattern is enough. */
   allowsKey(key: string, access: number): boolean {
     if (this.allKeys) return true;
     for (const [pattern, allowed] of this.#keys) {
@@ -112,7 +112,7 @@ export class Selector {
     return false;
   }
 
-  /** A pattern of channels must be the same as one of the rules: nobody can tell which channels it would match. */
+  /** A subscription pattern must equal an allowed pattern, because the channels it will match are unknown. */
   allowsChannel(name: string, isPattern: boolean): boolean {
     if (this.allChannels) return true;
     if (isPattern) return this.#channels.has(name);
@@ -138,7 +138,7 @@ export class Selector {
       case 'nocommands':
       case '-@all':
         return this.#setAllCommands(false);
-      // Valkey saves it of each user.
+      // Valkey writes this rule for every user.
       case 'alldbs':
         return undefined;
       case 'resetdbs':
@@ -208,7 +208,7 @@ export class Selector {
 
   #setCommand(name: string, on: boolean): Problem {
     const command = commandByFullName(name);
-    // Rules of Redis's users are kept as they are: nobody can run what does not exist here.
+    // Keep rules for Redis commands that are unsupported here. They have no effect.
     if (command === undefined && absentTopic(name) === undefined) return UNKNOWN;
     if (command !== undefined) this.#set(command, on);
     this.#note(name.toLowerCase(), on);
@@ -225,7 +225,7 @@ export class Selector {
     for (const command of this.#off) this.commands.set(command, false);
   }
 
-  /** A subcommand; or of a command that has none, a first argument. */
+  /** Allows `command|part`, where `part` is a subcommand or, for a command without subcommands, a first argument. */
   #addPart(name: string): Problem {
     const bar = name.lastIndexOf('|');
     const command = commandByFullName(name.slice(0, bar));
@@ -241,7 +241,7 @@ export class Selector {
     return undefined;
   }
 
-  /** Keeps a rule, which takes the place of those that it makes meaningless: of the same name, or of parts of it. */
+  /** Records a rule and drops those that it overrides: rules for `subject` and for `subject|...`. */
   #note(subject: string, on: boolean): void {
     this.#rules.delete(subject);
     if (!subject.includes('|')) {
@@ -250,7 +250,7 @@ export class Selector {
     this.#rules.set(subject, on);
   }
 
-  /** The rules on commands, from which the same come when they are applied. */
+  /** Returns rules that reproduce this selector's command permissions. */
   describeCommands(): string {
     const rules = [...this.#rules].map(([subject, on]) => `${on ? '+' : '-'}${subject}`);
     return [this.#fromAll ? '+@all' : '-@all', ...rules].join(' ');

@@ -1,4 +1,4 @@
-/** A user: whether and how it can log in, and its selectors, of which the first one is its own rules. */
+/** An ACL user: login settings and selectors. The first selector holds the rules outside parentheses. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Command } from '../../commands/table.js';
 import { BAD_HASH, NO_SUCH_PASSWORD, type Problem } from './problems.js';
@@ -10,22 +10,22 @@ const HASH = /^[0-9a-f]{64}$/;
 export interface RuleDefaults {
   /** Whether a new user, or one that is reset, may use all channels (acl-pubsub-default). */
   readonly allChannels: boolean;
-  /** Commands that no user has, whatever the rules say (rename-command). */
+  /** Commands disabled for all users, regardless of rules (rename-command). */
   readonly off?: readonly Command[] | undefined;
 }
 
 export class User {
   readonly name: string;
   enabled = false;
-  /** Any password will do. */
+  /** Any password is accepted. */
   noPassword = false;
-  /** Only kept: strings are all that RESTORE takes, and there is nothing to be looked at in them. */
+  /** Stored but has no effect: RESTORE accepts only strings, which need no sanitizing. */
   #sanitizes = true;
-  /** SHA-256 of the passwords, in hexadecimal digits. */
+  /** SHA-256 hashes in hex. */
   #passwords = new Set<string>();
   readonly selectors: [Selector, ...Selector[]];
 
-  /** Once it has been asked for, until the rules change. */
+  /** Cached until the rules change. */
   #isUnrestricted: boolean | undefined;
 
   constructor(name: string, { allChannels, off }: RuleDefaults) {
@@ -35,14 +35,14 @@ export class User {
     this.selectors = [root];
   }
 
-  /** A user of the same rights, with a name of its own. */
+  /** Returns a copy, optionally under another name. */
   copy(name = this.name): User {
     const copy = new User(name, { allChannels: false });
     copy.take(this);
     return copy;
   }
 
-  /** Takes over all but the name. */
+  /** Copies everything except the name from `other`. */
   take(other: User): void {
     this.enabled = other.enabled;
     this.noPassword = other.noPassword;
@@ -53,18 +53,18 @@ export class User {
     this.selectors.length = other.selectors.length;
   }
 
-  /** It may do everything: nothing needs to be checked. */
+  /** Whether the user may do everything, so that checks can be skipped. */
   get isUnrestricted(): boolean {
     this.#isUnrestricted ??= this.selectors.some((selector) => selector.allowsAll);
     return this.#isUnrestricted;
   }
 
-  /** Whether clients are this user, if it is the default one, without a word. */
+  /** Enabled and passwordless. If the default user is open, new connections need no AUTH. */
   get isOpen(): boolean {
     return this.enabled && this.noPassword;
   }
 
-  /** Takes as long whether the password is right or not. */
+  /** Checks a password in constant time. */
   accepts(password: Uint8Array): boolean {
     const hash = Buffer.from(hashOf(password));
     let found = false;
@@ -76,7 +76,7 @@ export class User {
     return [...this.#passwords];
   }
 
-  /** One rule that is no selector. */
+  /** Applies one rule other than a parenthesized selector. */
   apply(rule: string, defaults: RuleDefaults): Problem {
     if (rule === '') return undefined;
     this.#isUnrestricted = undefined;
@@ -117,13 +117,13 @@ export class User {
     return this.#passwords.delete(hash) ? undefined : NO_SUCH_PASSWORD;
   }
 
-  /** It begins with no rights at all, whatever new users begin with. */
+  /** Added selectors start from no permissions, regardless of the defaults for new users. */
   addSelector(selector: Selector): void {
     this.#isUnrestricted = undefined;
     this.selectors.push(selector);
   }
 
-  /** `on`, `nopass` and their like. */
+  /** The flags shown by ACL GETUSER, such as `on` and `nopass`. */
   get flags(): readonly string[] {
     return [
       this.enabled ? 'on' : 'off',
@@ -132,7 +132,7 @@ export class User {
     ];
   }
 
-  /** The rules from which the same user comes. */
+  /** Returns rules that reproduce this user. */
   describe(): string {
     const [root, ...more] = this.selectors;
     return [
@@ -144,7 +144,7 @@ export class User {
   }
 }
 
-/** What follows the rule's first character. */
+/** The password bytes of a `>password` or `<password` rule. */
 function bytesOf(rule: string): Buffer {
   return Buffer.from(rule.slice(1), 'latin1');
 }

@@ -1,6 +1,6 @@
 /**
- * Everybody who may log in, by name. The default user is always there, and is always the same object: connections begin
- * as this user.
+ * The registry of ACL users. New connections start as the default user, which always exists and is always the same
+ * object.
  */
 import { readFileSync } from 'node:fs';
 import { absentTopic } from '../../commands/absent.js';
@@ -17,17 +17,17 @@ import { DEFAULT_USER, type RuleDefaults, User } from './user.js';
 
 const OPEN_RULES = ['+@all', '~*', '&*', 'on', 'nopass'];
 
-/** What keeps the names of users from breaking lines. */
+/** Such names would break line-based formats. */
 const BAD_NAME = "Usernames can't contain spaces or null characters";
 
 export class Users {
   readonly #config: LiveConfig;
   #users = new ByName<User>();
   readonly default: User;
-  /** Commands that nobody has, by the option rename-command. */
+  /** Commands disabled by `rename-command`. */
   readonly #off: readonly Command[];
 
-  /** Throws an `Error` of one line when the configuration's rules can't be read. */
+  /** Throws a one-line `Error` if the configured rules are invalid. */
   constructor(config: LiveConfig) {
     this.#config = config;
     this.#off = config.current.renameCommand.flatMap(([name = '']) => commandToTurnOff(name));
@@ -43,7 +43,7 @@ export class Users {
     return this.#users.size;
   }
 
-  /** In the order of their names. */
+  /** Sorted by name. */
   get all(): Iterable<User> {
     return this.#users.inOrder();
   }
@@ -56,32 +56,32 @@ export class Users {
     return { allChannels: this.#config.current.aclPubsubDefault === 'allchannels', off: this.#off };
   }
 
-  /** The name of what is off, if a command can't be run because of that. */
+  /** If `rename-command` prevents this command from running, returns the name of the disabled command. */
   commandOff({ name, needs = name }: Command): string | undefined {
     return this.#off.find((off) => needs === off.name || needs.startsWith(`${off.name}|`))?.name;
   }
 
-  /** The default user as it is before anybody has said anything else. */
+  /** Creates the default user in its initial state: all permissions, no password. */
   #openUser(): User {
     const user = new User(DEFAULT_USER, this.#defaults);
     for (const rule of OPEN_RULES) user.apply(rule, this.#defaults);
     return user;
   }
 
-  /** `requirepass` is the default user's password; without one, any will do. */
+  /** Applies `requirepass`. With an empty string, any password is accepted. */
   setDefaultPassword(password: string): void {
     this.default.apply('resetpass', this.#defaults);
     this.default.apply(password === '' ? 'nopass' : `>${latin1Of(password)}`, this.#defaults);
   }
 
-  /** What a user would be with these rules, on top of those that it has; or what is wrong with them. */
+  /** Applies rules to a copy of the user, or to a new one. Returns that draft or an error message. */
   *draft(name: string, rules: readonly string[]): Steps<User | string> {
     if (hasSpaces(name)) return BAD_NAME;
     const draft = this.#users.get(name)?.copy() ?? new User(name, this.#defaults);
     return (yield* applyRules(draft, rules, this.#defaults)) ?? draft;
   }
 
-  /** Makes a draft the user of that name, who stays the same object if there is one. */
+  /** Commits a draft. An existing user is updated in place, so references to it stay valid. */
   put(draft: User): User {
     const known = this.#users.get(draft.name);
     if (known === undefined) {
@@ -96,7 +96,7 @@ export class Users {
     return this.#users.delete(name);
   }
 
-  /** The users of the ACL file, or all that is wrong with it. */
+  /** Returns the users in the ACL file, or all of its errors as one line. */
   *readFile(): Steps<ByName<User> | string> {
     const path = this.#config.current.aclfile;
     let text: string;
@@ -111,7 +111,7 @@ export class Users {
     return yield* parseAclFile(text, path, this.#defaults);
   }
 
-  /** Puts these users in the place of all that there are; those who are no more. A default user that is missing is open. */
+  /** Replaces all users and returns the removed ones. If `users` has no default user, it is reset to be open. */
   replaceAll(users: ByName<User>): ByName<User> {
     const gone = this.#users;
     gone.delete(DEFAULT_USER);
@@ -143,18 +143,18 @@ export class Users {
     return problem;
   }
 
-  /** Each user as a line of a file, without the word `user`. */
+  /** Returns each user's ACL file line, without the leading `user`. */
   describe(): readonly string[] {
     return [...this.all].map((user) => `${user.name} ${user.describe()}`);
   }
 
-  /** What a configuration file says of them: nothing if `requirepass` says it all, or they have a file of their own. */
+  /** The `user` directives for CONFIG REWRITE. Empty if `requirepass` is sufficient or an ACL file is in use. */
   lines(): readonly string[] {
     if (this.#config.current.aclfile !== '' || !this.#areConfigured) return [];
     return this.describe().map((line) => textOf(line).split(' ').map(quoteIfNeeded).join(' '));
   }
 
-  /** Whether there is anything to be written down that `requirepass` does not say. */
+  /** Whether the users have any settings that `requirepass` alone cannot express. */
   get #areConfigured(): boolean {
     if (this.size !== 1) return true;
     const usual = this.#openUser();
@@ -164,7 +164,7 @@ export class Users {
   }
 }
 
-/** Throws for a name that nobody knows: a slip would leave on what is to be off. */
+/** Throws for an unknown name, because a typo would leave the intended command enabled. */
 function commandToTurnOff(name: string): readonly Command[] {
   const command = commandByFullName(name);
   if (command !== undefined) return [command];

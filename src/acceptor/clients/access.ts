@@ -1,6 +1,6 @@
 /**
- * Who is who, and what they may do: connections and their users, what the engine is told of them, what is refused and
- * noted. A connection without a user may do everything: it is the server's own, or of the program that it runs in.
+ * Authentication and authorization: binds connections to users, gives the engine their permissions, and records denials
+ * in ACL LOG. A connection without a user belongs to the server or the embedding program and is unrestricted.
  */
 import type { Word } from '../../commands/command-keys.js';
 import type { Command } from '../../commands/table.js';
@@ -25,10 +25,10 @@ export interface AccessOptions {
   readonly describe: (connection: Connection) => string;
 }
 
-/** How clients say who they are; ACL LOG tells it. */
+/** The authentication method, as shown in ACL LOG. */
 export type LoginWay = 'AUTH' | 'HELLO' | 'memcached' | 'HTTP';
 
-/** Users of which it is only asked who is among them. */
+/** A read-only set of users. */
 export interface SomeUsers extends Iterable<User> {
   readonly size: number;
   readonly has: (user: User) => boolean;
@@ -37,12 +37,12 @@ export interface SomeUsers extends Iterable<User> {
 export class Access {
   readonly users: Users;
   readonly log: AclLog;
-  /** Commands that change users. */
+  /** Serializes commands that change users. */
   readonly changes = new SerialQueue();
   readonly #acceptor: Acceptor;
   readonly #describe: AccessOptions['describe'];
   readonly #watchers: ((user: User, isGone: boolean) => void)[] = [];
-  /** Blocks in the acceptor's memory with what restricted users may do; 0 where there was no room for one. */
+  /** Address of each restricted user's permission block in the acceptor's memory; 0 if allocation failed. */
   readonly #rights = new Map<User, number>();
 
   constructor({ acceptor, users, log, describe }: AccessOptions) {
@@ -52,12 +52,12 @@ export class Access {
     this.#describe = describe;
   }
 
-  /** Calls `watcher` when a user's rights have changed, or the user is no more. */
+  /** Calls `watcher` when a user's permissions change or the user is deleted. */
   onChanged(watcher: (user: User, isGone: boolean) => void): void {
     this.#watchers.push(watcher);
   }
 
-  /** Makes a connection a user's. */
+  /** Binds a connection to a user. */
   attach(connection: Connection, user: User): void {
     connection.user = user;
     const { records } = this.#acceptor;
@@ -66,7 +66,7 @@ export class Access {
     records.setRights(connection, isRestricted ? this.#rightsOf(user) : 0);
   }
 
-  /** A connection is the default user's, as a new one is. */
+  /** Puts a connection into its initial state, bound to the default user. */
   begin(connection: Connection): void {
     this.attach(connection, this.users.default);
     this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, this.users.default.isOpen);
@@ -83,7 +83,7 @@ export class Access {
     return room;
   }
 
-  /** A user's rights have changed: the engine forgets what it was told, and is told anew. */
+  /** Call after a user's rules change. Rebuilds its permission block and updates its connections. */
   *changed(user: User): Steps<void> {
     const block = this.#rights.get(user) ?? 0;
     this.#rights.delete(user);
@@ -92,14 +92,14 @@ export class Access {
       yield;
       if (connection.closed || connection.user !== user) continue;
       this.attach(connection, user);
-      // Whoever waits to be let in is in.
+      // The default user needs no password now, so its connections count as authenticated.
       if (opens) this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, true);
     }
     if (block !== 0) this.#acceptor.engine.exports.giveRoom(block);
     for (const watcher of this.#watchers) watcher(user, false);
   }
 
-  /** Users are no more; their connections are about to end. */
+  /** Frees the permission blocks of deleted users. The caller then closes their connections. */
   *forget(users: SomeUsers): Steps<void> {
     for (const connection of this.#connections()) {
       const { closed, user } = connection;
@@ -115,12 +115,12 @@ export class Access {
     }
   }
 
-  /** Those that there are now. */
+  /** Returns a copy, which is safe to iterate across slices. */
   #connections(): readonly Connection[] {
     return this.#acceptor.connections.filter((connection) => connection !== undefined);
   }
 
-  /** The user, if name and password are right; whoever can't be let in is noted. `client` describes who has asked. */
+  /** Returns the user if the credentials are valid. Otherwise adds an ACL LOG entry, described by `client`. */
   userOf(name: string, password: Uint8Array, way: LoginWay, client: () => string): User | undefined {
     const user = this.users.get(name);
     if (user?.accepts(password)) return user;
@@ -128,7 +128,7 @@ export class Access {
     return undefined;
   }
 
-  /** Lets a client in; false if name and password are not right: then all stays as it was. */
+  /** Authenticates a connection. Returns false and leaves it unchanged if the credentials are invalid. */
   logIn(connection: Connection, name: string, password: Uint8Array, way: LoginWay): boolean {
     const user = this.userOf(name, password, way, () => this.#describe(connection));
     if (user === undefined) return false;
@@ -138,15 +138,15 @@ export class Access {
   }
 
   /**
-   * Why a connection's user may not run a command with these arguments (the name is none of them); it has been noted. The
-   * same for requests that never were commands, such as publishing over HTTP: `publish` and the channel say all.
+   * Returns an error, and records it in ACL LOG, if the connection's user may not run the command. `args` excludes the
+   * command name. Other protocols pass the equivalent command: an HTTP publish passes `publish` and the channel.
    */
   refusal(connection: Connection, command: Command, args: readonly Word[]): Failure | undefined {
     const { user } = connection;
     return user === undefined ? undefined : this.refusalTo(user, command, args, () => this.#describe(connection));
   }
 
-  /** The same for a user who has no connection of its own. */
+  /** Like `refusal`, for a user without a connection. */
   refusalTo(user: User, command: Command, args: readonly Word[], client: () => string): Failure | undefined {
     if (user.isUnrestricted) return undefined;
     const refusal = refusalOf(user, command, args);

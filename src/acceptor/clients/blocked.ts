@@ -1,11 +1,11 @@
-/** Clients that wait for something that may never come: the end of a pause, or what WAIT waits for. */
+/** Tracks clients that are blocked, possibly indefinitely, by a pause or by WAIT. */
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import type { Client } from './client.js';
 
-/** Why a client waits. The end of a pause can't be brought about by CLIENT UNBLOCK. */
+/** Why a client is blocked. CLIENT UNBLOCK has no effect on `pause`. */
 export type BlockReason = 'pause' | 'wait';
 
-/** How it came to an end: the time was up, CLIENT UNBLOCK said so (as a timeout or an error), or nobody waits any more. */
+/** How a wait ended. CLIENT UNBLOCK causes `timeout` or `error`; `closed` means that the client disconnected. */
 export type BlockEnd = 'done' | 'timeout' | 'error' | 'closed';
 
 interface Waiting {
@@ -14,7 +14,7 @@ interface Waiting {
 }
 
 export class Blocked {
-  /** HTTP's clients share one: several may wait in its name. */
+  /** A client can have several waits, because HTTP requests share an in-process client. */
   readonly #waiting = new Map<Client, Waiting[]>();
 
   get size(): number {
@@ -25,7 +25,7 @@ export class Blocked {
     return this.#waiting.has(client);
   }
 
-  /** Waits until `end` or `unblock` is called for the client, or `ms` milliseconds have passed; 0: for ever. */
+  /** Waits until `end` or `unblock` is called for the client, or `ms` milliseconds pass (0 for no timeout). */
   wait(client: Client, reason: BlockReason, ms = 0): Promise<BlockEnd> {
     client.connection.watch(true);
     return new Promise((resolve) => {
@@ -45,7 +45,7 @@ export class Blocked {
     });
   }
 
-  /** Ends a client's wait; false if it does not wait. */
+  /** Ends a client's waits. Returns false if it is not blocked. */
   end(client: Client, how: BlockEnd): boolean {
     const waiting = this.#waiting.get(client);
     if (waiting === undefined) return false;
@@ -54,12 +54,12 @@ export class Blocked {
     return true;
   }
 
-  /** The same for CLIENT UNBLOCK, which can't end every wait. */
+  /** Like `end`, for CLIENT UNBLOCK. Paused clients stay blocked. */
   unblock(client: Client, how: 'timeout' | 'error'): boolean {
     return this.#waiting.get(client)?.[0]?.reason === 'wait' && this.end(client, how);
   }
 
-  /** Ends the wait of all who wait for one reason, in the order in which they began. */
+  /** Unblocks all clients blocked for `reason`, oldest first. */
   endAll(reason: BlockReason): void {
     const clients = [...this.#waiting].filter(([, [first]]) => first?.reason === reason).map(([client]) => client);
     for (const client of clients) this.end(client, 'done');

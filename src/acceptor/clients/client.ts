@@ -1,4 +1,4 @@
-/** What is known of a client beside its connection: what CLIENT LIST tells and CLIENT SETNAME changes. */
+/** Per-client state that is not part of the connection: identity, settings, subscriptions and tracking. */
 
 import type { Command } from '../../commands/table.js';
 import { textOf } from '../acl/latin1.js';
@@ -9,42 +9,40 @@ import type { RespSubscriber } from '../pubsub/resp-subscriber.js';
 import type { IdleWatch } from './idle.js';
 import type { TrackingState } from './tracking-state.js';
 
-/** In place of an address and a port. */
+/** The address shown for in-process clients. */
 const IN_PROCESS = 'in-process:0';
 
 export class Client {
-  /** Counts up from 1 over the life of the server, unlike a connection's number. */
+  /** Starts at 1 and is never reused, unlike a connection id. */
   readonly id: number;
   readonly connection: Connection;
   readonly address: string;
   readonly localAddress: string;
-  /** When it came, by the clock that nobody sets. */
+  /** Connect time on the monotonic clock. */
   readonly since: number;
   name = '';
   libraryName = '';
   libraryVersion = '';
   noEvict = false;
   noTouch = false;
-  /** What it is subscribed to, if it ever was to anything. */
+  /** Created on the first subscribe or unsubscribe command. */
   subscriber: RespSubscriber | undefined;
-  /** How it tracks what it reads, if it does. */
+  /** Set while CLIENT TRACKING is on. */
   tracking: TrackingState | undefined;
-  /** It has asked for the nodes of the cluster, so it can be sent to another one. */
+  /** The client has shown that it is cluster-aware, so it can be redirected. */
   knowsCluster = false;
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };
-  /** The connection ends when what it is being told has been sent. */
+  /** The connection closes once the current reply is sent. */
   isEnding = false;
-  /** The command of the acceptor that it has used last, or the subcommand. */
+  /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */
   readonly isLocal: boolean;
 
-  /** The name of its user. */
   get user(): string {
     return textOf(this.connection.user?.name ?? DEFAULT_USER);
   }
 
-  /** It is subscribed to something. */
   get isSubscribed(): boolean {
     return this.subscriber !== undefined && this.subscriber.subscriptions.size !== 0;
   }

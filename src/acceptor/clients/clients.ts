@@ -1,4 +1,4 @@
-/** The clients: who may come in, who must leave, and how to find one. */
+/** The client registry: admission, lookup, idle timeouts and output buffer limits. */
 import type { LiveConfig } from '../../config/index.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { Logger } from '../../logger/index.js';
@@ -16,7 +16,7 @@ const PROTECTED =
   '(requirepass), or disable protected mode (protected-mode no), or bind to the loopback interface only.';
 
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
-/** Bytes of replies that may wait for a client that has not been let in: Redis's number. */
+/** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
 const STRANGERS_MOST = 1024;
 const FAILED_EVERY_MS = 10_000;
 
@@ -26,12 +26,12 @@ export class Clients {
   readonly #log: Logger;
   readonly #now: () => number;
   readonly #clients = new Map<Connection, Client>();
-  /** The server's own, which `maxclients` does not count. */
+  /** The server's own connections, which do not count towards `maxclients`. */
   readonly #own = new Set<Connection>();
   readonly #byId = new Map<number, Client>();
   #nextId = 1;
   #failedAt = Number.NEGATIVE_INFINITY;
-  /** Connections accepted, and turned away, since the start. */
+  /** Connections accepted and rejected since startup. */
   accepted = 0;
   rejected = 0;
   /** Clients closed because they did not read their replies. */
@@ -58,7 +58,7 @@ export class Clients {
     return this.#clients.size - this.#own.size;
   }
 
-  /** Why a connection may not come in, as an error; undefined lets it in. */
+  /** Returns the error to reject a new connection with, or undefined to accept it. */
   refuse(socket: ClientSocket): string | undefined {
     const { maxclients, protectedMode } = this.#config.current;
     if (this.#counted >= maxclients) {
@@ -72,14 +72,14 @@ export class Clients {
     return undefined;
   }
 
-  /** Whether there is no room for one more, when so many are about to come in. The one is turned away then. */
+  /** Whether `maxclients` is reached, including `comingIn` pending connections. If so, counts a rejection. */
   isFull(comingIn: number): boolean {
     const isFull = this.#counted + comingIn >= this.#config.current.maxclients;
     if (isFull) this.rejected++;
     return isFull;
   }
 
-  /** Somebody could not be accepted, over any protocol. There may be many a second: the log has one in a while. */
+  /** Counts a failed accept on any protocol. The warning is rate-limited, because there may be many per second. */
   failed(error: Error): void {
     this.rejected++;
     const now = this.#now();
@@ -88,7 +88,7 @@ export class Clients {
     this.#log.warning(`Accepting a client connection: ${error.message}`);
   }
 
-  /** What a new connection's record begins with: CONN_... */
+  /** The initial CONN_... flags of a connection record. */
   flags(): number {
     return this.#users.default.isOpen ? CONN_AUTHENTICATED : 0;
   }
@@ -101,10 +101,10 @@ export class Clients {
     this.#byId.set(client.id, client);
   }
 
-  /** Whether a client has been let in. */
+  /** Whether a connection is authenticated. */
   isLetIn: (connection: Connection) => boolean = () => true;
 
-  /** A connection has ended. It may be told of more than once. */
+  /** Unregisters a closed connection. Idempotent. */
   closed(connection: Connection): void {
     const client = this.#clients.get(connection);
     if (client === undefined) return;
@@ -114,10 +114,10 @@ export class Clients {
     this.onClosed?.(client);
   }
 
-  /** Called when a client is gone. */
+  /** Called after a client is unregistered. */
   onClosed: ((client: Client) => void) | undefined;
 
-  /** Ends a client's connection at once; from now on it does not count. */
+  /** Closes and unregisters a client immediately. */
   close({ connection }: Client): void {
     connection.socket.destroy();
     this.closed(connection);
@@ -127,7 +127,7 @@ export class Clients {
     return this.#clients.get(connection) as Client;
   }
 
-  /** The same for a connection that may be closed already. */
+  /** Like `of`, for a connection that may already be closed. */
   find(connection: Connection | undefined): Client | undefined {
     return connection === undefined ? undefined : this.#clients.get(connection);
   }
@@ -136,7 +136,7 @@ export class Clients {
     return this.#byId.get(id);
   }
 
-  /** Closes clients that have been idle for too long, or have left their replies unread. Called often. */
+  /** Closes clients that exceed the idle timeout or an output buffer limit. Called periodically. */
   *review(): Steps<void> {
     const now = this.#now();
     for (const client of this.#clients.values()) {
@@ -155,7 +155,7 @@ export class Clients {
     this.close(client);
   }
 
-  /** A client has been sent messages: closes it if it has left too many of them unread. */
+  /** Closes a subscriber that exceeds the hard pub/sub output limit. Called after sending it messages. */
   reviewPosts(connection: Connection): void {
     const { hardBytes } = this.#config.current.clientOutputBufferLimit.pubsub;
     if (hardBytes === 0 || connection.output.buffered <= hardBytes) return;
@@ -178,7 +178,7 @@ export class Clients {
     const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
     const { output } = connection;
     const { pending, buffered } = output;
-    // To ask the socket takes longer than all else here.
+    // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
     if (buffered > STRANGERS_MOST && !this.isLetIn(connection)) return true;
     return leavesTooMuch(output, { pending, buffered, taken }, isSubscribed ? pubsub : normal, now);

@@ -1,15 +1,15 @@
-/** Which clients are idle, for the option `timeout`: those to whom nothing goes and from whom nothing comes, and who wait for no answer. */
+/** Idle detection for the `timeout` option. An idle client is not sending, receiving or awaiting a reply. */
 import type { Connection } from '../connection/connection.js';
 
-/** What was seen at the last look. */
+/** State from the previous check. */
 export interface IdleWatch {
-  /** Bytes that the client has taken since it came. */
+  /** The last result of `takenBy`. */
   taken: number;
-  /** When it was last seen to wait for an answer, or to take one. Milliseconds. */
+  /** When the client was last seen awaiting or receiving a reply, in milliseconds. */
   servedAt: number;
 }
 
-/** Since when a client is idle, if it is at all. */
+/** Updates `watch` and returns when the client became idle, or `now` if it is being served. */
 export function idleSince(watch: IdleWatch, connection: Connection, now: number): number {
   const taken = takenBy(connection);
   if (isAwaitingAnswer(connection) || taken !== watch.taken) watch.servedAt = now;
@@ -17,12 +17,12 @@ export function idleSince(watch: IdleWatch, connection: Connection, now: number)
   return Math.max(watch.servedAt, connection.lastActive);
 }
 
-/** Also one of a command of the acceptor (WAIT), and of a request that is kept while all clients are paused. */
+/** Includes acceptor commands such as WAIT, and requests buffered during CLIENT PAUSE ALL. */
 function isAwaitingAnswer({ exchanges, isInCommand, isHeld, input }: Connection): boolean {
   return exchanges.length !== 0 || isInCommand || (isHeld && input !== undefined);
 }
 
-/** Bytes that a client has taken since it came. */
+/** Total bytes that have left the socket's write queue. */
 export function takenBy({ socket }: Connection): number {
   return socket.bytesWritten - socket.writableLength;
 }

@@ -1,10 +1,10 @@
 /**
- * CLIENT PAUSE: for a while no request is taken from any client, or no write is made.
+ * CLIENT PAUSE: temporarily suspends all requests, or only writes.
  *
  *   all     nothing is read from clients: their connections are held (acceptor.ts)
- *   write   the framer gives write commands back (engine/wire/route.ts), and the router lets them wait here
+ *   write   the framer passes writes to the router (engine/wire/route.ts), which makes them wait here
  *
- * A server that ends lets writes wait in the same way, whatever clients say (shutdown.ts).
+ * Shutdown pauses writes in the same way, and CLIENT UNPAUSE cannot lift that (server/shutdown.ts).
  */
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import type { Blocked } from './blocked.js';
@@ -14,9 +14,9 @@ export type PauseMode = 'write' | 'all';
 
 export interface PauseOptions {
   readonly blocked: Blocked;
-  /** Milliseconds of a clock that nobody sets. */
+  /** Monotonic milliseconds. */
   readonly now: () => number;
-  /** Told when the mode changes; undefined: no pause. */
+  /** Called when the mode changes, with undefined when the pause ends. */
   readonly onChange: (mode: PauseMode | undefined) => void;
 }
 
@@ -35,7 +35,7 @@ export class Pause {
     return this.#asked ?? (this.#isHeld ? 'write' : undefined);
   }
 
-  /** Begins a pause of `ms` milliseconds. One that is on already becomes no shorter and no milder. */
+  /** Pauses for `ms` milliseconds. An active pause is never shortened or downgraded from `all` to `write`. */
   start(mode: PauseMode, ms: number): void {
     if (ms <= 0) return;
     this.#until = Math.max(this.#until, this.#options.now() + ms);
@@ -56,7 +56,7 @@ export class Pause {
     this.#change(undefined, this.#isHeld);
   }
 
-  /** Lets writes wait, whatever clients say, until it is called with false. */
+  /** Pauses writes, independently of CLIENT PAUSE and UNPAUSE, until called with false. */
   hold(on: boolean): void {
     this.#change(this.#asked, on);
   }
@@ -70,7 +70,7 @@ export class Pause {
     if (mode === undefined) this.#options.blocked.endAll('pause');
   }
 
-  /** Waits until writes may be made; false if the client has gone meanwhile. */
+  /** Waits for the pause to end. Returns false if the client disconnects first. */
   async over(client: Client): Promise<boolean> {
     while (this.mode !== undefined) {
       if ((await this.#options.blocked.wait(client, 'pause')) === 'closed') return false;

@@ -3,28 +3,28 @@
 import type { Answering } from '../connection/connection.js';
 import type { Name } from '../pubsub/delivery.js';
 
-/** How a client wants to be told. */
+/** The options of CLIENT TRACKING. */
 export interface TrackingMode {
-  /** Number of the client that is told instead; 0: itself. */
+  /** Id of the client that receives the invalidations; 0 for no redirect. */
   readonly redirect: number;
   readonly broadcast: boolean;
-  /** Only what is read right behind CLIENT CACHING YES; or all but what is read behind CLIENT CACHING NO. */
+  /** OPTIN tracks only reads directly after CLIENT CACHING YES. OPTOUT tracks all except those after CACHING NO. */
   readonly optIn: boolean;
   readonly optOut: boolean;
-  /** Not of what it has changed itself. */
+  /** Suppresses invalidations for the client's own writes. */
   readonly noLoop: boolean;
 }
 
 export interface TrackingState extends TrackingMode {
-  /** Of a client that is told of all keys that begin so. */
+  /** The key prefixes watched in broadcast mode. */
   readonly prefixes: Set<Name>;
-  /** CLIENT CACHING was called, and the command that it is about has not come yet. */
+  /** CLIENT CACHING is in effect for the next command. */
   caching: boolean;
-  /** There was something to tell a client that has gone. */
+  /** An invalidation could not be delivered, because the redirect target had disconnected. */
   isBroken: boolean;
-  /** What it is told when something has been answered, in order. */
+  /** Queued invalidations, in order. Each is sent after the replies identified by `behind`. */
   readonly waiting: { readonly keys: Keys; readonly behind: Answering }[];
 }
 
-/** Keys that have changed; null: all keys. */
+/** Invalidated keys; null means all keys. */
 export type Keys = readonly Name[] | null;

@@ -1,4 +1,4 @@
-/** The cluster as this node's clients are told of it. */
+/** This node's view of the cluster, as presented to clients. */
 import { createHash } from 'node:crypto';
 import { type ClusterNode, PORT_OF, type PortOf, type Topology, topologyOf } from '../../cluster/topology.js';
 import type { LiveConfig } from '../../config/index.js';
@@ -13,18 +13,18 @@ export type ConsensusView = Pick<Replication, 'status' | 'isRecovered' | 'cluste
 export interface ClusterOptions {
   readonly config: LiveConfig;
   readonly replication: () => ConsensusView | undefined;
-  /** Where it takes clients, without TLS and with it. */
+  /** The addresses on which this node listens for clients, without and with TLS. */
   readonly addresses: () => readonly HostPort[];
   readonly tlsAddresses: () => readonly HostPort[];
 }
 
-/** Who asks: what it can be told depends on how it has come. */
+/** The requesting client's socket. It determines which addresses and ports are reported. */
 export type Asker = Pick<ClientSocket, 'inProcess' | 'encrypted' | 'localAddress'>;
 
 export class Cluster {
   readonly #options: ClusterOptions;
   readonly #ids = new Map<string, string>();
-  /** Since when nodes have been connected, in milliseconds since 1970. */
+  /** When each peer connected, in Unix milliseconds. */
   readonly #links = new Map<string, number>();
 
   constructor(options: ClusterOptions) {
@@ -35,7 +35,7 @@ export class Cluster {
     return this.#options.config.current.clusterEnabled;
   }
 
-  /** What Redis's clients know a node by: 40 hexadecimal digits that follow from its name. */
+  /** Derives a Redis Cluster node id (40 hex digits) from a node name. */
   idOf(name: string): string {
     let id = this.#ids.get(name);
     if (id === undefined) {
@@ -50,17 +50,17 @@ export class Cluster {
     return this.idOf(this.#options.config.current.nodeId);
   }
 
-  /** The id of the one shard that there is: the cluster's own, '' before it is known. */
+  /** Redis clients see a single cluster shard, whose id is the cluster id. Empty until that is known. */
   get shardId(): string {
     return this.#options.replication()?.clusterId ?? '';
   }
 
-  /** Another node leads, or nobody. */
+  /** Whether this is a cluster node other than the leader. Also true while there is no leader. */
   get isFollower(): boolean {
     return this.isEnabled && this.status?.role !== 'leader';
   }
 
-  /** It was a node of the cluster, and is none any more: it gets nothing new, and can pass nothing on. */
+  /** Whether this node was removed from the cluster. It then receives no entries and cannot forward requests. */
   get isRemoved(): boolean {
     const replication = this.#options.replication();
     const { id, peers } = replication?.status ?? {};
@@ -71,14 +71,14 @@ export class Cluster {
     return this.#options.replication()?.status;
   }
 
-  /** All nodes, as they are for that client, or for nobody in particular. Undefined before the consensus thread has said anything. */
+  /** Returns all nodes, with addresses that suit `asker`. Undefined until the consensus thread's first report. */
   topology(asker?: Asker): Topology | undefined {
     const { status } = this;
     if (status === undefined) return undefined;
     const { addresses, tlsAddresses } = this.#options;
     const [plain] = addresses();
     const [secure] = tlsAddresses();
-    // What the client is told where nothing else is known: at this address it has found this node.
+    // The fallback host is the address at which the client reached this node.
     const reached = asker?.inProcess === true ? undefined : asker?.localAddress?.replace(/^::ffff:/, '');
     const host = reached ?? plain?.host ?? secure?.host ?? '';
     const own = { host, port: plain?.port ?? 0, tlsPort: secure?.port ?? 0, hostname: '' };
@@ -92,12 +92,12 @@ export class Cluster {
       : ({ port, tlsPort }) => port || tlsPort;
   }
 
-  /** Since when a node has been connected, as far as `review` has seen it; 0: it is not. */
+  /** When `review` first saw the peer's current connection; 0 if it is disconnected. */
   linkedSince(name: string): number {
     return this.#links.get(name) ?? 0;
   }
 
-  /** Called often: takes note of what comes and goes. */
+  /** Records peers connecting and disconnecting. Called periodically. */
   review(now: number): void {
     for (const { id, isConnected } of this.status?.peers ?? []) {
       if (!isConnected) this.#links.delete(id);

@@ -1,4 +1,4 @@
-/** The cluster, the log and the nodes in one document: what RAFT STATUS, HTTP, the dashboard and `ringshard cluster` tell. */
+/** The status document for cluster, log and nodes. Used by RAFT STATUS, HTTP, the dashboard and `ringshard cluster`. */
 
 import { hostPortText } from '../../message/client-address.js';
 import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
@@ -8,18 +8,21 @@ import type { ClusterParts } from './parts.js';
 export interface NodeDocument {
   readonly name: string;
   readonly id: string;
-  /** host:port; '' when it is not known. Of its ports the one with TLS, if who asks has come over TLS. */
+  /** host:port, or '' if unknown. Has the TLS port if the request came over TLS. */
   readonly clientAddress: string;
   readonly peerAddress: string;
   readonly role: 'leader' | 'follower' | 'learner';
   readonly isSelf: boolean;
   readonly isConnected: boolean;
-  /** How much of the log it has; null on nodes that do not lead, which don't know. */
+  /** The node's match index. Only the leader knows it for other nodes; elsewhere it is null. */
   readonly match: number | null;
   readonly lag: number | null;
-  /** A learner that becomes a voter by itself, when it has caught up. */
+  /** A learner that is promoted to voter automatically once it has caught up. */
   readonly isNominee: boolean;
-  /** Bytes of a snapshot that the leader gives it, since it lacks more than the log has; null if it does not, or elsewhere. */
+  /**
+   * Progress in bytes of the snapshot being sent to a node that needs entries the log no longer has. Null if there is
+   * no transfer or the reporting node is not the leader.
+   */
   readonly image: SnapshotProgress | null;
 }
 
@@ -31,7 +34,7 @@ export interface ClusterDocument {
   readonly term: number;
   /** '' when there is none. */
   readonly leader: string;
-  /** What is missing for there to be one; '' while there is, or might soon be. */
+  /** Why no leader can be elected. Empty if there is a leader or may be one soon. */
   readonly missing: string;
   readonly isReady: boolean;
   readonly commit: number;
@@ -43,11 +46,11 @@ export interface ClusterDocument {
     readonly segments: number;
     readonly syncs: number;
     readonly lastSyncMs: number;
-    /** '' while it can be written. */
+    /** Empty while the log is writable. */
     readonly error: string;
   };
   readonly snapshots: Omit<SnapshotStatus, 'index'> & {
-    /** Entries up to this one are in the newest; 0: there is none. */
+    /** The last log index included in the newest snapshot; 0 if there is none. */
     readonly last: number;
   };
   readonly pending: { readonly entries: number; readonly bytes: number };
@@ -55,7 +58,7 @@ export interface ClusterDocument {
   readonly nodes: readonly NodeDocument[];
 }
 
-/** Undefined without a log, and before the consensus thread has said anything. */
+/** Returns undefined without a log, or before the consensus thread's first report. */
 export function clusterDocument({ cluster, replication }: ClusterParts, asker?: Asker): ClusterDocument | undefined {
   const log = replication();
   const status = log?.status;
@@ -106,7 +109,7 @@ export function clusterDocument({ cluster, replication }: ClusterParts, asker?: 
   };
 }
 
-/** Why there is no document. */
+/** The error to report when `clusterDocument` returns undefined. */
 export function whyUnknown({ replication }: Pick<ClusterParts, 'replication'>): string {
   return replication() === undefined ? 'ERR this server keeps no log' : 'LOADING this node is opening its log';
 }

@@ -1,6 +1,6 @@
 /**
- * Who is sent to the leader (MOVED) instead of being served through this node. The framer looks at one flag of the
- * connection, among others that it looks at anyway; it is set here, and only while another node leads.
+ * Decides which clients are redirected to the leader (MOVED) instead of being served by this node. It sets
+ * CONN_REDIRECTED, and only while another node leads. The framer tests that flag with others at no extra cost.
  */
 import { endpointOf } from '../../cluster/endpoint.js';
 import { slotOf } from '../../cluster/slots.js';
@@ -22,9 +22,9 @@ export interface RedirectsOptions {
 
 export class Redirects {
   readonly #options: RedirectsOptions;
-  /** Another node is the master, and can be reached by clients without TLS, and by those with it. */
+  /** Whether the master is another node that plain and TLS clients, respectively, can reach. */
   #isElsewhere = { plain: false, secure: false };
-  /** Clients are of no use here, whether they know of the cluster or not. */
+  /** A removed node cannot serve clients, so it also redirects those that are not cluster-aware. */
   #isRemoved = false;
 
   constructor(options: RedirectsOptions) {
@@ -32,7 +32,7 @@ export class Redirects {
     options.config.on('cluster-redirect', () => queueMicrotask(() => this.#applyToAll()));
   }
 
-  /** The leader may have changed. */
+  /** Call when the leader may have changed. */
   review(): void {
     const { cluster } = this.#options;
     const isElsewhereFor = (encrypted: boolean) =>
@@ -50,10 +50,10 @@ export class Redirects {
     for (const client of this.#options.clients) this.apply(client);
   }
 
-  /** A client is new, or has said something about how it wants to be served. */
+  /** Updates a client's flags. Call when it connects, becomes cluster-aware or changes its read mode. */
   apply(client: Client): void {
     const { connection } = client;
-    // No connection has the flag while nobody is redirected.
+    // The flag stays clear unless there is a master to redirect to.
     const isElsewhere = this.#isElsewhere[connection.socket.encrypted ? 'secure' : 'plain'];
     const isRedirected = isElsewhere && this.#concerns(client);
     this.#options.records.setFlag(connection, CONN_REDIRECTED, isRedirected);
@@ -66,7 +66,7 @@ export class Redirects {
     return clusterRedirect === 'always' || (clusterRedirect === 'auto' && (knowsCluster || this.#isRemoved));
   }
 
-  /** The error for a client that is redirected; undefined if it is served here after all. */
+  /** Returns the MOVED error for a request, or undefined if this node serves it. */
   moved(client: Client, command: Command, request: { readonly args: readonly Uint8Array[] }): Failure | undefined {
     const { records, cluster, config } = this.#options;
     const { connection } = client;

@@ -1,4 +1,4 @@
-/** HELP of every command that has subcommands: it is written from the command table. */
+/** The HELP subcommand of every container command, generated from the command table. */
 import { commandHelp } from '../../commands/command-docs.js';
 import { type Command, PUBLIC_COMMANDS } from '../../commands/table.js';
 import type { Handler, Handlers } from '../handler.js';

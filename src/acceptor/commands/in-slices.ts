@@ -1,4 +1,4 @@
-/** Commands whose work grows with what there is: others go on meanwhile. */
+/** Turns a generator into a handler that runs in slices, so that unbounded work does not block other clients. */
 
 import type { Answer, CommandContext, Handler } from '../handler.js';
 import type { SchedulingParts } from '../scheduling/parts.js';

@@ -1,4 +1,4 @@
-/** All commands that the acceptor answers itself. */
+/** The handlers of all commands that the acceptor answers itself. router.ts looks them up by full command name. */
 
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';

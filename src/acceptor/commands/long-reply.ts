@@ -1,4 +1,4 @@
-/** Replies that grow with what there is: they are written while they are put together, and nothing is kept but their bytes. */
+/** Builders for replies of unbounded size. They encode each element as it is added and keep only the bytes. */
 
 import type { Value } from '../../message/value.js';
 import { mapHead, RespWriter, verbatimHead } from '../connection/resp.js';
@@ -10,7 +10,7 @@ function writerFor({ server, connection }: CommandContext<RequestParts>): RespWr
   return new RespWriter(server.acceptor.records.protocol(connection));
 }
 
-/** An array of which nobody knows how long it will be. */
+/** An array whose length is not known in advance. */
 export class LongArray {
   readonly #writer: RespWriter;
   #count = 0;
@@ -29,7 +29,7 @@ export class LongArray {
   }
 }
 
-/** An array with a value for each of these, however many there are. */
+/** Maps `items` to an array reply, yielding after each item. */
 export function* arrayOf<T>(
   context: CommandContext<RequestParts>,
   items: Iterable<T>,
@@ -43,7 +43,7 @@ export function* arrayOf<T>(
   return values.end();
 }
 
-/** A map of which nobody knows how long it will be. */
+/** A map whose size is not known in advance. */
 export class LongMap {
   readonly #writer: RespWriter;
   #count = 0;
@@ -52,7 +52,7 @@ export class LongMap {
     this.#writer = writerFor(context);
   }
 
-  /** No key may come twice. */
+  /** The caller must not repeat a key. */
   set(key: Value, value: Value): void {
     this.#writer.write(key);
     this.#writer.write(value);
@@ -64,7 +64,7 @@ export class LongMap {
   }
 }
 
-/** Text for a person, line by line. */
+/** A verbatim string, built line by line. */
 export class LongText {
   readonly #writer: RespWriter;
 

@@ -1,4 +1,7 @@
-/** Publish and subscribe. */
+/**
+ * The pub/sub commands. PUBLISH normally takes the fast path in ../pubsub/quick-publish.ts instead. Both paths continue
+ * in ../pubsub/publisher.ts.
+ */
 
 import { matchesGlob } from '../../base/glob.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
@@ -32,7 +35,7 @@ const ALLOWED: ReadonlySet<string> = new Set([
   'reset',
 ]);
 
-/** Whether a client must not use a command because it listens to channels. */
+/** Whether the command is forbidden because the client is in RESP2 subscriber mode. */
 export function isRefusedToSubscriber({ acceptor }: RequestParts, client: Client, command: string): boolean {
   return (acceptor.records.flags(client.connection) & CONN_SUBSCRIBED) !== 0 && !ALLOWED.has(command);
 }
@@ -47,28 +50,28 @@ function nameOf(bytes: Uint8Array): Name {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 }
 
-/** A client as a subscriber. Brings what the subscriber knows of the connection up to date. */
+/** Returns the client's subscriber, creating it if needed, and refreshes its protocol version. */
 function subscriberOf({ server, client, connection }: CommandContext<Parts>): RespSubscriber {
   client.subscriber ??= new RespSubscriber(connection, server.posts);
   client.subscriber.isResp3 = server.acceptor.records.protocol(connection) === PROTOCOL_RESP3;
   return client.subscriber;
 }
 
-/** A client's protocol, or what it is subscribed to, has changed: with it what it may do, and how it is told. */
+/** Updates the message format and subscriber mode. Call after a client's protocol or subscriptions change. */
 export function updateSubscriber({ acceptor }: RequestParts, { connection, subscriber, isSubscribed }: Client): void {
   if (subscriber === undefined) return;
   subscriber.isResp3 = acceptor.records.protocol(connection) === PROTOCOL_RESP3;
   acceptor.records.setFlag(connection, CONN_SUBSCRIBED, isSubscribed && !subscriber.isResp3);
 }
 
-/** Ends all subscriptions of a client, who is not told. */
+/** Removes all of a client's subscriptions without sending confirmations. */
 export function* endSubscriptions(server: Parts, client: Client): Steps<void> {
   if (client.subscriber === undefined) return;
   yield* server.pubsub.endAll(client.subscriber);
   updateSubscriber(server, client);
 }
 
-/** How many subscriptions a client is told to have: those to shard channels are counted apart. */
+/** The subscription count for a confirmation. Shard channels are counted separately. */
 function countOf({ subscriptions }: RespSubscriber, kind: TopicKind): number {
   const { channel, pattern, shard } = subscriptions;
   return kind === 'shard' ? shard.size : channel.size + pattern.size;
@@ -80,7 +83,7 @@ function subscribing(kind: TopicKind): Handler<Parts> {
     const subscriber = subscriberOf(context);
     for (const arg of args) {
       yield;
-      // Nobody would end what a client that is gone begins.
+      // A subscription added after the client has closed would leak.
       if (connection.closed) break;
       const name = nameOf(arg);
       server.pubsub.subscribe(subscriber, kind, name);
@@ -91,7 +94,7 @@ function subscribing(kind: TopicKind): Handler<Parts> {
   });
 }
 
-/** Without arguments it ends all subscriptions of its kind. */
+/** Without arguments, the handler removes all subscriptions of this kind. */
 function unsubscribing(kind: TopicKind): Handler<Parts> {
   return inSlices<Parts>(function* (context) {
     const { server, client, command, args } = context;
@@ -126,7 +129,7 @@ function listing(kind: TopicKind): Handler<Parts> {
     if (more.length !== 0) return wrongArguments('pubsub', command.name.slice('pubsub|'.length));
     const wanted = pattern === undefined ? undefined : nameOf(pattern);
     const found = new LongArray(context);
-    // Of topics that begin or end meanwhile some are there and some are not.
+    // Topics added or removed between slices may or may not be listed.
     for (const name of server.pubsub.names(kind)) {
       if (wanted === undefined || matchesGlob(wanted, name)) found.add(Buffer.from(name, 'latin1'));
       yield;

@@ -6,7 +6,7 @@ const REDACTED = '(redacted)';
 
 type Word = string | Uint8Array;
 
-/** Which arguments are secrets, by the commands that have some. */
+/** By command name: whether the argument at index `place` is secret. */
 const SECRETS: Readonly<Record<string, (words: readonly string[], place: number) => boolean>> = {
   auth: () => true,
   hello: (words, place) => isAuth(words[place - 1]) || isAuth(words[place - 2]),
@@ -20,7 +20,7 @@ function isAuth(word: string | undefined): boolean {
   return word?.toLowerCase() === 'auth';
 }
 
-/** The arguments of a request as they may be shown. */
+/** Returns the request's arguments with secrets replaced. */
 export function redact(context: Pick<CommandContext, 'command' | 'words' | 'args'>): readonly Word[] {
   const { command, args } = context;
   const isHidden = SECRETS[command.name];

@@ -1,10 +1,10 @@
-/** Between a client and the requests that are made of shards for it. */
+/** Helpers for handlers that send internal requests to shards on a client's behalf. */
 
 import { type CommandContext, Pieces } from '../handler.js';
 import type { CallOptions, InternalResult } from '../internal/internal-requests.js';
 import type { RequestParts } from '../internal/parts.js';
 
-/** The reply of a shard as it is to be sent. */
+/** Converts a shard's result into a reply for the client. */
 export function piecesOf(result: InternalResult): Pieces {
   const { chunks, references } = result;
   if (references.length === 0) return new Pieces(chunks);
@@ -19,7 +19,7 @@ export function piecesOf(result: InternalResult): Pieces {
   return new Pieces(pieces);
 }
 
-/** The first error among the replies to the parts of one command: with it nobody will read the others. */
+/** Returns the first error among the results of one command, if any. In that case it frees the other results. */
 export function errorAmong(results: readonly InternalResult[]): Pieces | undefined {
   const failed = results.find(({ error }) => error !== undefined);
   if (failed === undefined) return undefined;

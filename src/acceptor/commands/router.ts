@@ -1,6 +1,7 @@
 /**
- * Requests that the framer leaves to the acceptor: its own commands, commands over keys of several shards, and
- * requests that are wrong.
+ * Routes the RESP requests that the framer leaves to the acceptor, checks permissions and records statistics. Invalid
+ * requests get their error here. Acceptor commands go to their handler (index.ts), multi-shard commands to
+ * multi-shard/spread.ts, and PUBLISH to ../pubsub/quick-publish.ts.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -41,13 +42,13 @@ import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
 import { UnknownCommands } from './unknown.js';
 
-/** A command and its arguments for the slow log, and how many of these are left out. */
+/** A command and its arguments for the slow log. `missing` counts omitted arguments. */
 interface SlowWords {
   readonly words: readonly (string | Uint8Array)[];
   readonly missing?: number;
 }
 
-/** A command, or the subcommand that was named, and the request without the names. */
+/** The command or subcommand to run, and its arguments without the names. */
 interface Resolved {
   readonly command: Command;
   readonly request: Pick<LocalRequest, 'args' | 'frame'>;
@@ -62,7 +63,7 @@ type RouterParts = Environment &
   StatsParts &
   ClusterParts;
 
-/** `Parts` also has whatever the handlers use. */
+/** `Parts` must also include the parts that the handlers use. */
 export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
   readonly #server: Parts;
   readonly #handlers: Handlers<Parts>;
@@ -70,7 +71,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
   readonly #unknown: UnknownCommands;
   #quick: QuickPublish | undefined;
 
-  /** `spread` answers commands of the engine that need more than one shard. */
+  /** `spread` handles engine commands that need more than one shard. */
   constructor(server: Parts, handlers: Handlers<Parts>, spread: Handler<Parts>) {
     this.#server = server;
     this.#handlers = handlers;
@@ -129,7 +130,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     return [encodeReply(answer, this.#server.acceptor.records.protocol(connection))];
   }
 
-  /** A handler's error that is no bug is thrown as a Failure. */
+  /** Handlers throw expected errors as a Failure. Anything else is a bug. */
   #failed(error: unknown): Failure {
     if (error instanceof Failure) return error;
     this.#server.log.warning('a command failed unexpectedly', { error: String(error) });
@@ -156,7 +157,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     const context = this.#context(connection, resolved);
     if (reason === LOCAL_SUBSCRIBED && resolved.command.name === 'ping')
       return this.#measure(pongToSubscriber, context);
-    // Subcommands that the engine runs (OBJECT ENCODING) come here because their containers do.
+    // Engine subcommands (OBJECT ENCODING) arrive here because their container command belongs to the acceptor.
     const isOfEngine = resolved.command.place !== 'acceptor';
     const isSpread = reason === LOCAL_SPREAD || reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED || isOfEngine;
     if (isSpread) rememberKeys(context);
@@ -173,7 +174,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     });
   }
 
-  /** The subcommand that is meant, if the command has any, and its arguments. */
+  /** Resolves the subcommand, if the command has any, and removes its name from the arguments. */
   #resolve(command: Command, request: LocalRequest): Failure | Resolved {
     if (command.subcommands.size === 0 || request.args.length === 0) return { command, request };
     const { args } = request;
@@ -184,7 +185,10 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
       : { command: subcommand, request: { args: args.slice(1) } };
   }
 
-  /** Why a client may not run a command, or not here, or not now. `isAllowed`: the engine has said that the user may run it. */
+  /**
+   * Returns an error if ACL rules, subscriber mode, a redirect or the gate prevent the command from running.
+   * `isAllowed` means that it has already passed the engine's ACL check.
+   */
   #refusal(connection: Connection, { command, request }: Resolved, isAllowed: boolean): Failure | undefined {
     const { access, clients, gate, redirects } = this.#server;
     const isRestricted = connection.user?.isUnrestricted === false;
@@ -198,7 +202,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     return text === undefined ? undefined : new Failure(text);
   }
 
-  /** Commands that need several shards go through the log like all others, if there is one. */
+  /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
   readonly #overShards: Handler<Parts> = async (context) => {
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
@@ -237,7 +241,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     );
   }
 
-  /** `outcome`: the answer, or what was thrown. */
+  /** Records statistics for a finished call. `outcome` is the handler's result or the value that it threw. */
   #note(context: CommandContext<Parts>, start: number, outcome: unknown): void {
     const { command, client } = context;
     const failed = outcome instanceof Error || outcome instanceof Failure;
@@ -281,7 +285,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
       get args() {
         return request.args;
       },
-      // An MSET may bring many long values, which nobody wants as text.
+      // Decoded lazily: an MSET may carry many long values that are never needed as strings.
       get words() {
         words ??= request.args.map(textOfBytes);
         return words;
@@ -290,7 +294,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
   }
 }
 
-/** Whether a request of so many words can be one for a command. */
+/** Whether a request of this many words, including the name, matches the command's arity. */
 function takes({ arity }: Command, words: number): boolean {
   return arity >= 0 ? words === arity : words >= -arity;
 }
@@ -299,7 +303,7 @@ function wrongArity(command: Command): Failure {
   return new Failure(`ERR wrong number of arguments for '${command.name}' command`);
 }
 
-/** Whether a command waits while clients are paused: it changes data, or replicas would have to see it. */
+/** Whether CLIENT PAUSE WRITE delays the command: it changes data or is propagated to replicas. */
 function isPausable({ name, flags }: Command): boolean {
   return flags.has('write') || name === 'publish' || name === 'spublish';
 }
@@ -310,7 +314,7 @@ function refusedToSubscriber({ name }: Command): Failure {
   );
 }
 
-/** Whether somebody wants to know of a command that took so long. */
+/** Whether the duration reaches the threshold of the slow log or the latency monitor. */
 function isOver({ slowlogLogSlowerThan, latencyMonitorThreshold }: Config, micros: number): boolean {
   const isSlow = slowlogLogSlowerThan >= 0 && micros >= slowlogLogSlowerThan;
   return isSlow || (latencyMonitorThreshold !== 0 && micros >= latencyMonitorThreshold * 1000);

@@ -1,4 +1,4 @@
-/** What is no command: a mistake, a web page that was led here, or a command that only Redis and its modules have. */
+/** Errors for unknown commands: typos, HTTP requests from browsers, and unsupported Redis or module commands. */
 import { absentTopic } from '../../commands/absent.js';
 import { latin1 } from '../../commands/ascii.js';
 import { unknownSubcommand } from '../../commands/command-docs.js';
@@ -7,36 +7,36 @@ import type { Logger } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
 import type { Connection } from '../connection/connection.js';
 
-/** Longest part of a client's words that an error shows, as in Redis. */
+/** Errors quote at most this many characters of the arguments, as in Redis. */
 const SHOWN_MAX = 128;
-/** Commands that the log names, at most: modules may have any. */
+/** Maximum number of distinct commands to warn about. Module commands can have arbitrary names. */
 const TOLD_MAX = 500;
 
 /**
- * Lines that a browser's request begins with. Any page can have one sent here, with commands in its body: they must
- * not run, so the connection ends, as Redis ends it.
+ * Words that start lines of an HTTP request. Any web page can make a browser send one here with commands in its body
+ * (cross-protocol scripting). As in Redis, the connection is closed before they run.
  */
 const OF_BROWSERS = new Set(['post', 'host:']);
 
 export class UnknownCommands {
   readonly #log: Logger;
-  /** Commands of Redis that the log has named. */
+  /** Unsupported commands already reported in the server log. */
   readonly #told = new Set<string>();
 
   constructor(log: Logger) {
     this.#log = log;
   }
 
-  /** Begins as Redis's error does, which client libraries look for. */
+  /** The error starts with Redis's exact text, because client libraries match on it. */
   command(connection: Connection, args: readonly Uint8Array[]): Failure {
     const [name = ''] = args.slice(0, 1).map(textOf);
-    // Clients within the process are many people's, and speak no HTTP.
+    // In-process connections are shared by many callers and never carry raw HTTP.
     if (OF_BROWSERS.has(name.toLowerCase()) && !connection.socket.inProcess) {
       connection.endAfterReply();
       return new Failure('ERR this port does not speak HTTP');
     }
     let shown = '';
-    // There may be a million of them.
+    // Stop early: there may be a million arguments.
     for (let i = 1; i < args.length && shown.length < SHOWN_MAX; i++) {
       shown += `'${textOf(args[i] as Uint8Array).slice(0, SHOWN_MAX - shown.length)}' `;
     }
@@ -49,7 +49,7 @@ export class UnknownCommands {
     return missing === '' ? failure : new Failure(`${failure.text} ${missing}`);
   }
 
-  /** '' for what nobody knows. */
+  /** Returns a hint that names the unsupported feature and logs it once. Returns '' if Redis lacks the command too. */
   #whatIsMissing(name: string): string {
     const topic = absentTopic(name);
     if (topic === undefined) return '';

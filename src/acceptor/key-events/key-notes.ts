@@ -1,10 +1,9 @@
-/** What becomes of keys, on its way to those who want to know. */
+/** Dispatches key events (notes) to their readers: keyspace notifications and client tracking. */
 import { NOTE_CLASS_SHIFT } from '../../engine/layout/note.js';
 import type { KeyNote } from '../../message/notes.js';
 
-/** Somebody who wants to know. */
 export interface NoteReader {
-  /** Classes of events that it wants to be told of (CLASS_...). */
+  /** Bit mask of the event classes to receive (CLASS_...). */
   readonly classes: number;
   note(note: KeyNote): void;
 }
@@ -14,18 +13,18 @@ export class KeyNotes {
   #classes = 0;
   readonly #onClasses: () => void;
 
-  /** `onClasses` is called when other classes are wanted than before. */
+  /** `onClasses` is called when `classes` changes. */
   constructor(readers: readonly NoteReader[], onClasses: () => void) {
     this.#readers = readers;
     this.#onClasses = onClasses;
   }
 
-  /** What all readers together want. */
+  /** The union of all readers' classes. */
   get classes(): number {
     return this.#classes;
   }
 
-  /** To be called when a reader wants something else. */
+  /** Call when a reader's `classes` changes. */
   readonly update = (): void => {
     const classes = this.#readers.reduce((all, reader) => all | reader.classes, 0);
     if (classes === this.#classes) return;

@@ -1,6 +1,6 @@
 /**
- * Keyspace notifications: what becomes of keys, as messages on two channels, as far as `notify-keyspace-events` asks
- * for it.
+ * Keyspace notifications: publishes the key events that `notify-keyspace-events` selects.
+ * The two channels, each with its message and option letter:
  *
  *   __keyspace@<database>__:<key>     event       K
  *   __keyevent@<database>__:<event>   key         E
@@ -58,7 +58,7 @@ const EVENT_NAMES: ReadonlyMap<number, string> = new Map([
   [NOTE_MISS, 'keymiss'],
 ]);
 
-/** Classes by their letters; those of types that do not exist have no events. */
+/** Event classes by option letter. Letters for unsupported data types have no events. */
 const CLASSES: Readonly<Record<string, number>> = {
   g: CLASS_GENERIC,
   $: CLASS_STRING,
@@ -89,7 +89,7 @@ export class KeyspaceNotifications implements NoteReader {
     this.#pubsub = pubsub;
   }
 
-  /** Takes the letters of `notify-keyspace-events`. */
+  /** Applies the value of `notify-keyspace-events`. */
   choose(letters: string): void {
     this.#byKey = letters.includes('K');
     this.#byEvent = letters.includes('E');

@@ -1,4 +1,4 @@
-/** Requests of memcached's binary protocol that are no business of the engine's. */
+/** The memcached binary commands that the acceptor handles: flush, stat, SASL and quit. */
 import { MC_BITS, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
 import {
   BINARY_FLUSH,
@@ -56,7 +56,7 @@ export function reply(
   head.writeUInt16BE(key.length, 2);
   head.writeUInt16BE(status, 6);
   head.writeUInt32BE(key.length + value.byteLength, 8);
-  // As the client sent it, whatever that means to it.
+  // Echo the opaque field byte for byte.
   head.writeUInt32LE(opaque, 12);
   return Buffer.concat([head, Buffer.from(key, 'latin1'), value]);
 }
@@ -65,7 +65,7 @@ function refusal(request: BinaryRequest, text: string): Buffer {
   return reply(request, STATUS_AUTH, Buffer.from(text));
 }
 
-/** The answer to a request of the engine that the user may not make. */
+/** The reply to an engine command that ACL rules forbid. */
 export function refuseBinary(args: readonly Uint8Array[], text: string): Buffer {
   return refusal(readRequest(args), text);
 }
@@ -88,7 +88,7 @@ export function binaryCommand(
     case BINARY_SASL_STEP:
       return [authenticate(parts, connection, request)];
     default:
-      // QUIT and QUITQ: nothing else comes here.
+      // Only QUIT and QUITQ reach this branch.
       connection.endAfterReply();
       return request.quiet ? [] : [reply(request, STATUS_OK)];
   }
@@ -104,7 +104,7 @@ async function flush(parts: MemcachedParts, connection: Connection, request: Bin
   return request.quiet ? [] : [reply(request, STATUS_OK)];
 }
 
-/** A reply for each figure, and one without a name at the end. */
+/** Returns one packet per statistic, then one without a key as the terminator. */
 function stat(parts: MemcachedParts, connection: Connection, request: BinaryRequest): Buffer {
   const refused = refusalText(parts, connection, request.key === 'reset' ? RESET_STATS : STATS);
   if (refused !== undefined) return refusal(request, refused);
@@ -112,7 +112,7 @@ function stat(parts: MemcachedParts, connection: Connection, request: BinaryRequ
     parts.baseline.reset();
     return reply(request, STATUS_OK);
   }
-  // `detail on` and its like: nothing is counted by prefixes.
+  // Ignore arguments, as in `detail on`: there are no per-prefix statistics.
   const figures = statsOf(parts, request.key.split(' ')[0] as string);
   if (figures === undefined) return reply(request, STATUS_NOT_FOUND, Buffer.from('Not found'));
   const replies = figures.map(([name, value]) => reply(request, STATUS_OK, Buffer.from(String(value)), name));

@@ -1,6 +1,6 @@
 /**
- * Requests of memcached's protocols that the engine leaves to the acceptor: what concerns the server and not a key, and
- * what has to wait while clients are paused.
+ * Routes the memcached requests that the engine leaves to the acceptor: server commands (text.ts, binary.ts), logins,
+ * refused requests, and writes delayed by a pause.
  */
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
@@ -25,7 +25,7 @@ const AUTH = commandId('mc|auth');
 const NOT_ALLOWED = 'No permissions';
 const LINE = commandId('mc|local');
 
-/** What the log has made of a request: its reply, or why there is none. */
+/** Converts the result of a request that went through the log into a memcached reply. */
 function inText(answer: Answer): LocalReply {
   if (answer instanceof Pieces) return answer.pieces;
   return answer instanceof Failure ? [Buffer.from(`SERVER_ERROR ${answer.text}\r\n`)] : [];
@@ -47,7 +47,7 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
     }
   }
 
-  /** Something that should not happen: the client can't be told in either protocol's terms, and is let go. */
+  /** Closes the connection after an unexpected error, which neither protocol can express. */
   #failed(connection: Connection, error: unknown): LocalReply {
     this.parts.server.log.warning('a command of memcached failed unexpectedly', { error: String(error) });
     connection.endAfterReply();
@@ -63,7 +63,7 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
     return textCommand(this.parts, connection, Buffer.from(args[0] as Uint8Array).toString('latin1'));
   }
 
-  /** A request of the engine that is refused now, or changes data and was held back by CLIENT PAUSE. */
+  /** Handles an engine command that the gate refuses, or a write delayed by CLIENT PAUSE. */
   async #runLater(connection: Connection, { command: id, args }: LocalRequest): Promise<LocalReply> {
     const { internal, acceptor, gate, replication } = this.parts.server;
     const command = commandById(id) as Command;
@@ -79,14 +79,14 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
     return piecesOf(await internal.call(shard, id, args, { protocol })).pieces;
   }
 
-  /** The engine has the last word here: of a `get` of several keys the acceptor sees only one. */
+  /** The engine's ACL refusal is final here, because the acceptor sees only one key of a multi-key `get`. */
   #refuse(connection: Connection, { command: id, args }: LocalRequest): LocalReply {
     const command = commandById(id) as Command;
     const text = refusalText(this.parts, connection, command, args) ?? NOT_ALLOWED;
     const protocol = this.parts.server.acceptor.records.protocol(connection);
     if (protocol === PROTOCOL_MEMCACHED_BINARY) return [refuseBinary(args, text)];
     const isQuiet = ((args[1]?.[MC_BITS] ?? 0) & MC_QUIET) !== 0;
-    // Meta commands that are quiet tell of errors.
+    // Quiet meta commands still report errors.
     return isQuiet && !command.name.startsWith('mc|meta|') ? [] : [refuseText(text)];
   }
 
@@ -97,7 +97,7 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
     return Buffer.from(isIn ? 'STORED\r\n' : 'CLIENT_ERROR authentication failure\r\n');
   }
 
-  /** The server ends. */
+  /** Call on shutdown. */
   stop(): void {
     this.parts.flusher.cancel();
   }

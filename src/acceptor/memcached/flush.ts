@@ -1,4 +1,4 @@
-/** flush_all: empties the database of memcached's clients, now or at some time. A later one takes an earlier one's place. */
+/** flush_all: empties database 0, immediately or after a delay. A new request replaces a pending one. */
 
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import { type Command, commandById, commandId } from '../../commands/table.js';
@@ -13,22 +13,22 @@ type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & Persi
 
 const FLUSHDB = commandId('flushdb');
 const DATABASE = 0;
-/** Longer delays count as times since 1970. */
+/** Larger values are Unix timestamps. */
 const RELATIVE_MAX_SECONDS = 30 * 24 * 3600;
 
 export class Flusher {
   readonly #server: Parts;
   #timer: NodeJS.Timeout | undefined;
-  /** When it is due, by the clock that nobody sets. */
+  /** The deadline on the monotonic clock. */
   #due = 0;
-  /** How often it was asked for. */
+  /** Number of flush requests. */
   calls = 0;
 
   constructor(server: Parts) {
     this.#server = server;
   }
 
-  /** `seconds` as memcached's times to expire are given; 0 and less: now. */
+  /** `seconds` has the format of a memcached expiry time. Zero or less flushes immediately. */
   async flush(seconds: number): Promise<void> {
     this.calls++;
     this.cancel();

@@ -1,6 +1,6 @@
 /**
- * `lru_crawler metadump`: what is known of all items, some at a time, so that nobody waits for it. The next ones are
- * looked for when the client has taken those before.
+ * `lru_crawler metadump`: streams the metadata of all items in chunks, so that other clients are not blocked. The next
+ * chunk is fetched once the client's output has drained.
  */
 import { commandId } from '../../commands/table.js';
 import { type Connection, memcachedError } from '../connection/connection.js';
@@ -11,14 +11,14 @@ const METADUMP = commandId('_metadump');
 const STEP_KEYS = Buffer.from('500');
 const LINE_END = '\r\n';
 
-/** Sends the items; resolves with the line that ends them. For a client that goes meanwhile it may never do so. */
+/** Sends the items and resolves with the final line. May never resolve if the client disconnects. */
 export async function metadump({ server }: MemcachedParts, connection: Connection): Promise<string> {
   let cursor = 0n;
   do {
     const words = [Buffer.from(String(cursor)), STEP_KEYS];
     const { payload, error } = await server.internal.call(shardOfCursor(cursor), METADUMP, words);
     if (error !== undefined) {
-      // Whoever reads a dump waits for its END, whatever else is said.
+      // Close the connection: clients keep waiting for END even after an error line.
       connection.endAfterReply();
       return memcachedError(payload).toString('latin1');
     }

@@ -1,4 +1,4 @@
-/** What the commands of memcached's protocols act on. */
+/** The parts that memcached commands use. */
 
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
@@ -29,7 +29,10 @@ export interface MemcachedParts {
   readonly udp: () => UdpCounts;
 }
 
-/** Waits until data may be changed; false if the client has gone meanwhile. Nobody waits with a datagram: it is lost. */
+/**
+ * Waits for a pause to end. Returns false if the client disconnects first. UDP requests do not wait: during a pause
+ * they get false and are dropped.
+ */
 export async function pauseIsOver({ server }: MemcachedParts, connection: Connection): Promise<boolean> {
   const client = server.clients.find(connection);
   return client === undefined ? server.pause.mode === undefined : server.pause.over(client);

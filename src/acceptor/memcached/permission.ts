@@ -1,6 +1,6 @@
 /**
- * What users of memcached's protocols may do. Requests of the engine need the command that their entry names
- * (commands/memcached.ts); those of the acceptor need one of these.
+ * ACL checks for memcached requests, by equivalent Redis command. Engine commands name theirs in the command table
+ * (src/commands/memcached.ts). Acceptor commands use the constants below.
  */
 import { type Command, commandByFullName } from '../../commands/table.js';
 import type { Connection } from '../connection/connection.js';
@@ -18,7 +18,7 @@ export const RESET_STATS = named('config|resetstat');
 export const SET_LIMIT = named('config|set');
 export const LIST_KEYS = named('keys');
 
-/** Why a client may not do what needs that command; undefined: it may. */
+/** Returns an error message if the connection's user may not run `command`, otherwise undefined. */
 export function refusalText(
   { server }: MemcachedParts,
   connection: Connection,

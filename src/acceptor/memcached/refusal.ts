@@ -1,6 +1,7 @@
+/** The error line for a rejected memcached connection. */
 import { TOO_MANY_CLIENTS } from '../clients/clients.js';
 
-/** What a connection that may not come in is told, in memcached's words where it has some. */
+/** Translates a RESP error, using memcached's own message where it has one. */
 export function refusalText(error: string): string {
   return error === TOO_MANY_CLIENTS ? 'ERROR Too many open connections\r\n' : `SERVER_ERROR ${error}\r\n`;
 }

@@ -1,4 +1,4 @@
-/** Requests of memcached's clients that are not taken now (gate.ts), in the words of their protocols. */
+/** Error replies to memcached requests that the gate refuses (../scheduling/gate.ts). */
 import type { Command } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
@@ -8,7 +8,7 @@ import { readRequest, reply } from './binary.js';
 
 const FULL = 'SERVER_ERROR out of memory storing object\r\n';
 
-/** `error` is RESP's: OOM or LOADING; the command is one with a key. */
+/** `error` is a RESP error such as OOM or LOADING. The command must be one that takes a key. */
 export function refusedReply(
   error: string,
   protocol: number,
@@ -22,7 +22,7 @@ export function refusedReply(
   }
   const options = args[1] as Uint8Array;
   const bits = new DataView(options.buffer, options.byteOffset, options.byteLength).getUint32(MC_BITS, true);
-  // `q` of a meta command keeps errors; `noreply` keeps nothing.
+  // `noreply` suppresses errors, but the `q` flag of a meta command does not.
   if ((bits & MC_QUIET) !== 0 && !name.startsWith('mc|meta|')) return [];
   return [Buffer.from(isFull ? FULL : `SERVER_ERROR ${error}\r\n`)];
 }

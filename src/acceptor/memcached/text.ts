@@ -1,4 +1,4 @@
-/** Lines of memcached's text protocol that are no business of the engine's. The words are memcached's own. */
+/** The memcached text commands that the acceptor handles. Replies use memcached's own wording. */
 
 import type { Connection } from '../connection/connection.js';
 import type { Environment } from '../environment.js';
@@ -45,7 +45,7 @@ function encode(answer: string | undefined): LocalReply {
   return [Buffer.from(answer.endsWith('\r\n') ? answer : `${answer}\r\n`, 'latin1')];
 }
 
-/** A browser that was led here is not talked to. */
+/** Closes the connection on an HTTP request line, to prevent cross-protocol scripting from a browser. */
 function unknown(connection: Connection, words: readonly string[]): string | undefined {
   if (words.at(-1)?.startsWith('HTTP/') !== true) return ERROR;
   connection.endAfterReply();
@@ -60,7 +60,7 @@ function clientError(text: string): string {
   return `CLIENT_ERROR ${text}`;
 }
 
-/** The answer to a request of the engine that the user may not make. */
+/** The reply to an engine command that ACL rules forbid. */
 export function refuseText(text: string): Buffer {
   return Buffer.from(`${clientError(text)}\r\n`);
 }
@@ -107,14 +107,14 @@ async function flushAll(
   return quiet ? undefined : OK;
 }
 
-/** There is one log for all protocols; what it tells is not a client's to say. */
+/** Has no effect: all protocols share the server log, so memcached clients do not control its level. */
 function verbosity(_parts: MemcachedParts, _connection: Connection, words: readonly string[]): string | undefined {
   if (words.length !== 2 && words.length !== 3) return ERROR;
   if (isQuiet(words)) return undefined;
   return numberOf(words[1] as string) === undefined ? BAD_FORMAT : OK;
 }
 
-/** Memory moves between sizes by itself. */
+/** Has no effect: the allocator rebalances memory between sizes automatically. */
 function slabs(_parts: MemcachedParts, _connection: Connection, words: readonly string[]): string | undefined {
   if (words[1] === 'reassign' && words.length === 4) return 'CLIENT_ERROR slab reassignment disabled';
   if (words[1] !== 'automove' || words.length < 3) return ERROR;
@@ -124,7 +124,7 @@ function slabs(_parts: MemcachedParts, _connection: Connection, words: readonly 
   return level === 0 ? OK : 'CLIENT_ERROR slab reassignment disabled';
 }
 
-/** The limit is maxmemory, for all protocols. */
+/** Sets `maxmemory`, which applies to all protocols. */
 function cacheMemlimit(parts: MemcachedParts, connection: Connection, words: readonly string[]): string | undefined {
   if (words.length !== 2 && words.length !== 3) return ERROR;
   const refused = refusalText(parts, connection, SET_LIMIT);
@@ -146,7 +146,7 @@ function setLimit({ config, log }: Environment, megabytes: number): string {
   }
 }
 
-/** What has expired goes by itself: the crawler only tells what there is. */
+/** Only `metadump` does anything, because expired items are removed without a crawler. */
 function lruCrawler(parts: MemcachedParts, connection: Connection, words: readonly string[]): Answer {
   const [, verb, what = ''] = words;
   if (words.length === 3 && verb === 'crawl') return 'CLIENT_ERROR lru crawler disabled';
@@ -156,7 +156,7 @@ function lruCrawler(parts: MemcachedParts, connection: Connection, words: readon
   return verb === 'enable' ? 'ERROR failed to start lru crawler thread' : ERROR;
 }
 
-/** Items have no classes here that one could ask for. */
+/** There are no slab classes, so class ids are rejected. */
 function dump(parts: MemcachedParts, connection: Connection, what: string): Answer {
   if (what !== 'all' && what !== 'hash') return 'BADCLASS invalid class id';
   const { clients, gate } = parts.server;

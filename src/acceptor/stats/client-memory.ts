@@ -1,6 +1,6 @@
 /**
- * What clients' requests and replies take of the server's memory. Of many clients that is what was seen when they were last
- * looked at, some tenths of a second ago: nobody waits while they are counted.
+ * Measures the memory used by clients' requests and replies. With many clients it is measured in the background, so
+ * that requests do not wait for it, and may be a few hundred milliseconds old.
  */
 
 import type { Client } from '../clients/client.js';
@@ -8,16 +8,16 @@ import type { Clients } from '../clients/clients.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
 import type { Acceptor } from '../turn/acceptor.js';
 
-/** So many are looked at whenever somebody asks. */
+/** With up to this many clients, memory is measured on demand. */
 export const FEW = 200;
 
-/** What of the server's memory is a client's, in bytes. */
+/** One client's memory use in bytes. */
 export interface ClientBytes {
-  /** Received, not framed. */
+  /** Input that is not framed yet. */
   readonly input: number;
-  /** Of the request that has come in part. */
+  /** The partially received request. */
   readonly request: number;
-  /** Replies that it has not taken; those that wait in a shard's memory are not counted. */
+  /** Unsent replies, excluding those still in a shard's memory. */
   readonly output: number;
 }
 
@@ -51,7 +51,7 @@ export class ClientMemory {
     this.#last = seen;
   }
 
-  /** Bytes of all clients together, and the most that one of them takes. */
+  /** Total bytes of all clients, and the largest input and output of any one client. */
   get current(): { readonly total: number; readonly mostInput: number; readonly mostOutput: number } {
     if (this.#clients.size <= FEW) atOnce(this.look());
     return this.#last;

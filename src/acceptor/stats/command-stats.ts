@@ -1,7 +1,6 @@
 /**
- * What is known of each command: calls, failures, time. The engine counts its own commands, shard by shard, and the
- * time of a sample of them; the acceptor counts what it answers itself. CONFIG RESETSTAT puts everything back to
- * nothing, by remembering what it was.
+ * Per-command statistics: calls, failures and time. The engine counts its commands per shard and times a sample of
+ * them. The acceptor counts the commands that it answers itself. CONFIG RESETSTAT stores a baseline to subtract.
  */
 import { COMMANDS, type Command, commandId } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
@@ -19,11 +18,11 @@ import type { ShardPort } from '../shards/shard-port.js';
 
 export interface CommandFigures {
   calls: number;
-  /** Microseconds in all; estimated from a sample for commands of the engine. */
+  /** Total microseconds. Estimated from a sample for engine commands. */
   micros: number;
   failed: number;
   rejected: number;
-  /** How many took up to 1, 1, 2, 4, 8... microseconds, of those that were timed. */
+  /** Counts of timed calls, in buckets with upper bounds of 1, 1, 2, 4, 8... microseconds. */
   readonly histogram: number[];
 }
 
@@ -41,19 +40,19 @@ export class CommandStats {
   readonly #errors = new Map<string, number>();
   #figuresBefore: Figures = new Map();
   #errorsBefore = new Map<string, number>();
-  /** What the figures were when histograms ceased to be kept (`latency-tracking no`). */
+  /** The totals at the moment when `latency-tracking` was turned off. */
   #untrackedSince: Figures | undefined;
   /** Commands that the acceptor has answered since the start. */
   ownCalls = 0;
 
-  /** `internalCalls` tells how often the server itself has run a command on the shards: those don't count. */
+  /** `internalCalls` returns how often the server itself ran a command on the shards. Those calls are excluded. */
   constructor(ports: readonly ShardPort[], acceptor: Engine, internalCalls: (command: number) => number) {
     this.#ports = ports;
     this.#acceptor = acceptor;
     this.#internalCalls = internalCalls;
   }
 
-  /** Counts a command that the acceptor has answered; or several, each of which took so long. */
+  /** Counts `times` calls that the acceptor answered, each of which took `micros`. */
   note(command: Command, micros: number, failed: boolean, times = 1): void {
     const figures = this.#ofOwn(command);
     this.ownCalls += times;
@@ -69,15 +68,15 @@ export class CommandStats {
     this.#ofOwn(command).rejected++;
   }
 
-  /** The same, and the error that the client is told. */
+  /** Like `noteRejected`, and also counts the error reply. */
   noteRefused(command: Command, error: string): void {
     this.noteRejected(command);
     this.noteError(error);
   }
 
   /**
-   * The framer has counted a request that it took apart as if its parts were sure to run (wire/split.ts): they have not, and make up
-   * for it here. `commands`: by how much they are wrong among all commands.
+   * Corrects the counts for a split request whose parts did not run: the framer counts as if they will
+   * (engine/wire/split.ts). `calls` adjusts this command's count, and `commands` the total of all commands.
    */
   correct(command: Command, calls: number, commands = calls): void {
     this.#ofOwn(command).calls += calls;
@@ -98,7 +97,7 @@ export class CommandStats {
     return figures;
   }
 
-  /** Figures since the last reset of all commands that were called, by full name (`config|get`). */
+  /** Statistics since the last reset for each command that was used, by full name (`config|get`). */
   figures(): ReadonlyMap<string, CommandFigures> {
     const figures = this.#sum();
     for (const [name, before] of this.#figuresBefore) subtract(figures.get(name), before);
@@ -121,7 +120,7 @@ export class CommandStats {
     if (this.#untrackedSince !== undefined) this.#untrackedSince = this.#sum();
   }
 
-  /** Whether histograms grow. Commands are timed all the same. */
+  /** Turns histogram recording on or off. Commands are timed either way. */
   track(on: boolean): void {
     if (on === (this.#untrackedSince === undefined)) return;
     if (!on) {
@@ -136,7 +135,7 @@ export class CommandStats {
     this.#untrackedSince = undefined;
   }
 
-  /** What has been added while histograms were not kept. */
+  /** The increase since histogram recording was turned off. */
   #untracked(): Figures {
     if (this.#untrackedSince === undefined) return new Map();
     const figures = this.#sum();
@@ -164,14 +163,14 @@ export class CommandStats {
     return sum;
   }
 
-  /** A request that was taken apart is one, although the shards have counted its parts. */
+  /** Counts a split request once, although the shards counted each of its parts. */
   #correctSplit(figures: CommandFigures | undefined, { id }: Command): void {
     const { buffer } = this.#acceptor.memory;
     const [correction = 0n] = new BigInt64Array(buffer, STATS + STAT_CALLS + id * STAT_CALLS_ENTRY, 1);
     if (figures !== undefined) figures.calls += Number(correction);
   }
 
-  /** Takes away what the server itself has asked of shards. */
+  /** Subtracts the server's internal requests. */
   #takeInternal(figures: CommandFigures | undefined, before: CommandFigures, { id }: Command): void {
     const internal = this.#internalCalls(id);
     if (figures === undefined || internal === 0) return;
@@ -230,12 +229,12 @@ function count(map: Map<string, number>, key: string, n: number): void {
   map.set(key, (map.get(key) ?? 0) + n);
 }
 
-/** Whether an error says that nothing was done, and why not now: such a call has not been one. */
+/** Whether an error means that the command was temporarily refused. It then counts as rejected, not as a call. */
 export function isRefusal(error: string): boolean {
   return /^(?:CLUSTERDOWN|LOADING|MISCONF|OOM|TRYAGAIN) /.test(error);
 }
 
-/** `WRONGTYPE` of `WRONGTYPE Operation against...`. */
+/** Returns the first word of an error, such as `WRONGTYPE`. */
 function errorCode(text: string): string {
   return /^\S*/.exec(text)?.[0] ?? 'ERR';
 }

@@ -1,6 +1,6 @@
 /**
- * The server's counters, of all shards and of the acceptor, as INFO shows them: since the start, or since the last
- * CONFIG RESETSTAT, which remembers what they were.
+ * Server-wide counters for INFO, summed over the shards and the acceptor. They run from startup or from the last CONFIG
+ * RESETSTAT, which stores a baseline to subtract.
  */
 import { STATS } from '../../engine/layout/memory.js';
 import {
@@ -20,7 +20,7 @@ import type { ShardPort } from '../shards/shard-port.js';
 import type { CommandStats } from './command-stats.js';
 
 export interface Traffic {
-  /** Bytes, and how often some were read. */
+  /** `in` and `out` are bytes; `reads` counts socket reads. */
   readonly in: number;
   readonly out: number;
   readonly reads: number;
@@ -32,11 +32,11 @@ const SHARD_COUNTERS = {
   misses: STAT_MISSES,
   expired: STAT_EXPIRED,
   evicted: STAT_EVICTED,
-  /** Requests that were worked on in slices. */
+  /** Requests that ran in slices. */
   jobs: STAT_JOBS,
   /** Blocks that compaction has moved. */
   moved: STAT_MOVED,
-  /** Items of emptied databases that were freed afterwards. */
+  /** Items of flushed databases that were freed in the background. */
   lazyFreed: STAT_LAZY_FREED,
 } as const;
 type ShardCounter = keyof typeof SHARD_COUNTERS;
@@ -50,7 +50,7 @@ export type Totals = Readonly<
 
 export class Counters {
   readonly #ports: readonly ShardPort[];
-  /** What the shards have counted too much (engine/layout/stats.ts). */
+  /** Correction for split requests, which the shards count once per part (engine/layout/stats.ts). */
   readonly #splitCommands: BigInt64Array;
   readonly #clients: Clients;
   readonly #stats: CommandStats;
@@ -82,19 +82,19 @@ export class Counters {
     this.#before = this.#now();
   }
 
-  /** What never goes back: commands, and bytes in and out, since the start. */
+  /** Commands and network bytes since startup. Not affected by `reset`. */
   flow(): { readonly commands: number; readonly bytesIn: number; readonly bytesOut: number } {
     const { in: bytesIn, out: bytesOut } = this.#traffic();
     const commands = this.#sum(STAT_COMMANDS) + Number(this.#splitCommands[0]) + this.#stats.ownCalls;
     return { commands, bytesIn, bytesOut };
   }
 
-  /** Bytes that data takes now, in all shards. */
+  /** Current size of the data in all shards. */
   get usedBytes(): number {
     return this.#ports.reduce((sum, { engine }) => sum + engine.exports.usedBytes(), 0);
   }
 
-  /** Changes of data since the start. Nothing saves them. */
+  /** Data changes since startup. Saving does not reset the count. */
   get changes(): number {
     return this.#sum(STAT_DIRTY);
   }
@@ -114,15 +114,15 @@ export class Counters {
   }
 }
 
-/** Datagrams by what has become of them. */
+/** Datagram counts by outcome. */
 export interface UdpCounts {
   received: number;
-  /** Not memcached's, or only a part of a request. */
+  /** Not a memcached datagram, or only part of a request. */
   malformed: number;
-  /** Of addresses that are not served, or sent too much. */
+  /** The source address is not allowed or exceeded its rate limit. */
   refused: number;
-  /** Answered by an error, or by nothing, because the reply would have been too long. */
+  /** The reply was too long, so an error or nothing was sent instead. */
   shortened: number;
-  /** There were too many at once. */
+  /** Too many requests were in flight. */
   dropped: number;
 }

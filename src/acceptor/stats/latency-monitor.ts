@@ -1,10 +1,10 @@
 /**
- * The latency monitor: what took longer than `latency-monitor-threshold`, as a series of samples for each kind of event.
+ * The latency monitor: records events that reach `latency-monitor-threshold`, in one series per event type.
  *
- *   command, fast-command   a request (fast: one that never takes long by its nature)
+ *   command, fast-command   a request (fast-command if the command has the `fast` flag)
  *
- * Redis knows more kinds. Expiry and eviction are none here: a shard does them in slices of a quarter of a millisecond,
- * and nobody waits for the end of it.
+ * Redis has more event types. Expiry and eviction are not events here: shards do that work in slices of 0.25 ms,
+ * and no request waits for it to finish.
  */
 import type { Command } from '../../commands/table.js';
 
@@ -12,15 +12,15 @@ import type { Command } from '../../commands/table.js';
 const SAMPLES_MAX = 160;
 
 interface LatencySample {
-  /** Seconds since 1970. */
+  /** Unix seconds. */
   readonly at: number;
   readonly ms: number;
 }
 
 export interface LatencySeries {
-  /** Oldest first; the worst of each second. */
+  /** The highest latency of each second, oldest first. */
   readonly samples: readonly LatencySample[];
-  /** The worst since the last reset. */
+  /** The highest latency since the last reset. */
   readonly worst: number;
 }
 
@@ -33,12 +33,12 @@ export class LatencyMonitor {
   readonly #threshold: () => number;
   readonly #events = new Map<string, Series>();
 
-  /** `threshold` is in milliseconds; 0: nothing is noted. */
+  /** `threshold` is in milliseconds; 0 disables the monitor. */
   constructor(threshold: () => number) {
     this.#threshold = threshold;
   }
 
-  /** Notes a command that took `micros` microseconds, if that is too long. `at` is in milliseconds since 1970. */
+  /** Records a command if its duration reaches the threshold. `at` is in Unix milliseconds. */
   noteCommand(command: Command, at: number, micros: number): void {
     this.note(command.flags.has('fast') ? 'fast-command' : 'command', at, micros / 1000);
   }
@@ -65,7 +65,7 @@ export class LatencyMonitor {
     return this.#events;
   }
 
-  /** Forgets an event, or all of them; how many there were. */
+  /** Deletes one event's series, or all series. Returns the number deleted. */
   reset(event?: string): number {
     if (event !== undefined) return this.#events.delete(event.toLowerCase()) ? 1 : 0;
     const count = this.#events.size;

@@ -1,21 +1,21 @@
-/** What memory is used for, as INFO memory and MEMORY tell it. */
+/** Memory statistics for INFO memory and the MEMORY command. */
 
 import { PAGE } from '../../engine/layout/memory.js';
 import type { EngineExports } from '../../wasm/engine.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { StatsParts } from './parts.js';
 
-/** Bytes of all shards together. */
+/** All values are bytes, for the whole server. */
 export interface MemoryStats {
-  /** Blocks that are in use, the pages that these lie in, and those that the system does not have back. */
+  /** Allocated blocks, the pages that contain them, and the pages not returned to the OS. */
   readonly used: number;
   readonly pages: number;
   readonly touched: number;
-  /** The most that was ever in use. */
+  /** The peak of `used`. */
   readonly peak: number;
-  /** Of the process. */
+  /** The process's RSS. */
   readonly resident: number;
-  /** What clients' requests and replies take. */
+  /** Clients' request and reply buffers. */
   readonly clients: number;
 }
 
@@ -30,7 +30,7 @@ export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
   };
 }
 
-/** A figure of all shards together. Engines give theirs as 32-bit words. */
+/** Sums an engine value over all shards, reading each as an unsigned 32-bit integer. */
 export function sumOfShards({ ports }: RequestParts, of: (exports: EngineExports) => number): number {
   return ports.reduce((total, { engine }) => total + (of(engine.exports) >>> 0), 0);
 }

@@ -1,7 +1,7 @@
-/** Looks at the server's figures at regular times: rates over the last second and a half, and the most memory used. */
+/** Samples the counters periodically, to compute rates over the last 1.5 seconds and peak memory use. */
 import type { Counters } from './counters.js';
 
-/** Redis averages over so many samples. */
+/** The same window as in Redis. */
 const SAMPLES = 16;
 
 export interface Rates {
@@ -31,7 +31,7 @@ export class Sampler {
     this.#peakBytes = Math.max(this.#peakBytes, this.#counters.usedBytes);
   }
 
-  /** Forgets the rates, not the peak. */
+  /** Resets the rates but keeps the peak. */
   reset(): void {
     this.#samples.length = 0;
   }
@@ -48,7 +48,7 @@ export class Sampler {
     };
   }
 
-  /** The most bytes of data that there ever were, as far as it was looked. */
+  /** The largest data size seen in any sample. */
   get peakBytes(): number {
     this.#peakBytes = Math.max(this.#peakBytes, this.#counters.usedBytes);
     return this.#peakBytes;

@@ -1,4 +1,4 @@
-/** What one shard tells of itself, as it is now and since the start. Anybody may look at any time. */
+/** One shard's gauges, and its counters since startup. They can be read at any time, without owning the shard. */
 import { STATS } from '../../engine/layout/memory.js';
 import {
   STAT_BUSY,
@@ -13,11 +13,11 @@ import {
 import type { ShardPort } from '../shards/shard-port.js';
 
 export interface ShardStats {
-  /** Keys, and those of them that expire, of all databases. */
+  /** All keys, and keys with an expiry, summed over all databases. */
   readonly keys: number;
   readonly expires: number;
   readonly usedBytes: number;
-  /** Pages of 4 KiB that data lies in, and that the system does not have back. */
+  /** 4 KiB pages that contain data, and pages not returned to the OS. */
   readonly usedPages: number;
   readonly touchedPages: number;
   readonly commands: number;
@@ -25,12 +25,12 @@ export interface ShardStats {
   readonly misses: number;
   readonly expired: number;
   readonly evicted: number;
-  /** Requests that were worked on in slices, and batches that wait for such a one now. */
+  /** Requests that ran in slices, and batches currently waiting for one. */
   readonly jobs: number;
   readonly suspended: number;
-  /** Of the commands, those that the acceptor ran on the borrowed shard; the shard's thread ran the others. */
+  /** Commands that the acceptor ran on the borrowed shard. The shard's thread ran the rest. */
   readonly direct: number;
-  /** Bytes of requests in the ring, the most that there ever were, and those that wait for room in it. */
+  /** Request bytes in the ring, their peak, and bytes waiting for space in the ring. */
   readonly queuedBytes: number;
   readonly queuedPeak: number;
   readonly backlogBytes: number;
@@ -39,7 +39,7 @@ export interface ShardStats {
   readonly ringsBack: number;
   /** Blocks that compaction has moved. */
   readonly moved: number;
-  /** Keys of emptied databases that have not been freed yet. */
+  /** Keys of flushed databases that have not been freed yet. */
   readonly garbage: number;
   /** Microseconds spent in the engine. */
   readonly busyMicros: number;

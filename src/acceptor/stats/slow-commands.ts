@@ -1,4 +1,4 @@
-/** Commands that were slow on a shard: the slow log and the latency monitor learn of them, each by its own threshold. */
+/** Passes slow commands reported by shards to the slow log and the latency monitor. Each has its own threshold. */
 import { commandById } from '../../commands/table.js';
 import type { Config, LiveConfig } from '../../config/index.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
@@ -13,20 +13,20 @@ export interface SlowCommandsOptions {
   readonly config: LiveConfig;
   readonly slowLog: SlowLog;
   readonly latency: LatencyMonitor;
-  /** Who a connection belongs to, as long as it is there. */
+  /** Returns the client for a connection id, or undefined if it has disconnected. */
   readonly client: (connection: number) => Client | undefined;
   readonly shown: (at: number) => number;
 }
 
-/** Thresholds are 32-bit integers where shards read them. */
+/** Shards read the threshold as a 32-bit integer. */
 const MICROS_MAX = 2 ** 31 - 1;
 const NOBODY = { address: '', name: '' };
 
-/** Takes notes from shards. */
+/** Creates the handler for the shards' slow-command notes. */
 export function slowCommands(options: SlowCommandsOptions): (note: SlowNote) => void {
   const { config, slowLog, latency, client, shown } = options;
   return (note) => {
-    // Requests that the acceptor itself has made are parts of a command, which is timed as a whole (commands/router.ts).
+    // Internal requests are parts of a command that is timed as a whole (../commands/router.ts).
     if (note.connection === INTERNAL) return;
     const { micros } = note;
     const at = shown(note.at);
@@ -44,7 +44,7 @@ function commandOf({ frame }: SlowNote): number {
   return new DataView(frame.buffer, frame.byteOffset, frame.byteLength).getUint16(FRAME_COMMAND, true);
 }
 
-/** Has the shards take note of what one of the two wants to know, also when CONFIG SET changes that. */
+/** Keeps the shards' reporting threshold at the lower of the two options, including after CONFIG SET. */
 export function watchThresholds(config: LiveConfig, ports: readonly ShardPort[]): void {
   const apply = () => {
     for (const port of ports) port.setSlowThreshold(lowestThreshold(config.current));
@@ -54,7 +54,7 @@ export function watchThresholds(config: LiveConfig, ports: readonly ShardPort[])
   apply();
 }
 
-/** In microseconds; -1: nobody wants to know of anything. */
+/** In microseconds; -1 if both are disabled. */
 function lowestThreshold({ slowlogLogSlowerThan, latencyMonitorThreshold }: Config): number {
   const thresholds: number[] = [];
   if (slowlogLogSlowerThan >= 0) thresholds.push(slowlogLogSlowerThan);

@@ -3,13 +3,13 @@ import { commandById } from '../../commands/table.js';
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
 import type { SlowNote } from '../../message/slow.js';
 
-/** Redis's limits on what an entry keeps. */
+/** Redis's limits: arguments per entry, and bytes per argument. */
 const ARGUMENTS_MAX = 32;
 const ARGUMENT_MAX = 128;
 
 export interface SlowEntry {
   readonly id: number;
-  /** Seconds since 1970. */
+  /** Unix seconds. */
   readonly at: number;
   readonly micros: number;
   /** The command's name and its arguments, shortened. */
@@ -49,7 +49,7 @@ export class SlowLog {
   }
 }
 
-/** The words of a frame of which perhaps only the beginning is there, and how many are missing. */
+/** Decodes the words of a possibly truncated frame. `missing` counts the arguments left out. */
 export function wordsOfNote({ frame }: Pick<SlowNote, 'frame'>): {
   readonly words: (string | Uint8Array)[];
   readonly missing: number;

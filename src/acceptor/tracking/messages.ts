@@ -1,9 +1,9 @@
-/** What clients that track keys are told, as protocol text. */
+/** RESP encoding of client tracking messages. */
 import type { Keys } from '../clients/tracking-state.js';
 
 const CHANNEL = '__redis__:invalidate';
 
-/** A push in RESP3; in RESP2 a message on a channel, for a client that others redirect to. */
+/** Encodes a push in RESP3. In RESP2, encodes a pub/sub message for a redirect target. */
 export function invalidationText(keys: Keys, isResp3: boolean): Buffer {
   const head = isResp3 ? `>2\r\n${bulk('invalidate')}` : `*3\r\n${bulk('message')}${bulk(CHANNEL)}`;
   const none = isResp3 ? '_\r\n' : '$-1\r\n';

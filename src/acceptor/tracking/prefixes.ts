@@ -1,10 +1,10 @@
-/** Clients that want to know of every change of keys with a prefix, and the keys that have changed in this turn. */
+/** Broadcast-mode tracking: for each prefix, the watching clients and the keys changed in this turn. */
 import type { Client } from '../clients/client.js';
 import type { Name } from '../pubsub/delivery.js';
 
 interface Prefix {
   readonly clients: Set<Client>;
-  /** Who has changed each key last; undefined: nobody. */
+  /** Maps each changed key to the client that changed it last, or to undefined if no client did. */
   readonly keys: Map<Name, Client | undefined>;
 }
 
@@ -27,7 +27,7 @@ export class Prefixes {
     if (prefix?.clients.size === 0) this.#prefixes.delete(name);
   }
 
-  /** A key has changed; whether anybody is to be told. */
+  /** Records a changed key. Returns whether any prefix matches it. */
   note(key: Name, by: Client | undefined): boolean {
     let any = false;
     for (const [name, { keys }] of this.#prefixes) {
@@ -38,7 +38,7 @@ export class Prefixes {
     return any;
   }
 
-  /** Calls `tell` for each client with the keys that it is to be told of, and forgets them. */
+  /** Calls `notify` with the changed keys for each client of each prefix, then clears them. */
   tellAll(tell: (client: Client, keys: readonly Name[]) => void): void {
     for (const { clients, keys } of this.#prefixes.values()) {
       if (keys.size === 0) continue;

@@ -1,12 +1,12 @@
-/** Which clients may have copies of which keys, by their numbers. Clients that have gone stay until the key goes. */
+/** Maps keys to the ids of clients that may have cached them. Ids of closed clients stay until the key is removed. */
 import type { Name } from '../pubsub/delivery.js';
 
-/** Most keys are read by one client: its number stands alone. */
+/** Most keys have one reader, whose id is stored without a Set. */
 type Readers = number | Set<number>;
 
 export class TrackingTable {
   readonly #readers = new Map<Name, Readers>();
-  /** Pairs of a key and a client. */
+  /** Number of (key, client) pairs. */
   items = 0;
 
   get size(): number {
@@ -27,7 +27,7 @@ export class TrackingTable {
     this.items++;
   }
 
-  /** Takes a key out; its readers. */
+  /** Removes a key and returns its readers. */
   take(key: Name): readonly number[] {
     const readers = this.#readers.get(key);
     if (readers === undefined) return [];
@@ -37,7 +37,6 @@ export class TrackingTable {
     return all;
   }
 
-  /** The key that has been in it for the longest time. */
   oldest(): Name | undefined {
     return this.#readers.keys().next().value;
   }

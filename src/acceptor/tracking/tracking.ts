@@ -1,9 +1,9 @@
 /**
- * Client-side caching: tells clients which of the keys that they may have copies of have changed. The engine notes what
- * clients read and what changes, shard by shard in the order in which it happens (engine/notify.ts).
+ * Client-side caching: sends invalidations for keys that clients may have cached. The engine reports reads and changes
+ * in execution order per shard (engine/notify.ts).
  *
- * What a client reads and a change of it may come close together. A client is told of the change behind the reply that
- * may hold the old value: what it is to be told waits until all has been answered that it had asked for by then.
+ * An invalidation must not overtake a reply that may contain the old value. It is therefore queued until all requests
+ * that the client had in flight at the time are answered.
  */
 
 import {
@@ -31,21 +31,20 @@ export interface TrackingOptions {
   readonly clientOf: (connection: Connection | undefined) => Client | undefined;
   readonly connection: (id: number) => Connection | undefined;
   readonly clientById: (id: number) => Client | undefined;
-  /** PROTOCOL_RESP3 or not. */
   readonly isResp3: (client: Client) => boolean;
-  /** Most keys that are remembered; 0: as many as there can be. */
+  /** Maximum number of tracked keys; 0 means KEYS_MAX. */
   readonly maxKeys: () => number;
-  /** Called when other notes are wanted than before. */
+  /** Called when `classes` may have changed. */
   readonly onClasses: () => void;
 }
 
-/** A Map has room for 2^24. */
+/** A Map holds at most 2^24 entries. */
 const KEYS_MAX = 16_000_000;
 const CHANGES = CLASS_GENERIC | CLASS_STRING | CLASS_EXPIRED | CLASS_EVICTED;
 
 export class Tracking implements NoteReader {
   readonly #options: TrackingOptions;
-  /** Clients that track, by number. */
+  /** Tracking clients by id. */
   readonly #clients = new Map<number, Client>();
   readonly #table = new TrackingTable();
   readonly #prefixes = new Prefixes();
@@ -63,12 +62,12 @@ export class Tracking implements NoteReader {
     return this.#clients.size;
   }
 
-  /** Keys in the table, pairs of a key and a client in it, and prefixes. */
+  /** Counts of tracked keys, (key, client) pairs and prefixes. */
   get figures(): { readonly keys: number; readonly items: number; readonly prefixes: number } {
     return { keys: this.#table.size, items: this.#table.items, prefixes: this.#prefixes.size };
   }
 
-  /** Begins, or changes how; a client that broadcasts keeps the prefixes that it has. */
+  /** Turns tracking on or changes its options. In broadcast mode, existing prefixes are kept. */
   enable(client: Client, mode: TrackingMode, prefixes: readonly Name[]): void {
     const own = client.tracking?.prefixes ?? new Set<Name>();
     const waiting = client.tracking?.waiting ?? [];
@@ -102,13 +101,13 @@ export class Tracking implements NoteReader {
     else if (by?.tracking !== undefined) this.remember(by, name);
   }
 
-  /** A client has read a key, or is about to. */
+  /** Records that a client has read a key or is about to. */
   remember(client: Client, key: Name): void {
     this.#table.add(key, client.id);
     this.trim();
   }
 
-  /** Forgets what there is no room for, as if it had changed. */
+  /** Evicts the oldest keys beyond the limit, invalidating them as if they had changed. */
   trim(): void {
     const most = Math.min(this.#options.maxKeys() || KEYS_MAX, KEYS_MAX);
     while (this.#table.size > most) this.#invalidate(this.#table.oldest() as Name, undefined);
@@ -127,7 +126,7 @@ export class Tracking implements NoteReader {
     }
   }
 
-  /** Of several changes in a turn clients are told at once. */
+  /** Defers broadcast invalidations, so that the changes of one turn share a message. */
   #broadcastLater(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
@@ -137,7 +136,7 @@ export class Tracking implements NoteReader {
     });
   }
 
-  /** All keys are gone: every client must forget all that it has. */
+  /** Invalidates all keys for every client. */
   forgetAll(): void {
     this.#table.clear();
     for (const client of this.#clients.values()) this.#tell(client, null);
@@ -160,7 +159,7 @@ export class Tracking implements NoteReader {
     }
   }
 
-  /** In RESP2 nothing can be said without being asked. */
+  /** RESP2 has no push messages, so a RESP2 client gets nothing. */
   #tellSelf(client: Client, keys: Keys): void {
     if (this.#options.isResp3(client)) this.#post(client, invalidationText(keys, true));
   }

@@ -40,7 +40,7 @@ describe('CONFIG', () => {
     expect(config.current.timeout).toBe(before);
   });
 
-  it('has nothing to rewrite without a file', async () => {
+  it('fails to rewrite without a configuration file', async () => {
     expect(await run('rewrite')).toEqual(new Failure('ERR The server is running without a config file'));
   });
 });

@@ -14,7 +14,7 @@ function item(key: string, value: string, expiry = 0, type = 1) {
 }
 
 describe('DEBUG DIGEST', () => {
-  it('covers key, database, value and whether there is an expiry, but not its time', () => {
+  it('depends on key, database, value and the presence of an expiry, but not on its time', () => {
     const one = keyDigest(0, item('a', 'b'));
     const others = [keyDigest(1, item('a', 'b')), keyDigest(0, item('ab', '')), keyDigest(0, item('a', 'b', 9))];
     for (const other of others) expect(other).not.toEqual(one);
@@ -54,7 +54,7 @@ describe('DEBUG PROTOCOL', () => {
     expect(wire(type, PROTOCOL_RESP2)).toBe(resp2);
   });
 
-  it('follows an attribute or push with a real reply', () => {
+  it('sends a real reply after an attribute or push, and rejects invalid types', () => {
     expect(wire('attrib', PROTOCOL_RESP3)).toMatch(/^\|1\r\n[\s\S]*:90\r\n\$39\r\nSome real reply/);
     expect(wire('push', PROTOCOL_RESP3)).toMatch(/^>2\r\n[\s\S]*:42\r\n\$40\r\nSome real reply/);
     expect(protocolReply('push', PROTOCOL_RESP2)).toBeInstanceOf(Failure);
@@ -63,7 +63,7 @@ describe('DEBUG PROTOCOL', () => {
 });
 
 describe('HELP', () => {
-  it('is there for every command with subcommands', () => {
+  it('exists for every command with subcommands', () => {
     const containers = PUBLIC_COMMANDS.filter(({ subcommands }) => subcommands.size > 0).map(({ name }) => name);
     expect(Object.keys(HELP_HANDLERS).sort()).toEqual(containers.map((name) => `${name}|help`).sort());
   });

@@ -5,10 +5,10 @@ import { Stack } from '../../support/stack.js';
 
 const SHARDS = 3;
 const ERROR = '-ERR shard 1 has failed\r\n';
-/** Enough keys that the acceptor splits the commands, not the framer. */
+/** Enough keys that the acceptor divides the command instead of the framer. */
 const keys = Array.from({ length: 40_000 }, (_, i) => `key:${i}`);
 
-/** Waits until every shard has its part. Dividing many keys takes several slices. */
+/** Waits until every shard has its request. Dividing many keys takes several slices. */
 async function untilAsked(stack: Stack): Promise<void> {
   while (stack.dispatcher.awaited.count < SHARDS) await new Promise(setImmediate);
 }
@@ -19,7 +19,7 @@ it.each([
   ['MGET', ...keys],
   ['DBSIZE'],
   ['KEYS', '*'],
-])('%s is answered with its error', async (...words) => {
+])("%s returns the failed shard's error", async (...words) => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'ring' });
   const client = stack.connect();
   client.send(request(...words));
@@ -30,12 +30,12 @@ it.each([
   expect(stack.shards.map(({ exports }) => exports.suspendedBatches())).toEqual([0, 0, 0]);
 });
 
-it('releases the replies of the other shards', async () => {
+it('frees the replies of the other shards', async () => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'ring' });
   const usedBytes = () => stack.shards.reduce((sum, { exports }) => sum + exports.usedBytes(), 0);
   const some = keys.slice(0, 100);
   const before = usedBytes();
-  // Values this long stay pinned in shard memory until they are sent.
+  // Values this long stay in the shard's memory until they are sent.
   await stack.askAll(...some.map((key) => ['SET', key, 'x'.repeat(30_000)]));
   const client = stack.connect();
   client.send(request('MGET', ...keys));

@@ -1,9 +1,9 @@
-/** In-process clients are read before a turn, even if reading one makes another write. */
+/** In-process clients are read before a turn, even if reading one causes another to write. */
 import { expect, it } from 'vitest';
 import { Stack } from '../../support/stack.js';
 import { waitFor } from '../../support/wait.js';
 
-it('runs a feed that another feed has added', async () => {
+it('runs a beforeTurn callback that another one registered', async () => {
   const { dispatcher } = new Stack();
   const read: string[] = [];
   dispatcher.beforeTurn(() => {

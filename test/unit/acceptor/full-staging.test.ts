@@ -1,4 +1,4 @@
-/** All clients share the staging areas. The turn ends early when one is full. */
+/** All clients share the staging area. The turn ends early when it is full. */
 import { expect, it } from 'vitest';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { DIRECT_SIZE } from '../../../src/engine/layout/memory.js';
@@ -7,10 +7,10 @@ import { Stack } from '../../support/stack.js';
 
 const BYTES = 16_000;
 const CLIENTS = 30;
-/** Requests per client, one per read. In total, more than twice the staging capacity. */
+/** Requests per client, one per read. Together they exceed twice the staging capacity. */
 const EACH = Math.ceil((2.2 * DIRECT_SIZE) / BYTES / CLIENTS);
 
-const SPEAKERS = [
+const PROTOCOLS = [
   { protocol: 'RESP', flags: CONN_AUTHENTICATED, set: (key: string, value: Buffer) => request('SET', key, value) },
   {
     protocol: 'memcached',
@@ -20,7 +20,7 @@ const SPEAKERS = [
   },
 ];
 
-it.each(SPEAKERS)('keeps what many clients send at once, in $protocol', async ({ flags, set }) => {
+it.each(PROTOCOLS)('loses no request in a burst from many clients, in $protocol', async ({ flags, set }) => {
   const stack = new Stack();
   const clients = Array.from({ length: CLIENTS }, () => stack.connect(flags));
   const textOf = (key: string) => Buffer.alloc(BYTES, `${key};`);

@@ -1,11 +1,11 @@
-/** Commands that hold keys on several shards. On idle shards the acceptor runs them without waking a thread. */
+/** Commands that hold keys on several shards. If the shards are idle, the acceptor runs them without their threads. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
 const SHARDS = 3;
 
-/** Returns the replies that arrive without any shard thread running. */
+/** Returns the replies that arrive without running any shard thread. */
 async function askAcceptor(stack: Stack, ...requests: readonly (readonly string[])[]): Promise<string[]> {
   const client = stack.connect();
   const replies: string[] = [];
@@ -19,7 +19,7 @@ async function askAcceptor(stack: Stack, ...requests: readonly (readonly string[
   return replies;
 }
 
-it('commands run immediately and release their keys', async () => {
+it('commands complete within one turn and release their keys', async () => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'direct' });
   const [a, b, c] = stack.keyOfEach() as [string, string, string];
   await stack.ask('SET', a, 'x');

@@ -5,16 +5,16 @@ import { histograms } from '../../../src/acceptor/commands/diagnostics/latency-h
 import type { CommandFigures } from '../../../src/acceptor/stats/command-stats.js';
 import { LatencyMonitor } from '../../../src/acceptor/stats/latency-monitor.js';
 
-function figures(calls: number, histogram: number[]): CommandFigures {
+function metrics(calls: number, histogram: number[]): CommandFigures {
   return { calls, micros: 0, failed: 0, rejected: 0, histogram };
 }
 
 describe('LATENCY HISTOGRAM', () => {
   const all = new Map([
-    ['get', figures(4, [1, 1, 0, 2])],
-    ['set', figures(100, [0, 0, 1, 0, 1])],
-    ['client|id', figures(1, [1])],
-    ['mget', figures(0, [0])],
+    ['get', metrics(4, [1, 1, 0, 2])],
+    ['set', metrics(100, [0, 0, 1, 0, 1])],
+    ['client|id', metrics(1, [1])],
+    ['mget', metrics(0, [0])],
   ]);
   const usecOf = (name: string) => [
     ...((of([name]).get(name)?.get('histogram_usec') ?? []) as ReadonlyMap<number, number>),
@@ -29,21 +29,21 @@ describe('LATENCY HISTOGRAM', () => {
     ]);
   });
 
-  it('scales the sampled calls to the total', () => {
+  it('scales sampled counts up to all calls', () => {
     expect(usecOf('set')).toEqual([
       [2, 50],
       [8, 100],
     ]);
   });
 
-  it('expands container commands, and skips unused and unknown ones', () => {
+  it('expands containers, and skips unused and unknown commands', () => {
     expect([...of(['client', 'nosuch', 'mget', 'CLIENT|ID']).keys()]).toEqual(['client|id']);
     expect([...of([]).keys()]).toEqual(['get', 'set', 'client|id']);
   });
 });
 
 describe('LATENCY GRAPH', () => {
-  it('draws low and high samples, with their ages written downwards', () => {
+  it('draws low and high samples with vertical age labels', () => {
     const samples = [
       { at: 1000, ms: 10 },
       { at: 1300, ms: 40 },
@@ -61,7 +61,7 @@ describe('LATENCY GRAPH', () => {
 });
 
 describe('LATENCY DOCTOR', () => {
-  it('reports that monitoring is off, or that there were no spikes', () => {
+  it('reports a disabled monitor, and the absence of spikes', () => {
     expect(latencyReport(new Map(), 0, 10000)).toContain('disabled');
     expect(latencyReport(new Map(), 100, 10000)).toContain('No latency spike');
   });

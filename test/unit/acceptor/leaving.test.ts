@@ -1,4 +1,4 @@
-/** If a client disconnects during a multi-step command, the command finishes in its original database. */
+/** If a client disconnects during a multi-step command, the remaining steps still use its database. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
@@ -6,7 +6,7 @@ import { Stack } from '../../support/stack.js';
 const SHARDS = 4;
 const DATABASE = 5;
 
-/** The parameter is the number of server steps before the disconnect. */
+/** The parameter is the number of server steps before the client disconnects. */
 it.each([0, 1, 2])('changes no other database, after %i steps', async (steps) => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'ring' });
   const [source, other, target, free] = stack.keyOfEach() as [string, string, string, string];

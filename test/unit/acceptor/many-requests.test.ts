@@ -1,11 +1,11 @@
-/** A very long pipeline is answered in parts, so that other clients are served in between. */
+/** A long pipeline is processed over several turns, so that other clients are served in between. */
 import { expect, it } from 'vitest';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { Stack } from '../../support/stack.js';
 
 const COUNT = 8000;
 
-it.each([1, 3])('%i shards', async (shards) => {
+it.each([1, 3])('spreads a RESP pipeline over several turns, with %i shards', async (shards) => {
   const stack = new Stack({ shards });
   const client = stack.connect();
   client.send(Buffer.from('PING\r\n'.repeat(COUNT)));
@@ -13,7 +13,7 @@ it.each([1, 3])('%i shards', async (shards) => {
   const first = client.takeReplies().length;
   expect(first).toBeGreaterThan(0);
   expect(first).toBeLessThan(COUNT / 2);
-  // New input must wait for the rest of the pipeline.
+  // A new request waits for the rest of the pipeline.
   client.send(Buffer.from('ECHO last\r\n'));
   await stack.settle();
   const rest = client.takeReplies().map(String);
@@ -22,7 +22,7 @@ it.each([1, 3])('%i shards', async (shards) => {
   expect(client.connection.isHeld).toBe(false);
 });
 
-it('a memcached pipeline is answered in parts', async () => {
+it('spreads a memcached pipeline over several turns', async () => {
   const stack = new Stack();
   const client = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);
   client.send(Buffer.from('get k\r\n'.repeat(COUNT)));
@@ -34,7 +34,7 @@ it('a memcached pipeline is answered in parts', async () => {
   expect(first + client.takeBytes().length).toBe(COUNT * 'END\r\n'.length);
 });
 
-it('a disconnect in mid-pipeline leaves no replies outstanding', async () => {
+it('leaks nothing if the client disconnects mid-pipeline', async () => {
   const stack = new Stack();
   const client = stack.connect();
   client.send(Buffer.from('PING\r\n'.repeat(COUNT)));

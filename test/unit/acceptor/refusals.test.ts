@@ -1,29 +1,29 @@
-/** INFO commandstats: a rejected request never counts as a call. */
+/** INFO commandstats: a rejected command never counts as a call. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
-/** A command's statistics, such as `calls=1 rejected=2 failed=3`. */
-function statsOf({ stats }: Stack, name: string): string {
+/** Formats a command's counters as `calls=1 rejected=2 failed=3`. */
+function countsOf({ stats }: Stack, name: string): string {
   const { calls = 0, rejected = 0, failed = 0 } = stats.figures().get(name) ?? {};
   return `calls=${calls} rejected=${rejected} failed=${failed}`;
 }
 
-it('counts failed requests as calls, but not rejected ones', async () => {
+it('counts a failed command as a call, but not a rejected one', async () => {
   const stack = new Stack({ shards: 2 });
   expect(await stack.line('SET a text')).toBe('+OK\r\n');
   expect(await stack.line('INCR a')).toMatch(/^-ERR value/);
-  expect(statsOf(stack, 'incr')).toBe('calls=1 rejected=0 failed=1');
+  expect(countsOf(stack, 'incr')).toBe('calls=1 rejected=0 failed=1');
   await stack.line('SET a');
-  const stranger = stack.connect(0);
+  const anonymous = stack.connect(0);
   const limited = stack.connectAs('limited', 'on ~* +get');
-  for (const client of [stranger, limited]) client.send(request('SET', 'a', '1'));
+  for (const client of [anonymous, limited]) client.send(request('SET', 'a', '1'));
   await stack.settle();
-  expect(stranger.takeBytes().toString()).toMatch(/^-NOAUTH /);
+  expect(anonymous.takeBytes().toString()).toMatch(/^-NOAUTH /);
   expect(limited.takeBytes().toString()).toMatch(/^-NOPERM /);
-  expect(statsOf(stack, 'set')).toBe('calls=1 rejected=3 failed=0');
+  expect(countsOf(stack, 'set')).toBe('calls=1 rejected=3 failed=0');
   await stack.line('CONFIG GET');
-  expect(statsOf(stack, 'config|get')).toBe('calls=0 rejected=1 failed=0');
+  expect(countsOf(stack, 'config|get')).toBe('calls=0 rejected=1 failed=0');
 });
 
 it.each([
@@ -31,7 +31,7 @@ it.each([
   ['MISCONF', { isUnsaved: true }],
   ['MISCONF', { isBroken: true }],
   ['OOM', { isFull: true }],
-])('counts %s, also after a pause', async (code, state) => {
+])('counts %s as rejected, also after a pause', async (code, state) => {
   const stack = new Stack({ shards: 2 });
   await stack.line('CLIENT PAUSE 100000 WRITE');
   const paused = stack.connect();
@@ -41,7 +41,7 @@ it.each([
   await stack.line('CLIENT UNPAUSE');
   expect(await stack.line('SET a 1')).toContain(`-${code} `);
   expect(paused.takeBytes().toString()).toContain(`-${code} `);
-  expect(statsOf(stack, 'set')).toBe('calls=0 rejected=2 failed=0');
+  expect(countsOf(stack, 'set')).toBe('calls=0 rejected=2 failed=0');
 });
 
 it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shards) => {
@@ -50,14 +50,12 @@ it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shar
   const replies = await stack.askAll(...Array.from({ length: 200 }, (_, i) => ['SET', `key${i}`, value] as const));
   const refused = replies.filter((reply) => reply.startsWith('-OOM ')).length;
   expect(refused).toBeGreaterThan(50);
-  expect(statsOf(stack, 'set')).toBe(`calls=${200 - refused} rejected=${refused} failed=0`);
+  expect(countsOf(stack, 'set')).toBe(`calls=${200 - refused} rejected=${refused} failed=0`);
   const short = Buffer.alloc(5000);
   const setTen = (i: number) =>
     stack.ask('MSET', ...Array.from({ length: 10 }, (_, key) => [`${i}:${key}`, short]).flat());
   let done = 0;
   while ((await setTen(done)) === '+OK\r\n') done++;
-  // With several shards, some keys may have been set, which counts as a call.
-  expect(statsOf(stack, 'mset')).toContain(
-    shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `,
-  );
+  // With several shards, some keys may have been set, so it counts as a call.
+  expect(countsOf(stack, 'mset')).toContain(shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `);
 });

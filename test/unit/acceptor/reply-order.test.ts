@@ -1,9 +1,9 @@
-/** Replies are sent in request order, whichever lane each request took. */
+/** A connection's replies are sent in request order, whichever shard and lane each request took. */
 import { expect, it } from 'vitest';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 
-/** Returns one key per shard, in shard order. */
+/** Returns one key per shard, indexed by shard. */
 async function keysByShard(stack: Stack): Promise<string[]> {
   const keys: string[] = [];
   for (let i = 0; keys.filter((key) => key !== undefined).length < stack.shards.length; i++) {
@@ -15,17 +15,17 @@ async function keysByShard(stack: Stack): Promise<string[]> {
   return keys;
 }
 
-it('keeps the order of requests for different shards in one turn', async () => {
+it('keeps the order of requests for different shards that are read separately in one turn', async () => {
   const stack = new Stack({ shards: 4 });
   const keys = await keysByShard(stack);
   const client = stack.connect();
-  // Send to the last shard first, because shards are dispatched in ascending order.
+  // Send to the last shard first, because shards are processed in ascending order.
   for (const [i, key] of [...keys].reverse().entries()) client.send(request('SETRANGE', key, i, 'x'));
   await stack.settle();
   expect(client.takeBytes().toString()).toBe(':1\r\n:2\r\n:3\r\n:4\r\n');
 });
 
-it('keeps the order when one shard is reached by ring', async () => {
+it('keeps the order when one shard is reached through its ring', async () => {
   const stack = new Stack({ shards: 4 });
   const keys = await keysByShard(stack);
   for (const busy of [0, 1, 2, 3]) {
@@ -40,11 +40,11 @@ it('keeps the order when one shard is reached by ring', async () => {
   }
 });
 
-it('does not reopen answered exchanges when another batch is suspended', async () => {
+it("completes answered exchanges when another client's batch is suspended", async () => {
   const stack = new Stack();
   await stack.ask('SETBIT', 'long', 80_000_000, 1);
   const [quick, slow] = [stack.connect(), stack.connect()];
-  // Two exchanges in one turn, plus another client's long command.
+  // One turn has two exchanges of one client and a slow command of another.
   quick.send(request('PING'));
   quick.send(request('GET', 'none'));
   slow.send(request('BITCOUNT', 'long'));
@@ -54,7 +54,7 @@ it('does not reopen answered exchanges when another batch is suspended', async (
   expect(quick.connection.exchanges).toHaveLength(0);
 });
 
-it('keeps pipelined requests while a multi-shard command runs', async () => {
+it('keeps pipelined requests while an earlier command waits for several shards', async () => {
   const stack = new Stack({ shards: 4 });
   const keys = await keysByShard(stack);
   const client = stack.connect();
@@ -93,7 +93,7 @@ it('loses nothing for a client that reads slowly', async () => {
   );
 });
 
-it("does not send a closed connection's replies to the next client", async () => {
+it("does not send a disconnected client's reply to the next client", async () => {
   for (const dispatch of ['direct', 'ring'] as const) {
     const stack = new Stack({ dispatch });
     await stack.ask('SET', 'secret', 'x');

@@ -7,18 +7,18 @@ import { Logger } from '../../../src/logger/index.js';
 const connection = { socket: {} } as Connection;
 const lines: string[] = [];
 const unknown = new UnknownCommands(new Logger({ write: (line) => lines.push(line) }));
-const told = (...words: string[]) =>
+const errorFor = (...words: string[]) =>
   unknown.command(
     connection,
     words.map((word) => Buffer.from(word)),
   ).text;
 
-it('explains an unsupported Redis command after the standard error prefix', () => {
+it("names the unsupported feature after Redis's standard error text", () => {
   const begin = (name: string) => `ERR unknown command '${name}', with args beginning with: `;
-  expect(told('NIX', 'a')).toBe(`${begin('NIX')}'a' `);
+  expect(errorFor('NIX', 'a')).toBe(`${begin('NIX')}'a' `);
   expect(lines).toEqual([]);
-  expect(told('hset', 'h', 'f')).toBe(`${begin('hset')}'h' 'f' (ringshard has no hashes: see docs/protocol.md)`);
-  expect(told('BF.ADD')).toBe(`${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/protocol.md)`);
+  expect(errorFor('hset', 'h', 'f')).toBe(`${begin('hset')}'h' 'f' (ringshard has no hashes: see docs/protocol.md)`);
+  expect(errorFor('BF.ADD')).toBe(`${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/protocol.md)`);
   const container = commandByName('function');
   if (container === undefined) throw new Error('no FUNCTION');
   expect(unknown.subcommand(container, 'LOAD').text).toBe(
@@ -27,9 +27,9 @@ it('explains an unsupported Redis command after the standard error prefix', () =
   expect(unknown.subcommand(container, 'NIX').text).toBe("ERR unknown subcommand 'NIX'. Try FUNCTION HELP.");
 });
 
-it('reports each unsupported command once in the server log', () => {
+it('logs each unsupported command once', () => {
   lines.length = 0;
-  for (const name of ['GEOADD', 'geoadd', 'XADD', 'GEOADD']) told(name);
+  for (const name of ['GEOADD', 'geoadd', 'XADD', 'GEOADD']) errorFor(name);
   expect(lines.map((line) => line.replace(/.* # /, ''))).toEqual([
     'A client wants GEOADD, but ringshard has no geospatial indexes: see docs/protocol.md\n',
     'A client wants XADD, but ringshard has no streams: see docs/protocol.md\n',

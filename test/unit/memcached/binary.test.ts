@@ -4,23 +4,23 @@ import { BINARY_CONVERSATIONS, binary, binaryReplies } from '../../support/memca
 import { Stack } from '../../support/stack.js';
 import { cuttings, feed } from '../engine/feed.js';
 
-const UNKNOWN = CONN_MEMCACHED | CONN_UNDECIDED;
-const KNOWN = UNKNOWN | CONN_AUTHENTICATED;
-const SHORT = Object.entries(BINARY_CONVERSATIONS).filter(([, said]) => Buffer.concat(said).length < 10_000);
+const ANONYMOUS = CONN_MEMCACHED | CONN_UNDECIDED;
+const LOGGED_IN = ANONYMOUS | CONN_AUTHENTICATED;
+const SHORT = Object.entries(BINARY_CONVERSATIONS).filter(([, requests]) => Buffer.concat(requests).length < 10_000);
 
 function repliesTo(output: string): string[] {
   return binaryReplies(Buffer.from(output, 'latin1'));
 }
 
 describe.each([1, 3])('the binary protocol with %i shards', (shards) => {
-  it.each(SHORT)('%s, however it is cut', async (_, said) => {
+  it.each(SHORT)('%s, however the input is split', async (_, requests) => {
     const stack = new Stack({ shards });
     const before = stack.engine.exports.usedBytes();
-    const bytes = Buffer.concat(said);
-    const { output, ended } = await feed(stack, [bytes], KNOWN);
-    for (const pieces of cuttings(bytes)) {
+    const bytes = Buffer.concat(requests);
+    const { output, ended } = await feed(stack, [bytes], LOGGED_IN);
+    for (const chunks of cuttings(bytes)) {
       await stack.ask('FLUSHALL');
-      const again = await feed(stack, pieces, KNOWN);
+      const again = await feed(stack, chunks, LOGGED_IN);
       expect(repliesTo(again.output)).toEqual(repliesTo(output));
       expect(again.ended).toBe(ended);
     }
@@ -28,23 +28,23 @@ describe.each([1, 3])('the binary protocol with %i shards', (shards) => {
   });
 });
 
-describe('before a client is let in', () => {
+describe('before authentication', () => {
   const stack = new Stack({ requirepass: 'secret' });
   const auth = (value: string, key = 'PLAIN') => binary(0x21, { key, value });
   const cases: Readonly<
-    Record<string, readonly [said: readonly Buffer[], statuses: readonly string[], ended: boolean]>
+    Record<string, readonly [requests: readonly Buffer[], statuses: readonly string[], ended: boolean]>
   > = {
-    'nothing is done': [[binary(0x0b), binary(0, { key: 'a' }), binary(0x0a)], ['0000', '0020'], true],
-    'the password counts': [[auth('\0default\0secret'), binary(0x0a)], ['0000', '0000'], false],
-    'acting for oneself is allowed': [[auth('default\0default\0secret'), binary(0x0a)], ['0000', '0000'], false],
-    'acting for another is not': [[auth('other\0default\0secret')], ['0020'], false],
-    'a wrong password does not': [[auth('\0default\0wrong'), binary(0x0a)], ['0020', '0020'], true],
-    'another mechanism does not': [[auth('\0default\0secret', 'CRAM-MD5')], ['0020'], false],
-    'mechanisms are told': [[binary(0x20)], ['0000'], false],
+    'refuses data commands': [[binary(0x0b), binary(0, { key: 'a' }), binary(0x0a)], ['0000', '0020'], true],
+    'accepts the right password': [[auth('\0default\0secret'), binary(0x0a)], ['0000', '0000'], false],
+    'accepts the user as authzid': [[auth('default\0default\0secret'), binary(0x0a)], ['0000', '0000'], false],
+    'rejects another authzid': [[auth('other\0default\0secret')], ['0020'], false],
+    'rejects a wrong password': [[auth('\0default\0wrong'), binary(0x0a)], ['0020', '0020'], true],
+    'rejects another mechanism': [[auth('\0default\0secret', 'CRAM-MD5')], ['0020'], false],
+    'lists the mechanisms': [[binary(0x20)], ['0000'], false],
   };
-  it.each(Object.entries(cases))('%s, however it is cut', async (_, [said, statuses, ended]) => {
-    for (const pieces of cuttings(Buffer.concat(said))) {
-      const outcome = await feed(stack, pieces, UNKNOWN);
+  it.each(Object.entries(cases))('%s, however the input is split', async (_, [requests, statuses, ended]) => {
+    for (const chunks of cuttings(Buffer.concat(requests))) {
+      const outcome = await feed(stack, chunks, ANONYMOUS);
       expect(repliesTo(outcome.output).map((reply) => reply.split(' ')[1])).toEqual(statuses);
       expect(outcome.ended).toBe(ended);
     }

@@ -13,7 +13,7 @@ it('reads the header of a request', () => {
   for (let bytes = 0; bytes <= HEADER_BYTES; bytes++) expect(readHeader(Buffer.alloc(bytes, 1))).toBeUndefined();
 });
 
-it.each([1, 1391, 1392, 1393, 2784, 2785, 100_000])('takes a reply of %i bytes apart', (bytes) => {
+it.each([1, 1391, 1392, 1393, 2784, 2785, 100_000])('splits a reply of %i bytes into datagrams', (bytes) => {
   const text = Buffer.from(Array.from({ length: bytes }, (_, i) => i & 255));
   const datagrams = datagramsOf(0x1234, Buffer.concat([Buffer.alloc(HEADER_BYTES), text]));
   expect(Buffer.concat(datagrams.map((datagram) => datagram.subarray(HEADER_BYTES)))).toEqual(text);
@@ -24,7 +24,7 @@ it.each([1, 1391, 1392, 1393, 2784, 2785, 100_000])('takes a reply of %i bytes a
   }
 });
 
-it('makes nothing else of any bytes', () => {
+it('rejects or correctly parses random bytes', () => {
   const random = new Random(1);
   for (let i = 0; i < 10_000; i++) {
     const datagram = random.bytes(random.below(20));

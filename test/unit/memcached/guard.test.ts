@@ -15,7 +15,7 @@ function guardWith(changes: Partial<typeof settings> = {}): { guard: UdpGuard; n
 }
 
 describe('an address', () => {
-  it('has proved itself as long as it has a connection', () => {
+  it('is verified while it has an open connection', () => {
     const { guard } = guardWith();
     expect(guard.isProved('192.0.2.1')).toBe(false);
     guard.opened('192.0.2.1');
@@ -27,13 +27,13 @@ describe('an address', () => {
     expect(guard.isProved('192.0.2.1')).toBe(false);
   });
 
-  it('of this machine counts as proved only if it shall', () => {
+  it('on loopback is verified only if trustLoopback is set', () => {
     expect(guardWith().guard.isProved('127.0.0.1')).toBe(true);
     expect(guardWith().guard.isProved('::1')).toBe(true);
     expect(guardWith({ trustLoopback: false }).guard.isProved('127.0.0.1')).toBe(false);
   });
 
-  it('may send so much in a second, and again in the next', () => {
+  it('is rate-limited per second', () => {
     const { guard, now } = guardWith();
     const admitted = () => Array.from({ length: 20 }, () => guard.admits('192.0.2.1')).filter(Boolean).length;
     expect(admitted()).toBe(5);
@@ -44,15 +44,15 @@ describe('an address', () => {
     expect(admitted()).toBe(20);
   });
 
-  it('is sent so many times what it has sent', () => {
+  it('gets replies of at most replyFactor times the request size', () => {
     expect(guardWith().guard.mostFor(20)).toBe(60);
   });
 });
 
-it('takes no more memory for more addresses', () => {
+it('uses constant memory for any number of addresses', () => {
   const { guard } = guardWith();
   let admitted = 0;
-  // More addresses than there are counters: they share them, and each is still held to the limit.
+  // With more addresses than counters, addresses share counters and the limit still applies.
   for (let round = 0; round < 10; round++) {
     for (let i = 0; i < 100_000; i++) if (guard.admits(`10.${i >> 16}.${(i >> 8) & 255}.${i & 255}`)) admitted++;
   }

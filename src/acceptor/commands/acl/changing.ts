@@ -1,4 +1,4 @@
-/** Commands that change users, or write them down: in slices, and one after the other. */
+/** Wraps commands that change or save users, so that they run in slices and one at a time. */
 import type { ClientParts } from '../../clients/parts.js';
 import type { Answer, CommandContext, Handler } from '../../handler.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';

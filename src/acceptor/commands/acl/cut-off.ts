@@ -1,4 +1,4 @@
-/** Clients that must go because their user has gone, or may no longer listen to what it listens to. */
+/** Disconnects clients whose user was deleted or has lost access to a channel they subscribe to. */
 
 import { mayListen } from '../../acl/check.js';
 import type { User } from '../../acl/user.js';
@@ -10,7 +10,10 @@ import type { RequestParts } from '../../internal/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { endClients } from '../client/end-client.js';
 
-/** `changed` has other rights now: its subscribers that would not be let in any more must go. The last step of a command. */
+/**
+ * Disconnects all clients of the `gone` users, and those clients of `changed` that have a subscription it no longer
+ * allows. Must be the last step of a command.
+ */
 export function* cutOff(
   context: CommandContext<RequestParts & ClientParts>,
   gone: SomeUsers,

@@ -1,4 +1,4 @@
-/** ACL LOAD and SAVE: users in a file of their own. */
+/** ACL LOAD and ACL SAVE. */
 
 import { placeOf, systemErrorText } from '../../../config/index.js';
 import { replaceFile } from '../../../files/replace-file.js';
@@ -22,7 +22,7 @@ const NO_FILE = new Failure(
     'in the Redis configuration.',
 );
 
-/** Takes the users of the file, all of them or none. Clients of users who were there before are cut off. */
+/** Replaces all users with those in the file, or none on error. Only the default user's clients can stay connected. */
 function* load(context: CommandContext<Parts>): Steps<Answer> {
   const { access, config, log } = context.server;
   if (config.current.aclfile === '') return NO_FILE;

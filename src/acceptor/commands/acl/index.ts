@@ -1,4 +1,4 @@
-/** ACL: users and what they may do. */
+/** The handlers of all ACL subcommands. */
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Handlers } from '../../handler.js';

@@ -1,4 +1,4 @@
-/** ACL LOG: what was refused. */
+/** ACL LOG: lists denied commands and failed logins. */
 
 import { Double, OK, type Value } from '../../../message/value.js';
 import type { AclLogEntry } from '../../acl/acl-log.js';
@@ -30,7 +30,7 @@ function* log(context: CommandContext<Parts>): Steps<Answer> {
   return yield* arrayOf(context, access.log.newest(count), (entry) => describe(entry, now(), shown));
 }
 
-/** Commands in transactions and scripts will have contexts of their own. */
+/** `context` is always `toplevel`, because there are no transactions or scripts yet. */
 function describe(entry: AclLogEntry, now: number, shown: (at: number) => number): Value {
   return new Map<Value, Value>([
     ['count', entry.count],

@@ -1,4 +1,4 @@
-/** ACL CAT, DRYRUN, GENPASS, GETUSER, LIST, USERS and WHOAMI: they change nothing. */
+/** The read-only ACL subcommands: CAT, DRYRUN, GENPASS, GETUSER, LIST, USERS and WHOAMI. */
 
 import { randomBytes } from 'node:crypto';
 import { latin1 } from '../../../commands/ascii.js';
@@ -19,18 +19,18 @@ import { arrayOf } from '../long-reply.js';
 
 type Parts = RequestParts & SchedulingParts & ClientParts;
 
-/** Longest part of a client's word that an error shows, as in Redis. */
+/** Errors quote at most this many characters of an argument, as in Redis. */
 const SHOWN_MAX = 128;
 const PASSWORD_BITS = 256;
 const PASSWORD_BITS_MAX = 4096;
 const BITS_OF_DIGIT = 4;
 
-/** What users and rules are called, as bytes again. */
+/** Converts a user name or rule, stored as a latin1 string, back to bytes. */
 export function bytesOf(text: string): Buffer {
   return Buffer.from(text, 'latin1');
 }
 
-/** The names of all categories, or of the commands of one. */
+/** Lists all categories, or the commands in one category. */
 function cat({ words }: CommandContext<Parts>): Answer {
   const [word] = words;
   if (word === undefined) return CATEGORIES;
@@ -77,7 +77,7 @@ function getuser({ server, args: [name] }: CommandContext<Parts>): Answer {
   ]);
 }
 
-/** The command that a request begins with, and its arguments. */
+/** Finds the command or subcommand that a request starts with. `names` is the number of words in its name. */
 function commandOf(words: readonly Uint8Array[]): { readonly command: Command; readonly names: number } | undefined {
   const [first, second] = words;
   const command = first === undefined ? undefined : commandByName(latin1(first));
@@ -102,7 +102,7 @@ function dryrun({ server, args: [name, ...request], words }: CommandContext<Part
   return refusal === undefined ? OK : bytesOf(refusalText(user, refusal, true));
 }
 
-/** A text for each user. */
+/** Creates a handler that replies with one string per user. */
 function listing(textOf: (user: User) => string): Handler<Parts> {
   return inSlices((context) => arrayOf(context, context.server.access.users.all, (user) => bytesOf(textOf(user))));
 }

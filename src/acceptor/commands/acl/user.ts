@@ -14,10 +14,10 @@ import { cutOff } from './cut-off.js';
 
 type Parts = RequestParts & SchedulingParts & ClientParts;
 
-/** Arguments that are read between two pauses. */
+/** Arguments to convert between yields. */
 const AT_ONCE = 256;
 
-/** There may be very many. */
+/** Converts arguments to latin1 strings, yielding because there may be very many. */
 function* textsOf(args: readonly Uint8Array[]): Steps<readonly string[]> {
   const texts: string[] = [];
   for (const arg of args) {

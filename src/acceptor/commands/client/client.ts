@@ -1,4 +1,4 @@
-/** CLIENT: what a client says about itself, and how it wants to be treated. */
+/** The simple CLIENT subcommands: identity, per-connection settings, PAUSE and UNBLOCK. */
 
 import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../message/value.js';
@@ -44,13 +44,13 @@ function noTouch({ server, client, connection, words }: CommandContext<Parts>): 
   return OK;
 }
 
-/** CLIENT REPLY. While requests are skipped each one has to be framed alone, so that its reply can be told apart. */
+/** CLIENT REPLY. During SKIP, requests are framed one at a time, so that exactly one reply can be dropped. */
 function reply({ server, connection, words }: CommandContext<Parts>): Answer {
   const mode = words[0]?.toLowerCase();
   const isOff = connection.muted && connection.skips === 0;
   if (mode === 'skip') {
     if (isOff) return NO_REPLY;
-    // This request itself counts down what was there before it.
+    // Increment rather than assign: this request itself consumes an earlier SKIP, if there was one.
     connection.skips++;
     server.acceptor.records.setFlag(connection, CONN_SINGLE, true);
     return NO_REPLY;

@@ -47,7 +47,7 @@ function auth(context: CommandContext<Parts>): Answer {
   return logIn(context, latin1(first), second, 'AUTH') ?? OK;
 }
 
-/** The failure, if it is one. */
+/** Returns undefined on success. */
 function logIn(
   { server, connection }: CommandContext<Parts>,
   user: string,

@@ -1,4 +1,4 @@
-/** Ends clients' connections: at once, or if it is the one that has asked, when it has been told. */
+/** Disconnects clients on behalf of a command. The calling client gets its reply first. */
 
 import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
@@ -8,7 +8,7 @@ import type { Steps } from '../../scheduling/slices.js';
 
 type Parts = RequestParts & ClientParts;
 
-/** Ends those of the clients that there are now which are meant; returns how many. Whoever comes meanwhile stays. */
+/** Disconnects the matching clients and returns their count. Clients that connect meanwhile are not affected. */
 export function* endClients(context: CommandContext<Parts>, isMeant: (client: Client) => boolean): Steps<number> {
   const { server, client: self } = context;
   let ended = 0;
@@ -20,7 +20,7 @@ export function* endClients(context: CommandContext<Parts>, isMeant: (client: Cl
     if (client === self) endsSelf = true;
     else endClient(context, client);
   }
-  // Nothing is sent to it later than its reply.
+  // The caller comes last, because nothing is sent to it after its reply.
   if (endsSelf) endSelf(self);
   return ended;
 }

@@ -1,4 +1,4 @@
-/** CLIENT KILL: by address, as it was at first, or by any number of filters that a client must all meet. */
+/** CLIENT KILL: the old form with an address, and the form with filters, all of which must match. */
 
 import { Failure, OK } from '../../../message/value.js';
 import { latin1Of } from '../../acl/latin1.js';
@@ -21,7 +21,7 @@ type Filter = (client: Client) => boolean;
 const NO_ID = new Failure('ERR client-id should be greater than 0');
 const NO_AGE = new Failure('ERR maxage is not an integer or out of range');
 
-/** Filters by their names; each takes one argument, and throws a Failure where that is wrong. */
+/** Filter factories by name. Each takes one argument and throws a Failure if it is invalid. */
 const FILTERS: Readonly<Record<string, (word: string, context: CommandContext<Parts>) => Filter>> = {
   id: (word) => {
     const id = integerOf(word, NO_ID, 1);

@@ -30,19 +30,19 @@ const TYPES: Readonly<Record<string, ClientType>> = {
   pubsub: 'pubsub',
 };
 
-/** What a client writes in TYPE filters. Throws a Failure. */
+/** Parses the argument of a TYPE filter. Throws a Failure if it is invalid. */
 export function clientType(word: string): ClientType {
   const type = TYPES[word.toLowerCase()];
   if (type === undefined) throw new Failure(`ERR Unknown client type '${word}'`);
   return type;
 }
 
-/** Nobody replicates from here in Redis's way. */
+/** Never `master` or `replica`: Redis's replication protocol is not supported. */
 export function typeOf(client: Client): ClientType {
   return client.isSubscribed ? 'pubsub' : 'normal';
 }
 
-/** Where the descriptor is, if there is one: encrypted sockets have it in what Node calls a handle. */
+/** Where a socket keeps its file descriptor, if it has one. TLS sockets keep it in Node's internal handle. */
 interface WithDescriptor {
   readonly fd?: number | undefined;
   readonly _handle?: { readonly fd?: number } | null;
@@ -69,7 +69,6 @@ function flagsOf({ blocked }: ClientParts, client: Client): string {
   return flags === '' ? 'N' : flags;
 }
 
-/** The command that it has sent last. */
 function lastCommandOf({ acceptor }: RequestParts, { connection, lastLocal }: Client): string {
   const command = commandById(acceptor.records.lastCommand(connection));
   if (command === undefined) return 'NULL';
@@ -82,7 +81,7 @@ function lineOf(server: Parts, client: Client): string {
   const { input, request, output } = memoryOf(acceptor, client);
   const seconds = (since: number) => Math.max(0, Math.floor((elapsed() - since) / 1000));
   const { channel, pattern, shard } = subscriber?.subscriptions ?? NO_SUBSCRIPTIONS;
-  // Clients share one read buffer, and replies have no buffer of a fixed size: qbuf-free, rbs and their like are 0.
+  // Clients share one read buffer and have no fixed reply buffer, so qbuf-free, rbs and similar fields are 0.
   return (
     `id=${client.id} addr=${client.address} laddr=${client.localAddress} fd=${descriptorOf(client)} name=${client.name}` +
     ` age=${seconds(client.since)} idle=${seconds(connection.lastActive)} flags=${flagsOf(server, client)}` +
@@ -94,7 +93,7 @@ function lineOf(server: Parts, client: Client): string {
   );
 }
 
-/** The line of a connection; one that lives for a datagram has none. */
+/** Returns the connection's CLIENT LIST line, or `UDP` for a datagram, which has no client. */
 export function describeConnection(server: Parts, connection: Connection): string {
   const client = server.clients.find(connection);
   return client === undefined ? 'UDP' : lineOf(server, client).trimEnd();
@@ -123,7 +122,7 @@ function* list(context: CommandContext<Parts>): Steps<Answer> {
   const { server } = context;
   const text = new LongText(context);
   for (const client of yield* wantedClients(context)) {
-    // It may have gone meanwhile.
+    // The client may have disconnected between slices.
     if (server.clients.find(client.connection) !== undefined) text.add(lineOf(server, client));
     yield;
   }

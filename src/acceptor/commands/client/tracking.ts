@@ -1,4 +1,4 @@
-/** CLIENT TRACKING and what belongs to it. */
+/** CLIENT TRACKING, TRACKINGINFO, CACHING and GETREDIR. */
 
 import { commandId } from '../../../commands/table.js';
 import { CONN_SINGLE, CONN_TRACKED } from '../../../engine/layout/connection.js';
@@ -46,7 +46,7 @@ function readRedirect({ clients }: ClientParts, before: number, word: string | u
 
 const SWITCH = 'before disabling tracking for this client, and then re-enabling it with a different mode.';
 
-/** Why a client can't track in this way now. */
+/** Returns an error message if the requested options conflict with each other or with the client's current mode. */
 function conflict({ tracking }: Client, wanted: Wanted): string | undefined {
   const { broadcast, optIn, optOut, prefixes } = wanted;
   if (!broadcast && prefixes.length !== 0) return 'PREFIX option requires BCAST mode to be enabled';
@@ -89,13 +89,13 @@ export function endTracking(server: Parts, client: Client): void {
   noteReads(server, client);
 }
 
-/** Has the engine note what the client's next command reads, or not. */
+/** Sets whether the engine reports the keys that the client's next command reads. */
 function noteReads({ acceptor }: RequestParts, { connection, tracking: state }: Client): void {
   const isOn = state !== undefined && !state.broadcast && (state.optIn ? state.caching : !state.caching);
   acceptor.records.setFlag(connection, CONN_TRACKED, isOn);
 }
 
-/** CLIENT CACHING is about the next command that is not CLIENT. Until that has come, requests are framed one by one. */
+/** CLIENT CACHING applies to the next command other than CLIENT. Until then, requests are framed one at a time. */
 function caching({ server, client, connection, words }: CommandContext<Parts>): Answer {
   const state = client.tracking;
   if (state === undefined) return new Failure(`ERR ${NOT_TRACKING}`);

@@ -1,4 +1,4 @@
-/** CLUSTER FAILOVER, RAFT, and those commands of Redis Cluster that a cluster of this kind has no use for. */
+/** CLUSTER FAILOVER and RAFT. Also rejects the Redis Cluster admin commands that do not apply to a Raft cluster. */
 
 import type { AdminAction } from '../../../message/consensus.js';
 import { Failure, OK, Status, Verbatim } from '../../../message/value.js';

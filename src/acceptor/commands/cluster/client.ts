@@ -1,4 +1,4 @@
-/** READONLY, READWRITE, ASKING: how a client of a cluster wants to be served. */
+/** READONLY, READWRITE and ASKING: the connection modes of cluster clients. */
 
 import { OK } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -13,7 +13,7 @@ function readStale(on: boolean) {
   };
 }
 
-/** No slot is ever on its way from one node to another, so nothing is asked differently. */
+/** Slots never migrate, so ASKING only marks the client as cluster-aware. */
 function asking(context: CommandContext<ClusterParts>): Answer {
   knowCluster(context);
   return OK;

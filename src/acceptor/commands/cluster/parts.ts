@@ -1,4 +1,4 @@
-/** What the commands on the cluster have in common. */
+/** Helpers shared by the cluster commands. */
 
 import type { Topology } from '../../../cluster/topology.js';
 import { Failure } from '../../../message/value.js';
@@ -8,7 +8,7 @@ import type { CommandContext, Handler, Handlers } from '../../handler.js';
 const DISABLED = new Failure('ERR This instance has cluster support disabled');
 const NO_NEWS = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
 
-/** The handlers, on a server that is a node of a cluster. */
+/** Wraps handlers so that they return an error unless cluster mode is enabled. */
 export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
   const guarded = (handler: Handler<Parts>): Handler<Parts> => {
     return (context) => (context.server.cluster.isEnabled ? handler(context) : DISABLED);
@@ -16,14 +16,14 @@ export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>)
   return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, guarded(handler)]));
 }
 
-/** The cluster as this client should see it. Throws a Failure before anything is known. */
+/** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
 export function topologyFor({ server, connection }: CommandContext<ClusterParts>): Topology {
   const topology = server.cluster.topology(connection.socket);
   if (topology === undefined) throw NO_NEWS;
   return topology;
 }
 
-/** The client knows what a cluster is: from now on it can be sent to another node. */
+/** Marks the client as cluster-aware, which allows redirecting it to another node. */
 export function knowCluster({ server, client }: CommandContext<ClusterParts>): void {
   client.knowsCluster = true;
   server.redirects.apply(client);

@@ -1,4 +1,4 @@
-/** CLUSTER: what clients and operators look at. Formats and words are those of Redis 7.2. */
+/** The CLUSTER subcommands that report topology and state, in the formats of Redis 7.2. */
 
 import { endpointOf, otherEndpointsOf } from '../../../cluster/endpoint.js';
 import { infoText, nodeLine, nodesText } from '../../../cluster/nodes-text.js';
@@ -18,7 +18,7 @@ function nodes(context: CommandContext<Parts>): Answer {
   return new Verbatim(nodesText(topologyFor(context), Math.floor(context.server.shown(context.server.now()))));
 }
 
-/** One range of all slots: the master first, then those that can stand in for it. */
+/** Replies with a single range that covers all slots: the master first, then its replicas. */
 function slots(context: CommandContext<Parts>): Answer {
   knowCluster(context);
   const topology = topologyFor(context);
@@ -89,7 +89,7 @@ function replicas(context: CommandContext<Parts>): Answer {
   return topology.nodes.filter((node) => node !== master).map((node) => nodeLine(node, topology, now));
 }
 
-/** This node says so, or nobody: the others' opinions are not asked for. */
+/** Returns 0 or 1: only this node's view counts, and other nodes are not asked. */
 function countFailureReports(context: CommandContext<Parts>): Answer {
   return nodeNamed(topologyFor(context), context.words[0] as string).isConnected ? 0 : 1;
 }

@@ -1,6 +1,6 @@
 /**
- * CLUSTER KEYSLOT, COUNTKEYSINSLOT, GETKEYSINSLOT. Keys are not kept by slot, so that the latter two look at all keys of
- * database 0, some thousand at a time.
+ * CLUSTER KEYSLOT, COUNTKEYSINSLOT and GETKEYSINSLOT. Keys are not indexed by slot, so the last two scan all of
+ * database 0, about a thousand keys at a time.
  */
 
 import { SLOTS, slotOf } from '../../../cluster/slots.js';
@@ -19,7 +19,7 @@ type Parts = RequestParts & ClusterParts;
 const SCAN = commandId('scan');
 const COUNT = [Buffer.from('COUNT'), Buffer.from('1000')];
 
-/** The keys of database 0, some at a time. A key may come twice while others are written. */
+/** Scans database 0. Concurrent writes may cause a key to be yielded twice. */
 async function* allKeys({ internal }: RequestParts): AsyncGenerator<Buffer> {
   let cursor = '0';
   do {

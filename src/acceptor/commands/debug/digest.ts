@@ -1,4 +1,4 @@
-/** DEBUG DIGEST and DIGEST-VALUE: whether two servers, or one server at two times, hold the same. */
+/** DEBUG DIGEST and DIGEST-VALUE: hashes for comparing data between servers or over time. */
 
 import { createHash } from 'node:crypto';
 import { commandId } from '../../../commands/table.js';
@@ -16,10 +16,10 @@ type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 
 const KEYS = commandId('keys');
 const DIGEST_BYTES = 20;
-/** Keys that are looked at in one go; they are held meanwhile. */
+/** Keys to hold and hash in one step. */
 const KEYS_AT_ONCE = 64;
 
-/** Of a value: its type, whether it expires, and its bytes. */
+/** Hashes a value's type, whether it expires, and its bytes. */
 export function valueDigest({ type, expiry, value }: Pick<HeldKey, 'type' | 'expiry' | 'value'>): Buffer {
   if (type === 0) return Buffer.alloc(DIGEST_BYTES);
   return createHash('sha1')
@@ -28,7 +28,7 @@ export function valueDigest({ type, expiry, value }: Pick<HeldKey, 'type' | 'exp
     .digest();
 }
 
-/** Of a key and its value: digests of keys are put together with XOR, which knows no order. */
+/** Hashes a key with its value. Key digests are combined with XOR, so their order does not matter. */
 export function keyDigest(database: number, held: Pick<HeldKey, 'key' | 'type' | 'expiry' | 'value'>): Buffer {
   if (held.type === 0) return Buffer.alloc(DIGEST_BYTES);
   const head = Buffer.alloc(8);
@@ -37,7 +37,7 @@ export function keyDigest(database: number, held: Pick<HeldKey, 'key' | 'type' |
   return createHash('sha1').update(head).update(held.key).update(valueDigest(held)).digest();
 }
 
-/** Forty zeros for an empty server. What others change meanwhile may be seen or not. */
+/** Returns forty zeros for an empty server. Concurrent writes may or may not be included. */
 export async function digest(context: CommandContext<Parts>): Promise<Answer> {
   const { databases } = context.server.config.current;
   const sum = Buffer.alloc(DIGEST_BYTES);
@@ -62,7 +62,7 @@ function addDigest(sum: Buffer, digest: Buffer): void {
   for (let i = 0; i < DIGEST_BYTES; i++) sum[i] = (sum[i] as number) ^ (digest[i] as number);
 }
 
-/** Calls `look` for every key of a database; what went wrong, if anything did. */
+/** Calls `visit` for every key in a database. Returns an error reply, or undefined on success. */
 async function forEachKey(
   context: CommandContext<Parts>,
   database: number,
@@ -92,7 +92,7 @@ async function keysOfShard(
 ): Promise<readonly Uint8Array[] | undefined> {
   const { payload, references, count } = await server.internal.call(shard, KEYS, [Buffer.from('*')], { database });
   if (count < 0) return undefined;
-  // A shard lists its keys without the array's first line.
+  // A shard's KEYS reply has no array header.
   const header = Buffer.from(`*${count}\r\n`);
   const placed = references.map((reference) => ({ ...reference, at: reference.at + header.length }));
   const keys = parseReply<PlacedReference>(Buffer.concat([header, payload]), placed);

@@ -1,4 +1,4 @@
-/** DEBUG: the inside of the server, for tests. Only those whom `enable-debug-command` names may use it. */
+/** DEBUG: exposes server internals for tests. `enable-debug-command` controls which clients may use it. */
 
 import { Failure, OK, Status } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';

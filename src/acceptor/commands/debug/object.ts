@@ -1,4 +1,4 @@
-/** DEBUG OBJECT, SDSLEN and other questions about the inside of a value. */
+/** DEBUG OBJECT, SDSLEN and other subcommands that show how values are stored. */
 
 import { commandId } from '../../../commands/table.js';
 import { Failure, Status, Verbatim } from '../../../message/value.js';
@@ -17,12 +17,12 @@ interface ValueFacts {
   readonly address: number;
   readonly encoding: string;
   readonly bytes: number;
-  /** Clock of the last access in seconds, and the seconds since then. */
+  /** The LRU clock at the last access, and the time since then. Both in seconds. */
   readonly clock: number;
   readonly idle: number;
 }
 
-/** What a shard knows of the value at a key; undefined without the key. */
+/** Fetches a value's storage details from its shard. Returns undefined if the key does not exist. */
 async function factsOf(
   { server, ...context }: CommandContext<Parts>,
   key: Uint8Array,
@@ -43,7 +43,7 @@ async function factsOf(
   };
 }
 
-/** Bytes of a string in Redis's file format, not compressed. */
+/** The uncompressed size of a string in RDB format, in bytes. */
 export function serializedLength(encoding: string, bytes: number): number {
   if (encoding === 'int') return bytes <= 3 ? 2 : bytes <= 5 ? 3 : bytes <= 10 ? 5 : bytes + 1;
   if (bytes < 64) return bytes + 1;
@@ -60,7 +60,7 @@ export async function object(context: CommandContext<Parts>, key: Uint8Array): P
   );
 }
 
-/** Keys and values lie in blocks without spare room of their own. */
+/** Keys and values have no spare capacity, so the `avail` fields are 0. */
 export async function sdslen(context: CommandContext<Parts>, key: Uint8Array): Promise<Answer> {
   const facts = await factsOf(context, key);
   if (facts === undefined) return NO_KEY;
@@ -72,12 +72,12 @@ export async function sdslen(context: CommandContext<Parts>, key: Uint8Array): P
   );
 }
 
-/** No value has the structure that is asked for: says so, in Redis's words. */
+/** Handles subcommands for encodings that no value has here: returns `failure` if the key exists. */
 export async function otherEncoding(context: CommandContext<Parts>, key: Uint8Array, failure: string): Promise<Answer> {
   return (await factsOf(context, key)) === undefined ? NO_KEY : new Failure(failure);
 }
 
-/** How the keys of a database spread over the shards. */
+/** Reports how the keys of a database are distributed over the shards. */
 export function hashTableStats({ server }: CommandContext<Parts>, database: number): Answer {
   if (database < 0 || database >= server.config.current.databases) return new Failure('ERR Out of range database');
   const lines = server.ports.map(({ shard, engine: { exports } }) => {

@@ -1,4 +1,4 @@
-/** DEBUG POPULATE: makes many keys. */
+/** DEBUG POPULATE: creates test keys in bulk. */
 
 import { commandId } from '../../../commands/table.js';
 import { Failure, OK } from '../../../message/value.js';
@@ -8,11 +8,11 @@ import { integerOf } from '../arguments.js';
 import { errorAmong, optionsOf } from '../replies.js';
 
 const SETNX = commandId('setnx');
-/** Requests on their way at the same time. */
+/** Maximum requests in flight. */
 const AT_ONCE = 1024;
 const NEGATIVE = new Failure('ERR value is out of range, must be positive');
 
-/** `count [prefix [size]]`: keys `key:0`, `key:1`... that are not there yet, with values of `size` bytes. */
+/** `count [prefix [size]]`: creates `key:0`, `key:1`... with values of `size` bytes. Existing keys are kept. */
 export async function populate(context: CommandContext<RequestParts>, words: readonly string[]): Promise<Answer> {
   const { internal } = context.server;
   const { database } = optionsOf(context);
@@ -31,7 +31,7 @@ export async function populate(context: CommandContext<RequestParts>, words: rea
   return OK;
 }
 
-/** A text, cut or filled up with zeros to `size` bytes; 0: as it is. */
+/** Returns `value:<i>`, truncated or zero-padded to `size` bytes unless `size` is 0. */
 function valueAt(i: number, size: number): Buffer {
   const text = Buffer.from(`value:${i}`);
   return size === 0 ? text : Buffer.concat([text, Buffer.alloc(size)], size);

@@ -1,4 +1,4 @@
-/** DEBUG PROTOCOL: one reply of each type of the protocol, for those who test a client. */
+/** DEBUG PROTOCOL: a sample reply of each RESP type, for testing client libraries. */
 import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { Double, Failure, Raw, SetOf, type Value, Verbatim } from '../../../message/value.js';
 
@@ -12,7 +12,7 @@ function bulk(text: string): string {
   return `$${text.length}\r\n${text}\r\n`;
 }
 
-/** Replies by the names of their types; `resp3` is whether the connection speaks it. */
+/** Sample replies by type name. `resp3` is true if the connection uses RESP3. */
 const REPLIES: Readonly<Record<string, (resp3: boolean) => Value>> = {
   string: () => 'Hello World',
   integer: () => 12345,

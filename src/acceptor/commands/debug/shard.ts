@@ -1,4 +1,4 @@
-/** DEBUG SHARD: makes a shard fail, to see how the server recovers. Not one of Redis's. */
+/** DEBUG SHARD (not in Redis): injects a shard failure to test recovery. */
 
 import { ORDER_THROW, ORDER_TRAP } from '../../../engine/layout/control.js';
 import { Failure, OK } from '../../../message/value.js';
@@ -9,8 +9,8 @@ import { integerOf, SYNTAX_ERROR } from '../arguments.js';
 const ORDERS: Readonly<Record<string, number>> = { throw: ORDER_THROW, trap: ORDER_TRAP };
 
 /**
- * `number THROW|TRAP [DIRECT]`. THROW fails between two commands, TRAP as if in the middle of one that changes data.
- * With DIRECT it is not the shard's thread that fails but the acceptor, the next time that it runs requests on the shard.
+ * `number THROW|TRAP [DIRECT]`. THROW fails between commands; TRAP fails as if in the middle of a write. The failure
+ * happens on the shard's thread or, with DIRECT, the next time the acceptor runs requests on the borrowed shard.
  */
 export function failShard({ server }: CommandContext<RequestParts>, words: readonly string[]): Answer {
   const [shard, how = '', where] = words;

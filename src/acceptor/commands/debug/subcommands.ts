@@ -1,4 +1,4 @@
-/** The subcommands of DEBUG: those of Redis's that its own tests use, as far as there is something to debug here. */
+/** The table of DEBUG subcommands. It covers those that Redis's test suite uses, where they apply here. */
 
 import { commandId } from '../../../commands/table.js';
 import { ConfigError } from '../../../config/index.js';
@@ -18,7 +18,7 @@ import { failShard } from './shard.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 
-/** Runs a subcommand; OK is answered for undefined. */
+/** Runs a subcommand. Returning undefined replies OK. */
 type Run = (
   context: CommandContext<Parts>,
   words: readonly string[],
@@ -26,7 +26,7 @@ type Run = (
 ) => Answer | Promise<Answer> | undefined;
 
 interface Subcommand {
-  /** How many arguments it takes. */
+  /** Minimum and maximum argument count. */
   readonly least: number;
   readonly most: number;
   readonly usage: string;
@@ -41,10 +41,10 @@ function entry(name: string, [least, most]: readonly [number, number], usage: st
   return [name, { least, most, usage, about, run }] as const;
 }
 
-/** Accepted for the sake of tests: there is no such thing here. */
+/** A no-op, for subcommands that Redis's tests call but that have no meaning here. */
 const accept: Run = () => undefined;
 
-/** Nobody is served meanwhile by the acceptor, which is what callers want. */
+/** Deliberately blocks the acceptor's thread, so that no client is served. */
 function sleep(_: CommandContext<Parts>, [seconds = '']: readonly string[]): undefined {
   const ms = Number.parseFloat(seconds) * 1000;
   if (ms > 0) sleepThread(ms);

@@ -1,4 +1,4 @@
-/** LATENCY DOCTOR: what the latency monitor has seen, in words, and what may help. */
+/** LATENCY DOCTOR: a readable summary of latency spikes, with advice. */
 import type { LatencySeries } from '../../stats/latency-monitor.js';
 
 const DISABLED =

@@ -1,13 +1,13 @@
-/** LATENCY GRAPH: a series of samples drawn with letters, and below each one how long ago it was. */
+/** LATENCY GRAPH: an ASCII bar chart of samples, each labelled with its age. */
 import type { LatencySeries } from '../../stats/latency-monitor.js';
 
 const COLUMNS = 80;
 const ROWS = 4;
-/** From low to high: the top of a column within a row; what is below it is a bar. */
+/** Characters for the top of a column, from low to high within a row. The rows below it show BAR. */
 const TOPS = '_o#';
 const BAR = '|';
 
-/** `now` is in milliseconds since 1970. */
+/** `now` is in Unix milliseconds. */
 export function latencyGraph(event: string, { samples, worst }: LatencySeries, now: number): string {
   const values = samples.map(({ ms }) => ms);
   const low = Math.min(...values);
@@ -37,7 +37,7 @@ function bars(levels: readonly number[]): string[] {
   });
 }
 
-/** Labels written downwards. */
+/** Writes the labels vertically. */
 function letters(labels: readonly string[]): string[] {
   const longest = Math.max(0, ...labels.map(({ length }) => length));
   return Array.from({ length: longest }, (_, i) => labels.map((label) => label[i] ?? ' ').join(''));

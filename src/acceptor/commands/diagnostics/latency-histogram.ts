@@ -1,11 +1,11 @@
-/** LATENCY HISTOGRAM: how many calls of each command took how long, as a cumulative distribution. */
+/** LATENCY HISTOGRAM: the cumulative latency distribution of each command. */
 import { commandByFullName } from '../../../commands/table.js';
 import type { Value } from '../../../message/value.js';
 import type { CommandFigures } from '../../stats/command-stats.js';
 
 type Figures = ReadonlyMap<string, CommandFigures>;
 
-/** A map from names to calls and histograms: of the commands named and their subcommands, or of all. */
+/** Builds the reply for the named commands and their subcommands, or for all commands if `names` is empty. */
 export function histograms(figures: Figures, names: readonly string[]): Value {
   const reply = new Map<Value, Value>();
   for (const name of names.length === 0 ? figures.keys() : namesOf([...new Set(names)])) {
@@ -22,7 +22,7 @@ export function histograms(figures: Figures, names: readonly string[]): Value {
   return reply;
 }
 
-/** Full names of the commands and of their subcommands. What is no command is passed over. */
+/** Returns the full names of the commands and their subcommands. Skips unknown names. */
 function namesOf(words: readonly string[]): Iterable<string> {
   return words.flatMap((word) => {
     const command = commandByFullName(word);
@@ -31,8 +31,8 @@ function namesOf(words: readonly string[]): Iterable<string> {
 }
 
 /**
- * From microseconds to the calls that took no longer. The engine times a sample of its commands; what was timed stands
- * for all calls.
+ * Maps each upper bound in microseconds to the number of calls within it. The engine times only a sample of calls, so
+ * the counts are scaled up to the total.
  */
 function distribution({ calls, histogram }: CommandFigures): ReadonlyMap<Value, Value> {
   const samples = histogram.reduce((total, n) => total + n, 0);
@@ -40,7 +40,7 @@ function distribution({ calls, histogram }: CommandFigures): ReadonlyMap<Value, 
   let sum = 0;
   for (const [i, n] of histogram.entries()) {
     sum += n;
-    // Buckets 0 and 1 are both of up to a microsecond.
+    // Buckets 0 and 1 both have an upper bound of one microsecond.
     if (n > 0) reached.set(2 ** Math.max(0, i - 1), Math.round((sum * calls) / samples));
   }
   return reached;

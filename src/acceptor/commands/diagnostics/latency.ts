@@ -1,4 +1,4 @@
-/** LATENCY: what the latency monitor has seen, and how long commands take. */
+/** The LATENCY subcommands: latency monitor events and per-command histograms. */
 
 import { Failure, type Value, Verbatim } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';

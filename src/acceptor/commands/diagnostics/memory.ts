@@ -1,4 +1,4 @@
-/** MEMORY: what memory is used for. MEMORY USAGE is the engine's. */
+/** The MEMORY subcommands, except MEMORY USAGE, which the engine runs. */
 
 import { PAGE } from '../../../engine/layout/memory.js';
 import { Double, OK, type Value, Verbatim } from '../../../message/value.js';
@@ -20,7 +20,7 @@ function rounded(value: number): Double {
   return new Double(Number(value.toFixed(4)));
 }
 
-/** Redis's fields as far as there is such a thing here. */
+/** Returns those of Redis's fields that have an equivalent here. */
 function stats({ server }: CommandContext<Parts>): Answer {
   const { used, pages, touched, peak, resident, clients } = memoryStats(server);
   const keys = server.ports.reduce((sum, port) => sum + shardStats(port, server.config.current.databases).keys, 0);
@@ -65,7 +65,7 @@ function mallocStats({ server }: CommandContext<Parts>): Answer {
   return new Verbatim(lines.join(''));
 }
 
-/** What is worth saying begins to be worth it at so many bytes. */
+/** MEMORY DOCTOR's thresholds in bytes: the least data (SMALL) and the least waste (MUCH) worth reporting on. */
 const SMALL = 5 * 1024 * 1024;
 const MUCH = 10 * 1024 * 1024;
 

@@ -1,4 +1,4 @@
-/** SLOWLOG: what the slow log holds. */
+/** SLOWLOG GET, LEN and RESET. */
 
 import { Failure, OK } from '../../../message/value.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
@@ -13,7 +13,6 @@ import { arrayOf } from '../long-reply.js';
 
 type Parts = RequestParts & SchedulingParts & StatsParts;
 
-/** Entries that GET returns when it is not told how many. */
 const DEFAULT_COUNT = 10;
 const BAD_COUNT = new Failure('ERR count should be greater than or equal to -1');
 

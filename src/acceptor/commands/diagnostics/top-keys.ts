@@ -1,4 +1,4 @@
-/** HOTKEYS and BIGKEYS, which Redis does not have in this form: what is asked for most, and what takes most. */
+/** HOTKEYS and BIGKEYS: the most accessed and the largest keys. Redis does not have them in this form. */
 
 import { Double, type Value } from '../../../message/value.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';

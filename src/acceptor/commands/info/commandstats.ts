@@ -9,7 +9,7 @@ export function commandFields(figures: ReadonlyMap<string, CommandFigures>): Fie
   return Object.fromEntries([...figures].map(([name, of]) => [`cmdstat_${name}`, textOf(of)]));
 }
 
-/** The time of commands that shards run is an estimate from a sample (wasm/meter.ts). */
+/** For commands that run on shards, the time is estimated from a sample (wasm/meter.ts). */
 function textOf({ calls, micros, rejected, failed }: CommandFigures): string {
   const usec = Math.round(micros);
   return `calls=${calls},usec=${usec},usec_per_call=${ratio(micros, calls)},rejected_calls=${rejected},failed_calls=${failed}`;

@@ -1,4 +1,4 @@
-/** INFO cpu: processor time in seconds, of all threads together. */
+/** INFO cpu: CPU time in seconds, summed over all threads. */
 import type { Fields, Section } from './section.js';
 import { secondsOf } from './units.js';
 

@@ -1,4 +1,4 @@
-/** INFO errorstats: how often each kind of error was replied, by the error's first word. */
+/** INFO errorstats: error reply counts by error code (the first word). */
 import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 

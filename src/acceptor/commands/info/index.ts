@@ -1,4 +1,4 @@
-/** INFO. */
+/** The INFO command and its list of sections. Each section has its own file in this folder. */
 
 import { Verbatim } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';

@@ -1,4 +1,4 @@
-/** INFO keyspace: the databases that have keys. Nobody keeps an average of the times to live: it is told as 0. */
+/** INFO keyspace: the non-empty databases. The average TTL is not tracked and is reported as 0. */
 
 import type { Environment } from '../../environment.js';
 import type { RequestParts } from '../../internal/parts.js';

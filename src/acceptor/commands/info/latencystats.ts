@@ -1,4 +1,4 @@
-/** INFO latencystats: within how many microseconds which part of each command's calls was done. */
+/** INFO latencystats: latency percentiles per command, in microseconds. */
 
 import type { Environment } from '../../environment.js';
 import type { CommandFigures } from '../../stats/command-stats.js';
@@ -16,7 +16,7 @@ export function latencyFields(figures: ReadonlyMap<string, CommandFigures>, perc
   return fields;
 }
 
-/** The upper end, in microseconds, of the bucket that the percentile falls into: 1, 1, 2, 4, 8... */
+/** Returns the upper bound, in microseconds, of the bucket that contains the percentile: 1, 1, 2, 4, 8... */
 function percentile(histogram: readonly number[], p: number): number {
   const total = histogram.reduce((sum, count) => sum + count, 0);
   let left = Math.max(1, Math.ceil((total * p) / 100));

@@ -1,7 +1,7 @@
 /**
- * INFO memory. `used_memory` is what data takes, in all shards; the process is larger by what Node itself needs, which
- * counts as overhead of the resident set. The allocator is the engine's: what it has handed out, the pages that this
- * lies in, and the pages that it has ever touched.
+ * INFO memory. `used_memory` is the size of the data in all shards; Node's own memory counts as RSS overhead. The
+ * `allocator_` fields describe the engine's allocator: allocated bytes, the pages that contain them, and resident
+ * pages.
  */
 
 import { totalmem } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * INFO persistence. The start of the server counts as the last save until there is one, as in Redis; nothing is forked: what
- * is said of copying on write is true of snapshots (engine/snapshot). What is told of the append-only file is true of the log.
+ * INFO persistence. As in Redis, the start time counts as the last save until the first real one. The server never
+ * forks: the copy-on-write fields describe snapshots (engine/snapshot). The `aof_` fields describe the log.
  */
 
 import type { ConsensusStatus } from '../../../message/consensus.js';
@@ -62,7 +62,7 @@ function fields({
   };
 }
 
-/** Those that Redis shows only while it loads a file. */
+/** Fields that Redis shows only while loading a file. */
 function loadingFields({ current }: Loading): Fields {
   if (current === undefined) return {};
   const { since, bytes, totalBytes, secondsLeft } = current;
@@ -76,7 +76,7 @@ function loadingFields({ current }: Loading): Fields {
   };
 }
 
-/** Those that Redis shows only with an append-only file. */
+/** Fields that Redis shows only when the append-only file is enabled. */
 function logFields(status: ConsensusStatus | undefined): Fields {
   if (status === undefined) return {};
   return {

@@ -1,7 +1,4 @@
-/**
- * INFO raft, which Redis does not have: how this node and its log are doing, and a line about each other node. Empty
- * without a log.
- */
+/** INFO raft (not in Redis): the state of this node and its log, and one line per peer. Empty without a log. */
 
 import type { Asker } from '../../cluster/cluster.js';
 import { clusterDocument, type NodeDocument } from '../../cluster/document.js';
@@ -31,7 +28,7 @@ function fields(server: ClusterParts, asker?: Asker): Fields {
     raft_snapshot_status: snapshots.error === '' ? 'ok' : snapshots.error,
     raft_loading: snapshots.isLoading ? 1 : 0,
     raft_received_bytes: snapshots.received,
-    // Whether all nodes have the same data: where it was found so, and where not.
+    // Results of comparing data between nodes: the last index at which they agreed, and any mismatches.
     raft_agreed_index: snapshots.agreedIndex,
     raft_mismatches: snapshots.mismatches,
     raft_mismatch: snapshots.mismatch,
@@ -40,7 +37,7 @@ function fields(server: ClusterParts, asker?: Asker): Fields {
     raft_log_status: log.error === '' ? 'ok' : log.error,
     raft_syncs: log.syncs,
     raft_last_sync_ms: log.lastSyncMs.toFixed(3),
-    // Of clients of this node, and not confirmed yet.
+    // Entries from this node's clients that are not confirmed yet.
     raft_pending_entries: pending.entries,
     raft_pending_bytes: pending.bytes,
     ...Object.fromEntries(nodes.filter(({ isSelf }) => !isSelf).map((node, i) => [`raft_peer${i}`, lineOf(node)])),

@@ -1,6 +1,6 @@
 /**
- * INFO replication. The node of a cluster that leads is the master, the others are its replicas; offsets are positions in
- * the log, counted in entries. A server that is alone is a master whom nobody replicates from.
+ * INFO replication. The leader is reported as the master and the other nodes as its replicas. Offsets are log indexes.
+ * A standalone server is a master without replicas.
  */
 
 import type { ClusterNode, Topology } from '../../../cluster/topology.js';
@@ -43,7 +43,7 @@ function masterFields(topology: Topology | undefined): Fields {
   };
 }
 
-/** The lag is that of Redis in seconds; entries are told in INFO raft. A node that is connected was heard of just now. */
+/** Redis's `lag` is seconds since the last contact, so 0 for a connected node. INFO raft has the lag in entries. */
 function lineOf({ host, port, offset, image }: ClusterNode): string {
   return `ip=${host},port=${port},state=${image === undefined ? 'online' : 'send_bulk'},offset=${offset},lag=0`;
 }

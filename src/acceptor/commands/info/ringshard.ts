@@ -1,6 +1,6 @@
 /**
- * INFO ringshard, which Redis does not have: how requests reach the shards, and a line about each shard. Counters are
- * since the start; CONFIG RESETSTAT leaves them alone.
+ * INFO ringshard (not in Redis): how requests reach the shards, and one line per shard. Counters run from startup;
+ * CONFIG RESETSTAT does not reset them.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -28,16 +28,16 @@ function fields({
   return {
     shards,
     dispatch: dispatcher.dispatch,
-    // Groups of requests that the acceptor ran on a borrowed shard, and those that it handed over to one.
+    // Groups of requests that the acceptor ran on a borrowed shard, and groups that it sent through a ring.
     direct_turns: dispatcher.directTurns,
     ring_turns: dispatcher.ringTurns,
-    // The same in commands.
+    // The same split, counted in commands.
     direct_commands: sum(({ direct }) => direct),
     ring_commands: sum(({ commands, direct }) => commands - direct),
     outstanding_requests: dispatcher.awaited.count,
     shard_restarts: restarts,
     shards_emptied: emptied,
-    // Milliseconds in which the acceptor's event loop had something to do.
+    // Time that the acceptor's event loop was active.
     acceptor_busy_ms: Math.round(performance.eventLoopUtilization().active),
     tls_handshakes: tls.handshakes,
     tls_sessions_resumed: tls.resumed,

@@ -1,22 +1,22 @@
-/** The sections of INFO: what one is, which ones a client asks for, and how they are written. */
+/** INFO sections: their interface, selection and rendering. */
 import type { Asker } from '../../cluster/cluster.js';
 
 /** Names and values in the order in which they are shown. */
 export type Fields = Readonly<Record<string, string | number>>;
 
 export interface Section<Parts = object> {
-  /** Names, in lower case, by which clients may ask for it. */
+  /** Lower-case names that select this section. */
   readonly names: readonly string[];
   readonly title: string;
-  /** Shown to clients that ask for no section in particular. */
+  /** Whether INFO without arguments includes it. */
   readonly isDefault: boolean;
-  /** `asker`: the client that asks, if there is one; other nodes have different ports for different clients. */
+  /** `asker` is the requesting client, if any. It determines whether nodes are listed with TLS or plain ports. */
   readonly fields: (server: Parts, asker?: Asker) => Fields;
 }
 
 type Selectable = Pick<Section, 'names' | 'isDefault'>;
 
-/** The sections that are asked for, always in the same order. A word that names none is passed over, as in Redis. */
+/** Returns the requested sections in a fixed order. Unknown names are ignored, as in Redis. */
 export function selectSections<S extends Selectable>(words: readonly string[], sections: readonly S[]): readonly S[] {
   const wanted = new Set(words.length === 0 ? ['default'] : words.map((word) => word.toLowerCase()));
   if (wanted.has('all') || wanted.has('everything')) return sections;

@@ -1,4 +1,4 @@
-/** INFO server: versions, the process, its address, its age. What a Node program has none of is left out. */
+/** INFO server: versions, process, addresses and uptime. Omits fields that do not apply to a Node program. */
 
 import { machine, release, type } from 'node:os';
 import { resolve } from 'node:path';
@@ -9,7 +9,7 @@ import type { Lifecycle } from '../../lifecycle.js';
 import type { Fields, Section } from './section.js';
 
 const DAY_SECONDS = 86400;
-/** Redis's clock of last uses has 24 bits of seconds. */
+/** Redis's LRU clock counts seconds in 24 bits. */
 const LRU_CLOCK_MASK = 2 ** 24 - 1;
 
 function fields({

@@ -1,6 +1,6 @@
 /**
- * Looks at a key and changes it according to what was seen, in one step for everybody else: the key is held meanwhile
- * (engine/command/hold.ts), and commands on it wait.
+ * Atomic read-modify-write of one key, for conditional HTTP requests. Without a log, the key is held
+ * (engine/command/hold.ts) and other commands on it wait. With a log, the change is optimistic and retried on conflict.
  */
 
 import { createHash } from 'node:crypto';
@@ -28,25 +28,28 @@ const RELEASE = commandId('_release');
 const PUT = commandId('_put');
 const DEL = commandId('del');
 const CHANGE = commandById(commandId('_compare-and-set')) as Command;
-/** What a change that stores something needs as SET does. */
+/** A change that stores a value must pass the gate as SET does. */
 const SET = commandById(commandId('set')) as Command;
-/** How often a change is decided anew before its client is told to. */
+/** Attempts before the client gets TRYAGAIN. */
 const ATTEMPTS = 32;
-/** What the client's user must be allowed to run. */
+/** The commands for which the client's user needs ACL permission. */
 const LOOKS = commandByName('get') as Command;
 const SETS = commandByName('set') as Command;
 const DELETES = commandByName('del') as Command;
 
-/** What shall become of the key. */
+/** The change to apply to the key. */
 export type Change =
   | { readonly kind: 'none' }
   | { readonly kind: 'delete' }
-  /** `expiry` in milliseconds since 1970, 0 for none. */
+  /** `expiry` is in Unix milliseconds; 0 means none. */
   | { readonly kind: 'set'; readonly value: Uint8Array; readonly expiry: number | bigint };
 
 export type Held = Omit<HeldKey, 'shard' | 'key'>;
 
-/** Runs `decide` on what the key holds, which may take a while, and does what it says. Rejects with a `ReplyError` when that fails. */
+/**
+ * Passes the key's current state to `decide`, which may be slow, and applies the change that it returns. Rejects with a
+ * `ReplyError` on failure.
+ */
 export async function compareAndSet(
   server: Parts,
   client: LocalClient,
@@ -67,7 +70,7 @@ export async function compareAndSet(
     return change;
   };
   if (pause.mode !== undefined && !(await pause.over(client.identity))) throw new Error('the client is gone');
-  // A snapshot has all of it or nothing, and so has a log that begins, or ends, meanwhile.
+  // Keeps the change atomic with respect to snapshots, and to switching the log on or off.
   return server.longChanges.make(async () => {
     const log = replication();
     if (log !== undefined) return changeThroughLog(server, log, client, database, key, decideAllowed);
@@ -101,8 +104,8 @@ async function changeHere(
 }
 
 /**
- * With a log nobody can hold a key while he makes up his mind: the change says what it was decided upon, and is made if
- * the key still holds that; else it is decided anew.
+ * With a log, a key cannot be held while `decide` runs. Instead the log entry carries a digest of the state that was
+ * read and takes effect only if the key still matches. Otherwise the key is read again and `decide` runs again.
  */
 async function changeThroughLog(
   server: Parts,
@@ -140,12 +143,11 @@ async function look({ internal }: RequestParts, database: number, key: Uint8Arra
   return readHeld(result)[0] as Held;
 }
 
-/** What a key holds, in short. */
 function digestOf({ type, expiry, value }: Held): Buffer {
   return createHash('sha256').update(`${type} ${expiry} `).update(value).digest();
 }
 
-/** `_compare-and-set key digest [expiry value]`: sets the key, or deletes it, if it holds what the digest says; 1 or 0. */
+/** `_compare-and-set key digest [expiry value]`: sets or deletes the key if it matches `digest`. Returns 1 or 0. */
 export function compareAndSetChange(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const { server, args } = context;
   const [key, digest, expiry, value] = args as [Uint8Array, Uint8Array, Uint8Array?, Uint8Array?];

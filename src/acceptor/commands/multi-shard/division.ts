@@ -1,4 +1,4 @@
-/** A request with many keys, divided into a frame for each shard that has some of them (engine/wire/divide.ts). */
+/** A request with many keys, divided into one frame per shard involved (engine/wire/divide.ts). */
 import type { Engine } from '../../../wasm/engine.js';
 import type { FramedPart } from '../../internal/internal-requests.js';
 import type { Steps } from '../../scheduling/slices.js';
@@ -6,7 +6,7 @@ import type { Steps } from '../../scheduling/slices.js';
 export class Division {
   readonly #engine: Engine;
   readonly #address: number;
-  /** Their frames belong to whoever sends them. */
+  /** The caller that sends these frames takes ownership of them. */
   readonly shares: readonly FramedPart[];
 
   private constructor(engine: Engine, address: number, shares: readonly FramedPart[]) {
@@ -15,7 +15,10 @@ export class Division {
     this.shares = shares;
   }
 
-  /** Divides the request in a frame, which must stay there until the shards have answered; undefined: there is no memory for it. */
+  /**
+   * Divides the request in `frame`, which must stay allocated until the shards have replied. Returns undefined if out
+   * of memory.
+   */
   static *of(engine: Engine, frame: number, shards: number): Steps<Division | undefined> {
     const { exports } = engine;
     const address = exports.beginDivision(frame) >>> 0;
@@ -37,7 +40,7 @@ export class Division {
     );
   }
 
-  /** For each key the shard that has it; gone when the division ends. */
+  /** The shard of each key, in request order. Invalid after `end`. */
   get turns(): Uint8Array {
     const { bytes, exports } = this.#engine;
     return bytes.subarray(exports.turnsOf(this.#address) >>> 0, exports.turnsEnd(this.#address) >>> 0);

@@ -1,7 +1,7 @@
 /**
- * Commands over keys of several shards that can't be taken apart: RENAME, RENAMENX, COPY, MSETNX, BITOP, LCS. Their
- * keys are held on every shard (engine/command/hold.ts), so that nobody sees a half-done one; then they are looked at,
- * changed, and let go.
+ * Multi-shard commands that cannot be split by key: RENAME, RENAMENX, COPY, MSETNX, BITOP and LCS. Each holds its keys
+ * on all shards involved (engine/command/hold.ts), reads them, changes them and releases them. Other clients therefore
+ * never see a partial result.
  */
 
 import { commandId } from '../../../commands/table.js';
@@ -42,13 +42,13 @@ const LCS_VALUES = commandId('lcs|values');
 const STRING = 1;
 const WRONG_TYPE = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
 
-/** What a held key holds; the value only if it was fetched. */
+/** The state of a held key. `value` is empty unless it was fetched. */
 export interface HeldKey {
   readonly shard: number;
   readonly key: Uint8Array;
-  /** 0: there is no such key. */
+  /** 0 if the key does not exist. */
   readonly type: number;
-  /** Milliseconds since 1970, 0 for none. */
+  /** Unix milliseconds; 0 means none. */
   readonly expiry: number | bigint;
   readonly value: Uint8Array;
 }
@@ -60,7 +60,7 @@ export interface KeyToHold {
 
 let nextToken = 1;
 
-/** Names one holding of keys. */
+/** Returns a unique token that identifies one hold. */
 export function newToken(): Buffer {
   return text(nextToken++);
 }
@@ -72,8 +72,8 @@ function text(n: number | bigint): Buffer {
 }
 
 /**
- * Holds keys while `body` runs; `fetch` brings their values. All keys must be asked for at once: two commands that each
- * hold one key and then ask for another could wait for each other.
+ * Holds keys while `body` runs, and fetches their values if `fetch` is set. Request all keys in one call: commands that
+ * acquire keys one by one could deadlock.
  */
 export function withHeld(
   context: CommandContext<Parts>,
@@ -83,7 +83,7 @@ export function withHeld(
   database = optionsOf(context).database,
 ): Promise<Answer> {
   const change = () => holding(context, keys, fetch, body, database);
-  // What comes from the log has nothing else of the log beside it.
+  // A change from the log already runs alone: the log waits for it.
   return context.isLogged === true ? change() : context.server.longChanges.make(change);
 }
 
@@ -128,7 +128,7 @@ export function readHeld({ payload, references }: InternalResult): Found[] {
   });
 }
 
-/** The value's bytes, copied out of the shard's memory if they have stayed there. */
+/** Returns the value's bytes, copying them from the shard's memory if the reply only refers to them. */
 function bytesOf(value: unknown): Uint8Array {
   return Buffer.isBuffer(value) ? value : takeBytes((value as { reference: PlacedReference }).reference);
 }
@@ -155,25 +155,25 @@ export function rename(context: CommandContext<Parts>): Promise<Answer> {
   });
 }
 
-/** Tells what has become of a key: the shards do not, of what is done to keys that are held. */
+/** Emits a key event. Shards emit none for operations on held keys. */
 function tell({ server, connection }: CommandContext<Parts>, event: number, key: Uint8Array, database: number): void {
   server.keyNotes.tell({ event, database, connection: connection.id, key });
 }
 
-/** Keys were asked for that are not there. */
+/** Emits a miss event for each key that does not exist. */
 function tellMisses(context: CommandContext<Parts>, keys: readonly HeldKey[]): void {
   const { database } = optionsOf(context);
   for (const { key, type } of keys) if (type === 0) tell(context, NOTE_MISS, key, database);
 }
 
-/** An empty result is no key. */
+/** An empty result deletes the destination key. */
 function tellOfBitop(context: CommandContext<Parts>, { key, type }: HeldKey, isEmpty: boolean, database: number): void {
   if (!isEmpty && type === 0) tell(context, NOTE_NEW, key, database);
   if (!isEmpty) tell(context, NOTE_SET, key, database);
   else if (type !== 0) tell(context, NOTE_DEL, key, database);
 }
 
-/** Sets `target` to the value of `source`; the error if that fails. */
+/** Sets `target` to the value and expiry of `source`. Returns an error reply, or undefined on success. */
 async function put(
   context: CommandContext<Parts>,
   target: HeldKey,
@@ -244,7 +244,7 @@ export function msetnx(context: CommandContext<Parts>): Promise<Answer> | Answer
       }
       return 1;
     }
-    // All or nothing: none of the keys was there before.
+    // Roll back. Deleting is enough, because none of the keys existed before.
     await Promise.all(held.map(({ shard, key }) => server.internal.call(shard, DEL, [key], options)));
     return error;
   });

@@ -1,9 +1,9 @@
-/** The keys among the arguments of a command, and their shards. */
+/** Finds the keys in a command's arguments and groups them by shard. */
 import type { Command } from '../../../commands/table.js';
 import type { InternalRequests } from '../../internal/internal-requests.js';
 
 export interface LocatedKey {
-  /** Its place among the arguments. */
+  /** Index into the arguments. */
   readonly place: number;
   readonly key: Uint8Array;
   readonly shard: number;
@@ -12,7 +12,7 @@ export interface LocatedKey {
 export function keysOf(internal: InternalRequests, command: Command, args: readonly Uint8Array[]): LocatedKey[] {
   const { first, last, step } = command.keyRange;
   if (first === 0) return [];
-  // Positions count the command's name, and a subcommand's too.
+  // `keyRange` positions include the command name and any subcommand name; `args` does not.
   const offset = command.container === undefined ? 1 : 2;
   const end = last < 0 ? args.length + last : last - offset;
   const found: LocatedKey[] = [];
@@ -23,15 +23,15 @@ export function keysOf(internal: InternalRequests, command: Command, args: reado
   return found;
 }
 
-/** What of a command's keys, with the arguments that belong to each, goes to which shard. */
+/** One shard's keys, each followed by its own arguments (such as the value in MSET). */
 export interface Group {
   readonly shard: number;
   readonly args: Uint8Array[];
-  /** Numbers of its keys among all keys. */
+  /** Indexes of this group's keys in the list of all keys. */
   readonly places: number[];
 }
 
-/** `keys` are those of the command, in their order. */
+/** `keys` must be the command's keys in request order. */
 export function groupByShard(command: Command, args: readonly Uint8Array[], keys: readonly LocatedKey[]): Group[] {
   const { step } = command.keyRange;
   const groups = new Map<number, Group>();

@@ -1,4 +1,4 @@
-/** Puts the replies of several shards to the parts of one MGET together. */
+/** Merges the per-shard replies of a divided MGET into one array. */
 import { copyBytes } from '../../../wasm/copy.js';
 import { Pieces } from '../../handler.js';
 import type { InternalResult } from '../../internal/internal-requests.js';
@@ -6,33 +6,33 @@ import type { Steps } from '../../scheduling/slices.js';
 import type { PlacedReference, Reference } from '../../shards/reference.js';
 
 const [LF, CR, DOLLAR, MINUS, ZERO] = [0x0a, 0x0d, 0x24, 0x2d, 0x30];
-/** Fewer bytes are copied faster one by one than by a call. */
+/** Below this many bytes, a loop is faster than calling `copyBytes`. */
 const CALL_LEAST = 64;
-/** Elements between two looks at the clock: some ten microseconds. */
+/** Elements to merge between yields: tens of microseconds. */
 const AT_ONCE = 256;
-/** Bytes of text that are handed on together. */
+/** Size of an output chunk in bytes. */
 const PIECE = 128 * 1024;
 
-/** The elements of one shard's array, strings and nulls. */
+/** A cursor over one shard's reply, an array of bulk strings and nulls. */
 class Source {
   readonly #chunks: readonly Buffer[];
   readonly #references: readonly PlacedReference[];
   #nextChunk = 0;
   #nextReference = 0;
-  /** Bytes before the current chunk: references are placed by them. */
+  /** Offset of the current chunk in the whole reply, for comparison with the offsets of references. */
   #before = 0;
   #chunk: Buffer = Buffer.alloc(0);
   #at = 0;
 
   constructor({ chunks, references }: InternalResult) {
-    // Only text is kept elsewhere, and only that of arrays that come in parts.
+    // This drops nothing: only the text of arrays that arrive in parts is stored outside Buffers.
     this.#chunks = chunks.filter(Buffer.isBuffer);
     this.#references = references;
     this.#need();
     this.#at = this.#chunk.indexOf(LF) + 1;
   }
 
-  /** An element is never cut but before and behind a value that is not in the text. */
+  /** Skips exhausted chunks. An element spans chunks only just before or after a referenced value. */
   #need(): void {
     while (this.#at === this.#chunk.length && this.#nextChunk !== this.#chunks.length) {
       this.#before += this.#chunk.length;
@@ -41,7 +41,7 @@ class Source {
     }
   }
 
-  /** Passes the next element on. */
+  /** Appends the next element to `merged`. */
   moveTo(merged: Merged): void {
     this.#need();
     const chunk = this.#chunk;
@@ -68,7 +68,7 @@ class Source {
   }
 }
 
-/** What is sent: text, and the values that are not in it. */
+/** The merged reply: chunks of protocol text, and references to long values. */
 class Merged {
   readonly pieces: (Buffer | Reference)[] = [];
   #text = Buffer.allocUnsafe(PIECE);
@@ -102,8 +102,8 @@ class Merged {
 }
 
 /**
- * The elements of several arrays, strings and nulls, as one array. `results` has them by their shards, and `turns` tells for
- * each place the shard whose next element stands there.
+ * Interleaves arrays of bulk strings and nulls. `results` is indexed by shard. `keyShards[i]` is the shard whose next
+ * element goes to position `i`.
  */
 export function* mergeArrays(results: readonly InternalResult[], turns: Uint8Array): Steps<Pieces> {
   const sources: Source[] = [];

@@ -1,6 +1,7 @@
 /**
- * What a client that tracks keys reads with a command that the acceptor takes apart: the shards know only of requests
- * of nobody then. Before the command runs is early enough, as the client is told of changes behind its reply.
+ * Records the keys that a tracking client reads with a command that the acceptor splits. Shards cannot report these
+ * reads, because internal requests have no client. Recording before the command runs is safe: invalidations are sent
+ * after its reply.
  */
 
 import { CONN_TRACKED } from '../../../engine/layout/connection.js';

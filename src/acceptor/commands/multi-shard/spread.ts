@@ -1,7 +1,6 @@
 /**
- * Commands of the engine that concern several shards and were not taken apart by the framer. All requests to shards
- * that one handler makes without waiting in between stand together in every shard's queue; that is what makes such a
- * command one step for everybody else.
+ * Runs engine commands that involve several shards and that the framer did not split. Requests that a handler sends
+ * without awaiting in between are adjacent in every shard's queue, which makes the command atomic for other clients.
  */
 
 import { Failure } from '../../../message/value.js';
@@ -21,24 +20,24 @@ import { mergeArrays } from './merge-arrays.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & PersistenceParts;
 
-/** Asks all shards the same. */
+/** Sends the command to every shard. */
 function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
   const { server, command, args } = context;
   const options = optionsOf(context);
   return Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
 }
 
-/** All shards say the same, or one an error. */
+/** Returns the reply common to all shards, or the first error. */
 async function allOk(context: CommandContext<Parts>): Promise<Answer> {
   return okOf(await askAll(context));
 }
 
-/** FLUSHALL, FLUSHDB: clients that keep copies must forget them all, those of other databases too, as in Redis. */
+/** FLUSHALL and FLUSHDB. As in Redis, tracking clients must drop their cached keys of all databases. */
 async function flush(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
   const results = await askAll(context);
   if (results.every(({ error }) => error === undefined)) server.tracking.forgetAll();
-  // A log says so by itself.
+  // With a log, the log entry already makes the flush durable.
   if (command.name === 'flushall' && server.replication() === undefined) await server.saves.emptied();
   return okOf(results);
 }
@@ -56,7 +55,7 @@ async function dbsize(context: CommandContext<Parts>): Promise<Answer> {
   return sumOf(await askAll(context));
 }
 
-/** Each shard sends its keys without the array's first line. */
+/** Each shard returns its keys without an array header. */
 async function keys(context: CommandContext<Parts>): Promise<Answer> {
   const results = await askAll(context);
   const error = errorAmong(results);
@@ -66,7 +65,7 @@ async function keys(context: CommandContext<Parts>): Promise<Answer> {
   return new Pieces([header, ...results.flatMap((result) => piecesOf(result).pieces)]);
 }
 
-/** A random key of a shard that is drawn by its share of the keys. */
+/** Picks a shard at random, weighted by key count, and asks it for a random key. */
 async function randomkey(context: CommandContext<Parts>): Promise<Answer> {
   const { server } = context;
   const { database } = optionsOf(context);
@@ -76,7 +75,7 @@ async function randomkey(context: CommandContext<Parts>): Promise<Answer> {
     at -= count;
     return at < 0;
   });
-  // All keys of a shard may have expired: then another one is asked.
+  // All keys of that shard may have expired, so fall back to the others.
   const order = server.ports.map((_, i) => (Math.max(drawn, 0) + i) % server.ports.length);
   let result: InternalResult | undefined;
   for (const shard of order) {
@@ -90,7 +89,7 @@ function isNull(payload: Buffer): boolean {
   return payload[0] === 0x5f || payload.toString('latin1', 0, 3) === '$-1';
 }
 
-/** DEL, UNLINK, EXISTS, TOUCH, MSET, MGET with more keys than the framer takes apart: each shard gets its own. */
+/** DEL, UNLINK, EXISTS, TOUCH, MSET and MGET with too many keys for the framer to split. Divides them by shard. */
 async function byShard(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
   const { engine } = server.acceptor;
@@ -110,7 +109,7 @@ async function runDivided(context: CommandContext<Parts>, { shares, turns }: Div
   const { split } = command.spec;
   const options = optionsOf(context);
   const run = () => server.internal.callTogether(shares, command.id, options);
-  // It counts as done at once, but shards come to its keys one after the other.
+  // The command takes effect at one instant, but the shards process its keys gradually.
   const results = await (split !== 'array' && isLogged !== true ? server.longChanges.make(run) : run());
   if (split === 'ok') return okOf(results);
   if (split === 'sum') return sumOf(results);
@@ -134,7 +133,7 @@ const SPREAD: Handlers<Parts> = {
   lcs,
 };
 
-/** Runs any command of the engine, on the shards that it concerns. */
+/** Runs any engine command on the shards that it involves. */
 export const spread: Handler<Parts> = async (context) => {
   const { server, command } = context;
   if (command.spec.split !== undefined) return byShard(context);

@@ -1,4 +1,4 @@
-/** COMMAND: what the command table says about the commands. */
+/** COMMAND and its subcommands: introspection of the command table. */
 
 import { commandDocs } from '../../../commands/command-docs.js';
 import { commandCount, commandInfos, commandList } from '../../../commands/command-info.js';

@@ -16,7 +16,7 @@ import { inSlices } from '../in-slices.js';
 type Parts = Environment & SchedulingParts & ClientParts & StatsParts & PersistenceParts;
 
 function* get({ server, words }: CommandContext<Parts>): Steps<Answer> {
-  // Each option once, under the name that the client has written first.
+  // List each option once, in the spelling that the client used first.
   const found = new Map<string, [string, string | Uint8Array]>();
   for (const pattern of words) {
     for (const asked of server.config.namesLike(pattern)) {
@@ -29,7 +29,7 @@ function* get({ server, words }: CommandContext<Parts>): Steps<Answer> {
   return new Map(found.values());
 }
 
-/** Bytes only where a text would not have them. */
+/** Returns the value as a string, or as raw bytes if it is not valid UTF-8. */
 function shown(text: string): string | Uint8Array {
   const bytes = bytesOfText(text);
   return isUtf8(bytes) ? text : bytes;
@@ -40,7 +40,7 @@ function set({ server, client, words }: CommandContext<Parts>): Answer | Promise
   const pairs: [string, string][] = [];
   for (let i = 0; i < words.length; i += 2) pairs.push([words[i] as string, words[i + 1] as string]);
   const change = () => server.config.set(pairs, { local: client.isLocal });
-  // With what there is to be saved, that may take a while.
+  // Switching the log on or off saves the data, which can take a while.
   if (pairs.some(([name]) => name.toLowerCase() === 'appendonly'))
     return server
       .logKeeping()
@@ -49,7 +49,7 @@ function set({ server, client, words }: CommandContext<Parts>): Answer | Promise
   return orRefusal(change);
 }
 
-/** What was counted is forgotten; the slow log, the latency monitor and the memory's peak are not, as in Redis. */
+/** Resets the counters. As in Redis, the slow log, the latency monitor and peak memory are kept. */
 function resetstat({ server }: CommandContext<Parts>): Answer {
   server.stats.reset();
   server.counters.reset();
@@ -64,7 +64,7 @@ function rewrite({ server }: CommandContext<Parts>): Answer {
   return answer;
 }
 
-/** OK, or the error that tells why not. */
+/** Runs `change` and returns OK, or its ConfigError as an error reply. */
 function orRefusal(change: () => void): Answer {
   try {
     change();
@@ -81,7 +81,7 @@ function refused(error: unknown): Failure {
 
 export const CONFIG_HANDLERS: Handlers<Parts> = {
   'config|get': inSlices(get),
-  // It may change the default user's password, and ACL SETUSER goes by the rules that there were when it began.
+  // Queued with ACL changes: it may set the default user's password, which a running ACL SETUSER would overwrite.
   'config|set': (context) => context.server.access.changes.run(() => set(context)),
   'config|resetstat': resetstat,
   'config|rewrite': rewrite,

@@ -1,11 +1,11 @@
-/** FUNCTION and MODULE: there are neither functions nor modules here, and an empty Redis would answer the same. */
+/** FUNCTION and MODULE stubs. They reply as a Redis without functions or modules would. */
 import { Failure, OK, type Value } from '../../../message/value.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { wrongArguments } from '../arguments.js';
 
 const UNKNOWN_FLUSH = new Failure('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
 
-/** No libraries in Redis's format: its version, 11, in two bytes and the CRC-64 of these. FUNCTION RESTORE takes it. */
+/** An empty dump that Redis's FUNCTION RESTORE accepts: RDB version 11 in two bytes, then their CRC-64. */
 const EMPTY_DUMP = Buffer.from('0b003444e133f2e04b53', 'hex');
 
 function flush({ words }: CommandContext): Answer {

@@ -13,7 +13,7 @@ const STRETCH = 2;
 const RADIUS = 6.5;
 const SHADES = '.:-=+*#%@';
 
-/** Rings cut into as many arcs as `shards`, each with its own shade; turned by `phase` (0 to 1). */
+/** Draws rings with one shaded arc per shard, rotated by `phase` (0 to 1). */
 export function drawRing(shards: number, phase: number): string {
   const lines = Array.from({ length: HEIGHT }, (_, row) => {
     const y = row - (HEIGHT - 1) / 2;
@@ -32,7 +32,7 @@ function pixel(x: number, y: number, shards: number, phase: number): string {
 }
 
 function lolwut({ server, words }: CommandContext<RequestParts>): Answer {
-  // Redis draws what an older version drew; there are none here.
+  // In Redis, VERSION selects an older drawing. Here it is only validated.
   if (words[0]?.toLowerCase() === 'version' && words.length > 1) integerOf(words[1]);
   const drawing = drawRing(server.ports.length, Math.random());
   return new Verbatim(`${drawing}\nringshard ${VERSION}. Redis ver. ${REDIS_VERSION}\n`);

@@ -1,6 +1,6 @@
 /**
- * ROLE, WAIT and WAITAOF. With a log, a write is on the disks of most nodes before it is acknowledged: WAIT and WAITAOF are
- * for those who want it on more of them. They count all that this node has taken until now, not only this client's.
+ * ROLE, WAIT and WAITAOF. With a log, a write is on disk on a quorum before it is acknowledged, so WAIT and WAITAOF are
+ * only needed to wait for more nodes. They cover all writes that this node has accepted, not just the caller's.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -22,7 +22,10 @@ const NOBODY: Pick<WaitResult, 'replicas' | 'isLocal'> = { replicas: 0, isLocal:
 
 type Reached = Pick<WaitResult, 'replicas' | 'isLocal'>;
 
-/** Waits until as many nodes have it; the client may be gone before, or be unblocked. */
+/**
+ * Blocks until `replicas` replicas have the writes, the timeout passes or CLIENT UNBLOCK ends the wait. Returns
+ * undefined if the client disconnects.
+ */
 async function reached(
   context: CommandContext<Parts>,
   replicas: number,
@@ -39,7 +42,7 @@ async function reached(
   return end === 'done' && asked !== undefined ? asked : NOBODY;
 }
 
-/** The consensus thread's answer ends the client's wait. */
+/** Asks the consensus thread to wait for the replicas, then unblocks the client. */
 async function ask(
   log: Replication,
   { blocked }: ClientParts,
@@ -55,7 +58,7 @@ async function ask(
 async function wait(context: CommandContext<Parts>): Promise<Answer> {
   const replicas = integerOf(context.words[0]);
   const timeout = timeoutOf(context.words[1]);
-  // Without a log there is nobody to ask.
+  // Without a log there are no replicas to count.
   if (replicas <= 0 && context.server.replication() === undefined) return 0;
   const result = await reached(context, Math.max(replicas, 0), timeout);
   if (result === undefined) return NO_REPLY;

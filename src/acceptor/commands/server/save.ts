@@ -11,7 +11,7 @@ type Parts = Environment & ClusterParts & PersistenceParts;
 
 const IN_PROGRESS = new Failure('ERR Background save already in progress');
 
-/** Answers when the file is in place. Unlike Redis, the server goes on serving others meanwhile. */
+/** Replies once the file is in place. Unlike Redis, the server keeps serving other clients meanwhile. */
 async function save({ server }: CommandContext<Parts>): Promise<Answer> {
   if (server.saves.isSaving) return IN_PROGRESS;
   try {
@@ -22,7 +22,7 @@ async function save({ server }: CommandContext<Parts>): Promise<Answer> {
   }
 }
 
-/** Nothing that is under way here keeps a save from beginning: SCHEDULE has nothing to wait for. */
+/** SCHEDULE is accepted but has no effect, because no other background work prevents a save. */
 function bgsave({ server, words }: CommandContext<Parts>): Answer {
   if (words.length > 1 || (words.length === 1 && words[0]?.toLowerCase() !== 'schedule')) return SYNTAX_ERROR;
   if (server.saves.isSaving) return IN_PROGRESS;
@@ -35,8 +35,8 @@ function lastsave({ server }: CommandContext<Parts>): Answer {
 }
 
 /**
- * What becomes of it is told by the log, and by INFO. Where no log is kept, one is written all the same, as by Redis: a server that
- * is started with `--appendonly yes` afterwards begins with this data.
+ * The outcome is reported in the server log and in INFO. As in Redis, a log is written even if `appendonly` is off, so
+ * that a later start with `--appendonly yes` loads this data.
  */
 function bgrewriteaof({ server }: CommandContext<Parts>): Answer {
   const log = server.replication();

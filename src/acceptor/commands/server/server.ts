@@ -9,10 +9,10 @@ import { SYNTAX_ERROR } from '../arguments.js';
 
 type Parts = Environment & Lifecycle;
 
-/** The finer clock goes on when the system's clock is set; from this difference on it is not used, in milliseconds. */
+/** The high-resolution clock ignores wall-clock adjustments. It is used only within this many ms of the wall clock. */
 const CLOCKS_DIFFER = 2;
 
-/** Seconds since 1970, and microseconds since then. */
+/** Replies with Unix seconds and the microseconds within that second. */
 function time({ server }: CommandContext<Parts>): Answer {
   const now = server.shown(server.now());
   const fine = performance.timeOrigin + performance.now();
@@ -23,8 +23,9 @@ function time({ server }: CommandContext<Parts>): Answer {
 const SHUTDOWN_OPTIONS = new Set(['save', 'nosave', 'now', 'force', 'abort']);
 
 /**
- * Ends the server, which saves before it does if there are save points (shutdown.ts), or as SAVE and NOSAVE say. NOW waits for no
- * client, FORCE ends also if the data can't be saved, ABORT gives up a save that is the last thing before the end.
+ * Stops the server (src/server/shutdown.ts). It saves first if save points are configured; SAVE and NOSAVE override
+ * that. NOW does not wait for clients, FORCE exits even if saving fails, and ABORT cancels a shutdown that is still
+ * saving.
  */
 async function shutdown({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const options = new Set(words.map((word) => word.toLowerCase()));

@@ -1,4 +1,4 @@
-/** The counters of memcached's commands, of all shards together, since the start or the last `stats reset`. */
+/** The memcached command counters, summed over all shards, since startup or the last `stats reset`. */
 import { STATS } from '../../../engine/layout/memory.js';
 import {
   STAT_EVICTED,
@@ -76,5 +76,4 @@ function countsOf(count: (name: keyof MemcachedCounts) => number): MemcachedCoun
   return Object.fromEntries(NAMES.map((name) => [name, count(name)])) as MemcachedCounts;
 }
 
-/** Name and value. */
 export type Figure = readonly [name: string, value: string | number];

@@ -1,10 +1,11 @@
+/** The reply to memcached's `stats` without arguments. */
 import { MEMCACHED_VERSION } from '../../../commands/memcached-texts.js';
 import type { MemcachedParts } from '../parts.js';
 import type { Figure } from './baseline.js';
 
 const MICROS_PER_SECOND = 1e6;
 
-/** What can't happen here, in figures that programs which watch memcached look for. */
+/** Counters that monitoring tools expect, for events that cannot happen here. */
 const NEVER: readonly Figure[] = [
   'conn_yields',
   'listen_disabled_num',
@@ -14,7 +15,7 @@ const NEVER: readonly Figure[] = [
   'get_flushed',
 ].map((name) => [name, 0]);
 
-/** `stats` without a kind. What is counted for memcached's commands alone is so; memory and items are everybody's. */
+/** Command counters cover only memcached requests. Memory and item counts cover all protocols. */
 export function general({ server, baseline, flusher, udp }: MemcachedParts): readonly Figure[] {
   const { config, clients, counters, now, shown, elapsed, since, ports } = server;
   const counts = baseline.counts();

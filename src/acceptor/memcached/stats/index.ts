@@ -1,11 +1,11 @@
-/** What `stats` tells, by kind, in memcached's names. */
+/** Dispatches memcached's `stats <kind>`. */
 
 import type { MemcachedParts } from '../parts.js';
 import type { Figure } from './baseline.js';
 import { general } from './general.js';
 import { connections, settings } from './server.js';
 
-/** Figures of a kind; undefined when there is none of that name. */
+/** Returns undefined for an unknown kind. */
 export function statsOf(parts: MemcachedParts, kind: string): readonly Figure[] | undefined {
   switch (kind) {
     case '':
@@ -18,7 +18,7 @@ export function statsOf(parts: MemcachedParts, kind: string): readonly Figure[] 
       return slabs(parts);
     case 'sizes':
       return [['sizes_status', 'disabled']];
-    // Items are in no queues by size; and nothing is counted by prefixes.
+    // There are no per-size item queues and no per-prefix statistics.
     case 'items':
     case 'detail':
       return [];
@@ -27,7 +27,7 @@ export function statsOf(parts: MemcachedParts, kind: string): readonly Figure[] 
   }
 }
 
-/** Memory has no slab classes that would be of use to anybody outside: only the sums. */
+/** Reports only totals, because there are no slab classes that would mean anything to a client. */
 function slabs({ server }: MemcachedParts): readonly Figure[] {
   const pages = server.ports.reduce((sum, { engine }) => sum + engine.exports.usedPages(), 0);
   return [

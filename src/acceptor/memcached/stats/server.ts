@@ -1,8 +1,9 @@
+/** The replies to memcached's `stats settings` and `stats conns`. */
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Figure } from './baseline.js';
 
-/** `stats settings`: those of memcached's settings that mean something here. */
+/** Lists the memcached settings that have an equivalent here. */
 export function settings({ access, config }: Environment & ClientParts): readonly Figure[] {
   const { current } = config;
   return [
@@ -33,7 +34,7 @@ export function settings({ access, config }: Environment & ClientParts): readonl
   ];
 }
 
-/** `stats conns`: clients of memcached's protocols. */
+/** Lists only memcached clients. */
 export function connections({ clients, elapsed }: Environment & ClientParts): readonly Figure[] {
   const time = elapsed();
   return [...clients]

@@ -1,7 +1,7 @@
 /**
- * The keys that take the most memory. Nobody keeps account of them: while somebody wants to know, the shards are walked
- * over again and again, a step of some ten microseconds at a time, so many a second. A pass over a million keys takes
- * twenty seconds and half a percent of a core.
+ * Finds the keys that use the most memory. There is no index by size: while reports are being requested, the shards are
+ * scanned repeatedly, in rate-limited steps of tens of microseconds. A pass over a million keys takes twenty seconds
+ * and half a percent of a core.
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -13,10 +13,10 @@ import type { ShardPort } from '../../shards/shard-port.js';
 import { type BigKey, Largest } from './largest.js';
 
 export interface BigKeysReport {
-  /** Keys that the pass has looked at, of those that there are. */
+  /** Keys scanned in this pass, and the total number of keys. */
   readonly looked: number;
   readonly of: number;
-  /** The keys are those of a pass that came to its end; else of the one that is under way. */
+  /** True if `keys` comes from a completed pass, false if from the pass in progress. */
   readonly isWhole: boolean;
   /** Largest first. */
   readonly keys: readonly BigKey[];
@@ -29,14 +29,14 @@ export interface BigKeysOptions {
   readonly isStopping: () => boolean;
 }
 
-/** Most keys that a report can have. */
+/** Maximum keys per report. */
 export const BIG_KEYS_MAX = 100;
-/** How long who asks once waits for the end of a pass, in milliseconds. */
+/** How long a one-off request waits for a pass to complete. */
 export const BIG_KEYS_WAIT_MS = 1000;
-/** Keys that one step looks at, and the time between two steps, in milliseconds. */
+/** Keys scanned per step, and the delay between steps. */
 const STEP_KEYS = 1024;
 const STEP_MS = 20;
-/** The walk ends when nobody has wanted to know for so long. */
+/** Scanning stops after this long without a request. */
 const WANTED_MS = 10_000;
 
 const BIGGEST = commandId('_biggest');
@@ -47,10 +47,10 @@ export class BigKeys {
   readonly #options: BigKeysOptions;
   #wantedAt = 0;
   #isWalking = false;
-  /** Of the pass that is under way. */
+  /** Results of the pass in progress. */
   #found = new Largest(BIG_KEYS_MAX);
   #looked = 0;
-  /** What the last whole pass has found. */
+  /** The result of the last completed pass. */
   #whole: BigKeysReport | undefined;
   #onEnd: (() => void)[] = [];
 
@@ -58,13 +58,13 @@ export class BigKeys {
     this.#options = options;
   }
 
-  /** What is known now; has the walk go on. */
+  /** Returns the current result, and starts or prolongs scanning. */
   report(): BigKeysReport {
     this.#want();
     return this.#whole ?? { looked: this.#looked, of: this.#keys(), isWhole: false, keys: this.#found.list() };
   }
 
-  /** The same at the end of a pass that has begun since, or of `waitMs` milliseconds. */
+  /** Like `report`, but discards the result of a scan that has stopped, and waits up to `waitMs` for a complete one. */
   async fresh(waitMs: number): Promise<BigKeysReport> {
     if (!this.#isWalking) this.#whole = undefined;
     this.#want();
@@ -97,7 +97,7 @@ export class BigKeys {
     this.#isWalking = false;
   }
 
-  /** Looks at all keys once; false if it was given up. */
+  /** Scans all keys once. Returns false if aborted. */
   async #pass(): Promise<boolean> {
     const databases = Array.from({ length: this.#options.databases() }, (_, i) => i);
     for (const database of databases.filter((one) => this.#keysOf(one) !== 0)) {
@@ -107,7 +107,7 @@ export class BigKeys {
         if (!this.#isWanted) return false;
         const next = await this.#step(database, cursor);
         if (next === undefined) return false;
-        // A step looks at as many keys as it is told, or a few more.
+        // An estimate: a step may scan a few more keys than requested.
         this.#looked = before + Math.min(expected, steps * STEP_KEYS);
         cursor = next;
         if (cursor === 0n) break;
@@ -118,7 +118,7 @@ export class BigKeys {
     return true;
   }
 
-  /** The next cursor; 0 at the end, undefined if the shard has failed. */
+  /** Returns the next cursor: 0 at the end, undefined if the shard failed. */
   async #step(database: number, cursor: bigint): Promise<bigint | undefined> {
     const words = [cursor, STEP_KEYS, this.#found.least].map((word) => Buffer.from(String(word)));
     const { payload } = await this.#options.internal.call(shardOfCursor(cursor), BIGGEST, words, { database });

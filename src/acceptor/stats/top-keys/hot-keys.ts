@@ -1,25 +1,25 @@
-/** The keys that are asked for most, of all shards. Each shard keeps a table of its own (engine/hot). */
+/** Reports the most accessed keys by merging the shards' tables (engine/hot). */
 
 import { commandId } from '../../../commands/table.js';
 import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
 
 interface HotKey {
-  /** At most 128 bytes of it; `keyBytes` is its whole length. */
+  /** Truncated to 128 bytes; `keyBytes` is the full length. */
   readonly key: Buffer;
   readonly keyBytes: number;
   readonly database: number;
-  /** Accesses, hits or not, and those of them that were commands which write. Never more than there were. */
+  /** Rates of all accesses (including misses) and of writes. Both are lower bounds. */
   readonly perSecond: number;
   readonly writesPerSecond: number;
-  /** Part of all accesses to keys. */
+  /** Fraction of all key accesses. */
   readonly share: number;
 }
 
 export interface HotKeysReport {
-  /** Accesses to keys, over the last twenty seconds or so. */
+  /** The rate of all key accesses, over roughly the last twenty seconds. */
   readonly perSecond: number;
-  /** One of so many commands is looked at, by the shard that looks least. */
+  /** The largest sampling interval of any shard, in commands. */
   readonly sampledEvery: number;
   /** Hottest first. */
   readonly keys: readonly HotKey[];
@@ -28,7 +28,7 @@ export interface HotKeysReport {
 type Row = readonly [key: Buffer, keyBytes: number, database: number, milli: number, writesMilli: number];
 type ShardReport = readonly [totalMilli: number, every: number, rows: readonly Row[]];
 
-/** Most keys that a report can have. */
+/** Maximum keys per report. */
 export const HOT_KEYS_MAX = 100;
 
 const HOT = commandId('_hot');
@@ -36,7 +36,7 @@ const MILLI = 1000;
 
 export async function hotKeys({ internal, ports }: RequestParts, count: number): Promise<HotKeysReport> {
   const results = await Promise.all(ports.map(({ shard }) => internal.call(shard, HOT, [])));
-  // A shard that was restarted meanwhile answers with an error, and has nothing to tell.
+  // Skip errors, which come from shards that restarted during the call.
   const parsed = results.map(({ payload }) => parseReply(payload)).filter((reply) => Array.isArray(reply));
   const reports = parsed as unknown as ShardReport[];
   const perSecond = reports.reduce((sum, [totalMilli]) => sum + totalMilli, 0) / MILLI;

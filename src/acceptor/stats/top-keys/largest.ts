@@ -1,10 +1,10 @@
-/** The largest of many keys, as many as there is room for. */
+/** A bounded list of the largest keys seen. */
 export interface BigKey {
-  /** At most KEY_MAX bytes of it; `keyBytes` is its whole length. */
+  /** Truncated to KEY_MAX bytes; `keyBytes` is the full length. */
   readonly key: Buffer;
   readonly keyBytes: number;
   readonly database: number;
-  /** What it takes, as MEMORY USAGE tells. */
+  /** The size that MEMORY USAGE reports. */
   readonly bytes: number;
 }
 
@@ -19,12 +19,12 @@ export class Largest {
     this.#room = room;
   }
 
-  /** Bytes that a key must exceed to have a place here. */
+  /** The size in bytes that a key must exceed to enter the list. */
   get least(): number {
     return this.#keys.length < this.#room ? 0 : (this.#keys.at(-1) as BigKey).bytes;
   }
 
-  /** A walk over keys that change may meet one twice: then what it takes now counts. */
+  /** A scan may return a key twice during concurrent writes. The latest size wins. */
   add(name: Buffer, database: number, bytes: number): void {
     const key = Buffer.from(name.subarray(0, KEY_MAX));
     const keyBytes = name.length;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ByName } from '../../../../src/acceptor/acl/by-name.js';
 
-it('keeps the order of the names whatever comes and goes', () => {
+it('keeps names sorted through insertions and deletions', () => {
   const change = fc.tuple(fc.boolean(), fc.string({ maxLength: 2 }));
   fc.assert(
     fc.property(fc.array(change), (changes) => {

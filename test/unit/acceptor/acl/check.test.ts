@@ -1,10 +1,10 @@
-/** What users may do. */
+/** ACL checks of commands, keys and channels. */
 import { describe, expect, it } from 'vitest';
 import { mayListen, refusalOf, refusalText } from '../../../../src/acceptor/acl/check.js';
 import { type Command, commandByFullName } from '../../../../src/commands/table.js';
 import { userOf } from './user-of.js';
 
-/** Why a user with these rules may not do this: `reason object`. */
+/** Returns `reason object` if a user with these rules may not make the request. */
 function refused(rules: string, request: string): string | undefined {
   const words = request.split(' ');
   const [first = '', second = ''] = words;
@@ -33,7 +33,7 @@ describe('keys', () => {
     ['+@all %R~r* %W~w*', 'incr w', 'key w'],
     ['+@all %R~r* %W~w*', 'bitfield r get u4 0', undefined],
     ['+@all %R~r* %W~w*', 'bitfield r set u4 0 1', 'key r'],
-    // What only asks whether there is a key needs any right to it.
+    // An existence check needs either read or write access.
     ['+@all %R~r* %W~w*', 'exists r w', undefined],
     ['+@all %R~r* %W~w*', 'exists x', 'key x'],
     ['+@all', 'ping', undefined],
@@ -45,9 +45,9 @@ describe('selectors', () => {
     ['(+get ~a) (+set ~b)', 'get a', undefined],
     ['(+get ~a) (+set ~b)', 'set a 1', 'key a'],
     ['(+get ~a) (+set ~b)', 'del a', 'command del'],
-    // They do not add up.
+    // Permissions of different selectors do not combine.
     ['+@all %R~a (+@all %W~b)', 'copy a b', 'key b'],
-    // The reason is the one that came furthest.
+    // The reason comes from the selector that matched the most.
     ['+mget ~a (+mget ~a ~b)', 'mget b c', 'key c'],
     ['+mget ~a (+mget ~a ~b)', 'get a', 'command get'],
     ['+publish &a', 'publish b x', 'channel b'],
@@ -60,7 +60,7 @@ describe('channels', () => {
     ['+@all &a*', 'spublish b x', 'channel b'],
     ['+@all &a*', 'subscribe a1 b', 'channel b'],
     ['+@all &a*', 'ssubscribe a1 a2', undefined],
-    // A pattern must be one of the rules.
+    // A subscription pattern must equal an allowed pattern.
     ['+@all &a*', 'psubscribe a*', undefined],
     ['+@all &a*', 'psubscribe ab', 'channel ab'],
     ['+@all &a*', 'unsubscribe b', undefined],
@@ -68,7 +68,7 @@ describe('channels', () => {
     ['+@all', 'publish a x', 'channel a'],
   ])('%s: %s', (rules, request, expected) => expect(refused(rules, request)).toBe(expected));
 
-  it('may be listened to if any selector says so', () => {
+  it('may be subscribed to if any selector allows it', () => {
     const user = userOf('&a (&b*)');
     expect(mayListen(user, 'bc', false)).toBe(true);
     expect(mayListen(user, 'bc', true)).toBe(false);
@@ -80,14 +80,14 @@ describe('commands', () => {
   it.each([
     ['+get ~*', 'set a 1', 'command set'],
     ['+@all -config|set', 'config set a b', 'command config|set'],
-    // These are for everybody.
+    // These are always allowed.
     ['-@all', 'auth a b', undefined],
     ['-@all', 'hello 3', undefined],
     ['-@all', 'quit', undefined],
     ['-@all', 'ping', 'command ping'],
   ])('%s: %s', (rules, request, expected) => expect(refused(rules, request)).toBe(expected));
 
-  it('are refused in the words of Redis 7.2', () => {
+  it('are refused with the messages of Redis 7.2', () => {
     const user = userOf('');
     expect(refusalText(user, { reason: 'command', object: 'config|get' }, false)).toBe(
       "User alice has no permissions to run the 'config|get' command",

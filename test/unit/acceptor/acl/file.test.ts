@@ -7,7 +7,7 @@ import { configOf, LiveConfig } from '../../../../src/config/index.js';
 const DEFAULTS = { allChannels: false };
 
 describe('an ACL file', () => {
-  it('is read as it is written', () => {
+  it('round-trips through parsing and formatting', () => {
     const lines = [
       'alice on nopass sanitize-payload ~a* &* +@all -get',
       'b\xff off sanitize-payload resetchannels -@all (~x resetchannels -@all +get)',
@@ -18,7 +18,7 @@ describe('an ACL file', () => {
     expect(Buffer.concat(atOnce(formatAclFile(users.inOrder()))).toString('latin1')).toEqual(text);
   });
 
-  it('tells all that is wrong with it, by its lines', () => {
+  it('reports all errors with line numbers', () => {
     const text = 'user a on +nix\n\n# no comments\nuser a on\nuser b ~* ~a +wrong\nuser c (+get\n';
     expect(atOnce(parseAclFile(text, 'f', DEFAULTS))).toBe(
       "f:1: Error in applying operation '+nix': Unknown command or category name in ACL. " +
@@ -33,7 +33,7 @@ describe('an ACL file', () => {
   });
 });
 
-describe('users of a configuration', () => {
+describe('configured users', () => {
   const usersOf = (options: Parameters<typeof configOf>[0]) => new Users(new LiveConfig(configOf(options).config));
 
   it('begin with the default user, whose password is requirepass', () => {
@@ -45,7 +45,7 @@ describe('users of a configuration', () => {
     expect(users.lines()).toEqual([]);
   });
 
-  it('are those of its lines, and are written down as such', () => {
+  it('round-trip through user directives', () => {
     const users = usersOf({ requirepass: 'p', user: 'alice on >a ~x +get\ndefault off' });
     expect([...users.all].map(({ name }) => name)).toEqual(['alice', 'default']);
     expect(users.default.enabled).toBe(false);
@@ -53,11 +53,11 @@ describe('users of a configuration', () => {
     expect(usersOf({ user: users.lines().join('\n') }).describe()).toEqual(users.describe());
   });
 
-  it('take all channels if acl-pubsub-default says so', () => {
+  it('get all channels if acl-pubsub-default is allchannels', () => {
     expect(usersOf({ user: 'a on', aclPubsubDefault: 'allchannels' }).get('a')?.describe()).toContain('&*');
   });
 
-  it('are refused with what is wrong in one line', () => {
+  it('are rejected with a one-line error if invalid', () => {
     expect(() => usersOf({ user: 'a on +nix' })).toThrow(
       "user a: Error in ACL SETUSER modifier '+nix': Unknown command or category name in ACL",
     );

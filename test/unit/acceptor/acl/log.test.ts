@@ -4,7 +4,7 @@ import { AclLog } from '../../../../src/acceptor/acl/acl-log.js';
 const EVENT = { reason: 'key', object: 'k', username: 'alice', clientInfo: 'id=1' } as const;
 
 describe('ACL LOG', () => {
-  it('counts the same thing as one entry, which comes first again', () => {
+  it('merges a repeated denial into its entry and moves that to the front', () => {
     let now = 1000;
     const log = new AclLog(
       () => 128,
@@ -35,7 +35,7 @@ describe('ACL LOG', () => {
     expect(log.newest(10).map(({ count }) => count)).toEqual([1, 1, 1, 1]);
   });
 
-  it('keeps no more than it may, and forgets', () => {
+  it('respects its length limit and can be cleared', () => {
     let most = 2;
     const log = new AclLog(
       () => most,

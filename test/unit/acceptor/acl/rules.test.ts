@@ -1,4 +1,4 @@
-/** Users from rules, and rules from users. */
+/** Parsing ACL rules into users, and describing users as rules. */
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -18,12 +18,12 @@ const allows = (user: User, name: string, first?: string) => {
 };
 
 describe('a user', () => {
-  it('begins with nothing', () => {
+  it('starts without permissions', () => {
     expect(userOf('').describe()).toBe('off sanitize-payload resetchannels -@all');
     expect(userOf('').isUnrestricted).toBe(false);
   });
 
-  it('may do everything with all of it', () => {
+  it('is unrestricted only if one selector has all commands, keys and channels', () => {
     expect(userOf('allcommands allkeys allchannels').isUnrestricted).toBe(true);
     for (const less of ['-get', '-config|set', '-@dangerous', 'resetkeys', 'resetchannels', 'nocommands'])
       expect(userOf(`+@all ~* &* ${less}`).isUnrestricted).toBe(false);
@@ -31,7 +31,7 @@ describe('a user', () => {
     expect(userOf('+@all (~* &*)').isUnrestricted).toBe(false);
   });
 
-  it('has passwords, as hashes only', () => {
+  it('stores passwords only as hashes', () => {
     const user = userOf(`on >one #${hash('two')} >one`);
     expect(user.passwords).toEqual([hash('one'), hash('two')]);
     expect(user.accepts(Buffer.from('two'))).toBe(true);
@@ -43,7 +43,7 @@ describe('a user', () => {
     expect(userOf('on >one resetpass').accepts(Buffer.from('one'))).toBe(false);
   });
 
-  it('is as new after reset', () => {
+  it('equals a new user after reset', () => {
     expect(userOf('on >a ~* &* +@all (+get ~b) skip-sanitize-payload reset').describe()).toBe(userOf('').describe());
   });
 
@@ -62,11 +62,11 @@ describe('a user', () => {
     ['+config|get|a', 'Allowing first-arg of a subcommand is not supported'],
     ['#abc', 'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters'],
     ['<nix', 'The password you are trying to remove from the user does not exist'],
-  ])('does not take %s', (rule, reason) =>
+  ])('rejects %s', (rule, reason) =>
     expect(problemOf(rule)).toBe(`Error in ACL SETUSER modifier '${rule}': ${reason}`),
   );
 
-  it('does not take a pattern behind all', () => {
+  it('rejects a pattern after the * pattern, and an unclosed selector', () => {
     expect(problemOf('~*', '~a')).toMatch(/Try 'resetkeys'/);
     expect(problemOf('&*', '&a')).toMatch(/Try 'resetchannels'/);
     expect(problemOf('(~a', '+get')).toBe("Unmatched parenthesis in acl selector starting at '(~a'.");
@@ -74,7 +74,7 @@ describe('a user', () => {
 });
 
 describe('commands', () => {
-  it('a container stands for its subcommands', () => {
+  it('a container includes its subcommands', () => {
     const user = userOf('+config -config|set');
     expect(allows(user, 'config|get')).toBe(true);
     expect(allows(user, 'config|set')).toBe(false);
@@ -82,7 +82,7 @@ describe('commands', () => {
     expect(commandsOf(userOf('+config|get +config'))).toBe('-@all +config');
   });
 
-  it('a first argument allows what is forbidden otherwise', () => {
+  it('a first-argument rule allows an otherwise forbidden command', () => {
     const user = userOf('+select|0 +debug|object');
     expect(allows(user, 'select', '0')).toBe(true);
     expect(allows(user, 'select', '1')).toBe(false);
@@ -91,7 +91,7 @@ describe('commands', () => {
     expect(allows(userOf('+select|0 -select'), 'select', '0')).toBe(false);
   });
 
-  it.each(CATEGORIES)('@%s is what ACL CAT says', (category) => {
+  it.each(CATEGORIES)('@%s matches ACL CAT', (category) => {
     const user = userOf(`+@${category}`);
     const subcommands = PUBLIC_COMMANDS.flatMap((command) => [command, ...command.subcommands.values()]);
     for (const each of subcommands) {
@@ -101,19 +101,19 @@ describe('commands', () => {
     }
   });
 
-  it('that exist only elsewhere are kept, and mean nothing', () => {
+  it('rules for unsupported commands are kept but have no effect', () => {
     const rules = '+@all -@admin -sort -xinfo|stream -json.set -@search -@array';
     expect(commandsOf(userOf(rules))).toBe(rules);
     expect(commandsOf(userOf('+hget +xinfo|stream +select|0'))).toBe('-@all +hget +xinfo|stream +select|0');
     expect(userOf('on ~* &* +@all -sort').isUnrestricted).toBe(true);
   });
 
-  it("of Valkey's databases: all of them is what users have here, fewer is refused", () => {
+  it("Valkey's alldbs is accepted, and its database restrictions are rejected", () => {
     expect(userOf('on nopass ~* &* alldbs +@all (~x alldbs +get)').describe()).not.toContain('dbs');
     for (const rule of ['resetdbs', 'db=0,2', '(~x db=5 +get)']) expect(problemOf(rule)).toMatch('have all databases');
   });
 
-  it('those of memcached follow the one that they need', () => {
+  it('memcached commands follow the permission of their Redis equivalent', () => {
     const memcached = COMMANDS.filter(({ needs }) => needs !== undefined);
     expect(memcached.length).toBeGreaterThan(10);
     for (const { id, needs } of memcached) {
@@ -122,7 +122,7 @@ describe('commands', () => {
     }
   });
 
-  it('have a bit each in the block for the engine', () => expect(RIGHTS_BITS * 8).toBe(COMMAND_MAX));
+  it("each have a bit in the engine's block", () => expect(RIGHTS_BITS * 8).toBe(COMMAND_MAX));
 });
 
 const name = fc.stringMatching(/^[a-z*?:[\]\xe9\xff-]{1,6}$/);
@@ -141,10 +141,10 @@ const rule = fc.oneof(
   fc.constantFrom('on', 'off', 'nopass', 'resetpass', 'clearselectors', 'skip-sanitize-payload', 'reset'),
 );
 
-it('what a user is described by makes the same user', () => {
+it("a user's description reproduces the user", () => {
   fc.assert(
     fc.property(fc.array(rule, { maxLength: 20 }), (rules) => {
-      // A pattern behind all patterns is an error; the rest of the rules still is a user.
+      // Leave out the * patterns, because any pattern after them is an error.
       const given = rules.filter((each) => !/^[~&]\*+$/.test(each));
       const user = userOf('');
       for (const each of given) user.apply(each, { allChannels: false });
@@ -160,7 +160,7 @@ it('what a user is described by makes the same user', () => {
   );
 });
 
-/** Selectors are one rule each. */
+/** Splits at spaces, but keeps each selector as one rule. */
 function splitRules(text: string): readonly string[] {
   return text.match(/\([^)]*\)|\S+/g) ?? [];
 }

@@ -4,7 +4,7 @@ import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
 
 const DEFAULTS = { allChannels: false };
 
-/** A user with these rules, which must be right. */
+/** Creates a user with these rules. Throws if they are invalid. */
 export function userOf(rules: string, name = 'alice'): User {
   const user = new User(name, DEFAULTS);
   const problem = atOnce(applyRules(user, rules === '' ? [] : rules.split(' '), DEFAULTS));
@@ -12,7 +12,7 @@ export function userOf(rules: string, name = 'alice'): User {
   return user;
 }
 
-/** What is wrong with rules for a new user. */
+/** Returns the error from applying the rules to a new user, if any. */
 export function problemOf(...rules: readonly string[]): string | undefined {
   return atOnce(applyRules(new User('alice', DEFAULTS), rules, DEFAULTS));
 }

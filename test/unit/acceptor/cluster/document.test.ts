@@ -3,7 +3,7 @@ import { clusterDocument, whyUnknown } from '../../../../src/acceptor/cluster/do
 import type { ClusterParts } from '../../../../src/acceptor/cluster/parts.js';
 import type { Replication } from '../../../../src/acceptor/replicated/replication.js';
 
-it('tells a log that is still being opened from none', () => {
+it('distinguishes a log that is still opening from no log', () => {
   const cluster = { topology: () => undefined } as ClusterParts['cluster'];
   for (const [log, reason] of [
     [undefined, 'ERR this server keeps no log'],

@@ -24,13 +24,13 @@ class Node {
 }
 
 describe('redirection to the leader', () => {
-  it('auto: concerns clients that have asked for the cluster, and no others', async () => {
+  it('auto: redirects only cluster-aware clients', async () => {
     const node = new Node();
     const plain = node.stack.connect();
-    const clever = node.stack.connect();
+    const aware = node.stack.connect();
     expect(await node.ask(plain, ['SET', 'foo', '1'])).toEqual(['+OK\r\n']);
     const replies = await node.ask(
-      clever,
+      aware,
       ['GET', 'foo'],
       ['CLUSTER', 'SLOTS'],
       ['GET', 'foo'],
@@ -43,7 +43,7 @@ describe('redirection to the leader', () => {
     expect(await node.ask(plain, ['GET', 'foo'])).toEqual(['$1\r\n1\r\n']);
   });
 
-  it('always: concerns everybody; never: nobody', async () => {
+  it('always: redirects all clients; never: redirects none', async () => {
     const always = new Node({ clusterRedirect: 'always' });
     const client = always.stack.connect();
     expect(await always.ask(client, ['GET', 'foo'], ['DBSIZE'], ['OBJECT', 'ENCODING', 'foo'])).toEqual([
@@ -56,7 +56,7 @@ describe('redirection to the leader', () => {
     expect((await never.ask(other, ['CLUSTER', 'SLOTS'], ['GET', 'foo'])).at(-1)).toBe('$-1\r\n');
   });
 
-  it('lets READONLY read here, and sends its writes away', async () => {
+  it('serves the reads of a READONLY client and redirects its writes', async () => {
     const node = new Node();
     const client = node.stack.connect();
     const replies = await node.ask(
@@ -70,7 +70,7 @@ describe('redirection to the leader', () => {
     expect(replies).toEqual(['+OK\r\n', '$-1\r\n', MOVED, '+OK\r\n', MOVED]);
   });
 
-  it('ends when this node leads, or nobody is known to, and begins again', async () => {
+  it('stops while this node leads or no leader is known, then resumes', async () => {
     const node = new Node({ clusterRedirect: 'always' });
     const client = node.stack.connect();
     expect(await node.ask(client, ['GET', 'foo'])).toEqual([MOVED]);
@@ -86,7 +86,7 @@ describe('redirection to the leader', () => {
 });
 
 describe('a cluster without a leader', () => {
-  it('has a master all the same: this node, which sends its clients on when it knows whom to', async () => {
+  it('reports this node as master, and redirects once a leader is known', async () => {
     const node = new Node();
     node.status = statusOf('b', '');
     node.stack.redirects.review();
@@ -103,7 +103,7 @@ describe('a cluster without a leader', () => {
 });
 
 describe('a node that was removed', () => {
-  it('sends everybody to one that votes: it hears of no leader', async () => {
+  it('redirects all clients to a voter, because it knows no leader', async () => {
     const node = new Node();
     const client = node.stack.connect();
     const { peers, ...status } = statusOf('b', '');
@@ -115,8 +115,8 @@ describe('a node that was removed', () => {
   });
 });
 
-describe('a node that follows', () => {
-  it('tells its role, and whom it follows', async () => {
+describe('a follower', () => {
+  it('reports its role and its leader', async () => {
     const node = new Node();
     const client = node.stack.connect();
     expect(await node.ask(client, ['ROLE'])).toEqual([
@@ -126,7 +126,7 @@ describe('a node that follows', () => {
     expect(shards?.match(/replica\r\n/g)).toHaveLength(2);
   });
 
-  it('says in the words of Redis whom it does not reach', async () => {
+  it("reports unreachable nodes in Redis's format", async () => {
     const node = new Node();
     const { peers, ...status } = statusOf('b', 'a');
     node.status = { ...status, peers: peers.map((peer) => ({ ...peer, isConnected: peer.id !== 'c' })) };
@@ -136,8 +136,8 @@ describe('a node that follows', () => {
   });
 });
 
-describe('commands that are not taken', () => {
-  it('while a node has not recovered: those on data', async () => {
+describe('the gate', () => {
+  it('refuses data commands while the node is loading', async () => {
     const node = new Node();
     const client = node.stack.connect();
     node.stack.gate.set({ isLoading: true });
@@ -155,7 +155,7 @@ describe('commands that are not taken', () => {
     expect(await node.ask(client, ['SET', 'a', 'b'])).toEqual(['+OK\r\n']);
   });
 
-  it('while memory is full: those that need more', async () => {
+  it('refuses commands that allocate while memory is full', async () => {
     const node = new Node();
     const client = node.stack.connect();
     node.stack.gate.set({ isFull: true });

@@ -4,16 +4,16 @@ import { errorFields } from '../../../../src/acceptor/commands/info/errorstats.j
 import { latencyFields } from '../../../../src/acceptor/commands/info/latencystats.js';
 import type { CommandFigures } from '../../../../src/acceptor/stats/command-stats.js';
 
-/** Figures with the first buckets of the histogram: up to 1, 1, 2, 4, 8... microseconds. */
-function figures(of: Partial<CommandFigures>): CommandFigures {
+/** Fills in defaults. `histogram` lists the first buckets: up to 1, 1, 2, 4, 8... microseconds. */
+function metrics(of: Partial<CommandFigures>): CommandFigures {
   return { calls: 0, micros: 0, failed: 0, rejected: 0, histogram: [], ...of };
 }
 
 describe('INFO commandstats', () => {
   it('has a line for each command, in the format of Redis', () => {
     const of = new Map([
-      ['get', figures({ calls: 3, micros: 10.4, failed: 1 })],
-      ['config|set', figures({ rejected: 2 })],
+      ['get', metrics({ calls: 3, micros: 10.4, failed: 1 })],
+      ['config|set', metrics({ rejected: 2 })],
     ]);
     expect(commandFields(of)).toEqual({
       cmdstat_get: 'calls=3,usec=10,usec_per_call=3.47,rejected_calls=0,failed_calls=1',
@@ -39,16 +39,16 @@ describe('INFO errorstats', () => {
 
 describe('INFO latencystats', () => {
   function percentiles(histogram: number[], ...wanted: number[]): string | number | undefined {
-    return latencyFields(new Map([['get', figures({ histogram })]]), wanted).latency_percentiles_usec_get;
+    return latencyFields(new Map([['get', metrics({ histogram })]]), wanted).latency_percentiles_usec_get;
   }
 
-  it('tells the upper end of the bucket in which a percentile lies', () => {
+  it('reports the upper bound of the bucket that contains a percentile', () => {
     expect(percentiles([50, 0, 0, 49, 0, 1], 50, 99, 99.9)).toBe('p50=1.000,p99=4.000,p99.9=16.000');
     expect(percentiles([50, 0, 0, 49, 0, 1], 51, 0, 100)).toBe('p51=4.000,p0=1.000,p100=16.000');
     expect(percentiles([0, 0, 0, 1], 50, 99.9)).toBe('p50=4.000,p99.9=4.000');
   });
 
-  it('leaves out what was never timed', () => {
+  it('omits commands that were never timed', () => {
     expect(percentiles([0, 0, 0], 50)).toBeUndefined();
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { SECTIONS } from '../../../../src/acceptor/commands/info/index.js';
 import { renderSections, selectSections } from '../../../../src/acceptor/commands/info/section.js';
 
-/** What Redis 7.2 shows to clients that name no section. */
+/** The default sections of Redis 7.2. */
 const DEFAULT = [
   'Server',
   'Clients',
@@ -22,27 +22,27 @@ function titles(...words: string[]): string[] {
 }
 
 describe('selectSections', () => {
-  it('shows the default sections when none is named, or by that name', () => {
+  it('selects the default sections for no argument or "default"', () => {
     expect(titles()).toEqual(DEFAULT);
     expect(titles('default')).toEqual(DEFAULT);
   });
 
-  it('shows all of them', () => {
+  it('selects every section for "all" or "everything"', () => {
     expect(titles('all')).toHaveLength(SECTIONS.length);
     expect(titles('everything')).toHaveLength(SECTIONS.length);
     expect(titles('all', 'nope')).toHaveLength(SECTIONS.length);
   });
 
-  it('shows several in their own order, each once, in upper or lower case', () => {
+  it('uses a fixed order, drops duplicates and ignores case', () => {
     expect(titles('keyspace', 'CPU', 'cpu', 'Server')).toEqual(['Server', 'CPU', 'Keyspace']);
     expect(titles('commandstats', 'default')).toEqual([...DEFAULT.slice(0, 8), 'Commandstats', ...DEFAULT.slice(8)]);
   });
 
-  it('knows the second name of modules', () => {
+  it('accepts module_list as an alias of modules', () => {
     expect(titles('module_list', 'modules')).toEqual(['Modules']);
   });
 
-  it('passes over what is no section', () => {
+  it('ignores unknown names', () => {
     expect(titles('nope')).toEqual([]);
     expect(titles('')).toEqual([]);
     expect(titles('nope', 'cluster')).toEqual(['Cluster']);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { percentage, ratio, secondsOf } from '../../../../src/acceptor/commands/info/units.js';
 import { humanBytes } from '../../../../src/base/human-bytes.js';
 
-describe('numbers of INFO', () => {
+describe('INFO number formats', () => {
   it.each([
     [0, '0B'],
     [1023, '1023B'],
@@ -16,7 +16,7 @@ describe('numbers of INFO', () => {
     expect(humanBytes(bytes)).toBe(text);
   });
 
-  it('writes shares and quotients with two digits', () => {
+  it('writes percentages and ratios with two decimals', () => {
     expect(percentage(1, 3)).toBe('33.33%');
     expect(percentage(0, 0)).toBe('0.00%');
     expect(ratio(1, 3)).toBe('0.33');

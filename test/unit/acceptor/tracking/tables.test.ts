@@ -5,7 +5,7 @@ import { TrackingTable } from '../../../../src/acceptor/tracking/table.js';
 import { Random } from '../../../support/random.js';
 
 describe('the table of keys that clients have read', () => {
-  it('knows the same as a map of sets', () => {
+  it('behaves like a map of sets', () => {
     const random = new Random(11);
     const table = new TrackingTable();
     const model = new Map<string, Set<number>>();
@@ -30,7 +30,7 @@ describe('the table of keys that clients have read', () => {
 describe('prefixes', () => {
   const client = (noLoop: boolean) => ({ tracking: { noLoop } }) as unknown as Client;
 
-  it('tell each client once of the keys that begin so, but not of its own with NOLOOP', () => {
+  it("report each matching key once per prefix, except a NOLOOP client's own writes", () => {
     const prefixes = new Prefixes();
     const [plain, own] = [client(false), client(true)];
     prefixes.add('a', plain);
@@ -42,9 +42,9 @@ describe('prefixes', () => {
       true,
     ]);
     prefixes.note('a1', own);
-    const told: [Client, readonly string[]][] = [];
-    prefixes.tellAll((who, keys) => told.push([who, keys]));
-    expect(told).toEqual([
+    const notified: [Client, readonly string[]][] = [];
+    prefixes.tellAll((who, keys) => notified.push([who, keys]));
+    expect(notified).toEqual([
       [plain, ['a1', 'a2']],
       [own, ['a2']],
       [plain, ['a1', 'b1', 'a2']],
