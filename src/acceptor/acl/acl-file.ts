@@ -7,7 +7,7 @@ import { hasSpaces } from './selector.js';
 import { type RuleDefaults, User } from './user.js';
 
 /** Lines are joined into chunks of about this many bytes. */
-const PIECE = 16 * 1024;
+const CHUNK_BYTES = 16 * 1024;
 
 /** Returns the file's users, or all of its errors as one line. */
 export function* parseAclFile(text: string, path: string, defaults: RuleDefaults): Steps<ByName<User> | string> {
@@ -62,17 +62,17 @@ function* applyLine(
 
 /** Returns the file's contents in chunks. */
 export function* formatAclFile(users: Iterable<User>): Steps<readonly Buffer[]> {
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let text = '';
   for (const user of users) {
     text += `${lineOf(user)}\n`;
-    if (text.length >= PIECE) {
-      pieces.push(Buffer.from(text, 'latin1'));
+    if (text.length >= CHUNK_BYTES) {
+      chunks.push(Buffer.from(text, 'latin1'));
       text = '';
     }
     yield;
   }
-  return [...pieces, Buffer.from(text, 'latin1')];
+  return [...chunks, Buffer.from(text, 'latin1')];
 }
 
 export function lineOf(user: User): string {

@@ -2,7 +2,7 @@
 import type { Refusal } from './check.js';
 
 /** How many recent entries are searched for a duplicate. */
-const LOOKED_AT = 10;
+const SEARCH_DEPTH = 10;
 /** Maximum gap between denials that share an entry, as in Redis. */
 const SAME_WITHIN_MS = 60_000;
 
@@ -22,19 +22,19 @@ export interface AclLogEntry extends AclEvent {
 }
 
 export class AclLog {
-  readonly #most: () => number;
+  readonly #maxLength: () => number;
   readonly #now: () => number;
   #entries: AclLogEntry[] = [];
   #nextId = 0;
 
-  constructor(most: () => number, now: () => number) {
-    this.#most = most;
+  constructor(maxLength: () => number, now: () => number) {
+    this.#maxLength = maxLength;
     this.#now = now;
   }
 
   add(event: AclEvent): void {
     const now = this.#now();
-    const at = this.#entries.slice(0, LOOKED_AT).findIndex((entry) => isSame(entry, event, now));
+    const at = this.#entries.slice(0, SEARCH_DEPTH).findIndex((entry) => isSame(entry, event, now));
     const [known] = at < 0 ? [] : this.#entries.splice(at, 1);
     if (known === undefined) {
       this.#entries.unshift({ ...event, id: this.#nextId++, count: 1, created: now, updated: now });
@@ -46,7 +46,7 @@ export class AclLog {
 
   /** Drops the oldest entries beyond the limit. Call after lowering the limit. */
   trim(): void {
-    this.#entries.length = Math.min(this.#entries.length, this.#most());
+    this.#entries.length = Math.min(this.#entries.length, this.#maxLength());
   }
 
   newest(count: number): readonly AclLogEntry[] {

@@ -23,7 +23,7 @@ export class ByName<T extends { readonly name: string }> {
 
   set(one: T): void {
     const { name } = one;
-    if (!this.#all.has(name)) this.#names.splice(this.#placeOf(name), 0, name);
+    if (!this.#all.has(name)) this.#names.splice(this.#indexOf(name), 0, name);
     this.#all.set(name, one);
   }
 
@@ -31,12 +31,12 @@ export class ByName<T extends { readonly name: string }> {
     const one = this.#all.get(name);
     if (one === undefined) return undefined;
     this.#all.delete(name);
-    this.#names.splice(this.#placeOf(name), 1);
+    this.#names.splice(this.#indexOf(name), 1);
     return one;
   }
 
   /** Binary search for the name's index or insertion point. */
-  #placeOf(name: string): number {
+  #indexOf(name: string): number {
     let from = 0;
     let to = this.#names.length;
     // Fast path for names that are added in sorted order.

@@ -23,14 +23,14 @@ function neededBy(): Map<number, number[]> {
 }
 
 /** Cache for `idsOf`, indexed by command id. An ACL file can have very many rules. */
-const standsFor: (readonly number[] | undefined)[] = [];
+const idsCache: (readonly number[] | undefined)[] = [];
 
 function idsOf(command: Command): readonly number[] {
-  standsFor[command.id] ??= [command, ...command.subcommands.values()].flatMap(({ id }) => [
+  idsCache[command.id] ??= [command, ...command.subcommands.values()].flatMap(({ id }) => [
     id,
     ...(NEEDED_BY.get(id) ?? []),
   ]);
-  return standsFor[command.id] as readonly number[];
+  return idsCache[command.id] as readonly number[];
 }
 
 export class CommandSet {

@@ -33,7 +33,7 @@ export function encodeRights(user: User): Buffer {
 
 function encodeSelector({ commands, keys }: Selector): Buffer {
   let size = SELECTOR_HEADER;
-  for (const pattern of keys.keys()) size += roomFor(pattern);
+  for (const pattern of keys.keys()) size += encodedSize(pattern);
   const bytes = Buffer.alloc(size);
   bytes.writeUInt32LE(size, 0);
   bytes.writeUInt32LE(keys.size, SELECTOR_PATTERNS);
@@ -43,12 +43,12 @@ function encodeSelector({ commands, keys }: Selector): Buffer {
     bytes.writeUInt32LE(access, at);
     bytes.writeUInt32LE(pattern.length, at + PATTERN_LENGTH);
     bytes.write(pattern, at + PATTERN_HEADER, 'latin1');
-    at += roomFor(pattern);
+    at += encodedSize(pattern);
   }
   return bytes;
 }
 
-function roomFor(pattern: string): number {
+function encodedSize(pattern: string): number {
   return PATTERN_HEADER + ((pattern.length + 3) & ~3);
 }
 

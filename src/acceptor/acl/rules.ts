@@ -21,7 +21,7 @@ export function mergeSelectors(words: readonly string[]): readonly string[] | st
 }
 
 /** Rules to apply between yields. */
-const AT_ONCE = 32;
+const RULES_PER_STEP = 32;
 
 /** Applies rules in order. Stops at the first invalid rule and returns its error message. */
 export function* applyRules(user: User, words: readonly string[], defaults: RuleDefaults): Steps<Problem> {
@@ -30,7 +30,7 @@ export function* applyRules(user: User, words: readonly string[], defaults: Rule
   for (const [i, rule] of rules.entries()) {
     const problem = yield* applyRule(user, rule, defaults);
     if (problem !== undefined) return `Error in ACL SETUSER modifier '${rule}': ${problem}`;
-    if (i % AT_ONCE === 0) yield;
+    if (i % RULES_PER_STEP === 0) yield;
   }
   return undefined;
 }
@@ -43,7 +43,7 @@ export function* applyRule(user: User, rule: string, defaults: RuleDefaults): St
   for (const [i, word] of rule.slice(1, -1).split(' ').entries()) {
     const problem = word === '' ? undefined : selector.apply(word);
     if (problem !== undefined) return problem;
-    if (i % AT_ONCE === 0) yield;
+    if (i % RULES_PER_STEP === 0) yield;
   }
   user.addSelector(selector);
   return undefined;

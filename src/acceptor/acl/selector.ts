@@ -57,14 +57,14 @@ export class Selector {
   /** Clones share their patterns copy-on-write, because there may be very many. */
   #sharesPatterns = false;
   /** Commands disabled by `rename-command`. They are never allowed and add no rule to the description. */
-  readonly #off: readonly Command[];
+  readonly #disabled: readonly Command[];
 
   constructor(off: readonly Command[] = []) {
-    this.#off = off;
+    this.#disabled = off;
   }
 
   clone(): Selector {
-    const copy = new Selector(this.#off);
+    const copy = new Selector(this.#disabled);
     copy.allKeys = this.allKeys;
     copy.allChannels = this.allChannels;
     copy.#fromAll = this.#fromAll;
@@ -99,7 +99,7 @@ export class Selector {
 
   allowsCommand({ id }: Command, firstArgument: string | undefined): boolean {
     if (this.commands.has(id)) return true;
-    if (firstArgument === undefined || this.#off.some((command) => command.id === id)) return false;
+    if (firstArgument === undefined || this.#disabled.some((command) => command.id === id)) return false;
     return this.#firstArguments.get(id)?.has(firstArgument.toLowerCase()) ?? false;
   }
 
@@ -169,7 +169,7 @@ export class Selector {
 
   #setAllCommands(on: boolean): undefined {
     this.commands.setAll(on);
-    this.#keepOff();
+    this.#removeDisabled();
     this.#fromAll = on;
     this.#rules.clear();
     this.#firstArguments.clear();
@@ -202,7 +202,7 @@ export class Selector {
   #setCategory(name: string, on: boolean): Problem {
     if (!CATEGORIES.includes(name as Category) && !isAbsentCategory(name)) return UNKNOWN;
     for (const command of commandsIn(name)) this.#set(command, on);
-    this.#note(`@${name}`, on);
+    this.#recordRule(`@${name}`, on);
     return undefined;
   }
 
@@ -211,18 +211,18 @@ export class Selector {
     // Keep rules for Redis commands that are unsupported here. They have no effect.
     if (command === undefined && absentTopic(name) === undefined) return UNKNOWN;
     if (command !== undefined) this.#set(command, on);
-    this.#note(name.toLowerCase(), on);
+    this.#recordRule(name.toLowerCase(), on);
     return undefined;
   }
 
   #set(command: Command, on: boolean): void {
     this.commands.set(command, on);
     this.#firstArguments.delete(command.id);
-    this.#keepOff();
+    this.#removeDisabled();
   }
 
-  #keepOff(): void {
-    for (const command of this.#off) this.commands.set(command, false);
+  #removeDisabled(): void {
+    for (const command of this.#disabled) this.commands.set(command, false);
   }
 
   /** Allows `command|part`, where `part` is a subcommand or, for a command without subcommands, a first argument. */
@@ -237,12 +237,12 @@ export class Selector {
     const known = this.#firstArguments.get(command.id);
     if (known === undefined) this.#firstArguments.set(command.id, new Set([part]));
     else known.add(part);
-    this.#note(`${command.name}|${part}`, true);
+    this.#recordRule(`${command.name}|${part}`, true);
     return undefined;
   }
 
   /** Records a rule and drops those that it overrides: rules for `subject` and for `subject|...`. */
-  #note(subject: string, on: boolean): void {
+  #recordRule(subject: string, on: boolean): void {
     this.#rules.delete(subject);
     if (!subject.includes('|')) {
       for (const other of this.#rules.keys()) if (other.startsWith(`${subject}|`)) this.#rules.delete(other);

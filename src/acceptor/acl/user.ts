@@ -38,12 +38,12 @@ export class User {
   /** Returns a copy, optionally under another name. */
   copy(name = this.name): User {
     const copy = new User(name, { allChannels: false });
-    copy.take(this);
+    copy.copyFrom(this);
     return copy;
   }
 
   /** Copies everything except the name from `other`. */
-  take(other: User): void {
+  copyFrom(other: User): void {
     this.enabled = other.enabled;
     this.noPassword = other.noPassword;
     this.#sanitizes = other.#sanitizes;
@@ -102,7 +102,7 @@ export class User {
         this.selectors.length = 1;
         return undefined;
       case 'reset':
-        this.take(new User(this.name, defaults));
+        this.copyFrom(new User(this.name, defaults));
         return undefined;
     }
     return this.selectors[0].apply(rule);

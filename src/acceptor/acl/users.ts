@@ -25,12 +25,12 @@ export class Users {
   #users = new ByName<User>();
   readonly default: User;
   /** Commands disabled by `rename-command`. */
-  readonly #off: readonly Command[];
+  readonly #disabled: readonly Command[];
 
   /** Throws a one-line `Error` if the configured rules are invalid. */
   constructor(config: LiveConfig) {
     this.#config = config;
-    this.#off = config.current.renameCommand.flatMap(([name = '']) => commandToTurnOff(name));
+    this.#disabled = config.current.renameCommand.flatMap(([name = '']) => commandToTurnOff(name));
     this.default = this.#openUser();
     this.#users.set(this.default);
     this.setDefaultPassword(config.current.requirepass);
@@ -53,12 +53,12 @@ export class Users {
   }
 
   get #defaults(): RuleDefaults {
-    return { allChannels: this.#config.current.aclPubsubDefault === 'allchannels', off: this.#off };
+    return { allChannels: this.#config.current.aclPubsubDefault === 'allchannels', off: this.#disabled };
   }
 
   /** If `rename-command` prevents this command from running, returns the name of the disabled command. */
-  commandOff({ name, needs = name }: Command): string | undefined {
-    return this.#off.find((off) => needs === off.name || needs.startsWith(`${off.name}|`))?.name;
+  disabledName({ name, needs = name }: Command): string | undefined {
+    return this.#disabled.find((off) => needs === off.name || needs.startsWith(`${off.name}|`))?.name;
   }
 
   /** Creates the default user in its initial state: all permissions, no password. */
@@ -88,7 +88,7 @@ export class Users {
       this.#users.set(draft);
       return draft;
     }
-    known.take(draft);
+    known.copyFrom(draft);
     return known;
   }
 
@@ -115,7 +115,7 @@ export class Users {
   replaceAll(users: ByName<User>): ByName<User> {
     const gone = this.#users;
     gone.delete(DEFAULT_USER);
-    this.default.take(users.get(DEFAULT_USER) ?? this.#openUser());
+    this.default.copyFrom(users.get(DEFAULT_USER) ?? this.#openUser());
     users.set(this.default);
     this.#users = users;
     return gone;

@@ -26,10 +26,10 @@ export interface AccessOptions {
 }
 
 /** The authentication method, as shown in ACL LOG. */
-export type LoginWay = 'AUTH' | 'HELLO' | 'memcached' | 'HTTP';
+export type LoginMethod = 'AUTH' | 'HELLO' | 'memcached' | 'HTTP';
 
 /** A read-only set of users. */
-export interface SomeUsers extends Iterable<User> {
+export interface UserSet extends Iterable<User> {
   readonly size: number;
   readonly has: (user: User) => boolean;
 }
@@ -77,10 +77,10 @@ export class Access {
     if (known !== undefined) return known;
     const { exports, bytes } = this.#acceptor.engine;
     const rights = encodeRights(user);
-    const room = exports.takeRoom(rights.length) >>> 0;
-    if (room !== 0) bytes.set(rights, room);
-    this.#rights.set(user, room);
-    return room;
+    const address = exports.takeRoom(rights.length) >>> 0;
+    if (address !== 0) bytes.set(rights, address);
+    this.#rights.set(user, address);
+    return address;
   }
 
   /** Call after a user's rules change. Rebuilds its permission block and updates its connections. */
@@ -100,7 +100,7 @@ export class Access {
   }
 
   /** Frees the permission blocks of deleted users. The caller then closes their connections. */
-  *forget(users: SomeUsers): Steps<void> {
+  *forget(users: UserSet): Steps<void> {
     for (const connection of this.#connections()) {
       const { closed, user } = connection;
       if (!closed && user !== undefined && users.has(user)) this.#acceptor.records.setRights(connection, 0);
@@ -121,7 +121,7 @@ export class Access {
   }
 
   /** Returns the user if the credentials are valid. Otherwise adds an ACL LOG entry, described by `client`. */
-  userOf(name: string, password: Uint8Array, way: LoginWay, client: () => string): User | undefined {
+  userOf(name: string, password: Uint8Array, way: LoginMethod, client: () => string): User | undefined {
     const user = this.users.get(name);
     if (user?.accepts(password)) return user;
     this.log.add({ reason: 'auth', object: way, username: name, clientInfo: client() });
@@ -129,7 +129,7 @@ export class Access {
   }
 
   /** Authenticates a connection. Returns false and leaves it unchanged if the credentials are invalid. */
-  logIn(connection: Connection, name: string, password: Uint8Array, way: LoginWay): boolean {
+  logIn(connection: Connection, name: string, password: Uint8Array, way: LoginMethod): boolean {
     const user = this.userOf(name, password, way, () => this.#describe(connection));
     if (user === undefined) return false;
     this.attach(connection, user);
@@ -151,7 +151,7 @@ export class Access {
     if (user.isUnrestricted) return undefined;
     const refusal = refusalOf(user, command, args);
     if (refusal === undefined) return undefined;
-    const off = this.users.commandOff(command);
+    const off = this.users.disabledName(command);
     if (off !== undefined) return new Failure(`ERR unknown command '${off}': it is off (rename-command)`);
     this.#note(user, refusal, client());
     return new Failure(`NOPERM ${textOf(refusalText(user, refusal, false))}`);

@@ -30,7 +30,7 @@ export class Client {
   /** Set while CLIENT TRACKING is on. */
   tracking: TrackingState | undefined;
   /** The client has shown that it is cluster-aware, so it can be redirected. */
-  knowsCluster = false;
+  isClusterAware = false;
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };
   /** The connection closes once the current reply is sent. */
   isEnding = false;

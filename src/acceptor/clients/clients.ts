@@ -17,7 +17,7 @@ const PROTECTED =
 
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
 /** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
-const STRANGERS_MOST = 1024;
+const UNAUTHENTICATED_OUTPUT_MAX = 1024;
 const FAILED_EVERY_MS = 10_000;
 
 export class Clients {
@@ -142,15 +142,15 @@ export class Clients {
     for (const client of this.#clients.values()) {
       if (this.#isTooIdle(client, now)) {
         this.idleClosed++;
-        this.#turnOut(client, 'it was idle');
-      } else if (this.#leavesReplies(client, now)) {
-        this.#cutOff(client);
+        this.#disconnect(client, 'it was idle');
+      } else if (this.#exceedsOutputLimit(client, now)) {
+        this.#closeForOutputLimit(client);
       }
       yield;
     }
   }
 
-  #turnOut(client: Client, reason: string): void {
+  #disconnect(client: Client, reason: string): void {
     this.#log.verbose('closing a client', { id: client.id, address: client.address, reason });
     this.close(client);
   }
@@ -160,12 +160,12 @@ export class Clients {
     const { hardBytes } = this.#config.current.clientOutputBufferLimit.pubsub;
     if (hardBytes === 0 || connection.output.buffered <= hardBytes) return;
     const client = this.#clients.get(connection);
-    if (client?.isSubscribed) this.#cutOff(client);
+    if (client?.isSubscribed) this.#closeForOutputLimit(client);
   }
 
-  #cutOff(client: Client): void {
+  #closeForOutputLimit(client: Client): void {
     this.outputLimitClosed++;
-    this.#turnOut(client, 'it does not read its replies');
+    this.#disconnect(client, 'it does not read its replies');
   }
 
   #isTooIdle({ connection, isSubscribed, idle }: Client, now: number): boolean {
@@ -174,13 +174,13 @@ export class Clients {
     return now - idleSince(idle, connection, now) > timeout * 1000;
   }
 
-  #leavesReplies({ connection, isSubscribed }: Client, now: number): boolean {
+  #exceedsOutputLimit({ connection, isSubscribed }: Client, now: number): boolean {
     const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
     const { output } = connection;
     const { pending, buffered } = output;
     // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
-    if (buffered > STRANGERS_MOST && !this.isLetIn(connection)) return true;
+    if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isLetIn(connection)) return true;
     return leavesTooMuch(output, { pending, buffered, taken }, isSubscribed ? pubsub : normal, now);
   }
 }

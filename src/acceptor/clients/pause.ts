@@ -71,7 +71,7 @@ export class Pause {
   }
 
   /** Waits for the pause to end. Returns false if the client disconnects first. */
-  async over(client: Client): Promise<boolean> {
+  async waitForEnd(client: Client): Promise<boolean> {
     while (this.mode !== undefined) {
       if ((await this.#options.blocked.wait(client, 'pause')) === 'closed') return false;
     }

@@ -55,15 +55,15 @@ export class Redirects {
     const { connection } = client;
     // The flag stays clear unless there is a master to redirect to.
     const isElsewhere = this.#isElsewhere[connection.socket.encrypted ? 'secure' : 'plain'];
-    const isRedirected = isElsewhere && this.#concerns(client);
+    const isRedirected = isElsewhere && this.#shouldRedirect(client);
     this.#options.records.setFlag(connection, CONN_REDIRECTED, isRedirected);
     this.#options.records.setReadsHere(connection, connection.readsStale);
   }
 
-  #concerns({ connection, knowsCluster }: Client): boolean {
+  #shouldRedirect({ connection, isClusterAware }: Client): boolean {
     if (connection.isMemcached || connection.socket.inProcess) return false;
     const { clusterRedirect } = this.#options.config.current;
-    return clusterRedirect === 'always' || (clusterRedirect === 'auto' && (knowsCluster || this.#isRemoved));
+    return clusterRedirect === 'always' || (clusterRedirect === 'auto' && (isClusterAware || this.#isRemoved));
   }
 
   /** Returns the MOVED error for a request, or undefined if this node serves it. */

@@ -5,13 +5,13 @@ export const SYNTAX_ERROR = new Failure('ERR syntax error');
 const NOT_AN_INTEGER = new Failure('ERR value is not an integer or out of range');
 
 const INTEGER = /^(0|-?[1-9]\d{0,18})$/;
-const MOST = 2n ** 63n - 1n;
+const INT64_MAX = 2n ** 63n - 1n;
 
 /** Parses a signed 64-bit integer without a plus sign or leading zeros. Returns undefined for anything else. */
 export function readInteger(word: string | undefined): number | undefined {
   if (word === undefined || !INTEGER.test(word)) return undefined;
   const value = BigInt(word);
-  return value <= MOST && value >= -MOST - 1n ? Number(value) : undefined;
+  return value <= INT64_MAX && value >= -INT64_MAX - 1n ? Number(value) : undefined;
 }
 
 /** Like `readInteger`, but throws `failure` if the word is not an integer or is below `least`. */

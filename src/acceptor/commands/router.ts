@@ -119,7 +119,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
       note: (command, connection, micros, words) =>
         this.#noteTime(command, clients.of(connection), micros, false, () => ({ words: words() })),
       noteMany: (command, count, micros) => this.#server.stats.note(command, micros, false, count),
-      mayBeSlow: (micros) => isOver(config.current, micros),
+      mayBeSlow: (micros) => reachesSlowThreshold(config.current, micros),
     });
   }
 
@@ -146,7 +146,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     if (reason === LOCAL_NO_AUTH) return new Failure('NOAUTH Authentication required.');
     const resolved = this.#resolve(command, request);
     if (resolved instanceof Failure) return resolved;
-    const isComplete = resolved.command === command || takes(resolved.command, request.args.length + 1);
+    const isComplete = resolved.command === command || matchesArity(resolved.command, request.args.length + 1);
     const refused = isComplete
       ? this.#refusal(connection, resolved, reason === LOCAL_SPREAD)
       : wrongArity(resolved.command);
@@ -161,11 +161,11 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     const isOfEngine = resolved.command.place !== 'acceptor';
     const isSpread = reason === LOCAL_SPREAD || reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED || isOfEngine;
     if (isSpread) rememberKeys(context);
-    const handler = isSpread ? this.#overShards : this.#handlers[resolved.command.name];
+    const handler = isSpread ? this.#runMultiShard : this.#handlers[resolved.command.name];
     if (handler === undefined) return new Failure(`ERR ${requestText(command.name, command)} is not supported`);
     const { pause } = this.#server;
     if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
-    return pause.over(context.client).then((over) => {
+    return pause.waitForEnd(context.client).then((over) => {
       if (!over) return NO_REPLY;
       const refusal = this.#server.gate.refusal(resolved.command);
       if (refusal === undefined) return this.#measure(handler, context);
@@ -203,7 +203,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
   }
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
-  readonly #overShards: Handler<Parts> = async (context) => {
+  readonly #runMultiShard: Handler<Parts> = async (context) => {
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
     if (context.command.flags.has('write')) return replication.change(context);
@@ -295,7 +295,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
 }
 
 /** Whether a request of this many words, including the name, matches the command's arity. */
-function takes({ arity }: Command, words: number): boolean {
+function matchesArity({ arity }: Command, words: number): boolean {
   return arity >= 0 ? words === arity : words >= -arity;
 }
 
@@ -315,7 +315,7 @@ function refusedToSubscriber({ name }: Command): Failure {
 }
 
 /** Whether the duration reaches the threshold of the slow log or the latency monitor. */
-function isOver({ slowlogLogSlowerThan, latencyMonitorThreshold }: Config, micros: number): boolean {
+function reachesSlowThreshold({ slowlogLogSlowerThan, latencyMonitorThreshold }: Config, micros: number): boolean {
   const isSlow = slowlogLogSlowerThan >= 0 && micros >= slowlogLogSlowerThan;
   return isSlow || (latencyMonitorThreshold !== 0 && micros >= latencyMonitorThreshold * 1000);
 }

@@ -33,10 +33,10 @@ export class KeyNotes {
   };
 
   readonly take = (notes: readonly KeyNote[]): void => {
-    for (const note of notes) this.tell(note);
+    for (const note of notes) this.emit(note);
   };
 
-  tell(note: KeyNote): void {
+  emit(note: KeyNote): void {
     const bit = note.event >> NOTE_CLASS_SHIFT;
     for (const reader of this.#readers) if ((reader.classes & bit) !== 0) reader.note(note);
   }

@@ -113,9 +113,9 @@ function stat(parts: MemcachedParts, connection: Connection, request: BinaryRequ
     return reply(request, STATUS_OK);
   }
   // Ignore arguments, as in `detail on`: there are no per-prefix statistics.
-  const figures = statsOf(parts, request.key.split(' ')[0] as string);
-  if (figures === undefined) return reply(request, STATUS_NOT_FOUND, Buffer.from('Not found'));
-  const replies = figures.map(([name, value]) => reply(request, STATUS_OK, Buffer.from(String(value)), name));
+  const values = statsOf(parts, request.key.split(' ')[0] as string);
+  if (values === undefined) return reply(request, STATUS_NOT_FOUND, Buffer.from('Not found'));
+  const replies = values.map(([name, value]) => reply(request, STATUS_OK, Buffer.from(String(value)), name));
   return Buffer.concat([...replies, reply(request, STATUS_OK)]);
 }
 

@@ -14,10 +14,10 @@ import type { UdpCounts } from '../stats/counters.js';
 import type { LocalCommands, LocalReply, LocalRequest } from '../turn/acceptor-requests.js';
 import { binaryCommand, refuseBinary } from './binary.js';
 import { Flusher } from './flush.js';
+import { refusedReply } from './gate-errors.js';
 import { logIn, readLogin } from './login.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
 import { refusalText } from './permission.js';
-import { refusedReply } from './refused.js';
 import { Baseline } from './stats/baseline.js';
 import { refuseText, textCommand } from './text.js';
 
@@ -26,7 +26,7 @@ const NOT_ALLOWED = 'No permissions';
 const LINE = commandId('mc|local');
 
 /** Converts the result of a request that went through the log into a memcached reply. */
-function inText(answer: Answer): LocalReply {
+function toReply(answer: Answer): LocalReply {
   if (answer instanceof Pieces) return answer.pieces;
   return answer instanceof Failure ? [Buffer.from(`SERVER_ERROR ${answer.text}\r\n`)] : [];
 }
@@ -74,7 +74,7 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
     const late = gate.refusal(command);
     if (late !== undefined) return refusedReply(late, protocol, command, args);
     const log = replication();
-    if (log !== undefined) return inText(await log.run(command, args, { database: 0, protocol }));
+    if (log !== undefined) return toReply(await log.run(command, args, { database: 0, protocol }));
     const shard = internal.shardOf(args[0] as Uint8Array);
     return piecesOf(await internal.call(shard, id, args, { protocol })).pieces;
   }

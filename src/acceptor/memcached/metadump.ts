@@ -25,11 +25,11 @@ export async function metadump({ server }: MemcachedParts, connection: Connectio
     const lineEnd = payload.indexOf(LINE_END);
     cursor = BigInt(payload.toString('latin1', 0, lineEnd));
     connection.reply([payload.subarray(lineEnd + LINE_END.length)]);
-    await allTaken(connection);
+    await drained(connection);
   } while (cursor !== 0n && !connection.closed);
   return 'END';
 }
 
-async function allTaken({ output }: Connection): Promise<void> {
+async function drained({ output }: Connection): Promise<void> {
   if (!output.isDrained) await new Promise<void>((resolve) => output.whenDrained(resolve));
 }

@@ -35,5 +35,5 @@ export interface MemcachedParts {
  */
 export async function pauseIsOver({ server }: MemcachedParts, connection: Connection): Promise<boolean> {
   const client = server.clients.find(connection);
-  return client === undefined ? server.pause.mode === undefined : server.pause.over(client);
+  return client === undefined ? server.pause.mode === undefined : server.pause.waitForEnd(client);
 }

@@ -81,9 +81,9 @@ function stats(parts: MemcachedParts, connection: Connection, words: readonly st
     return 'CLIENT_ERROR usage: stats detail on|off|dump';
   }
   if (kind === 'cachedump') return 'CLIENT_ERROR stats cachedump not allowed';
-  const figures = statsOf(parts, kind);
-  if (figures === undefined) return ERROR;
-  return `${figures.map(([name, value]) => `STAT ${name} ${value}\r\n`).join('')}END\r\n`;
+  const values = statsOf(parts, kind);
+  if (values === undefined) return ERROR;
+  return `${values.map(([name, value]) => `STAT ${name} ${value}\r\n`).join('')}END\r\n`;
 }
 
 async function flushAll(

@@ -16,7 +16,7 @@ import {
 import type { Engine } from '../../wasm/engine.js';
 import type { ShardPort } from '../shards/shard-port.js';
 
-export interface CommandFigures {
+export interface CommandMetrics {
   calls: number;
   /** Total microseconds. Estimated from a sample for engine commands. */
   micros: number;
@@ -26,9 +26,9 @@ export interface CommandFigures {
   readonly histogram: number[];
 }
 
-type Figures = Map<string, CommandFigures>;
+type MetricsByName = Map<string, CommandMetrics>;
 
-function none(): CommandFigures {
+function none(): CommandMetrics {
   return { calls: 0, micros: 0, failed: 0, rejected: 0, histogram: new Array<number>(STAT_SAMPLE_BUCKETS).fill(0) };
 }
 
@@ -36,12 +36,12 @@ export class CommandStats {
   readonly #ports: readonly ShardPort[];
   readonly #acceptor: Engine;
   readonly #internalCalls: (command: number) => number;
-  readonly #own = new Map<string, CommandFigures>();
+  readonly #own = new Map<string, CommandMetrics>();
   readonly #errors = new Map<string, number>();
-  #figuresBefore: Figures = new Map();
+  #metricsBefore: MetricsByName = new Map();
   #errorsBefore = new Map<string, number>();
   /** The totals at the moment when `latency-tracking` was turned off. */
-  #untrackedSince: Figures | undefined;
+  #untrackedSince: MetricsByName | undefined;
   /** Commands that the acceptor has answered since the start. */
   ownCalls = 0;
 
@@ -54,7 +54,7 @@ export class CommandStats {
 
   /** Counts `times` calls that the acceptor answered, each of which took `micros`. */
   note(command: Command, micros: number, failed: boolean, times = 1): void {
-    const figures = this.#ofOwn(command);
+    const figures = this.#ownMetrics(command);
     this.ownCalls += times;
     figures.calls += times;
     figures.micros += micros * times;
@@ -65,7 +65,7 @@ export class CommandStats {
 
   /** Counts a command that was refused before it began. */
   noteRejected(command: Command): void {
-    this.#ofOwn(command).rejected++;
+    this.#ownMetrics(command).rejected++;
   }
 
   /** Like `noteRejected`, and also counts the error reply. */
@@ -79,7 +79,7 @@ export class CommandStats {
    * (engine/wire/split.ts). `calls` adjusts this command's count, and `commands` the total of all commands.
    */
   correct(command: Command, calls: number, commands = calls): void {
-    this.#ofOwn(command).calls += calls;
+    this.#ownMetrics(command).calls += calls;
     this.ownCalls += commands;
   }
 
@@ -88,7 +88,7 @@ export class CommandStats {
     count(this.#errors, errorCode(text), 1);
   }
 
-  #ofOwn({ name }: Command): CommandFigures {
+  #ownMetrics({ name }: Command): CommandMetrics {
     let figures = this.#own.get(name);
     if (figures === undefined) {
       figures = none();
@@ -98,9 +98,9 @@ export class CommandStats {
   }
 
   /** Statistics since the last reset for each command that was used, by full name (`config|get`). */
-  figures(): ReadonlyMap<string, CommandFigures> {
+  figures(): ReadonlyMap<string, CommandMetrics> {
     const figures = this.#sum();
-    for (const [name, before] of this.#figuresBefore) subtract(figures.get(name), before);
+    for (const [name, before] of this.#metricsBefore) subtract(figures.get(name), before);
     for (const [name, { histogram }] of this.#untracked()) addHistogram(figures.get(name), histogram, -1);
     for (const [name, { calls, rejected }] of figures) if (calls === 0 && rejected === 0) figures.delete(name);
     return figures;
@@ -115,7 +115,7 @@ export class CommandStats {
   }
 
   reset(): void {
-    this.#figuresBefore = this.#sum();
+    this.#metricsBefore = this.#sum();
     this.#errorsBefore = this.#sumErrors();
     if (this.#untrackedSince !== undefined) this.#untrackedSince = this.#sum();
   }
@@ -128,23 +128,23 @@ export class CommandStats {
       return;
     }
     for (const [name, { histogram }] of this.#untracked()) {
-      const before = this.#figuresBefore.get(name) ?? none();
-      this.#figuresBefore.set(name, before);
+      const before = this.#metricsBefore.get(name) ?? none();
+      this.#metricsBefore.set(name, before);
       addHistogram(before, histogram, 1);
     }
     this.#untrackedSince = undefined;
   }
 
   /** The increase since histogram recording was turned off. */
-  #untracked(): Figures {
+  #untracked(): MetricsByName {
     if (this.#untrackedSince === undefined) return new Map();
     const figures = this.#sum();
     for (const [name, before] of this.#untrackedSince) subtract(figures.get(name), before);
     return figures;
   }
 
-  #sum(): Figures {
-    const sum: Figures = new Map();
+  #sum(): MetricsByName {
+    const sum: MetricsByName = new Map();
     for (const [name, own] of this.#own) sum.set(name, { ...own, histogram: [...own.histogram] });
     for (const command of COMMANDS) {
       if (command.place === 'acceptor' || command.internal) continue;
@@ -156,7 +156,7 @@ export class CommandStats {
       }
       this.#correctSplit(sum.get(command.name), command);
       const figures = sum.get(command.name);
-      this.#takeInternal(figures, before, command);
+      this.#subtractInternal(figures, before, command);
       // Each part of a request may have failed.
       if (figures !== undefined) figures.failed = Math.min(figures.failed, figures.calls);
     }
@@ -164,14 +164,14 @@ export class CommandStats {
   }
 
   /** Counts a split request once, although the shards counted each of its parts. */
-  #correctSplit(figures: CommandFigures | undefined, { id }: Command): void {
+  #correctSplit(figures: CommandMetrics | undefined, { id }: Command): void {
     const { buffer } = this.#acceptor.memory;
     const [correction = 0n] = new BigInt64Array(buffer, STATS + STAT_CALLS + id * STAT_CALLS_ENTRY, 1);
     if (figures !== undefined) figures.calls += Number(correction);
   }
 
   /** Subtracts the server's internal requests. */
-  #takeInternal(figures: CommandFigures | undefined, before: CommandFigures, { id }: Command): void {
+  #subtractInternal(figures: CommandMetrics | undefined, before: CommandMetrics, { id }: Command): void {
     const internal = this.#internalCalls(id);
     if (figures === undefined || internal === 0) return;
     const calls = figures.calls - before.calls;
@@ -193,7 +193,7 @@ export class CommandStats {
   }
 }
 
-function addEngine(sum: Figures, name: string, id: number, { memory: { buffer } }: Engine): void {
+function addEngine(sum: MetricsByName, name: string, id: number, { memory: { buffer } }: Engine): void {
   const counts = new BigUint64Array(buffer, STATS + STAT_CALLS + id * STAT_CALLS_ENTRY, 3);
   const rejected = Number(counts[2]);
   const calls = Number(counts[0]) - rejected;
@@ -210,7 +210,7 @@ function addEngine(sum: Figures, name: string, id: number, { memory: { buffer } 
   for (const [i, n] of buckets.entries()) figures.histogram[i] = (figures.histogram[i] as number) + n;
 }
 
-function subtract(figures: CommandFigures | undefined, before: CommandFigures): void {
+function subtract(figures: CommandMetrics | undefined, before: CommandMetrics): void {
   if (figures === undefined) return;
   figures.calls -= before.calls;
   // Both are estimates from samples that may have changed since.
@@ -220,7 +220,7 @@ function subtract(figures: CommandFigures | undefined, before: CommandFigures): 
   addHistogram(figures, before.histogram, -1);
 }
 
-function addHistogram(figures: CommandFigures | undefined, histogram: readonly number[], times: number): void {
+function addHistogram(figures: CommandMetrics | undefined, histogram: readonly number[], times: number): void {
   if (figures === undefined) return;
   for (const [i, n] of histogram.entries()) figures.histogram[i] = (figures.histogram[i] as number) + n * times;
 }

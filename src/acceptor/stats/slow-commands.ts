@@ -20,7 +20,7 @@ export interface SlowCommandsOptions {
 
 /** Shards read the threshold as a 32-bit integer. */
 const MICROS_MAX = 2 ** 31 - 1;
-const NOBODY = { address: '', name: '' };
+const NO_CLIENT = { address: '', name: '' };
 
 /** Creates the handler for the shards' slow-command notes. */
 export function slowCommands(options: SlowCommandsOptions): (note: SlowNote) => void {
@@ -35,7 +35,7 @@ export function slowCommands(options: SlowCommandsOptions): (note: SlowNote) => 
     const threshold = config.current.slowlogLogSlowerThan;
     if (threshold < 0 || micros < threshold) return;
     const { words, missing } = wordsOfNote(note);
-    const { address, name } = client(note.connection) ?? NOBODY;
+    const { address, name } = client(note.connection) ?? NO_CLIENT;
     slowLog.add({ at: Math.floor(at / 1000), micros, address, name }, words, missing);
   };
 }

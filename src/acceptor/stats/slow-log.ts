@@ -19,12 +19,12 @@ export interface SlowEntry {
 }
 
 export class SlowLog {
-  readonly #most: () => number;
+  readonly #maxLength: () => number;
   readonly #entries: SlowEntry[] = [];
   #nextId = 0;
 
-  constructor(most: () => number) {
-    this.#most = most;
+  constructor(maxLength: () => number) {
+    this.#maxLength = maxLength;
   }
 
   get length(): number {
@@ -37,7 +37,7 @@ export class SlowLog {
   }
 
   trim(): void {
-    this.#entries.length = Math.min(this.#entries.length, this.#most());
+    this.#entries.length = Math.min(this.#entries.length, this.#maxLength());
   }
 
   newest(count: number): readonly SlowEntry[] {

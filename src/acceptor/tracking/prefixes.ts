@@ -39,14 +39,14 @@ export class Prefixes {
   }
 
   /** Calls `notify` with the changed keys for each client of each prefix, then clears them. */
-  tellAll(tell: (client: Client, keys: readonly Name[]) => void): void {
+  flush(notify: (client: Client, keys: readonly Name[]) => void): void {
     for (const { clients, keys } of this.#prefixes.values()) {
       if (keys.size === 0) continue;
       const all = [...keys.keys()];
       for (const client of clients) {
-        const isOwnTold = client.tracking?.noLoop !== true;
-        const told = isOwnTold ? all : all.filter((key) => keys.get(key) !== client);
-        if (told.length !== 0) tell(client, told);
+        const includesOwn = client.tracking?.noLoop !== true;
+        const changed = includesOwn ? all : all.filter((key) => keys.get(key) !== client);
+        if (changed.length !== 0) notify(client, changed);
       }
       keys.clear();
     }

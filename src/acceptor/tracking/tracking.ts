@@ -63,7 +63,7 @@ export class Tracking implements NoteReader {
   }
 
   /** Counts of tracked keys, (key, client) pairs and prefixes. */
-  get figures(): { readonly keys: number; readonly items: number; readonly prefixes: number } {
+  get counts(): { readonly keys: number; readonly items: number; readonly prefixes: number } {
     return { keys: this.#table.size, items: this.#table.items, prefixes: this.#prefixes.size };
   }
 
@@ -77,7 +77,7 @@ export class Tracking implements NoteReader {
       this.#prefixes.add(prefix, client);
     }
     this.#clients.set(client.id, client);
-    client.connection.onAnswered = () => this.#tellWaiting(client);
+    client.connection.onAnswered = () => this.#sendQueued(client);
     this.#options.onClasses();
   }
 
@@ -122,7 +122,7 @@ export class Tracking implements NoteReader {
     for (const id of this.#table.take(key)) {
       const client = this.#clients.get(id);
       if (client?.tracking === undefined || client.tracking.broadcast) continue;
-      if (client !== by || !client.tracking.noLoop) this.#tell(client, [key]);
+      if (client !== by || !client.tracking.noLoop) this.#notify(client, [key]);
     }
   }
 
@@ -132,39 +132,39 @@ export class Tracking implements NoteReader {
     this.#scheduled = true;
     queueMicrotask(() => {
       this.#scheduled = false;
-      this.#prefixes.tellAll((client, keys) => this.#tell(client, keys));
+      this.#prefixes.flush((client, keys) => this.#notify(client, keys));
     });
   }
 
   /** Invalidates all keys for every client. */
   forgetAll(): void {
     this.#table.clear();
-    for (const client of this.#clients.values()) this.#tell(client, null);
+    for (const client of this.#clients.values()) this.#notify(client, null);
   }
 
-  #tell(client: Client, keys: Keys): void {
+  #notify(client: Client, keys: Keys): void {
     const state = client.tracking as TrackingState;
     const behind = client.connection.answering;
-    if (state.redirect !== 0) this.#tellOther(client, state, keys);
+    if (state.redirect !== 0) this.#sendToRedirect(client, state, keys);
     else if (behind !== undefined) state.waiting.push({ keys, behind });
-    else this.#tellSelf(client, keys);
+    else this.#sendToSelf(client, keys);
   }
 
-  #tellWaiting(client: Client): void {
+  #sendQueued(client: Client): void {
     const waiting = client.tracking?.waiting ?? [];
     for (let first = waiting[0]; first !== undefined; first = waiting[0]) {
       if (!client.connection.hasAnswered(first.behind)) return;
       waiting.shift();
-      this.#tellSelf(client, first.keys);
+      this.#sendToSelf(client, first.keys);
     }
   }
 
   /** RESP2 has no push messages, so a RESP2 client gets nothing. */
-  #tellSelf(client: Client, keys: Keys): void {
+  #sendToSelf(client: Client, keys: Keys): void {
     if (this.#options.isResp3(client)) this.#post(client, invalidationText(keys, true));
   }
 
-  #tellOther(client: Client, state: TrackingState, keys: Keys): void {
+  #sendToRedirect(client: Client, state: TrackingState, keys: Keys): void {
     const target = this.#options.clientById(state.redirect);
     if (target === undefined || target.connection.endsAfterReply) {
       state.isBroken = true;

@@ -11,8 +11,8 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import { changing } from './changing.js';
-import { cutOff } from './cut-off.js';
+import { disconnectRevoked } from './disconnect.js';
+import { serialized } from './serialized.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
@@ -34,7 +34,7 @@ function* load(context: CommandContext<Parts>): Steps<Answer> {
   const gone = access.users.replaceAll(users);
   yield* access.changed(access.users.default);
   yield* access.forget(gone);
-  yield* cutOff(context, gone, access.users.default);
+  yield* disconnectRevoked(context, gone, access.users.default);
   return OK;
 }
 
@@ -53,4 +53,4 @@ function* save({ server: { access, config, log } }: CommandContext<Parts>): Step
   }
 }
 
-export const ACL_FILE_HANDLERS: Handlers<Parts> = { 'acl|load': changing(load), 'acl|save': changing(save) };
+export const ACL_FILE_HANDLERS: Handlers<Parts> = { 'acl|load': serialized(load), 'acl|save': serialized(save) };

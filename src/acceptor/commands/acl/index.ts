@@ -5,14 +5,14 @@ import type { Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import { ACL_FILE_HANDLERS } from './file.js';
+import { ACL_INSPECT_HANDLERS } from './inspect.js';
 import { ACL_LOG_HANDLERS } from './log.js';
-import { ACL_LOOK_HANDLERS } from './look.js';
 import { ACL_USER_HANDLERS } from './user.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
 export const ACL_HANDLERS: Handlers<Parts> = {
-  ...ACL_LOOK_HANDLERS,
+  ...ACL_INSPECT_HANDLERS,
   ...ACL_USER_HANDLERS,
   ...ACL_LOG_HANDLERS,
   ...ACL_FILE_HANDLERS,

@@ -11,11 +11,11 @@ import type { Steps } from '../../scheduling/slices.js';
 import { integerOf, wrongArguments } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf } from '../long-reply.js';
-import { bytesOf } from './look.js';
+import { bytesOf } from './inspect.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
-const SHOWN = 10;
+const DEFAULT_COUNT = 10;
 const SECOND = 1000;
 
 function* log(context: CommandContext<Parts>): Steps<Answer> {
@@ -26,7 +26,7 @@ function* log(context: CommandContext<Parts>): Steps<Answer> {
     access.log.clear();
     return OK;
   }
-  const count = words.length === 0 ? SHOWN : Math.max(0, integerOf(words[0]));
+  const count = words.length === 0 ? DEFAULT_COUNT : Math.max(0, integerOf(words[0]));
   return yield* arrayOf(context, access.log.newest(count), (entry) => describe(entry, now(), shown));
 }
 

@@ -9,20 +9,20 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import { changing } from './changing.js';
-import { cutOff } from './cut-off.js';
+import { disconnectRevoked } from './disconnect.js';
+import { serialized } from './serialized.js';
 
 type Parts = RequestParts & SchedulingParts & ClientParts;
 
 /** Arguments to convert between yields. */
-const AT_ONCE = 256;
+const ARGS_PER_STEP = 256;
 
 /** Converts arguments to latin1 strings, yielding because there may be very many. */
 function* textsOf(args: readonly Uint8Array[]): Steps<readonly string[]> {
   const texts: string[] = [];
   for (const arg of args) {
     texts.push(latin1(arg));
-    if (texts.length % AT_ONCE === 0) yield;
+    if (texts.length % ARGS_PER_STEP === 0) yield;
   }
   return texts;
 }
@@ -35,7 +35,7 @@ function* setuser(context: CommandContext<Parts>): Steps<Answer> {
   if (typeof draft === 'string') return new Failure(`ERR ${textOf(draft)}`);
   const user = access.users.put(draft);
   yield* access.changed(user);
-  yield* cutOff(context, new Set(), user);
+  yield* disconnectRevoked(context, new Set(), user);
   return OK;
 }
 
@@ -50,11 +50,11 @@ function* deluser(context: CommandContext<Parts>): Steps<Answer> {
     yield;
   }
   yield* access.forget(gone);
-  yield* cutOff(context, gone);
+  yield* disconnectRevoked(context, gone);
   return gone.size;
 }
 
 export const ACL_USER_HANDLERS: Handlers<Parts> = {
-  'acl|setuser': changing(setuser),
-  'acl|deluser': changing(deluser),
+  'acl|setuser': serialized(setuser),
+  'acl|deluser': serialized(deluser),
 };

@@ -6,7 +6,7 @@ import { CONN_AUTHENTICATED, CONN_NO_TOUCH_FLAG } from '../../../engine/layout/c
 import { Failure, OK, Status, type Value } from '../../../message/value.js';
 import { REDIS_VERSION } from '../../../version.js';
 import { DEFAULT_USER } from '../../acl/user.js';
-import type { LoginWay } from '../../clients/access.js';
+import type { LoginMethod } from '../../clients/access.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
@@ -52,7 +52,7 @@ function logIn(
   { server, connection }: CommandContext<Parts>,
   user: string,
   password: Uint8Array,
-  way: LoginWay,
+  way: LoginMethod,
 ): Failure | undefined {
   return server.access.logIn(connection, user, password, way) ? undefined : WRONG_PASSWORD;
 }
@@ -141,7 +141,7 @@ function* reset({ server, connection, client }: CommandContext<Parts>): Steps<An
   acceptor.records.setFlag(connection, CONN_NO_TOUCH_FLAG, false);
   connection.muted = false;
   connection.readsStale = false;
-  client.knowsCluster = false;
+  client.isClusterAware = false;
   server.redirects.apply(client);
   client.name = '';
   client.noEvict = false;

@@ -9,13 +9,13 @@ import type { Steps } from '../../scheduling/slices.js';
 type Parts = RequestParts & ClientParts;
 
 /** Disconnects the matching clients and returns their count. Clients that connect meanwhile are not affected. */
-export function* endClients(context: CommandContext<Parts>, isMeant: (client: Client) => boolean): Steps<number> {
+export function* endClients(context: CommandContext<Parts>, matches: (client: Client) => boolean): Steps<number> {
   const { server, client: self } = context;
   let ended = 0;
   let endsSelf = false;
   for (const client of [...server.clients]) {
     yield;
-    if (server.clients.find(client.connection) === undefined || !isMeant(client)) continue;
+    if (server.clients.find(client.connection) === undefined || !matches(client)) continue;
     ended++;
     if (client === self) endsSelf = true;
     else endClient(context, client);

@@ -16,13 +16,13 @@ type Parts = RequestParts & ClientParts & TrackingParts;
 
 const CLIENT = commandId('client');
 
-interface Wanted extends TrackingMode {
+interface RequestedMode extends TrackingMode {
   readonly prefixes: readonly string[];
 }
 
 const FLAGS = { bcast: 'broadcast', optin: 'optIn', optout: 'optOut', noloop: 'noLoop' } as const;
 
-function readMode({ server, args, words }: CommandContext<Parts>): Wanted {
+function readMode({ server, args, words }: CommandContext<Parts>): RequestedMode {
   const flags = { broadcast: false, optIn: false, optOut: false, noLoop: false };
   const prefixes: string[] = [];
   let redirect = 0;
@@ -47,7 +47,7 @@ function readRedirect({ clients }: ClientParts, before: number, word: string | u
 const SWITCH = 'before disabling tracking for this client, and then re-enabling it with a different mode.';
 
 /** Returns an error message if the requested options conflict with each other or with the client's current mode. */
-function conflict({ tracking }: Client, wanted: Wanted): string | undefined {
+function conflict({ tracking }: Client, wanted: RequestedMode): string | undefined {
   const { broadcast, optIn, optOut, prefixes } = wanted;
   if (!broadcast && prefixes.length !== 0) return 'PREFIX option requires BCAST mode to be enabled';
   if (tracking !== undefined && tracking.broadcast !== broadcast) return `You can't switch BCAST mode on/off ${SWITCH}`;
@@ -80,17 +80,17 @@ function tracking(context: CommandContext<Parts>): Answer {
   if (reason !== undefined) return new Failure(`ERR ${reason}`);
   const { prefixes, ...mode } = wanted;
   server.tracking.enable(client, mode, prefixes);
-  noteReads(server, client);
+  updateReadTracking(server, client);
   return OK;
 }
 
 export function endTracking(server: Parts, client: Client): void {
   server.tracking.disable(client);
-  noteReads(server, client);
+  updateReadTracking(server, client);
 }
 
 /** Sets whether the engine reports the keys that the client's next command reads. */
-function noteReads({ acceptor }: RequestParts, { connection, tracking: state }: Client): void {
+function updateReadTracking({ acceptor }: RequestParts, { connection, tracking: state }: Client): void {
   const isOn = state !== undefined && !state.broadcast && (state.optIn ? state.caching : !state.caching);
   acceptor.records.setFlag(connection, CONN_TRACKED, isOn);
 }
@@ -108,13 +108,13 @@ function caching({ server, client, connection, words }: CommandContext<Parts>): 
   }
   const { records } = server.acceptor;
   state.caching = true;
-  noteReads(server, client);
+  updateReadTracking(server, client);
   records.setFlag(connection, CONN_SINGLE, true);
   connection.afterRequest = () => {
     if (records.lastCommand(connection) === CLIENT) return;
     connection.afterRequest = undefined;
     if (client.tracking !== undefined) client.tracking.caching = false;
-    noteReads(server, client);
+    updateReadTracking(server, client);
     if (connection.skips === 0) records.setFlag(connection, CONN_SINGLE, false);
   };
   return OK;

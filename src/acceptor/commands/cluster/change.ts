@@ -6,7 +6,7 @@ import { clusterDocument, whyUnknown } from '../../cluster/document.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { SYNTAX_ERROR } from '../arguments.js';
-import { inCluster, topologyFor } from './parts.js';
+import { inCluster, topologyFor } from './helpers.js';
 
 const REFUSED = [
   ...['addslots', 'addslotsrange', 'bumpepoch', 'delslots', 'delslotsrange', 'flushslots', 'forget', 'meet'],

@@ -3,19 +3,19 @@
 import { OK } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
-import { inCluster, knowCluster } from './parts.js';
+import { inCluster, markClusterAware } from './helpers.js';
 
 function readStale(on: boolean) {
   return (context: CommandContext<ClusterParts>): Answer => {
     context.connection.readsStale = on;
-    knowCluster(context);
+    markClusterAware(context);
     return OK;
   };
 }
 
 /** Slots never migrate, so ASKING only marks the client as cluster-aware. */
 function asking(context: CommandContext<ClusterParts>): Answer {
-  knowCluster(context);
+  markClusterAware(context);
   return OK;
 }
 

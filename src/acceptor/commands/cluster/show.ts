@@ -9,18 +9,18 @@ import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
-import { inCluster, knowCluster, topologyFor } from './parts.js';
+import { inCluster, markClusterAware, topologyFor } from './helpers.js';
 
 type Parts = Environment & SchedulingParts & ClusterParts;
 
 function nodes(context: CommandContext<Parts>): Answer {
-  knowCluster(context);
+  markClusterAware(context);
   return new Verbatim(nodesText(topologyFor(context), Math.floor(context.server.shown(context.server.now()))));
 }
 
 /** Replies with a single range that covers all slots: the master first, then its replicas. */
 function slots(context: CommandContext<Parts>): Answer {
-  knowCluster(context);
+  markClusterAware(context);
   const topology = topologyFor(context);
   const type = context.server.config.current.clusterPreferredEndpointType;
   const described = [topology.master, ...replicasOf(topology)].map((node) => {
@@ -31,7 +31,7 @@ function slots(context: CommandContext<Parts>): Answer {
 }
 
 function shards(context: CommandContext<Parts>): Answer {
-  knowCluster(context);
+  markClusterAware(context);
   const { nodes: all, master } = topologyFor(context);
   return [
     new Map<Value, Value>([

@@ -12,7 +12,7 @@ import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
 import { shardOfCursor } from '../../shards/scan-cursor.js';
 import { integerOf } from '../arguments.js';
-import { inCluster } from './parts.js';
+import { inCluster } from './helpers.js';
 
 type Parts = RequestParts & ClusterParts;
 

@@ -66,7 +66,7 @@ function addDigest(sum: Buffer, digest: Buffer): void {
 async function forEachKey(
   context: CommandContext<Parts>,
   database: number,
-  look: (held: HeldKey) => void,
+  visit: (held: HeldKey) => void,
 ): Promise<Answer | undefined> {
   for (const { shard, engine } of context.server.ports) {
     if (engine.exports.keysIn(database) === 0) continue;
@@ -75,7 +75,7 @@ async function forEachKey(
     for (let at = 0; at < keys.length; at += KEYS_AT_ONCE) {
       const some = keys.slice(at, at + KEYS_AT_ONCE).map((key) => ({ shard, key }));
       const body = (held: readonly HeldKey[]) => {
-        for (const found of held) look(found);
+        for (const found of held) visit(found);
         return OK;
       };
       const answer = await withHeld(context, some, true, body, database);

@@ -24,7 +24,7 @@ function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const name = word.toLowerCase();
   if (name === 'help' && rest.length === 0) return help();
   const subcommand = SUBCOMMANDS.get(name);
-  if (subcommand === undefined || rest.length < subcommand.least || rest.length > subcommand.most) {
+  if (subcommand === undefined || rest.length < subcommand.minArgs || rest.length > subcommand.maxArgs) {
     return wrongArguments('debug', word);
   }
   return subcommand.run(context, rest, args.slice(1)) ?? OK;

@@ -9,7 +9,7 @@ import { errorAmong, optionsOf } from '../replies.js';
 
 const SETNX = commandId('setnx');
 /** Maximum requests in flight. */
-const AT_ONCE = 1024;
+const MAX_IN_FLIGHT = 1024;
 const NEGATIVE = new Failure('ERR value is out of range, must be positive');
 
 /** `count [prefix [size]]`: creates `key:0`, `key:1`... with values of `size` bytes. Existing keys are kept. */
@@ -19,8 +19,8 @@ export async function populate(context: CommandContext<RequestParts>, words: rea
   const [countWord, prefix = 'key', sizeWord = '0'] = words;
   const count = integerOf(countWord, NEGATIVE, 0);
   const size = integerOf(sizeWord, NEGATIVE, 0);
-  for (let from = 0; from < count; from += AT_ONCE) {
-    const to = Math.min(count, from + AT_ONCE);
+  for (let from = 0; from < count; from += MAX_IN_FLIGHT) {
+    const to = Math.min(count, from + MAX_IN_FLIGHT);
     const replies = Array.from({ length: to - from }, (_, i) => {
       const key = Buffer.from(`${prefix}:${from + i}`);
       return internal.call(internal.shardOf(key), SETNX, [key, valueAt(from + i, size)], { database });

@@ -27,8 +27,8 @@ type Run = (
 
 interface Subcommand {
   /** Minimum and maximum argument count. */
-  readonly least: number;
-  readonly most: number;
+  readonly minArgs: number;
+  readonly maxArgs: number;
   readonly usage: string;
   readonly about: string;
   readonly run: Run;
@@ -37,8 +37,8 @@ interface Subcommand {
 const ACTIVE_EXPIRE = commandId('_active-expire');
 const NOTHING_SAVED = new Failure('ERR this server saves nothing, so there is nothing to load');
 
-function entry(name: string, [least, most]: readonly [number, number], usage: string, about: string, run: Run) {
-  return [name, { least, most, usage, about, run }] as const;
+function entry(name: string, [minArgs, maxArgs]: readonly [number, number], usage: string, about: string, run: Run) {
+  return [name, { minArgs, maxArgs, usage, about, run }] as const;
 }
 
 /** A no-op, for subcommands that Redis's tests call but that have no meaning here. */
@@ -70,7 +70,7 @@ const keyOf = (args: readonly Uint8Array[]) => args[0] as Uint8Array;
 
 // biome-ignore format: a table
 export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
-  entry('change-repl-id', [0, 0], '', 'Accepted: there is no replication.', accept),
+  entry('change-repl-id', [0, 0], '', 'Has no effect.', accept),
   entry('config-rewrite-force-all', [0, 0], '', 'Like CONFIG REWRITE, with all options.', rewriteConfig),
   entry('digest', [0, 0], '', 'Return a signature of all keys and values.', (context) => digest(context)),
   entry('digest-value', [0, Number.POSITIVE_INFINITY], '<key> [<key> ...]', 'Return signatures of values.',
@@ -78,32 +78,32 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('error', [1, 1], '<string>', 'Return an error with this text.', (_, [text = '']) => new Failure(text)),
   entry('htstats', [1, 1], '<dbid>', 'Return how the keys of a database spread over the shards.',
     (context, [word]) => hashTableStats(context, integerOf(word))),
-  entry('htstats-key', [1, 1], '<key>', 'Like HTSTATS for a value; none has a hash table.',
+  entry('htstats-key', [1, 1], '<key>', 'Always fails: no value is encoded as a hash table.',
     (context, _, args) => otherEncoding(context, keyOf(args),
       'ERR The value stored at the specified key is not represented using an hash table')),
-  entry('listpack', [1, 1], '<key>', 'Show a listpack; no value is one.',
+  entry('listpack', [1, 1], '<key>', 'Always fails: no value is encoded as a listpack.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a listpack encoded object.')),
-  entry('loadaof', [0, 0], '', 'Refused: nothing is saved.', () => NOTHING_SAVED),
+  entry('loadaof', [0, 0], '', 'Not supported.', () => NOTHING_SAVED),
   entry('log', [1, 1], '<message>', "Write a message to the server's log.",
     ({ server }, [message = '']) => { server.log.warning(`DEBUG LOG: ${message}`); return undefined; }),
-  entry('object', [1, 2], '<key>', 'Show how the value at a key is kept.',
+  entry('object', [1, 2], '<key>', 'Show how the value at a key is stored.',
     (context, _, args) => object(context, keyOf(args))),
-  entry('pause-cron', [1, 1], '<0|1>', 'Accepted.', accept),
-  entry('populate', [1, 3], '<count> [<prefix>] [<size>]', 'Create keys, key:0 and so on, that are not there yet.',
+  entry('pause-cron', [1, 1], '<0|1>', 'Has no effect.', accept),
+  entry('populate', [1, 3], '<count> [<prefix>] [<size>]', 'Create key:0, key:1 and so on. Existing keys are kept.',
     (context, words) => populate(context, words)),
   entry('protocol', [1, 1], '<type>', 'Return a reply of a type: string, integer, double, bignum, null, array, set, ' +
     'map, attrib, push, verbatim, true, false.',
     ({ server, connection }, [type = '']) => protocolReply(type, server.acceptor.records.protocol(connection))),
-  entry('quicklist', [1, 2], '<key> [<0|1>]', 'Show a quicklist; no value is one.',
+  entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is encoded as a quicklist.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
-  entry('quicklist-packed-threshold', [1, 1], '<size>', 'Accepted.', accept),
-  entry('reload', [0, 3], '[option ...]', 'Refused: nothing is saved.', () => NOTHING_SAVED),
-  entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Accepted.', accept),
+  entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
+  entry('reload', [0, 3], '[option ...]', 'Not supported.', () => NOTHING_SAVED),
+  entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Has no effect.', accept),
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
     (context, _, args) => sdslen(context, keyOf(args))),
-  entry('set-active-expire', [1, 1], '<0|1>', 'Say whether keys that have expired go by themselves.', setActiveExpire),
-  entry('set-skip-checksum-validation', [1, 1], '<0|1>', 'Accepted.', accept),
+  entry('set-active-expire', [1, 1], '<0|1>', 'Turn background expiry of keys off or on.', setActiveExpire),
+  entry('set-skip-checksum-validation', [1, 1], '<0|1>', 'Has no effect.', accept),
   entry('shard', [2, 3], '<number> <THROW|TRAP> [DIRECT]',
-    "Make a shard fail, between two commands or within one; DIRECT: in the acceptor's hands.", failShard),
-  entry('sleep', [1, 1], '<seconds>', 'Serve nobody for some time. Decimals allowed.', sleep),
+    "Make a shard fail between commands (THROW) or within one (TRAP). DIRECT: on the acceptor's thread.", failShard),
+  entry('sleep', [1, 1], '<seconds>', 'Block the server for this long. Decimals allowed.', sleep),
 ]);

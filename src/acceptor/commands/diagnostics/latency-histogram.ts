@@ -1,15 +1,15 @@
 /** LATENCY HISTOGRAM: the cumulative latency distribution of each command. */
 import { commandByFullName } from '../../../commands/table.js';
 import type { Value } from '../../../message/value.js';
-import type { CommandFigures } from '../../stats/command-stats.js';
+import type { CommandMetrics } from '../../stats/command-stats.js';
 
-type Figures = ReadonlyMap<string, CommandFigures>;
+type MetricsByName = ReadonlyMap<string, CommandMetrics>;
 
 /** Builds the reply for the named commands and their subcommands, or for all commands if `names` is empty. */
-export function histograms(figures: Figures, names: readonly string[]): Value {
+export function histograms(metrics: MetricsByName, names: readonly string[]): Value {
   const reply = new Map<Value, Value>();
-  for (const name of names.length === 0 ? figures.keys() : namesOf([...new Set(names)])) {
-    const found = figures.get(name);
+  for (const name of names.length === 0 ? metrics.keys() : namesOf([...new Set(names)])) {
+    const found = metrics.get(name);
     if (found === undefined || found.calls === 0) continue;
     reply.set(
       name,
@@ -34,7 +34,7 @@ function namesOf(words: readonly string[]): Iterable<string> {
  * Maps each upper bound in microseconds to the number of calls within it. The engine times only a sample of calls, so
  * the counts are scaled up to the total.
  */
-function distribution({ calls, histogram }: CommandFigures): ReadonlyMap<Value, Value> {
+function distribution({ calls, histogram }: CommandMetrics): ReadonlyMap<Value, Value> {
   const samples = histogram.reduce((total, n) => total + n, 0);
   const reached = new Map<Value, Value>();
   let sum = 0;

@@ -1,16 +1,16 @@
 /** INFO commandstats: calls and time of each command that was used, subcommands as `config|get`. */
 
-import type { CommandFigures } from '../../stats/command-stats.js';
+import type { CommandMetrics } from '../../stats/command-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 import { ratio } from './units.js';
 
-export function commandFields(figures: ReadonlyMap<string, CommandFigures>): Fields {
-  return Object.fromEntries([...figures].map(([name, of]) => [`cmdstat_${name}`, textOf(of)]));
+export function commandFields(metrics: ReadonlyMap<string, CommandMetrics>): Fields {
+  return Object.fromEntries([...metrics].map(([name, of]) => [`cmdstat_${name}`, textOf(of)]));
 }
 
 /** For commands that run on shards, the time is estimated from a sample (wasm/meter.ts). */
-function textOf({ calls, micros, rejected, failed }: CommandFigures): string {
+function textOf({ calls, micros, rejected, failed }: CommandMetrics): string {
   const usec = Math.round(micros);
   return `calls=${calls},usec=${usec},usec_per_call=${ratio(micros, calls)},rejected_calls=${rejected},failed_calls=${failed}`;
 }

@@ -1,14 +1,14 @@
 /** INFO latencystats: latency percentiles per command, in microseconds. */
 
 import type { Environment } from '../../environment.js';
-import type { CommandFigures } from '../../stats/command-stats.js';
+import type { CommandMetrics } from '../../stats/command-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 
 /** `percentiles` are numbers from 0 to 100. Commands that were never timed are left out. */
-export function latencyFields(figures: ReadonlyMap<string, CommandFigures>, percentiles: readonly number[]): Fields {
+export function latencyFields(metrics: ReadonlyMap<string, CommandMetrics>, percentiles: readonly number[]): Fields {
   const fields: Record<string, string> = {};
-  for (const [name, { histogram }] of figures) {
+  for (const [name, { histogram }] of metrics) {
     if (!histogram.some((count) => count > 0)) continue;
     const values = percentiles.map((p) => `p${p}=${percentile(histogram, p).toFixed(3)}`);
     fields[`latency_percentiles_usec_${name}`] = values.join(',');

@@ -23,7 +23,7 @@ function fields({
   shown,
 }: Environment & SchedulingParts & ClusterParts & PersistenceParts): Fields {
   const log = replication();
-  const images = cluster.status?.snapshots;
+  const snapshots = cluster.status?.snapshots;
   const { isWriting, problem } = logKeeping();
   const { ms, keys, keysInAll, extraBytes } = saves.progress;
   return {
@@ -46,11 +46,11 @@ function fields({
     rdb_last_load_keys_expired: loads.expired,
     rdb_last_load_keys_loaded: loads.keys,
     aof_enabled: log === undefined || isWriting ? 0 : 1,
-    aof_rewrite_in_progress: isWriting || images?.isTaking === true ? 1 : 0,
+    aof_rewrite_in_progress: isWriting || snapshots?.isTaking === true ? 1 : 0,
     aof_rewrite_scheduled: 0,
     aof_last_rewrite_time_sec: -1,
     aof_current_rewrite_time_sec: -1,
-    aof_last_bgrewrite_status: (images?.error ?? problem) === '' ? 'ok' : 'err',
+    aof_last_bgrewrite_status: (snapshots?.error ?? problem) === '' ? 'ok' : 'err',
     aof_rewrites: 0,
     aof_rewrites_consecutive_failures: 0,
     aof_last_write_status: (cluster.status?.logError ?? '') === '' ? 'ok' : 'err',

@@ -23,8 +23,8 @@ function fields({
 }: Environment & Lifecycle & RequestParts & TlsParts): Fields {
   const { restarts, emptied } = recoveries();
   const { databases, shards } = config.current;
-  const figures = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
-  const sum = (of: (figures: ShardStats) => number) => figures.reduce((total, [, one]) => total + of(one), 0);
+  const stats = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
+  const sum = (of: (stats: ShardStats) => number) => stats.reduce((total, [, one]) => total + of(one), 0);
   return {
     shards,
     dispatch: dispatcher.dispatch,
@@ -42,33 +42,33 @@ function fields({
     tls_handshakes: tls.handshakes,
     tls_sessions_resumed: tls.resumed,
     tls_failures: FAILURE_REASONS.map((reason) => `${reason}=${tls.failures.count(reason)}`).join(','),
-    ...Object.fromEntries(figures.map(([shard, one]) => [`shard${shard}`, lineOf(one)])),
+    ...Object.fromEntries(stats.map(([shard, one]) => [`shard${shard}`, lineOf(one)])),
   };
 }
 
-function lineOf(figures: ShardStats): string {
+function lineOf(stats: ShardStats): string {
   return [
-    `keys=${figures.keys}`,
-    `expires=${figures.expires}`,
-    `used_bytes=${figures.usedBytes}`,
-    `used_pages=${figures.usedPages}`,
-    `touched_pages=${figures.touchedPages}`,
-    `commands=${figures.commands}`,
-    `hits=${figures.hits}`,
-    `misses=${figures.misses}`,
-    `expired=${figures.expired}`,
-    `evicted=${figures.evicted}`,
-    `jobs=${figures.jobs}`,
-    `suspended=${figures.suspended}`,
-    `direct=${figures.direct}`,
-    `queued_bytes=${figures.queuedBytes}`,
-    `queued_peak_bytes=${figures.queuedPeak}`,
-    `backlog_bytes=${figures.backlogBytes}`,
-    `doorbells=${figures.rings}`,
-    `doorbells_back=${figures.ringsBack}`,
-    `moved_blocks=${figures.moved}`,
-    `garbage_keys=${figures.garbage}`,
-    `busy_usec=${Math.round(figures.busyMicros)}`,
+    `keys=${stats.keys}`,
+    `expires=${stats.expires}`,
+    `used_bytes=${stats.usedBytes}`,
+    `used_pages=${stats.usedPages}`,
+    `touched_pages=${stats.touchedPages}`,
+    `commands=${stats.commands}`,
+    `hits=${stats.hits}`,
+    `misses=${stats.misses}`,
+    `expired=${stats.expired}`,
+    `evicted=${stats.evicted}`,
+    `jobs=${stats.jobs}`,
+    `suspended=${stats.suspended}`,
+    `direct=${stats.direct}`,
+    `queued_bytes=${stats.queuedBytes}`,
+    `queued_peak_bytes=${stats.queuedPeak}`,
+    `backlog_bytes=${stats.backlogBytes}`,
+    `doorbells=${stats.rings}`,
+    `doorbells_back=${stats.ringsBack}`,
+    `moved_blocks=${stats.moved}`,
+    `garbage_keys=${stats.garbage}`,
+    `busy_usec=${Math.round(stats.busyMicros)}`,
   ].join(',');
 }
 

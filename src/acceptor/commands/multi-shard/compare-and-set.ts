@@ -1,5 +1,5 @@
 /**
- * Atomic read-modify-write of one key, for conditional HTTP requests. Without a log, the key is held
+ * Atomic read-modify-write of one key, for HTTP PATCH and conditional requests. Without a log, the key is held
  * (engine/command/hold.ts) and other commands on it wait. With a log, the change is optimistic and retried on conflict.
  */
 
@@ -33,9 +33,9 @@ const SET = commandById(commandId('set')) as Command;
 /** Attempts before the client gets TRYAGAIN. */
 const ATTEMPTS = 32;
 /** The commands for which the client's user needs ACL permission. */
-const LOOKS = commandByName('get') as Command;
-const SETS = commandByName('set') as Command;
-const DELETES = commandByName('del') as Command;
+const READ_PERMISSION = commandByName('get') as Command;
+const SET_PERMISSION = commandByName('set') as Command;
+const DELETE_PERMISSION = commandByName('del') as Command;
 
 /** The change to apply to the key. */
 export type Change =
@@ -58,29 +58,29 @@ export async function compareAndSet(
   decide: (held: Held) => Change | Promise<Change>,
 ): Promise<void> {
   const { pause, replication } = server;
-  const assertMay = (command: Command, ...args: readonly Word[]) => {
+  const assertAllowed = (command: Command, ...args: readonly Word[]) => {
     const refusal = server.access.refusal(client.identity.connection, command, args);
     if (refusal !== undefined) throw new ReplyError(refusal.text);
   };
-  assertMay(LOOKS, key);
+  assertAllowed(READ_PERMISSION, key);
   const decideAllowed = async (held: Held): Promise<Change> => {
     const change = await decide(held);
-    if (change.kind === 'delete') assertMay(DELETES, key);
-    else if (change.kind === 'set') assertMay(SETS, key, change.value);
+    if (change.kind === 'delete') assertAllowed(DELETE_PERMISSION, key);
+    else if (change.kind === 'set') assertAllowed(SET_PERMISSION, key, change.value);
     return change;
   };
-  if (pause.mode !== undefined && !(await pause.over(client.identity))) throw new Error('the client is gone');
+  if (pause.mode !== undefined && !(await pause.waitForEnd(client.identity))) throw new Error('the client is gone');
   // Keeps the change atomic with respect to snapshots, and to switching the log on or off.
   return server.longChanges.make(async () => {
     const log = replication();
     if (log !== undefined) return changeThroughLog(server, log, client, database, key, decideAllowed);
-    const refused = server.gate.refusal(DELETES);
+    const refused = server.gate.refusal(DELETE_PERMISSION);
     if (refused !== undefined) throw new ReplyError(refused);
-    return changeHere(server, database, key, decideAllowed);
+    return changeWhileHeld(server, database, key, decideAllowed);
   });
 }
 
-async function changeHere(
+async function changeWhileHeld(
   { internal }: RequestParts,
   database: number,
   key: Uint8Array,
@@ -119,7 +119,7 @@ async function changeThroughLog(
     await log.confirmed().catch((error: Error) => {
       throw new ReplyError(error.message);
     });
-    const held = await look(server, database, key);
+    const held = await readKey(server, database, key);
     const change = await decide(held);
     if (change.kind === 'none') return;
     const args = [key, digestOf(held)];
@@ -134,7 +134,7 @@ async function changeThroughLog(
   throw new ReplyError('TRYAGAIN the key is changed by others all the time');
 }
 
-async function look({ internal }: RequestParts, database: number, key: Uint8Array): Promise<Held> {
+async function readKey({ internal }: RequestParts, database: number, key: Uint8Array): Promise<Held> {
   const shard = internal.shardOf(key);
   const token = newToken();
   const result = await internal.call(shard, HOLD, [token, Buffer.from('1'), key], { database });

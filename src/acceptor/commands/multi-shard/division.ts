@@ -41,7 +41,7 @@ export class Division {
   }
 
   /** The shard of each key, in request order. Invalid after `end`. */
-  get turns(): Uint8Array {
+  get keyShards(): Uint8Array {
     const { bytes, exports } = this.#engine;
     return bytes.subarray(exports.turnsOf(this.#address) >>> 0, exports.turnsEnd(this.#address) >>> 0);
   }

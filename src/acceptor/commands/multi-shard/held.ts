@@ -148,29 +148,34 @@ export function rename(context: CommandContext<Parts>): Promise<Answer> {
     const failed = await put(context, target, source, options.database);
     if (failed !== undefined) return failed;
     await internal.call(source.shard, DEL, [source.key], options);
-    if (target.type === 0) tell(context, NOTE_NEW, target.key, options.database);
-    tell(context, NOTE_RENAME_FROM, source.key, options.database);
-    tell(context, NOTE_RENAME_TO, target.key, options.database);
+    if (target.type === 0) emit(context, NOTE_NEW, target.key, options.database);
+    emit(context, NOTE_RENAME_FROM, source.key, options.database);
+    emit(context, NOTE_RENAME_TO, target.key, options.database);
     return onlyNew ? 1 : OK;
   });
 }
 
 /** Emits a key event. Shards emit none for operations on held keys. */
-function tell({ server, connection }: CommandContext<Parts>, event: number, key: Uint8Array, database: number): void {
-  server.keyNotes.tell({ event, database, connection: connection.id, key });
+function emit({ server, connection }: CommandContext<Parts>, event: number, key: Uint8Array, database: number): void {
+  server.keyNotes.emit({ event, database, connection: connection.id, key });
 }
 
 /** Emits a miss event for each key that does not exist. */
-function tellMisses(context: CommandContext<Parts>, keys: readonly HeldKey[]): void {
+function emitMisses(context: CommandContext<Parts>, keys: readonly HeldKey[]): void {
   const { database } = optionsOf(context);
-  for (const { key, type } of keys) if (type === 0) tell(context, NOTE_MISS, key, database);
+  for (const { key, type } of keys) if (type === 0) emit(context, NOTE_MISS, key, database);
 }
 
 /** An empty result deletes the destination key. */
-function tellOfBitop(context: CommandContext<Parts>, { key, type }: HeldKey, isEmpty: boolean, database: number): void {
-  if (!isEmpty && type === 0) tell(context, NOTE_NEW, key, database);
-  if (!isEmpty) tell(context, NOTE_SET, key, database);
-  else if (type !== 0) tell(context, NOTE_DEL, key, database);
+function emitBitopEvents(
+  context: CommandContext<Parts>,
+  { key, type }: HeldKey,
+  isEmpty: boolean,
+  database: number,
+): void {
+  if (!isEmpty && type === 0) emit(context, NOTE_NEW, key, database);
+  if (!isEmpty) emit(context, NOTE_SET, key, database);
+  else if (type !== 0) emit(context, NOTE_DEL, key, database);
 }
 
 /** Sets `target` to the value and expiry of `source`. Returns an error reply, or undefined on success. */
@@ -208,14 +213,14 @@ export function copy(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const keys = args.slice(0, 2).map((key) => toHold(server.internal, key));
   return withHeld(context, keys, true, async ([from, to]) => {
     if (from === undefined || to === undefined) return 0;
-    tellMisses(context, [from]);
+    emitMisses(context, [from]);
     if (from.type === 0) return 0;
     const isThere = await exists(context, to, target);
     if (!replace && isThere) return 0;
     const failed = await put(context, to, from, target);
     if (failed !== undefined) return failed;
-    if (!isThere) tell(context, NOTE_NEW, to.key, target);
-    tell(context, NOTE_COPY_TO, to.key, target);
+    if (!isThere) emit(context, NOTE_NEW, to.key, target);
+    emit(context, NOTE_COPY_TO, to.key, target);
     return 1;
   });
 }
@@ -239,8 +244,8 @@ export function msetnx(context: CommandContext<Parts>): Promise<Answer> | Answer
     const error = errorAmong(results);
     if (error === undefined) {
       for (const { key } of held) {
-        tell(context, NOTE_NEW, key, options.database);
-        tell(context, NOTE_SET, key, options.database);
+        emit(context, NOTE_NEW, key, options.database);
+        emit(context, NOTE_SET, key, options.database);
       }
       return 1;
     }
@@ -262,14 +267,14 @@ export function bitop(context: CommandContext<Parts>): Promise<Answer> | Answer 
   const keys = args.slice(1).map((key) => toHold(server.internal, key));
   return withHeld(context, keys, true, async ([destination, ...sources]) => {
     if (destination === undefined) return new Failure('ERR syntax error');
-    tellMisses(context, sources);
+    emitMisses(context, sources);
     if (sources.some(({ type }) => type > STRING)) return WRONG_TYPE;
     const values = sources.map(({ value }) => value);
     const request = [args[0] as Uint8Array, destination.key, ...values];
     const options = { ...optionsOf(context), force: true };
     const result = await server.internal.call(destination.shard, BITOP_VALUES, request, options);
     const isEmpty = values.every(({ byteLength }) => byteLength === 0);
-    if (result.error === undefined) tellOfBitop(context, destination, isEmpty, options.database);
+    if (result.error === undefined) emitBitopEvents(context, destination, isEmpty, options.database);
     return piecesOf(result);
   });
 }
@@ -278,7 +283,7 @@ export function lcs(context: CommandContext<Parts>): Promise<Answer> {
   const { server, args } = context;
   const keys = args.slice(0, 2).map((key) => toHold(server.internal, key));
   return withHeld(context, keys, true, async (strings) => {
-    tellMisses(context, strings);
+    emitMisses(context, strings);
     if (strings.some(({ type }) => type > STRING)) {
       return new Failure('ERR The specified keys must contain string values');
     }

@@ -7,11 +7,11 @@ import type { PlacedReference, Reference } from '../../shards/reference.js';
 
 const [LF, CR, DOLLAR, MINUS, ZERO] = [0x0a, 0x0d, 0x24, 0x2d, 0x30];
 /** Below this many bytes, a loop is faster than calling `copyBytes`. */
-const CALL_LEAST = 64;
+const MIN_BULK_COPY = 64;
 /** Elements to merge between yields: tens of microseconds. */
-const AT_ONCE = 256;
+const ELEMENTS_PER_STEP = 256;
 /** Size of an output chunk in bytes. */
-const PIECE = 128 * 1024;
+const CHUNK_BYTES = 128 * 1024;
 
 /** A cursor over one shard's reply, an array of bulk strings and nulls. */
 class Source {
@@ -28,12 +28,12 @@ class Source {
     // This drops nothing: only the text of arrays that arrive in parts is stored outside Buffers.
     this.#chunks = chunks.filter(Buffer.isBuffer);
     this.#references = references;
-    this.#need();
+    this.#advanceChunk();
     this.#at = this.#chunk.indexOf(LF) + 1;
   }
 
   /** Skips exhausted chunks. An element spans chunks only just before or after a referenced value. */
-  #need(): void {
+  #advanceChunk(): void {
     while (this.#at === this.#chunk.length && this.#nextChunk !== this.#chunks.length) {
       this.#before += this.#chunk.length;
       this.#chunk = this.#chunks[this.#nextChunk++] as Buffer;
@@ -43,7 +43,7 @@ class Source {
 
   /** Appends the next element to `merged`. */
   moveTo(merged: Merged): void {
-    this.#need();
+    this.#advanceChunk();
     const chunk = this.#chunk;
     const start = this.#at;
     const isNull = chunk[start] !== DOLLAR || chunk[start + 1] === MINUS;
@@ -57,7 +57,7 @@ class Source {
       merged.refer(reference);
       this.#nextReference++;
       this.#at = end;
-      this.#need();
+      this.#advanceChunk();
       merged.add(this.#chunk, this.#at, this.#at + 2);
       this.#at += 2;
       return;
@@ -71,7 +71,7 @@ class Source {
 /** The merged reply: chunks of protocol text, and references to long values. */
 class Merged {
   readonly pieces: (Buffer | Reference)[] = [];
-  #text = Buffer.allocUnsafe(PIECE);
+  #text = Buffer.allocUnsafe(CHUNK_BYTES);
   #start = 0;
   #end = 0;
 
@@ -79,13 +79,13 @@ class Merged {
     const size = end - start;
     if (this.#end + size > this.#text.length) {
       this.finish();
-      this.#text = Buffer.allocUnsafe(Math.max(PIECE, size));
+      this.#text = Buffer.allocUnsafe(Math.max(CHUNK_BYTES, size));
       this.#start = 0;
       this.#end = 0;
     }
     const to = this.#text;
     const at = this.#end;
-    if (size < CALL_LEAST) for (let i = 0; i < size; i++) to[at + i] = from[start + i] as number;
+    if (size < MIN_BULK_COPY) for (let i = 0; i < size; i++) to[at + i] = from[start + i] as number;
     else copyBytes(to, at, from, start, size);
     this.#end = at + size;
   }
@@ -105,15 +105,15 @@ class Merged {
  * Interleaves arrays of bulk strings and nulls. `results` is indexed by shard. `keyShards[i]` is the shard whose next
  * element goes to position `i`.
  */
-export function* mergeArrays(results: readonly InternalResult[], turns: Uint8Array): Steps<Pieces> {
+export function* mergeArrays(results: readonly InternalResult[], keyShards: Uint8Array): Steps<Pieces> {
   const sources: Source[] = [];
   for (const shard of results.keys()) if (results[shard] !== undefined) sources[shard] = new Source(results[shard]);
   const merged = new Merged();
-  const header = Buffer.from(`*${turns.length}\r\n`);
+  const header = Buffer.from(`*${keyShards.length}\r\n`);
   merged.add(header, 0, header.length);
-  for (let i = 0; i < turns.length; i++) {
-    (sources[turns[i] as number] as Source).moveTo(merged);
-    if (i % AT_ONCE === 0) yield;
+  for (let i = 0; i < keyShards.length; i++) {
+    (sources[keyShards[i] as number] as Source).moveTo(merged);
+    if (i % ELEMENTS_PER_STEP === 0) yield;
   }
   merged.finish();
   return new Pieces(merged.pieces);

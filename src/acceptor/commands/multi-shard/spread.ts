@@ -104,7 +104,7 @@ async function byShard(context: CommandContext<Parts>): Promise<Answer> {
   }
 }
 
-async function runDivided(context: CommandContext<Parts>, { shares, turns }: Division): Promise<Answer> {
+async function runDivided(context: CommandContext<Parts>, { shares, keyShards }: Division): Promise<Answer> {
   const { server, command, isLogged } = context;
   const { split } = command.spec;
   const options = optionsOf(context);
@@ -115,7 +115,7 @@ async function runDivided(context: CommandContext<Parts>, { shares, turns }: Div
   if (split === 'sum') return sumOf(results);
   const ofShards: InternalResult[] = [];
   for (const [i, { shard }] of shares.entries()) ofShards[shard] = results[i] as InternalResult;
-  return errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, turns), context);
+  return errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, keyShards), context);
 }
 
 const SPREAD: Handlers<Parts> = {

@@ -18,19 +18,19 @@ import { integerOf, timeoutOf } from '../arguments.js';
 type Parts = ClientParts & ClusterParts;
 
 const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
-const NOBODY: Pick<WaitResult, 'replicas' | 'isLocal'> = { replicas: 0, isLocal: false };
+const NO_ACKS: Pick<WaitResult, 'replicas' | 'isLocal'> = { replicas: 0, isLocal: false };
 
-type Reached = Pick<WaitResult, 'replicas' | 'isLocal'>;
+type Acks = Pick<WaitResult, 'replicas' | 'isLocal'>;
 
 /**
  * Blocks until `replicas` replicas have the writes, the timeout passes or CLIENT UNBLOCK ends the wait. Returns
  * undefined if the client disconnects.
  */
-async function reached(
+async function waitForAcks(
   context: CommandContext<Parts>,
   replicas: number,
   timeout: number,
-): Promise<Reached | Failure | undefined> {
+): Promise<Acks | Failure | undefined> {
   const { server, client } = context;
   const since = performance.now();
   const log = server.replication();
@@ -39,7 +39,7 @@ async function reached(
   context.waited = performance.now() - since;
   if (end === 'closed') return undefined;
   if (end === 'error') return UNBLOCKED;
-  return end === 'done' && asked !== undefined ? asked : NOBODY;
+  return end === 'done' && asked !== undefined ? asked : NO_ACKS;
 }
 
 /** Asks the consensus thread to wait for the replicas, then unblocks the client. */
@@ -49,7 +49,7 @@ async function ask(
   client: Client,
   replicas: number,
   timeout: number,
-): Promise<Reached> {
+): Promise<Acks> {
   const result = await log.wait(replicas, timeout === 0 ? TIMER_MAX_MS : timeout);
   blocked.end(client, 'done');
   return result;
@@ -60,7 +60,7 @@ async function wait(context: CommandContext<Parts>): Promise<Answer> {
   const timeout = timeoutOf(context.words[1]);
   // Without a log there are no replicas to count.
   if (replicas <= 0 && context.server.replication() === undefined) return 0;
-  const result = await reached(context, Math.max(replicas, 0), timeout);
+  const result = await waitForAcks(context, Math.max(replicas, 0), timeout);
   if (result === undefined) return NO_REPLY;
   return result instanceof Failure ? result : result.replicas;
 }
@@ -76,7 +76,7 @@ async function waitaof(context: CommandContext<Parts>): Promise<Answer> {
     if (local === 1) return new Failure('ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.');
     if (replicas === 0) return [0, 0];
   }
-  const result = await reached(context, replicas, timeout);
+  const result = await waitForAcks(context, replicas, timeout);
   if (result === undefined) return NO_REPLY;
   return result instanceof Failure ? result : [result.isLocal ? 1 : 0, result.replicas];
 }

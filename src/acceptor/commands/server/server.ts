@@ -10,13 +10,13 @@ import { SYNTAX_ERROR } from '../arguments.js';
 type Parts = Environment & Lifecycle;
 
 /** The high-resolution clock ignores wall-clock adjustments. It is used only within this many ms of the wall clock. */
-const CLOCKS_DIFFER = 2;
+const MAX_CLOCK_SKEW_MS = 2;
 
 /** Replies with Unix seconds and the microseconds within that second. */
 function time({ server }: CommandContext<Parts>): Answer {
   const now = server.shown(server.now());
   const fine = performance.timeOrigin + performance.now();
-  const micros = Math.floor((Math.abs(fine - now) < CLOCKS_DIFFER ? fine : now) * 1000);
+  const micros = Math.floor((Math.abs(fine - now) < MAX_CLOCK_SKEW_MS ? fine : now) * 1000);
   return [String(Math.floor(micros / 1e6)), String(micros % 1e6)];
 }
 

@@ -76,4 +76,4 @@ function countsOf(count: (name: keyof MemcachedCounts) => number): MemcachedCoun
   return Object.fromEntries(NAMES.map((name) => [name, count(name)])) as MemcachedCounts;
 }
 
-export type Figure = readonly [name: string, value: string | number];
+export type Stat = readonly [name: string, value: string | number];

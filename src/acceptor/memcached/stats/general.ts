@@ -1,12 +1,12 @@
 /** The reply to memcached's `stats` without arguments. */
 import { MEMCACHED_VERSION } from '../../../commands/memcached-texts.js';
 import type { MemcachedParts } from '../parts.js';
-import type { Figure } from './baseline.js';
+import type { Stat } from './baseline.js';
 
 const MICROS_PER_SECOND = 1e6;
 
 /** Counters that monitoring tools expect, for events that cannot happen here. */
-const NEVER: readonly Figure[] = [
+const ALWAYS_ZERO: readonly Stat[] = [
   'conn_yields',
   'listen_disabled_num',
   'time_in_listen_disabled_us',
@@ -16,7 +16,7 @@ const NEVER: readonly Figure[] = [
 ].map((name) => [name, 0]);
 
 /** Command counters cover only memcached requests. Memory and item counts cover all protocols. */
-export function general({ server, baseline, flusher, udp }: MemcachedParts): readonly Figure[] {
+export function general({ server, baseline, flusher, udp }: MemcachedParts): readonly Stat[] {
   const { config, clients, counters, now, shown, elapsed, since, ports } = server;
   const counts = baseline.counts();
   const datagrams = udp();
@@ -71,6 +71,6 @@ export function general({ server, baseline, flusher, udp }: MemcachedParts): rea
     ['curr_items', items],
     ['total_items', counts.sets],
     ['evictions', counts.evicted],
-    ...NEVER,
+    ...ALWAYS_ZERO,
   ];
 }

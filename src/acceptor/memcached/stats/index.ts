@@ -1,12 +1,12 @@
 /** Dispatches memcached's `stats <kind>`. */
 
 import type { MemcachedParts } from '../parts.js';
-import type { Figure } from './baseline.js';
+import type { Stat } from './baseline.js';
 import { general } from './general.js';
 import { connections, settings } from './server.js';
 
 /** Returns undefined for an unknown kind. */
-export function statsOf(parts: MemcachedParts, kind: string): readonly Figure[] | undefined {
+export function statsOf(parts: MemcachedParts, kind: string): readonly Stat[] | undefined {
   switch (kind) {
     case '':
       return general(parts);
@@ -28,7 +28,7 @@ export function statsOf(parts: MemcachedParts, kind: string): readonly Figure[] 
 }
 
 /** Reports only totals, because there are no slab classes that would mean anything to a client. */
-function slabs({ server }: MemcachedParts): readonly Figure[] {
+function slabs({ server }: MemcachedParts): readonly Stat[] {
   const pages = server.ports.reduce((sum, { engine }) => sum + engine.exports.usedPages(), 0);
   return [
     ['active_slabs', 0],

@@ -1,10 +1,10 @@
 /** The replies to memcached's `stats settings` and `stats conns`. */
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
-import type { Figure } from './baseline.js';
+import type { Stat } from './baseline.js';
 
 /** Lists the memcached settings that have an equivalent here. */
-export function settings({ access, config }: Environment & ClientParts): readonly Figure[] {
+export function settings({ access, config }: Environment & ClientParts): readonly Stat[] {
   const { current } = config;
   return [
     ['maxbytes', current.maxmemory],
@@ -35,11 +35,11 @@ export function settings({ access, config }: Environment & ClientParts): readonl
 }
 
 /** Lists only memcached clients. */
-export function connections({ clients, elapsed }: Environment & ClientParts): readonly Figure[] {
+export function connections({ clients, elapsed }: Environment & ClientParts): readonly Stat[] {
   const time = elapsed();
   return [...clients]
     .filter(({ connection }) => connection.isMemcached)
-    .flatMap(({ id, address, localAddress, connection }): Figure[] => [
+    .flatMap(({ id, address, localAddress, connection }): Stat[] => [
       [`${id}:addr`, `tcp:${address}`],
       [`${id}:listen_addr`, `tcp:${localAddress}`],
       [`${id}:state`, connection.isBusy ? 'conn_mwrite' : 'conn_parse_cmd'],

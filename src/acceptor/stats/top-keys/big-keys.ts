@@ -49,7 +49,7 @@ export class BigKeys {
   #isWalking = false;
   /** Results of the pass in progress. */
   #found = new Largest(BIG_KEYS_MAX);
-  #looked = 0;
+  #scanned = 0;
   /** The result of the last completed pass. */
   #whole: BigKeysReport | undefined;
   #onEnd: (() => void)[] = [];
@@ -61,7 +61,7 @@ export class BigKeys {
   /** Returns the current result, and starts or prolongs scanning. */
   report(): BigKeysReport {
     this.#want();
-    return this.#whole ?? { looked: this.#looked, of: this.#keys(), isWhole: false, keys: this.#found.list() };
+    return this.#whole ?? { looked: this.#scanned, of: this.#keys(), isWhole: false, keys: this.#found.list() };
   }
 
   /** Like `report`, but discards the result of a scan that has stopped, and waits up to `waitMs` for a complete one. */
@@ -69,10 +69,10 @@ export class BigKeys {
     if (!this.#isWalking) this.#whole = undefined;
     this.#want();
     if (this.#whole === undefined) {
-      const given = new AbortController();
+      const abort = new AbortController();
       const ended = new Promise<void>((resolve) => this.#onEnd.push(resolve));
-      await Promise.race([ended, delay(waitMs, undefined, { ref: false, signal: given.signal })]);
-      given.abort();
+      await Promise.race([ended, delay(waitMs, undefined, { ref: false, signal: abort.signal })]);
+      abort.abort();
     }
     return this.report();
   }
@@ -86,11 +86,11 @@ export class BigKeys {
     this.#isWalking = true;
     while (this.#isWanted) {
       this.#found = new Largest(BIG_KEYS_MAX);
-      this.#looked = 0;
+      this.#scanned = 0;
       const isWhole = await this.#pass();
       if (isWhole) {
-        this.#whole = { looked: this.#looked, of: this.#looked, isWhole: true, keys: this.#found.list() };
-        for (const tell of this.#onEnd.splice(0)) tell();
+        this.#whole = { looked: this.#scanned, of: this.#scanned, isWhole: true, keys: this.#found.list() };
+        for (const resolve of this.#onEnd.splice(0)) resolve();
       }
       await delay(STEP_MS, undefined, { ref: false });
     }
@@ -101,26 +101,26 @@ export class BigKeys {
   async #pass(): Promise<boolean> {
     const databases = Array.from({ length: this.#options.databases() }, (_, i) => i);
     for (const database of databases.filter((one) => this.#keysOf(one) !== 0)) {
-      const before = this.#looked;
+      const before = this.#scanned;
       const expected = this.#keysOf(database);
       for (let cursor = 0n, steps = 1; ; steps++) {
         if (!this.#isWanted) return false;
         const next = await this.#step(database, cursor);
         if (next === undefined) return false;
         // An estimate: a step may scan a few more keys than requested.
-        this.#looked = before + Math.min(expected, steps * STEP_KEYS);
+        this.#scanned = before + Math.min(expected, steps * STEP_KEYS);
         cursor = next;
         if (cursor === 0n) break;
         await delay(STEP_MS, undefined, { ref: false });
       }
-      this.#looked = before + expected;
+      this.#scanned = before + expected;
     }
     return true;
   }
 
   /** Returns the next cursor: 0 at the end, undefined if the shard failed. */
   async #step(database: number, cursor: bigint): Promise<bigint | undefined> {
-    const words = [cursor, STEP_KEYS, this.#found.least].map((word) => Buffer.from(String(word)));
+    const words = [cursor, STEP_KEYS, this.#found.threshold].map((word) => Buffer.from(String(word)));
     const { payload } = await this.#options.internal.call(shardOfCursor(cursor), BIGGEST, words, { database });
     const reply = parseReply(payload);
     if (!Array.isArray(reply)) return undefined;

@@ -11,17 +11,17 @@ export interface BigKey {
 const KEY_MAX = 1024;
 
 export class Largest {
-  readonly #room: number;
+  readonly #capacity: number;
   /** Largest first. */
   readonly #keys: BigKey[] = [];
 
-  constructor(room: number) {
-    this.#room = room;
+  constructor(capacity: number) {
+    this.#capacity = capacity;
   }
 
   /** The size in bytes that a key must exceed to enter the list. */
-  get least(): number {
-    return this.#keys.length < this.#room ? 0 : (this.#keys.at(-1) as BigKey).bytes;
+  get threshold(): number {
+    return this.#keys.length < this.#capacity ? 0 : (this.#keys.at(-1) as BigKey).bytes;
   }
 
   /** A scan may return a key twice during concurrent writes. The latest size wins. */
@@ -32,10 +32,10 @@ export class Largest {
       (one) => one.database === database && one.keyBytes === keyBytes && one.key.equals(key),
     );
     if (known >= 0) this.#keys.splice(known, 1);
-    if (bytes <= this.least) return;
+    if (bytes <= this.threshold) return;
     const smaller = this.#keys.findIndex((one) => one.bytes < bytes);
     this.#keys.splice(smaller < 0 ? this.#keys.length : smaller, 0, { key, keyBytes, database, bytes });
-    if (this.#keys.length > this.#room) this.#keys.pop();
+    if (this.#keys.length > this.#capacity) this.#keys.pop();
   }
 
   list(): readonly BigKey[] {

@@ -43,13 +43,13 @@ describe('prefixes', () => {
     ]);
     prefixes.note('a1', own);
     const notified: [Client, readonly string[]][] = [];
-    prefixes.tellAll((who, keys) => notified.push([who, keys]));
+    prefixes.flush((who, keys) => notified.push([who, keys]));
     expect(notified).toEqual([
       [plain, ['a1', 'a2']],
       [own, ['a2']],
       [plain, ['a1', 'b1', 'a2']],
     ]);
-    prefixes.tellAll(() => expect.unreachable());
+    prefixes.flush(() => expect.unreachable());
     prefixes.remove('', plain);
     expect([prefixes.size, prefixes.note('b1', undefined)]).toEqual([1, false]);
   });

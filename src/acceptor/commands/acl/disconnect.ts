@@ -2,7 +2,7 @@
 
 import { mayListen } from '../../acl/check.js';
 import type { User } from '../../acl/user.js';
-import type { SomeUsers } from '../../clients/access.js';
+import type { UserSet } from '../../clients/access.js';
 import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { CommandContext } from '../../handler.js';
@@ -14,9 +14,9 @@ import { endClients } from '../client/end-client.js';
  * Disconnects all clients of the `gone` users, and those clients of `changed` that have a subscription it no longer
  * allows. Must be the last step of a command.
  */
-export function* cutOff(
+export function* disconnectRevoked(
   context: CommandContext<RequestParts & ClientParts>,
-  gone: SomeUsers,
+  gone: UserSet,
   changed?: User,
 ): Steps<void> {
   const mayBeForbidden = changed !== undefined && !changed.selectors.some(({ allChannels }) => allChannels);

@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
-import { datagramsOf, HEADER_BYTES, readHeader, sizeOfReply } from '../../../src/acceptor/sockets/udp/datagram.js';
-import { Random } from '../../support/random.js';
+import {
+  datagramsOf,
+  HEADER_BYTES,
+  readHeader,
+  sizeOfReply,
+} from '../../../../../src/acceptor/sockets/udp/datagram.js';
+import { Random } from '../../../../support/random.js';
 
 const header = (...words: number[]) => Buffer.from(words.flatMap((word) => [word >> 8, word & 255]));
 

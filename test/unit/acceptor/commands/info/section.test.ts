@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { SECTIONS } from '../../../../src/acceptor/commands/info/index.js';
-import { renderSections, selectSections } from '../../../../src/acceptor/commands/info/section.js';
+import { SECTIONS } from '../../../../../src/acceptor/commands/info/index.js';
+import { renderSections, selectSections } from '../../../../../src/acceptor/commands/info/section.js';
 
 /** The default sections of Redis 7.2. */
 const DEFAULT = [

@@ -1,7 +1,7 @@
 /** Commands that hold keys on several shards. If the shards are idle, the acceptor runs them without their threads. */
 import { expect, it } from 'vitest';
-import { request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { request } from '../../../../support/resp.js';
+import { Stack } from '../../../../support/stack.js';
 
 const SHARDS = 3;
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { latencyReport } from '../../../src/acceptor/commands/diagnostics/latency-doctor.js';
-import { latencyGraph } from '../../../src/acceptor/commands/diagnostics/latency-graph.js';
-import { histograms } from '../../../src/acceptor/commands/diagnostics/latency-histogram.js';
-import type { CommandFigures } from '../../../src/acceptor/stats/command-stats.js';
-import { LatencyMonitor } from '../../../src/acceptor/stats/latency-monitor.js';
+import { latencyReport } from '../../../../../src/acceptor/commands/diagnostics/latency-doctor.js';
+import { latencyGraph } from '../../../../../src/acceptor/commands/diagnostics/latency-graph.js';
+import { histograms } from '../../../../../src/acceptor/commands/diagnostics/latency-histogram.js';
+import type { CommandMetrics } from '../../../../../src/acceptor/stats/command-stats.js';
+import { LatencyMonitor } from '../../../../../src/acceptor/stats/latency-monitor.js';
 
-function metrics(calls: number, histogram: number[]): CommandFigures {
+function metrics(calls: number, histogram: number[]): CommandMetrics {
   return { calls, micros: 0, failed: 0, rejected: 0, histogram };
 }
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
-import { BINARY_CONVERSATIONS, binary, binaryReplies } from '../../support/memcached-binary.js';
-import { Stack } from '../../support/stack.js';
-import { cuttings, feed } from '../engine/feed.js';
+import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../../src/engine/layout/connection.js';
+import { BINARY_CONVERSATIONS, binary, binaryReplies } from '../../../support/memcached-binary.js';
+import { Stack } from '../../../support/stack.js';
+import { cuttings, feed } from '../../engine/feed.js';
 
 const ANONYMOUS = CONN_MEMCACHED | CONN_UNDECIDED;
 const LOGGED_IN = ANONYMOUS | CONN_AUTHENTICATED;

@@ -6,7 +6,7 @@ import type { ClusterParts } from '../../cluster/parts.js';
 import type { CommandContext, Handler, Handlers } from '../../handler.js';
 
 const DISABLED = new Failure('ERR This instance has cluster support disabled');
-const NO_NEWS = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
+const NO_TOPOLOGY = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
 
 /** Wraps handlers so that they return an error unless cluster mode is enabled. */
 export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
@@ -19,12 +19,12 @@ export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>)
 /** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
 export function topologyFor({ server, connection }: CommandContext<ClusterParts>): Topology {
   const topology = server.cluster.topology(connection.socket);
-  if (topology === undefined) throw NO_NEWS;
+  if (topology === undefined) throw NO_TOPOLOGY;
   return topology;
 }
 
 /** Marks the client as cluster-aware, which allows redirecting it to another node. */
-export function knowCluster({ server, client }: CommandContext<ClusterParts>): void {
-  client.knowsCluster = true;
+export function markClusterAware({ server, client }: CommandContext<ClusterParts>): void {
+  client.isClusterAware = true;
   server.redirects.apply(client);
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
-import { Random } from '../../support/random.js';
-import { Stack } from '../../support/stack.js';
-import { cuttings, feed } from '../engine/feed.js';
+import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../../src/engine/layout/connection.js';
+import { Random } from '../../../support/random.js';
+import { Stack } from '../../../support/stack.js';
+import { cuttings, feed } from '../../engine/feed.js';
 
 const MEMCACHED = CONN_MEMCACHED | CONN_UNDECIDED;
 const LOGGED_IN = MEMCACHED | CONN_AUTHENTICATED;
@@ -86,7 +86,11 @@ it('changes the CAS id when a RESP client modifies the value in slices', async (
 it('answers a get with more keys than can be staged at once', async () => {
   const stack = new Stack({ shards: 2 });
   const count = 30_000;
-  const { output } = await feed(stack, [Buffer.from(`set a 0 0 1\r\nx\r\nget${' a'.repeat(count)}\r\nmn\r\n`)], LOGGED_IN);
+  const { output } = await feed(
+    stack,
+    [Buffer.from(`set a 0 0 1\r\nx\r\nget${' a'.repeat(count)}\r\nmn\r\n`)],
+    LOGGED_IN,
+  );
   expect(output).toBe(`STORED\r\n${'VALUE a 0 1\r\nx\r\n'.repeat(count)}END\r\nMN\r\n`);
 });
 

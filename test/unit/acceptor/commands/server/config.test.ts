@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { CONFIG_HANDLERS } from '../../../src/acceptor/commands/server/config.js';
-import type { Answer, CommandContext } from '../../../src/acceptor/handler.js';
-import { SerialQueue } from '../../../src/acceptor/scheduling/serial-queue.js';
-import { Slices } from '../../../src/acceptor/scheduling/slices.js';
-import { configOf, LiveConfig } from '../../../src/config/index.js';
-import { Failure, OK } from '../../../src/message/value.js';
+import { CONFIG_HANDLERS } from '../../../../../src/acceptor/commands/server/config.js';
+import type { Answer, CommandContext } from '../../../../../src/acceptor/handler.js';
+import { SerialQueue } from '../../../../../src/acceptor/scheduling/serial-queue.js';
+import { Slices } from '../../../../../src/acceptor/scheduling/slices.js';
+import { configOf, LiveConfig } from '../../../../../src/config/index.js';
+import { Failure, OK } from '../../../../../src/message/value.js';
 
 const config = new LiveConfig(configOf({}).config);
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { UdpGuard } from '../../../src/acceptor/sockets/udp/guard.js';
+import { UdpGuard } from '../../../../../src/acceptor/sockets/udp/guard.js';
 
 const settings = { replyFactor: 3, rate: 5, trustLoopback: true, time: 1_700_000_000_000 };
 

@@ -1,7 +1,7 @@
 /** A connection's replies are sent in request order, whichever shard and lane each request took. */
 import { expect, it } from 'vitest';
-import { request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { request } from '../../../support/resp.js';
+import { Stack } from '../../../support/stack.js';
 
 /** Returns one key per shard, indexed by shard. */
 async function keysByShard(stack: Stack): Promise<string[]> {

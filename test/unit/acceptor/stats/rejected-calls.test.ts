@@ -1,7 +1,7 @@
 /** INFO commandstats: a rejected command never counts as a call. */
 import { expect, it } from 'vitest';
-import { request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { request } from '../../../support/resp.js';
+import { Stack } from '../../../support/stack.js';
 
 /** Formats a command's counters as `calls=1 rejected=2 failed=3`. */
 function countsOf({ stats }: Stack, name: string): string {
@@ -57,5 +57,7 @@ it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shar
   let done = 0;
   while ((await setTen(done)) === '+OK\r\n') done++;
   // With several shards, some keys may have been set, so it counts as a call.
-  expect(countsOf(stack, 'mset')).toContain(shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `);
+  expect(countsOf(stack, 'mset')).toContain(
+    shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `,
+  );
 });

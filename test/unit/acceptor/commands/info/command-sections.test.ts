@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { commandFields } from '../../../../src/acceptor/commands/info/commandstats.js';
-import { errorFields } from '../../../../src/acceptor/commands/info/errorstats.js';
-import { latencyFields } from '../../../../src/acceptor/commands/info/latencystats.js';
-import type { CommandFigures } from '../../../../src/acceptor/stats/command-stats.js';
+import { commandFields } from '../../../../../src/acceptor/commands/info/commandstats.js';
+import { errorFields } from '../../../../../src/acceptor/commands/info/errorstats.js';
+import { latencyFields } from '../../../../../src/acceptor/commands/info/latencystats.js';
+import type { CommandMetrics } from '../../../../../src/acceptor/stats/command-stats.js';
 
 /** Fills in defaults. `histogram` lists the first buckets: up to 1, 1, 2, 4, 8... microseconds. */
-function metrics(of: Partial<CommandFigures>): CommandFigures {
+function metrics(of: Partial<CommandMetrics>): CommandMetrics {
   return { calls: 0, micros: 0, failed: 0, rejected: 0, histogram: [], ...of };
 }
 

@@ -1,7 +1,7 @@
 /** Multi-shard commands when one shard fails. */
 import { expect, it } from 'vitest';
-import { request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { request } from '../../../../support/resp.js';
+import { Stack } from '../../../../support/stack.js';
 
 const SHARDS = 3;
 const ERROR = '-ERR shard 1 has failed\r\n';

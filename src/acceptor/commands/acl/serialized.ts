@@ -5,7 +5,7 @@ import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { inSlices } from '../in-slices.js';
 
-export function changing<Parts>(
+export function serialized<Parts>(
   work: (context: CommandContext<Parts>) => Steps<Answer>,
 ): Handler<Parts & SchedulingParts & ClientParts> {
   const handler = inSlices(work);

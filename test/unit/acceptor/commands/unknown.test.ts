@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { UnknownCommands } from '../../../src/acceptor/commands/unknown.js';
-import type { Connection } from '../../../src/acceptor/connection/connection.js';
-import { commandByName } from '../../../src/commands/table.js';
-import { Logger } from '../../../src/logger/index.js';
+import { UnknownCommands } from '../../../../src/acceptor/commands/unknown.js';
+import type { Connection } from '../../../../src/acceptor/connection/connection.js';
+import { commandByName } from '../../../../src/commands/table.js';
+import { Logger } from '../../../../src/logger/index.js';
 
 const connection = { socket: {} } as Connection;
 const lines: string[] = [];

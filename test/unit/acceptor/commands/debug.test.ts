@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { keyDigest, valueDigest } from '../../../src/acceptor/commands/debug/digest.js';
-import { serializedLength } from '../../../src/acceptor/commands/debug/object.js';
-import { protocolReply } from '../../../src/acceptor/commands/debug/protocol.js';
-import { HELP_HANDLERS } from '../../../src/acceptor/commands/help.js';
-import { drawRing } from '../../../src/acceptor/commands/server/lolwut.js';
-import { encodeReply } from '../../../src/acceptor/connection/resp.js';
-import { PUBLIC_COMMANDS } from '../../../src/commands/table.js';
-import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../src/engine/layout/batch.js';
-import { Failure } from '../../../src/message/value.js';
+import { keyDigest, valueDigest } from '../../../../src/acceptor/commands/debug/digest.js';
+import { serializedLength } from '../../../../src/acceptor/commands/debug/object.js';
+import { protocolReply } from '../../../../src/acceptor/commands/debug/protocol.js';
+import { HELP_HANDLERS } from '../../../../src/acceptor/commands/help.js';
+import { drawRing } from '../../../../src/acceptor/commands/server/lolwut.js';
+import { encodeReply } from '../../../../src/acceptor/connection/resp.js';
+import { PUBLIC_COMMANDS } from '../../../../src/commands/table.js';
+import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../../src/engine/layout/batch.js';
+import { Failure } from '../../../../src/message/value.js';
 
 function item(key: string, value: string, expiry = 0, type = 1) {
   return { key: Buffer.from(key), value: Buffer.from(value), expiry, type };

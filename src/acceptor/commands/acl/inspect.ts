@@ -107,7 +107,7 @@ function listing(textOf: (user: User) => string): Handler<Parts> {
   return inSlices((context) => arrayOf(context, context.server.access.users.all, (user) => bytesOf(textOf(user))));
 }
 
-export const ACL_LOOK_HANDLERS: Handlers<Parts> = {
+export const ACL_INSPECT_HANDLERS: Handlers<Parts> = {
   'acl|cat': cat,
   'acl|dryrun': dryrun,
   'acl|genpass': genpass,

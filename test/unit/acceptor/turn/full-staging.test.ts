@@ -1,9 +1,9 @@
 /** All clients share the staging area. The turn ends early when it is full. */
 import { expect, it } from 'vitest';
-import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
-import { DIRECT_SIZE } from '../../../src/engine/layout/memory.js';
-import { request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../../src/engine/layout/connection.js';
+import { DIRECT_SIZE } from '../../../../src/engine/layout/memory.js';
+import { request } from '../../../support/resp.js';
+import { Stack } from '../../../support/stack.js';
 
 const BYTES = 16_000;
 const CLIENTS = 30;

@@ -1,7 +1,7 @@
 /** In-process clients are read before a turn, even if reading one causes another to write. */
 import { expect, it } from 'vitest';
-import { Stack } from '../../support/stack.js';
-import { waitFor } from '../../support/wait.js';
+import { Stack } from '../../../support/stack.js';
+import { waitFor } from '../../../support/wait.js';
 
 it('runs a beforeTurn callback that another one registered', async () => {
   const { dispatcher } = new Stack();

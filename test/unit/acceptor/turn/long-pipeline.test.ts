@@ -1,7 +1,7 @@
 /** A long pipeline is processed over several turns, so that other clients are served in between. */
 import { expect, it } from 'vitest';
-import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
-import { Stack } from '../../support/stack.js';
+import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../../src/engine/layout/connection.js';
+import { Stack } from '../../../support/stack.js';
 
 const COUNT = 8000;
 

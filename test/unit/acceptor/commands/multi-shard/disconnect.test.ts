@@ -1,7 +1,7 @@
 /** If a client disconnects during a multi-step command, the remaining steps still use its database. */
 import { expect, it } from 'vitest';
-import { request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { request } from '../../../../support/resp.js';
+import { Stack } from '../../../../support/stack.js';
 
 const SHARDS = 4;
 const DATABASE = 5;
