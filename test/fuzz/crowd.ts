@@ -1,6 +1,6 @@
 /**
- * A run of the fuzzer with many clients, who share the server's memory and nothing else: each has a database of its own and a
- * model of it. All speak between the same turns, some read nothing for a while, and some leave in the middle of a sentence.
+ * Fuzzes with many clients that share only the server's memory: each has its own database and model. They send within
+ * the same turns. Some stop reading for a while, and some disconnect with requests outstanding.
  */
 import { Random } from '../support/random.js';
 import { request } from '../support/resp.js';
@@ -22,7 +22,7 @@ class Crowd {
   readonly #stack: Stack;
   readonly #maker: Requests;
   readonly #burst: number;
-  /** By the number of their database. */
+  /** Indexed by database. */
   readonly #speakers: Speaker[] = [];
   commands = 0;
 
@@ -46,7 +46,7 @@ class Crowd {
     for (let database = 0; database < count; database++) await this.#enter(database);
   }
 
-  /** Somebody new takes the database, which is emptied. */
+  /** Connects a new client to the database and flushes it. */
   async #enter(database: number): Promise<void> {
     const client = this.#stack.connect();
     const model = new Model(1);
@@ -83,14 +83,13 @@ class Crowd {
     return (this.#speakers[database] as Speaker).client;
   }
 
-  /** What a client sends in this round. */
   #requestsOf(speaker: Speaker): Buffer[] {
     const count = this.#random.below(this.#burst + 1);
     this.commands += count;
     return Array.from({ length: count }, () => speaker.ask(1, isPrivate));
   }
 
-  /** The pieces arrive in any order that keeps those of a client as they were; the server's work comes in between, or late. */
+  /** Interleaves the clients' chunks at random, keeping each client's order, with server steps in between. */
   #deliver(sentences: readonly Buffer[][]): void {
     const random = this.#random;
     const turns = random.pick([0, 0.02, 0.3]);
@@ -106,7 +105,7 @@ class Crowd {
     }
   }
 
-  /** Those who have read nothing read all that waits, until nothing more comes. */
+  /** Lets slow clients read all their pending replies. */
   async #readAll(): Promise<void> {
     for (const { client } of this.#speakers) {
       client.socket.isSlow = false;
@@ -116,7 +115,7 @@ class Crowd {
   }
 }
 
-/** The same as `play`, with a crowd. */
+/** Like `play`, with many clients. */
 export async function playCrowd(given: RoundsOptions): Promise<number> {
   const options: RoundsOptions = { ...given, what: 'crowd' };
   const crowd = new Crowd(options);

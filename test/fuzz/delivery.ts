@@ -1,9 +1,9 @@
-/** How the bytes of a round reach the server: in how many pieces, and what happens between two of them. */
+/** Splits a round's bytes into chunks and decides what the server does between them. */
 import type { Random } from '../support/random.js';
 import type { Stack } from '../support/stack.js';
 import type { TestClient } from '../support/test-client.js';
 
-/** Places to cut: none, some anywhere, or many close to each other. */
+/** Split offsets: none, a few random ones, or many adjacent ones. */
 function cuts(random: Random, length: number): number[] {
   const kind = random.below(4);
   if (kind === 0) return [];
@@ -12,14 +12,14 @@ function cuts(random: Random, length: number): number[] {
   return Array.from({ length: Math.min(40, length - from) }, (_, i) => from + i);
 }
 
-/** The bytes in one piece or several, none of them empty. */
+/** Splits bytes into one or more non-empty chunks. */
 export function cutUp(random: Random, bytes: Buffer): Buffer[] {
   if (bytes.length === 0) return [];
   const ends = [...cuts(random, bytes.length), bytes.length];
   return ends.map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end)).filter((piece) => piece.length !== 0);
 }
 
-/** Sends, and lets the server work a little in between, but never wait for an answer. */
+/** Sends the chunks with random server steps in between. Does not wait for replies. */
 export function deliver(random: Random, stack: Stack, client: TestClient, bytes: Buffer): void {
   for (const piece of cutUp(random, bytes)) {
     client.send(piece);

@@ -9,7 +9,7 @@ export interface Asked {
   readonly expected: Expected;
 }
 
-/** The server has answered otherwise than the model, or not at all. */
+/** The server's reply is missing or differs from the model's. */
 export class FuzzFailure extends Error {
   constructor(options: FuzzOptions, round: number, { words, expected }: Asked, received: Buffer | undefined) {
     const wanted = Buffer.isBuffer(expected) ? shown(expected) : expected.text;

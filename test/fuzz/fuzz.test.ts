@@ -10,12 +10,12 @@ const SEEDS = [1, 2, 3];
 const ROUNDS = 60;
 const CROWD_ROUNDS = 20;
 const RESTARTS_ROUNDS = 26;
-/** No run takes so long, however busy the machine is. */
+/** Only a hung run takes this long, even on a busy machine. */
 const HANGING_MS = 600_000;
 
 describe.each(DISPATCHES)('dispatch %s', (dispatch) => {
   it.each([1, 4])(
-    'answers as the model does, %i shard(s)',
+    'matches the model, %i shard(s)',
     async (shards) => {
       for (const seed of SEEDS) await play({ seed, shards, dispatch, rounds: ROUNDS });
     },
@@ -24,7 +24,7 @@ describe.each(DISPATCHES)('dispatch %s', (dispatch) => {
 });
 
 it(
-  'answers as the model does, with a seed that nobody has chosen',
+  'matches the model with a random seed',
   async () => {
     const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32));
     console.log(`fuzz: seed ${seed}`);
@@ -43,7 +43,7 @@ it.each(DISPATCHES)(
 );
 
 it(
-  'finds all that was acknowledged after a server was killed',
+  'keeps all acknowledged writes when a server is killed',
   async () => {
     await playRestarts({ what: 'restarts', seed: 1, shards: 4, dispatch: 'auto', rounds: RESTARTS_ROUNDS });
   },
@@ -51,7 +51,7 @@ it(
 );
 
 it(
-  'finds all that was acknowledged at each node of a cluster that was stopped or killed',
+  'keeps all acknowledged writes on every node when a cluster is stopped or killed',
   async () => {
     await playRestarts({ what: 'cluster', seed: 1, shards: 2, dispatch: 'auto', rounds: RESTARTS_ROUNDS });
   },
@@ -59,7 +59,7 @@ it(
 );
 
 it(
-  'notices a server that forgets',
+  'detects a server that loses data',
   async () => {
     const played = playRestarts({
       ...{ what: 'restarts', seed: 1, shards: 1, dispatch: 'auto', rounds: RESTARTS_ROUNDS },
@@ -71,18 +71,18 @@ it(
 );
 
 it(
-  'notices an image of another moment',
+  'detects a snapshot of the wrong point in time',
   async () => {
     const played = play({ seed: 1, shards: 1, dispatch: 'direct', rounds: 500, lateSnapshots: true });
     await expect(played).rejects.toMatchObject({
-      cause: { message: expect.stringMatching(/^the image (has|lacks) /) },
+      cause: { message: expect.stringMatching(/^the snapshot (has|lacks) /) },
     });
   },
   HANGING_MS,
 );
 
 it(
-  'notices a model that is wrong',
+  'detects a wrong model',
   async () => {
     const rules = { ...RULES, getdel: RULES.get as (typeof RULES)[string] };
     await expect(play({ seed: 1, shards: 1, dispatch: 'direct', rounds: 500, rules })).rejects.toThrow(FuzzFailure);

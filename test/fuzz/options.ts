@@ -1,8 +1,8 @@
 import type { Dispatch } from '../../src/acceptor/turn/dispatcher.js';
 
-/** All that decides what a run does: the same options do the same again. */
+/** Everything that determines a run: the same options reproduce it. */
 export interface FuzzOptions {
-  /** Which fuzzer, where it is not the one that speaks as a single client. */
+  /** Which fuzzer to run. Default: the single-client one. */
   readonly what?: 'crowd' | 'restarts' | 'cluster' | 'memcached';
   readonly seed: number;
   readonly shards: number;
@@ -11,7 +11,7 @@ export interface FuzzOptions {
   readonly rounds: number;
 }
 
-/** The command that runs it again. */
+/** The command line that reproduces a run. */
 export function replayCommand({ what, seed, shards, dispatch, rounds }: FuzzOptions): string {
   return `npm run fuzz -- ${what === undefined ? '' : `--what ${what} `}--seed ${seed} --shards ${shards} --dispatch ${dispatch} --rounds ${rounds}`;
 }

@@ -13,13 +13,13 @@ import { Speaker } from './speaker.js';
 
 const DATABASES = 4;
 const SCAN_ROUNDS_MAX = 100_000;
-/** None of them has anything to give up; those with queues keep them. */
+/** Nothing is evicted in these runs, but the LRU policies still maintain their queues. */
 const POLICIES = ['noeviction', 'allkeys-lru', 'volatile-lru'] as const;
 
 export interface PlayOptions extends RoundsOptions {
-  /** Rules of the model; others than the right ones show that the comparison sees what is wrong. */
+  /** Overrides the model's rules, to check that the fuzzer detects a mismatch. */
   readonly rules?: Rules;
-  /** Another mistake that must be seen (snapshots.ts). */
+  /** Injects a snapshot mismatch, for the same purpose (snapshots.ts). */
   readonly lateSnapshots?: boolean;
 }
 
@@ -111,7 +111,7 @@ function content(bulk: Buffer): string {
   return bulk.toString('latin1', bulk.indexOf('\r\n') + 2, bulk.length - 2);
 }
 
-/** Compares server and model for as many rounds as it is told; returns how many commands that were. */
+/** Compares server and model for the given rounds. Returns the number of commands sent. */
 export async function play(options: PlayOptions): Promise<number> {
   const player = new Player(options);
   await player.begin();

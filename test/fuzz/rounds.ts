@@ -2,17 +2,17 @@ import { FuzzFailure } from './failure.js';
 import { type FuzzOptions, replayCommand } from './options.js';
 
 export interface RoundsOptions extends FuzzOptions {
-  /** Whether to go on, asked after every round. */
+  /** Called after each round. Returning false ends the run. */
   readonly goOn?: () => boolean;
 }
 
 export interface Player {
-  /** Commands that it has sent. */
+  /** Number of commands sent. */
   readonly commands: number;
   round(number: number): Promise<void>;
 }
 
-/** Plays as many rounds as it is told, or until `goOn` says no; returns how many commands that were. */
+/** Runs `rounds` rounds, or until `goOn` returns false. Returns the number of commands sent. */
 export async function playRounds(player: Player, options: RoundsOptions): Promise<number> {
   for (let round = 0; round < options.rounds; round++) {
     try {

@@ -1,6 +1,6 @@
 /**
- * Snapshots that are taken while the fuzzer plays: each must be what the model was at its moment, whatever has come since. Their
- * pieces are read a few at a time, so that some of what is changed meanwhile has been written and some has not.
+ * Takes snapshots during fuzzing. Each must equal the model at its cut, despite later writes. Chunks are read a few at
+ * a time, so that writes hit both keys that the walk has passed and keys that it has not.
  */
 import { SNAPSHOT_COMPLETE } from '../../src/engine/layout/snapshot.js';
 import type { Random } from '../support/random.js';
@@ -8,7 +8,7 @@ import { nameIn, SnapshotReader } from '../support/snapshot-reader.js';
 import type { Stack } from '../support/stack.js';
 import type { Entry, Model } from './model/index.js';
 
-/** Room for a snapshot's pieces in a shard: little, so that its walk has to wait, or enough for all. */
+/** Per-shard limits on snapshot memory, from one that stalls the walk to one that fits everything. */
 const LIMITS = [512 * 1024, 4 * 1024 ** 2, 64 * 1024 ** 2];
 
 type Expected = ReadonlyMap<string, Entry>;
@@ -28,11 +28,11 @@ export class Images {
   readonly #isLate: boolean;
   #reader: SnapshotReader | undefined;
   #expected: Expected = new Map();
-  /** Those that were compared, and those that took too much memory. */
+  /** Snapshots that were compared, and those aborted for lack of memory. */
   compared = 0;
   givenUp = 0;
 
-  /** `isLate`: what a snapshot must be is noted a round too late, which has to be noticed. */
+  /** `isLate` records the expected contents too late, to check that a mismatch is detected. */
   constructor(stack: Stack, random: Random, isLate = false) {
     this.#isLate = isLate;
     this.#stack = stack;
@@ -40,8 +40,8 @@ export class Images {
   }
 
   /**
-   * Called when all that the model knows has been done, and nothing else. True when a snapshot has been asked for, whose moment
-   * comes with the next round: until then the clock must stand still.
+   * Call when server and model have run exactly the same requests. Returns true if a snapshot was requested. Its cut
+   * comes with the next round, and the clock must not move until then.
    */
   async betweenRounds(model: Model): Promise<boolean> {
     if (this.#reader === undefined) {
@@ -75,11 +75,11 @@ function compare({ keys }: SnapshotReader, expected: Expected): void {
   for (const [name, { value, expiry }] of expected) {
     const found = keys.get(name);
     const shown = JSON.stringify(name.slice(0, 40));
-    if (found === undefined) throw new Error(`the image lacks ${shown}`);
-    if (!found.value.equals(value)) throw new Error(`the image has another value of ${shown}`);
-    if (found.expiry !== Number(expiry ?? 0n)) throw new Error(`the image has another time to expire of ${shown}`);
+    if (found === undefined) throw new Error(`the snapshot lacks ${shown}`);
+    if (!found.value.equals(value)) throw new Error(`the snapshot has another value of ${shown}`);
+    if (found.expiry !== Number(expiry ?? 0n)) throw new Error(`the snapshot has another expiry time for ${shown}`);
   }
   for (const name of keys.keys()) {
-    if (!expected.has(name)) throw new Error(`the image has ${JSON.stringify(name.slice(0, 40))}, which was not there`);
+    if (!expected.has(name)) throw new Error(`the snapshot has ${JSON.stringify(name.slice(0, 40))}, which was not there`);
   }
 }

@@ -1,4 +1,4 @@
-/** A client, and a model that knows all that is done to its data: requests are made up, and their replies compared. */
+/** A client paired with a model of its data: generates requests and checks the replies against the model. */
 import { request } from '../support/resp.js';
 import type { TestClient } from '../support/test-client.js';
 import { type Asked, FuzzFailure } from './failure.js';
@@ -6,7 +6,6 @@ import type { Requests } from './generate/index.js';
 import { type Expected, type Model, RULES, type Rules } from './model/index.js';
 import type { FuzzOptions } from './options.js';
 
-/** Where requests go and replies come from. */
 interface Connected {
   takeReplies(): Buffer[];
 }
@@ -23,7 +22,7 @@ export class Speaker<Client extends Connected = TestClient> {
   readonly model: Model;
   readonly #requests: Requests;
   readonly #rules: Rules;
-  /** What has been made up and not been compared. */
+  /** Requests whose replies have not been checked yet. */
   #asked: Asked[] = [];
 
   constructor({ client, model, requests, rules = RULES }: SpeakerParts<Client>) {
@@ -33,7 +32,7 @@ export class Speaker<Client extends Connected = TestClient> {
     this.#rules = rules;
   }
 
-  /** The bytes of some requests that `suits` has nothing against; the model has done them already. */
+  /** Generates `count` requests that pass `suits`, applies them to the model, and returns their bytes. */
   ask(count: number, suits: (words: readonly Buffer[]) => boolean = () => true): Buffer {
     const pieces: Buffer[] = [];
     while (pieces.length < count) {
@@ -43,7 +42,7 @@ export class Speaker<Client extends Connected = TestClient> {
     return Buffer.concat(pieces);
   }
 
-  /** The same for a request that somebody else has made up. */
+  /** Like `ask`, for a given request. */
   askFor(words: readonly Buffer[]): Buffer {
     this.#asked.push({ words, expected: this.#expected(words) });
     return request(...words);
@@ -55,7 +54,7 @@ export class Speaker<Client extends Connected = TestClient> {
     return rule(this.model, args);
   }
 
-  /** Compares what has been received with what the model says. */
+  /** Checks the received replies against the model's. */
   compare(options: FuzzOptions, round: number): void {
     const asked = this.#asked;
     this.#asked = [];

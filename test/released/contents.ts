@@ -1,6 +1,7 @@
 /**
- * All that a server stores, as text: for each key its database, name, time to die, length and how its value begins; behind each
- * database a checksum of its values. Archives have it as `expected.txt`, in the form that redis-cli gives to replies.
+ * Dumps a server's data as text, with replies in redis-cli's format. Each key's line has its database, name, expiry,
+ * length and the start of its value. Each database ends with a checksum of its values. Archives store this dump as
+ * `expected.txt`.
  */
 import { createHash } from 'node:crypto';
 import { PASSING } from '../support/cluster/retry.js';
@@ -32,7 +33,7 @@ function shown(reply: Reply): string {
   return reply === null ? '(nil)' : `(integer) ${reply}`;
 }
 
-/** Replies to one command for each key; a node that can't answer at the moment is asked again. */
+/** Runs a command on each key, retrying on transient errors. */
 async function askOfEach(client: RawClient, keys: readonly string[], command: string): Promise<Reply[]> {
   for (;;) {
     client.send(Buffer.concat(keys.map((key) => request(command, Buffer.from(key, 'latin1')))));

@@ -1,4 +1,4 @@
-/** Programs written against earlier releases: they keep working as they are. */
+/** Programs written against earlier releases must keep working unchanged. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ const PROGRAMS = fileURLToPath(new URL('./programs/', import.meta.url));
 
 it.each(readdirSync(PROGRAMS))('%s works', async (name) => {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-released-'));
-  // In a process group of its own: what a program leaves behind ends with the test.
+  // Its own process group lets the test kill any processes that the program leaves behind.
   const program = spawn(process.execPath, [join(PROGRAMS, name), ROOT], {
     cwd: folder,
     env: { ...process.env, TMPDIR: folder },
@@ -23,7 +23,7 @@ it.each(readdirSync(PROGRAMS))('%s works', async (name) => {
     try {
       process.kill(-(program.pid as number), 'SIGKILL');
     } catch {
-      // Nothing was left.
+      // The group has already exited.
     }
     rmSync(folder, { recursive: true, force: true });
   });

@@ -1,4 +1,4 @@
-/** Stores the same keys in every way that there is, for later releases to open. */
+/** Writes the same keys in every storage format, for later releases to open. */
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Cluster } from '../support/cluster/cluster.js';
@@ -10,7 +10,7 @@ import { contentsOf } from './contents.js';
 
 const YEAR_2100 = 4_102_444_800;
 
-/** One key of every kind. Same input, same data. */
+/** Deterministic commands that create every kind of key. */
 const FILLING: readonly (readonly Word[])[] = [
   ...Array.from({ length: 200 }, (_, i) => [
     ['SET', `key:${i + 1}`, `value-${i + 1}`],
@@ -48,7 +48,7 @@ async function send(port: number, commands: readonly (readonly Word[])[]): Promi
   }
 }
 
-/** Lets a server fill a folder; resolves to what it has then. */
+/** Runs a server that fills `dir`, and returns its dump. */
 async function storeWith(dir: string, options: Options, then?: (port: number) => Promise<void>): Promise<string> {
   mkdirSync(dir);
   const server = await startServer({ dir, ...options });
@@ -65,11 +65,11 @@ async function storeWith(dir: string, options: Options, then?: (port: number) =>
 
 async function takeSnapshot(port: number, dir: string): Promise<void> {
   await send(port, [['BGREWRITEAOF']]);
-  // It has its name when it is whole.
+  // A snapshot gets its final name only once it is complete.
   await waitFor(() => readdirSync(join(dir, 'snapshotdir')).some((name) => /^\d+-\d+\.rdb$/.test(name)));
 }
 
-/** What says who uses a folder is of no use elsewhere. */
+/** Lock files are not archived. */
 function isData(path: string): boolean {
   return !basename(path).startsWith('lock');
 }
@@ -89,7 +89,7 @@ async function storeCluster(to: string): Promise<string> {
   }
 }
 
-/** Writes `log`, `entries`, `cluster` and `expected.txt` into a folder, as they lie in an archive. */
+/** Writes an archive's contents into a folder: `log`, `entries`, `cluster` and `expected.txt`. */
 export async function storeAll(folder: string): Promise<void> {
   const log = join(folder, 'log');
   const options = { appendonly: 'yes', shards: 4 };

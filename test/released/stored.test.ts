@@ -1,4 +1,4 @@
-/** What earlier releases have stored opens whole: a snapshot and the log behind it, a log alone, a dump.rdb, a cluster. */
+/** Data stored by earlier releases must load completely: snapshot plus log, log alone, dump.rdb, and a cluster. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

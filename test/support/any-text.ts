@@ -1,4 +1,4 @@
-/** Any text, as `unit: 'binary'` of fast-check has it, which takes three seconds to list all characters first. */
+/** Arbitrary Unicode text. Replaces fast-check's `unit: 'binary'`, which takes three seconds to initialize. */
 import fc from 'fast-check';
 
 const UNIT = fc

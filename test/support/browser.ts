@@ -1,6 +1,6 @@
 /**
- * A real browser for tests of pages: headless Chromium, one for all tests of a file. CHROMIUM names its executable.
- * Where there is none, tests of `describeBrowser` are skipped, and one line says why.
+ * Headless Chromium for page tests, one instance per file. The variable CHROMIUM names its executable. If it is
+ * missing, `describeBrowser` skips its tests and prints why.
  */
 import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ const ARGS = [
 ];
 const hasBrowser = existsSync(EXECUTABLE);
 
-/** A browser takes its time to start, on a busy machine too. */
+/** Allows for a slow browser start on a busy machine. */
 const TIMEOUT_MS = 90_000;
 
 /** A block of tests that need a browser. */
@@ -30,12 +30,12 @@ export interface Visitor {
 }
 
 /**
- * To be called within a block: opens pages, each in a context (cookies, storage) of its own. A test fails if a page has
- * logged an error, has thrown one, or has asked for anything but what its own server has.
+ * Call inside a describe block. Opens each page in its own context (cookies, storage). A test fails if a page logs or
+ * throws an error, or requests anything from another host.
  */
 export function useBrowser(): {
   visit(url: string, options?: BrowserContextOptions): Promise<Visitor>;
-  /** Problems like these are expected in this test. */
+  /** Ignores matching problems in this test. */
   forgive(pattern: RegExp): void;
 } {
   let browser: Promise<Browser> | undefined;
@@ -77,8 +77,8 @@ function watch(page: Page, host: string, problems: string[]): void {
 let folder: string | undefined;
 
 /**
- * Takes a picture into the folder that PICTURES names, or a temporary one; fails if the page is wider than its window.
- * `richerAfterMs`: when somebody will look at it (PICTURES), it is taken so much later, with more in the charts.
+ * Saves a screenshot in the folder PICTURES, or in a temporary one. Fails if the page is wider than its window. If
+ * PICTURES is set, first waits `richerAfterMs` so that the charts have more data.
  */
 export async function takePicture(page: Page, name: string, richerAfterMs = 0): Promise<string> {
   if (process.env.PICTURES !== undefined) await page.waitForTimeout(richerAfterMs);

@@ -1,8 +1,5 @@
-/**
- * Certificates made on the spot, of an authority of their own: nothing that could expire lies in the repository, and no
- * openssl is needed.
- */
-// What @peculiar/x509 is built with asks for it.
+/** Generates a test CA and certificates at run time, so none can expire in the repository and openssl is not needed. */
+// Required by a dependency of @peculiar/x509.
 import 'reflect-metadata';
 
 import { KeyObject, webcrypto } from 'node:crypto';
@@ -28,7 +25,7 @@ export interface Identity {
 export interface Authority {
   /** Its own certificate, in PEM. */
   readonly cert: string;
-  /** A certificate for a name, valid for localhost and 127.0.0.1 too; for so many days, which may be over. */
+  /** Issues a certificate for `name`, valid for localhost and 127.0.0.1. Negative `days` give an expired one. */
   issue(name: string, days?: number): Promise<Identity>;
 }
 
@@ -70,12 +67,12 @@ function newKeys(): Promise<CryptoKeyPair> {
   return webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 }
 
-/** From long ago, so that a certificate whose days are negative has expired. */
+/** Starts far in the past, so that negative `days` still give a valid range. */
 function validity(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
   return { notBefore: new Date(Date.now() - 3650 * DAY_MS), notAfter: new Date(Date.now() + days * DAY_MS) };
 }
 
-/** A folder of files of its own; whoever asks for it removes it. */
+/** Writes files into a new temporary folder, which the caller must remove. */
 export function writeFiles(files: Readonly<Record<string, string>>): { folder: string; path(name: string): string } {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-tls-'));
   const path = (name: string) => join(folder, name);

@@ -1,4 +1,4 @@
-/** What the consensus thread of one of three nodes could say. */
+/** A sample ConsensusStatus for a node of a three-node cluster. */
 import type { ConsensusStatus, PeerStatus } from '../../src/message/consensus.js';
 
 export function statusOf(id: string, leader: string, change: Partial<ConsensusStatus> = {}): ConsensusStatus {

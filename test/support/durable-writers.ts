@@ -1,4 +1,4 @@
-/** Clients that write over every protocol until the server is gone, and what must be there after that. */
+/** Clients that write over every protocol until the server dies, and a check of the data after its restart. */
 import type { Random } from './random.js';
 import { RawClient } from './raw-client.js';
 import type { ServerProcess } from './server-process.js';
@@ -6,7 +6,7 @@ import { TextClient } from './text-client.js';
 
 const KEYS = 40;
 
-/** What a key may hold: the last value that was acknowledged, and those that were asked for since. */
+/** The values that a key may have: the last acknowledged one, or any sent since. */
 export class Expected {
   readonly #values = new Map<string, Set<string | undefined>>();
 
@@ -32,7 +32,7 @@ export class Expected {
   }
 }
 
-/** Writes to keys of its own, one after the other, until the server is gone. */
+/** Writes to its own keys until a write fails. Returns the number of acknowledged writes. */
 export async function write(name: string, expected: Expected, random: Random, set: Setter): Promise<number> {
   for (let count = 0; ; count++) {
     const key = `${name}:${random.below(KEYS)}`;
@@ -49,7 +49,7 @@ export async function write(name: string, expected: Expected, random: Random, se
 
 export type Setter = (key: string, value: string) => Promise<boolean>;
 
-/** One client for each way. */
+/** Opens a client for each write path. */
 export async function openSetters(server: ServerProcess, memcached: number, http: number): Promise<[string, Setter][]> {
   return [
     ['resp', await overResp(server)],
@@ -65,7 +65,7 @@ async function overResp(server: ServerProcess): Promise<Setter> {
   return async (key, value) => (await client.call('SET', key, value)) === 'OK';
 }
 
-/** Over two keys, which mostly belong to two shards. */
+/** Writes through a RENAME, which usually spans two shards. */
 async function overShards(server: ServerProcess): Promise<Setter> {
   const client = await RawClient.open(server.port);
   return async (key, value) => {
@@ -88,7 +88,7 @@ async function overHttp(port: number): Promise<Setter> {
   };
 }
 
-/** Throws if a key holds anything else. */
+/** Throws if a key has an unexpected value. */
 export async function check(server: ServerProcess, expected: Expected): Promise<void> {
   const client = await RawClient.open(server.port);
   for (const key of expected.keys) {

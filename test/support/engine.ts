@@ -1,4 +1,4 @@
-/** The engine with assertions, compiled once a process. */
+/** The engine build with assertions, compiled once per process. */
 import { readFileSync } from 'node:fs';
 
 let compiled: WebAssembly.Module | undefined;

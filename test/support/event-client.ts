@@ -1,4 +1,4 @@
-/** A client of Server-Sent Events that reads when it likes, and understands the stream as browsers do. */
+/** A Server-Sent Events client that parses the stream as browsers do and buffers the events. */
 import { type IncomingMessage, request } from 'node:http';
 import { soon, waitFor } from './wait.js';
 
@@ -13,7 +13,7 @@ export class EventClient {
   #text = '';
   comments = 0;
   isClosed = false;
-  /** What it would name to take up the stream again. */
+  /** The Last-Event-ID with which to resume. */
   id: string | undefined;
 
   private constructor(response: IncomingMessage) {
@@ -26,7 +26,7 @@ export class EventClient {
     });
   }
 
-  /** Resolves when the first byte of the stream is there: from then on nothing is missed. */
+  /** Resolves once the stream has started. No later event is missed. */
   static async open(url: string, headers: Record<string, string> = {}): Promise<EventClient> {
     const response = await soon(
       new Promise<IncomingMessage>((resolve, reject) => {
@@ -52,7 +52,7 @@ export class EventClient {
     if (data.length > 0) this.#events.push({ type: valuesOf('event')[0] ?? 'message', data: data.join('\n') });
   }
 
-  /** The next events, waiting for them. */
+  /** Waits for the next `count` events. */
   async next(count = 1): Promise<ServerEvent[]> {
     await waitFor(() => this.#events.length >= count || this.isClosed);
     return this.#events.splice(0, count);

@@ -1,15 +1,15 @@
 import type { Clock } from '../../src/shard/duty-cycle.js';
 
-/** What one look at the clock takes: slices of work come to an end although nothing moves the clock meanwhile. */
+/** Each reading of `elapsed` advances it by this much, so that time slices end. */
 const LOOK_MS = 0.01;
 
-/** A clock that stands still until it is moved, but for `elapsed`, which creeps. */
+/** A manually advanced clock. Only `elapsed` also moves by itself. */
 export class FakeClock implements Clock {
   #now: number;
   #elapsed = 0;
   readonly #lookMs: number;
 
-  /** Milliseconds since 1970; a round number with room before it and behind it. */
+  /** `now` is in milliseconds since 1970. */
   constructor(now = 1_700_000_000_000, lookMs = LOOK_MS) {
     this.#now = now;
     this.#lookMs = lookMs;

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** A client's end: keeps what it is sent. Takes all of it at once unless it is told to be slow. */
+/** A socket that stores what the server writes. Writes complete at once unless `isSlow` is set. */
 export class FakeSocket {
   readonly remoteAddress = '127.0.0.1';
   readonly remotePort = 50000;
@@ -10,16 +10,16 @@ export class FakeSocket {
   writableLength = 0;
   isPaused = false;
   isEnded = false;
-  /** Leaves what it is sent where it is until `read` is called. */
+  /** Leaves writes pending until `read` is called. */
   isSlow = false;
   #received: Buffer[] = [];
   #unread: Buffer[] = [];
-  /** Told when what they have written has been taken, or never will be. */
+  /** Write callbacks, called when the data has been consumed or the socket destroyed. */
   #writers: (() => void)[] = [];
   readonly #onDrain: (() => void)[] = [];
   #onceDrained: (() => void)[] = [];
 
-  /** As the type that the acceptor wants; it uses nothing but what is here. */
+  /** The acceptor uses only the members implemented here. */
   get asSocket(): Socket {
     return this as unknown as Socket;
   }
@@ -28,7 +28,7 @@ export class FakeSocket {
     this.bytesWritten += bytes.length;
     if (callback !== undefined) this.#writers.push(callback);
     if (this.isSlow) {
-      // A socket keeps what it can't send: whoever has written it must not touch it again.
+      // Like a real socket, keep the buffer without copying it. The writer must not modify it.
       this.writableLength += bytes.length;
       this.#unread.push(bytes);
     } else {
@@ -42,7 +42,7 @@ export class FakeSocket {
     return this.writableLength !== 0;
   }
 
-  /** Takes what waits for a slow client. */
+  /** Consumes the pending writes. */
   read(): void {
     this.#received.push(...this.#unread.map((bytes) => Buffer.from(bytes)));
     this.#unread = [];
@@ -53,7 +53,7 @@ export class FakeSocket {
     for (const callback of [...this.#onDrain, ...once]) callback();
   }
 
-  /** Not at once: nobody expects it before `write` has returned. */
+  /** Deferred, because callers do not expect a callback before `write` returns. */
   #tellWriters(): void {
     const writers = this.#writers;
     this.#writers = [];

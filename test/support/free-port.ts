@@ -1,4 +1,4 @@
-/** A TCP port of the loopback address that nobody listened on a moment ago. */
+/** Finds a loopback TCP port that was free a moment ago. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 

@@ -1,4 +1,4 @@
-/** A server within the test that serves HTTP on a free port. */
+/** An embedded server with HTTP on a free port. */
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, beforeAll } from 'vitest';
 
@@ -15,7 +15,7 @@ export interface HttpServer {
   readonly server: EmbeddedServer;
   readonly url: string;
   ask(method: string, path: string, body?: string | Buffer, headers?: Record<string, string>): Promise<Answer>;
-  /** The same with JSON both ways. */
+  /** Like `ask`, with JSON bodies. */
   json(method: string, path: string, body?: unknown): Promise<{ readonly status: number; readonly body: unknown }>;
 }
 

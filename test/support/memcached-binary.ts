@@ -1,4 +1,4 @@
-/** memcached's binary protocol: requests, what servers answer, and conversations that all servers are to answer alike. */
+/** memcached's binary protocol: codec helpers, and conversations that ringshard and memcached must answer alike. */
 export interface BinaryRequest {
   readonly key?: string;
   readonly value?: string;
@@ -20,7 +20,7 @@ export function binary(opcode: number, request: BinaryRequest = {}): Buffer {
   return Buffer.concat([head, extras, Buffer.from(key, 'latin1'), Buffer.from(value, 'latin1')]);
 }
 
-/** The replies in some bytes, each as text: opcode, status, opaque, extras, key, value. CAS ids are left out. */
+/** Formats each reply as text: opcode, status, opaque, extras, key, value. CAS ids are omitted. */
 export function binaryReplies(bytes: Buffer): string[] {
   const replies: string[] = [];
   for (let at = 0; at < bytes.length; ) {
@@ -37,7 +37,7 @@ export function binaryReplies(bytes: Buffer): string[] {
   return replies;
 }
 
-/** Numbers of 32 bits, and one of 64 bits as two of them. */
+/** Encodes big-endian 32-bit words. Pass a 64-bit number as two words. */
 function words(...numbers: number[]): Buffer {
   const buffer = Buffer.alloc(numbers.length * 4);
   for (const [i, n] of numbers.entries()) buffer.writeUInt32BE(n >>> 0, i * 4);

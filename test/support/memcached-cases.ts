@@ -1,6 +1,6 @@
 /**
- * Conversations in memcached's text protocol: what real servers and ours are to answer alike. What is told of CAS ids and
- * of the time of the last access is left out, since it is not told twice.
+ * Text protocol conversations that ringshard and memcached must answer alike. They avoid replies with CAS ids and
+ * last-access times, which are not reproducible.
  */
 const LONG_KEY = 'k'.repeat(251);
 const KEY = 'k'.repeat(250);
@@ -39,7 +39,7 @@ export const CONVERSATIONS: Readonly<Record<string, string>> = {
   'lines as they may be': '  get a\r\nset  a  0  0  1\r\nx\r\nget  a  \r\nget a\nget a\nbget a\r\n',
   'keys that are too long': `set ${LONG_KEY} 0 0 1\r\nx\r\ndelete ${LONG_KEY}\r\n`,
   'a key to get that is too long': `get ${LONG_KEY}\r\nget a\r\n`,
-  // Alone: memcached forgets the replies before it.
+  // A separate case, because on this error memcached drops earlier replies.
   'a key that is too long among others': `get a ${LONG_KEY} b\r\nget a\r\n`,
   'a key that is just not too long': `set ${KEY} 0 0 1\r\nx\r\nget ${KEY}\r\n`,
   'numbers that are none': 'set a b c d\r\nset a 0 0 -1\r\nset a 0 0 abc\r\nset a 1x 0 1\r\nx\r\nset a -1 0 1\r\nx\r\n',

@@ -9,7 +9,7 @@ export interface MemcachedServer {
 
 const TRIES = 5;
 
-/** A port that was free a moment ago may have been taken meanwhile: then it is another one's turn. */
+/** Retries with another port if the chosen one has been taken in the meantime. */
 export async function startMemcached(options: Options = {}): Promise<MemcachedServer> {
   for (let left = TRIES; ; left--) {
     const port = await freePort();

@@ -1,6 +1,6 @@
 import type { Stack } from './stack.js';
 
-/** The eviction queues know what their items weigh, whatever has been done to these. For stacks whose memory is not full. */
+/** Checks that the eviction queues' byte counts match their items. Valid only while memory is not full. */
 export function checkQueues({ shards }: Stack): void {
   for (const { exports } of shards) {
     const errors = [exports.queueError(0), exports.queueError(1)];

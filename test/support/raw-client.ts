@@ -1,4 +1,4 @@
-/** A client that sends any bytes at any time, and reads replies when it likes. */
+/** A TCP client that can send arbitrary bytes and buffers the RESP replies. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectSecurely } from 'node:tls';
@@ -21,7 +21,7 @@ function requestOf(words: readonly Word[]): Buffer {
   return Buffer.concat(parts);
 }
 
-/** Bulk strings as text, errors with a dash before them: what tests compare. */
+/** Converts a reply for comparison: bulk strings become text, and errors get a leading dash. */
 export function plain(reply: Reply | undefined): unknown {
   if (Buffer.isBuffer(reply)) return reply.toString();
   if (reply instanceof ReplyError) return `-${reply.text}`;
@@ -34,7 +34,7 @@ export class RawClient {
   #replies: Reply[] = [];
   #failure: unknown;
   #wake: (() => void) | undefined;
-  /** Replies that have come, taken or not, and bytes. */
+  /** Total replies and bytes received. */
   received = 0;
   receivedBytes = 0;
   isClosed = false;
@@ -57,7 +57,7 @@ export class RawClient {
     return client;
   }
 
-  /** Over TLS, to this machine. */
+  /** Connects over TLS, by default to the loopback address. */
   static async openSecure(options: ConnectionOptions): Promise<RawClient> {
     const socket = connectSecurely({ host: '127.0.0.1', ...options });
     const client = new RawClient(socket);
@@ -81,12 +81,12 @@ export class RawClient {
     this.socket.write(bytes);
   }
 
-  /** Whether a part of a reply has come. */
+  /** Whether an incomplete reply is buffered. */
   get isAmidReply(): boolean {
     return this.#reader.isAmidReply;
   }
 
-  /** Takes the next `count` replies, waiting for them. */
+  /** Waits for the next `count` replies. */
   async replies(count: number): Promise<Reply[]> {
     await soon(this.#until(() => this.#replies.length >= count || this.isClosed));
     if (this.#replies.length < count) {

@@ -1,4 +1,4 @@
-/** Reads RESP2 and RESP3 replies out of bytes that come in any pieces. */
+/** An incremental parser for RESP2 and RESP3 replies. */
 
 /** A reply as it was sent: error texts as `ReplyError`, maps as lists of keys and values. */
 export type Reply = string | number | null | boolean | ReplyError | Buffer | readonly Reply[];
@@ -10,7 +10,7 @@ export class ReplyError {
   }
 }
 
-/** A list of which elements are still to come. */
+/** An incomplete list. */
 interface Open {
   readonly list: Reply[];
   left: number;
@@ -21,7 +21,7 @@ const NOT_YET = Symbol('not yet');
 export class ReplyReader {
   #pieces: Buffer[] = [];
   #length = 0;
-  /** Bytes without which it makes no sense to go on. */
+  /** Bytes that must be buffered before parsing can continue. */
   #needed = 1;
   #bytes = Buffer.alloc(0);
   #at = 0;
@@ -43,7 +43,7 @@ export class ReplyReader {
     return replies;
   }
 
-  /** Whether a part of a reply has come. */
+  /** Whether an incomplete reply is buffered. */
   get isAmidReply(): boolean {
     return this.#length !== 0 || this.#open.length !== 0;
   }
@@ -72,7 +72,7 @@ export class ReplyReader {
     }
   }
 
-  /** The next value, or a list of which nothing has been read; NOT_YET leaves the position where it was. */
+  /** Parses the next scalar or list header. On NOT_YET the position is unchanged. */
   #value(): Reply | typeof NOT_YET {
     const end = this.#bytes.indexOf('\r\n', this.#at);
     if (end < 0) return NOT_YET;

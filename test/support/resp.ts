@@ -1,4 +1,4 @@
-/** Requests as clients write them, and where replies end. */
+/** Encodes RESP requests and finds the boundaries of replies. */
 
 export type Arg = string | number | Uint8Array;
 
@@ -16,7 +16,7 @@ export function request(...args: readonly Arg[]): Buffer {
   return Buffer.concat(pieces);
 }
 
-/** Where the reply that begins at `at` ends, -1 if it has not arrived in full. Throws at what is no RESP. */
+/** Returns the end of the reply that starts at `at`, or -1 if it is incomplete. Throws on invalid RESP. */
 export function endOfReply(bytes: Uint8Array, at: number): number {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const cr = buffer.indexOf('\r\n', at);
@@ -49,7 +49,7 @@ export function endOfReply(bytes: Uint8Array, at: number): number {
   }
 }
 
-/** The replies that have arrived in full, and what is left. */
+/** Splits bytes into complete replies and a remainder. */
 export function splitReplies(bytes: Buffer): { readonly replies: Buffer[]; readonly rest: Buffer } {
   const replies: Buffer[] = [];
   let at = 0;

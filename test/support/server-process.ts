@@ -15,7 +15,7 @@ export interface Launch {
   /** Arguments before the options, such as a config file. */
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The Node.js to run it with; the tests' own unless it is given. */
+  /** The Node.js executable. Default: the one that runs the tests. */
   readonly node?: string;
 }
 
@@ -27,7 +27,7 @@ process.on('exit', () => {
 export class ServerProcess {
   readonly child: ChildProcess;
   readonly exited: Promise<number | null>;
-  /** What it has written so far. */
+  /** stdout and stderr so far. */
   output = '';
   errors = '';
   port = 0;
@@ -84,7 +84,7 @@ export async function runProgram(
   return { code, output: server.output, errors: server.errors };
 }
 
-/** Starts a server and waits until it can be reached. Whoever starts it kills it. */
+/** Starts a server and waits until it is ready. The caller must kill it. */
 export async function startServer(
   options: Options = {},
   { args = [], env = {}, node }: Launch = {},
@@ -102,7 +102,7 @@ export async function startServer(
   return server;
 }
 
-/** Without variables that the program would take for options. */
+/** The environment without the variables that set server options. */
 function cleanEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('RINGSHARD_')));
 }

@@ -1,4 +1,4 @@
-/** Servers and clients of one test, ended when it is over. */
+/** Test fixtures that clean up their servers and clients. */
 import { afterAll, afterEach, beforeAll } from 'vitest';
 import { RawClient } from './raw-client.js';
 import { type Launch, type Options, type ServerProcess, startServer } from './server-process.js';
@@ -6,7 +6,7 @@ import { type Launch, type Options, type ServerProcess, startServer } from './se
 export interface Servers {
   start(options?: Options, launch?: Launch): Promise<ServerProcess>;
   open(server: ServerProcess, host?: string): Promise<RawClient>;
-  /** Something else to be undone. */
+  /** Registers a cleanup step. */
   later(undo: () => unknown): void;
 }
 

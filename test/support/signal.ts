@@ -1,15 +1,15 @@
-/** Waiting for a condition that only what is received can change. */
+/** A condition variable: waits for a condition without polling. */
 import { soon } from './wait.js';
 
 export class Signal {
   #waiting: (() => void)[] = [];
 
-  /** Something has changed. */
+  /** Makes all waiters check their conditions again. */
   ring(): void {
     for (const wake of this.#waiting.splice(0)) wake();
   }
 
-  /** Waits until the condition holds; rejects when it does not for too long. */
+  /** Waits until the condition holds. Rejects on timeout. */
   until(condition: () => boolean): Promise<void> {
     return soon(this.#until(condition));
   }

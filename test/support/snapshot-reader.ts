@@ -1,4 +1,4 @@
-/** Takes a snapshot of a stack's shards and reads it, piece by piece, as the thread does that writes it. */
+/** Takes a snapshot of a Stack and reads it chunk by chunk, in place of the snapshot thread. */
 import { commandId } from '../../src/commands/table.js';
 import {
   SNAPSHOT_BLOB,
@@ -39,7 +39,7 @@ export class SnapshotReader {
   readonly #ended: number[];
   readonly #keys = new Map<string, SnapshotKey>();
 
-  /** The snapshot's moment is now: behind all that the stack was sent, and before all that it will be. */
+  /** Makes the cut after all requests sent so far and before any later ones. */
   constructor(stack: Stack, limit: number) {
     const image = ++lastSnapshot;
     this.#stack = stack;
@@ -57,12 +57,12 @@ export class SnapshotReader {
     return this.#keys;
   }
 
-  /** How each shard's part has ended, 0 for those that have not. */
+  /** Each shard's final status (SNAPSHOT_...), or 0 while it is running. */
   get ended(): readonly number[] {
     return this.#ended;
   }
 
-  /** Reads the next piece of a shard; false when there is none. */
+  /** Reads a shard's next chunk. Returns false if there is none. */
   read(shard: number): boolean {
     const receiver = this.#receivers[shard] as SnapshotReceiver;
     const piece = receiver.next();
@@ -89,7 +89,7 @@ export class SnapshotReader {
       ? record.getUint32(keyAt + keyBytes, true) + BLOB_HEADER
       : record.byteOffset + keyAt + keyBytes;
     const name = nameIn(database, key);
-    if (this.#keys.has(name)) throw new Error(`${name.slice(0, 100)} is in the image twice`);
+    if (this.#keys.has(name)) throw new Error(`${name.slice(0, 100)} is in the snapshot twice`);
     this.#keys.set(name, {
       database,
       key,
@@ -108,7 +108,7 @@ export class SnapshotReader {
     return record.getUint32(SNAPSHOT_SIZE, true);
   }
 
-  /** Reads all that is still to come. */
+  /** Reads all remaining chunks. */
   async readAll(): Promise<void> {
     while (this.#ended.includes(0)) {
       await this.#stack.settle();
@@ -116,7 +116,7 @@ export class SnapshotReader {
     }
   }
 
-  /** Lets the shards forget the snapshot; another one can be taken when they have settled. */
+  /** Ends the snapshot on all shards, so that another can be taken. */
   async end(): Promise<void> {
     for (const { shard } of this.#stack.ports) void this.#stack.internal.call(shard, END_SNAPSHOT, []);
     await this.#stack.settle();

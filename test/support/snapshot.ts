@@ -1,4 +1,4 @@
-/** Snapshots and files of Redis's for tests, and the codec over a memory of its own. */
+/** Helpers that generate, encode and decode snapshot records and RDB files. */
 import { CODEC_OUTPUT } from '../../src/engine/layout/codec.js';
 import { SNAPSHOT_BLOB, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from '../../src/engine/layout/snapshot.js';
 import { Decoder } from '../../src/snapshot/rdb/decoder.js';
@@ -12,7 +12,7 @@ export function codecEngine(): Engine {
   return new Engine(compileEngine(), reserveMemory());
 }
 
-/** Writes records one behind the other; values from `separate` bytes on lie in blobs behind them. */
+/** Writes consecutive records. Values of at least `separate` bytes are stored in blobs after them. */
 export function writeSnapshot(keys: readonly SnapshotKey[], separate = 16384): { memory: Buffer; end: number } {
   const isSeparate = ({ value }: SnapshotKey) => value.length >= separate;
   const sizes = keys.map((each) => {
@@ -40,7 +40,7 @@ export function writeSnapshot(keys: readonly SnapshotKey[], separate = 16384): {
   return { memory, end };
 }
 
-/** The keys as a file of Redis's. */
+/** Encodes keys as an RDB file. */
 export function encodeFile(
   engine: Engine,
   keys: readonly SnapshotKey[],
@@ -55,7 +55,7 @@ export function encodeFile(
   return { file: Buffer.concat(pieces), digest: encoder.digest };
 }
 
-/** Text that repeats itself, bytes that don't, numbers: whatever is stored in a way of its own. */
+/** Covers each RDB string encoding: compressible text, random bytes and integers. */
 function anyBytes(random: Random, most: number): Buffer {
   const length = random.below(random.chance(0.1) ? most : 80);
   switch (random.below(5)) {
@@ -72,7 +72,7 @@ function anyBytes(random: Random, most: number): Buffer {
   }
 }
 
-/** Keys that differ, in databases 0 to 15, some with a time to expire after `now`. */
+/** Distinct random keys in databases 0 to 15. Some expire after `now`. */
 export function anyKeys(random: Random, count: number, now: number, mostBytes = 40_000): SnapshotKey[] {
   return Array.from({ length: count }, (_, i) => ({
     database: random.chance(0.8) ? 0 : random.below(16),
@@ -87,7 +87,7 @@ export function anyKeys(random: Random, count: number, now: number, mostBytes = 
 
 const ROOM = CODEC_OUTPUT;
 const ROOM_BYTES = 64 * 1024;
-/** Room for a record with a key that fits into no other. */
+/** Buffer for a record whose key is too long for a normal one. */
 const LARGE_ROOM = ROOM + 2 ** 28;
 
 export interface DecodedFile {
@@ -95,7 +95,7 @@ export interface DecodedFile {
   readonly decoder: Decoder;
 }
 
-/** Reads a file of Redis's, which comes in pieces of `pieceBytes` at most. */
+/** Decodes an RDB file, reading at most `chunkBytes` at a time. */
 export function decodeFile(
   engine: Engine,
   file: Uint8Array,

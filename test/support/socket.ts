@@ -1,4 +1,4 @@
-/** The end of a connection, which a test's client sees as an end or as a reset, whichever comes first. */
+/** Waits for a connection to close, whether normally or by a reset. */
 import type { Socket } from 'node:net';
 import { soon } from './wait.js';
 
@@ -9,7 +9,7 @@ export async function closed(socket: Socket): Promise<void> {
   await soon(new Promise<void>((resolve) => socket.once('close', () => resolve())));
 }
 
-/** All that comes until the other side closes the connection; a byte is a character. */
+/** Reads until the peer closes the connection, and returns latin1 text. */
 export async function readToEnd(socket: Socket): Promise<string> {
   const pieces: Buffer[] = [];
   socket.on('data', (piece: Buffer) => pieces.push(piece));

@@ -1,6 +1,6 @@
 /**
- * The server without sockets and threads: the acceptor's real parts, and the shards' duty cycles, which are stepped
- * here, one after the other. With a seed and a clock that stands still, everything happens again as it did.
+ * The server without sockets or threads: the real acceptor, and shard duty cycles that the test steps one at a time.
+ * With a fixed seed and a fake clock, every run is reproducible.
  */
 
 import { setImmediate as untilImmediate } from 'node:timers/promises';
@@ -28,21 +28,21 @@ import { FakeClock } from './fake-clock.js';
 import { type Arg, request } from './resp.js';
 import { TestClient } from './test-client.js';
 
-/** Enough for a test, little enough that the acceptor's limit can be reached by one. */
+/** Small enough for a test to reach the acceptor's limits. */
 const CAPACITY = { connections: 64, bytes: 512 * 1024 ** 2 };
 const KEY: HashKey = [0x0123456789abcdefn, -0x0123456789abcdefn];
 const NO_DATAGRAMS = { received: 0, malformed: 0, refused: 0, shortened: 0, dropped: 0 };
-/** Rounds in which all of a test's work must end. */
+/** `settle` fails after this many rounds. */
 const ROUNDS_MAX = 20_000;
 
 export interface StackOptions extends ConfigOptions {
   readonly clock?: FakeClock;
-  /** Threads that the dispatcher believes to run at the same time. */
+  /** The core count that the dispatcher assumes. */
   readonly cores?: number;
-  /** Microseconds from which the shards take note of a command; below 1000 each command is run by itself. */
+  /** Slow log threshold in microseconds. Below 1000, commands run one per engine call. */
   readonly slowFrom?: number;
   readonly hashKey?: HashKey;
-  /** What the consensus thread would say, were there one; requests go to the shards all the same. */
+  /** A fake consensus status. Requests still go straight to the shards. */
   readonly status?: () => ConsensusStatus;
 }
 
@@ -121,7 +121,7 @@ export class Stack {
     this.#asker = this.connect();
   }
 
-  /** A client that has been let in. */
+  /** Connects a client, authenticated by default. */
   connect(flags: number = CONN_AUTHENTICATED): TestClient {
     const client = new TestClient(this.acceptor, flags);
     this.#known.opened(client.connection);
@@ -130,7 +130,7 @@ export class Stack {
     return client;
   }
 
-  /** A client of a user with these rules. */
+  /** Connects a client as a user with these ACL rules. */
   connectAs(name: string, rules: string, flags: number = CONN_AUTHENTICATED): TestClient {
     const draft = atOnce(this.access.users.draft(name, rules.split(' ')));
     if (typeof draft === 'string') throw new Error(draft);
@@ -139,7 +139,7 @@ export class Stack {
     return client;
   }
 
-  /** A key of each shard, by its number. */
+  /** One key per shard, indexed by shard. */
   keyOfEach(): string[] {
     const keys: string[] = [];
     for (let i = 0; Object.keys(keys).length < this.shards.length; i++) {
@@ -148,20 +148,19 @@ export class Stack {
     return keys;
   }
 
-  /** The client is gone. */
   disconnect(client: TestClient): void {
     this.acceptor.close(client.connection);
     this.#known.closed(client.connection);
     this.clients.splice(this.clients.indexOf(client), 1);
   }
 
-  /** A round of a shard's thread; false when there was nothing for it to do. */
+  /** Runs one round of a shard's duty cycle. Returns false if it was idle. */
   stepShard(shard: number): boolean {
     const cycle = this.cycles[shard] as DutyCycle;
     return cycle.doWork() || !cycle.rest();
   }
 
-  /** One round of everybody; false when nobody had anything to do. */
+  /** Runs one round of clients, dispatcher and shards. Returns false if clients and shards were idle. */
   step(): boolean {
     let worked = false;
     for (const client of this.clients) worked = client.flush() || worked;
@@ -171,7 +170,7 @@ export class Stack {
     return worked;
   }
 
-  /** Goes on until all that was asked has been answered and nobody has anything left to do. */
+  /** Steps until all requests are answered and everything is idle. */
   async settle(): Promise<void> {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const worked = this.step();
@@ -181,7 +180,7 @@ export class Stack {
     throw new Error(`the work does not end: ${this.#state()}`);
   }
 
-  /** What is not finished, for a failure's message. */
+  /** Describes the unfinished work, for an error message. */
   #state(): string {
     const clients = this.clients.map(({ connection, hasUnsent }) => ({
       exchanges: connection.exchanges.length,
@@ -197,7 +196,7 @@ export class Stack {
     return this.clients.some((client) => isBusy(client));
   }
 
-  /** The replies to some requests, which are sent together. */
+  /** Pipelines requests and returns their replies. */
   async askAll(...requests: readonly (readonly Arg[])[]): Promise<string[]> {
     this.#asker.send(Buffer.concat(requests.map((args) => request(...args))));
     await this.settle();
@@ -211,17 +210,17 @@ export class Stack {
     return replies[0] as string;
   }
 
-  /** The same for a request in one line. */
+  /** Like `ask`, with space-separated arguments. */
   line(text: string): Promise<string> {
     return this.ask(...text.split(' '));
   }
 }
 
-/** Whether a client has sent something that has not been taken, or is owed something. */
+/** Whether a client has unprocessed input or outstanding replies. */
 function isBusy({ connection, socket, hasUnsent }: TestClient): boolean {
   if (socket.isEnded) return false;
   if (connection.staged !== 0 || connection.exchanges.length !== 0) return true;
-  // A slow client is waited for by nobody, and nothing more is taken from it.
+  // Do not wait for a slow client whose input is held by backpressure.
   if (socket.isSlow && connection.isHeld) return false;
   if (hasUnsent || connection.input !== undefined) return true;
   return !socket.isSlow && (connection.isHeld || connection.output.pending !== 0);

@@ -1,17 +1,17 @@
-/** Loaded into every thread of a server: the system's clock as it says in a file (system-clock.ts), which may change at any time. */
+/** Preloaded into every server thread. Shifts `Date.now` by the offset in a file that system-clock.ts updates. */
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 
-const LOOK_MS = 5;
+const POLL_MS = 5;
 
 const { now } = Date;
-let lookedAt = Number.NEGATIVE_INFINITY;
+let polledAt = Number.NEGATIVE_INFINITY;
 let ahead = 0;
 
 Date.now = () => {
   const at = performance.now();
-  if (at - lookedAt > LOOK_MS) {
-    lookedAt = at;
+  if (at - polledAt > POLL_MS) {
+    polledAt = at;
     ahead = Number(readFileSync(process.env.CLOCK_FILE, 'utf8'));
   }
   return now() + ahead;

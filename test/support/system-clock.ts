@@ -1,4 +1,4 @@
-/** A system's clock that is wrong, for servers in processes of their own, and is set while they run. */
+/** Skews the wall clock of server processes, and can change the skew while they run. */
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ const PRELOAD = new URL('./system-clock.mjs', import.meta.url);
 export class SystemClock {
   readonly #directory = mkdtempSync(join(tmpdir(), 'ringshard-clock-'));
   readonly #file = join(this.#directory, 'ahead');
-  /** For the environment of a server that shall have it. */
+  /** Environment variables that make a server use this clock. */
   readonly env: Readonly<Record<string, string>> = {
     NODE_OPTIONS: `--import=${PRELOAD}`,
     CLOCK_FILE: this.#file,
@@ -18,7 +18,7 @@ export class SystemClock {
     this.set(aheadMs);
   }
 
-  /** Milliseconds by which it is ahead of the true time. */
+  /** Sets how far the clock is ahead of real time. */
   set(aheadMs: number): void {
     const next = `${this.#file}.next`;
     writeFileSync(next, String(aheadMs));

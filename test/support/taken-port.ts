@@ -1,6 +1,6 @@
 /**
- * A port that somebody else has. Where the whole network 127.0.0.0/8 is this machine, the port is taken on an address that only
- * this test uses: nobody else's server is in the way there, nor in the way of others.
+ * Occupies a port. Where all of 127.0.0.0/8 is loopback, it uses a random address there, to avoid conflicts with other
+ * tests and servers.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
@@ -17,7 +17,7 @@ function ownAddress(): string {
   return `127.${part()}.${part()}.${part()}`;
 }
 
-/** Takes a port, 0 for any one, unless a server that listens on all addresses has it already. */
+/** Occupies port `wanted` (0: any). Also succeeds if a server listening on all addresses already has it. */
 export async function takePort(wanted: number): Promise<TakenPort> {
   const host = ownAddress();
   const server = createServer().listen(wanted, host);

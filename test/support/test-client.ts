@@ -4,7 +4,7 @@ import { READ_BYTES } from '../../src/acceptor/turn/acceptor.js';
 import { FakeSocket } from './fake-socket.js';
 import { splitReplies } from './resp.js';
 
-/** A client without a network: what it sends is received at once, as far as the acceptor reads from it. */
+/** A client without a network. The acceptor receives its bytes immediately, unless it has paused the socket. */
 export class TestClient {
   readonly socket = new FakeSocket();
   readonly connection: Connection;
@@ -24,7 +24,7 @@ export class TestClient {
     this.flush();
   }
 
-  /** Hands on what is unsent because the acceptor does not read now; whether that was anything. */
+  /** Delivers queued bytes while the acceptor is reading. Returns whether it delivered any. */
   flush(): boolean {
     let any = false;
     while (this.#unsent.length !== 0 && !this.socket.isPaused && !this.socket.isEnded) {

@@ -1,4 +1,4 @@
-/** A client of memcached's text protocol that knows where replies end: at a line that is none of a value. */
+/** A memcached text protocol client that finds reply boundaries, skipping over value data. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Signal } from './signal.js';
@@ -43,7 +43,7 @@ export class TextClient {
   }
 }
 
-/** Where the reply of that number ends, -1 if it has not come in full. */
+/** Returns the end of the first `count` replies, or -1 if they are incomplete. */
 function endOf(text: string, count: number): number {
   let at = 0;
   for (let replies = 0; replies < count; ) {
@@ -53,7 +53,7 @@ function endOf(text: string, count: number): number {
     at = lineEnd + 2;
     if (value !== null) at += Number(value[2]) + 2;
     if (at > text.length) return -1;
-    // A `get` goes on to its END.
+    // The reply to a `get` continues until END.
     if (value === null || value[1] === 'VA') replies++;
   }
   return at;

@@ -1,4 +1,4 @@
-/** Servers with TLS and what their clients need: an authority, certificates by it, files. */
+/** Fixtures for TLS tests: a CA, certificates, their files, servers and clients. */
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
@@ -13,20 +13,20 @@ export const hasRedisCli = /--tls/.test(spawnSync('redis-cli', ['--help']).outpu
 interface TlsWorld {
   readonly authority: Authority;
   readonly client: Identity;
-  /** Signed by nobody whom the server knows. */
+  /** Signed by a CA that the server does not trust. */
   readonly stranger: Identity;
   readonly expired: Identity;
   /** `ca.crt`, `server.crt`, `server.key`, `old.crt`, `old.key`. */
   readonly path: (name: string) => string;
-  /** The files, as a program gives them. */
+  /** The file paths as `createServer` options. */
   readonly files: Pick<CreateServerOptions, 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaCertFile'>;
 }
 
 export interface TlsTests {
   world(): TlsWorld;
-  /** A server without a port that has no TLS; clients need no certificate. */
+  /** Starts a server with a TLS port. By default clients need no certificate. */
   start(options?: CreateServerOptions): Promise<EmbeddedServer>;
-  /** A client that knows the authority. */
+  /** Opens a client that trusts the CA. */
   open(port: number, options?: ConnectionOptions): Promise<RawClient>;
 }
 

@@ -1,4 +1,4 @@
-/** A client of memcached over UDP, which keeps all that it is sent. */
+/** A memcached UDP client that records every datagram it receives. */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { Signal } from './signal.js';
@@ -41,7 +41,7 @@ export class UdpClient {
     return this.sendRaw(Buffer.concat([header, Buffer.from(text)]));
   }
 
-  /** The reply to a request: its datagrams' data in order. */
+  /** Sends a request and reassembles its reply. */
   async ask(id: number, text: string | Buffer): Promise<string> {
     const own = () => this.datagrams.filter((datagram) => datagram.readUInt16BE(0) === id);
     await this.send(id, text);

@@ -1,4 +1,4 @@
-/** The part that is used here of packages without types. */
+/** Minimal declarations for packages without types. */
 declare module 'memcached' {
   type Done<T> = (error: unknown, value: T) => void;
   export default class Memcached {

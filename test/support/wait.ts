@@ -1,4 +1,4 @@
-/** Waiting for what comes sooner or later. */
+/** Polling and timeout helpers. */
 const LOOK_MS = 10;
 const DEADLINE_MS = 60_000;
 
@@ -6,7 +6,7 @@ export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Waits until a condition holds; rejects when it does not for too long. */
+/** Polls until the condition holds. Rejects on timeout. */
 export async function waitFor(condition: () => boolean | Promise<boolean>, deadlineMs = DEADLINE_MS): Promise<void> {
   const until = Date.now() + deadlineMs;
   while (!(await condition())) {
@@ -15,7 +15,7 @@ export async function waitFor(condition: () => boolean | Promise<boolean>, deadl
   }
 }
 
-/** A promise that must be settled in time. */
+/** Adds a timeout to a promise. */
 export async function soon<T>(promise: Promise<T>, deadlineMs = DEADLINE_MS): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {

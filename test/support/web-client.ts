@@ -1,4 +1,4 @@
-/** A WebSocket client that sends documents, and takes those that come one by one. */
+/** A WebSocket client that sends and buffers JSON documents. */
 import type { IncomingMessage } from 'node:http';
 import { type ClientOptions, WebSocket } from 'ws';
 import { soon, waitFor } from './wait.js';
@@ -17,7 +17,7 @@ export class WebClient {
     });
   }
 
-  /** Opens one, or rejects with the status that it was refused with. */
+  /** Connects, or rejects with the HTTP status of the refusal. */
   static async open(url: string, options: ClientOptions = {}): Promise<WebClient> {
     const client = new WebClient(new WebSocket(url.replace(/^http/, 'ws'), options));
     await soon(
@@ -37,7 +37,7 @@ export class WebClient {
     this.socket.send(JSON.stringify(document));
   }
 
-  /** The next documents, waiting for them. */
+  /** Waits for the next `count` documents. */
   async next(count = 1): Promise<unknown[]> {
     await waitFor(() => this.#documents.length >= count || this.closeCode !== undefined);
     return this.#documents.splice(0, count);
@@ -48,7 +48,7 @@ export class WebClient {
     return (await this.next())[0];
   }
 
-  /** Takes documents until one is of that type. */
+  /** Skips documents until one has this type. */
   async until(type: string): Promise<Record<string, unknown>> {
     for (;;) {
       const [document] = (await this.next()) as Record<string, unknown>[];

@@ -1,4 +1,4 @@
-/** Large values that nobody looks at: they make logs long, so that these are cut behind snapshots, and nodes that were away need one. */
+/** Writes large filler values to force log compaction, so that nodes that were down need a snapshot. */
 
 import type { Cluster } from '../support/cluster/cluster.js';
 import { RawClient } from '../support/raw-client.js';
@@ -32,7 +32,7 @@ export class Ballast {
           await sleep(PAUSE_MS);
         }
       } catch {
-        // Another node is next.
+        // Try the next node.
       } finally {
         client?.close();
         await sleep(PAUSE_MS);

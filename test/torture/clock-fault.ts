@@ -1,4 +1,4 @@
-/** The system's clock of a node jumps, and stays wrong until it jumps again. */
+/** Makes a node's wall clock jump. It stays wrong until the next jump. */
 import type { Cluster } from '../support/cluster/cluster.js';
 import type { Fault } from '../support/cluster/faults.js';
 import type { Random } from '../support/random.js';
@@ -10,7 +10,7 @@ export class ClockFault implements Fault {
   readonly name = 'clock jumps';
   readonly #clocks: ReadonlyMap<string, SystemClock>;
 
-  /** The nodes have not been started yet. */
+  /** Construct before the nodes start. */
   constructor({ nodes }: Cluster) {
     this.#clocks = new Map(nodes.map(({ id }) => [id, new SystemClock()]));
     for (const node of nodes) node.env = (this.#clocks.get(node.id) as SystemClock).env;
@@ -23,7 +23,7 @@ export class ClockFault implements Fault {
     return `${this.name}: ${id} is ${Math.round(ms / 1000)} s off`;
   }
 
-  /** No node runs any more. */
+  /** Call after all nodes have exited. */
   remove(): void {
     for (const clock of this.#clocks.values()) clock.remove();
   }

@@ -1,19 +1,21 @@
-/** The disk of one node gets full. It must not acknowledge what it can't keep, and must go on when there is room. */
+/**
+ * Fills one node's disk. The node must not acknowledge writes it cannot store, and must recover once there is space.
+ */
 import type { Cluster } from '../support/cluster/cluster.js';
 import type { Fault } from '../support/cluster/faults.js';
 import { fill, makeRoom, mountSmallDisk } from '../support/cluster/full-disk.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 
-/** Room for the log of a long run. */
+/** Enough for the log of a long run. */
 const MEGABYTES = 256;
 
 export class DiskFault implements Fault {
   readonly name = 'disk full';
   readonly node: ClusterNode;
-  /** Why it can't be. */
+  /** Why this fault is unavailable, if it is. */
   readonly problem: string | undefined;
 
-  /** The nodes of the cluster have not been started yet. */
+  /** Construct before the nodes start. */
   constructor(cluster: Cluster) {
     this.node = cluster.nodes[0] as ClusterNode;
     this.problem = mountSmallDisk(this.node.directory, MEGABYTES);

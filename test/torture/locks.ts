@@ -1,4 +1,4 @@
-/** A lock that is taken for half a second is free again soon, whatever the clocks of the nodes have said. */
+/** Checks that a lock with a half-second expiry is released soon, however the nodes' clocks have jumped. */
 import type { Cluster } from '../support/cluster/cluster.js';
 import { ask } from '../support/cluster/retry.js';
 import { waitFor } from '../support/wait.js';

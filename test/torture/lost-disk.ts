@@ -1,4 +1,4 @@
-/** A node is killed and comes back with an empty disk. Only one at a time, so that the others have all that was acknowledged. */
+/** Restarts a node with an empty disk. Only one node at a time, so that the others have every acknowledged write. */
 import type { Cluster } from '../support/cluster/cluster.js';
 import type { Fault } from '../support/cluster/faults.js';
 import { emptyDisk, saysAllVote } from '../support/cluster/lost-disk.js';
@@ -21,7 +21,7 @@ export class LostDisk implements Fault {
   }
 }
 
-/** False also when nobody can tell at the moment. */
+/** Whether all nodes are ready and voters. False if that cannot be determined right now. */
 async function isWhole(cluster: Cluster): Promise<boolean> {
   const infos = await Promise.all(cluster.nodes.map((node) => node.raftInfo()));
   const leader = cluster.nodes.find((_, i) => infos[i]?.role === 'leader');

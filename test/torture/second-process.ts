@@ -1,4 +1,4 @@
-/** A second process is started on a node's folder, as in a rolling update: it must not write there while the first one lives. */
+/** Starts a second process on a node's folder, as in a rolling update. It must not write while the first is alive. */
 import type { Cluster } from '../support/cluster/cluster.js';
 import type { Fault } from '../support/cluster/faults.js';
 import { steadyPort } from '../support/cluster/steady-port.js';

@@ -1,7 +1,7 @@
 /**
- * Breaks a cluster of real processes again and again, by a plan that a seed draws, while clients write down what they
- * are told. A round: clients begin, one to three faults come one after the other, the cluster is healed, and everything
- * is checked. The plan is the same for a seed; what happens is not, since real processes and disks take part.
+ * Injects faults into a cluster of real processes while clients record histories. Each round starts the clients,
+ * injects one to three faults in sequence, heals the cluster and checks everything. The seed determines the fault plan
+ * but not the outcome, because processes and disks are real.
  */
 import { Cluster } from '../support/cluster/cluster.js';
 import { FAULTS, type Fault } from '../support/cluster/faults.js';
@@ -20,11 +20,11 @@ import { SecondProcess } from './second-process.js';
 export interface TortureOptions {
   readonly seed: number;
   readonly rounds: number;
-  /** No round begins later than so many milliseconds after the start. */
+  /** No new round starts after this time. */
   readonly forMs: number;
   readonly nodes: number;
   readonly clients: number;
-  /** How long a fault lasts at the most, in milliseconds. */
+  /** Maximum duration of a fault. */
   readonly faultMs: number;
   readonly say: (line: string) => void;
 }
@@ -36,25 +36,25 @@ export interface TortureResult {
   unknown: number;
   refused: number;
   undecided: number;
-  /** Of the data, that were taken, and that nodes were given. */
+  /** Numbers of snapshots taken and loaded. */
   images: number;
   loaded: number;
 }
 
 const FAULTS_MAX = 3;
-/** Healthy again between two faults of a round. */
+/** Probability of healing the cluster between two faults of a round. */
 const RESTS = 0.5;
 const REST_MS = 500;
 const KEYS = 3;
 const PAUSE_MS = 20;
 const WRITE_TIMEOUT_MS = 1500;
-/** Snapshots are taken all the time, and the log is cut right behind them. */
+/** Frequent snapshots, with the log compacted right up to each. */
 const SHORT_LOGS = { 'auto-aof-rewrite-min-size': '1mb', 'log-keep-size': 0, 'cluster-compare-interval': 2 };
 
-/** What a node says when it finds that (consensus/snapshots). */
+/** The server log line for diverged replicas (src/consensus/compaction). */
 const MISMATCH = 'the data of two nodes differs';
 
-/** Throws with the seed and what is wrong, after the nodes' own words were said. */
+/** On failure, prints the nodes' output and throws an error that includes the seed. */
 export async function torture(options: TortureOptions): Promise<TortureResult> {
   const { seed, nodes, say } = options;
   const total: TortureResult = {

@@ -1,4 +1,4 @@
-/** What CI makes of the reports of the tests' runs. */
+/** How CI evaluates test reports. */
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
 import { filesToRepeat, judge, readReport } from '../../scripts/ci/outcome.mjs';
@@ -14,7 +14,7 @@ function result(file: string, tests: Tests, outside: readonly string[] = []): ob
   return { file, state: isFailed ? 'failed' : 'passed', tests: states, outside };
 }
 
-/** A report of these lines, of a run that succeeded if all that it tells of did. */
+/** Builds a report from these lines. The run counts as successful unless one of them has failed. */
 function report(...lines: readonly object[]): unknown {
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
   return readReport(text, !text.includes('"failed"'));
@@ -24,24 +24,24 @@ const A = result('a.test.ts', { one: 'passed', two: 'passed', three: 'skipped' }
 const B = result('b.test.ts', { one: 'passed', two: 'failed' });
 const FAILED = report(START, A, B, END);
 
-it('counts what passed', () => {
+it('counts passed tests', () => {
   const first = report(START, A, result('b.test.ts', { one: 'passed' }), END);
   expect(filesToRepeat(first)).toEqual([]);
   expect(judge(first, [])).toEqual({ passed: 3, failed: [], flaky: [] });
 });
 
 describe('a failed test', () => {
-  it('has its file repeated, and counts as failed if nothing comes of that', () => {
+  it('has its file rerun, and counts as failed without a rerun result', () => {
     expect(filesToRepeat(FAILED)).toEqual(['b.test.ts']);
     expect(judge(FAILED, [])).toEqual({ passed: 3, failed: ['b.test.ts > two'], flaky: [] });
   });
 
-  it('that passes then is flaky, and counts as passed', () => {
+  it('is flaky and counts as passed if the rerun passes', () => {
     const again = report({ files: ['b.test.ts'] }, result('b.test.ts', { one: 'passed', two: 'passed' }), END);
     expect(judge(FAILED, [again])).toEqual({ passed: 4, failed: [], flaky: ['b.test.ts > two'] });
   });
 
-  it('is failed when it fails again, and so is another one of its file that fails now', () => {
+  it('counts as failed if it fails again, as does any test that fails only in the rerun', () => {
     const again = (tests: Tests) => report({ files: ['b.test.ts'] }, result('b.test.ts', tests), END);
     const same = judge(FAILED, [again({ one: 'passed', two: 'failed' })]);
     expect(same).toEqual({ passed: 3, failed: ['b.test.ts > two'], flaky: [] });
@@ -50,7 +50,7 @@ describe('a failed test', () => {
   });
 });
 
-it('a hook that fails has its file repeated', () => {
+it('a failed hook has its file rerun', () => {
   const first = report(START, A, result('b.test.ts', { one: 'skipped' }, ['(outside of its tests)']), END);
   expect(filesToRepeat(first)).toEqual(['b.test.ts']);
   expect(judge(first, []).failed).toEqual(['b.test.ts > (outside of its tests)']);
@@ -62,7 +62,7 @@ it('a file that does not load counts as failed at once', () => {
   expect(judge(first, [])).toEqual({ passed: 2, failed: ['b.test.ts > (outside of its tests)'], flaky: [] });
 });
 
-it('an error outside of any test counts as failed, also in a run that repeats a file', () => {
+it('an error outside any test counts as failed, even in a rerun', () => {
   const loose = { errors: ['Error: loose'] };
   const B_PASSED = result('b.test.ts', { one: 'passed', two: 'passed' });
   expect(judge(report(START, A, B_PASSED, loose), [])).toEqual({ passed: 4, failed: ['Error: loose'], flaky: [] });
@@ -70,18 +70,18 @@ it('an error outside of any test counts as failed, also in a run that repeats a 
   expect(judge(FAILED, [again])).toEqual({ passed: 4, failed: ['Error: loose'], flaky: ['b.test.ts > two'] });
 });
 
-it('a run that was killed counts what it had found out, as failed, and repeats nothing', () => {
+it('a killed run keeps its results, counts as failed and reruns nothing', () => {
   const first = readReport(`${JSON.stringify(START)}\n${JSON.stringify(B)}\n{"file":"a.te`, false);
   expect(filesToRepeat(first)).toEqual([]);
   const killed = 'the run was killed; 1 files had not ended: a.test.ts';
   expect(judge(first, [])).toEqual({ passed: 1, failed: ['b.test.ts > two', killed], flaky: [] });
 });
 
-it('a file whose process ended in the middle counts as failed', () => {
+it('a file whose process exited early counts as failed', () => {
   expect(judge(report(START, A, END), []).failed).toEqual(['b.test.ts did not end']);
 });
 
-it('no report counts as failed, and so does a failure without a reason', () => {
+it('a missing report counts as failed, as does an unexplained failure', () => {
   expect(judge(readReport('', false), []).failed).toEqual(['no test ran']);
   const text = [START, A, result('b.test.ts', { one: 'passed' }), END]
     .map((line) => `${JSON.stringify(line)}\n`)

@@ -6,11 +6,11 @@ import type { Values } from './values.js';
 export interface Tools {
   readonly random: Random;
   readonly values: Values;
-  /** As it is when the command will run. */
+  /** The state in which the command will run. */
   readonly model: Model;
 }
 
-/** Makes up a request of some command; undefined when there is none that makes sense now. */
+/** Generates a request, or undefined if none suits the current state. */
 type Generator = (tools: Tools) => readonly Arg[] | undefined;
 
 /** Generators with their weights. */

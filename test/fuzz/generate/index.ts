@@ -21,7 +21,7 @@ export class Requests {
     this.#values = new Values(random, sizes);
   }
 
-  /** The words of a request that can be told the reply to, the model being as it is. */
+  /** Returns a request whose reply the model can predict in its current state. */
   next(model: Model): Buffer[] {
     for (;;) {
       const args = this.#draw(model);

@@ -19,7 +19,7 @@ function pairs({ random, values }: Tools, most: number): Arg[] {
   return random.chance(0.02) ? args.slice(1) : args;
 }
 
-/** Only where the result is exact; see the model. */
+/** Generated only if the result is exact (../model/counters.ts). */
 function incrbyfloat({ random, values, model }: Tools): Arg[] | undefined {
   const key = values.key();
   const value = model.peek(key)?.value;

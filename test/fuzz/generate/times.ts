@@ -1,4 +1,4 @@
-/** Times to expire: near ones, so that the clock's steps reach them, and wrong ones. */
+/** Expiry times: near enough for the clock to reach them, or invalid. */
 import type { Arg } from '../../support/resp.js';
 import type { Tools, Weighted } from './command.js';
 

@@ -1,4 +1,4 @@
-/** Keys, values and numbers, of the kinds that break things. */
+/** Generates keys, values and numbers, biased towards edge cases. */
 import type { Random } from '../../support/random.js';
 
 const WORDS = [
@@ -21,13 +21,13 @@ const NOT_NUMBERS = ['', 'x', '1.5', '01', '+1', '9223372036854775808', ' 1', '-
 export interface Sizes {
   /** How many different keys there are. */
   readonly keys: number;
-  /** Longest value that a command brings. */
+  /** Maximum value length. */
   readonly valueMax: number;
-  /** How many of the values are long ones, of 100; 6 if nothing is said. */
+  /** Percentage of long values. Default: 6. */
   readonly long?: number;
 }
 
-/** A name of the key with that number: most are short, some too long for a byte, few larger than a ring record. */
+/** Most names are short. Some overflow a one-byte length, and a few are 70 KB long. */
 function keyName(number: number): string {
   if (number % 97 === 96) return `${'k'.repeat(70_000)}${number}`;
   if (number % 23 === 22) return `${'k'.repeat(240 + (number % 40))}${number}`;
@@ -35,7 +35,7 @@ function keyName(number: number): string {
   return `k${number}`;
 }
 
-/** Bytes that look like nothing, cheaply made: a random piece over and over. */
+/** A short random pattern, repeated, which is cheap to generate. */
 function longValue(random: Random, length: number): Buffer {
   return Buffer.alloc(length, random.bytes(1 + random.below(61)));
 }
@@ -70,7 +70,7 @@ export class Values {
     return random.bytes(random.below(600));
   }
 
-  /** Lengths about which something changes, and any others. */
+  /** A length near an internal threshold, or a random one. */
   #length(): number {
     const random = this.#random;
     const { valueMax } = this.#sizes;
@@ -86,7 +86,7 @@ export class Values {
     return String(random.between(-300, 300));
   }
 
-  /** A place in a string, also one that lies outside. */
+  /** A string offset, sometimes out of range. */
   offset(): string {
     const random = this.#random;
     if (random.chance(0.03)) return random.pick([...NOT_NUMBERS, '4294967296', '536870912']);

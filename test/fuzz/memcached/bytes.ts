@@ -1,10 +1,10 @@
-/** What clients of memcached's protocols may send: anything, and what is nearly right. */
+/** Input for the memcached framers: random bytes and almost valid requests. */
 import { CONVERSATIONS } from '../../support/memcached-cases.js';
 import type { Random } from '../../support/random.js';
 
 const SAID = Object.values(CONVERSATIONS).filter((said) => said.length < 5000);
 
-/** Bytes that are nearly a conversation: some changed, some missing, some twice. */
+/** Valid conversations with some bytes changed, dropped or duplicated. */
 function nearly(random: Random): Buffer {
   let bytes = Buffer.from(`${random.pick(SAID)}${random.pick(SAID)}`, 'latin1');
   for (let i = random.below(6); i > 0; i--) {
@@ -18,7 +18,7 @@ function nearly(random: Random): Buffer {
   return bytes;
 }
 
-/** A binary request whose numbers mostly make sense. */
+/** A binary request whose header is usually consistent. */
 function binaryRequest(random: Random): Buffer {
   const extras = random.pick([0, 0, 4, 8, 20]);
   const key = random.bytes(random.chance(0.05) ? 300 : random.below(12));
@@ -35,7 +35,7 @@ function binaryRequest(random: Random): Buffer {
   return Buffer.concat([head, random.bytes(extras), key, value]);
 }
 
-/** Long lines, between others. */
+/** Very long lines between normal requests. */
 function manyKeys(random: Random): Buffer {
   const keys = Array.from({ length: random.below(random.pick([10, 1000, 20_000])) }, () =>
     'k'.repeat(1 + random.below(random.chance(0.02) ? 260 : 12)),
@@ -45,11 +45,11 @@ function manyKeys(random: Random): Buffer {
   return Buffer.from(`set k 0 0 1\r\nx\r\n${line}set kk 0 0 1\r\ny\r\n${line}mn\r\n`);
 }
 
-/** Bytes by what they are. */
+/** Generators by name. */
 export const KINDS: Readonly<Record<string, (random: Random) => Buffer>> = {
   'random bytes': (random) => random.bytes(random.below(400)),
-  'what is nearly the text protocol': nearly,
+  'almost valid text requests': nearly,
   'a get of many keys': manyKeys,
-  'what is nearly the binary protocol': (random) =>
+  'almost valid binary requests': (random) =>
     Buffer.concat(Array.from({ length: 1 + random.below(6) }, () => binaryRequest(random))),
 };

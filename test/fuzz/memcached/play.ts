@@ -1,6 +1,6 @@
 /**
- * A run of the fuzzer for memcached's framers: the same bytes, cut in two ways, must be answered alike, leave no memory in
- * use, and let the server go on. The engine has its assertions.
+ * Fuzzes the memcached framers, with engine assertions on. The same bytes, split in two ways, must get the same
+ * replies, leak no memory and leave the server responsive.
  */
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
 import { checkQueues } from '../../support/queues.js';
@@ -15,7 +15,7 @@ export interface FramerOptions {
   readonly seed: number;
   readonly shards: number;
   readonly rounds: number;
-  /** Whether to go on, asked after every round. */
+  /** Called after each round. Returning false ends the run. */
   readonly goOn?: () => boolean;
 }
 
@@ -29,7 +29,10 @@ function pieces(bytes: Buffer, random: Random): Buffer[] {
   return cut;
 }
 
-/** CAS ids are never the same twice; and a line that is too long (no `get` is) is one only if its end has not come with it. */
+/**
+ * Whether two runs must agree. CAS ids never repeat, and an overlong line (other than a `get`) is rejected only if its
+ * end has not arrived with it.
+ */
 function isRepeatable(bytes: Buffer): boolean {
   if (
     bytes
@@ -76,7 +79,7 @@ class Player {
   }
 }
 
-/** Plays as many rounds as it is told, or until `goOn` says no; returns how many that were. */
+/** Runs `rounds` rounds, or until `goOn` returns false. Returns the number of rounds run. */
 export async function playFramers(options: FramerOptions): Promise<number> {
   const { seed, shards, rounds, goOn } = options;
   const kinds = Object.entries(KINDS);

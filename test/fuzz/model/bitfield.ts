@@ -39,7 +39,7 @@ function readOffset(arg: Buffer, bits: number): number | undefined {
 
 const OVERFLOWS: readonly string[] = ['WRAP', 'SAT', 'FAIL'];
 
-/** The operation that begins with `words[0]`, or the error; `words` may go on behind it. */
+/** Parses the operation at the start of `words`, or returns the error reply. */
 function readOperation(words: readonly Buffer[], overflow: Overflow): Operation | Buffer {
   const kind = upper(words[0] as Buffer);
   if (kind !== 'GET' && kind !== 'SET' && kind !== 'INCRBY') return SYNTAX;
@@ -85,7 +85,7 @@ function read(value: Buffer, { signed, bits, offset }: Operation): bigint {
   return signed ? BigInt.asIntN(bits, number) : number;
 }
 
-/** What is to be written; undefined: nothing, it would overflow. */
+/** The value to write, or undefined if it overflows under OVERFLOW FAIL. */
 function inRange(wanted: bigint, { signed, bits, overflow }: Operation): bigint | undefined {
   const width = BigInt(bits);
   const max = signed ? 2n ** (width - 1n) - 1n : 2n ** width - 1n;
@@ -107,7 +107,7 @@ function run(model: Model, name: string, operations: readonly Operation[]): Expe
   const replies = operations.map((operation) => {
     const old = read(value, operation);
     if (operation.kind === 'GET') return integer(old);
-    // Redis takes a negative number as a huge one where it is to be set and has no sign.
+    // For SET on an unsigned field, Redis reinterprets a negative number as a huge one.
     const { kind, signed, number } = operation;
     const wanted = kind === 'INCRBY' ? old + number : signed ? number : BigInt.asUintN(64, number);
     const fitting = inRange(wanted, operation);

@@ -12,7 +12,7 @@ export function bitAt(value: Uint8Array, bit: number): number {
   return (byte >> (7 - (bit % 8))) & 1;
 }
 
-/** The string with zeros up to so many bytes. */
+/** A copy of `value`, zero-padded to at least `bytes` bytes. */
 export function grown(value: Buffer, bytes: number): Buffer {
   return value.length >= bytes ? Buffer.from(value) : Buffer.concat([value, Buffer.alloc(bytes - value.length)]);
 }
@@ -38,13 +38,13 @@ function bitRange(value: Buffer, from: bigint, to: bigint, byBit: boolean): [num
   return byBit ? [Number(first), Number(last)] : [Number(first) * 8, Number(last) * 8 + 7];
 }
 
-/** Whether a unit is BIT; undefined: it is none. */
+/** True for BIT, false for BYTE, undefined for an invalid unit. */
 function readUnit(arg: Buffer | undefined): boolean | undefined {
   const unit = arg === undefined ? 'BYTE' : textOf(arg).toUpperCase();
   return unit === 'BIT' ? true : unit === 'BYTE' ? false : undefined;
 }
 
-/** As in Redis 7, a key that is not there has an answer even to a question that is wrong. */
+/** As in Redis 7, a missing key yields 0 even if the arguments are invalid. */
 function bitcount(model: Model, args: readonly Buffer[]): Expected {
   if (model.get(key(args)) === undefined) return integer(0);
   if (args.length === 2 || args.length > 4) return SYNTAX;
@@ -77,7 +77,7 @@ function bitpos(model: Model, args: readonly Buffer[]): Expected {
   const range = bitRange(entry.value, from, to, byBit);
   if (range === undefined) return integer(-1);
   for (let bit = range[0]; bit <= range[1]; bit++) if (bitAt(entry.value, bit) === Number(wanted)) return integer(bit);
-  // A string goes on with zeros for ever, unless it was said where to stop.
+  // Without an explicit end, the string counts as padded with zeros.
   return integer(wanted === 0n && args[3] === undefined ? entry.value.length * 8 : -1);
 }
 

@@ -16,13 +16,13 @@ function add(model: Model, name: string, by: bigint): Expected {
 /** Numbers that are exact in every floating-point format: integers and quarters. */
 const EXACT = /^-?\d{1,12}(\.(25|5|75))?$/;
 
-/** Whether the model can tell what INCRBYFLOAT makes of a string; others are not tried. */
+/** Whether the model can predict INCRBYFLOAT on this number. Other numbers are not tested. */
 export function isExact(value: Uint8Array): boolean {
   const text = textOf(value);
   return EXACT.test(text) && !/^-?0\d/.test(text) && !/^-0$/.test(text);
 }
 
-/** Whether a string is no number, beyond doubt. */
+/** Whether a string is definitely not a number. */
 export function isNoNumber(value: Uint8Array): boolean {
   return value.length > 0 && /^[g-hj-mo-z:]/.test(textOf(value));
 }

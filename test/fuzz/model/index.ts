@@ -1,4 +1,4 @@
-/** What every command of the fuzzer must answer. */
+/** The reference model: the expected reply of every fuzzed command. */
 import { BITFIELD } from './bitfield.js';
 import { BITS } from './bits.js';
 import { CONNECTION } from './connection.js';

@@ -92,7 +92,7 @@ function swapdb(model: Model, args: readonly Buffer[]): Expected {
   return OK;
 }
 
-/** Patterns of the fuzzer have no more than these two signs. */
+/** The fuzzer's patterns use only the wildcards `*` and `?`. */
 function toRegExp(pattern: string): RegExp {
   const source = pattern.replace(/[^*?]/g, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`);
   return new RegExp(`^${source.replaceAll('*', '[^]*').replaceAll('?', '[^]')}$`);
@@ -122,7 +122,7 @@ function randomkey(model: Model): Expected {
   return { text: 'one of the keys', accepts: (reply) => wanted.has(bulkBytes(reply).toString('latin1')) };
 }
 
-/** What has expired may or may not have been freed. */
+/** Expired keys may or may not have been freed yet. */
 function dbsize(model: Model): Choice {
   const [least, most] = [model.live().length, model.database.size];
   return {

@@ -1,4 +1,4 @@
-/** LCS by the textbook's table. */
+/** LCS by textbook dynamic programming. */
 import { parseInteger, textOf } from './parse.js';
 import { array, bulk, type Expected, error, integer, map, NOT_INTEGER, SYNTAX } from './reply.js';
 import { key, type Rules } from './rule.js';
@@ -22,7 +22,7 @@ function table(a: Buffer, b: Buffer): number[][] {
   return lengths;
 }
 
-/** From the end to the beginning, as Redis goes; the matches are runs of common bytes. */
+/** Backtracks from the end, as Redis does. Matches are runs of common bytes. */
 function walkBack(a: Buffer, b: Buffer, lengths: number[][]): { text: Buffer; matches: Match[] } {
   const bytes: number[] = [];
   const matches: Match[] = [];

@@ -1,4 +1,4 @@
-/** Options of SET and GETEX that set a time to expire. */
+/** Parses the options of SET and GETEX. */
 import { expiryOf, parseInteger, textOf } from './parse.js';
 import { error, NOT_INTEGER } from './reply.js';
 
@@ -10,7 +10,7 @@ export interface Options {
   readonly time: { readonly word: string; readonly value: Buffer } | undefined;
 }
 
-/** Undefined: a syntax error. `allowed` are words without an argument; those that go with no time are in `instead`. */
+/** Undefined on a syntax error. `allowed` lists options without an argument, `instead` those that exclude a time. */
 export function readOptions(
   args: readonly Buffer[],
   allowed: readonly string[],
@@ -36,7 +36,7 @@ export function readOptions(
   return { words, time };
 }
 
-/** When it expires, or the error. */
+/** Returns the expiry time, or the error reply. */
 export function readTime(word: string, value: Buffer, now: bigint, command: string): bigint | Buffer {
   const number = parseInteger(value);
   if (number === undefined) return NOT_INTEGER;

@@ -1,4 +1,4 @@
-/** How Redis reads arguments: strictly, an integer has one way to be written. */
+/** Parses arguments as strictly as Redis does: integers must be in canonical form. */
 const I64_MAX = 2n ** 63n - 1n;
 const I64_MIN = -(2n ** 63n);
 

@@ -1,8 +1,8 @@
-/** What a command must answer: these bytes, or any that pass a test when more than one answer is right. */
+/** An expected reply: exact bytes, or a predicate if several replies are correct. */
 export type Expected = Buffer | Choice;
 
 export interface Choice {
-  /** For the report of a failure. */
+  /** Description for failure messages. */
   readonly text: string;
   readonly accepts: (reply: Buffer) => boolean;
 }

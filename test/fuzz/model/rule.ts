@@ -1,7 +1,7 @@
 import type { Expected } from './reply.js';
 import type { Model } from './state.js';
 
-/** A command as the model sees it: the arguments behind its name. */
+/** The model's implementation of a command. `args` excludes the command name. */
 export type Rule = (model: Model, args: readonly Buffer[]) => Expected;
 
 export type Rules = Readonly<Record<string, Rule>>;

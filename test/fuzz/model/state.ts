@@ -3,15 +3,15 @@ import { nil, type Protocol } from './reply.js';
 /** A key's string. `raw`: edited in place, which OBJECT ENCODING shows. */
 export interface Entry {
   readonly value: Buffer;
-  /** Milliseconds since 1970; undefined: it lasts. */
+  /** Milliseconds since 1970, or undefined for no expiry. */
   readonly expiry: bigint | undefined;
   readonly raw: boolean;
 }
 
-/** A database: keys as text of one character a byte. */
+/** Keys are latin1 strings. */
 export type Database = Map<string, Entry>;
 
-/** The naive server: nothing but a map for each database. */
+/** A naive server: one map per database. */
 export class Model {
   readonly databases: Database[];
   selected = 0;
@@ -30,14 +30,14 @@ export class Model {
     return nil(this.protocol);
   }
 
-  /** What is at a key; what has expired is not there, and is forgotten, as the server does when a command comes upon it. */
+  /** Looks up a key. Like the server, deletes it if it has expired. */
   get(key: string, database = this.database): Entry | undefined {
     const entry = this.peek(key, database);
     if (entry === undefined) database.delete(key);
     return entry;
   }
 
-  /** The same for those who make up commands: nothing is forgotten. */
+  /** Like `get` without side effects, for the request generators. */
   peek(key: string, database = this.database): Entry | undefined {
     const entry = database.get(key);
     return entry === undefined || this.isExpired(entry) ? undefined : entry;
@@ -47,12 +47,12 @@ export class Model {
     return expiry !== undefined && expiry <= this.now;
   }
 
-  /** Stores a string without a time to expire. */
+  /** Stores a string, replacing any previous expiry. */
   put(key: string, value: Buffer, { expiry, raw = false }: { expiry?: bigint | undefined; raw?: boolean } = {}): void {
     this.database.set(key, { value, expiry, raw });
   }
 
-  /** Replaces the string and keeps the time to expire. */
+  /** Replaces the string and keeps the expiry. */
   edit(key: string, value: Buffer, raw: boolean): void {
     this.database.set(key, { value, expiry: this.get(key)?.expiry, raw });
   }
@@ -61,7 +61,7 @@ export class Model {
     return this.get(key)?.value ?? Buffer.alloc(0);
   }
 
-  /** Keys that are there, and not expired. */
+  /** The selected database's unexpired keys. */
   live(): string[] {
     return [...this.database].filter(([, entry]) => !this.isExpired(entry)).map(([key]) => key);
   }

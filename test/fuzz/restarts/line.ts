@@ -1,4 +1,4 @@
-/** A connection to a real server that takes replies as the bytes they are. */
+/** A TCP connection that collects replies as raw bytes. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { splitReplies } from '../../support/resp.js';
@@ -7,7 +7,7 @@ import { waitFor } from '../../support/wait.js';
 export class Line {
   readonly #socket: Socket;
   #replies: Buffer[] = [];
-  /** Of a reply that has not come in full. */
+  /** The start of an incomplete reply. */
   #rest: Buffer = Buffer.alloc(0);
 
   private constructor(socket: Socket) {
@@ -18,7 +18,7 @@ export class Line {
       this.#replies.push(...replies);
       this.#rest = rest;
     });
-    // Whoever waits for replies sees that it is closed.
+    // `until` reports the closed socket.
     socket.on('error', () => {});
   }
 
@@ -32,7 +32,7 @@ export class Line {
     this.#socket.write(bytes);
   }
 
-  /** Waits until so many replies have come that nobody has taken. */
+  /** Waits until `count` replies are buffered. */
   async until(count: number): Promise<void> {
     await waitFor(() => this.#replies.length >= count || this.#socket.closed);
     if (this.#replies.length < count) throw new Error(`closed after ${this.#replies.length} of ${count} replies`);

@@ -1,7 +1,7 @@
 /**
- * A run of the fuzzer with real servers that have a log, one or a cluster of three: all are stopped or killed and started again,
- * and each must have all that any has acknowledged. Each client has a database of its own and a model of it. What threads and disks
- * do meanwhile is never the same twice; the requests are.
+ * Fuzzes real servers with a log: one server or a cluster of three. All are repeatedly stopped or killed and restarted,
+ * and each must then have every acknowledged write. Each client has its own database and model. The requests are
+ * reproducible, but thread and disk timing is not.
  */
 import { setImmediate as turn } from 'node:timers/promises';
 import { Random } from '../../support/random.js';
@@ -17,17 +17,17 @@ import { Line } from './line.js';
 import { type Ending, OneServer, type Servers, ThreeNodes } from './servers.js';
 
 const CLIENTS_MAX = 24;
-/** The log begins with so many keys, in a database of their own. Nobody touches them again: a start finds them as it has read them. */
+/** Keys written at the start of the log, in their own database. They never change, so only recovery can affect them. */
 const FIRST_KEYS = 10_000;
 const FIRST_DATABASE = CLIENTS_MAX;
 
 export interface RestartsOptions extends RoundsOptions {
   readonly what: 'restarts' | 'cluster';
-  /** The server keeps no log: that must be noticed. */
+  /** Runs without a log, to check that the fuzzer detects data loss. */
   readonly forgets?: boolean;
 }
 
-/** The model's time stands still, the server's does not. */
+/** Expiry is excluded because the model's clock is frozen and the server's is not. */
 function suits(words: Words): boolean {
   return isPrivate(words) && isTimeless(words);
 }
@@ -38,9 +38,9 @@ class Lives {
   readonly #servers: Servers;
   readonly #maker: Requests;
   readonly #burst: number;
-  /** Rounds until all servers end. */
+  /** Rounds between restarts. */
   readonly #life: number;
-  /** By the number of their database. */
+  /** Indexed by database. */
   readonly #models: readonly Model[];
   readonly #first = new Model(1);
   #speakers: Speaker<Line>[] = [];
@@ -123,7 +123,7 @@ class Lives {
     speaker.compare(this.#options, round);
   }
 
-  /** Sends some requests, in a few pieces, and waits for their replies. */
+  /** Sends some requests in a few chunks and waits for their replies. */
   async #speak(speaker: Speaker<Line>): Promise<void> {
     const random = this.#random;
     const count = random.below(this.#burst + 1);
@@ -136,7 +136,7 @@ class Lives {
   }
 }
 
-/** The same as `play`, with servers that end and begin again. */
+/** Like `play`, with restarts. */
 export async function playRestarts(options: RestartsOptions): Promise<number> {
   const random = new Random(options.seed);
   const settings: Options = {

@@ -1,4 +1,4 @@
-/** Servers with a log that are stopped and started again on what they have stored: one on its own, or a cluster of three. */
+/** A single server or a three-node cluster that can be restarted on its stored data. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,10 +9,10 @@ import { type Options, type ServerProcess, startServer } from '../../support/ser
 export type Ending = 'SIGTERM' | 'SIGKILL';
 
 export interface Servers {
-  /** Starts all of them; the ports at which each has all data. */
+  /** Starts all servers and returns their client ports once they have recovered. */
   start(): Promise<readonly number[]>;
   stop(ending: Ending): Promise<void>;
-  /** Ends what still runs and removes all data. */
+  /** Kills any running server and removes all data. */
   end(): Promise<void>;
 }
 
@@ -42,7 +42,7 @@ export class OneServer implements Servers {
 }
 
 const NODES = 3;
-/** On a busy machine an election may come in between at any time: clients wait for its end, and are told nothing of it. */
+/** Long enough for writes to wait out an election, which can happen at any time on a busy machine. */
 const PATIENCE_MS = 100_000;
 
 export class ThreeNodes implements Servers {

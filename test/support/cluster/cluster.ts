@@ -1,6 +1,6 @@
 /**
- * A cluster of real processes, each way between two of them through a proxy of its own. Whoever starts one ends it; it
- * also ends with this process.
+ * A cluster of real processes, with a proxy for each direction between two nodes. The caller must `end` it. The nodes
+ * are also killed when this process exits.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { sleep, waitFor } from '../wait.js';
 import { Link } from './link.js';
 import { ClusterNode, type RaftInfo } from './node.js';
 
-/** For what takes a moment on a quiet machine; others may want this one at the same time. */
+/** Generous, because the machine may be busy. */
 const PATIENCE_MS = 60_000;
 const LOOK_MS = 10;
 
@@ -27,7 +27,7 @@ export class Cluster {
     this.directory = directory;
   }
 
-  /** Makes the nodes and does not start them. Without proxies there are no links, and nodes connect to each other. */
+  /** Creates the nodes without starting them. Without proxies there are no links, and nodes connect directly. */
   static async make(size = 3, options: Options = {}, hasProxies = true): Promise<Cluster> {
     const directory = mkdtempSync(join(tmpdir(), 'ringshard-cluster-'));
     const ids = IDS.slice(0, size);
@@ -63,12 +63,11 @@ export class Cluster {
     return found;
   }
 
-  /** Others than these. */
   others(...ids: readonly string[]): ClusterNode[] {
     return this.nodes.filter(({ id }) => !ids.includes(id));
   }
 
-  /** Waits until a majority follows one leader of one term, and the leader is that itself. */
+  /** Waits until a majority agrees on leader and term, and that node considers itself the leader. */
   async leader(): Promise<ClusterNode> {
     let leader: string | undefined;
     await waitFor(async () => {
@@ -83,12 +82,12 @@ export class Cluster {
     return new Map(looks.filter((look): look is [string, RaftInfo] => look[1] !== undefined));
   }
 
-  /** Links that carry what a node of `from` says to one of `to`. */
+  /** The links from any node in `from` to any node in `to`. */
   between(from: readonly string[], to: readonly string[]): Link[] {
     return this.links.filter((link) => from.includes(link.from) && to.includes(link.to));
   }
 
-  /** Both ways between these nodes and all others. */
+  /** The links between these nodes and all others, in both directions. */
   around(...ids: readonly string[]): Link[] {
     const rest = this.others(...ids).map(({ id }) => id);
     return [...this.between(ids, rest), ...this.between(rest, ids)];
@@ -105,8 +104,8 @@ export class Cluster {
   }
 
   /**
-   * Waits until all nodes follow one leader and have applied all that is in the log. They may take as long as they need: it is
-   * given up when for some time none has applied anything.
+   * Waits until all nodes follow one leader and have applied every committed entry. Fails only if no node makes
+   * progress for TIMEOUT_MS.
    */
   async settle(): Promise<void> {
     let last: ReadonlyMap<string, RaftInfo> = new Map();
@@ -127,12 +126,12 @@ export class Cluster {
     return [JSON.stringify([...infos]), ...ended.map((node) => `node ${node.id} ${node.ending}`)].join('; ');
   }
 
-  /** What the nodes have written, for whoever wants to know why something failed. */
+  /** The nodes' output, for failure reports. */
   outputs(): string {
     return this.nodes.map(({ id, output }) => `--- node ${id}\n${output}`).join('\n');
   }
 
-  /** `before` is called when no process is left, and the folders are still there. */
+  /** Kills the nodes, calls `before`, then removes their folders. */
   async end(before = (): void => {}): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()));
     for (const link of this.links) link.close();
@@ -141,7 +140,7 @@ export class Cluster {
   }
 }
 
-/** Whether all of `size` nodes follow one leader and have applied all that is in the log. */
+/** Whether all `size` nodes follow one leader and have applied every committed entry. */
 function isSettled(nodes: ReadonlyMap<string, RaftInfo>, size: number): boolean {
   if (nodes.size < size || agreedLeader(nodes, size) === undefined) return false;
   const infos = [...nodes.values()];
@@ -149,7 +148,7 @@ function isSettled(nodes: ReadonlyMap<string, RaftInfo>, size: number): boolean 
   return infos.every((info) => info.isReady && info.applied === commit && info.leader === infos[0]?.leader);
 }
 
-/** Who leads, of the newest term that any of them knows, if a majority of `size` says so. */
+/** The leader of the newest known term, if a majority of the `size` nodes agrees. */
 function agreedLeader(infos: ReadonlyMap<string, RaftInfo>, size: number): string | undefined {
   const term = Math.max(...[...infos.values()].map((info) => info.term));
   const newest = [...infos.values()].filter((info) => info.term === term && info.leader !== '');

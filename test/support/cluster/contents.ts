@@ -1,9 +1,9 @@
-/** What a node has: every key, its value and when it expires. */
+/** Compares the keys, values and expiry times of nodes. */
 import { RawClient } from '../raw-client.js';
 import { waitFor } from '../wait.js';
 import type { ClusterNode } from './node.js';
 
-/** What a node says while it can't tell the newest data; on a busy machine that may happen at any time. */
+/** Errors of a node that cannot serve consistent reads right now. A busy machine can cause them at any time. */
 const NOT_NOW = /^-(CLUSTERDOWN|TRYAGAIN|LOADING) /;
 
 async function ask(client: RawClient, ...command: string[]): Promise<unknown> {
@@ -15,7 +15,7 @@ async function ask(client: RawClient, ...command: string[]): Promise<unknown> {
   return answer;
 }
 
-/** Text of key, value and moment of expiry (-1: never), in the order of keys. */
+/** One line per key, sorted, with its value and expiry time (-1: none). */
 async function contentsOf(node: ClusterNode): Promise<string[]> {
   const client = await RawClient.open(node.ports.client);
   try {
@@ -32,7 +32,7 @@ async function contentsOf(node: ClusterNode): Promise<string[]> {
   }
 }
 
-/** Throws, with what differs, unless all nodes have the same. How many keys they have. */
+/** Throws with the differences unless all nodes have the same data. Returns the number of keys. */
 export async function compareContents(nodes: readonly ClusterNode[]): Promise<number> {
   const all = await Promise.all(nodes.map(contentsOf));
   const [first = [], ...rest] = all;

@@ -1,20 +1,19 @@
-/**
- * What is done to a cluster: each fault begins, lasts for a while, and is over when the cluster is healed. Chance is the
- * plan's.
- */
+/** Faults to inject into a cluster. Each lasts until the cluster is healed. All randomness comes from the caller. */
 import type { Random } from '../random.js';
 import type { Cluster } from './cluster.js';
 import type { ClusterNode } from './node.js';
 
 export interface Fault {
   readonly name: string;
-  /** Resolves with what has been done, in words. */
+  /** Injects the fault and returns a description. */
   begin(cluster: Cluster, random: Random): Promise<string>;
-  /** Before the cluster is healed: what that can't undo. */
+  /** Undoes anything that `Cluster.heal` cannot. Called before it. */
   end?(): void | Promise<void>;
 }
 
-/** Slower than a heartbeat, faster than an election; and a way that a few hundred entries fill. */
+/**
+ * Delays that disturb heartbeats but stay under the election timeout, and a rate that a few hundred entries saturate.
+ */
 const DELAYS_MS = [20, 100, 400];
 const BYTES_PER_SECOND = 20_000;
 

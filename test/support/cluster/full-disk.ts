@@ -1,11 +1,11 @@
-/** A small file system in memory for one node's folder, which can be made full: for root only. */
+/** A small tmpfs for one node's folder, to simulate a full disk. Requires root. */
 import { execFileSync } from 'node:child_process';
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const FILLER = 'filler';
 
-/** Undefined: it was mounted. Else why it can't be. */
+/** Returns undefined on success, otherwise the reason. */
 export function mountSmallDisk(directory: string, megabytes: number): string | undefined {
   if (process.getuid?.() !== 0) return 'only root can mount a small file system';
   try {
@@ -20,7 +20,7 @@ export function unmount(directory: string): void {
   execFileSync('umount', [directory], { stdio: 'pipe' });
 }
 
-/** Takes all the room that there is, while somebody else may take some of it. */
+/** Uses up all free space. The node may be writing at the same time. */
 export function fill(directory: string): void {
   const { bavail, bsize } = statfsSync(directory);
   try {

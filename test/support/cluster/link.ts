@@ -1,6 +1,6 @@
 /**
- * The way from one node to another, through a TCP proxy that can be made slow, be held, or be broken. A node sends over
- * the connections that it has made (docs/peers.md), so a link carries what `from` says; the acknowledging of it goes back.
+ * A TCP proxy from one node to another that can be slowed, stalled or broken. A node sends only on connections that it
+ * opened (docs/peers.md), so a link carries the messages of `from`, and only acknowledgements flow back.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -55,7 +55,7 @@ export class Link {
     }
   }
 
-  /** What is sent arrives when the link is clear again, if nobody has given up by then. */
+  /** Stalls the link. Data arrives after `clear`, unless the connection has been closed by then. */
   hold(): void {
     this.#change({ isHeld: true });
   }
@@ -64,7 +64,7 @@ export class Link {
     this.#change(weather);
   }
 
-  /** Ends the connections, whose bytes under way are lost, and takes no new ones. */
+  /** Resets all connections, losing data in flight, and rejects new ones. */
   break(): void {
     this.#isBroken = true;
     for (const socket of this.#sockets) socket.resetAndDestroy();

@@ -1,11 +1,11 @@
-/** A node of a cluster: a process of its own with fixed ports and a folder that stay its own when it is started again. */
+/** A cluster node in its own process. It keeps its ports and folder across restarts. */
 import { join } from 'node:path';
 import { RawClient } from '../raw-client.js';
 import { type Options, ServerProcess } from '../server-process.js';
 import { soon, waitFor } from '../wait.js';
 import { steadyPort } from './steady-port.js';
 
-/** A node that is asked how it is and says nothing is as good as dead. */
+/** A node that does not answer within this time counts as down. */
 const ANSWER_MS = 2000;
 
 export interface NodePorts {
@@ -15,12 +15,12 @@ export interface NodePorts {
   readonly peer: number;
 }
 
-/** What INFO raft says. */
+/** Fields of INFO raft. */
 export interface RaftInfo {
   readonly role: string;
   readonly term: number;
   readonly leader: string;
-  /** It has recovered, and knows who leads. */
+  /** The node has recovered and knows the leader. */
   readonly isReady: boolean;
   readonly commit: number;
   readonly applied: number;
@@ -30,12 +30,12 @@ export class ClusterNode {
   readonly id: string;
   readonly ports: NodePorts;
   readonly directory: string;
-  /** Of processes that are started from now on. */
+  /** Environment for later starts. */
   env: Readonly<Record<string, string>> = {};
   #args: readonly string[] = [];
   #process: ServerProcess | undefined;
   #isStopped = false;
-  /** What earlier processes of this node have written. */
+  /** Output of this node's earlier processes. */
   #earlier = '';
 
   private constructor(id: string, ports: NodePorts, directory: string) {
@@ -54,7 +54,7 @@ export class ClusterNode {
     return new ClusterNode(id, ports, join(under, id));
   }
 
-  /** `peers` is the list as this node sees it: itself where it listens, others through their links. */
+  /** `peers` lists this node's real address and the proxy addresses of the others. */
   configure(peers: string, options: Options): void {
     const { client, memcached, http } = this.ports;
     const all = {
@@ -73,7 +73,7 @@ export class ClusterNode {
     this.#args = argumentsOf(all);
   }
 
-  /** Starts the process; it serves when the cluster can. */
+  /** Starts the process without waiting for it to be ready. */
   start(): void {
     if (this.isRunning) throw new Error(`node ${this.id} is running`);
     this.#earlier = this.output;
@@ -81,7 +81,7 @@ export class ClusterNode {
     this.#isStopped = false;
   }
 
-  /** Another process with the same options but for these. Whoever starts it ends it. */
+  /** Starts a second process with some options overridden. The caller must kill it. */
   startAnother(options: Options): ServerProcess {
     return new ServerProcess([...this.#args, ...argumentsOf(options)], this.env);
   }
@@ -99,7 +99,7 @@ export class ClusterNode {
     return this.#process !== undefined && !this.#process.hasExited;
   }
 
-  /** It runs, and does not stand still. */
+  /** Running and not suspended by SIGSTOP. */
   get isAwake(): boolean {
     return this.isRunning && !this.#isStopped;
   }
@@ -108,7 +108,7 @@ export class ClusterNode {
     await this.#process?.kill();
   }
 
-  /** SIGTERM: it ends when it has finished. */
+  /** Sends SIGTERM and waits for the exit. */
   async terminate(): Promise<void> {
     if (!this.isRunning) return;
     this.resume();
@@ -116,7 +116,7 @@ export class ClusterNode {
     await this.process.exited;
   }
 
-  /** SIGSTOP: it stands still, and its connections stay. */
+  /** Suspends the process with SIGSTOP. Its connections stay open. */
   stop(): void {
     this.process.signal('SIGSTOP');
     this.#isStopped = true;
@@ -127,12 +127,12 @@ export class ClusterNode {
     this.#isStopped = false;
   }
 
-  /** All that it has written, of earlier processes too. */
+  /** All output, including that of earlier processes. */
   get output(): string {
     return this.#process === undefined ? '' : `${this.#earlier}${this.#process.output}${this.#process.errors}`;
   }
 
-  /** How a process that has ended did so, and its last words. */
+  /** The exit status and the last line of output. */
   get ending(): string {
     const { exitCode, signalCode } = this.process.child;
     return `has ended (${signalCode ?? `code ${exitCode}`}): ${this.output.trimEnd().split('\n').at(-1)}`;
@@ -142,7 +142,7 @@ export class ClusterNode {
     return soon(RawClient.open(this.ports.client), ANSWER_MS);
   }
 
-  /** Undefined: it does not answer. */
+  /** Undefined if the node does not answer. */
   async raftInfo(): Promise<RaftInfo | undefined> {
     if (!this.isAwake) return undefined;
     let client: RawClient | undefined;
@@ -166,7 +166,7 @@ export class ClusterNode {
     }
   }
 
-  /** Waits until it has ended by itself; its exit code. */
+  /** Waits for the process to exit by itself and returns its exit code. */
   async ended(): Promise<number | null> {
     await waitFor(() => !this.isRunning);
     return this.process.exited;

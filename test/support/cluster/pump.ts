@@ -1,19 +1,18 @@
-/** Carries the bytes of one direction of a connection, as the weather on its way allows. */
+/** Forwards one direction of a connection under simulated network conditions. */
 import type { Socket } from 'node:net';
 
-/** What a way is like at the moment. It may change at any time. */
+/** A link's current conditions. They may change at any time. */
 export interface Weather {
-  /** Nothing passes; what was sent meanwhile passes later, as TCP repeats what was lost. */
+  /** Data is buffered and delivered later, as if TCP had retransmitted it. */
   isHeld: boolean;
-  /** Milliseconds that everything takes. */
   delayMs: number;
-  /** Infinity: as fast as it comes. */
+  /** Infinity: unlimited. */
   bytesPerSecond: number;
 }
 
 export const CLEAR: Readonly<Weather> = { isHeld: false, delayMs: 0, bytesPerSecond: Number.POSITIVE_INFINITY };
 
-/** Bytes under way; when there are more, nothing more is read. */
+/** Reading pauses while more bytes than this are buffered. */
 const UNDER_WAY_MAX = 1024 * 1024;
 
 interface Piece {
@@ -28,7 +27,7 @@ export class Pump {
   readonly #pieces: Piece[] = [];
   #underWay = 0;
   #hasEnded = false;
-  /** When the last byte that was written would be through a throttled way. */
+  /** When the throttled link finishes transmitting the last write. */
   #busyUntil = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -49,7 +48,7 @@ export class Pump {
     to.on('close', () => clearTimeout(this.#timer));
   }
 
-  /** Writes what may pass now; to be called when the weather has changed, too. */
+  /** Writes the chunks that are due. Also call it after the conditions change. */
   readonly carry = (): void => {
     clearTimeout(this.#timer);
     const { isHeld, delayMs, bytesPerSecond } = this.#weather;

@@ -1,4 +1,4 @@
-/** `redis-cli -c`, which is written requests and says what it likes about connections. */
+/** Drives `redis-cli -c` through stdin. Its output mixes replies with connection messages. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { waitFor } from '../wait.js';
 
@@ -19,7 +19,7 @@ export class RedisCli {
     }
   }
 
-  /** All that it says to a request: what it is asked to echo comes behind it. */
+  /** Returns all output for a request, using a following ECHO as the end marker. */
   async #ask(request: string): Promise<string> {
     this.#output = '';
     this.#child.stdin?.write(`${request}\n`);
@@ -30,7 +30,7 @@ export class RedisCli {
         await waitFor(() => this.#output.includes(mark), AGAIN_MS);
         return this.#output.slice(0, this.#output.search(/"?mark-/)).trim();
       } catch {
-        // Lost: once more.
+        // The marker was lost. Send another.
       }
     }
   }

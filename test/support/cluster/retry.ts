@@ -1,4 +1,4 @@
-/** A client that asks again until it is answered: for what must work sooner or later, not for histories. */
+/** Retries a request until it is answered. Unsuitable for recorded histories. */
 import type { RawClient, Word } from '../raw-client.js';
 import { sleep } from '../wait.js';
 import type { ClusterNode } from './node.js';
@@ -9,7 +9,7 @@ const PATIENCE_MS = 60_000;
 /** Errors of a cluster that has no leader at the moment, or of a node that is not ready. */
 export const PASSING = /^-(CLUSTERDOWN|UNKNOWNOUTCOME|LOADING|TRYAGAIN)/;
 
-/** The reply of a node, asked again while it can't answer. The request may be carried out more than once. */
+/** Returns a node's reply, retrying on transient errors. The request may run more than once. */
 export async function ask(node: ClusterNode, ...words: Word[]): Promise<unknown> {
   let last: unknown = 'nothing';
   for (const until = Date.now() + PATIENCE_MS; Date.now() < until; await sleep(AGAIN_MS)) {

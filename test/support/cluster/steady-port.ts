@@ -1,7 +1,6 @@
 /**
- * Ports that stay a node's own while it is down: below those that the system gives to outgoing connections, one of
- * which could otherwise hold the port when the node wants it back. Another process's clusters take theirs from another
- * range, as long as the two have not the same last digits of their numbers.
+ * Ports that stay free while a node is down. They are below the ephemeral range, so no outgoing connection can take
+ * them. Each test process has its own range, chosen by the last two digits of its pid.
  */
 import { createServer } from 'node:net';
 
@@ -9,7 +8,7 @@ const RANGES = 100;
 const RANGE_PORTS = 170;
 const FIRST = 15_000 + (process.pid % RANGES) * RANGE_PORTS;
 const TRIES = 1000;
-/** Given away by this process. */
+/** Ports that this process has already handed out. */
 const given = new Set<number>();
 
 export async function steadyPort(): Promise<number> {

@@ -1,11 +1,11 @@
-/** A cluster for the tests of a block. After each test it is whole again; when one fails, it says what the nodes wrote. */
+/** A cluster shared by a describe block. It is healed after each test, and a failure prints the nodes' output. */
 import { afterAll, afterEach, beforeAll, onTestFailed } from 'vitest';
 import { RawClient } from '../raw-client.js';
 import type { Options } from '../server-process.js';
 import { Cluster } from './cluster.js';
 import type { ClusterNode } from './node.js';
 
-/** Starting and healing, on a busy machine. */
+/** Timeout for starting and healing, allowing for a busy machine. */
 const PATIENCE_MS = 120_000;
 
 export interface UsedCluster {

@@ -1,21 +1,21 @@
-/** Checks a history key by key, and says what is wrong with the first key that is. */
+/** Checks a history key by key and explains the first violation. */
 import { explain } from './draw.js';
 import { byKey, type Operation } from './history.js';
 import type { Model } from './model.js';
 import { search } from './search.js';
 
-/** About 200 bytes of memory and some microseconds each: what the search takes at the most for one key. */
+/** Search limit per key. Each configuration costs about 200 bytes and a few microseconds. */
 const CONFIGURATIONS_MAX = 1_000_000;
 
 export interface CheckResult {
   readonly outcome: 'linearizable' | 'violation' | 'undecided';
-  /** Why it is not linearizable, or which keys were too much. Empty where all is well. */
+  /** Describes the violation or lists the undecided keys. Empty if the history is linearizable. */
   readonly explanation: string;
-  /** Looked at, of all keys. */
+  /** Configurations visited, over all keys. */
   readonly configurations: number;
 }
 
-/** A violation counts more than a key that was too much to decide. */
+/** A violation takes precedence over an undecided key. */
 export function checkLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

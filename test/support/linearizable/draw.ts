@@ -1,11 +1,11 @@
-/** A violation as text: the longest order that was found, the operation that fits nowhere, and a drawing around it. */
+/** Formats a violation: the longest valid order, the operation that cannot be linearized, and a timeline. */
 import { type Moment, momentsOf, NEVER, type Operation } from './history.js';
 import type { Model } from './model.js';
 import type { Placed } from './search.js';
 
-/** Operations drawn, and shown of the order: the newest ones. */
+/** Only this many of the latest operations are shown. */
 const SHOWN_MAX = 24;
-/** Characters. */
+/** Width of the timeline in characters. */
 const WIDTH = 56;
 
 export function explain<State, Input, Output>(
@@ -40,7 +40,7 @@ function label<State, Input, Output>(
   return `${model.inputText(input)}: ${output === undefined ? '?' : model.outputText(output)}`;
 }
 
-/** The newest operations called before the one that does not fit returned, a line each, in the order of their calls. */
+/** Draws the latest operations called before the stuck one returned, one per line in call order. */
 function draw<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

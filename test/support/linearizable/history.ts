@@ -1,29 +1,29 @@
-/** What clients have asked for and been told, with the times at which they did: the input of the checker. */
+/** The checker's input: operations with their results and their call and return times. */
 
-/** One operation. `key` says which object it is about: objects are checked by themselves (linearizability is local). */
+/** One operation on the object `key`. Objects are checked separately, because linearizability is local. */
 export interface Operation<Input, Output> {
   readonly client: number;
   readonly key: string;
   readonly input: Input;
   /** When it was sent. All times come from one clock; events of the same time count as concurrent. */
   readonly calledAt: number;
-  /** When the answer came: NEVER where none came, or one that does not tell the outcome. */
+  /** When the reply arrived. NEVER if there was none or it left the outcome unknown. */
   readonly returnedAt: number;
-  /** Undefined where the outcome is unknown. What certainly did not happen must be left out of the history. */
+  /** Undefined if the outcome is unknown. Operations that definitely failed must be left out of the history. */
   readonly output?: Output;
 }
 
 /** The operation may take effect at any time after its call, or not at all. */
 export const NEVER = Number.POSITIVE_INFINITY;
 
-/** The moment at which an operation is called or returns; `operation` is its place in the list. */
+/** A call or return event. `operation` is an index into the history. */
 export interface Moment {
   readonly kind: 'call' | 'return';
   readonly operation: number;
   readonly time: number;
 }
 
-/** In the order of time; at the same time calls come first, so that the operations overlap. */
+/** Sorted by time. On a tie calls come first, so that the operations overlap. */
 export function momentsOf(operations: readonly Operation<unknown, unknown>[]): Moment[] {
   const moments: Moment[] = [];
   for (const [operation, { calledAt, returnedAt }] of operations.entries()) {

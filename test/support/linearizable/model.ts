@@ -1,9 +1,9 @@
-/** What a linearizable object does when its operations come one after the other. */
+/** The sequential specification of an object. */
 export interface Model<State, Input, Output> {
   readonly initial: State;
   /**
-   * The state after the operation, or undefined if it can't have had this output in this state. An output that is
-   * itself undefined is unknown and fits every state. Must not change the state that it is given.
+   * Returns the state after the operation, or undefined if this output is impossible in this state. An undefined
+   * `output` is unknown and matches any state. Must not modify `state`.
    */
   step(state: State, input: Input, output: Output | undefined): State | undefined;
   /** Two states are the same exactly if their texts are. */

@@ -1,10 +1,7 @@
-/** The objects that histories are checked against: a register, a counter, a string that grows. */
+/** Sequential models of a register, a counter and an append-only string. */
 import type { Model } from './model.js';
 
-/**
- * `cas` sets `value` where the register holds `expected`, and says whether it has; `swap` sets it and says what was there.
- * null: there is no value.
- */
+/** `cas` sets `value` if the register holds `expected`. `swap` sets it unconditionally. null means no value. */
 export type RegisterInput =
   | { readonly op: 'get' }
   | { readonly op: 'set'; readonly value: string }
@@ -12,7 +9,7 @@ export type RegisterInput =
   | { readonly op: 'swap'; readonly value: string }
   | { readonly op: 'cas'; readonly expected: string | null; readonly value: string };
 
-/** Of `get` the value, of `swap` the one before, of `cas` whether it was done, of the others anything. */
+/** The value for `get`, the previous value for `swap`, success for `cas`. Ignored for other operations. */
 export type RegisterOutput = string | null | boolean;
 
 export const register: Model<string | null, RegisterInput, RegisterOutput> = {
@@ -45,7 +42,7 @@ export const register: Model<string | null, RegisterInput, RegisterOutput> = {
 
 export type CounterInput = { readonly op: 'get' } | { readonly op: 'add'; readonly amount: number };
 
-/** Both operations answer with the value that they leave. */
+/** Both operations return the resulting value. */
 export const counter: Model<number, CounterInput, number> = {
   initial: 0,
   step(state, input, output) {
@@ -59,7 +56,7 @@ export const counter: Model<number, CounterInput, number> = {
 
 export type AppendInput = { readonly op: 'get' } | { readonly op: 'append'; readonly text: string };
 
-/** Of `get` the text, of `append` the length after it. */
+/** `get` returns the text, `append` the new length. */
 export const appendString: Model<string, AppendInput, string | number> = {
   initial: '',
   step(state, input, output) {

@@ -2,21 +2,21 @@
  * Whether the operations on one object can be put in an order that respects time and the model: the search of Wing and
  * Gong with Lowe's improvements ("Testing for linearizability", 2017).
  *
- * - Just-in-time linearization: the moments are gone through in order; an operation is put in its place only when some
- *   operation returns that has none yet, and only before that one.
- * - A configuration (next return, set of operations that are open but have their place, state) is never looked at
- *   twice. The set is of open operations only, so it stays small however long the history is.
- * - The search goes deep first, and tries the operation that returns before the others: a good history is mostly found
- *   to be good without turning back.
+ * - Just-in-time linearization: events are processed in order. Operations are linearized only when one that is not yet
+ *   linearized returns, and only up to that one.
+ * - Each configuration (next return, set of open operations already linearized, state) is visited once. The set holds
+ *   only open operations, so it stays small however long the history is.
+ * - The search is depth-first and tries the returning operation first, so a valid history usually needs no
+ *   backtracking.
  *
- * An operation with an unknown outcome stays open for ever and need not have a place. It gets one only if it changes the
- * state there, and of several that ask for the same the one called first goes first: any other order of them can be
- * exchanged for this one.
+ * An operation with an unknown outcome stays open forever and need not be linearized. It is linearized only where it
+ * changes the state. Several such operations with the same input are taken in call order, because any other order is
+ * equivalent.
  */
 import { type Moment, momentsOf, NEVER, type Operation } from './history.js';
 import type { Model } from './model.js';
 
-/** How far the search came: operations in the order found for them, newest first. */
+/** A partial linearization as a linked list, newest operation first. */
 export interface Placed<State> {
   /** Undefined at the start. */
   readonly before: Placed<State> | undefined;
@@ -27,7 +27,7 @@ export interface Placed<State> {
 
 export type Verdict<State> =
   | { readonly outcome: 'linearizable'; readonly placed: Placed<State>; readonly configurations: number }
-  /** `stuck` is the operation whose return could not be explained by any order; `placed` the longest one before it. */
+  /** No order explains the return of operation `stuck`. `placed` is the longest order before it. */
   | {
       readonly outcome: 'violation';
       readonly placed: Placed<State>;
@@ -38,18 +38,18 @@ export type Verdict<State> =
   | { readonly outcome: 'undecided'; readonly configurations: number };
 
 interface Configuration<State> {
-  /** Index of the first moment that is not yet explained: always a return whose operation has no place. */
+  /** Index of the first unexplained event: always the return of an operation that is not yet linearized. */
   readonly moment: number;
-  /** A bit for the slot of each open operation that has its place. */
+  /** One bit per slot, set if that open operation is already linearized. */
   readonly done: bigint;
   readonly placed: Placed<State>;
 }
 
-/** At each return, what is open: by slot, in the order in which operations were called. */
+/** An operation that has been called and has not returned. `bit` identifies its slot. */
 interface Open {
   readonly operation: number;
   readonly bit: bigint;
-  /** The one called before it that asks for the same, if both outcomes are unknown: goes first. */
+  /** For an unknown outcome: the bit of the previous such operation with the same input, which must go first. */
   readonly twin: bigint;
 }
 
@@ -65,7 +65,7 @@ export function search<State, Input, Output>(
   const start: Placed<State> = { before: undefined, operation: -1, state: model.initial, length: 0 };
   let farthest: Configuration<State> | undefined;
 
-  /** Goes over what is explained already, and remembers what is left. True at the end of the history. */
+  /** Skips explained events and pushes the resulting configuration. Returns true at the end of the history. */
   function enter(from: number, done: bigint, placed: Placed<State>): boolean {
     let moment = from;
     let left = done;
@@ -113,7 +113,7 @@ function isFarther(a: Configuration<unknown>, b: Configuration<unknown>): boolea
   return a.moment > b.moment || (a.moment === b.moment && a.placed.length > b.placed.length);
 }
 
-/** What is open at each return, the one that returns last, so that it is tried first (the stack turns them round). */
+/** Lists the open operations at each return. The returning one is last, so that it is popped and tried first. */
 function openOperations<Input>(
   moments: readonly Moment[],
   operations: readonly Operation<Input, unknown>[],

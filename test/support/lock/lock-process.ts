@@ -1,4 +1,4 @@
-/** A process that takes the lock of a directory, and keeps it until it is ended. */
+/** A child process that locks a directory and holds the lock until it is killed. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Owner } from '../../../src/files/lock/owner.js';
@@ -12,7 +12,7 @@ export class LockProcess {
     this.#child = child;
   }
 
-  /** `here`: what others are to think of it. `within`: a command that runs it. */
+  /** `here` overrides the identity stored in the lock. `within` is a wrapper command. */
   static async start(
     directory: string,
     here: Partial<Owner> = {},
@@ -35,7 +35,7 @@ export class LockProcess {
     return this.#child.pid as number;
   }
 
-  /** As a crash does it. */
+  /** Simulates a crash. */
   async kill(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     this.#child.kill('SIGKILL');

@@ -1,14 +1,14 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { LockClock } from '../../../src/files/lock/clock.js';
 
-/** Whoever pauses moves it on; nobody waits. */
+/** A clock that `pause` advances instead of waiting. */
 export class VirtualClock implements LockClock {
   #now = 0;
   readonly #speed: number;
-  /** Called at each pause, with the time that is then. */
+  /** Called with the new time on each pause. */
   onPause: (now: number) => void = () => {};
 
-  /** With 0 it stands still: nobody ever has waited too long. */
+  /** With speed 0 the clock is frozen, so nothing times out. */
   constructor(speed = 1) {
     this.#speed = speed;
   }
@@ -22,6 +22,6 @@ export class VirtualClock implements LockClock {
     await turn();
   }
 
-  /** Never by itself. */
+  /** Interval timers never fire. */
   readonly every = () => () => {};
 }

@@ -1,4 +1,4 @@
-/** A stretch of network between two nodes that can be cut, and that can stop carrying anything without saying so. */
+/** A TCP proxy between two nodes that can be cut or silently stalled. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
@@ -7,7 +7,7 @@ export class Link {
   readonly #sockets = new Set<Socket>();
   #isStalled = false;
   address = '';
-  /** Connections that were begun over it. */
+  /** Number of connections accepted. */
   connections = 0;
 
   private constructor(target: string) {
@@ -53,7 +53,7 @@ export class Link {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Nothing is carried any more, and nobody is told. */
+  /** Stops forwarding without closing any connection. */
   stall(): void {
     this.#isStalled = true;
     for (const socket of this.#sockets) socket.pause();

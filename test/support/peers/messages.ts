@@ -1,11 +1,11 @@
-/** Messages of every type, drawn by fast-check. */
+/** fast-check arbitraries for every Raft message type. */
 import fc from 'fast-check';
 import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
 import type { Entry, Membership } from '../../../src/raft/entry.js';
 import { encodeMembership } from '../../../src/raft/membership-codec.js';
 import type { Message } from '../../../src/raft/message.js';
 
-/** As the reader makes objects: so they can be compared strictly. */
+/** Plain objects, like the decoder's, so that strict equality holds. */
 const ORDINARY = { noNullPrototype: true } as const;
 const whole = fc.nat({ max: Number.MAX_SAFE_INTEGER });
 const index = fc.oneof(fc.nat({ max: 1000 }), fc.nat({ max: 2 ** 50 }));
@@ -21,7 +21,7 @@ const membership: fc.Arbitrary<Membership> = fc
     ),
   );
 
-/** Some are longer than what is copied into a batch. */
+/** Some are too long to be copied into a frame batch. */
 const bytes = fc.oneof(
   { weight: 4, arbitrary: fc.uint8Array({ maxLength: 200 }) },
   { weight: 1, arbitrary: fc.integer({ min: 8000, max: 30_000 }).map((length) => new Uint8Array(length).fill(length)) },

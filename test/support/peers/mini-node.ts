@@ -1,4 +1,4 @@
-/** A node without shards and disk: the core over a log in memory, real sockets, and what it does for its cluster. */
+/** A node without shards or disk: the Raft core on an in-memory log, real sockets, and cluster administration. */
 import { Duties } from '../../../src/consensus/cluster/duties.js';
 import { Peers } from '../../../src/consensus/peers/peers.js';
 import { Pending } from '../../../src/consensus/propose/pending.js';
@@ -65,7 +65,7 @@ export class MiniNode {
   readonly #timer: NodeJS.Timeout;
   #number = 1;
 
-  /** `places`: who is known where, this node among them; `voters`: who begins. */
+  /** `places`: the known addresses, including this node's. `voters`: the initial membership. */
   constructor(id: string, places: readonly Place[], voters: readonly string[]) {
     const random = new Random(id.charCodeAt(0));
     const chance = () => random.below(2 ** 20) / 2 ** 20;
@@ -155,13 +155,13 @@ export class MiniNode {
     }
   }
 
-  /** Writes so many entries, as the leader. */
+  /** Proposes `count` entries. The node must be the leader. */
   write(count: number): void {
     this.raft.propose(Array.from({ length: count }, () => new Uint8Array(ENTRY_HEADER + 100)));
     this.round();
   }
 
-  /** The error, or what it waits for; undefined: it is done. */
+  /** Resolves to undefined on success, otherwise to the error or the reason for a delay. */
   administer(action: AdminAction): Promise<string | undefined> {
     return this.#ask((number) => this.duties.administer({ ...action, type: 'admin', number })).then((message) =>
       message.type === 'admin-result' ? (message.error ?? message.later) : 'no answer',

@@ -1,4 +1,4 @@
-/** Nodes that have nothing but their way to each other, and remember what came over it. */
+/** Nodes that consist only of the peer transport and record everything they receive. */
 import type { ControlValue } from '../../../src/consensus/peers/control.js';
 import type { PeersOptions } from '../../../src/consensus/peers/options.js';
 import { Peers } from '../../../src/consensus/peers/peers.js';
@@ -71,7 +71,7 @@ export function appendOf(from: string, to: string, index: number, bytes: number)
   return { type: 'append', from, to, term: 1, prevIndex: index - 1, prevTerm: 1, commit: 0, entries };
 }
 
-/** Ends all that a test has begun, however the test ends. */
+/** Tracks a test's nodes and other resources, so that `end` can close them all. */
 export class TestNodes {
   readonly #ends: (() => void)[] = [];
 

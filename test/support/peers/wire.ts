@@ -1,4 +1,4 @@
-/** Bytes on the wire, as sockets read them. */
+/** Encodes and decodes peer frames without a socket. */
 import { preamble } from '../../../src/consensus/peers/frame.js';
 import { FrameBatch } from '../../../src/consensus/peers/frame-batch.js';
 import { FrameReader } from '../../../src/consensus/peers/frame-reader.js';
@@ -14,7 +14,7 @@ export interface Frame {
   readonly body: Uint8Array;
 }
 
-/** Reads chunks behind a preamble, as of a node that is known. */
+/** Parses chunks as if the preamble and handshake had already been received. */
 export function readFrames(...chunks: readonly Uint8Array[]): Frame[] {
   const frames: Frame[] = [];
   const reader = new FrameReader((type, body) => frames.push({ type, body }));

@@ -1,4 +1,4 @@
-/** A simulated disk whose calls end at once, and a log on it: for tests in which nothing is random. */
+/** A simulated disk without delays, and helpers for a log on it. For tests that need no randomness. */
 
 import type { LogAppend } from '../../../src/consensus/log/batch.js';
 import { DiskLog, type LogSettings, openLog } from '../../../src/consensus/log/disk-log.js';
@@ -13,7 +13,7 @@ export const INITIAL: SnapshotMeta = {
   membership: { voters: ['a'], outgoing: [], learners: [], learnersNext: [], autoLeave: false },
 };
 
-/** Ends its calls one after the other: `run()` inside of a call comes behind it. */
+/** Completes calls in order, in a microtask. A call made from a callback is queued after it. */
 export function diskAtOnce(files?: ReadonlyMap<string, Buffer>): SimulatedDisk {
   const calls: (() => void)[] = [];
   let isRunning = false;
@@ -51,7 +51,7 @@ export function opened(disk: SimulatedDisk, settings: Partial<LogSettings> = {})
   });
 }
 
-/** Resolves when it is answered, with the failure. */
+/** Resolves when the append completes, to its error if any. */
 export function appended(log: DiskLog, append: Partial<LogAppend>): Promise<Error | undefined> {
   const nothing = { snapshot: undefined, entries: [], hardState: undefined, mustSync: true };
   return new Promise((resolve) => log.append({ ...nothing, ...append }, resolve));
@@ -61,7 +61,7 @@ export function entry(index: number, text: string, term = 1): Entry {
   return { index, term, kind: ENTRY_COMMANDS, data: Buffer.from(text) };
 }
 
-/** All that it has. */
+/** The data of all entries, as text. */
 export function textsOf(log: DiskLog): string[] {
   if (log.lastIndex < log.firstIndex) return [];
   const entries = log.entries(log.firstIndex, log.lastIndex, Number.POSITIVE_INFINITY);

@@ -1,23 +1,23 @@
 /**
- * A Disk in memory, for simulations: what was not synced may be lost or torn in a crash, names too; calls end when the
- * simulation says; it can be full, and it can fail. All chance comes from one generator.
+ * An in-memory Disk for simulations. A crash may lose or tear unsynced data and lose unsynced directory changes. The
+ * simulation decides when calls complete. The disk can fill up or fail. All randomness comes from one generator.
  */
 import type { Disk, DiskFile, Done } from '../../../src/consensus/log/disk.js';
 import type { Random } from '../random.js';
 import { SimulatedFile } from './simulated-file.js';
 
-/** Runs it later, in an order that the simulation chooses; a slow sync is one that waits long here. */
+/** Schedules the completion of a call. The simulation chooses order and delay. */
 export type Schedule = (call: 'write' | 'sync', run: () => void) => void;
 
 interface NameChange {
-  /** undefined: the name goes. */
+  /** The name is removed if `file` is undefined. */
   readonly name: string;
   readonly file: SimulatedFile | undefined;
 }
 
 export class SimulatedDisk implements Disk {
   readonly path = '/simulated';
-  /** Code of the error that writes or syncs end with from now on: ENOSPC, EIO. */
+  /** Error code (ENOSPC, EIO) with which writes or syncs fail from now on. */
   writeFault: string | undefined;
   syncFault: string | undefined;
   /** Bytes of all files together. */
@@ -36,12 +36,12 @@ export class SimulatedDisk implements Disk {
     this.#durableNames = new Map(this.#names);
   }
 
-  /** The files that another process would see: what a crash of the process alone leaves, but for a write cut in two. */
+  /** The files as another process would see them. A process crash leaves the same, except for a partial write. */
   get files(): Map<string, Buffer> {
     return new Map([...this.#names].map(([name, file]) => [name, Buffer.from(file.content)]));
   }
 
-  /** The power goes: this disk answers nobody any more, and what it had on its platters is the new one's. */
+  /** Simulates a power loss. This disk stops completing calls. Returns a new one with the surviving data. */
   crash(): SimulatedDisk {
     this.#isDead = true;
     const names = new Map(this.#durableNames);
@@ -54,7 +54,7 @@ export class SimulatedDisk implements Disk {
     return new SimulatedDisk(this.#random, this.#schedule, new Map(files));
   }
 
-  /** The process is killed: what it wrote stays, the machine goes on. */
+  /** Simulates a process kill. The returned disk has all written data, though not necessarily synced. */
   kill(): SimulatedDisk {
     this.#isDead = true;
     const after = new SimulatedDisk(this.#random, this.#schedule);
@@ -146,7 +146,7 @@ export class SimulatedDisk implements Disk {
   #write(file: SimulatedFile, bytes: Uint8Array, at: number, done: Done): void {
     const isFull = this.#used + Math.max(0, at + bytes.length - file.content.length) > this.capacity;
     const code = this.writeFault ?? (isFull ? 'ENOSPC' : undefined);
-    // Some of it may be there all the same.
+    // A failed write may still write a prefix.
     const ended = file.write(code === undefined ? bytes : bytes.subarray(0, this.#random.between(0, bytes.length)), at);
     this.#later('write', () => {
       ended();

@@ -1,7 +1,7 @@
 /**
- * A file whose bytes get to the disk sector by sector, in any order, when it is synced or whenever the system likes.
+ * A file whose sectors reach the disk in any order, on a sync or at any time before.
  *
- * Each sector has its snapshot on the disk and the snapshots it has had in memory since: a crash leaves any one of them.
+ * Each sector has a durable version and the versions written since. A crash leaves any one of them.
  */
 import type { Random } from '../random.js';
 
@@ -9,7 +9,7 @@ const SECTOR_BYTES = 512;
 
 interface Image {
   readonly bytes: Buffer;
-  /** The write that made it has not ended: no sync covers it yet. */
+  /** The write has not completed, so no sync covers it yet. */
   underway: boolean;
 }
 
@@ -24,7 +24,7 @@ export class SimulatedFile {
     this.#durable = Buffer.from(durable);
   }
 
-  /** Returns what is to be called when the write has ended. */
+  /** Returns a function to call when the write completes. */
   write(bytes: Uint8Array, at: number): () => void {
     const end = at + bytes.length;
     if (end > this.content.length) this.content = grown(this.content, end);
@@ -41,7 +41,7 @@ export class SimulatedFile {
     };
   }
 
-  /** What a sync that begins now will cover; to be called when it has ended. */
+  /** Starts a sync that covers the writes completed so far. Returns a function to call when it completes. */
   beginSync(): () => void {
     const covered = [...this.#newer].map(([sector, images]) => {
       const count = images.findIndex(({ underway }) => underway);
@@ -52,20 +52,20 @@ export class SimulatedFile {
     };
   }
 
-  /** A sync that failed: some sectors are on the disk, and the system takes the others for clean, whatever is read. */
+  /** A failed sync: some sectors are durable. The rest are marked clean, although reads still see the new data. */
   failSync(random: Random): void {
     for (const [sector, images] of [...this.#newer])
       this.#settle(sector, random.between(0, images.length), images.length);
   }
 
-  /** The process that wrote is gone: what it wrote waits for the disk, and nothing more comes of it. */
+  /** Marks all writes as completed but unsynced, because the process has died. */
   endWrites(): void {
     for (const images of this.#newer.values()) for (const image of images) image.underway = false;
   }
 
-  /** What the disk has when the power goes now. */
+  /** The contents that survive a power loss now. */
   afterPowerLoss(random: Random): Buffer {
-    // Mostly a mixture; sometimes nothing or all of what was not synced.
+    // Usually a random part of the unsynced data survives, sometimes none or all of it.
     const mood = random.below(4);
     const file = new SimulatedFile(this.#durable);
     for (const [sector, images] of this.#newer) {
@@ -76,7 +76,7 @@ export class SimulatedFile {
     return file.#durable;
   }
 
-  /** The first `kept` snapshots have reached the disk, the first `gone` are no longer waiting for it. */
+  /** Makes a sector's first `kept` versions durable and removes the first `gone` from the pending list. */
   #settle(sector: number, kept: number, gone: number): void {
     const images = this.#newer.get(sector) ?? [];
     const image = images[kept - 1];

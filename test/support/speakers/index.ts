@@ -16,7 +16,7 @@ export type { Speaker } from './speaker.js';
 export const PROTOCOLS = ['RESP', 'text', 'meta', 'binary', 'UDP', 'HTTP', 'in-process'] as const;
 export type Protocol = (typeof PROTOCOLS)[number];
 
-/** What a datagram takes of a request. */
+/** Longest value to send in one datagram. */
 const DATAGRAM_BYTES = 1000;
 
 export interface Babel {

@@ -1,10 +1,10 @@
-/** memcached's text protocol and its meta commands, over whatever carries requests and replies. */
+/** memcached's text and meta commands, over TCP or UDP. */
 import { mustBe, part, type Speaker } from './speaker.js';
 
 export interface Carrier {
   readonly name: string;
   readonly mostBytes: number;
-  /** Sends a request of one byte a character and returns the whole reply. */
+  /** Sends a latin1 request and returns the whole reply. */
   ask(request: string): Promise<string>;
   close(): void;
 }

@@ -1,21 +1,21 @@
-/** What every protocol can do with a key, in the same words, so that tests can set two protocols on one key. */
+/** A common client interface for all protocols, so that tests can access one key through several of them. */
 
 export interface Speaker {
   readonly name: string;
   /** Longest value that fits a request. */
   readonly mostBytes: number;
-  /** Values are texts of one byte a character. */
+  /** Values are latin1 strings. */
   write(key: string, value: string, seconds?: number): Promise<void>;
   read(key: string): Promise<string | undefined>;
   append(key: string, value: string): Promise<void>;
   /** Returns the new number. */
   add(key: string, by: number): Promise<number>;
-  /** Whether there was something to delete. */
+  /** Returns whether the key existed. */
   remove(key: string): Promise<boolean>;
   expire(key: string, seconds: number): Promise<void>;
-  /** Protocols that know flags. */
+  /** Set if the protocol has client flags. */
   readonly flags?: Flags;
-  /** Protocols that can name what they have read, and change it only if it is still that. */
+  /** Set if the protocol has compare-and-set. */
   readonly conditions?: Conditions;
   close(): void;
 }
@@ -28,11 +28,11 @@ interface Flags {
 interface Conditions {
   /** CAS id or entity tag. */
   tokenOf(key: string): Promise<string>;
-  /** Whether it was still what the token names. */
+  /** Writes if the token still matches, and returns whether it did. */
   writeIf(key: string, value: string, token: string): Promise<boolean>;
 }
 
-/** The first group of what a reply must look like. */
+/** Returns the pattern's first capture group. Throws if the reply does not match. */
 export function part(reply: string, pattern: RegExp): string {
   const found = pattern.exec(reply)?.[1];
   if (found === undefined) throw new Error(`not ${pattern}: ${reply.slice(0, 200)}`);

@@ -5,7 +5,7 @@ function makeBell(): Doorbell {
   return new Doorbell(new Int32Array(new SharedArrayBuffer(64)), 8);
 }
 
-it('rings only for somebody who sleeps, and once', () => {
+it('notifies only a sleeping thread, and only once', () => {
   const bell = makeBell();
   expect(bell.ring()).toBe(false);
   bell.announce();
@@ -13,14 +13,14 @@ it('rings only for somebody who sleeps, and once', () => {
   expect(bell.ring()).toBe(false);
 });
 
-it('does not ring for somebody who has thought better of it', () => {
+it('does not notify after a cancelled announcement', () => {
   const bell = makeBell();
   bell.announce();
   bell.cancel();
   expect(bell.ring()).toBe(false);
 });
 
-it('does not let anybody sleep who was rung for in between', () => {
+it('does not sleep if rung between announce and wait', () => {
   const bell = makeBell();
   bell.announce();
   bell.ring();
@@ -29,7 +29,7 @@ it('does not let anybody sleep who was rung for in between', () => {
   expect(bell.ring()).toBe(false);
 });
 
-it('is awake again when the time is over', () => {
+it('counts as awake after a timeout', () => {
   const bell = makeBell();
   bell.announce();
   bell.wait(1);
@@ -47,7 +47,7 @@ it('wakes an event loop', async () => {
   clearInterval(keep);
 });
 
-it('wakes an event loop that was rung for before it waits', async () => {
+it('wakes an event loop if rung before waitAsync', async () => {
   const bell = makeBell();
   bell.announce();
   bell.ring();

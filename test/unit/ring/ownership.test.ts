@@ -7,7 +7,7 @@ function make(): { ownership: Ownership; words: Int32Array } {
   return { ownership: new Ownership(words, 0), words };
 }
 
-it('is lent to one at a time', () => {
+it('allows one borrower at a time', () => {
   const { ownership } = make();
   expect(ownership.holder()).toBe(OWNER_NOBODY);
   expect(ownership.tryBorrow()).toBe(true);
@@ -17,7 +17,7 @@ it('is lent to one at a time', () => {
   expect(ownership.tryBorrow()).toBe(true);
 });
 
-it('is not lent while the shard works', () => {
+it('cannot be borrowed while the shard owns it', () => {
   const { ownership } = make();
   ownership.takeForShard();
   expect(ownership.holder()).toBe(OWNER_SHARD);
@@ -26,21 +26,21 @@ it('is not lent while the shard works', () => {
   expect(ownership.tryBorrow()).toBe(true);
 });
 
-it('can be taken by the shard that has it', () => {
+it('can be taken again by the shard that owns it', () => {
   const { ownership } = make();
   ownership.takeForShard();
   ownership.takeForShard();
   expect(ownership.holder()).toBe(OWNER_SHARD);
 });
 
-it('is not lent while the shard waits for it', () => {
+it('cannot be borrowed while the shard waits for it', () => {
   const { ownership, words } = make();
   words[OWNER_WANTED >> 2] = 1;
   expect(ownership.tryBorrow()).toBe(false);
   expect(ownership.holder()).toBe(OWNER_NOBODY);
 });
 
-it('is taken from a thread that is gone', () => {
+it('can be seized from a dead thread', () => {
   const { ownership } = make();
   ownership.takeForShard();
   expect(ownership.seize()).toBe(true);

@@ -14,26 +14,26 @@ function ring(head: number, tail: number): RingMemory {
 const positions = ({ words }: RingMemory) => ({ head: words[0], tail: words[16] });
 
 describe('a ring whose owner has died', () => {
-  it('publishes what was finished, also across the end of the memory', () => {
+  it('publishes finished records, even across the wraparound', () => {
     const memory = ring(4000, 4000);
     moveHead(memory, DATA + 104);
     expect(positions(memory)).toEqual({ head: 4200, tail: 4000 });
   });
 
-  it('releases what was consumed', () => {
+  it('releases consumed records', () => {
     const memory = ring(9000, 8200);
     moveTail(memory, DATA + 508);
     expect(positions(memory)).toEqual({ head: 9000, tail: 8700 });
   });
 
-  it('does not go back to a place that has been passed', () => {
+  it('never moves a position backwards', () => {
     const memory = ring(9000, 8200);
     moveHead(memory, DATA + 700);
     moveTail(memory, DATA + 4);
     expect(positions(memory)).toEqual({ head: 9000, tail: 8200 });
   });
 
-  it('takes no notice of an address that is not its own', () => {
+  it('ignores an address outside the ring', () => {
     const memory = ring(9000, 8200);
     moveHead(memory, DATA - 8);
     moveTail(memory, DATA + CAPACITY + 8);

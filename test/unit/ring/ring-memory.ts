@@ -2,7 +2,7 @@ import type { RingMemory } from '../../../src/ring/ring.js';
 
 const DATA = 128;
 
-/** A small ring with positions that begin anywhere, so that their wrap at 2^32 is near if need be. */
+/** A small ring whose positions start at `from`, so that tests can reach the wraparound at 2^32. */
 export function ringMemory(capacity: number, from = 0, buffer = new SharedArrayBuffer(DATA + capacity)): RingMemory {
   const words = new Int32Array(buffer);
   words[0] = from | 0;

@@ -23,7 +23,7 @@ function write(memory: RingMemory, producer: RingProducer, size: number, value =
   return true;
 }
 
-/** Reads all there is, as its reader does: record by record up to `end`, pads skipped. */
+/** Reads all records as a real consumer does: one by one up to `end`, skipping pads. */
 function readAll({ words }: RingMemory, consumer: RingConsumer): number[] {
   const values: number[] = [];
   for (let start = consumer.next(); start >= 0; start = consumer.next()) {
@@ -42,9 +42,9 @@ it('rounds records up to 8 bytes', () => {
   expect([1, 8, 9, 16].map(recordSize)).toEqual([8, 8, 16, 16]);
 });
 
-// Positions are counted modulo 2^32: everything must go on there as it does elsewhere.
+// Positions wrap around at 2^32, which must not change any behaviour.
 describe.each([0, 2 ** 31 - CAPACITY, 2 ** 32 - CAPACITY])('positions from %i on', (from) => {
-  it('shows nothing before it is published', () => {
+  it('hides records until they are published', () => {
     const memory = ringMemory(CAPACITY, from);
     const [producer, consumer] = [new RingProducer(memory), new RingConsumer(memory)];
     expect(producer.publish()).toBe(false);
@@ -55,7 +55,7 @@ describe.each([0, 2 ** 31 - CAPACITY, 2 ** 32 - CAPACITY])('positions from %i on
     expect(readAll(memory, consumer)).toEqual([1]);
   });
 
-  it('is full, and has room again when it is told so', () => {
+  it('stays full until the consumer releases space', () => {
     const memory = ringMemory(CAPACITY, from);
     const [producer, consumer] = [new RingProducer(memory), new RingConsumer(memory)];
     for (let i = 0; i < CAPACITY / 16; i++) expect(write(memory, producer, 16, i)).toBe(true);
@@ -85,7 +85,7 @@ describe.each([0, 2 ** 31 - CAPACITY, 2 ** 32 - CAPACITY])('positions from %i on
     expect(readAll(memory, consumer)).toEqual([3, 4]);
   });
 
-  it('takes a record of its whole size, but only where one begins', () => {
+  it('accepts a record of its full capacity, but no larger', () => {
     const memory = ringMemory(CAPACITY, from);
     const [producer, consumer] = [new RingProducer(memory), new RingConsumer(memory)];
     expect(write(memory, producer, CAPACITY, 7)).toBe(true);
@@ -127,15 +127,15 @@ describe.each([0, 2 ** 31 - CAPACITY, 2 ** 32 - CAPACITY])('positions from %i on
     expect(read).toBe(written);
   });
 
-  it('goes on for a producer or a consumer that died', () => {
+  it('recovers from a dead producer or consumer', () => {
     const memory = ringMemory(CAPACITY, from);
     const producer = new RingProducer(memory);
     for (let i = 0; i < 4; i++) write(memory, producer, 32, i);
-    // Three of them were finished when it died, none published.
+    // The producer had finished three records and published none.
     moveHead(memory, memory.data + ((from + 96) & (CAPACITY - 1)));
     const first = new RingConsumer(memory);
     expect(readAll(memory, first)).toEqual([0, 1, 2]);
-    // Two were done when it died.
+    // The consumer had finished two records.
     moveTail(memory, memory.data + ((from + 64) & (CAPACITY - 1)));
     expect(readAll(memory, new RingConsumer(memory))).toEqual([2]);
     discard(memory);
@@ -146,7 +146,7 @@ describe.each([0, 2 ** 31 - CAPACITY, 2 ** 32 - CAPACITY])('positions from %i on
     expect(readAll(memory, new RingConsumer(memory))).toEqual([9]);
   });
 
-  it('does not move to a place outside', () => {
+  it('ignores an offset outside the ring', () => {
     const memory = ringMemory(CAPACITY, from);
     moveHead(memory, 0);
     moveHead(memory, memory.data + CAPACITY + 8);

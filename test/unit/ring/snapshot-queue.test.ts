@@ -9,7 +9,7 @@ import {
 import { loseSnapshot, SnapshotReceiver, SnapshotSender } from '../../../src/ring/snapshot-queue.js';
 import { reserveMemory } from '../../../src/wasm/engine.js';
 
-it('hands pieces over wherever they lie in the memory', () => {
+it('passes chunks at any address, including above 2 GiB', () => {
   const memory = reserveMemory();
   const places = [0x08000000, 0x90000000, 0xf0000000];
   const view = new DataView(memory.buffer);
@@ -31,7 +31,7 @@ it('hands pieces over wherever they lie in the memory', () => {
   expect(receiver.ended).toBe(SNAPSHOT_COMPLETE);
 });
 
-it('tells the reader when a shard is emptied, also before it has begun and when only the reader had something to do', () => {
+it('reports an emptied shard, even before the snapshot begins or after its last chunk is sent', () => {
   const memory = reserveMemory();
   const words = new Int32Array(memory.buffer);
   const receiver = new SnapshotReceiver(memory, 7);

@@ -1,4 +1,4 @@
-/** The writing half of the torture test, on a thread of its own; it uses the compiled program. */
+/** The producer thread of torture.test.ts. Imports the compiled code. */
 import { workerData } from 'node:worker_threads';
 import { Doorbell } from '../../../dist/ring/doorbell.js';
 import { RingProducer } from '../../../dist/ring/ring.js';
@@ -15,7 +15,7 @@ function publish() {
   if (producer.publish()) readerBell.ring();
 }
 
-/** Where a record may be written: waits until there is room. */
+/** Waits for space and returns the record's offset. */
 function claim(size) {
   for (;;) {
     const at = producer.claim(size);
@@ -31,7 +31,7 @@ function claim(size) {
   }
 }
 
-// Sizes and contents are those that checksum.ts expects; this thread can't read that file.
+// Sizes and contents must match checksum.ts, which this thread cannot import.
 for (let number = 0; number < records; number++) {
   const size = 8 + 8 * ((Math.imul(number, 2654435761) >>> 8) % (most / 8));
   const at = claim(size);

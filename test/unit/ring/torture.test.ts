@@ -13,8 +13,8 @@ const RECORDS = 60_000;
 const READER = 24;
 const WRITER = 28;
 
-it('brings everything from one thread to another', async () => {
-  // Positions pass 2^32 on the way.
+it('delivers every record from one thread to another', async () => {
+  // Positions wrap around at 2^32 during the test.
   const memory = ringMemory(CAPACITY, 2 ** 32 - 1_000_000);
   const words = memory.words as Int32Array<SharedArrayBuffer>;
   const bytes = new Uint8Array(words.buffer);

@@ -4,7 +4,7 @@ import { limitIn } from '../../../src/files/open-files.js';
 import { checkOpenFiles } from '../../../src/load/run/run.js';
 import { divide } from '../../../src/server/client-limits.js';
 
-it('reads the limit in force', () => {
+it('reads the soft limit', () => {
   const text = (soft: string) =>
     `Limit   Soft Limit  Hard Limit  Units\nMax processes   5  6  processes\nMax open files   ${soft}   4096   files\n`;
   expect(limitIn(text('1024'))).toBe(1024);
@@ -21,7 +21,7 @@ it.each([
   expect(divide(wanted)).toEqual(got);
 });
 
-it('a load that needs more open files than there can be is refused', () => {
+it('the load generator rejects a plan that exceeds the open-file limit', () => {
   const plan = { connections: 20_000, threads: 2 } as Parameters<typeof checkOpenFiles>[0];
   expect(() => checkOpenFiles(plan, 1024)).toThrow(/^20000 connections need \d+ open files, and there can be 1024/);
   expect(() => checkOpenFiles(plan, 30_000)).not.toThrow();

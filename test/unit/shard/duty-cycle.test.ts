@@ -9,10 +9,10 @@ import { DutyCycle } from '../../../src/shard/duty-cycle.js';
 import { FakeClock } from '../../support/fake-clock.js';
 import { Stack } from '../../support/stack.js';
 
-/** Marks that come in the end, so that a shard that forgets its clients ends too. */
+/** Bounds the stream, so that the test ends even if the shard starves its clients. */
 const MARKS_MAX = 20_000;
 
-/** A log that brings more whenever the shard has run what there was. */
+/** A clock with a hook, through which the test commits another entry on every reading. */
 class StreamClock extends FakeClock {
   marks = 0;
   onLook: () => void = () => {};
@@ -22,7 +22,7 @@ class StreamClock extends FakeClock {
   };
 }
 
-it('answers requests although the log brings more all the time', () => {
+it('does not starve requests under a continuous stream of commits', () => {
   const engine = new Stack({ dispatch: 'ring' }).shards[0] as Stack['shards'][number];
   const { words, bytes } = engine;
   const view = new DataView(bytes.buffer);

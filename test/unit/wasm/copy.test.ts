@@ -1,4 +1,4 @@
-/** Copies between memories: every length and every position within a word, and nothing beside the place. */
+/** Copies of various lengths and alignments must leave the surrounding bytes untouched. */
 import { expect, test } from 'vitest';
 import { copyBytes, copyOf } from '../../../src/wasm/copy.js';
 
@@ -16,7 +16,7 @@ function pattern(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-test.each([true, false])('copies what it is told to, and no more (shared: %s)', (shared) => {
+test.each([true, false])('copies exactly the given range (shared: %s)', (shared) => {
   const from = pattern(new Uint8Array(shared ? new SharedArrayBuffer(ROOM) : new ArrayBuffer(ROOM)));
   for (const length of LENGTHS) {
     for (const [at, start] of PLACES) {
@@ -30,7 +30,7 @@ test.each([true, false])('copies what it is told to, and no more (shared: %s)', 
   }
 });
 
-test('views that do not begin where their buffer does', () => {
+test('handles views with a byte offset', () => {
   const from = pattern(new Uint8Array(new SharedArrayBuffer(ROOM))).subarray(101);
   const to = new Uint8Array(new SharedArrayBuffer(ROOM)).subarray(50);
   copyBytes(to, 3, from, 10, 5000);

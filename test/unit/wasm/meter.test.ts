@@ -10,14 +10,14 @@ const END = BATCH + 128;
 const FRAME = BATCH + BATCH_HEADER;
 const THRESHOLD_MICROS = 1000;
 
-/** Runs a batch of one frame in an engine that is slow, and gets as far as `consumed`; returns the frames found slow. */
+/** Runs a one-frame batch on a slow fake engine that stops at `consumed`. Returns the frames reported as slow. */
 function slowFrames(consumed: number): number[] {
   const buffer = new ArrayBuffer(STATS + 64 * 1024);
   const halves = new Uint16Array(buffer);
   halves[(BATCH + BATCH_FRAMES) >> 1] = 1;
   const unsigned = new Uint32Array(buffer);
   unsigned[(BATCH + BATCH_SIZE) >> 2] = END - BATCH;
-  // No command's number, as where the batch says only from where a request is to be fetched: not one to be timed by itself.
+  // An invalid command number, as in a batch whose request must be fetched. It keeps the call from being sampled.
   halves[(FRAME + FRAME_COMMAND) >> 1] = COMMAND_MAX;
   const exports = {
     execute: () => {
@@ -39,14 +39,14 @@ function slowFrames(consumed: number): number[] {
   return slow;
 }
 
-it('tells of a command that was slow', () => {
+it('reports a slow command', () => {
   expect(slowFrames(END)).toEqual([FRAME]);
 });
 
-it('tells of none when a long call has run nothing', () => {
+it('reports nothing when a slow call ran no command', () => {
   expect(slowFrames(BATCH)).toEqual([]);
 });
 
-it('tells of none when a long call has run several batches: any may have been the slow one', () => {
+it('reports nothing when a slow call ran several batches, as any could be the cause', () => {
   expect(slowFrames(END + 128)).toEqual([]);
 });

@@ -1,10 +1,10 @@
-/** What a client knows about what it has asked for. */
+/** The outcome of a request as the client sees it. */
 
 export type Outcome<T> =
   | { readonly kind: 'known'; readonly value: T }
-  /** It may be done, or be done later, or never. */
+  /** The request may have taken effect, may do so later, or never. */
   | { readonly kind: 'unknown' }
-  /** It was certainly not done, and will not be. */
+  /** The request has not taken effect and never will. */
   | { readonly kind: 'refused' };
 
 export const UNKNOWN = { kind: 'unknown' } as const;
@@ -14,13 +14,13 @@ export function known<T>(value: T): Outcome<T> {
   return { kind: 'known', value };
 }
 
-/** Errors that a cluster in trouble answers with, by their first words; undefined: it is another one. */
+/** Classifies a cluster error by its first word. Undefined for any other error. */
 export function outcomeOfError(text: string): typeof UNKNOWN | typeof REFUSED | undefined {
   if (/^UNKNOWNOUTCOME\b/.test(text)) return UNKNOWN;
   return /^(CLUSTERDOWN|LOADING|MOVED|MISCONF|TRYAGAIN)\b/.test(text) ? REFUSED : undefined;
 }
 
-/** The outcome with another value, if there is one. */
+/** Maps the value of a known outcome. */
 export function mapped<T, U>(outcome: Outcome<T>, map: (value: T) => U): Outcome<U> {
   return outcome.kind === 'known' ? known(map(outcome.value)) : outcome;
 }

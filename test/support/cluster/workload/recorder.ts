@@ -1,4 +1,4 @@
-/** Writes down what clients ask of objects of one kind and what they are told: the history that is checked. */
+/** Records the history of operations on objects of one kind, for the linearizability check. */
 import { NEVER, type Operation } from '../../linearizable/history.js';
 import type { Outcome } from './outcome.js';
 
@@ -8,7 +8,7 @@ export interface Asked<Input> {
   readonly client: number;
   readonly key: string;
   readonly input: Input;
-  /** A read of unknown outcome says nothing, and is not written down. */
+  /** A read with an unknown outcome carries no information and is not recorded. */
   readonly isRead: boolean;
 }
 
@@ -16,10 +16,9 @@ export class Recorder<Input, Output> {
   readonly operations: Operation<Input, Output>[] = [];
   /** The node of each operation, in the same order. */
   readonly nodes: string[] = [];
-  /** Answered, of unknown outcome, refused. */
   readonly counts = { known: 0, unknown: 0, refused: 0 };
 
-  /** Performs an operation and writes it down; whether it was answered. */
+  /** Performs and records an operation. Returns whether its outcome is known. */
   async record(asked: Asked<Input>, perform: () => Promise<Outcome<Output>>): Promise<boolean> {
     const { node, client, key, input, isRead } = asked;
     const calledAt = performance.now();

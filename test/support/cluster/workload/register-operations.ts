@@ -42,7 +42,7 @@ const memcachedGet = get(async (session, key) =>
 );
 const memcachedSet = set((session, key, value) => session.memcached(`set ${key} 0 0 ${value.length}\r\n${value}\r\n`));
 
-/** Looks first, and then sets if nobody else has: only the latter is the operation. */
+/** Runs `gets`, then `cas`. Only the `cas` is recorded. */
 const memcachedCas: Make = async (session, key, value) => {
   const seen = await session.memcached(`gets ${key}\r\n`);
   const found = seen.kind === 'known' ? valueIn(seen.value) : undefined;
@@ -93,7 +93,7 @@ function textOf(reply: string | number | null): string | null {
   return reply === null ? null : String(reply);
 }
 
-/** Of an answer to get or gets. */
+/** Parses a reply to `get` or `gets`. */
 function valueIn(answer: string): { readonly value: string; readonly cas: string } | undefined {
   const match = /^VALUE \S+ \d+ \d+(?: (\d+))?\r\n(.*)\r\nEND\r\n$/.exec(answer);
   return match === null ? undefined : { value: match[2] as string, cas: match[1] ?? '' };

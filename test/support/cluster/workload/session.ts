@@ -1,11 +1,11 @@
-/** What a client does over one connection for each protocol: one request at a time, and never for longer than a limit. */
+/** A client's connections to one node, one per protocol. Sends one request at a time, with a timeout. */
 import { RawClient, type Word } from '../../raw-client.js';
 import { TextClient } from '../../text-client.js';
 import { soon } from '../../wait.js';
 import type { ClusterNode } from '../node.js';
 import { known, type Outcome, outcomeOfError, REFUSED, UNKNOWN } from './outcome.js';
 
-/** Longer than nodes take to say that they don't know. */
+/** Longer than a node takes to report an unknown outcome. */
 const PATIENCE_MS = 5000;
 const OPEN_MS = 1000;
 
@@ -24,7 +24,7 @@ export class Session {
     this.node = node;
   }
 
-  /** A Redis command; its reply as text, number or null. */
+  /** Runs a Redis command. */
   async resp(...words: Word[]): Promise<Outcome<string | number | null>> {
     try {
       if (this.#resp === undefined || this.#resp.isClosed) {
@@ -44,7 +44,7 @@ export class Session {
     return known(reply as string | number | null);
   }
 
-  /** A request of memcached's text protocol; its whole answer. */
+  /** Sends a memcached text request and returns the whole reply. */
   async memcached(request: string): Promise<Outcome<string>> {
     try {
       if (this.#text === undefined || this.#text.isClosed) {
@@ -86,7 +86,7 @@ export class Session {
     } catch (error) {
       return isRefusedConnection(error) ? REFUSED : UNKNOWN;
     }
-    // Node's own answer when the process has stood still for longer than a request may take.
+    // Node.js itself sends 408 if the process was suspended for longer than the request timeout.
     if (answer.status === 408) return UNKNOWN;
     const code = /"code":"(\w+)"/.exec(answer.body)?.[1];
     if (![200, 201, 204, 404, 412].includes(answer.status)) return failure(code ?? answer.body, `${method} ${path}`);

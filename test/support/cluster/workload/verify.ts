@@ -1,4 +1,4 @@
-/** Looks through what a workload has seen, after the cluster is whole again. */
+/** Checks a workload's histories after the cluster has been healed. */
 import { checkLinearizable } from '../../linearizable/check.js';
 import type { Model } from '../../linearizable/model.js';
 import type { Cluster } from '../cluster.js';
@@ -8,16 +8,15 @@ import { Session } from './session.js';
 import { MODELS, type Workload } from './workload.js';
 
 export interface Verified {
-  /** Answered, of unknown outcome, refused. */
   readonly counts: Workload['counts'];
   readonly notes: number;
-  /** That all nodes have. */
+  /** Number of keys, which is the same on all nodes. */
   readonly keys: number;
-  /** Histories that were too much to decide. */
+  /** Histories on which the checker reached its search limit. */
   readonly undecided: readonly string[];
 }
 
-/** Throws with what is wrong. The workload has ended, and no node is missing. */
+/** Throws on a violation. The workload must have ended and all nodes must be running. */
 export async function verify(cluster: Cluster, workload: Workload): Promise<Verified> {
   await cluster.settle();
   await readAll(cluster, workload);
@@ -33,7 +32,7 @@ export async function verify(cluster: Cluster, workload: Workload): Promise<Veri
   return { counts, notes: noted.length, keys: await compareContents(cluster.nodes), undecided };
 }
 
-/** At the end every object is read at every node: what was acknowledged and lost does not fit the history then. */
+/** Reads every object on every node, so that a lost acknowledged write makes the history non-linearizable. */
 async function readAll(cluster: Cluster, workload: Workload): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
     const session = new Session(node);
@@ -64,7 +63,7 @@ function check<S, I, O>(model: Model<S, I, O>, recorder: Recorder<I, O>): string
   return outcome === 'undecided' ? [explanation] : [];
 }
 
-/** A counter holds at least what was acknowledged, and at most that and what nobody knows of. Implied by the history. */
+/** A counter must include all acknowledged additions and may include unknown ones. Linearizability implies this. */
 function checkTotals(workload: Workload): void {
   const { counters } = workload;
   for (const key of workload.keysOf('c')) {

@@ -1,6 +1,6 @@
 /**
- * Clients that ask any node for anything, each one thing after the other, and write down what they are told: registers
- * over all protocols, counters, strings that grow, and notes that are written once. Keys of one workload are its own.
+ * Clients that run random operations on random nodes, one at a time each, and record the results. They use registers
+ * (over all protocols), counters, append-only strings and write-once keys ("notes"). Each workload has its own keys.
  */
 import {
   type AppendInput,
@@ -22,20 +22,20 @@ import { Session } from './session.js';
 
 export interface WorkloadOptions {
   readonly seed: number;
-  /** Before all its keys. */
+  /** Prefix of all its keys. */
   readonly prefix: string;
   readonly clients: number;
   /** Objects of each kind. */
   readonly keys: number;
-  /** A client waits for so many milliseconds at the most between two operations. */
+  /** Longest pause between a client's operations. */
   readonly pauseMs: number;
-  /** Asks only these. */
+  /** The nodes to use. Default: all. */
   readonly nodes?: readonly ClusterNode[];
 }
 
-/** How often a client goes to another node although this one has answered. */
+/** Probability of switching nodes after a successful operation. */
 const MOVES = 0.05;
-/** After something that was not answered, so that a cluster in trouble does not make endless histories, in milliseconds. */
+/** Pause after a failed operation, which keeps histories short during an outage. */
 const TROUBLE_MS = 100;
 
 export class Workload {
@@ -49,24 +49,24 @@ export class Workload {
   readonly #running: Promise<void>[];
   #isOver = false;
 
-  /** The clients begin. */
+  /** Starts the clients. */
   constructor(cluster: Cluster, options: WorkloadOptions) {
     this.options = options;
     this.#nodes = options.nodes ?? cluster.nodes;
     const clients = Array.from({ length: options.clients }, (_, i) => i);
     this.#running = clients.map((client) => this.#run(client, new Random(options.seed + client)));
-    // Whoever ends the workload is told.
+    // `end` reports any error.
     for (const one of this.#running) one.catch(() => {});
   }
 
-  /** Of all kinds: answered, of unknown outcome, refused. */
+  /** Outcome counts over all kinds of object. */
   get counts(): { readonly known: number; readonly unknown: number; readonly refused: number } {
     const all = [this.registers, this.counters, this.strings].map(({ counts }) => counts);
     const sum = (name: 'known' | 'unknown' | 'refused') => all.reduce((total, one) => total + one[name], 0);
     return { known: sum('known'), unknown: sum('unknown'), refused: sum('refused') };
   }
 
-  /** Keys of a kind: its first letter. */
+  /** The keys of the registers, counters or strings. */
   keysOf(kind: 'r' | 'c' | 's'): string[] {
     return Array.from({ length: this.options.keys }, (_, i) => `${this.options.prefix}${kind}${i}`);
   }
@@ -145,5 +145,5 @@ export class Workload {
   }
 }
 
-/** What each kind is checked against. */
+/** The sequential model of each kind of object. */
 export const MODELS = { registers: register, counters: counter, strings: appendString } as const;

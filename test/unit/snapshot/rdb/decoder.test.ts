@@ -9,7 +9,7 @@ import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../../support/s
 const engine = codecEngine();
 const NOW = 1_700_000_000_000;
 
-/** Whatever their order, as texts: comparing them is quick. */
+/** Keys as sorted strings, for a fast comparison that ignores order. */
 function sorted(keys: readonly SnapshotKey[]): string[] {
   const text = ({ database, key, value, expiry, extension }: SnapshotKey) =>
     [database, key.toString('hex'), hashOf(value), expiry, extension?.cas, extension?.flags, extension?.marks].join();
@@ -20,19 +20,19 @@ function hashOf(bytes: Buffer): string {
   return createHash('sha1').update(bytes).digest('hex');
 }
 
-/** A file that the real server has written. */
+/** A file written by Redis. */
 function fixture(name: string): Buffer {
   return readFileSync(new URL(`../../../fixtures/${name}`, import.meta.url));
 }
 
 const fromHex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');
 
-/** A file with this before its only key, the string b=c. */
+/** A file with the hex bytes `before`, followed by the string b=c. */
 function fileBehind(signature: string, before: string): Buffer {
   return Buffer.concat([Buffer.from(signature), fromHex(before), fromHex('00 0162 0163 ff 0000000000000000')]);
 }
 
-/** A file of one key of a type that does not exist here, and a string behind it. */
+/** A file with one key of an unsupported type, followed by the string b=c. */
 function fileWith(type: number, value: string, signature = 'REDIS0011'): Buffer {
   return fileBehind(signature, `${type.toString(16).padStart(2, '0')} 0161 ${value}`);
 }
@@ -40,7 +40,7 @@ function fileWith(type: number, value: string, signature = 'REDIS0011'): Buffer 
 const texts = (keys: readonly SnapshotKey[]) => keys.map(({ key, value }) => `${key}=${value}`);
 
 describe('the decoder', () => {
-  it('reads what the encoder has written, in pieces of any size, for any number of shards', () => {
+  it('decodes the output of the encoder for any chunk size and shard count', () => {
     const seed = Date.now() >>> 0;
     const random = new Random(seed);
     for (let round = 0; round < 8; round++) {
@@ -56,7 +56,7 @@ describe('the decoder', () => {
   });
 
   it('reads long values that were hardly compressed', () => {
-    // 33 bytes of the file for each 32: no more than 132 times as many would be more than 32 bits can say.
+    // 33 compressed bytes per 32 plain ones. The bound on expansion, 132 times the compressed size, overflows 32 bits.
     const runs = 990_000;
     const packed = Buffer.alloc(33 * runs, 0x78);
     for (let at = 0; at < packed.length; at += 33) packed[at] = 31;
@@ -67,7 +67,7 @@ describe('the decoder', () => {
     expect(keys[0]?.value.equals(Buffer.alloc(32 * runs, 0x78))).toBe(true);
   });
 
-  it('reads a file of Redis: numbers, compressed strings, times to expire, databases', () => {
+  it('reads a Redis file with integers, compressed strings, expiry times and databases', () => {
     const { keys } = decodeFile(engine, fixture('redis-7.0-strings.rdb'));
     const texts = keys.map(({ database, key, value, expiry }) => [`${database} ${key}`, `${value}`, expiry]);
     expect(Object.fromEntries(texts.map(([name, value]) => [name, value]))).toEqual({
@@ -85,7 +85,7 @@ describe('the decoder', () => {
     expect(texts.filter(([, , expiry]) => expiry !== 0)).toEqual([['0 expires', 'soon', 4_102_444_800_000]]);
   });
 
-  it('passes over other types and counts them', () => {
+  it('skips and counts unsupported types', () => {
     for (const pieceBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { pieceBytes });
       expect(keys).toHaveLength(10);
@@ -96,7 +96,7 @@ describe('the decoder', () => {
 
   it.each([
     ['a set of Redis 7.2', 20, '03 616263', 'set'],
-    // A node, its length and ids, a group with a message that waits for a consumer.
+    // A node, length and ids, and a consumer group with one pending message.
     [
       'a stream of Redis 7.2',
       21,
@@ -109,8 +109,8 @@ describe('the decoder', () => {
       '81 0000000000000001 02 05 05 03616263 03 00000000 04 0000000000000000 01 07 00',
       'module value',
     ],
-    ['a sorted set of old', 3, '02 0161 03312e35 0162 fe', 'sorted set'],
-  ])('passes over %s', (_, type, value, name) => {
+    ['a sorted set in the old format', 3, '02 0161 03312e35 0162 fe', 'sorted set'],
+  ])('skips %s', (_, type, value, name) => {
     const { keys, decoder } = decodeFile(engine, fileWith(type, value));
     expect(decoder.skipped).toEqual({ [name]: 1 });
     expect(texts(keys)).toEqual(['b=c']);
@@ -118,14 +118,14 @@ describe('the decoder', () => {
 
   const TIME = '0011223344556677';
   const ID = '00112233445566778899aabbccddeeff';
-  // Entries, ids, a group with a message that waits for a consumer.
+  // Entries, ids, and a consumer group with one pending message.
   const STREAM = `01 0161 0162 ${'01'.repeat(8)} 01 0167 010101 01 ${ID}${TIME} 01 01 0163 ${TIME}${TIME} 01 ${ID}`;
   const PRODUCERS = '4064 4064 01 0170 02 0169 0101 016a 0102 03 04';
 
   it.each([
     ['a hash of Redis 7.4 whose fields expire', 'REDIS0012', 24, `${TIME} 02 05 0161 0162 00 0163 c001`, 'hash'],
-    ['the same in one string', 'REDIS0012', 25, `${TIME} 03616263`, 'hash'],
-    ['one of a release candidate', 'REDIS0012', 22, '02 05 0161 0162 00 0163 0164', 'hash'],
+    ['a listpack hash whose fields expire', 'REDIS0012', 25, `${TIME} 03616263`, 'hash'],
+    ['such a hash from a release candidate', 'REDIS0012', 22, '02 05 0161 0162 00 0163 0164', 'hash'],
     ['a stream of Redis 8.6', 'REDIS0013', 26, `${STREAM} ${PRODUCERS}`, 'stream'],
     ['a stream of Redis 8.8', 'REDIS0014', 27, `${STREAM} 01 ${ID} ${PRODUCERS}`, 'stream'],
     ['an array', 'REDIS0014', 28, `04 00 00 00 0161 01 01 ${TIME} 02 02 ${TIME} 4300 03 0162`, 'array'],
@@ -134,7 +134,7 @@ describe('the decoder', () => {
     ['a set whose members expire', 'REDIS0017', 35, `${TIME} 02 05 0161 00 0163`, 'set'],
     ['a hash of Valkey 9 whose fields expire', 'VALKEY080', 22, `02 0161 0162 ${TIME} 0163 0164 ${TIME}`, 'hash'],
     ['a hash of hashes of Valkey', 'VALKEY081', 23, '02 0161 01 0162 0163 0164 02 0161 0162 0163 0164', 'hash'],
-  ])('passes over %s', (_, signature, type, value, name) => {
+  ])('skips %s', (_, signature, type, value, name) => {
     for (const pieceBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fileWith(type, value, signature), { pieceBytes });
       expect(decoder.skipped).toEqual({ [name]: 1 });
@@ -143,13 +143,13 @@ describe('the decoder', () => {
   });
 
   it.each([
-    ['how many keys a slot has', 'REDIS0012', 'f4 05 01 00'],
-    ['the same in a file of Valkey', 'VALKEY080', 'f4 7fff 01 00'],
-    ['what modules keep of a key', 'REDIS0013', `f3 02 6b6d6574 02 05 00 6b6d6575 05 0161 04 ${TIME} 00`],
-    ['how often and when a key was used', 'REDIS0012', 'f9 ff f8 8000001000'],
+    ['slot size hints', 'REDIS0012', 'f4 05 01 00'],
+    ['slot size hints of Valkey', 'VALKEY080', 'f4 7fff 01 00'],
+    ['module metadata of a key', 'REDIS0013', `f3 02 6b6d6574 02 05 00 6b6d6575 05 0161 04 ${TIME} 00`],
+    ['LFU and LRU data', 'REDIS0012', 'f9 ff f8 8000001000'],
     ["Redis Enterprise's use and slot of a key", 'REDIS0012', '79 4100 6b 05'],
     ['a hash template', 'REDIS0015', 'f2 01 02 0161 0162'],
-  ])('reads a string behind %s', (_, signature, before) => {
+  ])('reads a string after %s', (_, signature, before) => {
     for (const pieceBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fileBehind(signature, before), { pieceBytes });
       expect(decoder.skipped).toEqual({});
@@ -157,7 +157,7 @@ describe('the decoder', () => {
     }
   });
 
-  it('knows how long a hash is by its template', () => {
+  it('gets the length of a hash from its template', () => {
     const hash = (template: string) => `f2 00 01 0161 f2 01 03 0161 0162 0163 20 0168 ${template} 0161 c001 0163`;
     const { keys, decoder } = decodeFile(engine, fileBehind('REDIS0015', hash('01')));
     expect(decoder.skipped).toEqual({ hash: 1 });
@@ -165,12 +165,12 @@ describe('the decoder', () => {
     expect(() => decodeFile(engine, fileBehind('REDIS0015', hash('02')))).toThrow('damaged');
   });
 
-  it('tells of slots that were only half there', () => {
+  it('reports unfinished slot migrations', () => {
     const { decoder } = decodeFile(engine, fileBehind('VALKEY080', 'f3 03616263 02 00 05 07 4100'));
     expect(decoder.skipped).toEqual({ 'unfinished slot migration': 1 });
   });
 
-  it('finds every bit that is wrong and every byte that is missing', () => {
+  it('detects every flipped bit and every truncation', () => {
     const keys = anyKeys(new Random(3), 12, NOW, 100).map((key) => ({ ...key, value: key.value.subarray(0, 60) }));
     const { file } = encodeFile(engine, keys, { origin: 'test' });
     for (let length = 0; length < file.length; length++) {
@@ -183,7 +183,7 @@ describe('the decoder', () => {
     }
   });
 
-  it('leaves out what has expired, when it is told the time', () => {
+  it('skips expired keys if given the time', () => {
     const key = (name: string, expiry: number) => ({
       database: 0,
       key: Buffer.from(name),
@@ -197,7 +197,7 @@ describe('the decoder', () => {
     expect(decodeFile(engine, file).keys).toHaveLength(3);
   });
 
-  it('says in one line what is wrong', () => {
+  it('describes each error in one line', () => {
     const { file } = encodeFile(engine, anyKeys(new Random(1), 3, NOW, 20));
     const problem = (bytes: Buffer, databases = 16) => {
       try {

@@ -12,7 +12,7 @@ interface Record {
   readonly cas?: bigint;
 }
 
-/** Hash of a key that belongs into that bucket, as the walk over an index comes to it. */
+/** A random hash that maps to this segment and bucket. */
 function hashIn(random: Random, segment: number, bucket: number): bigint {
   const low = Math.floor(((segment + random.below(1000) / 1000) * 2 ** 32) / SEGMENTS);
   const home = Math.ceil((bucket * 65536) / BUCKETS) + random.below(1000);
@@ -36,8 +36,8 @@ it('finds nothing in a file that has each key once', () => {
   expect(right(orderly(new Random(1)))).toEqual([]);
 });
 
-it.each(['before', 'behind'])(
-  'takes the one that stands where look-ups find it, if the other one is %s it',
+it.each(['before', 'after'])(
+  'picks the reachable record if the other one is %s it',
   (place) => {
     const random = new Random(2);
     const records = orderly(random);
@@ -51,14 +51,14 @@ it.each(['before', 'behind'])(
   },
 );
 
-it('takes the first of two in the same bucket, since that is the one that is found', () => {
+it('picks the first of two records in one bucket, as a lookup does', () => {
   const records = orderly(new Random(3));
   const first = records[4000] as Record;
   records.splice(4002, 0, { hash: first.hash });
   expect(right(records)[0]).toBe(first);
 });
 
-it('takes the greater CAS id, wherever it stands', () => {
+it('picks the greater CAS id regardless of position', () => {
   const records = orderly(new Random(4));
   const { hash } = records[4000] as Record;
   records[4000] = { hash, cas: 5n };
@@ -66,12 +66,12 @@ it('takes the greater CAS id, wherever it stands', () => {
   expect(right([later, ...records])).toEqual([later]);
 });
 
-it('takes the last one of a file that somebody else has written', () => {
+it('picks the last record if the writer is unknown', () => {
   const last = { hash: 1n };
   expect(right([{ hash: 1n }, { hash: 1n }, { hash: 2n }, last], 0)[0]).toBe(last);
 });
 
-it('tells databases apart', () => {
+it('distinguishes databases', () => {
   const doubles = new Duplicates(2, 0);
   doubles.add(1n, 0, 0n);
   doubles.add(1n, 1, 0n);

@@ -11,7 +11,7 @@ function key(name: string, value: string, more: Partial<SnapshotKey> = {}): Snap
   return { database: 0, key: Buffer.from(name), value: Buffer.from(value), expiry: 0, ...more };
 }
 
-/** What stands between the signature and the end. */
+/** The bytes between the signature and the EOF marker, in hex. */
 function body(keys: readonly SnapshotKey[]): string {
   const { file } = encodeFile(engine, keys);
   expect(file.toString('latin1', 0, 9)).toBe('REDIS0009');
@@ -20,7 +20,7 @@ function body(keys: readonly SnapshotKey[]): string {
 }
 
 describe('the encoder', () => {
-  it('has the checksum that Redis tests its own with', () => {
+  it('matches the CRC-64 test vector of Redis', () => {
     const text = Buffer.from('123456789');
     engine.bytes.set(text, 2 ** 30);
     engine.exports.initCodec();
@@ -35,11 +35,11 @@ describe('the encoder', () => {
     expect(body([key('a', '-2147483648')])).toBe('fe00' + '00' + '0161' + 'c200000080');
     expect(body([key('a', '2147483648')])).toBe(`fe000001610a${Buffer.from('2147483648').toString('hex')}`);
     expect(body([key('a', '007')])).toBe('fe00' + '00' + '0161' + '03303037');
-    // One byte as it is, 99 times the same again: 91 + 8.
+    // One literal byte, then a back reference of 99 bytes (91 + 8).
     expect(body([key('a', 'x'.repeat(100))])).toBe('fe00' + '00' + '0161' + 'c3054064' + '0078' + 'e05a00');
   });
 
-  it('writes databases, times to expire, and what only memcached has', () => {
+  it('writes databases, expiry times and memcached metadata', () => {
     expect(body([key('a', 'b', { database: 15, expiry: 1 })])).toBe(
       'fe0f' + 'fc0100000000000000' + '00' + '0161' + '0162',
     );
@@ -48,7 +48,7 @@ describe('the encoder', () => {
     expect(body([key('a', 'b', { extension })])).toBe(`fe00${field}0001610162`);
   });
 
-  it('says how many keys are to come', () => {
+  it('writes database size hints', () => {
     const pieces: Buffer[] = [];
     const encoder = new Encoder(engine, (piece) => pieces.push(Buffer.from(piece)));
     encoder.begin({}, [{ database: 3, keys: 70, volatile: 1 }]);

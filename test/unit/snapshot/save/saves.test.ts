@@ -4,7 +4,7 @@ import { Saves } from '../../../../src/snapshot/save/saves.js';
 
 const FILE: SnapshotFile = { path: 'dump.rdb', bytes: 100, keys: 10, digest: '0'.repeat(16), ms: 1 };
 
-/** Saves whose files are written, or not, when the test says so. */
+/** A Saves whose writes the test completes or fails. */
 function begin(points: [number, number][] = []) {
   const writes: { done(): void; fail(error: Error): void; signal: AbortSignal }[] = [];
   const state = { now: 1_000_000, changes: 0, log: [] as string[], status: [] as boolean[] };
@@ -31,7 +31,7 @@ async function turns(): Promise<void> {
 }
 
 describe('a save', () => {
-  it('has what was changed before it, and not what comes while it is written', async () => {
+  it('covers earlier writes, but not those made while it runs', async () => {
     const { saves, writes, state } = begin();
     state.changes = 5;
     expect(saves.unsaved).toBe(5);
@@ -48,7 +48,7 @@ describe('a save', () => {
     ]);
   });
 
-  it('is begun again when keys are changed too fast, and fails in the end', async () => {
+  it('is retried when keys change too fast, and fails after three attempts', async () => {
     const { saves, writes, state } = begin();
     const saving = saves.save();
     saving.catch(() => {});
@@ -67,7 +67,7 @@ describe('a save', () => {
     expect(saves.isSaving).toBe(false);
   });
 
-  it('is not tried again when the disk is full', async () => {
+  it('is not retried when the disk is full', async () => {
     const { saves, writes } = begin();
     const saving = saves.save();
     await turns();
@@ -79,7 +79,7 @@ describe('a save', () => {
 });
 
 describe('save points', () => {
-  it('ask for a save when enough has changed and enough time has passed', async () => {
+  it('trigger a save after enough writes and enough time', async () => {
     const { saves, writes, state } = begin([
       [100, 1],
       [10, 1000],
@@ -105,7 +105,7 @@ describe('save points', () => {
   });
 });
 
-it('ends with a last save, instead of the one that is under way', async () => {
+it('replaces a running save with the final save', async () => {
   const { saves, writes } = begin();
   const first = saves.save();
   first.catch(() => {});
@@ -119,7 +119,7 @@ it('ends with a last save, instead of the one that is under way', async () => {
   expect([saves.count, saves.isOk]).toEqual([1, true]);
 });
 
-it('tells whoever ends the server why the last save has failed', async () => {
+it('rejects with the reason when the final save fails', async () => {
   const { saves, writes } = begin();
   const stopped = saves.saveLast();
   await turns();

@@ -1,4 +1,4 @@
-/** The definition of linearizability, tried out: every order of every choice of operations. For short histories only. */
+/** Checks linearizability by trying every order of every subset of operations. For short histories only. */
 import { NEVER, type Operation } from '../../../support/linearizable/history.js';
 import type { Model } from '../../../support/linearizable/model.js';
 

@@ -26,7 +26,7 @@ function op(input: RegisterInput, calledAt: number, returnedAt: number, output?:
   return output === undefined ? common : { ...common, output };
 }
 
-/** Without its own name a read of null would be one of an unknown outcome. */
+/** The output of a completed write. Without an output its outcome would count as unknown. */
 const done = true;
 
 describe('known histories of a register', () => {
@@ -99,7 +99,7 @@ describe('known histories of a register', () => {
   });
 });
 
-it('checks keys by themselves, and finds the bad one', () => {
+it('checks keys separately and names the bad one', () => {
   const bad = [op(set('a'), 1, 2, done), op(get, 3, 4, null)].map((one) => ({ ...one, key: 'bad' }));
   const good = [op(set('a'), 1, 2, done), op(get, 3, 4, 'a')];
   const { outcome, explanation } = checkLinearizable(register, [...good, ...bad]);
@@ -107,7 +107,7 @@ it('checks keys by themselves, and finds the bad one', () => {
   expect(explanation).toContain('key bad');
 });
 
-it('draws what does not fit', () => {
+it('draws a violation', () => {
   const history = [op(set('a'), 1, 9, done), op(get, 2, 3, 'a'), op(set('z'), 2, NEVER), op(get, 4, 5, null)];
   expect(checkLinearizable(register, history).explanation).toBe(
     [
@@ -125,7 +125,7 @@ it('draws what does not fit', () => {
   );
 });
 
-it('gives up at its limit, and says so', () => {
+it('reports undecided at its search limit', () => {
   const history = Array.from({ length: 20 }, (_, i) => op(set(`${i}`), 1, 50, done));
   history.push(op(get, 60, 61, 'nobody'));
   const { outcome, explanation } = checkLinearizable(register, history, 1000);
@@ -133,7 +133,7 @@ it('gives up at its limit, and says so', () => {
   expect(explanation).toContain('gave up after 10');
 });
 
-it('a violation counts more than a key that was too much', () => {
+it('a violation takes precedence over an undecided key', () => {
   const much = Array.from({ length: 20 }, (_, i) => op(set(`${i}`), 1, 50, done));
   much.push(op(get, 60, 61, 'nobody'));
   const bad = [op(set('a'), 1, 2, done), op(get, 3, 4, null)].map((one) => ({ ...one, key: 'bad' }));

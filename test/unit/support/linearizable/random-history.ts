@@ -1,16 +1,19 @@
-/** Histories by chance: of an object that is linearizable, and the same with one answer or time made wrong. */
+/** Random linearizable histories, and variants with one output or time corrupted. */
 import { NEVER, type Operation } from '../../../support/linearizable/history.js';
 import type { Model } from '../../../support/linearizable/model.js';
 import type { Random } from '../../../support/random.js';
 
-/** What there is to ask, and what an object in some state answers. */
+/** A kind of object: its model, an input generator and the correct outputs. */
 export interface Kind<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   draw(random: Random): Input;
   answer(state: State, input: Input): Output;
 }
 
-/** Operations take effect one after the other, at times 10, 20, ...; calls and returns lie around them. `unknown`: probability. */
+/**
+ * Operations take effect at times 10, 20, ..., between their call and return. `unknown` is the probability of an
+ * unknown outcome.
+ */
 export function goodHistory<State, Input, Output>(
   kind: Kind<State, Input, Output>,
   random: Random,
@@ -25,7 +28,7 @@ export function goodHistory<State, Input, Output>(
     const input = kind.draw(random);
     const common = { client: i, key: 'k', input, calledAt: at - random.between(1, overlap) };
     if (random.chance(unknown)) {
-      // What nobody was told of happens, or does not.
+      // An operation with an unknown outcome may or may not take effect.
       if (random.chance(0.5)) state = after(state, input);
       history.push({ ...common, returnedAt: NEVER });
       continue;
@@ -36,7 +39,7 @@ export function goodHistory<State, Input, Output>(
   return shuffled(random, history);
 }
 
-/** May be right all the same. */
+/** Changes one operation's output or times. The result may still be linearizable. */
 export function spoilt<Input, Output>(
   random: Random,
   history: readonly Operation<Input, Output>[],
