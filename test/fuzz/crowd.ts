@@ -20,7 +20,7 @@ class Crowd {
   readonly #options: FuzzOptions;
   readonly #random: Random;
   readonly #stack: Stack;
-  readonly #maker: Requests;
+  readonly #generator: Requests;
   readonly #burst: number;
   /** Indexed by database. */
   readonly #speakers: Speaker[] = [];
@@ -36,44 +36,44 @@ class Crowd {
       valueMax: random.pick([1000, 30_000, 300_000]),
       long: random.pick([6, 60]),
     };
-    this.#maker = new Requests(random, sizes);
+    this.#generator = new Requests(random, sizes);
     this.#burst = random.pick([1, 5, 30]);
     this.#stack = new Stack({ shards, dispatch, databases: CLIENTS_MAX, maxmemory: shards * 1024 ** 3 });
   }
 
   async begin(): Promise<void> {
     const count = this.#random.between(2, CLIENTS_MAX);
-    for (let database = 0; database < count; database++) await this.#enter(database);
+    for (let database = 0; database < count; database++) await this.#connect(database);
   }
 
   /** Connects a new client to the database and flushes it. */
-  async #enter(database: number): Promise<void> {
+  async #connect(database: number): Promise<void> {
     const client = this.#stack.connect();
     const model = new Model(1);
     model.protocol = this.#random.pick([2, 3]);
     client.send(Buffer.concat([request('HELLO', model.protocol), request('SELECT', database), request('FLUSHDB')]));
     await this.#stack.settle();
     client.takeBytes();
-    this.#speakers[database] = new Speaker({ client, model, requests: this.#maker });
+    this.#speakers[database] = new Speaker({ client, model, requests: this.#generator });
   }
 
   async round(number: number): Promise<void> {
     const random = this.#random;
     const now = BigInt(this.#stack.clock.now());
     const isWhole = random.chance(0.5);
-    const sentences = this.#speakers.map((speaker) => {
+    const inputs = this.#speakers.map((speaker) => {
       speaker.model.now = now;
       speaker.client.socket.isSlow = random.chance(0.05);
       const requests = this.#requestsOf(speaker);
       return isWhole ? requests : cutUp(random, Buffer.concat(requests));
     });
-    this.#deliver(sentences);
+    this.#deliver(inputs);
     const gone = this.#speakers.flatMap((_, database) => (random.chance(0.01) ? [database] : []));
     for (const database of gone) this.#stack.disconnect(this.#clientOf(database));
     await this.#stack.settle();
     await this.#readAll();
     for (const [database, speaker] of this.#speakers.entries()) {
-      if (gone.includes(database)) await this.#enter(database);
+      if (gone.includes(database)) await this.#connect(database);
       else speaker.compare(this.#options, number);
     }
     if (random.chance(0.5)) this.#stack.clock.advance(random.below(random.pick([20, 5000])));
@@ -90,16 +90,16 @@ class Crowd {
   }
 
   /** Interleaves the clients' chunks at random, keeping each client's order, with server steps in between. */
-  #deliver(sentences: readonly Buffer[][]): void {
+  #deliver(inputs: readonly Buffer[][]): void {
     const random = this.#random;
     const turns = random.pick([0, 0.02, 0.3]);
-    const speaking = [...sentences.keys()].filter((database) => sentences[database]?.length !== 0);
+    const speaking = [...inputs.keys()].filter((database) => inputs[database]?.length !== 0);
     while (speaking.length !== 0) {
       const at = random.below(speaking.length);
       const database = speaking[at] as number;
-      const pieces = sentences[database] as Buffer[];
-      this.#clientOf(database).send(pieces.shift() as Buffer);
-      if (pieces.length === 0) speaking.splice(at, 1);
+      const chunks = inputs[database] as Buffer[];
+      this.#clientOf(database).send(chunks.shift() as Buffer);
+      if (chunks.length === 0) speaking.splice(at, 1);
       if (random.chance(turns)) this.#stack.dispatcher.turn();
       if (random.chance(turns)) this.#stack.stepShard(random.below(this.#stack.shards.length));
     }

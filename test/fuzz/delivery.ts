@@ -16,13 +16,13 @@ function cuts(random: Random, length: number): number[] {
 export function cutUp(random: Random, bytes: Buffer): Buffer[] {
   if (bytes.length === 0) return [];
   const ends = [...cuts(random, bytes.length), bytes.length];
-  return ends.map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end)).filter((piece) => piece.length !== 0);
+  return ends.map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end)).filter((chunk) => chunk.length !== 0);
 }
 
 /** Sends the chunks with random server steps in between. Does not wait for replies. */
 export function deliver(random: Random, stack: Stack, client: TestClient, bytes: Buffer): void {
-  for (const piece of cutUp(random, bytes)) {
-    client.send(piece);
+  for (const chunk of cutUp(random, bytes)) {
+    client.send(chunk);
     const kind = random.below(6);
     if (kind === 0) stack.dispatcher.turn();
     else if (kind === 1) stack.stepShard(random.below(stack.shards.length));

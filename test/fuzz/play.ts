@@ -8,7 +8,7 @@ import { FuzzFailure } from './failure.js';
 import { Requests, type Sizes } from './generate/index.js';
 import { Model, type Rules } from './model/index.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
-import { Images } from './snapshots.js';
+import { SnapshotChecker } from './snapshots.js';
 import { Speaker } from './speaker.js';
 
 const DATABASES = 4;
@@ -29,7 +29,7 @@ class Player {
   readonly #stack: Stack;
   readonly #speaker: Speaker;
   readonly #burst: number;
-  readonly images: Images;
+  readonly snapshots: SnapshotChecker;
   commands = 0;
 
   constructor(options: PlayOptions) {
@@ -55,7 +55,7 @@ class Player {
       requests: new Requests(random, sizes),
       rules,
     });
-    this.images = new Images(this.#stack, random, options.lateSnapshots);
+    this.snapshots = new SnapshotChecker(this.#stack, random, options.lateSnapshots);
   }
 
   async begin(): Promise<void> {
@@ -77,7 +77,7 @@ class Player {
     this.#speaker.compare(this.#options, number);
     checkQueues(this.#stack);
     if (this.#random.chance(0.03)) await this.#scan(number);
-    const isFixed = await this.images.betweenRounds(model);
+    const isFixed = await this.snapshots.betweenRounds(model);
     if (!isFixed && this.#random.chance(0.5)) this.#stack.clock.advance(this.#step());
   }
 

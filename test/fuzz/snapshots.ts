@@ -22,7 +22,7 @@ function contentsOf(model: Model): Expected {
   return new Map(entries);
 }
 
-export class Images {
+export class SnapshotChecker {
   readonly #stack: Stack;
   readonly #random: Random;
   readonly #isLate: boolean;
@@ -30,7 +30,7 @@ export class Images {
   #expected: Expected = new Map();
   /** Snapshots that were compared, and those aborted for lack of memory. */
   compared = 0;
-  givenUp = 0;
+  aborted = 0;
 
   /** `isLate` records the expected contents too late, to check that a mismatch is detected. */
   constructor(stack: Stack, random: Random, isLate = false) {
@@ -64,7 +64,7 @@ export class Images {
       this.compared++;
       compare(reader, this.#expected);
     } else {
-      this.givenUp++;
+      this.aborted++;
     }
     await reader.end();
     this.#reader = undefined;
@@ -80,6 +80,7 @@ function compare({ keys }: SnapshotReader, expected: Expected): void {
     if (found.expiry !== Number(expiry ?? 0n)) throw new Error(`the snapshot has another expiry time for ${shown}`);
   }
   for (const name of keys.keys()) {
-    if (!expected.has(name)) throw new Error(`the snapshot has ${JSON.stringify(name.slice(0, 40))}, which was not there`);
+    if (!expected.has(name))
+      throw new Error(`the snapshot has ${JSON.stringify(name.slice(0, 40))}, which was not there`);
   }
 }

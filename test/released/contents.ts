@@ -4,14 +4,14 @@
  * `expected.txt`.
  */
 import { createHash } from 'node:crypto';
-import { PASSING } from '../support/cluster/retry.js';
+import { TRANSIENT_ERROR } from '../support/cluster/retry.js';
 import { RawClient, request } from '../support/raw-client.js';
 import { type Reply, ReplyError } from '../support/reply-reader.js';
 import { sleep } from '../support/wait.js';
 
 const DATABASES = 16;
 const SHOWN_CHARACTERS = 80;
-const AGAIN_MS = 50;
+const RETRY_MS = 50;
 
 const SHORT: Readonly<Record<string, string>> = {
   '\\': '\\\\',
@@ -38,8 +38,8 @@ async function askOfEach(client: RawClient, keys: readonly string[], command: st
   for (;;) {
     client.send(Buffer.concat(keys.map((key) => request(command, Buffer.from(key, 'latin1')))));
     const replies = await client.replies(keys.length);
-    if (!replies.some((reply) => reply instanceof ReplyError && PASSING.test(`-${reply.text}`))) return replies;
-    await sleep(AGAIN_MS);
+    if (!replies.some((reply) => reply instanceof ReplyError && TRANSIENT_ERROR.test(`-${reply.text}`))) return replies;
+    await sleep(RETRY_MS);
   }
 }
 

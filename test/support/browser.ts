@@ -41,15 +41,15 @@ export function useBrowser(): {
   let browser: Promise<Browser> | undefined;
   const contexts: BrowserContext[] = [];
   const problems: string[] = [];
-  const forgiven: RegExp[] = [];
+  const ignored: RegExp[] = [];
   afterEach(async () => {
     for (const context of contexts.splice(0)) await context.close();
-    const patterns = forgiven.splice(0);
+    const patterns = ignored.splice(0);
     expect(problems.splice(0).filter((problem) => !patterns.some((pattern) => pattern.test(problem)))).toEqual([]);
   });
   afterAll(async () => (await browser)?.close());
   return {
-    forgive: (pattern) => void forgiven.push(pattern),
+    forgive: (pattern) => void ignored.push(pattern),
     async visit(url, options = {}) {
       browser ??= chromium.launch({ executablePath: EXECUTABLE, args: ARGS });
       const context = await (await browser).newContext(options);

@@ -19,7 +19,7 @@ export class EventClient {
   private constructor(response: IncomingMessage) {
     this.response = response;
     response.setEncoding('utf8');
-    response.on('data', (piece: string) => this.#take(piece));
+    response.on('data', (chunk: string) => this.#take(chunk));
     response.on('error', () => {});
     response.on('close', () => {
       this.isClosed = true;
@@ -38,8 +38,8 @@ export class EventClient {
     return client;
   }
 
-  #take(piece: string): void {
-    const blocks = (this.#text + piece).split('\n\n');
+  #take(chunk: string): void {
+    const blocks = (this.#text + chunk).split('\n\n');
     this.#text = blocks.pop() ?? '';
     for (const block of blocks) this.#takeBlock(block.split('\n'));
   }

@@ -33,7 +33,7 @@ export class FakeSocket {
       this.#unread.push(bytes);
     } else {
       this.#received.push(Buffer.from(bytes));
-      this.#tellWriters();
+      this.#completeWrites();
     }
     return !this.isSlow;
   }
@@ -47,14 +47,14 @@ export class FakeSocket {
     this.#received.push(...this.#unread.map((bytes) => Buffer.from(bytes)));
     this.#unread = [];
     this.writableLength = 0;
-    this.#tellWriters();
+    this.#completeWrites();
     const once = this.#onceDrained;
     this.#onceDrained = [];
     for (const callback of [...this.#onDrain, ...once]) callback();
   }
 
   /** Deferred, because callers do not expect a callback before `write` returns. */
-  #tellWriters(): void {
+  #completeWrites(): void {
     const writers = this.#writers;
     this.#writers = [];
     for (const callback of writers) queueMicrotask(callback);
@@ -95,12 +95,12 @@ export class FakeSocket {
 
   destroy(): this {
     this.isEnded = true;
-    this.#tellWriters();
+    this.#completeWrites();
     return this;
   }
 
   destroySoon(): void {
     this.isEnded = true;
-    this.#tellWriters();
+    this.#completeWrites();
   }
 }

@@ -42,7 +42,7 @@ export class RawClient {
   private constructor(socket: Socket) {
     this.socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (piece: Buffer) => this.#take(piece));
+    socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('error', () => {});
     socket.on('close', () => {
       this.isClosed = true;
@@ -65,10 +65,10 @@ export class RawClient {
     return client;
   }
 
-  #take(piece: Buffer): void {
-    this.receivedBytes += piece.length;
+  #take(chunk: Buffer): void {
+    this.receivedBytes += chunk.length;
     try {
-      const replies = this.#reader.add(piece);
+      const replies = this.#reader.add(chunk);
       this.received += replies.length;
       for (const reply of replies) this.#replies.push(reply);
     } catch (error) {

@@ -19,7 +19,7 @@ interface Open {
 const NOT_YET = Symbol('not yet');
 
 export class ReplyReader {
-  #pieces: Buffer[] = [];
+  #chunks: Buffer[] = [];
   #length = 0;
   /** Bytes that must be buffered before parsing can continue. */
   #needed = 1;
@@ -28,17 +28,17 @@ export class ReplyReader {
   readonly #open: Open[] = [];
 
   /** Adds what was received; returns the replies that are complete now. */
-  add(piece: Buffer): Reply[] {
-    this.#pieces.push(piece);
-    this.#length += piece.length;
+  add(chunk: Buffer): Reply[] {
+    this.#chunks.push(chunk);
+    this.#length += chunk.length;
     const replies: Reply[] = [];
     if (this.#length < this.#needed) return replies;
-    this.#bytes = Buffer.concat(this.#pieces);
+    this.#bytes = Buffer.concat(this.#chunks);
     this.#at = 0;
     this.#needed = 1;
     for (let reply = this.#next(); reply !== NOT_YET; reply = this.#next()) replies.push(reply);
     const rest = this.#bytes.subarray(this.#at);
-    this.#pieces = rest.length === 0 ? [] : [rest];
+    this.#chunks = rest.length === 0 ? [] : [rest];
     this.#length = rest.length;
     return replies;
   }

@@ -41,11 +41,11 @@ export class SnapshotReader {
 
   /** Makes the cut after all requests sent so far and before any later ones. */
   constructor(stack: Stack, limit: number) {
-    const image = ++lastSnapshot;
+    const snapshot = ++lastSnapshot;
     this.#stack = stack;
-    this.#receivers = stack.shards.map(({ memory }) => new SnapshotReceiver(memory, image));
+    this.#receivers = stack.shards.map(({ memory }) => new SnapshotReceiver(memory, snapshot));
     this.#ended = stack.shards.map(() => 0);
-    const args = [image, limit].map((n) => Buffer.from(String(n)));
+    const args = [snapshot, limit].map((n) => Buffer.from(String(n)));
     for (const { shard } of stack.ports) {
       void stack.internal.call(shard, BEGIN_SNAPSHOT, args).then(({ payload }) => {
         if (payload[0] === 0x2d) throw new Error(payload.toString());
@@ -65,13 +65,13 @@ export class SnapshotReader {
   /** Reads a shard's next chunk. Returns false if there is none. */
   read(shard: number): boolean {
     const receiver = this.#receivers[shard] as SnapshotReceiver;
-    const piece = receiver.next();
-    if (piece === undefined) {
+    const chunk = receiver.next();
+    if (chunk === undefined) {
       this.#ended[shard] = receiver.ended;
       return false;
     }
     const { buffer } = (this.#stack.shards[shard] as Engine).memory;
-    for (let at = piece.from; at < piece.end; ) at += this.#take(new DataView(buffer, at), buffer);
+    for (let at = chunk.from; at < chunk.end; ) at += this.#take(new DataView(buffer, at), buffer);
     return true;
   }
 

@@ -46,13 +46,13 @@ export function encodeFile(
   keys: readonly SnapshotKey[],
   aux: Readonly<Record<string, string | Uint8Array>> = {},
 ): { file: Buffer; digest: string } {
-  const pieces: Buffer[] = [];
-  const encoder = new Encoder(engine, (piece) => pieces.push(Buffer.from(piece)));
+  const chunks: Buffer[] = [];
+  const encoder = new Encoder(engine, (chunk) => chunks.push(Buffer.from(chunk)));
   encoder.begin(aux);
   const { memory, end } = writeSnapshot(keys);
   encoder.add(memory, 0, end);
   encoder.end();
-  return { file: Buffer.concat(pieces), digest: encoder.digest };
+  return { file: Buffer.concat(chunks), digest: encoder.digest };
 }
 
 /** Covers each RDB string encoding: compressible text, random bytes and integers. */
@@ -85,10 +85,10 @@ export function anyKeys(random: Random, count: number, now: number, mostBytes = 
   }));
 }
 
-const ROOM = CODEC_OUTPUT;
-const ROOM_BYTES = 64 * 1024;
+const BUFFERS = CODEC_OUTPUT;
+const BUFFER_BYTES = 64 * 1024;
 /** Buffer for a record whose key is too long for a normal one. */
-const LARGE_ROOM = ROOM + 2 ** 28;
+const LARGE_BUFFER = BUFFERS + 2 ** 28;
 
 export interface DecodedFile {
   readonly keys: readonly SnapshotKey[];
@@ -99,26 +99,26 @@ export interface DecodedFile {
 export function decodeFile(
   engine: Engine,
   file: Uint8Array,
-  { shards = 1, pieceBytes = Number.POSITIVE_INFINITY, now = 0, databases = 16 } = {},
+  { shards = 1, chunkBytes = Number.POSITIVE_INFINITY, now = 0, databases = 16 } = {},
 ): DecodedFile {
   let at = 0;
   const read = (into: Uint8Array) => {
-    const piece = file.subarray(at, at + Math.min(into.length, pieceBytes));
-    into.set(piece);
-    at += piece.length;
-    return piece.length;
+    const chunk = file.subarray(at, at + Math.min(into.length, chunkBytes));
+    into.set(chunk);
+    at += chunk.length;
+    return chunk.length;
   };
   const decoder = new Decoder(engine, read, { shards, databases, now, hashKey: [1n, 2n] });
   decoder.begin();
   const memory = Buffer.from(engine.bytes.buffer);
   const keys: SnapshotKey[] = [];
-  const roomOf = (shard: number) => ROOM + shard * ROOM_BYTES;
-  const starts = Array.from({ length: shards }, (_, shard) => roomOf(shard));
+  const bufferOf = (shard: number) => BUFFERS + shard * BUFFER_BYTES;
+  const starts = Array.from({ length: shards }, (_, shard) => bufferOf(shard));
   const take = (shard: number, bytes: number) => {
     keys.push(...readRecords(memory, starts[shard] as number, decoder.bufferEnd(shard)));
-    const isLarge = bytes > ROOM_BYTES;
-    starts[shard] = isLarge ? LARGE_ROOM : roomOf(shard);
-    decoder.setBuffer(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, ROOM_BYTES));
+    const isLarge = bytes > BUFFER_BYTES;
+    starts[shard] = isLarge ? LARGE_BUFFER : bufferOf(shard);
+    decoder.setBuffer(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, BUFFER_BYTES));
   };
   for (let shard = 0; shard < shards; shard++) take(shard, 0);
   for (let step = decoder.next(); step.type !== 'end'; step = decoder.next()) {

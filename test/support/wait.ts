@@ -1,5 +1,5 @@
 /** Polling and timeout helpers. */
-const LOOK_MS = 10;
+const POLL_MS = 10;
 const DEADLINE_MS = 60_000;
 
 export function sleep(ms: number): Promise<void> {
@@ -11,7 +11,7 @@ export async function waitFor(condition: () => boolean | Promise<boolean>, deadl
   const until = Date.now() + deadlineMs;
   while (!(await condition())) {
     if (Date.now() > until) throw new Error(`waited in vain for ${condition}`);
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
 }
 

@@ -7,7 +7,7 @@ import { sleep, soon } from '../support/wait.js';
 const VALUE = 'x'.repeat(50_000);
 const KEYS = 5;
 const PAUSE_MS = 15;
-const PATIENCE_MS = 2000;
+const TIMEOUT_MS = 2000;
 
 export class Ballast {
   readonly #cluster: Cluster;
@@ -25,9 +25,9 @@ export class Ballast {
       let client: RawClient | undefined;
       try {
         if (node?.isAwake !== true) continue;
-        client = await soon(RawClient.open(node.ports.client), PATIENCE_MS);
+        client = await soon(RawClient.open(node.ports.client), TIMEOUT_MS);
         for (let i = 0; !this.#isEnding; i++) {
-          const answer = await soon(client.call('SET', `ballast:${i % KEYS}`, VALUE), PATIENCE_MS);
+          const answer = await soon(client.call('SET', `ballast:${i % KEYS}`, VALUE), TIMEOUT_MS);
           if (answer !== 'OK') break;
           await sleep(PAUSE_MS);
         }

@@ -43,7 +43,7 @@ export interface TortureResult {
 
 const FAULTS_MAX = 3;
 /** Probability of healing the cluster between two faults of a round. */
-const RESTS = 0.5;
+const HEAL_PROBABILITY = 0.5;
 const REST_MS = 500;
 const KEYS = 3;
 const PAUSE_MS = 20;
@@ -124,11 +124,11 @@ async function playRound(
     for (let n = random.between(1, FAULTS_MAX); n > 0; n--) {
       const fault = random.pick(faults);
       const lasts = random.between(faultMs / 4, faultMs);
-      const rests = random.chance(RESTS);
+      const heals = random.chance(HEAL_PROBABILITY);
       done.push(await fault.begin(cluster, random));
       total.faults++;
       await sleep(lasts);
-      if (rests || n === 1) await heal(cluster, faults);
+      if (heals || n === 1) await heal(cluster, faults);
     }
     await cluster.leader();
     await sleep(REST_MS);

@@ -2,11 +2,11 @@
 import { CONVERSATIONS } from '../../support/memcached-cases.js';
 import type { Random } from '../../support/random.js';
 
-const SAID = Object.values(CONVERSATIONS).filter((said) => said.length < 5000);
+const SAMPLES = Object.values(CONVERSATIONS).filter((sample) => sample.length < 5000);
 
 /** Valid conversations with some bytes changed, dropped or duplicated. */
-function nearly(random: Random): Buffer {
-  let bytes = Buffer.from(`${random.pick(SAID)}${random.pick(SAID)}`, 'latin1');
+function mutated(random: Random): Buffer {
+  let bytes = Buffer.from(`${random.pick(SAMPLES)}${random.pick(SAMPLES)}`, 'latin1');
   for (let i = random.below(6); i > 0; i--) {
     const at = random.below(bytes.length);
     const to = Math.min(bytes.length, at + random.below(20));
@@ -48,7 +48,7 @@ function manyKeys(random: Random): Buffer {
 /** Generators by name. */
 export const KINDS: Readonly<Record<string, (random: Random) => Buffer>> = {
   'random bytes': (random) => random.bytes(random.below(400)),
-  'almost valid text requests': nearly,
+  'almost valid text requests': mutated,
   'a get of many keys': manyKeys,
   'almost valid binary requests': (random) =>
     Buffer.concat(Array.from({ length: 1 + random.below(6) }, () => binaryRequest(random))),

@@ -19,7 +19,7 @@ export interface FramerOptions {
   readonly goOn?: () => boolean;
 }
 
-function pieces(bytes: Buffer, random: Random): Buffer[] {
+function chunks(bytes: Buffer, random: Random): Buffer[] {
   const cut: Buffer[] = [];
   for (let at = 0; at < bytes.length; ) {
     const next = at + 1 + random.below(random.pick([3, 60, 70_000]));
@@ -70,7 +70,7 @@ class Player {
 
   async #answers(bytes: Buffer): Promise<string> {
     await this.#stack.ask('FLUSHALL');
-    const { output } = await feed(this.#stack, pieces(bytes, this.#random), KNOWN);
+    const { output } = await feed(this.#stack, chunks(bytes, this.#random), KNOWN);
     checkQueues(this.#stack);
     const used = this.#stack.engine.exports.usedBytes();
     if (used !== this.#usedBytes) throw new Error(`${used - this.#usedBytes} bytes are still in use`);

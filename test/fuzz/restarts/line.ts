@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { splitReplies } from '../../support/resp.js';
 import { waitFor } from '../../support/wait.js';
 
-export class Line {
+export class ReplySocket {
   readonly #socket: Socket;
   #replies: Buffer[] = [];
   /** The start of an incomplete reply. */
@@ -13,8 +13,8 @@ export class Line {
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (piece: Buffer) => {
-      const { replies, rest } = splitReplies(Buffer.concat([this.#rest, piece]));
+    socket.on('data', (chunk: Buffer) => {
+      const { replies, rest } = splitReplies(Buffer.concat([this.#rest, chunk]));
       this.#replies.push(...replies);
       this.#rest = rest;
     });
@@ -22,10 +22,10 @@ export class Line {
     socket.on('error', () => {});
   }
 
-  static async open(port: number): Promise<Line> {
+  static async open(port: number): Promise<ReplySocket> {
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'connect');
-    return new Line(socket);
+    return new ReplySocket(socket);
   }
 
   send(bytes: Buffer): void {

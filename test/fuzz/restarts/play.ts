@@ -13,7 +13,7 @@ import { Model } from '../model/index.js';
 import { isPrivate, isTimeless, type Words } from '../privacy.js';
 import { playRounds, type RoundsOptions } from '../rounds.js';
 import { Speaker } from '../speaker.js';
-import { Line } from './line.js';
+import { ReplySocket } from './line.js';
 import { type Ending, OneServer, type Servers, ThreeNodes } from './servers.js';
 
 const CLIENTS_MAX = 24;
@@ -32,59 +32,59 @@ function suits(words: Words): boolean {
   return isPrivate(words) && isTimeless(words);
 }
 
-class Lives {
+class RestartPlayer {
   readonly #options: RestartsOptions;
   readonly #random: Random;
   readonly #servers: Servers;
-  readonly #maker: Requests;
+  readonly #generator: Requests;
   readonly #burst: number;
   /** Rounds between restarts. */
-  readonly #life: number;
+  readonly #roundsPerRestart: number;
   /** Indexed by database. */
   readonly #models: readonly Model[];
   readonly #first = new Model(1);
-  #speakers: Speaker<Line>[] = [];
+  #speakers: Speaker<ReplySocket>[] = [];
   commands = 0;
 
   constructor(options: RestartsOptions, random: Random, servers: Servers) {
     this.#options = options;
     this.#random = random;
     this.#servers = servers;
-    this.#maker = new Requests(random, {
+    this.#generator = new Requests(random, {
       keys: random.pick([10, 100]),
       valueMax: random.pick([1000, 30_000, 300_000]),
       long: random.pick([6, 40]),
     });
     this.#burst = random.pick([5, 40, 200]);
-    this.#life = random.pick([10, 25, 100]);
+    this.#roundsPerRestart = random.pick([10, 25, 100]);
     this.#models = Array.from({ length: random.between(1, CLIENTS_MAX) }, () => new Model(1));
   }
 
   async round(number: number): Promise<void> {
-    if (number % this.#life === 0) await this.#startAgain(number);
+    if (number % this.#roundsPerRestart === 0) await this.#startAgain(number);
     await Promise.all(this.#speakers.map((speaker) => this.#speak(speaker)));
     for (const speaker of this.#speakers) speaker.compare(this.#options, number);
   }
 
   async #startAgain(round: number): Promise<void> {
-    this.#leave();
+    this.#disconnect();
     await this.#servers.stop(this.#random.pick<Ending>(['SIGTERM', 'SIGKILL']));
     const ports = await this.#servers.start();
     for (const model of this.#models) model.protocol = this.#random.pick([2, 3]);
     if (round === 0) await this.#writeFirst(ports[0] as number);
     for (const port of ports) {
-      await this.#withFirst(port, (speaker) => this.#lookAtAll(speaker, round));
-      this.#leave();
-      this.#speakers = await this.#enterAll(() => port);
-      for (const speaker of this.#speakers) await this.#lookAtAll(speaker, round);
+      await this.#withFirst(port, (speaker) => this.#verifyAll(speaker, round));
+      this.#disconnect();
+      this.#speakers = await this.#connectAll(() => port);
+      for (const speaker of this.#speakers) await this.#verifyAll(speaker, round);
     }
     if (ports.length === 1) return;
-    this.#leave();
-    this.#speakers = await this.#enterAll(() => this.#random.pick(ports));
+    this.#disconnect();
+    this.#speakers = await this.#connectAll(() => this.#random.pick(ports));
   }
 
-  async #withFirst(port: number, act: (speaker: Speaker<Line>) => Promise<void>): Promise<void> {
-    const speaker = await this.#enter(port, this.#first, FIRST_DATABASE);
+  async #withFirst(port: number, act: (speaker: Speaker<ReplySocket>) => Promise<void>): Promise<void> {
+    const speaker = await this.#connect(port, this.#first, FIRST_DATABASE);
     await act(speaker);
     speaker.client.close();
   }
@@ -98,23 +98,23 @@ class Lives {
     });
   }
 
-  #enterAll(portOf: () => number): Promise<Speaker<Line>[]> {
-    return Promise.all(this.#models.map((model, database) => this.#enter(portOf(), model, database)));
+  #connectAll(portOf: () => number): Promise<Speaker<ReplySocket>[]> {
+    return Promise.all(this.#models.map((model, database) => this.#connect(portOf(), model, database)));
   }
 
-  async #enter(port: number, model: Model, database: number): Promise<Speaker<Line>> {
-    const client = await Line.open(port);
+  async #connect(port: number, model: Model, database: number): Promise<Speaker<ReplySocket>> {
+    const client = await ReplySocket.open(port);
     client.send(Buffer.concat([request('HELLO', model.protocol), request('SELECT', database)]));
     await client.until(2);
     client.takeReplies();
-    return new Speaker({ client, model, requests: this.#maker });
+    return new Speaker({ client, model, requests: this.#generator });
   }
 
-  #leave(): void {
+  #disconnect(): void {
     for (const { client } of this.#speakers) client.close();
   }
 
-  async #lookAtAll(speaker: Speaker<Line>, round: number): Promise<void> {
+  async #verifyAll(speaker: Speaker<ReplySocket>, round: number): Promise<void> {
     const { client, model } = speaker;
     const keys = model.live().map((key) => Buffer.from(key, 'latin1'));
     client.send(speaker.askFor([Buffer.from('KEYS'), Buffer.from('*')]));
@@ -124,12 +124,12 @@ class Lives {
   }
 
   /** Sends some requests in a few chunks and waits for their replies. */
-  async #speak(speaker: Speaker<Line>): Promise<void> {
+  async #speak(speaker: Speaker<ReplySocket>): Promise<void> {
     const random = this.#random;
     const count = random.below(this.#burst + 1);
     this.commands += count;
-    for (const piece of cutUp(random, speaker.ask(count, suits))) {
-      speaker.client.send(piece);
+    for (const chunk of cutUp(random, speaker.ask(count, suits))) {
+      speaker.client.send(chunk);
       await turn();
     }
     await speaker.client.until(count);
@@ -150,7 +150,7 @@ export async function playRestarts(options: RestartsOptions): Promise<number> {
   const servers =
     options.what === 'cluster' ? await ThreeNodes.make(settings) : new OneServer({ ...settings, appendonly });
   try {
-    return await playRounds(new Lives(options, random, servers), options);
+    return await playRounds(new RestartPlayer(options, random, servers), options);
   } finally {
     await servers.end();
   }

@@ -43,7 +43,7 @@ export class OneServer implements Servers {
 
 const NODES = 3;
 /** Long enough for writes to wait out an election, which can happen at any time on a busy machine. */
-const PATIENCE_MS = 100_000;
+const WRITE_TIMEOUT_MS = 100_000;
 
 export class ThreeNodes implements Servers {
   readonly #cluster: Cluster;
@@ -53,7 +53,7 @@ export class ThreeNodes implements Servers {
   }
 
   static async make(options: Options): Promise<ThreeNodes> {
-    return new ThreeNodes(await Cluster.make(NODES, { 'cluster-write-timeout': PATIENCE_MS, ...options }, false));
+    return new ThreeNodes(await Cluster.make(NODES, { 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...options }, false));
   }
 
   async start(): Promise<readonly number[]> {

@@ -11,8 +11,8 @@ import { Link } from './link.js';
 import { ClusterNode, type RaftInfo } from './node.js';
 
 /** Generous, because the machine may be busy. */
-const PATIENCE_MS = 60_000;
-const LOOK_MS = 10;
+const TIMEOUT_MS = 60_000;
+const POLL_MS = 10;
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 
@@ -32,8 +32,8 @@ export class Cluster {
     const directory = mkdtempSync(join(tmpdir(), 'ringshard-cluster-'));
     const ids = IDS.slice(0, size);
     const nodes = await Promise.all(ids.map((id) => ClusterNode.make(id, directory)));
-    const ways = nodes.flatMap((from) => nodes.filter((to) => hasProxies && to !== from).map((to) => ({ from, to })));
-    const links = await Promise.all(ways.map(({ from, to }) => Link.open(from.id, to.id, to.ports.peer)));
+    const pairs = nodes.flatMap((from) => nodes.filter((to) => hasProxies && to !== from).map((to) => ({ from, to })));
+    const links = await Promise.all(pairs.map(({ from, to }) => Link.open(from.id, to.id, to.ports.peer)));
     for (const node of nodes) {
       const portOf = ({ id, ports }: ClusterNode) =>
         links.find((link) => link.from === node.id && link.to === id)?.port ?? ports.peer;
@@ -71,15 +71,15 @@ export class Cluster {
   async leader(): Promise<ClusterNode> {
     let leader: string | undefined;
     await waitFor(async () => {
-      leader = agreedLeader(await this.#look(), this.nodes.length);
+      leader = agreedLeader(await this.#raftInfos(), this.nodes.length);
       return leader !== undefined;
-    }, PATIENCE_MS);
+    }, TIMEOUT_MS);
     return this.node(leader as string);
   }
 
-  async #look(): Promise<Map<string, RaftInfo>> {
-    const looks = await Promise.all(this.nodes.map(async (node) => [node.id, await node.raftInfo()] as const));
-    return new Map(looks.filter((look): look is [string, RaftInfo] => look[1] !== undefined));
+  async #raftInfos(): Promise<Map<string, RaftInfo>> {
+    const results = await Promise.all(this.nodes.map(async (node) => [node.id, await node.raftInfo()] as const));
+    return new Map(results.filter((result): result is [string, RaftInfo] => result[1] !== undefined));
   }
 
   /** The links from any node in `from` to any node in `to`. */
@@ -112,12 +112,12 @@ export class Cluster {
     let applied = 0;
     let progressAt = Date.now();
     while (!isSettled(last, this.nodes.length)) {
-      last = await this.#look();
+      last = await this.#raftInfos();
       const sum = [...last.values()].reduce((total, info) => total + info.applied, 0);
       if (sum > applied) progressAt = Date.now();
       applied = Math.max(applied, sum);
-      if (Date.now() > progressAt + PATIENCE_MS) throw new Error(`the nodes do not agree: ${this.#describe(last)}`);
-      await sleep(LOOK_MS);
+      if (Date.now() > progressAt + TIMEOUT_MS) throw new Error(`the nodes do not agree: ${this.#describe(last)}`);
+      await sleep(POLL_MS);
     }
   }
 

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { CLEAR, Pump, type Weather } from './pump.js';
+import { CLEAR, type LinkConditions, Pump } from './pump.js';
 
 export class Link {
   readonly from: string;
@@ -12,7 +12,7 @@ export class Link {
   readonly port: number;
   readonly #server: Server;
   readonly #targetPort: number;
-  readonly #weather: Weather = { ...CLEAR };
+  readonly #conditions: LinkConditions = { ...CLEAR };
   #isBroken = false;
   readonly #sockets = new Set<Socket>();
   readonly #pumps = new Set<Pump>();
@@ -39,7 +39,7 @@ export class Link {
       return;
     }
     const far = connect({ port: this.#targetPort, host: '127.0.0.1', allowHalfOpen: true, noDelay: true });
-    const pumps = [new Pump(near, far, this.#weather), new Pump(far, near, this.#weather)];
+    const pumps = [new Pump(near, far, this.#conditions), new Pump(far, near, this.#conditions)];
     for (const pump of pumps) this.#pumps.add(pump);
     for (const [socket, other] of [
       [near, far],
@@ -60,8 +60,8 @@ export class Link {
     this.#change({ isHeld: true });
   }
 
-  slow(weather: Partial<Pick<Weather, 'delayMs' | 'bytesPerSecond'>>): void {
-    this.#change(weather);
+  slow(conditions: Partial<Pick<LinkConditions, 'delayMs' | 'bytesPerSecond'>>): void {
+    this.#change(conditions);
   }
 
   /** Resets all connections, losing data in flight, and rejects new ones. */
@@ -75,9 +75,9 @@ export class Link {
     this.#change(CLEAR);
   }
 
-  #change(weather: Partial<Weather>): void {
-    Object.assign(this.#weather, weather);
-    for (const pump of this.#pumps) pump.carry();
+  #change(conditions: Partial<LinkConditions>): void {
+    Object.assign(this.#conditions, conditions);
+    for (const pump of this.#pumps) pump.forward();
   }
 
   close(): void {

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { waitFor } from '../wait.js';
 
 /** An ECHO that was lost with a connection is sent again after this time. */
-const AGAIN_MS = 500;
+const RETRY_MS = 500;
 
 export class RedisCli {
   readonly #child: ChildProcess;
@@ -27,7 +27,7 @@ export class RedisCli {
       const mark = `mark-${++this.#marks}`;
       this.#child.stdin?.write(`ECHO ${mark}\n`);
       try {
-        await waitFor(() => this.#output.includes(mark), AGAIN_MS);
+        await waitFor(() => this.#output.includes(mark), RETRY_MS);
         return this.#output.slice(0, this.#output.search(/"?mark-/)).trim();
       } catch {
         // The marker was lost. Send another.

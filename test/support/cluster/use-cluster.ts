@@ -6,7 +6,7 @@ import { Cluster } from './cluster.js';
 import type { ClusterNode } from './node.js';
 
 /** Timeout for starting and healing, allowing for a busy machine. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export interface UsedCluster {
   /** To be called in each test. */
@@ -21,13 +21,13 @@ export function useCluster(size = 3, options: Options = {}): UsedCluster {
   const running = () => cluster as Cluster;
   beforeAll(async () => {
     cluster = await Cluster.start(size, options);
-  }, PATIENCE_MS);
+  }, TIMEOUT_MS);
   afterEach(async () => {
     for (const client of clients.splice(0)) client.close();
     await running().heal();
     await running().settle();
-  }, PATIENCE_MS);
-  afterAll(() => cluster?.end(), PATIENCE_MS);
+  }, TIMEOUT_MS);
+  afterAll(() => cluster?.end(), TIMEOUT_MS);
   return {
     cluster() {
       onTestFailed(() => console.error(running().outputs()));

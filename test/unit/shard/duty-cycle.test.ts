@@ -15,9 +15,9 @@ const MARKS_MAX = 20_000;
 /** A clock with a hook, through which the test commits another entry on every reading. */
 class StreamClock extends FakeClock {
   marks = 0;
-  onLook: () => void = () => {};
+  onRead: () => void = () => {};
   override readonly elapsed = (): number => {
-    this.onLook();
+    this.onRead();
     return this.marks;
   };
 }
@@ -28,7 +28,7 @@ it('does not starve requests under a continuous stream of commits', () => {
   const view = new DataView(bytes.buffer);
   const commits = new RingProducer(commitRing(words));
   const clock = new StreamClock();
-  clock.onLook = () => {
+  clock.onRead = () => {
     const at = clock.marks < MARKS_MAX ? commits.claim(MARK_SIZE) : -1;
     if (at < 0) return;
     writeMark(view, at, { index: ++clock.marks, timeMs: clock.now(), aheadMs: 0 });
@@ -41,7 +41,7 @@ it('does not starve requests under a continuous stream of commits', () => {
   bytes.set(batch, requests.claim(batch.byteLength));
   requests.commit(batch.byteLength);
   requests.publish();
-  clock.onLook();
+  clock.onRead();
   const cycle = new DutyCycle(engine, [engine.memory], clock);
   cycle.doWork();
   expect(new RingConsumer(replyRing(words)).hasMore()).toBe(true);

@@ -6,7 +6,7 @@ import type { ClusterNode } from '../node.js';
 import { known, type Outcome, outcomeOfError, REFUSED, UNKNOWN } from './outcome.js';
 
 /** Longer than a node takes to report an unknown outcome. */
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 const OPEN_MS = 1000;
 
 export interface HttpAnswer {
@@ -35,7 +35,7 @@ export class Session {
     }
     let reply: unknown;
     try {
-      reply = await soon(this.#resp.call(...words), PATIENCE_MS);
+      reply = await soon(this.#resp.call(...words), TIMEOUT_MS);
     } catch {
       this.close();
       return UNKNOWN;
@@ -55,7 +55,7 @@ export class Session {
     }
     let answer: string;
     try {
-      answer = await soon(this.#text.ask(request), PATIENCE_MS);
+      answer = await soon(this.#text.ask(request), TIMEOUT_MS);
     } catch {
       answer = '';
     }
@@ -79,7 +79,7 @@ export class Session {
       const response = await fetch(url, {
         method,
         headers,
-        signal: AbortSignal.timeout(PATIENCE_MS),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
         ...(body === undefined ? {} : { body }),
       });
       answer = { status: response.status, body: await response.text(), etag: response.headers.get('etag') };

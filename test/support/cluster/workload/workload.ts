@@ -34,9 +34,9 @@ export interface WorkloadOptions {
 }
 
 /** Probability of switching nodes after a successful operation. */
-const MOVES = 0.05;
+const SWITCH_PROBABILITY = 0.05;
 /** Pause after a failed operation, which keeps histories short during an outage. */
-const TROUBLE_MS = 100;
+const BACKOFF_MS = 100;
 
 export class Workload {
   readonly registers = new Recorder<RegisterInput, RegisterOutput>();
@@ -81,11 +81,11 @@ export class Workload {
     try {
       for (let turn = 0; !this.#isOver; turn++) {
         const wasAnswered = await this.#step(client, turn, random, session);
-        if (!wasAnswered || random.chance(MOVES)) {
+        if (!wasAnswered || random.chance(SWITCH_PROBABILITY)) {
           session.close();
           session = new Session(random.pick(this.#nodes));
         }
-        await sleep(wasAnswered ? random.below(this.options.pauseMs + 1) : TROUBLE_MS);
+        await sleep(wasAnswered ? random.below(this.options.pauseMs + 1) : BACKOFF_MS);
       }
     } finally {
       session.close();

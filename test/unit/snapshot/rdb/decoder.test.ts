@@ -28,13 +28,13 @@ function fixture(name: string): Buffer {
 const fromHex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');
 
 /** A file with the hex bytes `before`, followed by the string b=c. */
-function fileBehind(signature: string, before: string): Buffer {
+function fileWithPrefix(signature: string, before: string): Buffer {
   return Buffer.concat([Buffer.from(signature), fromHex(before), fromHex('00 0162 0163 ff 0000000000000000')]);
 }
 
 /** A file with one key of an unsupported type, followed by the string b=c. */
 function fileWith(type: number, value: string, signature = 'REDIS0011'): Buffer {
-  return fileBehind(signature, `${type.toString(16).padStart(2, '0')} 0161 ${value}`);
+  return fileWithPrefix(signature, `${type.toString(16).padStart(2, '0')} 0161 ${value}`);
 }
 
 const texts = (keys: readonly SnapshotKey[]) => keys.map(({ key, value }) => `${key}=${value}`);
@@ -46,7 +46,7 @@ describe('the decoder', () => {
     for (let round = 0; round < 8; round++) {
       const keys = anyKeys(random, 200, NOW, 100_000);
       const { file, digest } = encodeFile(engine, keys, { origin: 'test' });
-      const options = { shards: random.pick([1, 3, 64]), pieceBytes: random.pick([199, 4096, 1e9]) };
+      const options = { shards: random.pick([1, 3, 64]), chunkBytes: random.pick([199, 4096, 1e9]) };
       const { keys: read, decoder } = decodeFile(engine, file, options);
       expect(sorted(read), `seed ${seed}, round ${round}`).toEqual(sorted(keys));
       expect(decoder.digest, `seed ${seed}, round ${round}`).toBe(digest);
@@ -86,8 +86,8 @@ describe('the decoder', () => {
   });
 
   it('skips and counts unsupported types', () => {
-    for (const pieceBytes of [1, 1e9]) {
-      const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { pieceBytes });
+    for (const chunkBytes of [1, 1e9]) {
+      const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { chunkBytes });
       expect(keys).toHaveLength(10);
       const expected = { list: 2, set: 3, 'sorted set': 2, hash: 2, stream: 1, 'function library': 1 };
       expect(decoder.skipped).toEqual(expected);
@@ -135,8 +135,8 @@ describe('the decoder', () => {
     ['a hash of Valkey 9 whose fields expire', 'VALKEY080', 22, `02 0161 0162 ${TIME} 0163 0164 ${TIME}`, 'hash'],
     ['a hash of hashes of Valkey', 'VALKEY081', 23, '02 0161 01 0162 0163 0164 02 0161 0162 0163 0164', 'hash'],
   ])('skips %s', (_, signature, type, value, name) => {
-    for (const pieceBytes of [1, 1e9]) {
-      const { keys, decoder } = decodeFile(engine, fileWith(type, value, signature), { pieceBytes });
+    for (const chunkBytes of [1, 1e9]) {
+      const { keys, decoder } = decodeFile(engine, fileWith(type, value, signature), { chunkBytes });
       expect(decoder.skipped).toEqual({ [name]: 1 });
       expect(texts(keys)).toEqual(['b=c']);
     }
@@ -150,8 +150,8 @@ describe('the decoder', () => {
     ["Redis Enterprise's use and slot of a key", 'REDIS0012', '79 4100 6b 05'],
     ['a hash template', 'REDIS0015', 'f2 01 02 0161 0162'],
   ])('reads a string after %s', (_, signature, before) => {
-    for (const pieceBytes of [1, 1e9]) {
-      const { keys, decoder } = decodeFile(engine, fileBehind(signature, before), { pieceBytes });
+    for (const chunkBytes of [1, 1e9]) {
+      const { keys, decoder } = decodeFile(engine, fileWithPrefix(signature, before), { chunkBytes });
       expect(decoder.skipped).toEqual({});
       expect(texts(keys)).toEqual(['b=c']);
     }
@@ -159,14 +159,14 @@ describe('the decoder', () => {
 
   it('gets the length of a hash from its template', () => {
     const hash = (template: string) => `f2 00 01 0161 f2 01 03 0161 0162 0163 20 0168 ${template} 0161 c001 0163`;
-    const { keys, decoder } = decodeFile(engine, fileBehind('REDIS0015', hash('01')));
+    const { keys, decoder } = decodeFile(engine, fileWithPrefix('REDIS0015', hash('01')));
     expect(decoder.skipped).toEqual({ hash: 1 });
     expect(texts(keys)).toEqual(['b=c']);
-    expect(() => decodeFile(engine, fileBehind('REDIS0015', hash('02')))).toThrow('damaged');
+    expect(() => decodeFile(engine, fileWithPrefix('REDIS0015', hash('02')))).toThrow('damaged');
   });
 
   it('reports unfinished slot migrations', () => {
-    const { decoder } = decodeFile(engine, fileBehind('VALKEY080', 'f3 03616263 02 00 05 07 4100'));
+    const { decoder } = decodeFile(engine, fileWithPrefix('VALKEY080', 'f3 03616263 02 00 05 07 4100'));
     expect(decoder.skipped).toEqual({ 'unfinished slot migration': 1 });
   });
 

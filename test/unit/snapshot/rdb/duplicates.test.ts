@@ -26,36 +26,33 @@ function orderly(random: Random): Record[] {
   });
 }
 
-function right(records: readonly Record[], shards = SHARDS): Record[] {
-  const doubles = new Duplicates(records.length, shards);
-  for (const { hash, cas = 0n } of records) doubles.add(hash, 0, cas);
-  return [...doubles.winners()].map((i) => records[i] as Record);
+function winnersOf(records: readonly Record[], shards = SHARDS): Record[] {
+  const duplicates = new Duplicates(records.length, shards);
+  for (const { hash, cas = 0n } of records) duplicates.add(hash, 0, cas);
+  return [...duplicates.winners()].map((i) => records[i] as Record);
 }
 
 it('finds nothing in a file that has each key once', () => {
-  expect(right(orderly(new Random(1)))).toEqual([]);
+  expect(winnersOf(orderly(new Random(1)))).toEqual([]);
 });
 
-it.each(['before', 'after'])(
-  'picks the reachable record if the other one is %s it',
-  (place) => {
-    const random = new Random(2);
-    const records = orderly(random);
-    const found = [1, 2, 3, 4, 5].map((i) => records[i * 1200 + 600] as Record);
-    const lost = found.map(({ hash }) => ({ hash }));
-    for (const record of lost)
-      records.splice(random.below(500) + (place === 'before' ? 0 : records.length - 500), 0, record);
-    const taken = right(records);
-    expect(taken).toHaveLength(found.length);
-    for (const record of taken) expect(found).toContain(record);
-  },
-);
+it.each(['before', 'after'])('picks the reachable record if the other one is %s it', (place) => {
+  const random = new Random(2);
+  const records = orderly(random);
+  const found = [1, 2, 3, 4, 5].map((i) => records[i * 1200 + 600] as Record);
+  const lost = found.map(({ hash }) => ({ hash }));
+  for (const record of lost)
+    records.splice(random.below(500) + (place === 'before' ? 0 : records.length - 500), 0, record);
+  const taken = winnersOf(records);
+  expect(taken).toHaveLength(found.length);
+  for (const record of taken) expect(found).toContain(record);
+});
 
 it('picks the first of two records in one bucket, as a lookup does', () => {
   const records = orderly(new Random(3));
   const first = records[4000] as Record;
   records.splice(4002, 0, { hash: first.hash });
-  expect(right(records)[0]).toBe(first);
+  expect(winnersOf(records)[0]).toBe(first);
 });
 
 it('picks the greater CAS id regardless of position', () => {
@@ -63,17 +60,17 @@ it('picks the greater CAS id regardless of position', () => {
   const { hash } = records[4000] as Record;
   records[4000] = { hash, cas: 5n };
   const later = { hash, cas: 9n };
-  expect(right([later, ...records])).toEqual([later]);
+  expect(winnersOf([later, ...records])).toEqual([later]);
 });
 
 it('picks the last record if the writer is unknown', () => {
   const last = { hash: 1n };
-  expect(right([{ hash: 1n }, { hash: 1n }, { hash: 2n }, last], 0)[0]).toBe(last);
+  expect(winnersOf([{ hash: 1n }, { hash: 1n }, { hash: 2n }, last], 0)[0]).toBe(last);
 });
 
 it('distinguishes databases', () => {
-  const doubles = new Duplicates(2, 0);
-  doubles.add(1n, 0, 0n);
-  doubles.add(1n, 1, 0n);
-  expect(doubles.winners()).toHaveLength(0);
+  const duplicates = new Duplicates(2, 0);
+  duplicates.add(1n, 0, 0n);
+  duplicates.add(1n, 1, 0n);
+  expect(duplicates.winners()).toHaveLength(0);
 });
