@@ -1,4 +1,4 @@
-/** What the parts of the HTTP service share. */
+/** State shared by the HTTP handlers, including the in-process clients that carry their commands to the acceptor. */
 
 import type { User } from '../acceptor/acl/user.js';
 import type { ClientParts } from '../acceptor/clients/parts.js';
@@ -31,15 +31,15 @@ export type HttpParts = Environment &
   TlsParts &
   PersistenceParts;
 
-/** Keys and messages have connections of their own, which longer work does not hold up. */
-export type Lane = 'keys' | 'commands' | 'channels';
+/** Key and pub/sub requests use separate connections, so that slow commands do not delay them. */
+export type Purpose = 'keys' | 'commands' | 'channels';
 
 export class HttpContext {
   readonly server: HttpParts;
   readonly listeners: Listeners;
   readonly tickets = new Tickets();
   readonly #clients = new Map<string, LocalClient>();
-  readonly #own = new Set<LocalClient>();
+  readonly #dedicated = new Set<LocalClient>();
 
   constructor(server: HttpParts) {
     this.server = server;
@@ -47,41 +47,44 @@ export class HttpContext {
     server.access.onChanged((user, isGone) => isGone && this.tickets.forget(user));
   }
 
-  /** A user's client for a database, or the server's own, which may do everything; opened when it is first asked for, and again when somebody has ended it. */
-  client(lane: Lane, database: number, user: User | undefined): LocalClient {
-    const place = `${lane}:${database}:${user?.name ?? '*'}`;
-    const known = this.#clients.get(place);
-    // After ACL LOAD another user may have the name.
+  /**
+   * The shared client for a purpose, database and user. Without a user it is unrestricted. Opened on first use, and
+   * reopened if it was closed.
+   */
+  client(purpose: Purpose, database: number, user: User | undefined): LocalClient {
+    const key = `${purpose}:${database}:${user?.name ?? '*'}`;
+    const known = this.#clients.get(key);
+    // After ACL LOAD the same name may belong to a new User object.
     if (known !== undefined && !known.isClosed && known.identity.connection.user === user) return known;
-    const client = this.#open(lane, database, user);
-    this.#clients.set(place, client);
+    const client = this.#open(purpose, database, user);
+    this.#clients.set(key, client);
     return client;
   }
 
-  /** Runs something with a client that nobody else uses. */
-  async withOwnClient<T>(database: number, user: User, use: (client: LocalClient) => Promise<T>): Promise<T> {
+  /** Runs `use` with a dedicated client, then closes it. */
+  async withDedicatedClient<T>(database: number, user: User, use: (client: LocalClient) => Promise<T>): Promise<T> {
     const client = this.#open('commands', database, user);
-    this.#own.add(client);
+    this.#dedicated.add(client);
     try {
       return await use(client);
     } finally {
-      this.#own.delete(client);
+      this.#dedicated.delete(client);
       await client.close();
     }
   }
 
-  #open(lane: Lane, database: number, user: User | undefined): LocalClient {
-    // He may have been deleted while his request came in.
+  #open(purpose: Purpose, database: number, user: User | undefined): LocalClient {
+    // The user may have been deleted while the request was being received.
     if (user !== undefined && this.server.access.users.get(user.name) !== user)
       throw new Problem(401, 'the user is gone');
-    const client = new LocalClient(this.server, { database, name: `http-${lane}`, isOwn: true });
+    const client = new LocalClient(this.server, { database, name: `http-${purpose}`, isOwn: true });
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
     return client;
   }
 
-  /** The connections of all these. */
-  get lanes(): ReadonlySet<Connection> {
-    return new Set([...this.#clients.values(), ...this.#own].map(({ identity }) => identity.connection));
+  /** The connections of all shared and dedicated clients. */
+  get connections(): ReadonlySet<Connection> {
+    return new Set([...this.#clients.values(), ...this.#dedicated].map(({ identity }) => identity.connection));
   }
 
   async close(): Promise<void> {

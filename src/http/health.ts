@@ -1,4 +1,4 @@
-/** /livez, /readyz, /healthz: for whoever decides whether the server is restarted, or given work. */
+/** Health checks for supervisors and load balancers: /livez, /readyz and /healthz. */
 
 import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
@@ -16,12 +16,12 @@ interface Health {
   readonly body: object;
 }
 
-/** The event loop runs, or this would not be answered. */
+/** Always 200: any response proves that the event loop is running. */
 export function liveness(): Health {
   return { status: 200, body: { status: 'ok' } };
 }
 
-/** Whether requests are answered; with `noLeader` also when that takes until there is a leader. */
+/** Whether the server can serve requests. With `noLeader`, only shutdown and a failed log count as not ready. */
 export function readiness(server: Parts, noLeader = false): Health {
   const status = statusOf(server, noLeader);
   const { missing = '' } = server.cluster.status ?? {};
@@ -39,11 +39,11 @@ function statusOf(
   const { id, leader = '', peers = [] } = cluster.status ?? {};
   if (cluster.isEnabled && leader === '') return 'no leader';
   if (gate.isLoading) return 'loading';
-  // Who replaces one node after the other must not go on before this one counts.
+  // A rolling replacement must wait until this node is a voter.
   return peers.some((peer) => peer.id === id && peer.isNominee) ? 'catching up' : 'ok';
 }
 
-/** The same with some figures. */
+/** Readiness plus a few statistics. */
 export function health(server: Parts): Health {
   const { status, body } = readiness(server);
   const { since, elapsed, counters, config, clients, ports, recoveries } = server;

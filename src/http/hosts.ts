@@ -1,7 +1,6 @@
 /**
- * Which names the server answers to. A page from anywhere can make its own name point to this machine and then talk to
- * the server as if it were its own (DNS rebinding); the Host header still has that name. Addresses can't be made to
- * point elsewhere.
+ * Host header validation, against DNS rebinding. A site can point its own name at the server to become same-origin, but
+ * the Host header still carries that name. IP addresses cannot be rebound, so they are always accepted.
  */
 import { isIP } from 'node:net';
 

@@ -1,10 +1,13 @@
-/** HTTP: REST, metrics and health over the same keys. A client of the acceptor, as those over TCP are. */
+/**
+ * The HTTP service: REST, pub/sub, metrics, health checks and the dashboard. It reaches the data as an in-process
+ * client of the acceptor. Requests enter in service.ts.
+ */
 import type { HttpParts } from './context.js';
 import { HttpService } from './service.js';
 
 export type { HttpService } from './service.js';
 
-/** Starts the service. If the usual port is taken and nobody has asked for it by name, it goes on without that. */
+/** Starts the service. With `http-port auto`, an unavailable default port is only a warning. */
 export async function startHttp(server: HttpParts): Promise<HttpService> {
   const service = new HttpService(server);
   try {

@@ -1,23 +1,23 @@
-/** Errors as RFC 9457 has them: application/problem+json. */
+/** Error responses as application/problem+json (RFC 9457). */
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import { ReplyError } from '../acceptor/in-process/reply-parser.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
-/** The phrases of RFC 9110, which Node's own table has from an older one in part. */
+/** RFC 9110 reason phrases; Node's table has older ones for these two. */
 const TITLES: Readonly<Record<number, string | undefined>> = {
   ...STATUS_CODES,
   413: 'Content Too Large',
   422: 'Unprocessable Content',
 };
-/** Every answer of status 401 says how to log in. */
+/** Sent with every 401. */
 const CHALLENGE = { 'WWW-Authenticate': 'Basic realm="ringshard", charset="UTF-8", Bearer realm="ringshard"' };
 
-/** Something that is told to whoever has asked. */
+/** An error to report to the client. */
 export class Problem extends Error {
   override readonly name = 'Problem';
   readonly status: number;
-  /** First word of the error that a command has answered with. */
+  /** First word of the command's error reply. */
   readonly code: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
 
@@ -35,7 +35,7 @@ export class Problem extends Error {
   }
 }
 
-/** Statuses of errors by their first words. */
+/** HTTP status by the first word of an error reply. */
 const STATUSES: Readonly<Record<string, number>> = {
   WRONGTYPE: 409,
   OOM: 507,
@@ -50,7 +50,7 @@ const STATUSES: Readonly<Record<string, number>> = {
   UNKNOWNOUTCOME: 504,
 };
 
-/** What a failure is to whoever has asked; undefined for what is our own fault. */
+/** Converts an error to a Problem; undefined for internal errors. */
 export function problemOf(error: unknown): Problem | undefined {
   if (error instanceof Problem) return error;
   if (!(error instanceof ReplyError)) return undefined;
@@ -65,7 +65,7 @@ export function sendProblem(res: ServerResponse, problem: Problem): void {
     return;
   }
   const { status, body, headers } = problem;
-  // What is left of the request is not worth reading.
+  // Close the connection instead of draining an unread body.
   const ends = res.req.complete ? {} : { Connection: 'close' };
   const length = Buffer.byteLength(body);
   res.writeHead(status, { 'Content-Type': PROBLEM_TYPE, 'Content-Length': length, ...ends, ...headers });

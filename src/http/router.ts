@@ -1,28 +1,32 @@
-/** Which part of the service answers a request. */
+/**
+ * Checks each request (admission.ts) and routes it by path. Next: keys/resource.ts for `/v1/keys/{key}`,
+ * channels/resource.ts for pub/sub, api/ for the rest of `/v1`, and page/, metrics/ or health.ts otherwise.
+ */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../acceptor/acl/user.js';
+import { admit, assertMayRun, METHODS } from './admission.js';
 import type { Api } from './api/app.js';
-import type { Many } from './api/many.js';
+import type { BulkHandler } from './api/bulk.js';
 import { mediaTypeOf, readBody } from './body.js';
-import { isOfChannels, SOCKET_PATH, serveChannels, serveTicket, TICKETS_PATH } from './channels/resource.js';
+import { isChannelsPath, SOCKET_PATH, serveChannels, serveTicket, TICKETS_PATH } from './channels/resource.js';
 import type { HttpContext } from './context.js';
-import { assertMayRun, METHODS, passGate } from './gate.js';
 import { health, liveness, readiness } from './health.js';
 import { documentOf } from './json/document.js';
-import { etagOf, isKnown } from './keys/etag.js';
-import { KEYS_PATH, sendEmpty, sendJson } from './keys/key-request.js';
+import { etagOf, isNotModified } from './keys/etag.js';
+import { KEYS_PATH } from './keys/key-request.js';
 import { serveKey } from './keys/resource.js';
 import { metricsText } from './metrics/metrics.js';
 import { METRICS_TYPE } from './metrics/text.js';
-import { dashboardFigures } from './page/figures.js';
+import { dashboardStats } from './page/stats.js';
 import { topKeys } from './page/top-keys.js';
 import { Problem } from './problem.js';
-import { sendParts } from './send.js';
+import { sendChunks, sendEmpty, sendJson } from './send.js';
 import { checkParameters, SERVER, type Target, targetOf } from './target.js';
 
 type Page = (res: ServerResponse, query: Target['query']) => void | Promise<void>;
 
-/** Pages come from the server alone, and may load nothing from elsewhere. */
+/** Pages are self-contained, so the policy forbids external resources. */
 const PAGE_HEADERS = {
   'Content-Type': 'text/html; charset=utf-8',
   'Content-Security-Policy':
@@ -34,7 +38,7 @@ const PAGE_HEADERS = {
 
 const JSON_HEADERS = { 'Content-Type': 'application/json', 'Cache-Control': 'no-cache' };
 
-/** Methods of what the API framework serves. */
+/** Allowed methods of the paths served by api/. */
 const API_METHODS: Readonly<Record<string, string>> = {
   '/v1/keys': 'GET, HEAD, OPTIONS',
   '/v1/keys:batch': 'POST, OPTIONS',
@@ -46,18 +50,18 @@ const API_METHODS: Readonly<Record<string, string>> = {
     ['add', 'promote', 'remove', 'snapshot', 'transfer'].map((name) => [`/v1/cluster/${name}`, 'POST, OPTIONS']),
   ),
 };
-/** What the dashboard asks for. */
-const FIGURES_PATH = '/dashboard/figures';
+/** The dashboard's endpoints. */
+const STATS_PATH = '/dashboard/figures';
 const TOP_KEYS_PATH = '/dashboard/keys';
 const COMMANDS_PATH = '/dashboard/commands';
-/** Commands that a user must be allowed to run for what pages tell. */
+/** Commands that the user must be allowed to run to see each page. */
 const PAGE_NEEDS: Readonly<Record<string, readonly string[]>> = {
   '/metrics': ['info'],
-  [FIGURES_PATH]: ['info', 'slowlog|get'],
+  [STATS_PATH]: ['info', 'slowlog|get'],
   [TOP_KEYS_PATH]: ['hotkeys', 'bigkeys'],
 };
-/** What may bring very much (api/many.ts). */
-const MANY_PATHS: ReadonlySet<string> = new Set(['/v1/keys:batch', '/v1/commands']);
+/** Served by api/bulk.ts. */
+const BULK_PATHS: ReadonlySet<string> = new Set(['/v1/keys:batch', '/v1/commands']);
 const NOTHING = Buffer.alloc(0);
 const PAGE_METHODS = 'GET, HEAD, OPTIONS';
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
@@ -86,8 +90,8 @@ export class Router {
         async (res) => sendConstant(res, JSON_HEADERS, JSON.stringify((await this.#loadApi()).description)),
       ],
       ['/', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/dashboard.js')).dashboardPage())],
-      [FIGURES_PATH, async (res) => sendFresh(res, await server.slices.run(dashboardFigures(server)))],
-      [TOP_KEYS_PATH, async (res) => sendFresh(res, await topKeys(server))],
+      [STATS_PATH, async (res) => sendUncached(res, await server.slices.run(dashboardStats(server)))],
+      [TOP_KEYS_PATH, async (res) => sendUncached(res, await topKeys(server))],
       ['/chat', (res) => this.#sendChat(res)],
       ['/docs', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/docs.js')).DOCS_PAGE)],
     ]);
@@ -99,25 +103,25 @@ export class Router {
     sendConstant(res, PAGE_HEADERS, (await import('./page/chat.js')).CHAT_PAGE);
   }
 
-  /** It is loaded when it is first asked for: the server starts sooner without it. */
+  /** Loaded on first use, to speed up startup. */
   #loadApi(): Promise<Api> {
     this.#api ??= import('./api/app.js').then(({ createApi }) => createApi(this.#context));
     return this.#api;
   }
 
-  /** Answers a request, or rejects with what went wrong. */
+  /** Sends the response. On rejection, the caller sends the error. */
   async serve(req: IncomingMessage, res: ServerResponse): Promise<void> {
     const target = targetOf(req.url ?? '/');
     const { path } = target;
     const { server, tickets } = this.#context;
-    const ticketOf = isOfChannels(path)
+    const ticketUser = isChannelsPath(path)
       ? tickets.userOf(target.query, server.elapsed(), req.headers['last-event-id'])
       : undefined;
-    const user = passGate(server, req, res, target, ticketOf);
+    const user = admit(server, req, res, target, ticketUser);
     if (user === undefined) return;
     if (path.startsWith('/v1/')) this.#checkApi(req, path);
     if (path.startsWith(KEYS_PATH)) return serveKey(this.#context, req, res, target, user);
-    if (isOfChannels(path)) return serveChannels(this.#context, req, res, target, user);
+    if (isChannelsPath(path)) return serveChannels(this.#context, req, res, target, user);
     if (path === TICKETS_PATH) return serveTicket(this.#context, req, res, target, user);
     if (path === SOCKET_PATH)
       throw new Problem(426, 'there is a WebSocket here', { Upgrade: 'websocket', Connection: 'Upgrade' });
@@ -129,9 +133,9 @@ export class Router {
   #checkApi({ method = '' }: IncomingMessage, path: string): void {
     const { httpApi } = this.#context.server.config.current;
     if (httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
-    // What batches and commands do is looked at one by one.
-    const isLooked = path === '/v1/keys:batch' || path === '/v1/commands' || path === TICKETS_PATH;
-    if (httpApi === 'read-only' && !isLooked && !READS.has(method))
+    // These POSTs may be read-only; each operation is checked separately.
+    const isCheckedLater = path === '/v1/keys:batch' || path === '/v1/commands' || path === TICKETS_PATH;
+    if (httpApi === 'read-only' && !isCheckedLater && !READS.has(method))
       throw new Problem(403, 'the API is read-only (http-api)');
   }
 
@@ -144,20 +148,20 @@ export class Router {
     }
     if (!methods.split(', ').includes(method)) throw new Problem(405, `there is no ${method} here`, { Allow: methods });
     const body = method === 'POST' ? await readJson(req, this.#context) : NOTHING;
-    if (method === 'POST' && MANY_PATHS.has(path)) {
-      const { MANY } = await import('./api/many.js');
-      const text = await (MANY[path] as Many)(this.#context, user, body, query);
-      return this.#context.server.slices.run(sendParts(res, text));
+    if (method === 'POST' && BULK_PATHS.has(path)) {
+      const { BULK_HANDLERS } = await import('./api/bulk.js');
+      const text = await (BULK_HANDLERS[path] as BulkHandler)(this.#context, user, body, query);
+      return this.#context.server.slices.run(sendChunks(res, text));
     }
-    const asked = body.length === 0 ? {} : { document: await this.#context.server.slices.run(documentOf(body)) };
+    const parsed = body.length === 0 ? {} : { document: await this.#context.server.slices.run(documentOf(body)) };
     const headers = { 'Content-Type': 'application/json' };
     const { app } = await this.#loadApi();
-    // HEAD is answered as GET is, but for the body.
+    // HEAD is GET without the body.
     const asGet = method === 'HEAD' ? 'GET' : method;
     const answer = await app.request(
       query === undefined ? path : `${path}?${query}`,
       { method: asGet, headers },
-      { user, ...asked },
+      { user, ...parsed },
     );
     const text = (await answer.text()).trimEnd();
     res.writeHead(answer.status, {
@@ -167,7 +171,7 @@ export class Router {
     res.end(method === 'HEAD' ? undefined : `${text}\n`);
   }
 
-  /** Commands of the dashboard: its key browser and its command box. */
+  /** Runs commands for the dashboard's key browser and command box. */
   async #serveDashboard(req: IncomingMessage, res: ServerResponse, { query }: Target, user: User): Promise<void> {
     const headers = { Allow: 'POST, OPTIONS' };
     if (req.method === 'OPTIONS') return sendEmpty(res, 204, headers);
@@ -176,7 +180,9 @@ export class Router {
     const body = await readJson(req, this.#context);
     const { runDashboardCommands } = await import('./api/dashboard-commands.js');
     res.setHeader('Cache-Control', 'no-store');
-    await this.#context.server.slices.run(sendParts(res, await runDashboardCommands(this.#context, user, body, query)));
+    await this.#context.server.slices.run(
+      sendChunks(res, await runDashboardCommands(this.#context, user, body, query)),
+    );
   }
 
   async #servePage(req: IncomingMessage, res: ServerResponse, { path, query }: Target, user: User): Promise<void> {
@@ -195,14 +201,14 @@ export class Router {
   }
 }
 
-/** The bytes of a JSON document. A page of another origin can't send one without being asked first. */
+/** Reads a JSON body. Requiring the media type forces cross-origin pages through a CORS preflight. */
 function readJson(req: IncomingMessage, { server }: HttpContext): Promise<Buffer> {
   const type = mediaTypeOf(req);
   if (type !== 'application/json') throw new Problem(415, `the body must be application/json, not '${type}'`);
   return readBody(req, server.config.current.httpJsonLimit, server);
 }
 
-function sendFresh(res: ServerResponse, value: unknown): void {
+function sendUncached(res: ServerResponse, value: unknown): void {
   res.setHeader('Cache-Control', 'no-store');
   sendJson(res, 200, value);
 }
@@ -212,11 +218,11 @@ function sendHealth(res: ServerResponse, { status, body }: ReturnType<typeof liv
   sendJson(res, status, body);
 }
 
-/** Sends what stays the same as long as the server runs, unless the client has it. */
+/** Sends static content with an ETag, or 304. */
 function sendConstant(res: ServerResponse, headers: Readonly<Record<string, string>>, text: string): void {
   const etag = etagOf(Buffer.from(text));
   const all = etag === undefined ? headers : { ...headers, ETag: etag };
-  if (isKnown(res.req, etag)) res.writeHead(304, all).end();
+  if (isNotModified(res.req, etag)) res.writeHead(304, all).end();
   else sendText(res, all, text);
 }
 

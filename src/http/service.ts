@@ -1,4 +1,7 @@
-/** The HTTP service: listens, has limits, hands requests to the router, and ends in order. */
+/**
+ * The HTTP server: listening, connection limits, pipelining order and graceful shutdown. Next: router.ts, or upgrade.ts
+ * for a WebSocket.
+ */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -17,13 +20,13 @@ import { Problem, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
 import { Upgrades } from './upgrade.js';
 
-/** The port that is meant by `auto`. */
-const USUAL_PORT = 8080;
-/** How often connections are looked at that take too long. */
+/** The port for `http-port auto`. */
+const DEFAULT_PORT = 8080;
+/** How often Node checks for header and request timeouts. */
 const CHECK_MS = 1000;
-const MOST_HEADERS = 100;
-/** How often it is looked whether all is answered when the server ends. */
-const LOOK_MS = 5;
+const MAX_HEADERS = 100;
+/** How often shutdown checks for unfinished responses. */
+const DRAIN_POLL_MS = 5;
 const TOO_MANY = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n';
 const ENDING = 'the server is ending';
 
@@ -33,16 +36,16 @@ export class HttpService {
   readonly #router: Router;
   readonly #upgrades: Upgrades;
   readonly #listeners: Server[] = [];
-  readonly #doors: TlsDoor[] = [];
-  readonly #turnedAway = new RejectedSockets();
-  /** Of all listeners, and how many there may be: each of them has a limit of its own. */
+  readonly #tlsEndpoints: TlsDoor[] = [];
+  readonly #rejected = new RejectedSockets();
+  /** Connection count and limit over all listeners. `http-max-connections` also limits each listener. */
   #connections = 0;
   most = Number.POSITIVE_INFINITY;
   #addresses: readonly Address[] = [];
   #secureAddresses: readonly Address[] = [];
-  /** The answer to the request that came last on a connection. */
+  /** The response to each connection's latest request. */
   readonly #last = new WeakMap<Socket, ServerResponse>();
-  /** Answers that have not been sent in full. Those behind them on the same connection are not begun. */
+  /** Responses in progress. Excludes pipelined requests that are still queued. */
   readonly #open = new Set<ServerResponse>();
 
   constructor(server: HttpParts) {
@@ -60,7 +63,7 @@ export class HttpService {
     return this.#secureAddresses;
   }
 
-  /** Rejects when an address can't be listened on. */
+  /** Rejects if an address cannot be bound. */
   async listen(): Promise<void> {
     const { httpPort, httpTlsPort, httpBind } = this.#server.config.current;
     if (httpTlsPort !== 0) {
@@ -68,7 +71,7 @@ export class HttpService {
       this.#secureAddresses = await listenOn((host, at) => this.#listenSecurely(host, at), httpBind, port);
     }
     if (httpPort === 0) return;
-    const port = httpPort === 'auto' ? USUAL_PORT : httpPort === 'any' ? 0 : httpPort;
+    const port = httpPort === 'auto' ? DEFAULT_PORT : httpPort === 'any' ? 0 : httpPort;
     try {
       this.#addresses = await listenOn((host, at) => this.#listenPlainly(host, at), httpBind, port);
     } catch (error) {
@@ -83,19 +86,19 @@ export class HttpService {
     return this.#listen(this.#newListener(), host, port);
   }
 
-  /** What is done with a connection is done with what comes out of the door. */
+  /** Runs the listener's connection handlers after the TLS handshake, on the decrypted socket. */
   #listenSecurely(host: string, port: number): Promise<number> {
     const listener = this.#newListener();
     const serve = listener.listeners('connection');
     listener.removeAllListeners('connection');
-    const door = this.#server.tls.door(
+    const endpoint = this.#server.tls.door(
       () => false,
       (socket) => {
         for (const each of serve) each.call(listener, socket);
       },
     );
-    this.#doors.push(door);
-    listener.on('connection', (socket: Socket) => door.admit(socket));
+    this.#tlsEndpoints.push(endpoint);
+    listener.on('connection', (socket: Socket) => endpoint.admit(socket));
     return this.#listen(listener, host, port);
   }
 
@@ -116,16 +119,16 @@ export class HttpService {
     const { current } = this.#server.config;
     const options = {
       maxHeaderSize: current.httpHeaderLimit,
-      // Node refuses to give headers longer than the whole request.
+      // Node refuses a header timeout above the request timeout.
       headersTimeout: timerMs(Math.min(current.httpHeaderTimeout, current.httpRequestTimeout)),
       requestTimeout: timerMs(current.httpRequestTimeout),
-      // Node waits a second longer than it tells clients.
+      // Node adds a second to the timeout that it advertises.
       keepAliveTimeout: Math.min(timerMs(current.httpKeepAlive), TIMER_MAX_MS - 1000),
       connectionsCheckingInterval: CHECK_MS,
       noDelay: true,
     };
     const listener = createServer(options, (req, res) => this.#serve(req, res));
-    listener.maxHeadersCount = MOST_HEADERS;
+    listener.maxHeadersCount = MAX_HEADERS;
     this.#limit(listener);
     listener.on('checkContinue', (req: IncomingMessage, res: ServerResponse) => {
       expectBody(req, res);
@@ -140,7 +143,7 @@ export class HttpService {
     return listener;
   }
 
-  /** One more than there may be is told so. */
+  /** Answers connections over the limit with 503. */
   #limit(listener: Server): void {
     const serve = listener.listeners('connection');
     listener.removeAllListeners('connection');
@@ -148,7 +151,7 @@ export class HttpService {
     listener.on('connection', (socket: Socket) => {
       const { httpMaxConnections } = this.#server.config.current;
       if (count >= httpMaxConnections || this.#connections >= this.most) {
-        this.#turnedAway.add(socket, TOO_MANY);
+        this.#rejected.add(socket, TOO_MANY);
         return;
       }
       count++;
@@ -162,7 +165,7 @@ export class HttpService {
   }
 
   #serve(req: IncomingMessage, res: ServerResponse): void {
-    // A client may send requests without waiting for answers: each sees what those before it have done.
+    // Pipelined requests run one at a time, so that each sees the effects of the earlier ones.
     const before = this.#last.get(req.socket);
     this.#last.set(req.socket, res);
     if (before === undefined || before.writableEnded) this.#route(req, res);
@@ -184,31 +187,31 @@ export class HttpService {
     else sendProblem(res, problem ?? new Problem(500, 'internal error'));
   }
 
-  /** The connections that bring requests to the acceptor. */
+  /** The in-process connections that carry requests to the acceptor. */
   get lanes(): ReadonlySet<Connection> {
-    return this.#context.lanes;
+    return this.#context.connections;
   }
 
-  /** Whether requests that have come in full are being worked on. */
+  /** Whether a fully received request is still waiting for its response. */
   get isAnswering(): boolean {
     for (const { req, headersSent } of this.#open) if (req.complete && !headersSent) return true;
     return false;
   }
 
-  /** Waiting for clients does not keep the process alive. */
+  /** Stops the listening sockets from keeping the process alive. */
   unref(): void {
     for (const listener of this.#listeners) listener.unref();
   }
 
-  /** Takes no more connections. */
+  /** Stops accepting connections. */
   closeDoors(): void {
-    for (const door of this.#doors) door.close();
+    for (const endpoint of this.#tlsEndpoints) endpoint.close();
     for (const listener of this.#listeners) listener.close();
   }
 
   /**
-   * Takes no more requests, and gives those that have come in full until a time of the monotonic clock. Uploads that have not would
-   * come to nothing.
+   * Stops accepting connections, and lets fully received requests finish by `until` (monotonic clock, ms). Incomplete
+   * uploads get 503 at once.
    */
   async stop(until: number): Promise<void> {
     this.closeDoors();
@@ -217,7 +220,7 @@ export class HttpService {
     for (;;) {
       for (const listener of this.#listeners) listener.closeIdleConnections();
       if ((this.#open.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;
-      await after(LOOK_MS);
+      await after(DRAIN_POLL_MS);
     }
     for (const listener of this.#listeners) listener.closeAllConnections();
     this.#context.listeners.destroy();

@@ -1,17 +1,17 @@
-/** What a request is about: the path and the parameters of its target. */
+/** Parses the request target into path and query parameters. */
 import { isUtf8 } from 'node:buffer';
 import { Problem } from './problem.js';
 
 export interface Target {
-  /** As it came, percent-encoded. */
+  /** Still percent-encoded. */
   readonly path: string;
   /** Undefined without a question mark. */
   readonly query: URLSearchParams | undefined;
-  /** Of a whole address, as proxies are sent it: its host and port. */
+  /** Host and port of an absolute-form target, as sent to proxies. */
   readonly host?: string;
 }
 
-/** The target of an OPTIONS request that is about the server, and not about something on it. */
+/** The target of `OPTIONS *`. */
 export const SERVER = '*';
 
 export function targetOf(target: string): Target {
@@ -28,7 +28,7 @@ export function targetOf(target: string): Target {
   };
 }
 
-/** Parameters are texts: bytes that are none would be taken for others. */
+/** Refuses invalid UTF-8, which URLSearchParams would silently replace. */
 function checkText(query: string): void {
   if (!/%[89a-f]/i.test(query)) return;
   const bytes = query.replace(/%([0-9a-f]{2})/gi, (_, digits: string) =>
@@ -37,7 +37,7 @@ function checkText(query: string): void {
   if (!isUtf8(Buffer.from(bytes, 'latin1'))) throw new Problem(400, 'the parameters are no UTF-8');
 }
 
-/** Throws for parameters that nobody knows: a word that is misspelt must not be passed over. */
+/** Throws 400 on an unknown parameter, so that typos are not ignored. */
 export function checkParameters(query: URLSearchParams | undefined, ...known: readonly string[]): void {
   if (query === undefined) return;
   for (const name of query.keys()) {
@@ -45,7 +45,7 @@ export function checkParameters(query: URLSearchParams | undefined, ...known: re
   }
 }
 
-/** The bytes that a percent-encoded text stands for; throws for one that stands for none. */
+/** Percent-decodes to bytes. Throws 400 on a malformed escape. */
 export function decodeBytes(text: string): Buffer {
   if (!text.includes('%')) return Buffer.from(text, 'latin1');
   const bytes = Buffer.allocUnsafe(text.length);

@@ -1,23 +1,23 @@
-/** Requests for a WebSocket: they pass the same gate as all others, and none may come from a page of another origin. */
+/** WebSocket upgrades. They pass the usual checks (admission.ts), and unlisted origins are refused outright. */
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
+import { admit, hostOf, isForbiddenOrigin } from './admission.js';
 import { CHANNELS_PATH, nameOfPath } from './channels/names.js';
 import { checkChannel } from './channels/permission.js';
 import { SOCKET_PATH } from './channels/resource.js';
 import type { Chat } from './chat/chat.js';
 import type { HttpContext } from './context.js';
-import { hostOf, isForeign, passGate } from './gate.js';
 import { Problem, problemOf, sendProblem } from './problem.js';
 import { checkParameters, type Target, targetOf } from './target.js';
 
 const CHAT_SOCKET_PATH = '/chat/socket';
 
-/** What to do with a WebSocket when there is one. */
+/** Takes over the WebSocket after the handshake. */
 type Serve = (web: WebSocket) => void;
 
-/** Whether a request has a body. Of one that asks for another protocol it is not read. */
+/** Node does not read the body of an upgrade request. */
 function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0;
 }
@@ -28,16 +28,15 @@ export class Upgrades {
   #library: Promise<WebSocketServer> | undefined;
   #chat: Promise<Chat> | undefined;
 
-  /** `serveOrdinary` answers requests whose wish for another protocol than WebSocket is passed over. */
+  /** `serveOrdinary` handles requests to upgrade to any other protocol; their Upgrade header is ignored. */
   constructor(context: HttpContext, serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void) {
     this.#context = context;
     this.#serveOrdinary = serveOrdinary;
   }
 
-  /** Answers a request to go on with another protocol. */
   async serve(req: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
     const { server } = this.#context;
-    // Its errors are of no interest: it closes.
+    // An error closes the socket, and nothing else needs doing.
     socket.on('error', () => {});
     const res = new ServerResponse(req);
     res.assignSocket(socket);
@@ -48,7 +47,7 @@ export class Upgrades {
       return;
     }
     try {
-      const serve = await this.#serverOf(req, res);
+      const serve = await this.#handlerOf(req, res);
       if (server.isStopping()) throw new Problem(503, 'the server is ending');
       const library = await this.#load();
       library.options.maxPayload = server.config.current.httpJsonLimit;
@@ -61,18 +60,21 @@ export class Upgrades {
     }
   }
 
-  /** Throws a Problem for what may not be. */
-  async #serverOf(req: IncomingMessage, res: ServerResponse): Promise<Serve> {
+  /** Throws a Problem to refuse the upgrade. */
+  async #handlerOf(req: IncomingMessage, res: ServerResponse): Promise<Serve> {
     const { server, tickets } = this.#context;
     const { method, headers } = req;
     const target = targetOf(req.url ?? '/');
     if (headers.upgrade?.toLowerCase() !== 'websocket') {
       throw new Problem(400, `'${headers.upgrade}' can't be upgraded to, least of all with a body`);
     }
-    const user = passGate(server, req, res, target, tickets.userOf(target.query, server.elapsed()));
+    const user = admit(server, req, res, target, tickets.userOf(target.query, server.elapsed()));
     if (user === undefined) throw new Problem(405, 'not here');
     const { origin } = headers;
-    if (origin !== undefined && isForeign(origin, hostOf(req, target) ?? '', server.config.current.httpCorsOrigins)) {
+    if (
+      origin !== undefined &&
+      isForbiddenOrigin(origin, hostOf(req, target) ?? '', server.config.current.httpCorsOrigins)
+    ) {
       throw new Problem(403, `pages of ${origin} may not use this server; option http-cors-origins takes origins`);
     }
     if (method !== 'GET') throw new Problem(405, 'a WebSocket begins with GET', { Allow: 'GET' });
@@ -96,11 +98,11 @@ export class Upgrades {
     return (web) => serveSocket(context, web, req, user, name);
   }
 
-  /** It is loaded when somebody first wants it: the server starts sooner without. */
+  /** Loads `ws` on first use, to speed up startup. */
   #load(): Promise<WebSocketServer> {
     this.#library ??= import('ws').then(
       ({ WebSocketServer: Library }) =>
-        // What clients send is short, and compressing it would cost memory for each of them.
+        // Messages are short, and compression would cost memory per connection.
         new Library({ noServer: true, clientTracking: false, perMessageDeflate: false }),
     );
     return this.#library;

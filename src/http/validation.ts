@@ -1,4 +1,4 @@
-/** Saying in one line what is wrong with a document. */
+/** Turns a zod error into a one-line message. */
 import type { z } from 'zod';
 
 type Issue = z.core.$ZodIssue;
@@ -7,7 +7,7 @@ interface Found {
   readonly path: readonly PropertyKey[];
 }
 
-/** `whole`: what a problem is told of that is about no single part; `above`: where in the document the part stands that was looked at. */
+/** `whole` names the subject of a root-level error. `above` is the path of the validated value in its document. */
 export function explain(error: z.ZodError, whole = 'the document', above: readonly PropertyKey[] = []): string {
   const [first] = error.issues;
   if (first === undefined) return 'the document is not as expected';
@@ -16,7 +16,7 @@ export function explain(error: z.ZodError, whole = 'the document', above: readon
   return `${place === '' ? whole : place.replace(/^\./, '')}: ${issue.message}`;
 }
 
-/** Of what may have several forms, the form that fitted longest tells most. */
+/** For a union, picks the issue of the alternative that matched furthest. */
 function innermost(issue: Issue, above: readonly PropertyKey[]): Found {
   const path = [...above, ...issue.path];
   const forms = issue.code === 'invalid_union' ? issue.errors : [];

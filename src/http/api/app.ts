@@ -1,15 +1,16 @@
-/** The API beside the resource of one key, and its description. */
+/** The Hono app: key listing, top keys and cluster routes, plus the OpenAPI document of the whole API. */
+
 import { createRoute, OpenAPIHono, type RouteConfig, type z } from '@hono/zod-openapi';
 import { HTTPException } from 'hono/http-exception';
-import type { User } from '../../acceptor/acl/user.js';
 import { VERSION } from '../../version.js';
+import { assertMayRun } from '../admission.js';
 import type { HttpContext } from '../context.js';
-import { assertMayRun } from '../gate.js';
 import { PROBLEM_TYPE, Problem, problemOf } from '../problem.js';
 import { explain } from '../validation.js';
 import { addCluster } from './cluster.js';
 import { describeChannels } from './describe-channels.js';
 import { describeKeys } from './describe-keys.js';
+import type { ApiEnv } from './env.js';
 import { listKeys } from './list.js';
 import {
   BatchRequest,
@@ -25,23 +26,14 @@ import {
 import { biggestKeys, hottestKeys } from './top-keys.js';
 import { BiggestKeys, HottestKeys, TopKeysQuery } from './top-keys-schemas.js';
 
-/** What a request comes with: who has asked, and what. */
-type Asked = {
-  readonly Bindings: {
-    readonly user: User;
-    /** The body, read as json/document.ts does; missing if there is none. */
-    readonly document?: unknown;
-  };
-};
-
 export interface Api {
-  readonly app: OpenAPIHono<Asked>;
-  /** What /openapi.json says. */
+  readonly app: OpenAPIHono<ApiEnv>;
+  /** The body of /openapi.json. */
   readonly description: object;
 }
 
 const problems = {
-  default: { description: 'What went wrong.', content: { [PROBLEM_TYPE]: { schema: ProblemDocument } } },
+  default: { description: 'An error.', content: { [PROBLEM_TYPE]: { schema: ProblemDocument } } },
 } as const;
 
 function json<S extends z.ZodType>(schema: S, description: string) {
@@ -56,12 +48,12 @@ const LIST = createRoute({
   request: { query: ListQuery },
   responses: { 200: json(KeyList, 'A page of keys.'), ...problems },
 });
-/** What may be long goes past the framework (many.ts), and is only described here. */
+/** Batches and commands can be large, so bulk.ts serves them outside Hono. They are only described here. */
 const BATCH = createRoute({
   method: 'post',
   path: '/v1/keys:batch',
   summary: 'Reads, sets and deletes many keys',
-  description: 'Each operation is one step; all of them together are not.',
+  description: 'Each operation is atomic; the batch is not.',
   tags: ['keys'],
   request: {
     query: DatabaseQuery,
@@ -72,8 +64,8 @@ const BATCH = createRoute({
 const HOTTEST = createRoute({
   method: 'get',
   path: '/v1/keys:hottest',
-  summary: 'The keys that are asked for most',
-  description: 'Always counted, by a sample of the commands; of all databases.',
+  summary: 'The most accessed keys',
+  description: 'Estimated continuously from a sample of commands, across all databases.',
   tags: ['keys'],
   request: { query: TopKeysQuery },
   responses: { 200: json(HottestKeys, 'Hottest first.'), ...problems },
@@ -82,7 +74,7 @@ const BIGGEST = createRoute({
   method: 'get',
   path: '/v1/keys:biggest',
   summary: 'The keys that take the most memory',
-  description: 'Goes over all keys in the background, as long as somebody asks; of all databases.',
+  description: 'Scans all databases in the background for as long as this endpoint is polled.',
   tags: ['keys'],
   request: { query: TopKeysQuery },
   responses: { 200: json(BiggestKeys, 'Biggest first.'), ...problems },
@@ -100,7 +92,7 @@ const COMMANDS = createRoute({
 });
 
 export function createApi(context: HttpContext): Api {
-  const api = new OpenAPIHono<Asked>({
+  const api = new OpenAPIHono<ApiEnv>({
     defaultHook: (result) => {
       if (result.success) return;
       throw new Problem(400, explain(result.error, result.target === 'query' ? 'the parameters' : undefined));
@@ -138,13 +130,13 @@ export function createApi(context: HttpContext): Api {
   return { app: api, description: describe(api) };
 }
 
-function describe(api: OpenAPIHono<Asked>): object {
+function describe(api: OpenAPIHono<ApiEnv>): object {
   return api.getOpenAPI31Document({
     openapi: '3.1.0',
     info: {
       title: 'ringshard',
       version: VERSION,
-      description: 'Keys, values and channels of a ringshard server. The same that Redis clients see.',
+      description: 'Keys, values and channels of a ringshard server, shared with its Redis clients.',
       license: { name: 'MIT', url: 'https://spdx.org/licenses/MIT.html' },
     },
     servers: [{ url: '/' }],

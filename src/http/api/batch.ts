@@ -1,4 +1,4 @@
-/** `POST /v1/keys:batch` */
+/** `POST /v1/keys:batch`: many get, set and delete operations in one request. */
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
@@ -11,12 +11,12 @@ import { ttlMs } from '../keys/ttl.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
 import { explain } from '../validation.js';
-import { BatchFrame, Operation } from './schemas.js';
+import { BatchEnvelope, Operation } from './schemas.js';
 import { wordOf } from './values.js';
 
-type Asked = z.infer<typeof Operation>;
+type BatchOperation = z.infer<typeof Operation>;
 
-/** Runs the operations of a body; the answer. */
+/** Runs the operations in `body` and returns the response body. */
 export async function runBatch(
   context: HttpContext,
   user: User,
@@ -25,9 +25,9 @@ export async function runBatch(
 ): Promise<JsonText> {
   const { slices, config } = context.server;
   const { databases, httpBatchLimit, httpApi } = config.current;
-  // Each operation is an object, and there are the document and the list.
-  const document = await slices.run(documentOf(body, { most: httpBatchLimit + 2 }));
-  const frame = BatchFrame.safeParse(document);
+  // One object per operation, plus the root object and the array.
+  const document = await slices.run(documentOf(body, { maxContainers: httpBatchLimit + 2 }));
+  const frame = BatchEnvelope.safeParse(document);
   if (!frame.success) throw new Problem(400, explain(frame.error));
   const { encoding, operations: wanted } = frame.data;
   if (wanted.length > httpBatchLimit) throw new Problem(413, `at most ${httpBatchLimit} operations in one request`);
@@ -38,11 +38,11 @@ export async function runBatch(
   const client = context.client('commands', databaseOf(db, databases), user);
   const requests = await slices.run(requestsOf(operations, encoding));
   const settled = await Promise.allSettled(await slices.run(client.callEach(requests, encoding === 'base64')));
-  return slices.run(answerOf(operations, settled, encoding));
+  return slices.run(responseOf(operations, settled, encoding));
 }
 
-function* operationsIn(wanted: readonly unknown[]): Steps<readonly Asked[]> {
-  const operations: Asked[] = [];
+function* operationsIn(wanted: readonly unknown[]): Steps<readonly BatchOperation[]> {
+  const operations: BatchOperation[] = [];
   for (const [i, one] of wanted.entries()) {
     const parsed = Operation.safeParse(one);
     if (!parsed.success) throw new Problem(400, explain(parsed.error, 'the document', ['operations', i]));
@@ -52,7 +52,7 @@ function* operationsIn(wanted: readonly unknown[]): Steps<readonly Asked[]> {
   return operations;
 }
 
-function* requestsOf(operations: readonly Asked[], encoding: Encoding): Steps<readonly Word[][]> {
+function* requestsOf(operations: readonly BatchOperation[], encoding: Encoding): Steps<readonly Word[][]> {
   const requests: Word[][] = [];
   for (const operation of operations) {
     requests.push(wordsOf(operation, encoding));
@@ -61,7 +61,7 @@ function* requestsOf(operations: readonly Asked[], encoding: Encoding): Steps<re
   return requests;
 }
 
-function wordsOf(operation: Asked, encoding: Encoding): Word[] {
+function wordsOf(operation: BatchOperation, encoding: Encoding): Word[] {
   const key = wordOf(operation.key, encoding);
   if (operation.op === 'get') return ['GET', key];
   if (operation.op === 'delete') return ['DEL', key];
@@ -72,8 +72,8 @@ function wordsOf(operation: Asked, encoding: Encoding): Word[] {
   return words;
 }
 
-function* answerOf(
-  operations: readonly Asked[],
+function* responseOf(
+  operations: readonly BatchOperation[],
   settled: readonly PromiseSettledResult<Reply>[],
   encoding: Encoding,
 ): Steps<JsonText> {
@@ -85,7 +85,7 @@ function* answerOf(
       text.error(outcome.reason);
       return;
     }
-    const { op } = operations[i] as Asked;
+    const { op } = operations[i] as BatchOperation;
     if (op !== 'get') {
       text.add(JSON.stringify(op === 'set' ? { set: outcome.value !== null } : { deleted: outcome.value === 1 }));
       return;

@@ -1,28 +1,29 @@
-/** `/v1/cluster`: the cluster, its log and its nodes; and what operators ask of it. */
-import { createRoute, type RouteConfig, z } from '@hono/zod-openapi';
+/** `/v1/cluster`: cluster and log status, and the administrative actions. */
+
+import { createRoute, type OpenAPIHono, type RouteConfig, z } from '@hono/zod-openapi';
 import { clusterDocument, whyUnknown } from '../../acceptor/cluster/document.js';
 import { ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { AdminAction } from '../../message/consensus.js';
+import { assertMayRun } from '../admission.js';
 import type { HttpContext } from '../context.js';
-import { assertMayRun } from '../gate.js';
 import { Problem } from '../problem.js';
-import type { Api } from './app.js';
+import type { ApiEnv } from './env.js';
 
 const Node = z.object({
   name: z.string(),
-  id: z.string().openapi({ description: 'What clients of Redis Cluster know it by.' }),
+  id: z.string().openapi({ description: 'The node ID shown to Redis Cluster clients.' }),
   clientAddress: z.string(),
   peerAddress: z.string(),
   role: z.enum(['leader', 'follower', 'learner']),
   isSelf: z.boolean(),
   isConnected: z.boolean(),
-  match: z.number().nullable().openapi({ description: 'How much of the log it has; only the leader knows.' }),
-  lag: z.number().nullable().openapi({ description: 'Entries of the log that it lacks; only the leader knows.' }),
-  isNominee: z.boolean().openapi({ description: 'A learner that votes as soon as it has caught up.' }),
+  match: z.number().nullable().openapi({ description: 'Its last replicated log index; leader only.' }),
+  lag: z.number().nullable().openapi({ description: 'Log entries that it lacks; leader only.' }),
+  isNominee: z.boolean().openapi({ description: 'A learner to be promoted once it has caught up.' }),
   image: z
     .object({ sent: z.number(), size: z.number() })
     .nullable()
-    .openapi({ description: 'Bytes of an image that it is being given; only the leader knows.' }),
+    .openapi({ description: 'Progress of a snapshot transfer to it, in bytes; leader only.' }),
 });
 
 const ClusterDocument = z
@@ -33,8 +34,8 @@ const ClusterDocument = z
     role: z.string(),
     term: z.number(),
     leader: z.string().openapi({ description: 'Empty when there is none.' }),
-    missing: z.string().openapi({ description: 'What there must be for a node to lead; empty while one does.' }),
-    isReady: z.boolean().openapi({ description: 'It has recovered, and knows who leads.' }),
+    missing: z.string().openapi({ description: 'What is needed to elect a leader; empty if there is one.' }),
+    isReady: z.boolean().openapi({ description: 'The node has recovered and knows the leader.' }),
     commit: z.number(),
     applied: z.number(),
     log: z.object({
@@ -47,15 +48,15 @@ const ClusterDocument = z
       error: z.string().openapi({ description: 'Empty while the log can be written.' }),
     }),
     snapshots: z.object({
-      last: z.number().openapi({ description: 'Entries that the newest one has in it; 0: there is none.' }),
+      last: z.number().openapi({ description: 'Last log index in the newest snapshot; 0 if there is none.' }),
       bytes: z.number(),
       isTaking: z.boolean(),
       isLoading: z.boolean(),
-      received: z.number().openapi({ description: "Bytes of another node's image that have come so far." }),
+      received: z.number().openapi({ description: "Bytes received so far of another node's snapshot." }),
       sentBytes: z.number(),
       takenMs: z.number(),
       error: z.string(),
-      agreedIndex: z.number().openapi({ description: 'Behind this entry another node had the same data.' }),
+      agreedIndex: z.number().openapi({ description: 'Log index at which another node had the same data.' }),
       mismatches: z.number(),
       mismatch: z.string().openapi({ description: 'Where nodes have been found to differ; empty if nowhere.' }),
     }),
@@ -73,26 +74,27 @@ const Added = z
     address: z
       .string()
       .regex(/^.+:\d{1,5}$/)
-      .openapi({ description: 'Where its peers reach it.', example: '10.0.0.4:16379' }),
-    voter: z
-      .boolean()
-      .default(false)
-      .openapi({ description: 'As soon as it has caught up, and not only when it is promoted.' }),
+      .openapi({ description: 'Its peer address.', example: '10.0.0.4:16379' }),
+    voter: z.boolean().default(false).openapi({ description: 'Promote it automatically once it has caught up.' }),
   })
   .openapi('AddedNode');
 const Done = z
   .object({
     done: z.boolean(),
-    later: z.string().optional().openapi({ description: 'Not done yet, but it will be by itself: what it waits for.' }),
+    later: z.string().optional().openapi({ description: 'If the action will complete later: what it is waiting for.' }),
   })
   .openapi('Done');
 
 const CLUSTER = '/v1/cluster';
 
-/** Adds the routes; `problems` are the answers to what goes wrong. */
-export function addCluster(api: Api['app'], { server }: HttpContext, problems: RouteConfig['responses']): void {
+/** Adds the routes. `problems` describes the error responses. */
+export function addCluster(
+  api: OpenAPIHono<ApiEnv>,
+  { server }: HttpContext,
+  problems: RouteConfig['responses'],
+): void {
   const done = {
-    200: { description: 'It has been done, or will be by itself.', content: { 'application/json': { schema: Done } } },
+    200: { description: 'Done, or will complete automatically.', content: { 'application/json': { schema: Done } } },
     ...problems,
   };
   const tags = ['cluster'];
@@ -152,7 +154,7 @@ export function addCluster(api: Api['app'], { server }: HttpContext, problems: R
   const snapshot = createRoute({
     method: 'post',
     path: `${CLUSTER}/snapshot`,
-    summary: "Takes an image of this node's data, with which its log gets short",
+    summary: 'Takes a snapshot on this node and compacts its log',
     tags,
     responses: done,
   });
@@ -166,5 +168,5 @@ export function addCluster(api: Api['app'], { server }: HttpContext, problems: R
   });
   named('promote', 'Makes a learner a voter', (id) => ({ action: 'promote', id }));
   named('remove', 'Removes a node', (id) => ({ action: 'remove', id }));
-  named('transfer', 'Has a node lead', (target) => ({ action: 'transfer', target }));
+  named('transfer', 'Transfers leadership to a node', (target) => ({ action: 'transfer', target }));
 }

@@ -1,8 +1,8 @@
-/** Which commands may come over HTTP: many clients share a connection there, which none of them may change or hold up. */
+/** Which commands are allowed over HTTP. Requests share connections, so none may block one or change its state. */
 import { commandByName, subcommandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
 
-const OF_CONNECTIONS: ReadonlySet<string> = new Set([
+const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
   ...['auth', 'hello', 'select', 'quit', 'reset', 'asking', 'readonly', 'readwrite'],
   ...['multi', 'exec', 'discard', 'watch', 'unwatch', 'monitor', 'sync', 'psync', 'wait', 'waitaof'],
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe'],
@@ -17,8 +17,8 @@ const OF_CONNECTIONS: ReadonlySet<string> = new Set([
   ],
 ]);
 
-/** What is not a write and yet changes something. */
-const CHANGES: ReadonlySet<string> = new Set([
+/** Commands that have side effects but no `write` flag. */
+const SIDE_EFFECTS: ReadonlySet<string> = new Set([
   ...['debug', 'config|set', 'config|rewrite', 'config|resetstat', 'client|kill', 'client|pause'],
   ...['client|unblock', 'client|unpause', 'slowlog|reset', 'latency|reset', 'publish', 'spublish', 'acl|setuser'],
   ...[
@@ -42,7 +42,7 @@ const CHANGES: ReadonlySet<string> = new Set([
   ],
 ]);
 
-/** Throws a Problem for a command that may not be run here. */
+/** Throws a Problem if the command is not allowed. */
 export function checkCommand(words: readonly string[], mayWrite: boolean): void {
   const name = (words[0] as string).toLowerCase();
   const container = commandByName(name);
@@ -52,16 +52,16 @@ export function checkCommand(words: readonly string[], mayWrite: boolean): void 
       : subcommandByName(container, (words[1] as string).toLowerCase());
   const command = sub ?? container;
   const names = [name, ...(sub === undefined ? [] : [sub.name])];
-  if (names.some((known) => OF_CONNECTIONS.has(known)) || command?.flags.has('blocking')) {
+  if (names.some((known) => CONNECTION_COMMANDS.has(known)) || command?.flags.has('blocking')) {
     throw new Problem(
       422,
       `${names.at(-1)?.replace('|', ' ')} is about a connection, and HTTP requests have none of their own`,
     );
   }
-  // The server waits for open requests before it ends, and this one would have no answer before that.
+  // Shutdown waits for open requests, and this request would wait for the shutdown.
   if (name === 'shutdown') throw new Problem(422, 'a server is not ended over HTTP');
   if (mayWrite || command === undefined) return;
-  if (names.some((known) => CHANGES.has(known)) || command.flags.has('write')) {
+  if (names.some((known) => SIDE_EFFECTS.has(known)) || command.flags.has('write')) {
     throw new Problem(403, `${names.at(-1)?.replace('|', ' ')} changes something, and only reading is allowed here`);
   }
 }

@@ -1,11 +1,11 @@
-/** `POST /v1/commands` */
+/** `POST /v1/commands`: runs Redis commands given as JSON arrays. */
 import type { User } from '../../acceptor/acl/user.js';
 import { type LocalClient, WORDS_AT_ONCE } from '../../acceptor/in-process/local-client.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
-import { documentOf, WrittenNumber } from '../json/document.js';
+import { documentOf, RawNumber } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
@@ -18,27 +18,27 @@ export interface CommandOptions {
   readonly mayWrite: boolean;
 }
 
-type AskedWord = string | number | WrittenNumber;
+type JsonWord = string | number | RawNumber;
 
-export interface AskedCommands {
-  readonly commands: readonly (readonly AskedWord[])[];
-  /** The body was a command, and no list of them. */
+export interface ParsedCommands {
+  readonly commands: readonly (readonly JsonWord[])[];
+  /** The body was a single command, not an array of commands. */
   readonly isOne: boolean;
 }
 
-/** The commands in a body; rejects with a Problem that says where they are wrong. */
-export async function readCommands({ server }: HttpContext, body: Buffer): Promise<AskedCommands> {
-  // Each command is a list, and all of them are one.
-  const most = server.config.current.httpBatchLimit + 1;
-  const document = await server.slices.run(documentOf(body, { isExact: true, most }));
+/** Parses the commands in `body`. Rejects with a Problem that locates the error. */
+export async function readCommands({ server }: HttpContext, body: Buffer): Promise<ParsedCommands> {
+  // One array per command, plus the outer array.
+  const maxContainers = server.config.current.httpBatchLimit + 1;
+  const document = await server.slices.run(documentOf(body, { isExact: true, maxContainers }));
   return server.slices.run(commandsIn(document));
 }
 
-/** Runs commands; the answer. */
+/** Runs the commands and returns the response body. */
 export async function runCommands(
   context: HttpContext,
   user: User,
-  { commands, isOne }: AskedCommands,
+  { commands, isOne }: ParsedCommands,
   { encoding, db, mayWrite }: CommandOptions,
 ): Promise<JsonText> {
   const { slices, config } = context.server;
@@ -48,9 +48,9 @@ export async function runCommands(
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
   const call = (client: LocalClient) => callAll(context, client, requests, encoding === 'base64');
   const settled = requests.some(({ length }) => length > WORDS_AT_ONCE)
-    ? await context.withOwnClient(database, user, call)
+    ? await context.withDedicatedClient(database, user, call)
     : await call(context.client('commands', database, user));
-  return slices.run(answerOf(settled, isOne, encoding));
+  return slices.run(responseOf(settled, isOne, encoding));
 }
 
 async function callAll(
@@ -62,7 +62,7 @@ async function callAll(
   return Promise.allSettled(await server.slices.run(client.callEach(commands, wantsBytes)));
 }
 
-function* commandsIn(document: unknown): Steps<AskedCommands> {
+function* commandsIn(document: unknown): Steps<ParsedCommands> {
   if (!Array.isArray(document)) throw new Problem(400, 'the document: Invalid input: expected array');
   if (document.length === 0) throw new Problem(400, 'the document: Too small: expected a command');
   const isOne = !Array.isArray(document[0]);
@@ -76,24 +76,24 @@ function* commandsIn(document: unknown): Steps<AskedCommands> {
       if (j % 256 === 0) yield;
     }
   }
-  return { commands: commands as AskedWord[][], isOne };
+  return { commands: commands as JsonWord[][], isOne };
 }
 
-function isWord(word: unknown): word is AskedWord {
-  return typeof word === 'string' || typeof word === 'number' || word instanceof WrittenNumber;
+function isWord(word: unknown): word is JsonWord {
+  return typeof word === 'string' || typeof word === 'number' || word instanceof RawNumber;
 }
 
-/** The command's name is text in any case, and numbers are as they were written. Throws for what may not be run. */
+/** Decodes the arguments. Command names are never base64; numbers keep their text. Throws on a forbidden command. */
 function* wordsOf(
-  commands: AskedCommands['commands'],
+  commands: ParsedCommands['commands'],
   encoding: Encoding,
   mayWrite: boolean,
 ): Steps<readonly Word[][]> {
   const requests: Word[][] = [];
-  for (const asked of commands) {
-    checkCommand(asked.slice(0, 2).map(String), mayWrite);
+  for (const command of commands) {
+    checkCommand(command.slice(0, 2).map(String), mayWrite);
     const words: Word[] = [];
-    for (const word of asked) {
+    for (const word of command) {
       words.push(typeof word === 'string' && words.length !== 0 ? wordOf(word, encoding) : String(word));
       yield;
     }
@@ -102,7 +102,7 @@ function* wordsOf(
   return requests;
 }
 
-function* answerOf(
+function* responseOf(
   settled: readonly PromiseSettledResult<Reply>[],
   isOne: boolean,
   encoding: Encoding,

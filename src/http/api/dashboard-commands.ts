@@ -1,4 +1,4 @@
-/** `POST /dashboard/commands?db=&encoding=`: reading commands, and with `http-writes` any. */
+/** `POST /dashboard/commands?db=&encoding=`: the dashboard's commands. Read-only unless `http-writes` is set. */
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
 import { JsonText } from '../json/reply-text.js';
@@ -13,15 +13,15 @@ export async function runDashboardCommands(
   body: Buffer,
   query: URLSearchParams | undefined,
 ): Promise<JsonText> {
-  const asked = await readCommands(context, body);
+  const commands = await readCommands(context, body);
   const encoding = Encoding.safeParse(query?.get('encoding') ?? undefined);
   if (!encoding.success) throw new Problem(400, explain(encoding.error));
   const db = query?.get('db') ?? undefined;
   const mayWrite = context.server.config.current.httpWrites;
   try {
-    return await runCommands(context, user, asked, { encoding: encoding.data, db, mayWrite });
+    return await runCommands(context, user, commands, { encoding: encoding.data, db, mayWrite });
   } catch (error) {
-    // A command that is refused is a reply like any other there.
+    // The dashboard shows a refusal as an ordinary error reply.
     if (!(error instanceof Problem)) throw error;
     const text = new JsonText();
     text.add(JSON.stringify({ error: { code: 'REFUSED', message: error.message } }));

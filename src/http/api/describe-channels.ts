@@ -8,7 +8,7 @@ const Channel = z.string().openapi({
   example: 'news',
 });
 const params = z.object({ channel: Channel });
-const Ticket = z.string().optional().openapi({ description: 'Of /v1/tickets, in place of the password.' });
+const Ticket = z.string().optional().openapi({ description: 'A ticket from /v1/tickets, instead of a password.' });
 const ticket = z.object({ ticket: Ticket });
 const Topics = z.object({
   channel: z.array(z.string()).optional().openapi({ description: 'A channel; may be repeated.' }),
@@ -40,24 +40,24 @@ export function describeChannels(
         },
       },
       responses: {
-        200: { description: 'How many have been sent it.', content: json(z.object({ receivers: z.int() })) },
+        200: { description: 'The number of receivers.', content: json(z.object({ receivers: z.int() })) },
         ...problems,
       },
     },
     {
       method: 'get',
       path: '/v1/channels/{channel}',
-      summary: 'The messages of a channel as they come',
+      summary: 'Streams the messages of a channel',
       description:
-        'Server-Sent Events whose data is the message; type binary: in base64. What was missed is not repeated.',
+        'Server-Sent Events whose data is the message (base64 for type binary). Missed messages are not replayed.',
       request: { params, query: ticket },
       responses: { ...SOCKET, 200: { description: 'A stream of events.', content: EVENTS }, ...problems },
     },
     {
       method: 'get',
       path: '/v1/channels',
-      summary: 'The messages of several channels and patterns as they come',
-      description: 'Server-Sent Events whose data is a document with channel, message and, of a pattern, pattern.',
+      summary: 'Streams the messages of several channels and patterns',
+      description: 'Server-Sent Events whose data is JSON with channel, message and, for a pattern match, pattern.',
       request: { query: Topics },
       responses: { 200: { description: 'A stream of events.', content: EVENTS }, ...problems },
     },
@@ -72,7 +72,7 @@ export function describeChannels(
       method: 'post',
       path: '/v1/tickets',
       summary: 'A ticket for a page that opens a stream or a WebSocket',
-      description: `Good once, for ${TICKET_SECONDS} seconds, as \`?ticket=\` of a GET under /v1/channels, of /v1/socket and of /chat/socket.`,
+      description: `Valid once, for ${TICKET_SECONDS} seconds, as \`?ticket=\` of a GET under /v1/channels, of /v1/socket and of /chat/socket.`,
       responses: {
         201: { description: 'The ticket.', content: json(z.object({ ticket: z.string(), seconds: z.int() })) },
         ...problems,

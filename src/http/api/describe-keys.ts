@@ -1,4 +1,4 @@
-/** Describes the resource of one key for /openapi.json; it is served by http/keys. */
+/** Describes `/v1/keys/{key}` for /openapi.json; it is served by http/keys. */
 import { type OpenAPIHono, type RouteConfig, z } from '@hono/zod-openapi';
 import { MERGE_PATCH } from '../keys/patch.js';
 import { Expire, Increment } from '../keys/verbs.js';
@@ -16,7 +16,7 @@ const TtlQuery = z.object({
   ttl: z
     .string()
     .optional()
-    .openapi({ description: 'Seconds, or a text such as 500ms or 1h; keep: as it is.', example: '1h' }),
+    .openapi({ description: 'Seconds, a duration such as 500ms or 1h, or keep (unchanged).', example: '1h' }),
 });
 const DatabaseQuery = z.object({ db: Database });
 const params = z.object({ key: Key });
@@ -27,10 +27,10 @@ const IfMatch = z.object({
 });
 const ReadHeaders = IfMatch.extend({
   range: z.string().optional().openapi({ example: 'bytes=0-99' }),
-  'if-range': z.string().optional().openapi({ description: 'An entity tag: of any other value all is sent.' }),
+  'if-range': z.string().optional().openapi({ description: 'An entity tag; if it differs, the whole value is sent.' }),
 });
 
-const ETAG = { ETag: { description: 'Names the bytes of the value.', schema: { type: 'string' } } } as const;
+const ETAG = { ETag: { description: 'A hash of the value.', schema: { type: 'string' } } } as const;
 
 type Responses = RouteConfig['responses'];
 
@@ -46,7 +46,7 @@ export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegi
       responses: {
         200: { description: 'The value, as bytes or as JSON (Accept).', headers: ETAG, content: VALUE },
         206: { description: 'A part of the value.', content: { 'application/octet-stream': BYTES } },
-        304: { description: 'The client has this value.' },
+        304: { description: 'Not modified.' },
         ...problems,
       },
     },
@@ -55,7 +55,7 @@ export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegi
       path: '/v1/keys/{key}',
       summary: 'Length and tag of the value',
       request: { params, query: DatabaseQuery, headers: IfMatch },
-      responses: { 200: { description: 'There is such a key.', headers: ETAG }, ...problems },
+      responses: { 200: { description: 'The key exists.', headers: ETAG }, ...problems },
     },
     {
       method: 'put',

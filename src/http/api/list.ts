@@ -1,4 +1,4 @@
-/** `GET /v1/keys` */
+/** `GET /v1/keys`: one page of SCAN. */
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';

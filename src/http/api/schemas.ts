@@ -1,22 +1,22 @@
-/** The documents of the API, for checking them and for /openapi.json. */
+/** Request and response schemas, used for validation and for /openapi.json. */
 import { z } from '@hono/zod-openapi';
-import { WrittenNumber } from '../json/document.js';
+import { RawNumber } from '../json/document.js';
 
 export const ProblemDocument = z
   .object({
     type: z.string(),
     title: z.string(),
     status: z.int(),
-    detail: z.string().openapi({ description: 'One line for a person.' }),
+    detail: z.string().openapi({ description: 'A human-readable explanation.' }),
     code: z.string().optional().openapi({ description: "First word of the command's error.", example: 'WRONGTYPE' }),
   })
   .openapi('Problem');
 
 export const Encoding = z.enum(['utf8', 'base64']).default('utf8').openapi({
-  description: 'How keys and values are written in JSON. Bytes that are no UTF-8 need base64.',
+  description: 'How keys and values are written in JSON. Bytes that are not valid UTF-8 need base64.',
 });
 const Ttl = z.union([z.number().positive(), z.string()]).openapi({
-  description: 'Time to live: seconds, or a text such as 500ms, 10s or 1h.',
+  description: 'Time to live: seconds, or a duration such as 500ms, 10s or 1h.',
   example: '1h',
 });
 
@@ -46,15 +46,15 @@ const CommandError = z.object({ code: z.string(), message: z.string() }).openapi
 export const BatchRequest = z
   .strictObject({ encoding: Encoding, operations: z.array(Operation) })
   .openapi('BatchRequest');
-/** The same, but for the operations: there may be very many, which are looked at a little at a time. */
-export const BatchFrame = z.strictObject({ encoding: Encoding, operations: z.array(z.unknown()) });
+/** BatchRequest with unchecked operations. There may be many, so they are validated separately, in slices. */
+export const BatchEnvelope = z.strictObject({ encoding: Encoding, operations: z.array(z.unknown()) });
 export const BatchResponse = z
   .object({
     results: z.array(
       z.object({
-        value: z.string().nullable().optional().openapi({ description: 'Of a get; null if there is no such key.' }),
-        set: z.boolean().optional().openapi({ description: 'Of a set: false if onlyIf was not met.' }),
-        deleted: z.boolean().optional().openapi({ description: 'Of a delete: whether there was such a key.' }),
+        value: z.string().nullable().optional().openapi({ description: 'For get: null if the key does not exist.' }),
+        set: z.boolean().optional().openapi({ description: 'For set: false if onlyIf was not met.' }),
+        deleted: z.boolean().optional().openapi({ description: 'For delete: whether the key existed.' }),
         error: CommandError.optional(),
       }),
     ),
@@ -64,7 +64,7 @@ export const BatchResponse = z
 const Word = z.union([
   z.string(),
   z.number(),
-  z.instanceof(WrittenNumber).openapi({ type: 'number', description: 'Arrives as it was written.' }),
+  z.instanceof(RawNumber).openapi({ type: 'number', description: 'Passed on exactly as written.' }),
 ]);
 const CommandWords = z
   .array(Word)
@@ -92,7 +92,7 @@ export const ListQuery = z.strictObject({
     .regex(/^\d{1,20}$/)
     .default('0'),
   count: z.coerce.number().int().min(1).max(4096).default(100).openapi({
-    description: 'How many keys are looked at for a page. Fewer than that may match.',
+    description: 'Keys scanned per page. Fewer may match.',
   }),
   encoding: Encoding,
   db: Database,

@@ -1,12 +1,12 @@
-/** Words of commands in JSON, as text or as base64. */
+/** Decodes command arguments given in JSON as text or base64. */
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 
-/** So much of a wrong text is told. */
+/** Characters of an invalid argument quoted in the error. */
 const SHOWN = 40;
 
-/** What a document says as a string; text stays one. Throws for what is no base64, of which Node.js would take what it can. */
+/** Throws on invalid base64, which Node.js would silently decode in part. */
 export function wordOf(text: string, encoding: Encoding): Word {
   if (encoding === 'utf8') return text;
   const bytes = Buffer.from(text, encoding);

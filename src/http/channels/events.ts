@@ -1,4 +1,4 @@
-/** Channels as Server-Sent Events: `GET /v1/channels/{name}`, and `GET /v1/channels?channel=...&pattern=...` for several. */
+/** Server-Sent Events: `GET /v1/channels/{name}`, or `GET /v1/channels?channel=...&pattern=...` for several. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
 import type { Form } from '../../acceptor/pubsub/delivery.js';
@@ -6,21 +6,21 @@ import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { checkParameters, type Target } from '../target.js';
 import { asEvent, asEventOfDocument } from './forms.js';
-import { Listener, type Outlet } from './listener.js';
+import { Listener, type Transport } from './listener.js';
 import { nameOfPath, nameOfText } from './names.js';
 
 const HEADERS = {
   'Content-Type': 'text/event-stream; charset=utf-8',
   'Cache-Control': 'no-store',
-  // A proxy that gathers a response before it passes it on would pass on nothing.
+  // A buffering proxy would wait for the end of the stream forever.
   'X-Accel-Buffering': 'no',
   'X-Content-Type-Options': 'nosniff',
 };
 /** Lines that begin with a colon are comments. */
 const BEGIN = Buffer.from(': listening\n\n');
-const BEAT = Buffer.from(':\n\n');
+const HEARTBEAT = Buffer.from(':\n\n');
 
-/** Answers with the messages of one channel, as they are. */
+/** Streams the raw messages of one channel. */
 export function listenToOne(
   context: HttpContext,
   req: IncomingMessage,
@@ -33,7 +33,7 @@ export function listenToOne(
   stream(context, req, res, target, user, asEvent, (listener) => listener.listen('channel', name));
 }
 
-/** Answers with the messages of any number of channels and patterns, as documents. */
+/** Streams the messages of several channels and patterns as JSON. */
 export function listenToMany(
   context: HttpContext,
   req: IncomingMessage,
@@ -63,17 +63,17 @@ function stream(
   form: Form,
   subscribe: (listener: Listener) => void,
 ): void {
-  const outlet: Outlet = {
+  const transport: Transport = {
     kind: 'events',
     socket,
     send: (bytes) => void res.write(bytes),
-    beat: () => {
-      res.write(BEAT);
+    heartbeat: () => {
+      res.write(HEARTBEAT);
       return true;
     },
     end: () => void res.end(),
   };
-  const listener = new Listener(context, outlet, form, user);
+  const listener = new Listener(context, transport, form, user);
   try {
     subscribe(listener);
   } catch (error) {
@@ -88,7 +88,7 @@ function stream(
   }
   context.listeners.add(listener);
   listener.send(BEGIN);
-  // Of what is published nothing is kept: the id says who comes back, not what was seen last.
+  // Messages are not stored. The event id authenticates a reconnect; it is not a position in the stream.
   const ticket = query?.get('ticket');
   if (typeof ticket !== 'string') return;
   const { server, tickets } = context;

@@ -1,4 +1,4 @@
-/** Messages as those who listen over HTTP get them. */
+/** Encodings of a published message for HTTP subscribers. */
 import { isUtf8 } from 'node:buffer';
 import type { Delivery, Form } from '../../acceptor/pubsub/delivery.js';
 import { bytesOfName, field } from './names.js';
@@ -13,15 +13,15 @@ function documentOf(delivery: Delivery): string {
   });
 }
 
-/** For a WebSocket. */
+/** JSON, for a WebSocket. */
 export const asDocument: Form = (delivery) => Buffer.from(documentOf(delivery));
 
-/** An event whose data is the document: for who listens to several channels. */
+/** An event with JSON data, for streams of several channels. */
 export const asEventOfDocument: Form = (delivery) => Buffer.from(`data: ${documentOf(delivery)}\n\n`);
 
 /**
- * An event whose data is the message. Those that a browser would not give back as they were, because they are no UTF-8 or
- * have a carriage return, are events of type `binary` in base64.
+ * An event whose data is the raw message. Browsers would alter invalid UTF-8 and carriage returns, so such messages are
+ * sent in base64 as events of type `binary`.
  */
 export const asEvent: Form = (delivery) => {
   const payload = delivery.payload();

@@ -1,58 +1,67 @@
 /**
- * Somebody who listens to channels over HTTP. What is sent to it in one turn of the event loop goes out together; if it
- * does not read, what waits for it is bounded, as for any subscriber, and then its connection is cut.
+ * A pub/sub subscriber over Server-Sent Events or a WebSocket. Its writes are coalesced per event loop iteration. Like
+ * any subscriber, it is disconnected when its unread output exceeds `client-output-buffer-limit pubsub`.
  */
+
 import type { Socket } from 'node:net';
 import { mayListen } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { leavesTooMuch, type Unread, type UnreadWatch } from '../../acceptor/connection/output-limit.js';
+import type { Environment } from '../../acceptor/environment.js';
 import type { Delivery, Form, Name } from '../../acceptor/pubsub/delivery.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { type Subscriber, Subscriptions, type TopicKind } from '../../acceptor/pubsub/registry.js';
-import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { checkChannel } from './permission.js';
 
-/** How it is written to. */
-export interface Outlet {
+/** The connection that a listener writes to. */
+export interface Transport {
   readonly kind: 'events' | 'websocket';
   readonly socket: Socket;
-  /** One message. */
+  /** Sends one message. */
   send(bytes: Buffer): void;
-  /** Called now and then: keeps the connection in use. False: whoever is there has not answered the last time. */
-  beat(): boolean;
-  /** The server ends. */
+  /** Sends a heartbeat. Returns false if the client did not answer the previous one. */
+  heartbeat(): boolean;
+  /** Closes gracefully, at shutdown. */
   end(): void;
+}
+
+/** The part of HttpContext that a listener needs. */
+interface ListenerContext {
+  readonly server: Environment & ClientParts & PubSubParts;
+  readonly listeners: { scheduleFlush(listener: Listener): void };
 }
 
 export class Listener implements Subscriber {
   readonly subscriptions = new Subscriptions();
-  readonly outlet: Outlet;
+  readonly transport: Transport;
   readonly user: User;
-  readonly #context: HttpContext;
+  readonly #context: ListenerContext;
   readonly #form: Form;
   readonly #watch: UnreadWatch = { taken: 0, stalledSince: 0, aboveSince: 0 };
-  #isHeld = false;
-  #isCut = false;
+  #isCorked = false;
+  #isDisconnected = false;
 
-  constructor(context: HttpContext, outlet: Outlet, form: Form, user: User) {
+  constructor(context: ListenerContext, transport: Transport, form: Form, user: User) {
     this.#context = context;
-    this.outlet = outlet;
+    this.transport = transport;
     this.#form = form;
     this.user = user;
   }
 
-  /** Throws a Problem when it may not, or listens to too much. */
+  /** Throws a Problem if the user lacks permission or the connection has too many subscriptions. */
   listen(kind: TopicKind, name: Name): void {
     const { server } = this.#context;
     checkChannel(this.#context, 'subscribe', kind, name, this.user);
-    const most = server.config.current.httpBatchLimit;
-    if (this.subscriptions.size >= most && !this.subscriptions[kind].has(name)) {
-      throw new Problem(413, `at most ${most} channels and patterns on one connection (http-batch-limit)`);
+    const limit = server.config.current.httpBatchLimit;
+    if (this.subscriptions.size >= limit && !this.subscriptions[kind].has(name)) {
+      throw new Problem(413, `at most ${limit} channels and patterns on one connection (http-batch-limit)`);
     }
     server.pubsub.subscribe(this, kind, name);
   }
 
-  /** Whether its user may still listen to all that it listens to. */
+  /** Whether the user's ACL still permits every subscription. */
   get isAllowed(): boolean {
     const { channel, shard, pattern } = this.subscriptions;
     const may = (names: Iterable<Name>, isPattern: boolean) =>
@@ -69,40 +78,40 @@ export class Listener implements Subscriber {
   }
 
   send(bytes: Buffer): void {
-    if (this.#isCut) return;
-    const { socket } = this.outlet;
-    if (!this.#isHeld) {
-      this.#isHeld = true;
+    if (this.#isDisconnected) return;
+    const { socket } = this.transport;
+    if (!this.#isCorked) {
+      this.#isCorked = true;
       socket.cork();
-      this.#context.listeners.atEndOfTurn(this);
+      this.#context.listeners.scheduleFlush(this);
     }
-    this.outlet.send(bytes);
+    this.transport.send(bytes);
     const { hardBytes } = this.#context.server.config.current.clientOutputBufferLimit.pubsub;
-    if (hardBytes > 0 && socket.writableLength > hardBytes) this.#cutOff();
+    if (hardBytes > 0 && socket.writableLength > hardBytes) this.#disconnect();
   }
 
   flush(): void {
-    this.#isHeld = false;
-    this.outlet.socket.uncork();
+    this.#isCorked = false;
+    this.transport.socket.uncork();
   }
 
-  /** Cuts it off if it has left too much unread for too long. */
-  review(now: number): void {
-    if (this.#isCut) return;
+  /** Disconnects the client if it has left too much output unread for too long. */
+  checkOutputLimit(now: number): void {
+    if (this.#isDisconnected) return;
     const { pubsub } = this.#context.server.config.current.clientOutputBufferLimit;
-    if (leavesTooMuch(this.#watch, this.#unread(), pubsub, now)) this.#cutOff();
+    if (leavesTooMuch(this.#watch, this.#unread(), pubsub, now)) this.#disconnect();
   }
 
   #unread(): Unread {
-    const { bytesWritten, writableLength } = this.outlet.socket;
+    const { bytesWritten, writableLength } = this.transport.socket;
     return { pending: writableLength, buffered: writableLength, taken: bytesWritten - writableLength };
   }
 
-  #cutOff(): void {
+  #disconnect(): void {
     const { clients, log } = this.#context.server;
-    this.#isCut = true;
+    this.#isDisconnected = true;
     clients.outputLimitClosed++;
-    log.verbose('closing a listener', { address: this.outlet.socket.remoteAddress, reason: 'it does not read' });
-    this.outlet.socket.destroy();
+    log.verbose('closing a listener', { address: this.transport.socket.remoteAddress, reason: 'it does not read' });
+    this.transport.socket.destroy();
   }
 }

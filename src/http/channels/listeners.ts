@@ -1,4 +1,4 @@
-/** All who listen over HTTP: they are written to at the end of a turn, looked after while they are there, and told to go. */
+/** The set of HTTP subscribers: flushes them, sends heartbeats, enforces limits and closes them at shutdown. */
 
 import type { User } from '../../acceptor/acl/user.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
@@ -8,37 +8,37 @@ import type { Listener } from './listener.js';
 
 type Parts = Environment & ClientParts & PubSubParts;
 
-/** How often it is looked for those who do not read. */
-const REVIEW_MS = 1000;
+/** Interval between output limit checks. */
+const CHECK_MS = 1000;
 
 export class Listeners {
   readonly #server: Parts;
   readonly #all = new Set<Listener>();
   #waiting: Listener[] = [];
   #timer: NodeJS.Timeout | undefined;
-  /** Seconds of reviews since the last heartbeat. */
+  /** Seconds since the last heartbeat. */
   #sinceBeat = 0;
 
   constructor(server: Parts) {
     this.#server = server;
-    server.access.onChanged((user, isGone) => this.#reviewUser(user, isGone));
+    server.access.onChanged((user, isGone) => this.#checkUser(user, isGone));
   }
 
   get isEmpty(): boolean {
     return this.#all.size === 0;
   }
 
-  count(kind: Listener['outlet']['kind']): number {
+  count(kind: Listener['transport']['kind']): number {
     let count = 0;
-    for (const { outlet } of this.#all) if (outlet.kind === kind) count++;
+    for (const { transport } of this.#all) if (transport.kind === kind) count++;
     return count;
   }
 
-  /** It stays until its socket closes. */
+  /** Tracks the listener until its socket closes. */
   add(listener: Listener): void {
     this.#all.add(listener);
-    this.#timer ??= setInterval(() => this.#review(), REVIEW_MS);
-    listener.outlet.socket.once('close', () => this.#remove(listener));
+    this.#timer ??= setInterval(() => this.#check(), CHECK_MS);
+    listener.transport.socket.once('close', () => this.#remove(listener));
   }
 
   #remove(listener: Listener): void {
@@ -49,8 +49,8 @@ export class Listeners {
     this.#timer = undefined;
   }
 
-  /** Has a listener flushed when the messages of this turn have been sent to all. */
-  atEndOfTurn(listener: Listener): void {
+  /** Schedules a flush at the end of this event loop iteration. */
+  scheduleFlush(listener: Listener): void {
     if (this.#waiting.push(listener) === 1) setImmediate(this.#flush);
   }
 
@@ -60,29 +60,29 @@ export class Listeners {
     for (const listener of waiting) listener.flush();
   };
 
-  #review(): void {
+  #check(): void {
     const now = this.#server.elapsed();
-    for (const listener of this.#all) listener.review(now);
+    for (const listener of this.#all) listener.checkOutputLimit(now);
     if (++this.#sinceBeat < this.#server.config.current.httpHeartbeat) return;
     this.#sinceBeat = 0;
-    for (const { outlet } of this.#all) if (!outlet.beat()) outlet.socket.destroy();
+    for (const { transport } of this.#all) if (!transport.heartbeat()) transport.socket.destroy();
   }
 
-  /** Whoever may no longer listen must go. */
-  #reviewUser(user: User, isGone: boolean): void {
+  /** Disconnects the user's listeners if the user was deleted or lost access to one of their subscriptions. */
+  #checkUser(user: User, isGone: boolean): void {
     for (const listener of this.#all) {
-      if (listener.user === user && (isGone || !listener.isAllowed)) listener.outlet.socket.destroy();
+      if (listener.user === user && (isGone || !listener.isAllowed)) listener.transport.socket.destroy();
     }
   }
 
-  /** Tells all that the server ends. */
+  /** Starts a graceful close of all listeners. */
   end(): void {
     this.#flush();
-    for (const { outlet } of this.#all) outlet.end();
+    for (const { transport } of this.#all) transport.end();
   }
 
-  /** Whoever has not gone by now. */
+  /** Force-closes the remaining listeners. */
   destroy(): void {
-    for (const { outlet } of this.#all) outlet.socket.destroy();
+    for (const { transport } of this.#all) transport.socket.destroy();
   }
 }

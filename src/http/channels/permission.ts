@@ -1,24 +1,26 @@
-/** Who may listen to a channel and who may publish to it: the one place where everything under http/ asks. */
+/** The permission check for every subscribe and publish over HTTP. */
+
 import type { User } from '../../acceptor/acl/user.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { Environment } from '../../acceptor/environment.js';
 import type { Name } from '../../acceptor/pubsub/delivery.js';
 import type { TopicKind } from '../../acceptor/pubsub/registry.js';
 import { type Command, commandByName } from '../../commands/table.js';
-import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 
 function named(name: string): Command {
   return commandByName(name) as Command;
 }
 
-/** What a Redis client would have to be allowed to run. */
+/** The Redis command whose ACL permission applies. */
 const COMMANDS: Readonly<Record<'publish' | 'subscribe', Readonly<Record<TopicKind, Command>>>> = {
   publish: { channel: named('publish'), pattern: named('publish'), shard: named('spublish') },
   subscribe: { channel: named('subscribe'), pattern: named('psubscribe'), shard: named('ssubscribe') },
 };
 
-/** Throws a Problem for what is not allowed. */
+/** Throws a Problem if `http-api` or the user's ACL forbids the access. */
 export function checkChannel(
-  { server }: HttpContext,
+  { server }: { readonly server: Environment & ClientParts },
   access: 'publish' | 'subscribe',
   kind: TopicKind,
   name: Name,

@@ -1,4 +1,5 @@
-/** `POST /v1/channels/{name}`: publishes the body, and answers how many have been sent it. */
+/** `POST /v1/channels/{name}`: publishes the body. Next: acceptor/in-process/local-client.ts sends the PUBLISH. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { z } from 'zod';
 import type { User } from '../../acceptor/acl/user.js';
@@ -6,8 +7,8 @@ import type { Name } from '../../acceptor/pubsub/delivery.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
-import { sendJson } from '../keys/key-request.js';
 import { Problem } from '../problem.js';
+import { sendJson } from '../send.js';
 import { checkParameters, type Target } from '../target.js';
 import { explain } from '../validation.js';
 import { bytesOfName, nameOfPath } from './names.js';
@@ -23,7 +24,7 @@ function bytesOfMessage(message: z.infer<typeof Message>): Buffer {
   return 'message' in message ? Buffer.from(message.message) : Buffer.from(message.messageBase64, 'base64');
 }
 
-/** Publishes as PUBLISH does, and is counted as such. Returns the number of receivers. */
+/** Runs PUBLISH, so it appears in the command statistics. Returns the number of receivers. */
 export async function publish(context: HttpContext, user: User, name: Name, message: Buffer): Promise<number> {
   checkChannel(context, 'publish', 'channel', name, user);
   return (await context.client('channels', 0, user).call(['PUBLISH', bytesOfName(name), message])) as number;

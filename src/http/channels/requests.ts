@@ -1,4 +1,4 @@
-/** What a client may ask for over a WebSocket: one JSON document a message. */
+/** Schemas of WebSocket requests. Each message is one JSON document. */
 import { z } from 'zod';
 
 const Id = z.union([z.number(), z.string().max(100)]);

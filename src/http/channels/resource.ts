@@ -1,9 +1,10 @@
-/** `/v1/channels`, `/v1/channels/{name}` and `/v1/tickets`: which method does what. */
+/** Dispatches `/v1/channels`, `/v1/channels/{name}` and `/v1/tickets` by method. Next: events.ts or publish.ts. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
-import { sendEmpty, sendJson } from '../keys/key-request.js';
 import { Problem } from '../problem.js';
+import { sendEmpty, sendJson } from '../send.js';
 import { checkParameters, type Target } from '../target.js';
 import { listenToMany, listenToOne } from './events.js';
 import { CHANNELS_PATH } from './names.js';
@@ -13,8 +14,7 @@ const MANY_PATH = CHANNELS_PATH.slice(0, -1);
 export const TICKETS_PATH = '/v1/tickets';
 export const SOCKET_PATH = '/v1/socket';
 
-/** Whether a path is one of channels. */
-export function isOfChannels(path: string): boolean {
+export function isChannelsPath(path: string): boolean {
   return path === MANY_PATH || path.startsWith(CHANNELS_PATH);
 }
 
@@ -53,7 +53,7 @@ export function serveTicket(
   sendJson(res, 201, { ticket: tickets.issue(user, server.elapsed()), seconds: TICKET_SECONDS });
 }
 
-/** The method, if it is among those; OPTIONS is answered here. */
+/** Returns the method, or undefined after answering OPTIONS. Throws 405 if it is not in `allowed`. */
 function checkMethod({ method = '' }: IncomingMessage, res: ServerResponse, allowed: string): string | undefined {
   if (method === 'OPTIONS') {
     sendEmpty(res, 204, { Allow: allowed });

@@ -13,7 +13,7 @@ import { publish } from './publish.js';
 import { type PublishRequest, SocketRequest, type TopicsRequest } from './requests.js';
 import { attach, idOf, sendTo } from './web-socket.js';
 
-/** Serves a connection; it listens to `channel` from the beginning, if there is one. */
+/** Serves a connection, initially subscribed to `channel` if given. */
 export function serveSocket(
   context: HttpContext,
   web: WebSocket,

@@ -1,98 +1,99 @@
 /**
- * Tickets: what a page shows in place of a password when it opens an EventSource or a WebSocket, for which it can't set
- * headers. Each is good once, for half a minute, so that one that ends up in a log is worth nothing. A browser whose event stream
- * breaks off asks again with the same address: the ticket is good for that as long as the request names, in `Last-Event-ID`, what the
- * stream has told that client alone.
+ * Tickets authenticate an EventSource or WebSocket, for which a web page cannot set headers. A ticket is valid once and
+ * for 30 seconds, so one that leaks into an access log is useless.
+ *
+ * A browser reconnects a broken event stream with the same URL. The used ticket is then accepted if `Last-Event-ID`
+ * holds the secret id that the stream sent to that client.
  */
 import { randomBytes } from 'node:crypto';
 import type { User } from '../../acceptor/acl/user.js';
 
 export const TICKET_SECONDS = 30;
-/** For how long a stream that broke off may be taken up again. */
-const RETURN_SECONDS = 300;
-/** When there are more, the oldest is worth nothing any more. */
-const MOST = 10_000;
+/** How long a broken stream may reconnect. */
+const RECONNECT_SECONDS = 300;
+/** Above this count, the oldest ticket is dropped. */
+const MAX_TICKETS = 10_000;
 const BYTES = 24;
 
 interface Ticket {
   readonly user: User;
-  /** In milliseconds since 1970. */
+  /** Expiry, in milliseconds on the monotonic clock. */
   readonly until: number;
 }
 
 /** A ticket that has opened an event stream. */
 interface Used {
   readonly user: User;
-  /** Which only the client of the stream knows. */
+  /** The event id, known only to the stream's client. */
   readonly id: string;
-  /** Those that are open: the one that broke off may not have been noticed. */
+  /** Open streams. A client may reconnect before the server notices that its old stream broke. */
   streams: number;
-  /** Counts when there are none. */
+  /** Expiry; applies only while no stream is open. */
   until: number;
 }
 
 export class Tickets {
-  /** The oldest first. */
-  readonly #open = new Map<string, Ticket>();
-  /** Those that have opened streams, which are there; and those whose streams have ended, the first to expire first. */
+  /** Oldest first. */
+  readonly #unused = new Map<string, Ticket>();
+  /** Used tickets: those with open streams, and those whose streams have all ended (in expiry order). */
   readonly #inUse = new Map<string, Used>();
-  readonly #left = new Map<string, Used>();
+  readonly #disconnected = new Map<string, Used>();
 
   issue(user: User, now: number): string {
-    for (const [ticket, { until }] of this.#open) {
-      if (until > now && this.#open.size < MOST) break;
-      this.#open.delete(ticket);
+    for (const [ticket, { until }] of this.#unused) {
+      if (until > now && this.#unused.size < MAX_TICKETS) break;
+      this.#unused.delete(ticket);
     }
     const ticket = randomBytes(BYTES).toString('base64url');
-    this.#open.set(ticket, { user, until: now + TICKET_SECONDS * 1000 });
+    this.#unused.set(ticket, { user, until: now + TICKET_SECONDS * 1000 });
     return ticket;
   }
 
-  /** Whose ticket a request shows, if it is good; `lastEvent`: what the request names as such. */
+  /** The owner of the request's ticket, if it is valid. `lastEvent` is the `Last-Event-ID` header. */
   userOf(query: URLSearchParams | undefined, now: number, lastEvent?: string | string[]): User | undefined {
     const ticket = query?.get('ticket');
     if (typeof ticket !== 'string') return undefined;
-    return this.redeem(ticket, now) ?? this.#returning(ticket, lastEvent, now);
+    return this.redeem(ticket, now) ?? this.#reconnectingUser(ticket, lastEvent, now);
   }
 
-  /** Whose it is, if it is good; from then on it is not. */
+  /** Consumes the ticket and returns its owner if it was valid. */
   redeem(ticket: string, now: number): User | undefined {
-    const open = this.#open.get(ticket);
-    this.#open.delete(ticket);
+    const open = this.#unused.get(ticket);
+    this.#unused.delete(ticket);
     return open !== undefined && open.until > now ? open.user : undefined;
   }
 
-  #returning(ticket: string, id: string | string[] | undefined, now: number): User | undefined {
-    const used = this.#inUse.get(ticket) ?? this.#left.get(ticket);
+  #reconnectingUser(ticket: string, id: string | string[] | undefined, now: number): User | undefined {
+    const used = this.#inUse.get(ticket) ?? this.#disconnected.get(ticket);
     return used !== undefined && used.id === id && (used.streams > 0 || used.until > now) ? used.user : undefined;
   }
 
-  /** An event stream begins that a user's ticket has opened. What its client has to name when it comes back. */
+  /** Records a stream opened with the ticket. Returns the event id that the client needs to reconnect. */
   begin(ticket: string, user: User): string {
     const used = this.#inUse.get(ticket) ??
-      this.#left.get(ticket) ?? { user, id: randomBytes(BYTES).toString('base64url'), streams: 0, until: 0 };
+      this.#disconnected.get(ticket) ?? { user, id: randomBytes(BYTES).toString('base64url'), streams: 0, until: 0 };
     used.streams++;
-    this.#left.delete(ticket);
+    this.#disconnected.delete(ticket);
     this.#inUse.set(ticket, used);
     return used.id;
   }
 
-  /** The stream has ended, or broken off. */
+  /** Records that a stream has closed. */
   end(ticket: string, now: number): void {
     const used = this.#inUse.get(ticket);
     if (used === undefined || --used.streams > 0) return;
-    used.until = now + RETURN_SECONDS * 1000;
+    used.until = now + RECONNECT_SECONDS * 1000;
     this.#inUse.delete(ticket);
-    this.#left.set(ticket, used);
-    for (const [other, { until }] of this.#left) {
-      if (until > now && this.#left.size <= MOST) break;
-      this.#left.delete(other);
+    this.#disconnected.set(ticket, used);
+    for (const [other, { until }] of this.#disconnected) {
+      if (until > now && this.#disconnected.size <= MAX_TICKETS) break;
+      this.#disconnected.delete(other);
     }
   }
 
-  /** What a user has is worth nothing any more. */
+  /** Revokes all tickets of a user. */
   forget(user: User): void {
-    for (const tickets of [this.#open, this.#inUse, this.#left]) {
+    for (const tickets of [this.#unused, this.#inUse, this.#disconnected]) {
       for (const [ticket, its] of tickets) if (its.user === user) tickets.delete(ticket);
     }
   }

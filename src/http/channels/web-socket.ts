@@ -1,4 +1,4 @@
-/** A WebSocket as something that is written to, and what holds for all of them whatever they are for. */
+/** WebSocket handling shared by pub/sub and the chat: heartbeats, request ordering and error replies. */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
@@ -7,15 +7,15 @@ import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { problemOf } from '../problem.js';
 import { asDocument } from './forms.js';
-import { Listener, type Outlet } from './listener.js';
+import { Listener, type Transport } from './listener.js';
 
-/** Close codes of RFC 6455: the server ends; the client has sent what it should not. */
+/** Close codes of RFC 6455. */
 const GOING_AWAY = 1001;
 const UNSUPPORTED = 1003;
-/** Requests of one client that wait for those before them; then no more is read from it. */
-const MOST_WAITING = 64;
+/** Backpressure: reading pauses when a client has this many queued requests. */
+const MAX_QUEUED = 64;
 
-function outletOf(web: WebSocket, socket: Socket): Outlet {
+function transportOf(web: WebSocket, socket: Socket): Transport {
   let hasAnswered = true;
   web.on('pong', () => {
     hasAnswered = true;
@@ -24,23 +24,20 @@ function outletOf(web: WebSocket, socket: Socket): Outlet {
     kind: 'websocket',
     socket,
     send: (bytes) => web.send(bytes, { binary: false }),
-    beat: () => {
-      const isThere = hasAnswered;
+    heartbeat: () => {
+      const isAlive = hasAnswered;
       hasAnswered = false;
       web.ping();
-      return isThere;
+      return isAlive;
     },
     end: () => web.close(GOING_AWAY, 'the server is ending'),
   };
 }
 
-/** What becomes of the documents that a client sends. Rejects or throws a Problem for what can't be. */
+/** Handles one parsed message. Throws or rejects with a Problem to refuse it. */
 export type Serve = (document: unknown) => void | Promise<void>;
 
-/**
- * Attaches a WebSocket to the server: what it sends is served, message by message in their order; what is refused is
- * answered with `{"type": "error"}`.
- */
+/** Registers a WebSocket as a listener and serves its messages in order. Failures get `{"type": "error"}`. */
 export function attach(
   context: HttpContext,
   web: WebSocket,
@@ -48,23 +45,23 @@ export function attach(
   user: User,
   serving: (listener: Listener) => Serve,
 ): Listener {
-  const listener = new Listener(context, outletOf(web, socket), asDocument, user);
+  const listener = new Listener(context, transportOf(web, socket), asDocument, user);
   context.listeners.add(listener);
   const serve = serving(listener);
   let before = Promise.resolve();
   let waiting = 0;
   let isOver = false;
-  // The library closes the connection when a client breaks the protocol, and says so here.
+  // On a protocol violation, `ws` emits this and closes the connection itself.
   web.on('error', (error) => context.server.log.verbose('a WebSocket has failed', { error: error.message }));
   web.on('message', (bytes: Buffer, isBinary) => {
     if (isOver) return;
     if (isBinary) {
-      // What came before it is still answered; nothing behind it is looked at.
+      // Answer the earlier messages and ignore later ones.
       isOver = true;
       void before.then(() => web.close(UNSUPPORTED, 'messages are JSON documents'));
       return;
     }
-    if (++waiting === MOST_WAITING) web.pause();
+    if (++waiting === MAX_QUEUED) web.pause();
     before = before
       .then(() => answer(context, listener, serve, bytes))
       .then(() => {
@@ -93,13 +90,12 @@ async function answer(context: HttpContext, listener: Listener, serve: Serve, by
   }
 }
 
-/** What a request calls itself; its answer does too. */
+/** The request's `id`, to be echoed in the response. */
 export function idOf(document: unknown): { readonly id?: string | number } {
   const id = typeof document === 'object' && document !== null && 'id' in document ? document.id : undefined;
   return typeof id === 'string' || typeof id === 'number' ? { id } : {};
 }
 
-/** Sends a document. */
 export function sendTo(listener: Listener, document: object): void {
   listener.send(Buffer.from(JSON.stringify(document)));
 }

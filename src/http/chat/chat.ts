@@ -1,4 +1,4 @@
-/** The chat room's server side: rooms that somebody is in by a browser, and the WebSockets at `/chat/socket`. */
+/** Server side of the chat page: the WebSockets at `/chat/socket`, and a hub for each room with browser users. */
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket } from 'ws';
 import type { User } from '../../acceptor/acl/user.js';
@@ -16,7 +16,10 @@ export class Chat {
     this.#context = context;
   }
 
-  /** Runs commands in database 0, as everybody else does who takes part, but as the server: who may use a room's channel may use the room. */
+  /**
+   * Runs commands in database 0, like every chat client. They bypass ACLs: access to a room's channel grants access to
+   * the room.
+   */
   readonly call: Call = (words) => this.#context.client('channels', 0, undefined).call(words);
 
   hub(room: string): Hub {
@@ -28,7 +31,7 @@ export class Chat {
     return hub;
   }
 
-  /** A member has left. */
+  /** Called after a member leaves. Drops the hub if it is empty. */
   release(hub: Hub): void {
     if (hub.isEmpty) this.#hubs.delete(hub.room.name);
   }

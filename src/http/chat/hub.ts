@@ -1,19 +1,16 @@
-/**
- * A room as those see it who are in it by a browser of this server: the channel is subscribed to once for all of them,
- * and who is here is looked at once for all.
- */
+/** Shares one subscription and one presence poll among this server's browser sessions in a chat room. */
 import type { Delivery } from '../../acceptor/pubsub/delivery.js';
 import { type Subscriber, Subscriptions } from '../../acceptor/pubsub/registry.js';
 import { type Call, eventOf, movesBetween, Room } from '../../chat/index.js';
 import { nameOfText } from '../channels/names.js';
 import type { HttpContext } from '../context.js';
 
-/** Those whose presence has expired are noticed at the next look. */
-const LOOK_MS = 2000;
+/** Expired presence keys publish nothing, so only polling finds them. */
+const POLL_MS = 2000;
 
-/** Takes the documents that its person is to see. */
+/** A recipient of room events. */
 export interface Member {
-  tell(document: object): void;
+  send(document: object): void;
 }
 
 export class Hub implements Subscriber {
@@ -23,8 +20,8 @@ export class Hub implements Subscriber {
   readonly #members = new Set<Member>();
   #people: readonly string[] = [];
   #timer: NodeJS.Timeout | undefined;
-  #looking: Promise<void> | undefined;
-  /** Something has happened since the last look. */
+  #refreshing: Promise<void> | undefined;
+  /** A refresh was requested after the last one started. */
   #isStale = false;
 
   constructor(context: HttpContext, call: Call, name: string) {
@@ -36,12 +33,11 @@ export class Hub implements Subscriber {
     return this.#members.size === 0;
   }
 
-  /** From now on the member is told what happens. */
   add(member: Member): void {
     this.#members.add(member);
     if (this.#timer !== undefined) return;
     this.#context.server.pubsub.subscribe(this, 'channel', nameOfText(this.room.channel));
-    this.#timer = setInterval(() => void this.look(), LOOK_MS);
+    this.#timer = setInterval(() => void this.refresh(), POLL_MS);
   }
 
   remove(member: Member): void {
@@ -54,40 +50,40 @@ export class Hub implements Subscriber {
 
   take(delivery: Delivery): void {
     const event = eventOf(delivery.payload().toString());
-    if (event?.type === 'message') this.#tell(event);
-    else if (event !== undefined) void this.look();
+    if (event?.type === 'message') this.#broadcast(event);
+    else if (event !== undefined) void this.refresh();
   }
 
-  #tell(document: object): void {
-    for (const member of this.#members) member.tell(document);
+  #broadcast(document: object): void {
+    for (const member of this.#members) member.send(document);
   }
 
-  /** Looks who is here, tells if that has changed, and resolves when it is known. */
-  look(): Promise<void> {
+  /** Reloads the list of people and broadcasts any change. Resolves when the list is current. */
+  refresh(): Promise<void> {
     this.#isStale = true;
-    this.#looking ??= this.#lookWhileStale().finally(() => {
-      this.#looking = undefined;
+    this.#refreshing ??= this.#refreshWhileStale().finally(() => {
+      this.#refreshing = undefined;
     });
-    return this.#looking;
+    return this.#refreshing;
   }
 
-  async #lookWhileStale(): Promise<void> {
+  async #refreshWhileStale(): Promise<void> {
     try {
       while (this.#isStale) {
         this.#isStale = false;
-        this.#note(await this.room.people());
+        this.#setPeople(await this.room.people());
       }
     } catch (error) {
-      // The next look may do better.
+      // The next poll retries.
       const { isStopping, log } = this.#context.server;
       if (!isStopping()) log.warning('a look into a chat room failed', { error: String(error) });
     }
   }
 
-  #note(people: readonly string[]): void {
+  #setPeople(people: readonly string[]): void {
     const moves = movesBetween(this.#people, people);
     this.#people = people;
-    if (moves.come.length + moves.gone.length > 0) this.#tell({ type: 'people', people, ...moves });
+    if (moves.come.length + moves.gone.length > 0) this.#broadcast({ type: 'people', people, ...moves });
   }
 
   get people(): readonly string[] {

@@ -1,8 +1,8 @@
-/** One person at a browser: enters a room, speaks, leaves; leaving the page is leaving the room. */
+/** One browser's chat session: enter a room, send messages, leave. Closing the page leaves the room. */
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { z } from 'zod';
-import { ChatError, nameOf, RateLimit, RENEW_MS, roomOf, roomsInUse, Seat } from '../../chat/index.js';
+import { type Call, ChatError, nameOf, RateLimit, RENEW_MS, roomOf, roomsInUse, Seat } from '../../chat/index.js';
 import type { Listener } from '../channels/listener.js';
 import { nameOfText } from '../channels/names.js';
 import { checkChannel } from '../channels/permission.js';
@@ -10,7 +10,6 @@ import { sendTo } from '../channels/web-socket.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { explain } from '../validation.js';
-import type { Chat } from './chat.js';
 import type { Hub, Member } from './hub.js';
 
 const Request = z.discriminatedUnion(
@@ -23,9 +22,16 @@ const Request = z.discriminatedUnion(
   { error: 'type must be enter, say or leave' },
 );
 
+/** The part of Chat that a session needs. */
+interface Hubs {
+  readonly call: Call;
+  hub(room: string): Hub;
+  release(hub: Hub): void;
+}
+
 export class Session implements Member {
   readonly #context: HttpContext;
-  readonly #chat: Chat;
+  readonly #chat: Hubs;
   readonly #listener: Listener;
   readonly #rate = new RateLimit();
   #hub: Hub | undefined;
@@ -33,17 +39,17 @@ export class Session implements Member {
   #renewals: NodeJS.Timeout | undefined;
   #hasEnded = false;
 
-  constructor(context: HttpContext, chat: Chat, listener: Listener) {
+  constructor(context: HttpContext, chat: Hubs, listener: Listener) {
     this.#context = context;
     this.#chat = chat;
     this.#listener = listener;
   }
 
-  tell(document: object): void {
+  send(document: object): void {
     sendTo(this.#listener, document);
   }
 
-  /** Serves what the page asks for; rejects with a Problem for what can't be. */
+  /** Handles one request. Rejects with a Problem to refuse it. */
   async serve(document: unknown): Promise<void> {
     const parsed = Request.safeParse(document);
     if (!parsed.success) throw new Problem(400, explain(parsed.error));
@@ -68,18 +74,18 @@ export class Session implements Member {
       checkChannel(this.#context, access, 'channel', channel, this.#listener.user);
     }
     this.#hub = hub;
-    // Nothing may be missed between what was said before and what comes.
+    // Subscribe before reading the history, so that no message falls between the two.
     hub.add(this);
     try {
       this.#seat = await Seat.take(this.#chat.call, hub.room, name, randomUUID());
-      const [messages, rooms] = await Promise.all([hub.room.recent(), roomsInUse(this.#chat.call), hub.look()]);
-      this.tell({ type: 'entered', room, name, people: hub.people, messages, rooms });
+      const [messages, rooms] = await Promise.all([hub.room.recent(), roomsInUse(this.#chat.call), hub.refresh()]);
+      this.send({ type: 'entered', room, name, people: hub.people, messages, rooms });
     } catch (error) {
       await this.#leave();
       throw error;
     }
     this.#renewals = setInterval(() => void this.#renew(), RENEW_MS);
-    // The page may have been left meanwhile.
+    // The socket may have closed during the awaits.
     if (this.#hasEnded) await this.#leave();
   }
 
@@ -92,10 +98,10 @@ export class Session implements Member {
   async #renew(): Promise<void> {
     try {
       if ((await this.#seat?.renew()) !== false) return;
-      this.tell({ type: 'error', status: 409, detail: 'somebody else has your name now: enter again' });
+      this.send({ type: 'error', status: 409, detail: 'somebody else has your name now: enter again' });
       await this.#leave();
     } catch (error) {
-      this.#note(error);
+      this.#logFailure(error);
     }
   }
 
@@ -111,17 +117,17 @@ export class Session implements Member {
     await seat?.leave();
   }
 
-  /** The page was left. */
+  /** Called when the socket closes. */
   async end(): Promise<void> {
     this.#hasEnded = true;
     try {
       await this.#leave();
     } catch (error) {
-      this.#note(error);
+      this.#logFailure(error);
     }
   }
 
-  #note(error: unknown): void {
+  #logFailure(error: unknown): void {
     const { isStopping, log } = this.#context.server;
     if (!isStopping()) log.warning('a chat session failed', { error: String(error) });
   }

@@ -1,10 +1,10 @@
-/** JSON that clients send. What is read of it becomes bytes again: so nothing may be lost on the way, or it is refused. */
+/** Parses request JSON in slices. Parsed values become bytes again, so input that would lose data is refused. */
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 import { type Visitor, walkJson } from './walk.js';
 
-/** A number that would be written otherwise if it had been read: 1.0, 1e400, 12345678901234567890. */
-export class WrittenNumber {
+/** The source text of a number that does not round-trip through a double: 1.0, 1e400, 12345678901234567890. */
+export class RawNumber {
   readonly text: string;
 
   constructor(text: string) {
@@ -17,21 +17,25 @@ export class WrittenNumber {
 }
 
 export interface ReadOptions {
-  /** Numbers that JavaScript would change are `WrittenNumber`s. */
+  /** Return numbers that do not round-trip as `RawNumber`. */
   readonly isExact?: boolean;
-  /** Most lists and objects that a document may have; what has more is none that anybody asks for here. */
-  readonly most?: number;
+  /** Maximum number of arrays and objects. */
+  readonly maxContainers?: number;
 }
 
-const MOST = 1000;
-/** No document that means something here goes nearly as deep. */
-const DEEPEST = 64;
+const MAX_CONTAINERS = 1000;
+/** Far deeper than any valid request. */
+const MAX_DEPTH = 64;
 
-/** Throws for halves of characters too, which have no bytes. */
-export function* documentOf(bytes: Buffer, { isExact = false, most = MOST }: ReadOptions = {}): Steps<unknown> {
-  const builder = new Builder(bytes, isExact, most);
-  const { hasHalves } = yield* walkJson(bytes, builder);
-  if (hasHalves) throw new Problem(400, 'the body has half of a character (a lone surrogate), which has no bytes');
+/** Throws a Problem on invalid JSON, exceeded limits, or lone surrogates, which have no UTF-8 encoding. */
+export function* documentOf(
+  bytes: Buffer,
+  { isExact = false, maxContainers = MAX_CONTAINERS }: ReadOptions = {},
+): Steps<unknown> {
+  const builder = new Builder(bytes, isExact, maxContainers);
+  const { hasLoneSurrogates } = yield* walkJson(bytes, builder);
+  if (hasLoneSurrogates)
+    throw new Problem(400, 'the body has half of a character (a lone surrogate), which has no bytes');
   return builder.document;
 }
 
@@ -42,22 +46,23 @@ class Builder implements Visitor {
   readonly #bytes: Buffer;
   readonly #isExact: boolean;
   #left: number;
-  readonly #most: number;
-  /** What has begun, and the names under which the inner ones are to be put. */
+  readonly #maxContainers: number;
+  /** Stack of open containers, each with the name of its current member. */
   readonly #open: { readonly container: Container; name: string }[] = [];
   #text = '';
 
-  constructor(bytes: Buffer, isExact: boolean, most: number) {
+  constructor(bytes: Buffer, isExact: boolean, maxContainers: number) {
     this.#bytes = bytes;
     this.#isExact = isExact;
-    this.#most = most;
-    this.#left = most;
+    this.#maxContainers = maxContainers;
+    this.#left = maxContainers;
   }
 
   open(_at: number, isObject: boolean): void {
-    if (this.#left-- === 0) throw new Problem(413, `the document has more than ${this.#most} lists and objects`);
-    if (this.#open.length === DEEPEST)
-      throw new Problem(400, `the document has more than ${DEEPEST} lists and objects in each other`);
+    if (this.#left-- === 0)
+      throw new Problem(413, `the document has more than ${this.#maxContainers} lists and objects`);
+    if (this.#open.length === MAX_DEPTH)
+      throw new Problem(400, `the document has more than ${MAX_DEPTH} lists and objects in each other`);
     const container: Container = isObject ? {} : [];
     this.#put(container);
     this.#open.push({ container, name: '' });
@@ -67,7 +72,7 @@ class Builder implements Visitor {
     this.#open.pop();
   }
 
-  piece(start: number, end: number, hasEscapes: boolean): void {
+  chunk(start: number, end: number, hasEscapes: boolean): void {
     const text = this.#bytes.toString('utf8', start, end);
     this.#text += hasEscapes ? JSON.parse(`"${text}"`) : text;
   }
@@ -89,7 +94,7 @@ class Builder implements Visitor {
   scalar(start: number, end: number): void {
     const text = this.#bytes.toString('latin1', start, end);
     const value: unknown = JSON.parse(text);
-    this.#put(this.#isExact && typeof value === 'number' && String(value) !== text ? new WrittenNumber(text) : value);
+    this.#put(this.#isExact && typeof value === 'number' && String(value) !== text ? new RawNumber(text) : value);
   }
 
   #put(value: unknown): void {

@@ -1,20 +1,20 @@
 /**
- * Parts of a UTF-8 text that are to be left out when it is finished. Each is marked where it lies, by a byte that no such text has and
- * by its length: it may have others in it, and nobody has to remember or sort them.
+ * Holes are ranges of a UTF-8 buffer marked for later removal. The marker is written in place: 0xff, which never occurs
+ * in UTF-8, then a u32 length. So holes may nest and need no sorted list.
  */
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 const MARK = 0xff;
-/** Holes between two pauses. */
+/** Holes removed between yields. */
 const AT_ONCE = 256;
 
-/** There must be five bytes at least, as any member of an object has with its comma. */
-export function digHole(text: Buffer, start: number, end: number): void {
+/** Needs at least five bytes, which any object member plus its comma has. */
+export function markHole(text: Buffer, start: number, end: number): void {
   text[start] = MARK;
   text.writeUInt32LE(end - start, start + 1);
 }
 
-/** The text without its holes, in the same memory. */
+/** Removes the holes, compacting in place. */
 export function* withoutHoles(text: Buffer): Steps<Buffer> {
   let length = 0;
   for (let [at, holes] = [0, 1]; ; holes++) {

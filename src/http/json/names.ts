@@ -1,61 +1,57 @@
-/**
- * Finds members of objects by their names, which are compared as they stand in the text: to make a string of each would keep
- * the garbage collector busy.
- */
+/** A hash table of object members by name. Compares source bytes, since a string per name would burden the GC. */
 import { randomBytes } from 'node:crypto';
-import { Numbers } from './numbers.js';
+import { IntList } from './int-list.js';
 
 const BACKSLASH = 0x5c;
-/** Bytes that a member has at least. */
-const SHORTEST = 5;
-/** No text in UTF-8 has it: a name with half of a character is like no other. */
-const HALF = Buffer.from([0xff]);
+const MIN_MEMBER_BYTES = 5;
+/** Prefix for names with a lone surrogate. It never occurs in UTF-8, so they cannot equal a valid name. */
+const SURROGATE_PREFIX = Buffer.from([0xff]);
 
 export class Names {
   readonly #text: Buffer;
-  /** Members by what their names and objects are hashed to, each one more than its number; 0: nobody. */
+  /** Open addressing by (object, name). Holds the member index plus one; 0 is empty. */
   readonly #slots: Int32Array;
-  /** Nobody outside can choose names that all have the same place. */
+  /** Random, against hash flooding. */
   readonly #seed = randomBytes(4).readInt32LE();
-  readonly #objects = new Numbers();
-  readonly #starts = new Numbers();
-  readonly #ends = new Numbers();
-  /** What names say that have escapes. */
-  readonly #said = new Map<number, Buffer>();
+  readonly #objects = new IntList();
+  readonly #starts = new IntList();
+  readonly #ends = new IntList();
+  /** Decoded names of the members whose names contain escapes. */
+  readonly #decoded = new Map<number, Buffer>();
 
   constructor(text: Buffer) {
     this.#text = text;
-    const most = Math.ceil(text.length / SHORTEST) + 1;
-    this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(most * 1.5)));
+    const maxMembers = Math.ceil(text.length / MIN_MEMBER_BYTES) + 1;
+    this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(maxMembers * 1.5)));
   }
 
-  /** Adds the next member, whose name is in the text with its quotes; the one that had the same name in the same object, or -1. */
+  /** Adds a member; the range includes the quotes. Returns the object's previous member of that name, or -1. */
   add(object: number, start: number, end: number): number {
     const member = this.#objects.length;
     this.#objects.push(object);
     this.#starts.push(start + 1);
     this.#ends.push(end - 1);
-    const said = saidBy(this.#text, start + 1, end - 1);
-    if (said !== undefined) this.#said.set(member, said);
-    const slot = this.#lookUp(object, this.#text, start, end, said);
+    const decoded = decodeName(this.#text, start + 1, end - 1);
+    if (decoded !== undefined) this.#decoded.set(member, decoded);
+    const slot = this.#lookUp(object, this.#text, start, end, decoded);
     const before = (this.#slots[slot] as number) - 1;
     this.#slots[slot] = member + 1;
     return before;
   }
 
-  /** The member of an object that has the same name as one in another text has; -1: none. */
+  /** Looks up a quoted name from another buffer. Returns the member index, or -1. */
   find(object: number, text: Buffer, start: number, end: number): number {
-    const slot = this.#lookUp(object, text, start, end, saidBy(text, start + 1, end - 1));
+    const slot = this.#lookUp(object, text, start, end, decodeName(text, start + 1, end - 1));
     return (this.#slots[slot] as number) - 1;
   }
 
-  #lookUp(object: number, text: Buffer, start: number, end: number, said: Buffer | undefined): number {
-    return said === undefined
+  #lookUp(object: number, text: Buffer, start: number, end: number, decoded: Buffer | undefined): number {
+    return decoded === undefined
       ? this.#slotOf(object, text, start + 1, end - 1)
-      : this.#slotOf(object, said, 0, said.length);
+      : this.#slotOf(object, decoded, 0, decoded.length);
   }
 
-  /** Where the member is, or would be. */
+  /** The member's slot, or the empty slot where it belongs. */
   #slotOf(object: number, text: Buffer, start: number, end: number): number {
     let hash = this.#seed ^ Math.imul(object, 0x9e3779b1);
     for (let at = start; at < end; at++) hash = Math.imul(hash ^ (text[at] as number), 0x01000193);
@@ -63,26 +59,28 @@ export class Names {
     const mask = this.#slots.length - 1;
     for (let slot = (hash ^ (hash >>> 13)) & mask; ; slot = (slot + 1) & mask) {
       const member = (this.#slots[slot] as number) - 1;
-      if (member < 0 || (this.#objects.get(member) === object && this.#isCalled(member, text, start, end))) return slot;
+      if (member < 0 || (this.#objects.get(member) === object && this.#hasName(member, text, start, end))) return slot;
     }
   }
 
-  #isCalled(member: number, text: Buffer, start: number, end: number): boolean {
-    const said = this.#said.size === 0 ? undefined : this.#said.get(member);
-    const name = said ?? this.#text;
-    const from = said === undefined ? this.#starts.get(member) : 0;
-    const to = said === undefined ? this.#ends.get(member) : said.length;
+  #hasName(member: number, text: Buffer, start: number, end: number): boolean {
+    const decoded = this.#decoded.size === 0 ? undefined : this.#decoded.get(member);
+    const name = decoded ?? this.#text;
+    const from = decoded === undefined ? this.#starts.get(member) : 0;
+    const to = decoded === undefined ? this.#ends.get(member) : decoded.length;
     if (to - from !== end - start) return false;
     for (let [i, j] = [from, start]; i < to; i++, j++) if (name[i] !== text[j]) return false;
     return true;
   }
 }
 
-/** What a name says that has escapes; undefined: itself. */
-function saidBy(text: Buffer, start: number, end: number): Buffer | undefined {
+/** Decodes a name's escapes; undefined if it has none. */
+function decodeName(text: Buffer, start: number, end: number): Buffer | undefined {
   let at = start;
   while (at < end && text[at] !== BACKSLASH) at++;
   if (at === end) return undefined;
-  const said = JSON.parse(`"${text.toString('utf8', start, end)}"`) as string;
-  return /\p{Surrogate}/u.test(said) ? Buffer.concat([HALF, Buffer.from(said, 'utf16le')]) : Buffer.from(said);
+  const decoded = JSON.parse(`"${text.toString('utf8', start, end)}"`) as string;
+  return /\p{Surrogate}/u.test(decoded)
+    ? Buffer.concat([SURROGATE_PREFIX, Buffer.from(decoded, 'utf16le')])
+    : Buffer.from(decoded);
 }

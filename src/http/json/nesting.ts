@@ -1,4 +1,4 @@
-/** The lists and objects that have begun in a text, and have not ended: a byte for each, for there may be half a million. */
+/** Stack of open arrays and objects. One byte per level, since a document may be half a million levels deep. */
 export class Nesting {
   #areObjects = new Uint8Array(64);
   depth = 0;
@@ -12,12 +12,11 @@ export class Nesting {
     this.#areObjects[this.depth++] = isObject ? 1 : 0;
   }
 
-  /** Whether the innermost one, which has ended, is an object. There must be one. */
+  /** Returns whether the popped container is an object. The stack must not be empty. */
   pop(): boolean {
     return this.#areObjects[--this.depth] === 1;
   }
 
-  /** Whether the innermost one is an object. */
   get isInObject(): boolean {
     return this.depth !== 0 && this.#areObjects[this.depth - 1] === 1;
   }

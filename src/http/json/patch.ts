@@ -1,89 +1,89 @@
-/** A merge patch (RFC 7396), read once and then applied. */
+/** Parses a merge patch (RFC 7396) into the index that merge-patch.ts applies. */
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { digHole, withoutHoles } from './holes.js';
+import { markHole, withoutHoles } from './holes.js';
+import { IntList } from './int-list.js';
 import { Names } from './names.js';
 import { Nesting } from './nesting.js';
-import { Numbers } from './numbers.js';
 import { type Visitor, walkJson } from './walk.js';
 import { JsonWriter } from './writer.js';
 
 const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, N] = [0x5b, 0x5d, 0x7b, 0x7d, 0x6e];
 
-export const NOBODY = -1;
+export const NONE = -1;
 
-/** What a value does to the document's: it takes its place, is merged with it if both are objects, or takes it away. */
-const TAKES_PLACE = 0;
+/** Effect of a patch value on the target's value. MERGES acts as REPLACES unless the target's is an object too. */
+const REPLACES = 0;
 export const MERGES = 1;
-export const TAKES_AWAY = 2;
+export const DELETES = 2;
 
-/** All its values but those in lists, by their numbers: the patch itself is the first, the others are members of objects. */
+/** Parallel arrays over all values outside JSON arrays. Index 0 is the root; the others are object members. */
 export interface Patch {
-  /** Without spaces, and without the members that are null. */
+  /** The patch without whitespace and null members. */
   readonly text: Buffer;
   readonly names: Names;
-  /** TAKES_PLACE, MERGES or TAKES_AWAY. */
-  readonly kinds: Numbers;
-  /** Where a member begins in the text: its name, its value, and where it ends. */
-  readonly starts: Numbers;
-  readonly values: Numbers;
-  readonly ends: Numbers;
-  /** An object's first member, and who comes after a member; NOBODY. */
-  readonly firsts: Numbers;
-  readonly nexts: Numbers;
+  /** REPLACES, MERGES or DELETES. */
+  readonly kinds: IntList;
+  /** Offsets in `text` of each member's name, value and end. */
+  readonly starts: IntList;
+  readonly values: IntList;
+  readonly ends: IntList;
+  /** Linked lists: an object's first member and a member's next sibling, or NONE. */
+  readonly firsts: IntList;
+  readonly nexts: IntList;
 }
 
-/** Takes the memory of the text. */
+/** May overwrite `bytes`. */
 export function* readPatch(bytes: Buffer): Steps<Patch> {
   const reader = new PatchReader(bytes);
   yield* walkJson(bytes, reader);
-  // Of members with the same name the last one counts.
-  return reader.hasTwice ? yield* readPatch(yield* withoutHoles(bytes)) : reader;
+  // The last duplicate wins: remove the earlier ones and parse again.
+  return reader.hasDuplicates ? yield* readPatch(yield* withoutHoles(bytes)) : reader;
 }
 
 class PatchReader implements Patch, Visitor {
   readonly names: Names;
-  readonly kinds = new Numbers();
-  readonly starts = new Numbers();
-  readonly values = new Numbers();
-  readonly ends = new Numbers();
-  readonly firsts = new Numbers();
-  readonly nexts = new Numbers();
-  hasTwice = false;
+  readonly kinds = new IntList();
+  readonly starts = new IntList();
+  readonly values = new IntList();
+  readonly ends = new IntList();
+  readonly firsts = new IntList();
+  readonly nexts = new IntList();
+  hasDuplicates = false;
   readonly #bytes: Buffer;
   readonly #writer: JsonWriter;
-  /** Where the names stand in the text as it came. */
-  readonly #origins = new Numbers();
-  /** Objects that have begun, and the members that came last in them. What is in a list is taken as a whole. */
-  readonly #open = new Numbers();
-  readonly #last = new Numbers();
-  /** Lists that have begun, and what is in them. */
+  /** Offsets of the names in the input. */
+  readonly #inputOffsets = new IntList();
+  /** Stack of open objects, and the latest member of each. Objects inside arrays are not indexed. */
+  readonly #open = new IntList();
+  readonly #last = new IntList();
+  /** Open arrays, and the containers open inside them. */
   readonly #lists = new Nesting();
-  /** The value that comes next, and where the text was before its name. */
+  /** Index of the upcoming value, and the writer's checkpoint before its name. */
   #next = 0;
-  #mark: number | undefined;
+  #checkpoint: number | undefined;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
     this.#writer = new JsonWriter(bytes.length);
     this.names = new Names(bytes);
-    // Whatever has no name is found by nobody: no object has this number.
-    this.#add(NOBODY, 0, 2);
+    // The root has no name. With NONE as its parent, no lookup finds it.
+    this.#add(NONE, 0, 2);
   }
 
   get text(): Buffer {
     return this.#writer.bytes;
   }
 
-  /** Adds a value; the one that had the same name. */
+  /** Adds a value. Returns the earlier member of the same name, or NONE. */
   #add(object: number, start: number, end: number): number {
     this.#next = this.kinds.length;
-    this.kinds.push(TAKES_PLACE);
+    this.kinds.push(REPLACES);
     this.starts.push(this.#writer.length);
     this.values.push(0);
     this.ends.push(0);
-    this.firsts.push(NOBODY);
-    this.nexts.push(NOBODY);
-    this.#origins.push(start);
+    this.firsts.push(NONE);
+    this.nexts.push(NONE);
+    this.#inputOffsets.push(start);
     return this.names.add(object, start, end);
   }
 
@@ -96,7 +96,7 @@ class PatchReader implements Patch, Visitor {
     }
     this.kinds.set(this.#next, MERGES);
     this.#open.push(this.#next);
-    this.#last.push(NOBODY);
+    this.#last.push(NONE);
   }
 
   close(): void {
@@ -115,18 +115,18 @@ class PatchReader implements Patch, Visitor {
       this.#writer.name(this.#bytes, start, end);
       return;
     }
-    this.#mark = this.#writer.mark;
+    this.#checkpoint = this.#writer.checkpoint;
     const object = this.#open.last;
     const before = this.#add(object, start, end);
     this.#writer.name(this.#bytes, start, end);
-    // Not where the comma is that may stand before it.
+    // Skip the comma that may precede the name.
     this.starts.set(this.#next, this.#writer.length - 1 - (end - start));
-    if (this.#last.last === NOBODY) this.firsts.set(object, this.#next);
+    if (this.#last.last === NONE) this.firsts.set(object, this.#next);
     else this.nexts.set(this.#last.last, this.#next);
     this.#last.last = this.#next;
-    if (before === NOBODY) return;
-    this.hasTwice = true;
-    digHole(this.#bytes, this.#origins.get(before), this.#origins.get(this.nexts.get(before)));
+    if (before === NONE) return;
+    this.hasDuplicates = true;
+    markHole(this.#bytes, this.#inputOffsets.get(before), this.#inputOffsets.get(this.nexts.get(before)));
   }
 
   string(start: number, end: number): void {
@@ -138,8 +138,8 @@ class PatchReader implements Patch, Visitor {
 
   scalar(start: number, end: number): void {
     this.string(start, end);
-    if (this.#lists.depth !== 0 || this.#mark === undefined || this.#bytes[start] !== N) return;
-    this.kinds.set(this.#next, TAKES_AWAY);
-    this.#writer.goBack(this.#mark);
+    if (this.#lists.depth !== 0 || this.#checkpoint === undefined || this.#bytes[start] !== N) return;
+    this.kinds.set(this.#next, DELETES);
+    this.#writer.rewind(this.#checkpoint);
   }
 }

@@ -1,24 +1,21 @@
-/**
- * JSON texts of what commands have answered, written a little at a time. Integers that JavaScript could not read exactly are
- * strings; maps are objects.
- */
+/** Serializes command replies to JSON in slices. Unsafe integers become strings, and maps become objects. */
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 export type Encoding = 'utf8' | 'base64';
 
-/** Texts are put together to pieces of that size; so much of a long value is written between two pauses. A multiple of three, for base64. */
-const PIECE = 12 * 1024;
+/** Output chunk size, and bytes of a long value encoded between yields. A multiple of three, for base64. */
+const CHUNK = 12 * 1024;
 
 export class JsonText {
   readonly #parts: Buffer[] = [];
   #text = '';
-  /** Of the parts. */
+  /** Total length of the flushed chunks. */
   bytes = 0;
 
   add(text: string): void {
     this.#text += text;
-    if (this.#text.length >= PIECE) this.#flush();
+    if (this.#text.length >= CHUNK) this.#flush();
   }
 
   #flush(): void {
@@ -41,7 +38,7 @@ export class JsonText {
     else if (reply instanceof ReplyError) this.error(reply);
     else if (typeof reply === 'bigint') this.add(`"${reply}"`);
     else if (typeof reply === 'number' && !Number.isFinite(reply)) this.add(`"${reply}"`);
-    else if (typeof reply === 'string' && reply.length > PIECE) yield* this.long(Buffer.from(reply), 'utf8');
+    else if (typeof reply === 'string' && reply.length > CHUNK) yield* this.long(Buffer.from(reply), 'utf8');
     else this.add(JSON.stringify(reply));
   }
 
@@ -69,16 +66,16 @@ export class JsonText {
   }
 
   *#string(bytes: Buffer, encoding: Encoding): Steps<void> {
-    if (bytes.length <= PIECE) this.add(JSON.stringify(bytes.toString(encoding)));
+    if (bytes.length <= CHUNK) this.add(JSON.stringify(bytes.toString(encoding)));
     else yield* this.long(bytes, encoding);
   }
 
-  /** A long string. */
+  /** Writes a long string in chunks. */
   *long(bytes: Buffer, encoding: Encoding): Steps<void> {
     this.add('"');
     for (let at = 0; at < bytes.length; ) {
-      let end = Math.min(at + PIECE, bytes.length);
-      // No piece begins within a character.
+      let end = Math.min(at + CHUNK, bytes.length);
+      // Do not split a UTF-8 sequence.
       if (encoding === 'utf8') for (let i = 0; i < 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80; i++) end--;
       this.add(JSON.stringify(bytes.toString(encoding, at, end)).slice(1, -1));
       at = end;
@@ -87,7 +84,6 @@ export class JsonText {
     this.add('"');
   }
 
-  /** What a command has failed with. */
   error({ code, message }: ReplyError): void {
     this.add(JSON.stringify({ error: { code, message } }));
   }

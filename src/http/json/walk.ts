@@ -1,45 +1,45 @@
 /**
- * Goes through a JSON text (RFC 8259), byte by byte and without recursion, and pauses now and then: others go on however long
- * it is and however deep. Whoever wants to know what it says is told piece by piece.
+ * A validating JSON tokenizer (RFC 8259) that reports to a visitor. It does not recurse and yields regularly, so a
+ * document of any size or depth does not block other clients.
  */
 import { isUtf8 } from 'node:buffer';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 import { Nesting } from './nesting.js';
 
-/** Is told what a text says, as offsets of its bytes. */
+/** Receives tokens as byte offsets. */
 export interface Visitor {
   readonly open: (at: number, isObject: boolean) => void;
   readonly close: (at: number) => void;
-  /** A part of a string or of a member's name, without its quotes; never a part of a character, or of what stands for one. */
-  readonly piece?: (start: number, end: number, hasEscapes: boolean) => void;
+  /** Part of a string or member name, without quotes. Never splits a UTF-8 sequence or an escape. */
+  readonly chunk?: (start: number, end: number, hasEscapes: boolean) => void;
   readonly name: (start: number, end: number) => void;
   readonly string: (start: number, end: number) => void;
   /** A number, true, false or null. */
   readonly scalar: (start: number, end: number) => void;
 }
 
-/** Longest piece, and what is looked at between two pauses. */
-const PIECE = 16 * 1024;
+/** Work done between yields. */
+const CHUNK = 16 * 1024;
 const TOKENS = 256;
-const UTF8_PIECE = 256 * 1024;
+const UTF8_CHUNK = 256 * 1024;
 
 const [TAB, LINE_END, RETURN, SPACE, QUOTE, BACKSLASH] = [0x09, 0x0a, 0x0d, 0x20, 0x22, 0x5c];
 const [COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, U] = [0x2c, 0x3a, 0x5b, 0x5d, 0x7b, 0x7d, 0x75];
-const MARK = Buffer.from('\ufeff');
+const BOM = Buffer.from('\ufeff');
 const SCALAR = /^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?|true|false|null)$/;
-/** What may stand behind a backslash, but for u. */
+/** Valid characters after a backslash, other than u. */
 const ESCAPES: ReadonlySet<number> = new Set(Buffer.from('"\\/bfnrt'));
 
 const HEXADECIMAL = /^[\da-f]{4}$/i;
 const [ZERO, NINE] = [0x30, 0x39];
 
-/** What may come next. */
-const [VALUE, FIRST_VALUE, NAME, FIRST_NAME, BEHIND_NAME, BEHIND] = [0, 1, 2, 3, 4, 5];
+/** Parser states: the token expected next. */
+const [VALUE, FIRST_VALUE, NAME, FIRST_NAME, AFTER_NAME, AFTER_VALUE] = [0, 1, 2, 3, 4, 5];
 
-/** JSON texts need no byte-order mark, and some have one (RFC 8259, 8.1). */
-export function withoutMark(bytes: Buffer): Buffer {
-  return bytes.subarray(0, MARK.length).equals(MARK) ? bytes.subarray(MARK.length) : bytes;
+/** Strips a byte-order mark, which parsers may ignore (RFC 8259, 8.1). */
+export function withoutBom(bytes: Buffer): Buffer {
+  return bytes.subarray(0, BOM.length).equals(BOM) ? bytes.subarray(BOM.length) : bytes;
 }
 
 class Walk {
@@ -48,15 +48,14 @@ class Walk {
   #at: number;
   #next = VALUE;
   readonly #open = new Nesting();
-  /** A string has half of a character (a lone surrogate) somewhere. */
-  hasHalves = false;
-  /** Where the second half of a character must begin; -1: nowhere. */
-  #secondHalf = -1;
+  hasLoneSurrogates = false;
+  /** Offset at which a low surrogate must start, or -1. */
+  #lowSurrogateAt = -1;
 
   constructor(bytes: Buffer, visitor: Visitor | undefined) {
     this.#bytes = bytes;
     this.#visitor = visitor;
-    this.#at = bytes.length - withoutMark(bytes).length;
+    this.#at = bytes.length - withoutBom(bytes).length;
   }
 
   *all(): Steps<void> {
@@ -64,22 +63,22 @@ class Walk {
       if (tokens % TOKENS === 0) yield;
       let byte = this.#bytes[this.#at];
       if (byte === undefined || byte <= SPACE) byte = yield* this.#skipSpaces();
-      if (this.#next === BEHIND && this.#open.depth === 0) {
+      if (this.#next === AFTER_VALUE && this.#open.depth === 0) {
         if (byte === undefined) return;
         throw this.#unexpected();
       }
       const start = this.#at;
-      if (this.#take(byte)) continue;
+      if (this.#consume(byte)) continue;
       if (!this.#shortString()) yield* this.#string();
       this.#endString(start);
     }
   }
 
-  /** Takes what begins with that byte; false: it is a string, or a name. */
-  #take(byte: number | undefined): boolean {
+  /** Consumes the token that starts with `byte`. Returns false for a string or name, which the caller consumes. */
+  #consume(byte: number | undefined): boolean {
     const next = this.#next;
-    if (next === BEHIND) this.#goOn(byte);
-    else if (next === BEHIND_NAME) {
+    if (next === AFTER_VALUE) this.#afterValue(byte);
+    else if (next === AFTER_NAME) {
       if (byte !== COLON) throw this.#unexpected();
       this.#next = VALUE;
       this.#at++;
@@ -102,11 +101,11 @@ class Walk {
     const isName = this.#next === NAME || this.#next === FIRST_NAME;
     if (isName) this.#visitor?.name(start, this.#at);
     else this.#visitor?.string(start, this.#at);
-    this.#next = isName ? BEHIND_NAME : BEHIND;
+    this.#next = isName ? AFTER_NAME : AFTER_VALUE;
   }
 
-  /** Behind a value. */
-  #goOn(byte: number | undefined): void {
+  /** Consumes the comma or closing bracket after a value. */
+  #afterValue(byte: number | undefined): void {
     const isObject = this.#open.isInObject;
     if (byte === COMMA) {
       this.#next = isObject ? NAME : VALUE;
@@ -115,7 +114,7 @@ class Walk {
     else throw this.#unexpected();
   }
 
-  /** Whether an object or a list has nothing in it. */
+  /** Whether `byte` closes an empty object or array. */
   #isEnd(byte: number | undefined): boolean {
     return byte === CLOSE_OBJECT ? this.#next === FIRST_NAME : byte === CLOSE_LIST && this.#next === FIRST_VALUE;
   }
@@ -123,15 +122,15 @@ class Walk {
   #close(): void {
     this.#visitor?.close(this.#at);
     this.#open.pop();
-    this.#next = BEHIND;
+    this.#next = AFTER_VALUE;
     this.#at++;
   }
 
-  /** The next byte that says something. */
+  /** Returns the next non-whitespace byte. */
   *#skipSpaces(): Steps<number | undefined> {
     const bytes = this.#bytes;
-    for (let most = this.#at + PIECE; ; most += PIECE) {
-      for (; this.#at < most; this.#at++) {
+    for (let limit = this.#at + CHUNK; ; limit += CHUNK) {
+      for (; this.#at < limit; this.#at++) {
         const byte = bytes[this.#at];
         if (byte !== SPACE && byte !== LINE_END && byte !== RETURN && byte !== TAB) return byte;
       }
@@ -139,48 +138,48 @@ class Walk {
     }
   }
 
-  /** Goes behind the string that begins here, if that is short and has no escapes; false: it has not moved. */
+  /** Fast path: consumes a short string without escapes. Otherwise returns false and does not advance. */
   #shortString(): boolean {
     const bytes = this.#bytes;
     const start = this.#at + 1;
-    const most = Math.min(start + PIECE, bytes.length);
+    const limit = Math.min(start + CHUNK, bytes.length);
     let at = start;
-    for (; at < most; at++) {
+    for (; at < limit; at++) {
       const byte = bytes[at] as number;
       if (byte === QUOTE) break;
       if (byte === BACKSLASH || byte < SPACE) return false;
     }
-    if (at === most) return false;
-    if (at !== start) this.#visitor?.piece?.(start, at, false);
+    if (at === limit) return false;
+    if (at !== start) this.#visitor?.chunk?.(start, at, false);
     this.#at = at + 1;
     return true;
   }
 
-  /** Goes behind the string that begins here. */
+  /** Consumes any string, chunk by chunk. */
   *#string(): Steps<void> {
     const bytes = this.#bytes;
     let at = this.#at + 1;
     for (;;) {
       const start = at;
-      const hasEscapes = this.#piece(start);
+      const hasEscapes = this.#chunk(start);
       at = this.#at;
       const isEnd = bytes[at] === QUOTE;
-      // No piece ends within a character.
+      // Do not split a UTF-8 sequence.
       if (!isEnd) while (((bytes[at] as number) & 0xc0) === 0x80) at--;
-      if (at !== start) this.#visitor?.piece?.(start, at, hasEscapes);
+      if (at !== start) this.#visitor?.chunk?.(start, at, hasEscapes);
       if (isEnd) break;
       yield;
     }
-    this.#endHalf(-1);
+    this.#endSurrogatePair(-1);
     this.#at = at + 1;
   }
 
-  /** Goes on to the end of a string, or as far as a piece may go; whether it has escapes. */
-  #piece(start: number): boolean {
+  /** Advances to the closing quote, or by one chunk. Returns whether it passed an escape. */
+  #chunk(start: number): boolean {
     const bytes = this.#bytes;
-    const most = start + PIECE;
+    const limit = start + CHUNK;
     let hasEscapes = false;
-    for (this.#at = start; this.#at < most; ) {
+    for (this.#at = start; this.#at < limit; ) {
       const byte = bytes[this.#at];
       if (byte === QUOTE) break;
       if (byte === undefined || byte < SPACE) throw this.#unexpected();
@@ -192,13 +191,13 @@ class Walk {
     return hasEscapes;
   }
 
-  /** Goes behind what begins with a backslash. */
+  /** Consumes an escape sequence. */
   #escape(): void {
     const at = this.#at;
     const kind = this.#bytes[at + 1] as number;
     if (kind !== U) {
       if (!ESCAPES.has(kind)) throw this.#unexpected();
-      this.#endHalf(-1);
+      this.#endSurrogatePair(-1);
       this.#at = at + 2;
       return;
     }
@@ -206,16 +205,16 @@ class Walk {
     if (!HEXADECIMAL.test(digits)) throw this.#unexpected();
     const code = Number.parseInt(digits, 16);
     const isSecond = code >= 0xdc00 && code < 0xe000;
-    if (isSecond && this.#secondHalf !== at) this.hasHalves = true;
-    this.#endHalf(isSecond ? at : -1);
+    if (isSecond && this.#lowSurrogateAt !== at) this.hasLoneSurrogates = true;
+    this.#endSurrogatePair(isSecond ? at : -1);
     this.#at = at + 6;
-    if (code >= 0xd800 && code < 0xdc00) this.#secondHalf = this.#at;
+    if (code >= 0xd800 && code < 0xdc00) this.#lowSurrogateAt = this.#at;
   }
 
-  /** The second half of a character is at `at`, or nowhere: one that was expected must be there. */
-  #endHalf(at: number): void {
-    if (this.#secondHalf !== -1 && this.#secondHalf !== at) this.hasHalves = true;
-    this.#secondHalf = -1;
+  /** Checks that an expected low surrogate was found. `at` is its offset, or -1 if there is none. */
+  #endSurrogatePair(at: number): void {
+    if (this.#lowSurrogateAt !== -1 && this.#lowSurrogateAt !== at) this.hasLoneSurrogates = true;
+    this.#lowSurrogateAt = -1;
   }
 
   #scalar(): void {
@@ -229,7 +228,7 @@ class Walk {
     }
     if ((at === start || !isDigits) && !SCALAR.test(bytes.toString('latin1', start, at))) throw this.#unexpected();
     this.#visitor?.scalar(start, at);
-    this.#next = BEHIND;
+    this.#next = AFTER_VALUE;
     this.#at = at;
   }
 
@@ -240,8 +239,8 @@ class Walk {
   }
 }
 
-/** Throws a Problem for what is no JSON text. Returns whether strings have halves of characters (`\ud800`), which have no bytes. */
-export function* walkJson(bytes: Buffer, visitor?: Visitor): Steps<{ readonly hasHalves: boolean }> {
+/** Throws a Problem on invalid JSON. Reports lone surrogates (`\ud800`), which have no UTF-8 encoding. */
+export function* walkJson(bytes: Buffer, visitor?: Visitor): Steps<{ readonly hasLoneSurrogates: boolean }> {
   yield* assertUtf8(bytes);
   const walk = new Walk(bytes, visitor);
   yield* walk.all();
@@ -250,7 +249,7 @@ export function* walkJson(bytes: Buffer, visitor?: Visitor): Steps<{ readonly ha
 
 function* assertUtf8(bytes: Buffer): Steps<void> {
   for (let at = 0; at < bytes.length; ) {
-    let end = Math.min(at + UTF8_PIECE, bytes.length);
+    let end = Math.min(at + UTF8_CHUNK, bytes.length);
     if (end !== bytes.length) for (let i = 0; i < 3 && ((bytes[end] as number) & 0xc0) === 0x80; i++) end--;
     if (!isUtf8(bytes.subarray(at, end))) throw new Problem(400, 'the body is no JSON: it is no UTF-8');
     at = end;

@@ -1,61 +1,60 @@
-/** Puts parts of JSON texts together, without spaces between them. */
+/** Assembles JSON from source fragments into a fixed buffer, without whitespace. */
 import { Problem } from '../problem.js';
 
 const [COMMA, COLON] = [0x2c, 0x3a];
-/** Shorter parts are copied byte by byte: a call would take longer. */
+/** Up to this length, a byte loop is faster than Buffer.copy. */
 const SHORT = 24;
 
 export class JsonWriter {
   readonly bytes: Buffer;
   length = 0;
-  /** What comes next in a list or an object does not come first. */
-  #hasBefore = false;
+  #needsComma = false;
 
-  /** There is room for so many bytes. */
+  /** `size` is the capacity in bytes. */
   constructor(size: number) {
     this.bytes = Buffer.allocUnsafeSlow(size);
   }
 
-  /** `bracket`: the byte that an object or a list begins with. */
+  /** `bracket` is the byte `{` or `[`. */
   open(bracket: number): void {
     this.#separate();
     this.#put(bracket);
-    this.#hasBefore = false;
+    this.#needsComma = false;
   }
 
   close(bracket: number): void {
     this.#put(bracket);
-    this.#hasBefore = true;
+    this.#needsComma = true;
   }
 
-  /** A member's name as it is written; its value comes next. */
+  /** Copies a quoted member name and adds the colon. */
   name(from: Buffer, start: number, end: number): void {
     this.#separate();
     this.#copy(from, start, end);
     this.#put(COLON);
-    this.#hasBefore = false;
+    this.#needsComma = false;
   }
 
-  /** A value, or several members, as they are written. */
+  /** Copies a value, or a run of members, verbatim. */
   value(from: Buffer, start: number, end: number): void {
     this.#separate();
     this.#copy(from, start, end);
-    this.#hasBefore = true;
+    this.#needsComma = true;
   }
 
-  /** Where the text has come to, and whether a comma comes next: one number, for it is asked for at each member. */
-  get mark(): number {
-    return 2 * this.length + (this.#hasBefore ? 1 : 0);
+  /** The length and comma state, packed into one number to avoid an allocation per member. */
+  get checkpoint(): number {
+    return 2 * this.length + (this.#needsComma ? 1 : 0);
   }
 
-  /** Forgets all that was written since. */
-  goBack(mark: number): void {
-    this.length = Math.floor(mark / 2);
-    this.#hasBefore = mark % 2 === 1;
+  /** Discards everything written since the checkpoint. */
+  rewind(checkpoint: number): void {
+    this.length = Math.floor(checkpoint / 2);
+    this.#needsComma = checkpoint % 2 === 1;
   }
 
   #separate(): void {
-    if (this.#hasBefore) this.#put(COMMA);
+    if (this.#needsComma) this.#put(COMMA);
   }
 
   #put(byte: number): void {
@@ -71,7 +70,7 @@ export class JsonWriter {
   }
 }
 
-/** Only members that come again and again under the same name can bring so much. */
+/** Only many duplicate members can overflow the buffer. */
 function tooLong(): Problem {
   return new Problem(409, 'the document has the same members too often');
 }

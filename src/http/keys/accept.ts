@@ -1,14 +1,14 @@
-/** Which of a value's forms a client wants: its bytes, or JSON (RFC 9110, 12.5.1). */
+/** Content negotiation for a value: raw bytes or JSON (RFC 9110, 12.5.1). */
 export type Form = 'bytes' | 'json';
 
 const BYTES = 'application/octet-stream';
 const JSON_TYPE = 'application/json';
 
-/** Undefined if it takes neither. */
+/** Undefined if neither is acceptable. */
 export function formOf(accept: string | undefined): Form | undefined {
   if (accept === undefined || accept === '*/*') return 'bytes';
   const named = qualityOf(accept, BYTES);
-  // Bytes are what somebody gets who wants text, unless they are ruled out.
+  // Accepting text/plain counts as accepting bytes, unless bytes have their own quality.
   const bytes = named.precision > 0 ? named.quality : Math.max(named.quality, qualityOf(accept, 'text/plain').quality);
   const json = qualityOf(accept, JSON_TYPE).quality;
   if (bytes === 0 && json === 0) return undefined;
@@ -17,7 +17,7 @@ export function formOf(accept: string | undefined): Form | undefined {
 
 interface Found {
   readonly quality: number;
-  /** Of the range that says so: -1 none, 0 any type, 1 any of its kind, 2 the type itself. */
+  /** Specificity of the matching media range: -1 no match, 0 any type, 1 any subtype, 2 exact. */
   readonly precision: number;
 }
 

@@ -1,4 +1,4 @@
-/** Entity tags: what a value's bytes are called, and the conditions that name them (RFC 9110, 8.8 and 13). */
+/** Entity tags and conditional requests (RFC 9110, 8.8 and 13). */
 
 import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
@@ -6,12 +6,12 @@ import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
 
-/** Longer values have no tag: nobody is to wait while they are hashed. */
+/** Longer values get no ETag, because hashing them would take too long. */
 export const TAGGED_MAX = 1024 * 1024;
 const TAG_CHARACTERS = 22;
 
-/** What is hashed in one go. */
-const PIECE = 64 * 1024;
+/** Bytes hashed between yields. */
+const CHUNK = 64 * 1024;
 
 /** Undefined for values that are too long. */
 export function etagOf(value: Uint8Array): string | undefined {
@@ -19,32 +19,32 @@ export function etagOf(value: Uint8Array): string | undefined {
   return `"${hash('sha256', value, 'base64url').slice(0, TAG_CHARACTERS)}"`;
 }
 
-/** The same for values that may be long: others go on meanwhile. */
-export function tagOf(
+/** Like `etagOf`, but hashes a long value in slices. */
+export function etagInSlices(
   { slices }: Pick<SchedulingParts, 'slices'>,
   value: Uint8Array,
 ): string | undefined | Promise<string | undefined> {
-  return value.byteLength <= PIECE || value.byteLength > TAGGED_MAX ? etagOf(value) : slices.run(hashed(value));
+  return value.byteLength <= CHUNK || value.byteLength > TAGGED_MAX ? etagOf(value) : slices.run(hashed(value));
 }
 
 function* hashed(value: Uint8Array): Steps<string> {
   const whole = createHash('sha256');
-  for (let at = 0; at < value.byteLength; at += PIECE) {
-    whole.update(value.subarray(at, at + PIECE));
+  for (let at = 0; at < value.byteLength; at += CHUNK) {
+    whole.update(value.subarray(at, at + CHUNK));
     yield;
   }
   return `"${whole.digest('base64url').slice(0, TAG_CHARACTERS)}"`;
 }
 
-/** The tag of a value's JSON form where that has other bytes: it names the same value. */
+/** The ETag of a value's JSON representation, when that differs from the stored bytes. */
 export function jsonTagOf(etag: string | undefined): string | undefined {
   return etag?.replace(/"$/, '-json"');
 }
 
-/** A condition on the value's tag: any value, or one of some tags. */
+/** `*` matches any existing value; a list matches any of its tags. */
 export type TagCondition = '*' | readonly string[];
 
-/** What If-Match or If-None-Match says; undefined without one. Throws for what is neither. */
+/** Parses If-Match or If-None-Match. Undefined if absent; throws 400 if malformed. */
 export function conditionOf(header: string | undefined, name: string): TagCondition | undefined {
   if (header === undefined) return undefined;
   if (header.trim() === '*') return '*';
@@ -61,8 +61,8 @@ export function matches(condition: TagCondition, etag: string | undefined, weakl
   return condition.some((tag) => (weakly ? tag.replace(/^W\//, '') : tag) === etag);
 }
 
-/** Whether who reads has what there is, whose tag is `etag`. Throws if he wants something else (RFC 9110, 13.2.2). */
-export function isKnown({ headers }: Pick<IncomingMessage, 'headers'>, etag: string | undefined): boolean {
+/** Whether a read should get 304. Throws 412 if If-Match fails (RFC 9110, 13.2.2). */
+export function isNotModified({ headers }: Pick<IncomingMessage, 'headers'>, etag: string | undefined): boolean {
   const ifMatch = conditionOf(headers['if-match'], 'If-Match');
   if (ifMatch !== undefined && !matches(ifMatch, etag, false)) throw new Problem(412, 'there is something else by now');
   const ifNone = conditionOf(headers['if-none-match'], 'If-None-Match');

@@ -1,24 +1,24 @@
-/** GET and HEAD of a key. */
+/** GET and HEAD of a key. Next: acceptor/in-process/local-client.ts sends the commands. */
 import { isUtf8 } from 'node:buffer';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';
-import { walkJson, withoutMark } from '../json/walk.js';
+import { walkJson, withoutBom } from '../json/walk.js';
 import { Problem } from '../problem.js';
 import { checkParameters } from '../target.js';
 import { formOf } from './accept.js';
-import { isKnown, jsonTagOf, TAGGED_MAX, tagOf } from './etag.js';
+import { etagInSlices, isNotModified, jsonTagOf, TAGGED_MAX } from './etag.js';
 import type { KeyRequest } from './key-request.js';
 import { type ByteRange, rangeOf } from './range.js';
 
-/** Headers are lists of names and values in turn: Node is fastest with those. */
+/** Flat arrays of names and values are the header form that Node handles fastest. */
 const FIXED = ['Cache-Control', 'no-cache', 'Accept-Ranges', 'bytes', 'Vary', 'Accept, Origin'];
 const BYTES = ['Content-Type', 'application/octet-stream', 'X-Content-Type-Options', 'nosniff'];
 const JSON_TYPE = ['Content-Type', 'application/json', 'X-Content-Type-Options', 'nosniff'];
 
-/** Up to so many bytes a value is sent in one piece with the headers, as a string: that takes the kernel half the time. */
-const TOGETHER_MAX = 4096;
+/** A value up to this size is passed as a string, so Node joins it to the headers. That halves the kernel time. */
+const INLINE_MAX = 4096;
 
-/** How often a long value that changes while it is looked at is looked at again. */
+/** Attempts to read a range of a long value whose length keeps changing. */
 const TRIES = 3;
 
 export async function getKey(request: KeyRequest): Promise<void> {
@@ -29,36 +29,36 @@ export async function getKey(request: KeyRequest): Promise<void> {
   if (form === undefined) throw new Problem(406, 'a value can be had as application/octet-stream or application/json');
   const wantsPart = headers.range !== undefined && method === 'GET';
   if (method === 'HEAD' || (wantsPart && form === 'bytes')) {
-    const [length, left] = await Promise.all([client.call(['STRLEN', key]), client.call(['PTTL', key])]);
+    const [length, ttlMs] = await Promise.all([client.call(['STRLEN', key]), client.call(['PTTL', key])]);
     if ((length as number) > TAGGED_MAX) {
       if (form === 'json') throw tooLongForJson();
-      return sendLong(request, length as number, left as number);
+      return sendLong(request, length as number, ttlMs as number);
     }
   }
-  const [value, left] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
+  const [value, ttlMs] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
   if (value === null) throw notFound();
-  await send(request, value as Buffer, left as number, form === 'json', wantsPart);
+  await send(request, value as Buffer, ttlMs as number, form === 'json', wantsPart);
 }
 
 export function notFound(): Problem {
   return new Problem(404, 'there is no such key');
 }
 
-/** Sends a value, or a part of it, or says that the client has it already. */
+/** Responds with the value (200), a range (206) or 304. */
 async function send(
   request: KeyRequest,
   value: Buffer,
-  left: number,
+  ttlMs: number,
   asJson: boolean,
   wantsPart: boolean,
 ): Promise<void> {
   const { req, res, context } = request;
   const { slices } = context.server;
   const body = asJson ? await slices.run(jsonForm(value)) : value;
-  const own = await tagOf(context.server, value);
+  const own = await etagInSlices(context.server, value);
   const etag = body === value ? own : jsonTagOf(own);
-  const headers = headersOf(etag, left);
-  if (isKnown(req, etag)) {
+  const headers = headersOf(etag, ttlMs);
+  if (isNotModified(req, etag)) {
     res.writeHead(304, headers);
     res.end();
     return;
@@ -73,15 +73,15 @@ async function send(
   headers.push('Content-Length', String(body.length));
   res.writeHead(200, headers);
   if (req.method === 'HEAD') res.end();
-  else if (body.length > TOGETHER_MAX) res.end(body);
+  else if (body.length > INLINE_MAX) res.end(body);
   else res.end(body.toString('latin1'), 'latin1');
 }
 
-/** What is told of a value in any case; `left`: milliseconds that it lives, negative for ever. */
-function headersOf(etag: string | undefined, left: number): string[] {
+/** Headers common to 200, 206 and 304. `ttlMs` is negative if the key does not expire. */
+function headersOf(etag: string | undefined, ttlMs: number): string[] {
   const headers = FIXED.slice();
   if (etag !== undefined) headers.push('ETag', etag);
-  if (left >= 0) headers.push('Ringshard-TTL', (left / 1000).toFixed(3));
+  if (ttlMs >= 0) headers.push('Ringshard-TTL', (ttlMs / 1000).toFixed(3));
   return headers;
 }
 
@@ -105,11 +105,11 @@ function writePart(
   res.end(part);
 }
 
-/** Answers about a value that is too long to be read for it: with its headers, or a part. */
-async function sendLong(request: KeyRequest, first: number, left: number): Promise<void> {
+/** Serves HEAD or Range for a value too long for an ETag, reading only the bytes to be sent. */
+async function sendLong(request: KeyRequest, first: number, ttlMs: number): Promise<void> {
   const { client, key, req, res } = request;
-  const headers = headersOf(undefined, left);
-  if (isKnown(req, undefined)) {
+  const headers = headersOf(undefined, ttlMs);
+  if (isNotModified(req, undefined)) {
     res.writeHead(304, headers).end();
     return;
   }
@@ -120,7 +120,7 @@ async function sendLong(request: KeyRequest, first: number, left: number): Promi
   }
   let length = first;
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    // Without a tag nobody can say that it is the same value as before.
+    // Without an ETag, If-Range can never match.
     const range = req.headers['if-range'] === undefined ? rangeFor(request, length) : undefined;
     const { start, end } = range ?? { start: 0, end: length - 1 };
     const [part, now] = await Promise.all([
@@ -142,7 +142,7 @@ function tooLongForJson(): Problem {
   return new Problem(406, `values of more than ${TAGGED_MAX} bytes can be had as bytes only`);
 }
 
-/** A value that is JSON as it is, but for a byte-order mark; other text as a string of JSON. */
+/** Returns a JSON value unchanged, minus any byte-order mark, and other text as a JSON string. */
 function* jsonForm(value: Buffer): Steps<Buffer> {
   if (value.length > TAGGED_MAX) throw tooLongForJson();
   if (!isUtf8(value)) {
@@ -150,7 +150,7 @@ function* jsonForm(value: Buffer): Steps<Buffer> {
   }
   try {
     yield* walkJson(value);
-    return withoutMark(value);
+    return withoutBom(value);
   } catch {
     const text = new JsonText();
     yield* text.long(value, 'utf8');

@@ -1,12 +1,12 @@
-/** Where a key that was made is found: clients take the path of `Location` apart before they ask for it. */
+/** The `Location` of a created key, escaped so that it survives URL normalization by clients. */
 import { KEYS_PATH, type KeyRequest } from './key-request.js';
 
 /** `.` and `..`, which clients resolve, encoded or not. */
 const DOTS = /^(\.|%2e){1,2}$/i;
 
-/** The header, as far as there is a path that leads every client to this key: there is none to the keys `.` and `..`. */
+/** Empty for the keys `.` and `..`, which no path reaches from every client. */
 export function locationHeader({ path, database }: KeyRequest): Record<string, string> {
-  // A backslash counts as a slash, and what is behind a number sign is not sent.
+  // Clients treat a backslash as a slash, and drop everything after `#`.
   let name = path.slice(KEYS_PATH.length).replace(/[\\#]/g, encodeURIComponent);
   if (DOTS.test(name)) return {};
   if (name.split('/').some((segment) => DOTS.test(segment))) name = name.replaceAll('/', '%2F');

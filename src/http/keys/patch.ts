@@ -1,15 +1,17 @@
-/** PATCH: changes a part of a value that is a JSON document, as RFC 7396 (JSON Merge Patch) says, as one step. */
+/** PATCH of a key: atomically applies a JSON Merge Patch (RFC 7396) to its value. */
+
 import { type Change, compareAndSet } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { mergePatch } from '../json/merge-patch.js';
 import { type Patch, readPatch } from '../json/patch.js';
 import { Problem } from '../problem.js';
+import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
-import { conditionOf, tagOf } from './etag.js';
+import { conditionOf, etagInSlices } from './etag.js';
 import { notFound } from './get.js';
-import { type KeyRequest, sendEmpty } from './key-request.js';
-import { check } from './put.js';
+import type { KeyRequest } from './key-request.js';
+import { checkConditions } from './put.js';
 
 export const MERGE_PATCH = 'application/merge-patch+json';
 
@@ -28,12 +30,12 @@ export async function patchKey(request: KeyRequest): Promise<void> {
   let etag: string | undefined;
   await compareAndSet(context.server, client, database, key, async (held): Promise<Change> => {
     if (held.type === 0) throw notFound();
-    await check(context.server, held, ifMatch, ifNone);
+    await checkConditions(context.server, held, ifMatch, ifNone);
     if (held.value.byteLength > limit) {
       throw new Problem(409, `the value is longer than the ${limit} bytes that are allowed`);
     }
     const value = await slices.run(merged(held.value, patch));
-    etag = await tagOf(context.server, value);
+    etag = await etagInSlices(context.server, value);
     return { kind: 'set', value, expiry: held.expiry };
   });
   sendEmpty(res, 204, etag === undefined ? {} : { ETag: etag });

@@ -1,16 +1,20 @@
-/** PUT of a key, POST for a key that must be new, DELETE; with conditions on what is there, as one step. */
+/**
+ * PUT, POST (create only) and DELETE of a key. Next: acceptor/in-process/local-client.ts sends the SET or DEL, and the
+ * response is written here. ETag conditions go through acceptor/commands/multi-shard/compare-and-set.ts to be atomic.
+ */
 
 import { type Change, compareAndSet, type Held } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { mediaTypeOf, readBody } from '../body.js';
-import { walkJson, withoutMark } from '../json/walk.js';
+import { walkJson, withoutBom } from '../json/walk.js';
 import { Problem } from '../problem.js';
+import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
-import { conditionOf, jsonTagOf, matches, type TagCondition, tagOf } from './etag.js';
+import { conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
 import { notFound } from './get.js';
-import { type KeyRequest, sendEmpty } from './key-request.js';
+import type { KeyRequest } from './key-request.js';
 import { locationHeader } from './location.js';
 import { ttlMs, ttlWords } from './ttl.js';
 
@@ -45,8 +49,8 @@ function isList(condition: TagCondition | undefined): boolean {
 }
 
 /**
- * What the request brings, checked if it says that it is JSON: then it is kept without a byte-order mark (RFC 8259, 8.1). The header
- * tells the tag of a value that is kept as it was sent (RFC 9110, 9.3.4).
+ * Reads the body. JSON is validated and loses its byte-order mark (RFC 8259, 8.1). The headers include an ETag only if
+ * the value is stored exactly as sent (RFC 9110, 9.3.4).
  */
 async function readValue({ req, context }: KeyRequest): Promise<[value: Buffer, headers: Record<string, string>]> {
   const { httpBodyLimit, httpJsonLimit } = context.server.config.current;
@@ -54,13 +58,13 @@ async function readValue({ req, context }: KeyRequest): Promise<[value: Buffer, 
   const { server } = context;
   const value = await readBody(req, isJson ? Math.min(httpBodyLimit, httpJsonLimit) : httpBodyLimit, server);
   if (isJson) await server.slices.run(walkJson(value));
-  const plain = isJson ? withoutMark(value) : value;
+  const plain = isJson ? withoutBom(value) : value;
   if (plain !== value) return [plain, {}];
-  const etag = await tagOf(server, value);
+  const etag = await etagInSlices(server, value);
   return [value, etag === undefined ? {} : { ETag: etag }];
 }
 
-/** Sets the value if that which is there meets the conditions; whether there was one. */
+/** Sets the key if its current value meets the conditions. Returns whether it existed. */
 async function putIf(
   request: KeyRequest,
   value: Buffer,
@@ -71,7 +75,7 @@ async function putIf(
   const { context, client, database, key } = request;
   let existed = false;
   await compareAndSet(context.server, client, database, key, async (held): Promise<Change> => {
-    await check(context.server, held, ifMatch, ifNone);
+    await checkConditions(context.server, held, ifMatch, ifNone);
     existed = held.type !== 0;
     return { kind: 'set', value, expiry: expiryOf(ttl, held, context.server.now()) };
   });
@@ -83,30 +87,30 @@ function expiryOf(ttl: string | null | undefined, held: Held, now: number): numb
   return ttl === 'keep' ? held.expiry : now + ttlMs(ttl);
 }
 
-/** Throws if what a key holds does not meet the conditions. */
-export async function check(
+/** Throws 412 if the current value does not meet the conditions. */
+export async function checkConditions(
   server: SchedulingParts & TrackingParts,
   held: Held,
   ifMatch: TagCondition | undefined,
   ifNone: TagCondition | undefined,
 ): Promise<void> {
   const exists = held.type !== 0;
-  const isAsked = isList(ifMatch) || isList(ifNone);
-  const etag = exists && isAsked ? await tagOf(server, held.value) : undefined;
-  // Whichever form of the value the client has seen, it has seen this one.
+  const needsEtag = isList(ifMatch) || isList(ifNone);
+  const etag = exists && needsEtag ? await etagInSlices(server, held.value) : undefined;
+  // The ETag of either representation identifies the value.
   const holds = (condition: TagCondition, weakly: boolean) =>
     exists && (matches(condition, etag, weakly) || matches(condition, jsonTagOf(etag), weakly));
   const fails = (ifMatch !== undefined && !holds(ifMatch, false)) || (ifNone !== undefined && holds(ifNone, true));
   if (fails) throw new Problem(412, FAILED);
 }
 
-/** A key that must not be there yet. */
+/** POST: sets a key that must not exist. */
 export async function createKey(request: KeyRequest): Promise<void> {
   const { req, res, query, client, key } = request;
   checkParameters(query, 'db', 'ttl');
   const words = ttlWords(query?.get('ttl'));
   const ifNone = conditionOf(req.headers['if-none-match'], 'If-None-Match');
-  // Something that is there can't be made.
+  // If-Match requires an existing key, so it can never hold here.
   if (conditionOf(req.headers['if-match'], 'If-Match') !== undefined) throw new Problem(412, FAILED);
   const [value, headers] = await readValue(request);
   const reply = await client.call(['SET', key, value, ...words, 'NX']);
@@ -121,7 +125,7 @@ export async function deleteKey(request: KeyRequest): Promise<void> {
   const ifNone = conditionOf(req.headers['if-none-match'], 'If-None-Match');
   if (ifMatch !== undefined || ifNone !== undefined) {
     await compareAndSet(context.server, client, database, key, async (held): Promise<Change> => {
-      await check(context.server, held, ifMatch, ifNone);
+      await checkConditions(context.server, held, ifMatch, ifNone);
       if (held.type === 0) throw notFound();
       return { kind: 'delete' };
     });

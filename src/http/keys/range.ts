@@ -1,18 +1,18 @@
-/** Range requests for bytes (RFC 9110, 14). One range; a list of several is passed over, as it may be. */
+/** Byte range requests (RFC 9110, 14). A header with several ranges is ignored, as the RFC allows. */
 export interface ByteRange {
   readonly start: number;
-  /** The last byte, itself included. */
+  /** Inclusive. */
   readonly end: number;
 }
 
-/** Undefined where the header asks for nothing that is known here; 'none' where there are no such bytes. */
+/** Undefined if the header should be ignored; 'none' if the range is unsatisfiable. */
 export function rangeOf(header: string, length: number): ByteRange | 'none' | undefined {
   const match = /^bytes=[\s,]*(\d*)-(\d*)[\s,]*$/i.exec(header.trim());
   if (match === null) return undefined;
   const [, first = '', last = ''] = match;
   if (first === '' && last === '') return undefined;
   if (first === '') {
-    // The last bytes of nothing are nothing, which no range can say.
+    // A suffix of an empty value is empty, which Content-Range cannot express.
     if (length === 0 && Number(last) !== 0) return undefined;
     const count = Math.min(Number(last), length);
     return count === 0 ? 'none' : { start: length - count, end: length - 1 };

@@ -1,11 +1,16 @@
-/** The resource of one key. It is the one that is asked for most, and goes past everything that it does not need. */
+/**
+ * Dispatches `/v1/keys/{key}` by method. This is the hot path, so it bypasses Hono. Next: get.ts, put.ts (PUT, POST,
+ * DELETE), patch.ts or verbs.ts.
+ */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
+import { sendEmpty } from '../send.js';
 import type { Target } from '../target.js';
 import { getKey } from './get.js';
-import { type KeyRequest, keyRequestOf, sendEmpty, type Verb } from './key-request.js';
+import { type KeyRequest, keyRequestOf, type Verb } from './key-request.js';
 import { MERGE_PATCH, patchKey } from './patch.js';
 import { createKey, deleteKey, putKey } from './put.js';
 
@@ -21,7 +26,7 @@ const METHODS: Readonly<Record<string, Handler>> = {
 };
 const ALLOW = [...Object.keys(METHODS), 'OPTIONS'].join(', ');
 
-/** Rejects with a Problem, or what the command has failed with. */
+/** Rejects with a Problem or the command's ReplyError. */
 export async function serveKey(
   context: HttpContext,
   req: IncomingMessage,
@@ -42,7 +47,7 @@ export async function serveKey(
     throw new Problem(400, `:${request.verb} takes no conditions; PUT and PATCH do`);
   }
   if (request.verb === undefined) return handler(request);
-  // Only these need the library that checks documents: the server starts sooner without it.
+  // Only the verbs need zod; loading it lazily speeds up startup.
   const verbs: Readonly<Record<Verb, Handler>> = await import('./verbs.js');
   await verbs[request.verb](request);
 }

@@ -1,10 +1,10 @@
-/** For how long a key is to live, as requests say it. */
+/** Parses the time to live given in a request. */
 import { DURATION_EXPECTED, parseDuration } from '../../base/duration.js';
 import { Problem } from '../problem.js';
 
 const SECOND = 1000;
 
-/** In milliseconds; a plain number counts seconds. Throws for what is none. */
+/** Returns milliseconds. A number without a unit means seconds. Throws 400 if invalid. */
 export function ttlMs(ttl: string | number): number {
   const ms = typeof ttl === 'number' ? Math.round(ttl * SECOND) : parseDuration(ttl, SECOND);
   if (ms === undefined || !Number.isSafeInteger(ms) || ms <= 0) {
@@ -13,7 +13,7 @@ export function ttlMs(ttl: string | number): number {
   return ms;
 }
 
-/** The words of SET for `?ttl=`; `keep` leaves the time at which the key expires as it is. */
+/** The SET options for `?ttl=`; `keep` preserves the current expiry. */
 export function ttlWords(ttl: string | null | undefined): (string | number)[] {
   if (ttl === null || ttl === undefined) return [];
   return ttl === 'keep' ? ['KEEPTTL'] : ['PX', ttlMs(ttl)];

@@ -1,13 +1,15 @@
 /** `POST /v1/keys/{key}:increment`, `:append` and `:expire`. */
+
 import { z } from 'zod';
 import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { readBody } from '../body.js';
-import { documentOf, WrittenNumber } from '../json/document.js';
+import { documentOf, RawNumber } from '../json/document.js';
 import { Problem } from '../problem.js';
+import { sendEmpty, sendJson, sendJsonText } from '../send.js';
 import { checkParameters } from '../target.js';
 import { explain } from '../validation.js';
 import { notFound } from './get.js';
-import { type KeyRequest, sendEmpty, sendJson, sendJsonText } from './key-request.js';
+import type { KeyRequest } from './key-request.js';
 import { ttlMs } from './ttl.js';
 
 export const Increment = z.strictObject({
@@ -19,7 +21,7 @@ export const Expire = z.union([
   z.strictObject({ at: z.iso.datetime({ offset: true }) }),
 ]);
 
-/** Longer bodies than this say nothing that is known here. */
+/** Ample for any valid `:increment` or `:expire` body. */
 const BODY_MAX = 4096;
 
 async function bodyOf<T>({ req, context }: KeyRequest, schema: z.ZodType<T>): Promise<T> {
@@ -29,18 +31,18 @@ async function bodyOf<T>({ req, context }: KeyRequest, schema: z.ZodType<T>): Pr
   return result.data;
 }
 
-/** Whole numbers that JavaScript would change become texts. */
+/** Converts unsafe integers to strings, and other RawNumbers to numbers. */
 function exactMembers(document: unknown): unknown {
   if (typeof document !== 'object' || document === null || Array.isArray(document)) return document;
   const exact = (value: unknown) => {
-    if (!(value instanceof WrittenNumber)) return value;
+    if (!(value instanceof RawNumber)) return value;
     const number = Number(value.text);
     return Number.isSafeInteger(number) || !/^-?\d+$/.test(value.text) ? number : value.text;
   };
   return Object.fromEntries(Object.entries(document).map(([name, value]) => [name, exact(value)]));
 }
 
-/** A whole number by INCRBY, any other by INCRBYFLOAT. */
+/** Uses INCRBY for integers, otherwise INCRBYFLOAT. */
 export async function increment(request: KeyRequest): Promise<void> {
   const { client, key, query, res } = request;
   checkParameters(query, 'db');
@@ -48,7 +50,7 @@ export async function increment(request: KeyRequest): Promise<void> {
   const isWhole = typeof by === 'string' || Number.isSafeInteger(by);
   const reply = await client.call([isWhole ? 'INCRBY' : 'INCRBYFLOAT', key, by]);
   if (isWhole) sendJson(res, 200, { value: typeof reply === 'number' ? reply : String(reply) });
-  // As the key has it: read and written again, it could be another one.
+  // Copy the reply verbatim: converting it to a double could change it.
   else sendJsonText(res, 200, `{"value":${reply}}`);
 }
 

@@ -1,4 +1,4 @@
-/** /metrics: what INFO tells, under the names of redis_exporter, and what only this server has, as `ringshard_*`. */
+/** /metrics: INFO fields under redis_exporter's names, and this server's own metrics as `ringshard_*`. */
 
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { ClusterParts } from '../../acceptor/cluster/parts.js';
@@ -103,9 +103,9 @@ function addInstance(
 }
 
 function* addCommands(text: MetricsText, { stats }: StatsParts): Steps<void> {
-  const figures = [...stats.figures()].filter(([, { calls }]) => calls > 0);
-  const each = function* (name: string, help: string, figureOf: (of: (typeof figures)[number][1]) => number) {
-    for (const [cmd, of] of figures) text.add('counter', name, help, figureOf(of), { cmd });
+  const rows = [...stats.figures()].filter(([, { calls }]) => calls > 0);
+  const each = function* (name: string, help: string, select: (of: (typeof rows)[number][1]) => number) {
+    for (const [cmd, of] of rows) text.add('counter', name, help, select(of), { cmd });
     yield;
   };
   yield* each('redis_commands_total', 'Calls by command', ({ calls }) => calls);
@@ -160,14 +160,9 @@ function addRingshard(text: MetricsText, server: Parts): void {
   add('gauge', 'outstanding_requests', 'Groups of requests that shards owe replies for', dispatcher.awaited.count);
   add('counter', 'shard_restarts_total', "Restarts of shards' threads", restarts);
   add('counter', 'shards_emptied_total', 'Shards that were emptied after a failure', emptied);
-  const figures = ports.map((port) => [port.shard, shardStats(port, config.current.databases)] as const);
-  const each = (
-    kind: 'gauge' | 'counter',
-    name: string,
-    help: string,
-    of: (f: (typeof figures)[number][1]) => number,
-  ) => {
-    for (const [shard, f] of figures) text.add(kind, `ringshard_shard_${name}`, help, of(f), { shard });
+  const rows = ports.map((port) => [port.shard, shardStats(port, config.current.databases)] as const);
+  const each = (kind: 'gauge' | 'counter', name: string, help: string, of: (f: (typeof rows)[number][1]) => number) => {
+    for (const [shard, f] of rows) text.add(kind, `ringshard_shard_${name}`, help, of(f), { shard });
   };
   each('gauge', 'keys', 'Keys by shard', ({ keys }) => keys);
   each('gauge', 'used_bytes', 'Bytes of data by shard', ({ usedBytes }) => usedBytes);

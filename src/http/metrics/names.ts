@@ -1,7 +1,4 @@
-/**
- * Fields of INFO and their names in Prometheus: those that redis_exporter gives them (with `redis_` before), so that
- * dashboards made for Redis work.
- */
+/** Maps INFO fields to redis_exporter's metric names (minus the `redis_` prefix), so that Redis dashboards work. */
 export const GAUGES: Readonly<Record<string, string>> = {
   uptime_in_seconds: 'uptime_in_seconds',
   process_id: 'process_id',

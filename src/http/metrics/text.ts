@@ -7,7 +7,7 @@ export class MetricsText {
   #text = '';
   readonly #known = new Set<string>();
 
-  /** All samples of a name must be added one after the other. */
+  /** Samples of the same metric must be added consecutively. */
   add(kind: 'gauge' | 'counter', name: string, help: string, value: number, labels: Labels = {}): void {
     if (!this.#known.has(name)) {
       this.#known.add(name);

@@ -1,4 +1,4 @@
-/** What the chat room's page does. All that others have written is set as text, never as HTML. */
+/** The chat page's script. User content is always inserted as text, never as HTML. */
 export const CHAT_SCRIPT = `
 const $ = (id) => document.getElementById(id);
 const make = (name, text, className) => {
@@ -51,7 +51,7 @@ function toEnd() {
   $('newer').hidden = true;
 }
 
-/** Messages may come twice, from before and as they happen, and out of order. Numbers begin anew when a server does. */
+/** Messages may arrive twice (history and live) and out of order. Numbering may restart with the server. */
 function show(message) {
   const id = message.n + ' ' + message.at;
   if (shown.has(id)) return;
@@ -158,7 +158,7 @@ function again(action) {
 const send = (document) => socket.send(JSON.stringify(document));
 const enter = () => send({ type: 'enter', ...me });
 
-/** A page can't send a password with a WebSocket: it gets a ticket for it first. */
+/** A page cannot set WebSocket headers, so it authenticates with a ticket. */
 async function connect() {
   const answer = await fetch('v1/tickets', { method: 'POST' });
   const body = await answer.json();

@@ -1,4 +1,4 @@
-/** How the chat room looks: light and dark, from 320 pixels up. */
+/** The chat page's CSS: light and dark themes, for widths from 320 pixels. */
 export const CHAT_STYLE = `
 :root {
   color-scheme: light dark;

@@ -1,4 +1,4 @@
-/** The chat room at `/chat`: one page that needs nothing but the server it comes from. */
+/** The chat page at `/chat`. It loads no external resources. */
 import { NAME_MOST, ROOM_MOST, TEXT_MOST } from '../../chat/index.js';
 import { CHAT_SCRIPT } from './chat-script.js';
 import { CHAT_STYLE } from './chat-style.js';

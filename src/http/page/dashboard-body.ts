@@ -1,4 +1,4 @@
-/** What stands on the dashboard before its script fills it. */
+/** The dashboard's static HTML, which its script fills in. */
 const TILES = [
   ['commands', 'Commands'],
   ['keys', 'Keys'],

@@ -1,4 +1,4 @@
-/** How the dashboard looks: calm, light and dark, from 360 pixels up. */
+/** The dashboard's CSS: light and dark themes, for widths from 360 pixels. */
 export const DASHBOARD_STYLE = `
 :root {
   color-scheme: light dark;

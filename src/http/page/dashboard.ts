@@ -1,4 +1,4 @@
-/** The dashboard at `/`: one page that needs nothing but the server it comes from. */
+/** The dashboard page at `/`. It loads no external resources. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { DASHBOARD_BODY } from './dashboard-body.js';

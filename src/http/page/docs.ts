@@ -1,4 +1,4 @@
-/** /docs: what there is, made in the browser from /openapi.json. */
+/** /docs: the API reference, rendered in the browser from /openapi.json. */
 const STYLE = `
 :root { color-scheme: light dark; --line: color-mix(in srgb, CanvasText 18%, Canvas); --dim: color-mix(in srgb, CanvasText 62%, Canvas); }
 body { font: 16px/1.5 system-ui, -apple-system, "Segoe UI", Roboto, Arial, sans-serif; max-width: 60rem; margin: 0 auto; padding: 1rem; }

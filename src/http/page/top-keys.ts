@@ -1,4 +1,4 @@
-/** What the dashboard shows of the hottest and biggest keys. Keys are base64: they may be any bytes. */
+/** `/dashboard/keys`: the hottest and biggest keys, in base64 because they may be binary. */
 
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';

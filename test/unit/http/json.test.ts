@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { atOnce, type Steps } from '../../../src/acceptor/scheduling/slices.js';
-import { documentOf, WrittenNumber } from '../../../src/http/json/document.js';
+import { documentOf, RawNumber } from '../../../src/http/json/document.js';
 import { mergePatch } from '../../../src/http/json/merge-patch.js';
 import { readPatch } from '../../../src/http/json/patch.js';
 import { JsonText } from '../../../src/http/json/reply-text.js';
@@ -168,9 +168,7 @@ describe('documents', () => {
 
   it('have numbers as they were written, if that is asked for', () => {
     const text = '["1.0", 1, 1.0, -0, 1e400, 0.1, [12345678901234567890, "\\"2.0"], 1E2]';
-    const shown = JSON.stringify(read(text, true), (_, value) =>
-      value instanceof WrittenNumber ? `=${value}` : value,
-    );
+    const shown = JSON.stringify(read(text, true), (_, value) => (value instanceof RawNumber ? `=${value}` : value));
     expect(shown).toBe('["1.0",1,"=1.0","=-0","=1e400",0.1,["=12345678901234567890","\\"2.0"],"=1E2"]');
     expect(read('[1.0]')).toEqual([1]);
   });
@@ -182,7 +180,7 @@ describe('documents', () => {
     for (const text of ['["\\ud800"]', '{"\\uDC00x":1}', '"\\ude00\\ud83d"', '"\\ud83dx\\ude00"', '"\\ud83d\\n"'])
       expect(() => read(text)).toThrow(/surrogate/);
     // What is kept as it was written loses nothing.
-    expect(atOnce(walkJson(Buffer.from('"\\ud800"')))).toMatchObject({ hasHalves: true });
+    expect(atOnce(walkJson(Buffer.from('"\\ud800"')))).toMatchObject({ hasLoneSurrogates: true });
   });
 
   it('may be long and deep, and leave others time all the while', () => {

@@ -1,4 +1,4 @@
-/** What all parts of the dashboard's script use: elements, numbers as text, bytes. */
+/** Shared helpers of the dashboard script: DOM, number formatting, bytes and requests. */
 export const BASE = String.raw`
 'use strict';
 const $ = (selector) => document.querySelector(selector);
@@ -8,7 +8,7 @@ function make(name, text, ...children) {
   element.append(...children);
   return element;
 }
-/* A cell of a table that holds text, not a number. */
+/** A table cell styled for text rather than numbers. */
 function textCell(...content) {
   const cell = make('td', '', ...content);
   cell.className = 'text';
@@ -42,12 +42,12 @@ function toBase64(bytes) {
   for (const byte of bytes) text += String.fromCharCode(byte);
   return btoa(text);
 }
-/* The text that bytes are in UTF-8, undefined if they are none. */
+/** Decodes UTF-8; undefined if invalid. */
 function textOf(bytes) {
   try { return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes); } catch { return undefined; }
 }
 const hexOf = (byte) => byte.toString(16).padStart(2, '0');
-/* A key for people: control characters, and bytes that are no text, as \x00. */
+/** A key for display, with control characters and non-text bytes escaped as \x00. */
 function nameOf(bytes) {
   const text = textOf(bytes);
   const escape = (character) => '\\x' + hexOf(character.charCodeAt(0));
@@ -66,7 +66,7 @@ function resultOf(one) {
   if (one.error) throw new Error(one.error.message);
   return one.result;
 }
-/* Results of several commands whose words may be bytes; strings in them are base64. */
+/** Runs commands with binary-safe arguments. Bulk strings in the results are base64. */
 async function askBytes(commands, db) {
   const written = commands.map(([name, ...words]) => [name, ...words.map((word) => typeof word === 'number' ? word : toBase64(typeof word === 'string' ? toBytes(word) : word))]);
   return (await ask(written, db, 'base64')).results.map(resultOf);

@@ -1,7 +1,7 @@
 /** The dashboard's key browser: finds keys by pattern, page by page. */
 export const BROWSER = `
 const WANTED = 50, PATIENCE_MS = 2000, COUNT_MOST = 4096;
-/* What was searched for: More goes on with it, whatever has been typed since. */
+/** The current search. More continues it even if the form has changed since. */
 let sought, cursor, searches = 0;
 async function browse(again) {
   const search = ++searches, list = $('#keys'), more = $('#more');
@@ -15,7 +15,7 @@ async function browse(again) {
   try {
     for (let found = 0, count = 200; found < WANTED && performance.now() < end; count = Math.min(COUNT_MOST, count * 2)) {
       const [[next, keys]] = await askBytes([['SCAN', cursor, 'MATCH', pattern, 'COUNT', count]], db);
-      /* What another search has taken the place of must not come into its list. */
+      /* Discard the results of a superseded search. */
       if (search !== searches) return;
       for (const key of keys.map(fromBase64)) list.append(make('li', '', keyButton(key, db)));
       found += keys.length;
@@ -44,7 +44,7 @@ function keyButton(key, db) {
 
 $('#browse').addEventListener('submit', (event) => { event.preventDefault(); browse(false); });
 $('#more').addEventListener('click', () => browse(true));
-/* Arrows go from key to key; a slash goes to the pattern, from wherever nothing is being written. */
+/** Arrow keys move through the list. Outside a text field, a slash focuses the pattern. */
 $('#keys').addEventListener('keydown', (event) => {
   const step = { ArrowDown: 'nextElementSibling', ArrowUp: 'previousElementSibling' }[event.key];
   if (step === undefined) return;

@@ -4,14 +4,14 @@ const KEPT = 300, TOP = 5;
 const COLOURS = ['blue', 'amber', 'green', 'violet', 'red', 'grey'];
 const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();
 
-/* Charts: their lines are made when they are first needed, since commands come and go. */
+/** Series are created on demand, because the set of commands changes. */
 const CHARTS = [
   { id: 'throughput', write: 'rate', top: TOP }, { id: 'latency', write: 'micros' }, { id: 'memory', write: 'bytes' },
   { id: 'hits', write: 'share', max: 1 }, { id: 'gone', write: 'rate' }, { id: 'clients', write: 'count' },
   { id: 'lanes', write: 'rate' }, { id: 'queues', write: 'bytes' }, { id: 'bells', write: 'rate' },
 ];
 for (const chart of CHARTS) chart.points = [];
-/* Steps of the axes: bytes in round KiB and MiB, times in whole seconds. */
+/** Axis increments: powers of two for bytes, whole seconds for time. */
 const STEPS = { bytes: Array.from({ length: 50 }, (_, i) => 2 ** i) };
 const SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300];
 const clock = (time) => new Date(time * 1000).toLocaleTimeString();
@@ -27,7 +27,7 @@ function draw(chart) {
   const names = [...new Set(points.flatMap(Object.keys))];
   const data = [chart.points.map(({ time }) => time / 1000), ...names.map((name) => points.map((values) => values[name] ?? null))];
   const box = document.getElementById(chart.id), theme = colour('ink') + box.clientWidth, key = theme + names.join();
-  if (chart.plot && chart.key === key) { chart.plot.setData(data); tellLast(chart.plot); return; }
+  if (chart.plot && chart.key === key) { chart.plot.setData(data); showLatest(chart.plot); return; }
   chart.plot?.destroy();
   chart.key = key;
   const axis = { stroke: colour('muted'), grid: { stroke: colour('grid'), width: 1 }, ticks: { stroke: colour('grid'), width: 1 }, font: '12px system-ui' };
@@ -39,9 +39,9 @@ function draw(chart) {
     series: [{ value: (plot, time) => time == null ? '\u2013' : clock(time) },
       ...names.map((name, i) => ({ label: name, stroke: colour(COLOURS[i % COLOURS.length]), width: 1.6, points: { show: false }, value: (plot, value) => shown(chart.write)(value) }))],
   }, data, box);
-  tellLast(chart.plot);
+  showLatest(chart.plot);
 }
-/* The values of the names with the largest sums, and the sum of all others. */
+/** Keeps the series with the largest totals and sums the rest as "others". */
 function largest(points, count) {
   const sums = {};
   for (const { values } of points) for (const [name, value] of Object.entries(values)) sums[name] = (sums[name] ?? 0) + value;
@@ -52,13 +52,13 @@ function largest(points, count) {
     return lines;
   });
 }
-/* Without a pointer on it a chart tells its newest figures. */
-function tellLast(plot) {
+/** Unless the chart is hovered, the legend shows the latest values. */
+function showLatest(plot) {
   if (plot.cursor.idx == null) plot.setLegend({ idx: plot.data[0].length - 1 });
 }
 const drawAll = () => { for (const chart of CHARTS) draw(chart); };
 
-/* Buckets of a histogram go to 1, 1, 2, 4, 8 ... microseconds. */
+/** Bucket upper bounds are 1, 1, 2, 4, 8 ... microseconds. */
 function percentile(buckets, share) {
   const total = buckets.reduce((sum, count) => sum + count, 0);
   if (total === 0) return null;
@@ -70,7 +70,7 @@ function percentile(buckets, share) {
   return null;
 }
 
-/* Points of what happened between two looks at the figures. */
+/** Adds a point to each chart for the interval between two polls. */
 function addPoints(now, before, seconds, rate) {
   const calls = Object.entries(now.commands).map(([name, { calls }]) => [name, (calls - (before.commands[name]?.calls ?? 0)) / seconds]);
   addPoint('throughput', now.time, Object.fromEntries(calls.filter(([, value]) => value > 0)));

@@ -1,14 +1,14 @@
-/** The dashboard's command box, with a memory of what was entered. */
+/** The dashboard's command box, with history. */
 export const COMMAND = String.raw`
 const WORD = /"(?:\\.|[^"\\])*"(?!\S)|'(?:\\'|[^'])*'(?!\S)|[^\s"']\S*/g;
 const ESCAPES = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
-/* What a backslash begins. Commands travel as text, so bytes that are none can't be written here. */
+/** Decodes one escape. Commands are sent as text, so bytes above 127 are refused. */
 function unescaped(all, what) {
   const code = what.length > 1 ? parseInt(what.slice(1), 16) : 0;
   if (code > 127) throw new Error(all + ' is no text: edit the key, where bytes can be written');
   return what.length > 1 ? String.fromCharCode(code) : ESCAPES[what] ?? what;
 }
-/* Words as redis-cli has them: quotes hold spaces together, double ones have escapes. */
+/** Splits a line as redis-cli does: quotes group words, and double quotes allow escapes. */
 function wordsOf(line) {
   if (line.replace(WORD, '').trim() !== '') throw new Error('a quote is missing');
   return (line.match(WORD) ?? []).map((word) => {

@@ -1,11 +1,11 @@
-/** Changing keys, where the server lets the dashboard write: a value and its time to live, a new key, deleting one. */
+/** The dashboard's key editor (needs `http-writes`): create, delete, and change a value or its TTL. */
 export const EDITOR = String.raw`
 let mayWrite = false;
-/* What is being edited: undefined for a new key. */
+/** The key being edited; undefined for a new key. */
 let edited, shownTtl;
 
 function openEditor(one) {
-  looks++;
+  viewRequests++;
   if (one === undefined) showNothing('A new key.');
   edited = one;
   $('#actions').hidden = true;
@@ -28,13 +28,12 @@ function closeEditor() {
   $('#delete').textContent = 'Delete';
 }
 
-/* Bytes that hexadecimal digits stand for. */
 function bytesOfHex(text) {
   const digits = text.replace(/\s/g, '');
   if (!/^([0-9a-f]{2})*$/i.test(digits)) throw new Error('that is no sequence of hexadecimal bytes');
   return Uint8Array.from(digits.match(/../g) ?? [], (byte) => parseInt(byte, 16));
 }
-/* Words of SET about the time to live: one that nobody has touched goes on. */
+/** The TTL options for SET. An unchanged field keeps the current expiry. */
 function ttlWords() {
   const text = $('#edit-ttl').value.trim();
   if (edited !== undefined && text === shownTtl) return ['KEEPTTL'];
@@ -69,7 +68,7 @@ $('#edit').addEventListener('keydown', (event) => {
 $('#cancel').addEventListener('click', () => { const back = edited === undefined ? '#new' : '#edit-button'; closeEditor(); $(back).focus(); });
 $('#edit-button').addEventListener('click', () => openEditor(chosen));
 $('#new').addEventListener('click', () => openEditor(undefined));
-/* Asks once more before it does it. */
+/** Deleting takes a second click to confirm. */
 $('#delete').addEventListener('click', async () => {
   if ($('#delete').textContent === 'Delete') { $('#delete').textContent = 'Really delete'; return; }
   const { key, db } = chosen;

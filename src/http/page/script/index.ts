@@ -1,6 +1,6 @@
 /**
- * The dashboard's script, whose parts share one scope. Plain JavaScript in strings, because it runs in a browser; all that
- * comes from the server goes into the page as text.
+ * The dashboard's script: browser JavaScript in strings, concatenated into one scope. Data from the server is always
+ * inserted as text, never as HTML.
  */
 import { BASE } from './base.js';
 import { BROWSER } from './browser.js';

@@ -1,4 +1,4 @@
-/** The dashboard's tiles and tables: what is known now, with rates since the figures before. */
+/** The dashboard's tiles and tables: current values, and rates since the previous poll. */
 export const PANELS = String.raw`
 function fillTiles(now, rate) {
   const seen = now.totals.hits + now.totals.misses;
@@ -41,7 +41,7 @@ function fillCluster(cluster) {
     row(textCell(isSelf ? name + ' (this one)' : name), textCell(role), textCell(isConnected ? 'connected' : 'unreachable'), textCell(clientAddress), known(match), known(lag))), 'none');
 }
 
-/* A key that opens in the key browser, if its whole name is known. */
+/** Links to the key's value, unless the name is truncated. */
 function keyCell({ key, database, isWhole }) {
   const bytes = fromBase64(key), name = nameOf(bytes);
   const place = database === 0 ? '' : ' in db ' + database;
@@ -58,7 +58,7 @@ function fillTopKeys({ hottest, biggest }) {
   refill('#hottest', hottest.keys, (one) => row(keyCell(one), WRITE.rate(one.perSecond), WRITE.rate(one.writesPerSecond), WRITE.share(one.share)), 'no accesses lately');
   refill('#biggest', biggest.keys, (one) => row(keyCell(one), WRITE.bytes(one.bytes)), 'no keys');
 }
-/* Rows are not made anew under somebody who is about to choose a key. */
+/** Skips the refresh while the table has focus, so that rows do not move under the user. */
 function refill(selector, keys, toRow, otherwise) {
   if ($(selector).contains(document.activeElement)) return;
   fillTable(selector, keys.map(toRow), otherwise);

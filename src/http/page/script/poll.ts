@@ -1,4 +1,4 @@
-/** Asks for figures once a second, as long as somebody can see the page, and makes rates of counters. */
+/** Polls the statistics once a second while the page is visible, and turns counters into rates. */
 export const POLL = `
 const EVERY_MS = 1000, TOP_KEYS_EVERY = 2;
 let last, polls = 0, timer;

@@ -1,8 +1,8 @@
-/** The dashboard's view of a value: as text, JSON, bytes, bits or a number. There are strings only; another type is named. */
+/** Shows a string value as text, JSON, bytes, bits or a number. For other types, shows only the type name. */
 export const VALUE = String.raw`
 const SHOWN_BYTES = 65536, SHOWN_BITS = 8192;
-/* What is shown, and how often something else was asked for: what comes late is not shown. */
-let chosen, looks = 0;
+/** The selected key, and a counter used to discard stale responses. */
+let chosen, viewRequests = 0;
 
 const VIEWS = {
   text: ({ bytes }) => textOf(bytes),
@@ -16,7 +16,7 @@ const VIEWS = {
   hex: ({ bytes }) => hexText(bytes),
 };
 
-/* A document with a line for each member: numbers and all else as they are written, which they would not be if they were read. */
+/** Pretty-prints JSON token by token, because parsing it would alter numbers. */
 function indented(text) {
   const line = () => '\n' + '  '.repeat(Math.min(depth, 40));
   let depth = 0, before = '', lines = '';
@@ -50,7 +50,7 @@ function hexText(bytes) {
   return lines.join('\n');
 }
 
-/* A row of bits, as GETBIT numbers them: the highest of a byte comes first. */
+/** Bits in GETBIT order: most significant first. */
 function bitsText({ bytes, set, length }) {
   const width = $('#value').clientWidth < 560 ? 4 : 8;
   const lines = [set.toLocaleString('en-US') + ' of ' + (length * 8).toLocaleString('en-US') + ' bits are set'];
@@ -63,14 +63,14 @@ function bitsText({ bytes, set, length }) {
 }
 
 async function view(key, db) {
-  const look = ++looks;
+  const request = ++viewRequests;
   closeEditor();
   let one, trouble = '';
   try {
     one = await readKey(key, db);
     if (one.type === 'none') trouble = ' is gone';
   } catch (error) { trouble = ': ' + error.message; }
-  if (look !== looks) return;
+  if (request !== viewRequests) return;
   if (trouble === '') showChosen(one);
   else showNothing(nameOf(key) + trouble);
   reveal($('#facts').parentElement);
@@ -85,14 +85,14 @@ async function readKey(key, db) {
   return { ...one, bytes, length, set, isCut: length > bytes.length };
 }
 
-/* Narrow windows have the value below the keys, and there it would not be seen. */
+/** In a narrow window the value is below the key list and may be off screen. */
 function reveal(card) {
   const { top } = card.getBoundingClientRect();
   if (top < 0 || top > innerHeight - 150) card.scrollIntoView({ block: 'nearest' });
 }
 
 function showNothing(why) {
-  looks++;
+  viewRequests++;
   chosen = undefined;
   $('#facts').textContent = why;
   $('#value').textContent = '';
@@ -116,7 +116,7 @@ function showChosen(one) {
   showAs(usualView(texts));
 }
 
-/* What a person most likely wants to see. */
+/** Picks the default view. */
 function usualView(texts) {
   if (texts.number !== undefined) return 'number';
   if (texts.json !== undefined) return 'json';

@@ -1,5 +1,5 @@
-/** A list of whole numbers that grows, four bytes each: of a document's members there may be hundreds of thousands. */
-export class Numbers {
+/** A growable Int32Array. Compact, because a document may have hundreds of thousands of members. */
+export class IntList {
   #values = new Int32Array(16);
   length = 0;
 
@@ -16,12 +16,12 @@ export class Numbers {
     return this.#values[--this.length] as number;
   }
 
-  get(place: number): number {
-    return this.#values[place] as number;
+  get(index: number): number {
+    return this.#values[index] as number;
   }
 
-  set(place: number, value: number): void {
-    this.#values[place] = value;
+  set(index: number, value: number): void {
+    this.#values[index] = value;
   }
 
   get last(): number {

@@ -1,4 +1,4 @@
-/** Requests that bring many operations or commands: their documents are read, and the answers written, a little at a time. */
+/** Bulk requests (batches and commands). They bypass Hono so that parsing and serializing can run in slices. */
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
@@ -9,15 +9,15 @@ import { runBatch } from './batch.js';
 import { readCommands, runCommands } from './commands.js';
 import { CommandsQuery, DatabaseQuery } from './schemas.js';
 
-export type Many = (
+export type BulkHandler = (
   context: HttpContext,
   user: User,
   body: Buffer,
   query: URLSearchParams | undefined,
 ) => Promise<JsonText>;
 
-/** By their paths. */
-export const MANY: Readonly<Record<string, Many | undefined>> = {
+/** Keyed by path. */
+export const BULK_HANDLERS: Readonly<Record<string, BulkHandler | undefined>> = {
   '/v1/keys:batch': (context, user, body, query) =>
     runBatch(context, user, body, parametersOf(query, DatabaseQuery).db),
   '/v1/commands': async (context, user, body, query) => {

@@ -1,4 +1,4 @@
-/** What every request has to pass: the name it was sent to, the page it comes from, who sends it. */
+/** Checks that router.ts and upgrade.ts apply to every request: Host, Origin (CORS) and authentication. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../acceptor/acl/user.js';
@@ -7,27 +7,27 @@ import { isLoopback } from '../acceptor/clients/client.js';
 import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import { type Command, commandByFullName } from '../commands/table.js';
+import { credentialsOf } from './credentials.js';
 import { hostName, isKnownHost } from './hosts.js';
-import { credentialsOf } from './password.js';
 import { Problem } from './problem.js';
 import { SERVER, type Target } from './target.js';
 
 export const METHODS = 'GET, HEAD, PUT, POST, DELETE, PATCH, OPTIONS';
 const EXPOSED = 'ETag, Location, Content-Range, Accept-Ranges, Ringshard-TTL';
 const PREFLIGHT_SECONDS = '600';
-const OPEN_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', '/healthz']);
+const PUBLIC_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', '/healthz']);
 const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 /**
- * Throws a Problem for what may not pass. Who has asked; undefined if the request has been answered. A ticket
- * stands for the name and the password of its user.
+ * Returns the authenticated user, or undefined after answering a CORS preflight. Throws a Problem to refuse the
+ * request. `ticketUser`, the owner of a valid ticket, needs no credentials.
  */
-export function passGate(
+export function admit(
   { access, config }: Environment & ClientParts,
   req: IncomingMessage,
   res: ServerResponse,
   target: Target,
-  ticketOf?: User,
+  ticketUser?: User,
 ): User | undefined {
   const { httpHosts, protectedMode } = config.current;
   const { origin } = req.headers;
@@ -36,10 +36,9 @@ export function passGate(
   if (host !== undefined && !isKnownHost(host, httpHosts)) {
     throw new Problem(421, `'${hostName(host)}' is no name of this server; option http-hosts takes more names`);
   }
-  if (origin !== undefined && passOrigin(req, res, origin, host ?? '', config.current.httpCorsOrigins))
-    return undefined;
-  if (isOpen(req, target)) return access.users.default;
-  if (ticketOf !== undefined) return ticketOf;
+  if (origin !== undefined && applyCors(req, res, origin, host ?? '', config.current.httpCorsOrigins)) return undefined;
+  if (isPublic(req, target)) return access.users.default;
+  if (ticketUser !== undefined) return ticketUser;
   if (protectedMode && access.users.default.noPassword && !isLoopback(req.socket.remoteAddress)) {
     throw new Problem(403, 'without a password only clients on this machine are served (protected-mode)');
   }
@@ -49,19 +48,19 @@ export function passGate(
 }
 
 /**
- * The name that a request was sent to: that of a whole address counts, whatever the header says (RFC 9112, 3.2.2). Undefined for one
- * in HTTP/1.0 that names none, as load balancers send it to see whether the server is there: no browser does.
+ * The request's host. An absolute-form target overrides the Host header (RFC 9112, 3.2.2). Undefined for HTTP/1.0
+ * without a host, which load balancers use for health checks and browsers never send.
  */
 export function hostOf({ headers, httpVersion }: IncomingMessage, target: Target): string | undefined {
   return target.host ?? headers.host ?? (httpVersion === '1.0' ? undefined : '');
 }
 
-/** What tells nothing of the data, and is asked by whoever watches over the server without a password. */
-function isOpen({ method }: IncomingMessage, { path }: Target): boolean {
-  return OPEN_PATHS.has(path) || (method === 'OPTIONS' && (path === '/' || path === SERVER));
+/** Health checks reveal no stored data and need no password. */
+function isPublic({ method }: IncomingMessage, { path }: Target): boolean {
+  return PUBLIC_PATHS.has(path) || (method === 'OPTIONS' && (path === '/' || path === SERVER));
 }
 
-/** Node takes the first; somebody between the client and here may have gone by another one. */
+/** Node uses the first Host header, but a proxy may have used another. */
 function hasSeveralHosts({ rawHeaders }: IncomingMessage): boolean {
   let hosts = 0;
   for (let i = 0; i < rawHeaders.length; i += 2) {
@@ -71,14 +70,14 @@ function hasSeveralHosts({ rawHeaders }: IncomingMessage): boolean {
   return hosts > 1;
 }
 
-/** The user whose name and password were given; without them the default user, if it needs none. */
+/** The user matching the credentials. Without credentials, the default user if it needs no password. */
 function userOf(access: Access, req: IncomingMessage): User | undefined {
   const given = credentialsOf(req.headers.authorization, access.users);
   if (given !== undefined) return access.userOf(given.user, given.password, 'HTTP', () => clientInfo(req));
   return access.users.default.isOpen ? access.users.default : undefined;
 }
 
-/** Throws a Problem if the user may not run what a page is made of. */
+/** Throws 403 unless the user may run all the named commands. */
 export function assertMayRun(
   access: Access,
   user: User,
@@ -92,23 +91,25 @@ export function assertMayRun(
   }
 }
 
-/** Of somebody who has no line in CLIENT LIST. */
+/** Describes the client for ACL LOG; HTTP clients have no CLIENT LIST entry. */
 function clientInfo({ socket }: IncomingMessage): string {
   return `addr=${socket.remoteAddress ?? '?'}:${socket.remotePort ?? 0} name=http`;
 }
 
-/** Whether a page is from elsewhere: its origin is not the server's own. */
-function isElsewhere(origin: string, host: string): boolean {
+function isCrossOrigin(origin: string, host: string): boolean {
   return !/^https?:\/\//.test(origin) || origin.replace(/^https?:\/\//, '').toLowerCase() !== host.toLowerCase();
 }
 
-/** Whether a page is from elsewhere, and from none of the origins that were named. */
-export function isForeign(origin: string, host: string, allowed: readonly string[]): boolean {
-  return isElsewhere(origin, host) && !allowed.includes('*') && !allowed.includes(origin.toLowerCase());
+/** Whether the origin is neither the server's own nor in `allowed`. */
+export function isForbiddenOrigin(origin: string, host: string, allowed: readonly string[]): boolean {
+  return isCrossOrigin(origin, host) && !allowed.includes('*') && !allowed.includes(origin.toLowerCase());
 }
 
-/** A page of another origin may do nothing, and read nothing, unless it was named. */
-function passOrigin(
+/**
+ * Applies CORS. An unlisted origin gets 403 for unsafe methods, and otherwise no CORS headers, so it cannot read the
+ * response. Returns true after answering a preflight.
+ */
+function applyCors(
   req: IncomingMessage,
   res: ServerResponse,
   origin: string,
@@ -116,8 +117,8 @@ function passOrigin(
   allowed: readonly string[],
 ): boolean {
   const { method = '', headers } = req;
-  if (!isElsewhere(origin, host)) return false;
-  if (isForeign(origin, host, allowed)) {
+  if (!isCrossOrigin(origin, host)) return false;
+  if (isForbiddenOrigin(origin, host, allowed)) {
     if (SAFE_METHODS.has(method)) return false;
     throw new Problem(403, `pages of ${origin} may not use this server; option http-cors-origins takes origins`);
   }

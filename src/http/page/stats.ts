@@ -1,4 +1,4 @@
-/** What the dashboard draws: counters as they are now; the page makes rates of them. */
+/** `/dashboard/figures`: current statistics for the dashboard, which computes the rates itself. */
 
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { clusterDocument } from '../../acceptor/cluster/document.js';
@@ -18,16 +18,16 @@ type Parts = Environment & Lifecycle & RequestParts & ClientParts & StatsParts &
 const SLOW_ENTRIES = 12;
 const WORD_MAX = 60;
 
-export function* dashboardFigures(server: Parts): Steps<object> {
+export function* dashboardStats(server: Parts): Steps<object> {
   const { config, counters, clients, blocked, dispatcher, ports, stats, slowLog, since, now, shown, elapsed } = server;
   const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
   const time = now();
   const { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut } = counters.totals();
   const { used, resident } = memoryStats(server);
   yield;
-  const shards: ReturnType<typeof figuresOf>[] = [];
+  const shards: ReturnType<typeof statsOf>[] = [];
   for (const port of ports) {
-    shards.push(figuresOf(port, databases));
+    shards.push(statsOf(port, databases));
     yield;
   }
   const cluster = clusterDocument(server) ?? null;
@@ -65,7 +65,7 @@ export function* dashboardFigures(server: Parts): Steps<object> {
   };
 }
 
-function figuresOf(port: ShardPort, databases: number) {
+function statsOf(port: ShardPort, databases: number) {
   const { keys, usedBytes, queuedBytes, queuedPeak, suspended, commands, ...rest } = shardStats(port, databases);
   const { direct, rings, ringsBack, busyMicros } = rest;
   const ring = { queuedBytes, queuedPeak, rings, ringsBack };

@@ -1,4 +1,4 @@
-/** Who somebody says to be, by Basic or Bearer. Names are bytes, one character each. */
+/** Parses Basic and Bearer credentials. User names are latin1 strings. */
 import { DEFAULT_USER } from '../acceptor/acl/user.js';
 import type { Users } from '../acceptor/acl/users.js';
 
@@ -8,8 +8,8 @@ export interface Credentials {
 }
 
 /**
- * What an Authorization header offers; undefined for nothing that is known here. A token is the default user's password,
- * unless it is `name:password` and there is a user of that name.
+ * Undefined for a missing or unsupported Authorization header. A Bearer token is the default user's password, unless it
+ * has the form `name:password` and that user exists.
  */
 export function credentialsOf(header: string | undefined, users: Users): Credentials | undefined {
   const match = /^(bearer|basic) +(\S+)$/i.exec(header ?? '');
