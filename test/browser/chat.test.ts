@@ -1,4 +1,4 @@
-/** The chat room as people use it: several browsers, one terminal's worth of the Redis protocol, light and dark, big and small. */
+/** The chat page in real browsers: several users, light and dark themes, wide and narrow windows. */
 import type { Page } from 'playwright-core';
 import { afterEach, expect, it } from 'vitest';
 import { describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
@@ -9,7 +9,7 @@ const NARROW = { width: 400, height: 720 };
 
 describeBrowser('the chat room', () => {
   let http: HttpServer | undefined;
-  // Behind the pages: hooks run in reverse order.
+  // Hooks run in reverse order, so the pages close before the server.
   afterEach(() => http?.server.close());
   const browser = useBrowser();
 
@@ -37,7 +37,7 @@ describeBrowser('the chat room', () => {
   const message = (page: Page, text: string) => page.locator('.message', { hasText: text });
   const names = (page: Page) => page.locator('#people li').allTextContents();
 
-  it('shows two people what each other says, as text and nothing else', async () => {
+  it('exchanges messages between two users and escapes HTML', async () => {
     await start();
     const [ada, bob] = [await enter('Ada'), await enter('Bob')];
     const silence = bob.page.locator('.notice', { hasText: 'Nobody has said anything yet.' });
@@ -55,7 +55,7 @@ describeBrowser('the chat room', () => {
     expect(await ada.page.evaluate('document.activeElement.id')).toBe('text');
   });
 
-  it('keeps rooms apart, and what was said for who comes later', async () => {
+  it('isolates rooms and shows history to later arrivals', async () => {
     await start();
     const [ada, eve] = [await enter('Ada', 'tea'), await enter('Eve', 'garden')];
     await say(ada.page, 'in the tea room');
@@ -70,7 +70,7 @@ describeBrowser('the chat room', () => {
     expect([await eve.page.locator('#title').textContent(), await names(eve.page)]).toEqual(['tea', ['Ada', 'Eve']]);
   });
 
-  it('shows who goes, and lets the name be taken again', async () => {
+  it('announces a departure and frees the name', async () => {
     await start();
     const [ada, bob] = [await enter('Ada'), await enter('Bob')];
     const other = await browser.visit(`${http?.url}/chat`, { viewport: WIDE });
@@ -87,7 +87,7 @@ describeBrowser('the chat room', () => {
     await bob.page.locator('#door').waitFor();
   });
 
-  it('comes back by itself when the server was away, and remembers the name', async () => {
+  it('reconnects after a server restart and remembers the name', async () => {
     const { server, url } = await start();
     const { page } = await enter('Ada');
     await say(page, 'before');
@@ -104,7 +104,7 @@ describeBrowser('the chat room', () => {
     expect([await page.inputValue('#name'), await page.inputValue('#room')]).toEqual(['Ada', 'lobby']);
   });
 
-  it('asks for the password once, and gets in by a ticket', async () => {
+  it('asks for the password once and connects with a ticket', async () => {
     await start({ requirepass: 'secret' });
     const httpCredentials = { username: 'default', password: 'secret' };
     const { page } = await enter('Ada', 'lobby', { httpCredentials });
@@ -112,7 +112,7 @@ describeBrowser('the chat room', () => {
     await message(page, 'let in').waitFor();
   });
 
-  it('looks well', async () => {
+  it('fits the viewport in light, dark and narrow layouts', async () => {
     await start();
     const forms = [
       { name: 'light', colorScheme: 'light', viewport: WIDE },

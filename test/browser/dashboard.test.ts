@@ -1,4 +1,4 @@
-/** The dashboard in a real browser, used as a person would: with a mouse, with the keyboard alone, in the dark, on a phone. */
+/** The dashboard in a real browser: mouse, keyboard only, dark theme and phone layout. */
 import type { EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
@@ -12,7 +12,7 @@ describeBrowser('dashboard', () => {
   afterEach(async () => {
     for (const step of undo.splice(0).reverse()) await step();
   });
-  // What comes last is undone first: pages are closed before their server.
+  // Hooks run in reverse order, so the pages close before the server.
   const { visit, forgive } = useBrowser();
 
   async function start(options: HttpOptions = {}): Promise<{ readonly server: EmbeddedServer; readonly url: string }> {
@@ -38,7 +38,7 @@ describeBrowser('dashboard', () => {
       }
     };
     const done = run();
-    // No call may be under way when the server closes.
+    // No call may be in flight when the server closes.
     undo.push(() => {
       isOver = true;
       return done;
@@ -49,7 +49,7 @@ describeBrowser('dashboard', () => {
   const showsSoon = (page: Page, selector: string) => expect.poll(() => shown(page, selector));
   const choose = (page: Page, key: string) => page.locator('#keys button', { hasText: key }).click();
 
-  it('has numbers and charts that move under load', async () => {
+  it('updates its tiles and charts under load', async () => {
     const { server, url } = await start();
     const { page } = await visit(url, { viewport: { width: 1400, height: 900 } });
     load(server);
@@ -73,7 +73,7 @@ describeBrowser('dashboard', () => {
     await takePicture(page, 'dashboard-light-end');
   });
 
-  it('finds keys, and shows each as what it is', async () => {
+  it('finds keys and picks a suitable view for each value', async () => {
     const { url } = await start();
     const { page } = await visit(url);
     await page.fill('#pattern', 'user:*');
@@ -98,7 +98,7 @@ describeBrowser('dashboard', () => {
     await showsSoon(page, '#facts').toContain('bytes');
     await page.check('#views input[value=bits]');
     expect(await shown(page, '#value')).toMatch(/^11 of 32 bits are set\s+0 {2}········ ■■■■■■■■ ■······· ·■·····■/);
-    // A name that is no text.
+    // A binary key.
     await choose(page, '\\xff\\x00');
     await showsSoon(page, '#value').toContain('strange');
     // A long value is shown in part.
@@ -106,12 +106,12 @@ describeBrowser('dashboard', () => {
     await showsSoon(page, '#value').toContain('293 KiB in all');
   });
 
-  it('shows what was asked for last, also if earlier answers come later', async () => {
+  it('ignores stale responses that arrive late', async () => {
     const { url } = await start();
     const { page } = await visit(url);
     const found = page.locator('#keys button');
     await expect.poll(() => found.count()).toBe(6);
-    /** Holds the answer to the next command back, until the function that it returns is called. */
+    /** Delays the next command until the returned function is called. */
     const holdNext = async () => {
       let release = () => {};
       const released = new Promise<void>((resolve) => {
@@ -125,7 +125,7 @@ describeBrowser('dashboard', () => {
         await (await request.response())?.finished();
       };
     };
-    /** Through page and server: what was answered before has taken effect then. */
+    /** A round trip through page and server ensures that earlier responses have been handled. */
     let rounds = 0;
     const anotherRound = async () => {
       await page.fill('#line', `ECHO ${++rounds}`);
@@ -154,7 +154,7 @@ describeBrowser('dashboard', () => {
     expect(await shown(page, '#facts')).toContain('text');
   });
 
-  it('takes the words of a command as redis-cli does', async () => {
+  it('splits a command line as redis-cli does', async () => {
     const { url } = await start();
     const { page } = await visit(url);
     const answers = [
@@ -170,7 +170,7 @@ describeBrowser('dashboard', () => {
     }
   });
 
-  it('says why there are no figures', async () => {
+  it('explains why statistics are unavailable', async () => {
     const { server, url } = await start({ requirepass: 'secret' });
     await server.client().call('ACL', 'SETUSER', 'reader', 'on', '>word', '~*', '+get');
     forgive(/403/);
@@ -178,7 +178,7 @@ describeBrowser('dashboard', () => {
     await showsSoon(page, '#trouble').toContain("User reader has no permissions to run the 'info' command");
   });
 
-  it('only reads when it may not write', async () => {
+  it('is read-only without http-writes', async () => {
     const { server, url } = await start();
     const { page } = await visit(url);
     await page.fill('#line', 'GET "user:1"');
@@ -196,7 +196,7 @@ describeBrowser('dashboard', () => {
     expect(await server.client().get('user:1')).toContain('Ada');
   });
 
-  it('makes, changes and deletes keys when it may write, with the keyboard alone', async () => {
+  it('creates, edits and deletes keys by keyboard with http-writes', async () => {
     const { server, url } = await start({ httpWrites: true });
     const client = server.client();
     const { page } = await visit(url);
@@ -232,7 +232,7 @@ describeBrowser('dashboard', () => {
     await keyboard.press('Enter');
     await showsSoon(page, '#facts').toMatch(/expires in \d+ min/);
     expect(await client.get('fresh')).toBe('second');
-    // What the time to live is stays when nobody changes it.
+    // An unchanged TTL field keeps the expiry.
     await page.locator('#edit-button').press('Enter');
     await keyboard.press('Control+A');
     await keyboard.type('third');
@@ -246,7 +246,7 @@ describeBrowser('dashboard', () => {
     await keyboard.press('Enter');
     await showsSoon(page, '#facts').toBe('fresh is deleted');
     expect(await client.get('fresh')).toBe(null);
-    // Down the list of keys, and open one.
+    // Tab to the key list and open a key.
     await keyboard.press('/');
     await keyboard.press('Control+A');
     await keyboard.type('user:*');
@@ -257,7 +257,7 @@ describeBrowser('dashboard', () => {
     await showsSoon(page, '#facts').toContain('user:1');
   });
 
-  it('edits bytes that are no text as hexadecimal digits', async () => {
+  it('edits binary values as hex', async () => {
     const { server, url } = await start({ httpWrites: true });
     const { page } = await visit(url, { viewport: { width: 1400, height: 900 } });
     await choose(page, 'bytes');
@@ -275,7 +275,7 @@ describeBrowser('dashboard', () => {
     expect(await shown(page, '#value')).toContain('00 ff 80 42');
   });
 
-  it('is dark where that is wanted, and fits a phone', async () => {
+  it('follows the dark color scheme and fits a phone', async () => {
     const { server, url } = await start({ httpWrites: true });
     load(server);
     const dark = await visit(url, { colorScheme: 'dark', viewport: { width: 1100, height: 900 } });
@@ -306,7 +306,7 @@ describeBrowser('dashboard', () => {
     await takePicture(phone.page, 'dashboard-phone-shards');
   });
 
-  it('asks for nothing while nobody sees it', async () => {
+  it('stops polling while hidden', async () => {
     const { url } = await start();
     const { page } = await visit(url);
     await showsSoon(page, '#tile-keys').toMatch(/^\d/);
@@ -315,7 +315,7 @@ describeBrowser('dashboard', () => {
     );
     let asked = 0;
     page.on('request', () => asked++);
-    // Otherwise it asks once a second. What was under way may still come.
+    // A visible page polls once a second. A poll in flight may still finish.
     const askedMeanwhile = async () => {
       const before = asked;
       await page.waitForTimeout(1500);

@@ -1,4 +1,4 @@
-/** An EventSource that a page has opened with a ticket, and whose connection breaks off. */
+/** Reconnection of an EventSource that was opened with a ticket. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
@@ -7,7 +7,7 @@ import { describeBrowser, useBrowser } from '../support/browser.js';
 import { useHttpServer } from '../support/http-server.js';
 import { waitFor } from '../support/wait.js';
 
-/** The page has no password of its own in the browser: only the ticket lets it in. */
+/** The browser has no stored credentials, so only the ticket authenticates the stream. */
 const OPEN = `(async () => {
   const headers = { Authorization: 'Bearer s3cret' };
   const { ticket } = await (await fetch('/v1/tickets', { method: 'POST', headers })).json();
@@ -28,7 +28,7 @@ describeBrowser('an EventSource', () => {
     sockets.add(socket);
   });
 
-  it('comes back with its ticket', async () => {
+  it('reconnects with its ticket', async () => {
     await once(proxy.listen(0, '127.0.0.1').unref(), 'listening');
     browser.forgive(/./);
     const { page } = await browser.visit(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}/livez`);

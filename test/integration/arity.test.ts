@@ -1,4 +1,4 @@
-/** How many arguments each command takes: those for which Redis 7.0 does not say that their number is wrong. */
+/** Command arity: the argument counts that Redis 7.0 accepts without "wrong number of arguments". */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { afterAll, expect, it } from 'vitest';
 import { plain, request } from '../support/raw-client.js';
 import { useServer } from '../support/servers.js';
 
-/** `1-2`: one or two, `1+`: one or more. Behind it names of commands; subcommands with those of their containers. */
+/** An argument count (`1-2`: one or two, `1+`: one or more), then the commands and subcommands that accept it. */
 const TAKEN = [
   [
     '0',
@@ -75,7 +75,7 @@ const TAKEN = [
     bitop, restore`,
   ],
 ] as const;
-/** No command takes four arguments and not five. */
+/** Enough: every command that accepts four arguments also accepts five. */
 const MOST = 5;
 
 /** Some of the commands save. */
@@ -88,7 +88,7 @@ function isTaken(range: string, count: number): boolean {
   return count >= Number(least) && (range.endsWith('+') || count <= Number(most ?? least));
 }
 
-it('is that of Redis', async () => {
+it('matches the arity of Redis', async () => {
   const client = await open();
   const cases = TAKEN.flatMap(([range, names]) =>
     names.split(',').flatMap((name) =>

@@ -8,7 +8,7 @@ import { waitFor } from '../support/wait.js';
 const servers = useServers();
 const MIB = 1024 ** 2;
 
-/** Memory of a server's process that is in use, where the system tells. */
+/** The server's RSS; 0 where /proc is unavailable. */
 function residentBytes({ pid }: ServerProcess): number {
   try {
     return Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) * 1024;
@@ -17,9 +17,9 @@ function residentBytes({ pid }: ServerProcess): number {
   }
 }
 
-describe('back-pressure', () => {
+describe('backpressure', () => {
   it.each(['direct', 'ring'])(
-    'a client that does not read is read no more, and costs little (dispatch %s)',
+    'pauses a client that does not read, with bounded memory (dispatch %s)',
     async (dispatch) => {
       const server = await servers.start({ shards: 2, dispatch });
       const slow = await servers.open(server);
@@ -28,7 +28,7 @@ describe('back-pressure', () => {
       const before = residentBytes(server);
       slow.socket.pause();
       const count = 30_000;
-      // 300 MB of replies. What they cost does not depend on their number: rings and places for writes that had not been used yet.
+      // 300 MB of replies. RSS grows only by a fixed amount, as rings and write buffers are first touched.
       slow.send(Buffer.concat(Array.from({ length: count }, () => request('GET', 'value'))));
       for (let i = 0; i < 100; i++) expect(await other.call('SET', `other${i}`, i)).toBe('OK');
       expect(residentBytes(server) - before).toBeLessThan(150 * MIB);
@@ -40,7 +40,7 @@ describe('back-pressure', () => {
     },
   );
 
-  it('a client that leaves more unread than the limit is closed, and no other', async () => {
+  it('closes only the client that exceeds the output limit', async () => {
     const server = await servers.start({
       'client-output-pause': '64mb',
       'client-output-buffer-limit': 'normal 8mb 4mb 60',
@@ -54,7 +54,7 @@ describe('back-pressure', () => {
     expect(await other.call('GET', 'none')).toBe(null);
   });
 
-  it('goes on with a client whose unread replies are few (client-output-pause of 1 kB)', async () => {
+  it('keeps serving with a client-output-pause of 1 kB', async () => {
     const server = await servers.start({ 'client-output-pause': '1kb' });
     const client = await servers.open(server);
     for (const size of [900, 2000, 20_000, 70_000, 262_154, 600_010]) {
@@ -71,7 +71,7 @@ describe('back-pressure', () => {
     { shards: 1, dispatch: 'ring' },
     { shards: 4, dispatch: 'ring' },
     { shards: 1, dispatch: 'direct' },
-  ])('takes requests and gives replies larger than a ring ($shards shards, dispatch $dispatch)', async (options) => {
+  ])('handles requests and replies larger than a ring ($shards shards, dispatch $dispatch)', async (options) => {
     const server = await servers.start({ ...options, maxmemory: '512mb' });
     const client = await servers.open(server);
     const value = Buffer.alloc(20_000_000, '0123456789abcde');

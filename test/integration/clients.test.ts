@@ -23,7 +23,7 @@ describe.each([
     return redis;
   }
 
-  it('is let in by the password only', async () => {
+  it('connects only with the right password', async () => {
     expect(await connect().ping()).toBe('PONG');
     await expect(connect('wrong').get('a')).rejects.toThrow();
   });
@@ -90,7 +90,7 @@ describe.each([2, 3] as const)('node-redis 6, RESP%i', (RESP) => {
     return client;
   }
 
-  it('is let in by the password only', async () => {
+  it('connects only with the right password', async () => {
     expect(await (await connect()).ping()).toBe('PONG');
     await expect(connect('wrong')).rejects.toThrow('WRONGPASS');
   });

@@ -8,7 +8,7 @@ import { waitFor } from '../support/wait.js';
 const servers = useServers();
 
 describe('CONFIG on a running server', () => {
-  it('maxclients: acts on who comes next', async () => {
+  it('maxclients: applies to new connections', async () => {
     const server = await servers.start();
     const first = await servers.open(server);
     expect(await first.call('CONFIG', 'SET', 'maxclients', 1)).toBe('OK');
@@ -17,7 +17,7 @@ describe('CONFIG on a running server', () => {
     expect(await (await servers.open(server)).call('PING')).toBe('PONG');
   });
 
-  it('timeout: closes who is idle', async () => {
+  it('timeout: closes idle clients', async () => {
     const server = await servers.start();
     const idle = await servers.open(server);
     const client = await servers.open(server);
@@ -26,7 +26,7 @@ describe('CONFIG on a running server', () => {
     await waitFor(async () => (await client.call('PING')) === 'PONG' && idle.isClosed);
   });
 
-  it('requirepass: asks those who come next', async () => {
+  it('requirepass: applies to new connections', async () => {
     const server = await servers.start();
     const client = await servers.open(server);
     expect(await client.call('CONFIG', 'SET', 'requirepass', 'secret')).toBe('OK');
@@ -38,7 +38,7 @@ describe('CONFIG on a running server', () => {
     expect(await (await servers.open(server)).call('PING')).toBe('PONG');
   });
 
-  it('slowlog-log-slower-than and slowlog-max-len: act on what comes next', async () => {
+  it('slowlog-log-slower-than and slowlog-max-len: apply to later commands', async () => {
     const server = await servers.start({ shards: 2 });
     const client = await servers.open(server);
     expect(await client.call('SLOWLOG', 'LEN')).toBe(0);
@@ -51,7 +51,7 @@ describe('CONFIG on a running server', () => {
     expect(await client.call('SLOWLOG', 'LEN')).toBe(0);
   });
 
-  it('proto-max-bulk-len: acts on what comes next', async () => {
+  it('proto-max-bulk-len: applies to later requests', async () => {
     const server = await servers.start();
     const client = await servers.open(server);
     expect(await client.call('CONFIG', 'SET', 'proto-max-bulk-len', '1mb')).toBe('OK');
@@ -59,7 +59,7 @@ describe('CONFIG on a running server', () => {
     expect(await client.closed()).toEqual(['-ERR Protocol error: invalid bulk length']);
   });
 
-  it('changes all of several options or none', async () => {
+  it('sets several options atomically', async () => {
     const server = await servers.start();
     const client = await servers.open(server);
     expect(await client.call('CONFIG', 'SET', 'timeout', 7, 'port', 1)).toMatch(/^-ERR CONFIG SET failed .*'port'/);
@@ -67,7 +67,7 @@ describe('CONFIG on a running server', () => {
     expect(await client.call('CONFIG', 'GET', 'timeout')).toEqual(['timeout', '0']);
   });
 
-  it('REWRITE keeps what was changed, and what stood in the file, for the next start', async () => {
+  it('REWRITE persists changes and preserves the existing content', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'ringshard-'));
     servers.later(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'ringshard.conf');
@@ -87,7 +87,7 @@ describe('CONFIG on a running server', () => {
     expect(await next.call('CONFIG', 'GET', '*')).toEqual(all);
   });
 
-  it('REWRITE writes a file that the next start takes, with names and passwords of any bytes', async () => {
+  it('REWRITE round-trips binary patterns and passwords', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'ringshard-'));
     servers.later(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'ringshard.conf');
@@ -111,7 +111,7 @@ describe('CONFIG on a running server', () => {
     expect(await next.call('SET', 'a', 'b')).toBe('OK');
   });
 
-  it('REWRITE without a config file says so', async () => {
+  it('REWRITE fails without a config file', async () => {
     const client = await servers.open(await servers.start());
     expect(await client.call('CONFIG', 'REWRITE')).toBe('-ERR The server is running without a config file');
   });

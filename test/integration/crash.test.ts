@@ -16,7 +16,7 @@ async function ringshardInfo(client: RawClient): Promise<{ readonly restarts: nu
   return { restarts: numberOf('shard_restarts'), emptied: numberOf('shards_emptied') };
 }
 
-/** Has shard 0 fail, and waits until it has been recovered. */
+/** Crashes shard 0 and waits for its recovery. */
 async function crash(client: RawClient, how: 'THROW' | 'TRAP'): Promise<void> {
   const before = (await ringshardInfo(client)).restarts;
   expect(await client.call('DEBUG', 'SHARD', 0, how)).toBe('OK');
@@ -94,14 +94,14 @@ describe.each([
         (reply, i) => reply !== '-ERR shard 0 failed and was emptied' && reply !== (i % 100 === 0 ? 0 : String(i)),
       );
       expect(strange).toEqual([]);
-      // The order reaches a thread that sleeps only when it wakes up.
+      // A sleeping thread sees the crash request only when it wakes.
       await waitFor(async () => (await ringshardInfo(admin)).restarts > restarts);
       expect(await client.call('PING')).toBe('PONG');
     }
   });
 
   it.each(['THROW', 'TRAP'] as const)(
-    'answers a long command and what comes behind it when it dies (%s)',
+    'answers a long command and the commands after it when it dies (%s)',
     async (how) => {
       const client = await open();
       const admin = await open();
@@ -132,7 +132,7 @@ describe.each([
     for (const key of keys) await admin.call('SET', key, Buffer.alloc(value.length, 'w'));
     for (const reader of readers) {
       reader.socket.resume();
-      // Whole and as it was, or the connection has ended.
+      // Either the complete old value, or a closed connection.
       const reply = await reader.reply().catch(() => undefined);
       if (Buffer.isBuffer(reply)) expect(value.equals(reply)).toBe(true);
       else if (how === 'THROW') expect.unreachable('a reply was lost although no data was');
@@ -140,7 +140,7 @@ describe.each([
     for (const key of keys) expect(await admin.call('STRLEN', key)).toBe(value.length);
   });
 
-  it('goes on after many crashes', async () => {
+  it('keeps working after many crashes', async () => {
     const client = await open();
     await client.call('FLUSHALL');
     for (let round = 0; round < 10; round++) {
@@ -152,7 +152,7 @@ describe.each([
   });
 });
 
-describe('a shard that fails in the hands of the acceptor', () => {
+describe('a shard that fails while borrowed by the acceptor', () => {
   const { open } = useServer({ shards: 2, dispatch: 'direct', 'restart-limit': 1000 });
 
   it('keeps its keys when it throws between two commands', async () => {
@@ -188,7 +188,7 @@ describe('a shard that fails in the hands of the acceptor', () => {
 describe('an MGET over several shards', () => {
   const { open } = useServer({ shards: 4, dispatch: 'ring', 'restart-limit': 1000 });
 
-  it('of which a shard dies is answered in full, or with an error that may end the connection', async () => {
+  it('gets a full reply or an error, possibly with a disconnect, when a shard dies', async () => {
     const admin = await open();
     const keys = Array.from({ length: 20 }, (_, i) => `many${i}`);
     for (let round = 0; round < 10; round++) {

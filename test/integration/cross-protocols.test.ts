@@ -1,4 +1,4 @@
-/** What is written over one protocol is read over any other: every pair of them, both ways. */
+/** Writes over one protocol and reads over another, for every ordered pair of protocols. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Babel, PROTOCOLS, type Protocol, type Speaker, startBabel } from '../support/speakers/index.js';
 
@@ -52,7 +52,7 @@ describe.each([
     expect(await there.read(key)).toBe('one\r\n two\xff');
   });
 
-  it.each(PAIRS)('numbers: %s writes, %s counts', async (...names) => {
+  it.each(PAIRS)('numbers: %s writes, %s increments', async (...names) => {
     const [here, there] = of(...names);
     const key = newKey();
     await here.write(key, '9');
@@ -64,7 +64,7 @@ describe.each([
     expect(await here.add(key, 1)).toBe(1051);
   });
 
-  it.each(PAIRS)('expiry: %s writes, %s reads and prolongs', async (...names) => {
+  it.each(PAIRS)('expiry: %s writes, %s reads and extends', async (...names) => {
     const [here, there] = of(...names);
     const [key, other, unending] = [newKey(), newKey(), newKey()];
     await here.write(key, 'x', 10);
@@ -87,7 +87,7 @@ describe.each([
     expect(await there.read(key)).toBeUndefined();
   });
 
-  it.each(PAIRS)('expiry: %s writes with an end, %s without', async (...names) => {
+  it.each(PAIRS)('expiry: %s writes with a TTL, %s without', async (...names) => {
     const [here, there] = of(...names);
     const key = newKey();
     await here.write(key, 'x', 10);
@@ -142,7 +142,7 @@ describe.each([
     expect(await there.read(key)).toBeUndefined();
   });
 
-  it.each(CONDITIONAL)('conditions: %s has read, %s counts and appends', async (...names) => {
+  it.each(CONDITIONAL)('conditions: %s has read, %s increments and appends', async (...names) => {
     const [here, there] = of(...names);
     const key = newKey();
     const { tokenOf, writeIf } = here.conditions as NonNullable<Speaker['conditions']>;
@@ -158,7 +158,7 @@ describe.each([
     expect(await writeIf(key, 'kept', third)).toBe(true);
   });
 
-  it('memcached’s protocols tell the same CAS id', async () => {
+  it('all memcached protocols report the same CAS id', async () => {
     const key = newKey();
     await babel.speakers.HTTP.write(key, 'x');
     const tokens = await Promise.all(WITH_FLAGS.map((name) => babel.speakers[name].conditions?.tokenOf(key)));
@@ -166,7 +166,7 @@ describe.each([
   });
 });
 
-it('eviction is the same for all', async () => {
+it('all protocols see the same evictions', async () => {
   const babel = await startBabel({ maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru' });
   const speakers = Object.values(babel.speakers);
   const keys = Array.from({ length: speakers.length * 300 }, (_, i) => `key:${i}`);

@@ -3,12 +3,12 @@ import { type RawClient, request } from '../support/raw-client.js';
 import { useServer } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
-async function figure(client: RawClient, section: string, name: string): Promise<number> {
+async function infoField(client: RawClient, section: string, name: string): Promise<number> {
   const text = String(await client.call('INFO', section));
   return Number(new RegExp(`^${name}:(.*)\r$`, 'm').exec(text)?.[1]);
 }
 
-/** Bytes that the shards use, and requests under way. */
+/** Memory used by the shards, and requests in flight. */
 async function inUse(client: RawClient): Promise<readonly [bytes: number, outstanding: number]> {
   const text = String(await client.call('INFO', 'ringshard'));
   const bytes = [...text.matchAll(/used_bytes=(\d+)/g)].reduce((sum, [, one]) => sum + Number(one), 0);
@@ -18,13 +18,13 @@ async function inUse(client: RawClient): Promise<readonly [bytes: number, outsta
 describe.each([
   { shards: 1, dispatch: 'ring' },
   { shards: 4, dispatch: 'direct' },
-])('clients that vanish ($shards shards, dispatch $dispatch)', (options) => {
+])('clients that disconnect ($shards shards, dispatch $dispatch)', (options) => {
   const { open } = useServer({ ...options, maxmemory: '512mb' });
 
-  /** Lets clients do something and vanish; then nothing may be left of it. */
+  /** Runs `act` on clients that then disconnect, and checks that no memory or request leaks. */
   async function leavesNothing(act: (client: RawClient) => void): Promise<void> {
     const admin = await open();
-    await waitFor(async () => (await figure(admin, 'clients', 'connected_clients')) === 1);
+    await waitFor(async () => (await infoField(admin, 'clients', 'connected_clients')) === 1);
     const [before] = await inUse(admin);
     for (let round = 0; round < 10; round++) {
       const clients = await Promise.all(Array.from({ length: 5 }, () => open()));
@@ -32,7 +32,7 @@ describe.each([
       await admin.call('PING');
       for (const client of clients) client.close();
     }
-    await waitFor(async () => (await figure(admin, 'clients', 'connected_clients')) === 1);
+    await waitFor(async () => (await infoField(admin, 'clients', 'connected_clients')) === 1);
     let left = '';
     const isAllGone = waitFor(async () => {
       const [bytes, outstanding] = await inUse(admin);
@@ -59,7 +59,7 @@ describe.each([
     });
   });
 
-  it('while their requests are under way', async () => {
+  it('with requests in flight', async () => {
     const admin = await open();
     await admin.call('SET', 'under', Buffer.alloc(1_000_000));
     admin.close();
@@ -70,7 +70,7 @@ describe.each([
     });
   });
 
-  it('while they wait for the end of a pause', async () => {
+  it('while blocked by CLIENT PAUSE', async () => {
     const admin = await open();
     expect(await admin.call('CLIENT', 'PAUSE', 600_000, 'WRITE')).toBe('OK');
     const clients = await Promise.all([open(), open()]);
@@ -78,12 +78,12 @@ describe.each([
     await admin.call('PING');
     clients[0]?.close();
     clients[1]?.socket.end();
-    await waitFor(async () => (await figure(admin, 'clients', 'connected_clients')) === 1);
+    await waitFor(async () => (await infoField(admin, 'clients', 'connected_clients')) === 1);
     expect(await admin.call('CLIENT', 'UNPAUSE')).toBe('OK');
     expect(await admin.call('EXISTS', 'paused')).toBe(0);
   });
 
-  it('and come back: a number that is used again gets no replies of its predecessor', async () => {
+  it('leave no replies for a new client that reuses the connection number', async () => {
     const admin = await open();
     await admin.call('SET', 'value', Buffer.alloc(100_000, 'x'));
     for (let round = 0; round < 100; round++) {

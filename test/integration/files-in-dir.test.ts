@@ -1,4 +1,4 @@
-/** Relative paths of all options that name a file begin in `dir`; what only the working directory has is taken from there. */
+/** Relative file options resolve against `dir`, unless the file exists only in the working directory. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { waitFor } from '../support/wait.js';
 
 const servers = useServers();
 
-it('log, process id, users, certificates and keys', async () => {
+it('resolves the log file, pid file, ACL file, certificates and keys against dir', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-'));
   servers.later(() => rmSync(folder, { recursive: true }));
   const dir = join(folder, 'data');
@@ -29,7 +29,7 @@ it('log, process id, users, certificates and keys', async () => {
     'tls-port any\ntls-cert-file tls.crt\ntls-key-file tls.key\ntls-ca-cert-dir ca\nhttp-port 0\nmemcached-port 0',
   ];
   writeFileSync(join(folder, 'redis.conf'), conf.join('\n'));
-  // Its output goes to the file, where this looks for it.
+  // The ready line goes to the log file, so poll that.
   const server = new ServerProcess([join(folder, 'redis.conf')]);
   servers.later(() => server.kill());
   const log = join(dir, 'server.log');

@@ -1,11 +1,11 @@
-/** The option `timeout`: who waits for an answer, or for messages, is not idle. */
+/** The `timeout` option: a client waiting for a reply or for messages is not idle. */
 
 import { createServer } from 'ringshard';
 import { expect, it, onTestFinished } from 'vitest';
 import { plain, RawClient, request } from '../support/raw-client.js';
 import { waitFor } from '../support/wait.js';
 
-it('closes no client that waits', async () => {
+it('does not close blocked or subscribed clients', async () => {
   const server = await createServer({ timeout: 60, shards: 1 });
   onTestFinished(() => server.close());
   const open = async () => {

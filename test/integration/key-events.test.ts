@@ -1,11 +1,11 @@
-/** Keyspace notifications: which events there are, in which order, whichever way the commands go. */
+/** Keyspace notifications: events and their order, on the direct and ring lanes. */
 import { describe, expect, it } from 'vitest';
 import { plain, type RawClient } from '../support/raw-client.js';
 import { useServer, useServers } from '../support/servers.js';
 
 const END = 'end-of-test';
 
-/** Listens to all events; `until` returns what came before a key that only marks the end, as `key event`. */
+/** Subscribes to all events. The returned function publishes a marker and returns the events that precede it. */
 async function listen(subscriber: RawClient, actor: RawClient, classes: string) {
   await actor.call('CONFIG', 'SET', 'notify-keyspace-events', classes);
   await subscriber.call('PSUBSCRIBE', '__key*__:*');
@@ -77,13 +77,13 @@ const LANES = [
 describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (options) => {
   const { open } = useServer(options);
 
-  it('tells of every change what it was', async () => {
+  it('emits the right events for each command', async () => {
     const [subscriber, actor] = [await open(), await open()];
     const events = await listen(subscriber, actor, 'KAnm');
     for (const [command, ...expected] of STEPS) {
       await actor.callWith(command.split(' '));
       const got = (await events()).map((line) => line.replace('__keyspace@0__:', ''));
-      // Of several shards the events of one command come as the shards do.
+      // Events from different shards arrive in any order.
       expect([command, ...got.sort()]).toEqual([command, ...expected.toSorted()]);
     }
   });
@@ -106,7 +106,7 @@ describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (opt
     expect(await events()).toEqual(expected);
   });
 
-  it('names the database, also of a key that moves', async () => {
+  it('names the database, including after MOVE and SWAPDB', async () => {
     const [subscriber, actor] = [await open(), await open()];
     const events = await listen(subscriber, actor, 'EAn');
     await actor.call('SELECT', 3);
@@ -125,7 +125,7 @@ describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (opt
     ]);
   });
 
-  it('tells of keys that expire, whether or not somebody asks for them', async () => {
+  it('reports both lazy and active expiry', async () => {
     const [subscriber, actor] = [await open(), await open()];
     const events = await listen(subscriber, actor, 'Ex');
     await actor.call('SET', 'asked', 'v', 'PX', 1);
@@ -137,7 +137,7 @@ describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (opt
     expect(await events()).toEqual([]);
   });
 
-  it('tells of the classes that were asked for only, and of nothing without a channel', async () => {
+  it('emits only the configured classes, and nothing without K or E', async () => {
     const [subscriber, actor] = [await open(), await open()];
     const events = await listen(subscriber, actor, 'Kg');
     await actor.call('SET', 'k', 'v');
@@ -154,7 +154,7 @@ describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (opt
 describe('many events', () => {
   const servers = useServers();
 
-  it('reach a subscriber in full, of a job and of evictions', async () => {
+  it('from a job and from evictions all reach the subscriber', async () => {
     const server = await servers.start({
       shards: 2,
       maxmemory: '16mb',

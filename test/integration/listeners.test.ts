@@ -1,4 +1,4 @@
-/** Ports that somebody else has. */
+/** Startup when a port is already in use. */
 import { createServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { type TakenPort, takePort } from '../support/taken-port.js';
@@ -18,7 +18,7 @@ async function take(port: number): Promise<TakenPort> {
   return taken;
 }
 
-it("goes on without memcached's protocols when their usual port is taken, and says so", async () => {
+it('warns and starts without memcached if its default port is in use', async () => {
   const { host } = await take(USUAL);
   const lines: string[] = [];
   const server = await createServer({ bind: [host], memcachedPort: 'auto', onLog: (line) => lines.push(line) });
@@ -27,7 +27,7 @@ it("goes on without memcached's protocols when their usual port is taken, and sa
   expect(await server.client().ping()).toBe('PONG');
 });
 
-it('does not start when a port that was named is taken', async () => {
+it('fails to start if an explicit port is in use', async () => {
   const { host, port } = await take(0);
   for (const options of [{ port }, { memcachedPort: port }]) {
     await expect(createServer({ bind: [host], ...options })).rejects.toThrow(/EADDRINUSE|already in use/);

@@ -42,9 +42,9 @@ async function infoOf(client: RawClient, section: string, name: string): Promise
 }
 
 /**
- * A shard may be past its share while all together are not, and then goes on giving up keys. When this returns, nothing more
- * is given up: no new round begins; DBSIZE is answered behind the shards' lists of victims, which are proposed at once, and
- * the write is acknowledged behind them in the log.
+ * Stops eviction, which can continue below the total limit while one shard is over its share. After the policy change
+ * no new round starts. DBSIZE is answered after the shards' pending victim lists, which are proposed at once, and the
+ * DEL is committed after those proposals.
  */
 async function stopEvicting(client: RawClient): Promise<void> {
   expect(await client.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction')).toBe('OK');
@@ -56,7 +56,7 @@ describe.each([
   [1, 'allkeys-lru', 'volatile-ttl'],
   [4, 'allkeys-random', 'volatile-lru'],
 ])('maxmemory with a log (%i shards)', (shards, policy, volatilePolicy) => {
-  it('refuses what needs memory before it is in the log, and takes it again when there is room', async () => {
+  it('refuses writes before they reach the log, until memory is freed', async () => {
     const options = withLog({ shards });
     const server = await servers.start(options);
     const client = await servers.open(server);
@@ -74,7 +74,7 @@ describe.each([
     expect(await next.call('DBSIZE')).toBe(stored - 600 + 1);
   });
 
-  it(`gives keys up through the log under ${policy}`, async () => {
+  it(`evicts through the log under ${policy}`, async () => {
     const options = withLog({ shards, 'maxmemory-policy': policy });
     const server = await servers.start(options);
     const client = await servers.open(server);
@@ -88,12 +88,12 @@ describe.each([
     expect(left * VALUE.length).toBeGreaterThan(LIMIT / 2);
     const digest = await client.call('DEBUG', 'DIGEST');
     await server.kill();
-    // The log alone says what is left: the next one gives up nothing by itself.
+    // With noeviction, only the log determines which keys remain.
     const next = await servers.open(await servers.start({ ...options, 'maxmemory-policy': 'noeviction' }));
     expect(await next.call('DEBUG', 'DIGEST')).toBe(digest);
   });
 
-  it(`under ${volatilePolicy} gives up only keys that expire, then refuses`, async () => {
+  it(`under ${volatilePolicy} evicts only keys with a TTL, then refuses`, async () => {
     const server = await servers.start(withLog({ shards, 'maxmemory-policy': volatilePolicy }));
     const client = await servers.open(server);
     await fill(client, 'stays', 500);
@@ -106,7 +106,7 @@ describe.each([
 });
 
 describe('a server with a log whose memory is full', () => {
-  it('says so in the words of each protocol', async () => {
+  it("returns each protocol's out-of-memory error", async () => {
     const [http, memcached] = [await freePort(), await freePort()];
     const more = { 'http-port': http, 'memcached-port': memcached, 'memcached-udp-port': 0 };
     const server = await servers.start(withLog({ shards: 2, ...more }));

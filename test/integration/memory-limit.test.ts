@@ -19,7 +19,7 @@ async function infoOf(client: RawClient, section: string, name: string): Promise
 }
 
 describe.each([1, 4])('memory limit (%i shards)', (shards) => {
-  it('refuses writes when memory is full and nothing may be given up', async () => {
+  it('refuses writes when memory is full under noeviction', async () => {
     const server = await servers.start({ shards, maxmemory: LIMIT });
     const client = await servers.open(server);
     const replies = await fill(client, 'k', 7500);
@@ -41,7 +41,7 @@ describe.each([1, 4])('memory limit (%i shards)', (shards) => {
     expect(await client.call('EXISTS', 'huge')).toBe(0);
   });
 
-  it.each(['allkeys-lru', 'allkeys-lfu', 'allkeys-random'])('gives keys up under %s', async (policy) => {
+  it.each(['allkeys-lru', 'allkeys-lfu', 'allkeys-random'])('evicts keys under %s', async (policy) => {
     const server = await servers.start({ shards, maxmemory: LIMIT, 'maxmemory-policy': policy });
     const client = await servers.open(server);
     expect(new Set(await fill(client, 'k', 7500))).toEqual(new Set(['OK']));
@@ -52,7 +52,7 @@ describe.each([1, 4])('memory limit (%i shards)', (shards) => {
     expect(await client.call('SET', 'large', Buffer.alloc(LIMIT / 16))).toBe('OK');
   });
 
-  it('under volatile-ttl gives up only keys that expire', async () => {
+  it('under volatile-ttl evicts only keys with a TTL', async () => {
     const server = await servers.start({ shards, maxmemory: LIMIT, 'maxmemory-policy': 'volatile-ttl' });
     const client = await servers.open(server);
     await fill(client, 'stays', 500);

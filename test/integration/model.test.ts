@@ -5,7 +5,7 @@ import { useServer } from '../support/servers.js';
 const CLIENTS = 6;
 const ROUNDS = 12;
 
-/** Numbers that are the same in every run (mulberry32). */
+/** A seeded PRNG (mulberry32). */
 function randomNumbers(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
@@ -16,11 +16,11 @@ function randomNumbers(seed: number): (below: number) => number {
   };
 }
 
-/** Values that fit into a ring, and those that the shard fetches itself: a thread that dies while it does loses them. */
+/** SMALL values fit in a ring. The shard fetches larger ones itself, and loses them if its thread dies meanwhile. */
 const SMALL = [0, 1, 20, 500, 5000, 9000, 12_000, 15_000];
 const SIZES = [0, 1, 20, 500, 5000, 17_000, 40_000, 300_000];
 
-/** What one client's keys are by rights, and requests with the replies that they must have. */
+/** A reference model of one client's keys. Generates requests with their expected replies. */
 class Model {
   readonly #values = new Map<string, string>();
   readonly #prefix: string;
@@ -99,7 +99,7 @@ class Model {
     client.send(Buffer.concat(steps.map(({ words }) => request(...words))));
     const replies = (await client.replies(steps.length)).map(plain);
     for (const [i, { words, reply }] of steps.entries()) {
-      // Comparing long texts with toEqual would take long to explain.
+      // toEqual would be slow to diff long strings.
       if (JSON.stringify(replies[i]) === JSON.stringify(reply)) continue;
       const shown = [replies[i], reply].map((one) => JSON.stringify(one).slice(0, 100));
       expect.unreachable(`${words.map((word) => String(word).slice(0, 30)).join(' ')}: ${shown.join(' instead of ')}`);

@@ -1,6 +1,6 @@
 /**
- * The program with each version of Node.js that it is for: every way in and out, the log on disk, the load generator. A look into
- * what differs between them, sockets above all; what the program does is tested elsewhere.
+ * Smoke test on each supported Node.js version: every protocol, the log and the load generator. It targets differences
+ * between versions, mainly in sockets; behavior is tested elsewhere.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,13 +16,13 @@ import { useServers } from '../support/servers.js';
 import { TextClient } from '../support/text-client.js';
 import { UdpClient } from '../support/udp-client.js';
 
-/** The newest of each major version; where it is missing, the tests' own Node.js does for one of them. */
+/** The newest release of each major version. If one is missing, the running Node.js stands in for its own major. */
 const VERSIONS = (MAJORS as number[]).map((major) => {
   const newest: string = programOf(major);
   const isOwn = process.version.startsWith(`v${major}.`);
   return [major, isOwn && !existsSync(newest) ? process.execPath : newest] as const;
 });
-/** Takes several reads, and twenty of it are more than a socket takes at once. */
+/** Spans several reads; twenty copies overflow a socket's send buffer. */
 const LONG = 'long '.repeat(200_000);
 
 const servers = useServers();
@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(certificates.folder, { recursive: true }));
 
-/** A server with every way in, and its ports. */
+/** Starts a server with every protocol enabled. */
 async function start(node: string, dir: string) {
   const ports = { tls: await freePort(), memcached: await freePort(), http: await freePort() };
   const options = {
@@ -66,7 +66,7 @@ async function expectDone(node: string, ...args: readonly string[]): Promise<voi
 
 describe.each(VERSIONS)('Node.js %i', (_, node) => {
   const isThere = existsSync(node);
-  it.skipIf(!isThere)(isThere ? 'serves and loads' : 'is not there: npm run nodes', async () => {
+  it.skipIf(!isThere)(isThere ? 'runs the server and the tools' : 'is not installed: npm run nodes', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-node-'));
     servers.later(() => rmSync(dir, { recursive: true }));
     const { server, ports } = await start(node, dir);
@@ -112,7 +112,7 @@ describe.each(VERSIONS)('Node.js %i', (_, node) => {
   });
 });
 
-/** Lets nobody but Node.js itself make a socket of a handle. */
+/** Makes the undocumented `new Socket({ handle })` fail outside Node's internals. */
 const NO_HANDLES = `
   import net from 'node:net';
   import { syncBuiltinESMExports } from 'node:module';
@@ -124,7 +124,7 @@ const NO_HANDLES = `
   };
   syncBuiltinESMExports();`;
 
-it('serves with a Node.js that has changed what it has never promised', async () => {
+it('still serves if Node.js drops its undocumented handle option', async () => {
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(NO_HANDLES)}` };
   const redis = await servers.open(await servers.start({}, { env }));
   expect(await redis.call('SET', 'long', LONG)).toBe('OK');

@@ -1,11 +1,11 @@
-/** What becomes of a program that npm has started, when npm ends. */
+/** What happens to a server started by npm when npm exits. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { waitFor } from '../support/wait.js';
 
 const SERVE = 'dist/main.js --port 0 --bind 127.0.0.1 --http-port 0 --memcached-port 0 --maxmemory 64mb --shards 1';
-/** As npm does: starts a shell that waits for the server, and hands SIGTERM on to that alone. */
+/** Mimics npm: runs the server in a shell, and forwards SIGTERM only to that shell. */
 const NPM = `
   const { spawn } = require('node:child_process');
   const env = { ...process.env, npm_node_execpath: process.execPath };
@@ -38,7 +38,7 @@ class Npm {
     this.closed = once(this.process, 'close');
   }
 
-  /** Signals all that npm has started, too, as a terminal does. */
+  /** Signals the whole process group, as a terminal does. */
   signalAll(signal: NodeJS.Signals): void {
     process.kill(-(this.process.pid as number), signal);
   }
@@ -56,8 +56,8 @@ describe('a server that npm has started', () => {
     ['npx', 'SIGKILL', BY_NPX],
     ['npm start', 'SIGTERM', BY_START],
     ['npm start', 'SIGKILL', BY_START],
-    ["somebody's script", 'SIGKILL', OF_AN_APP],
-  ] as const)('ends with it (%s, %s)', async (_, signal, env) => {
+    ["an application's script", 'SIGKILL', OF_AN_APP],
+  ] as const)('exits with npm (%s, %s)', async (_, signal, env) => {
     const npm = await started(env);
     npm.process.kill(signal);
     await npm.closed;
@@ -66,14 +66,14 @@ describe('a server that npm has started', () => {
 
   it.each([
     ['a script has put it in the background', 'SIGKILL', IN_BACKGROUND],
-    ['nohup has kept a closed terminal from it', 'SIGHUP', BY_NPX],
-  ] as const)('goes on when %s', async (_, signal, env) => {
+    ['the terminal closes under nohup', 'SIGHUP', BY_NPX],
+  ] as const)('keeps running when %s', async (_, signal, env) => {
     const npm = await started(env);
     const ended = once(npm.process, 'exit');
     if (signal === 'SIGHUP') npm.signalAll(signal);
     else npm.process.kill(signal);
     await ended;
-    // Longer than it would take to notice.
+    // Long enough for the server to notice that npm has exited.
     await new Promise((resolve) => setTimeout(resolve, 1500));
     npm.signalAll('SIGTERM');
     await npm.closed;

@@ -1,4 +1,4 @@
-/** A server that may open only a few files: its clients must leave it enough for the log. */
+/** Under a low open-file limit, clients must not use up the descriptors that the log needs. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -14,19 +14,19 @@ import { waitFor } from '../support/wait.js';
 const servers = useServers();
 const VALUE = Buffer.alloc(100_000, 'x');
 
-/** Resolves to what somebody is told who asks for nothing. */
-function crowd(port: number, count: number): { readonly sockets: Socket[]; readonly told: string[] } {
-  const told: string[] = [];
+/** Opens `count` idle connections and collects what the server sends them. */
+function connectMany(port: number, count: number): { readonly sockets: Socket[]; readonly received: string[] } {
+  const received: string[] = [];
   const sockets = Array.from({ length: count }, () => {
     const socket = connect(port, '127.0.0.1').on('error', () => {});
-    socket.on('data', (text: Buffer) => told.push(text.toString()));
+    socket.on('data', (text: Buffer) => received.push(text.toString()));
     servers.later(() => socket.destroy());
     return socket;
   });
-  return { sockets, told };
+  return { sockets, received };
 }
 
-it('has enough for its log whatever clients do, and tells those who are too many', async () => {
+it('reserves descriptors for the log and rejects excess clients', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-files-'));
   servers.later(() => rmSync(dir, { recursive: true, force: true }));
   const [port, memcachedPort, httpPort] = [await freePort(), await freePort(), await freePort()];
@@ -55,15 +55,15 @@ it('has enough for its log whatever clients do, and tells those who are too many
   expect(await writer.call('CONFIG', 'SET', 'maxclients', 10_000)).toContain(
     `The operating system is not able to handle the specified number of clients, try with ${most}`,
   );
-  const resp = crowd(port, 150);
-  await waitFor(() => resp.told.length >= 150 - Number(most));
-  expect(new Set(resp.told)).toEqual(new Set(['-ERR max number of clients reached\r\n']));
-  const memcached = crowd(memcachedPort, 1);
-  await waitFor(() => memcached.told.length === 1);
-  expect(memcached.told).toEqual(['ERROR Too many open connections\r\n']);
-  const web = crowd(httpPort, 100);
-  await waitFor(() => web.told.length >= 50);
-  expect(web.told[0]).toMatch(/^HTTP\/1.1 503 /);
+  const resp = connectMany(port, 150);
+  await waitFor(() => resp.received.length >= 150 - Number(most));
+  expect(new Set(resp.received)).toEqual(new Set(['-ERR max number of clients reached\r\n']));
+  const memcached = connectMany(memcachedPort, 1);
+  await waitFor(() => memcached.received.length === 1);
+  expect(memcached.received).toEqual(['ERROR Too many open connections\r\n']);
+  const web = connectMany(httpPort, 100);
+  await waitFor(() => web.received.length >= 50);
+  expect(web.received[0]).toMatch(/^HTTP\/1.1 503 /);
   // Several segments.
   for (let i = 0; i < 50; i++) writer.send(request('SET', `key${i}`, VALUE));
   expect(new Set(await writer.replies(50))).toEqual(new Set(['OK']));

@@ -1,15 +1,15 @@
-/** Every number that an option takes can be served with: the least and the greatest, alone and all at once, from the start and later. */
+/** The server works at the minimum and maximum of every numeric option, set at startup or at runtime. */
 import type { CreateServerOptions, EmbeddedServer } from 'ringshard';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type NamedOption, OPTION_LIST } from '../../src/config/index.js';
 import { useTls } from '../support/tls.js';
 
-/** Not here: ports; a number of clients that leaves out the others; sizes that depend on the machine. */
+/** Excluded: ports, maxclients (would lock out the test's clients) and machine-dependent sizes. */
 const OTHERS = /port$|^(maxclients|shards|maxmemory)$/;
 const NUMBERS = OPTION_LIST.filter(
   ({ name, status, type }) => status === 'effective' && type.range && !OTHERS.test(name),
 );
-/** Node has rules of its own about these. */
+/** Node puts its own constraints on these. */
 const HTTP_TIMES = NUMBERS.filter(({ name }) => /^http-.*(timeout|alive)$/.test(name));
 const LIVE = NUMBERS.filter(({ live }) => live);
 const ENDS = ['least', 'greatest'] as const;
@@ -31,7 +31,7 @@ function given(options: readonly NamedOption[], end: End): CreateServerOptions {
   return Object.fromEntries(options.map((option) => [property(option.name), textOf(option, end)]));
 }
 
-/** Somebody over HTTP and somebody over TLS are served. */
+/** Checks that an HTTP client and a TLS client are served. */
 async function expectServed(server: EmbeddedServer): Promise<void> {
   const { ok } = await fetch(`${server.httpUrl}/v1/keys/a`, { method: 'PUT', body: 'b' });
   const client = await tls.open(server.port);
@@ -39,7 +39,7 @@ async function expectServed(server: EmbeddedServer): Promise<void> {
   client.close();
 }
 
-describe.each(ENDS)('the %s', (end) => {
+describe.each(ENDS)('the %s value', (end) => {
   it('of all options at once', async () => {
     await expectServed(await tls.start({ httpPort: 'any', ...given(NUMBERS, end) }));
   });
@@ -49,7 +49,7 @@ describe.each(ENDS)('the %s', (end) => {
   });
 });
 
-it('CONFIG SET takes both, and the default again', async () => {
+it('CONFIG SET accepts both extremes and the default', async () => {
   const server = await tls.start({ httpPort: 'any' });
   const client = server.client();
   for (const option of LIVE) {
@@ -63,7 +63,7 @@ it('CONFIG SET takes both, and the default again', async () => {
   }
 });
 
-it('with the least maxclients there is room for one, whoever uses HTTP', async () => {
+it('HTTP does not count toward maxclients', async () => {
   const server = await tls.start({ httpPort: 'any', maxclients: 1 });
   for (let i = 0; i < 2; i++) expect((await fetch(`${server.httpUrl}/v1/keys`)).status).toBe(200);
   const client = await tls.open(server.port);

@@ -3,7 +3,7 @@ import { plain, type RawClient, request } from '../support/raw-client.js';
 import { useServer } from '../support/servers.js';
 import { sleep } from '../support/wait.js';
 
-/** Sends bytes in pieces that arrive one by one. */
+/** Sends one chunk per event loop iteration. */
 async function trickle(client: RawClient, bytes: Buffer, piece: number): Promise<void> {
   for (let at = 0; at < bytes.length; at += piece) {
     client.send(bytes.subarray(at, at + piece));
@@ -38,7 +38,7 @@ describe.each([
   it.each([
     'POST / HTTP/1.1\r\nHost: localhost:6379\r\n\r\nSET pwned 1\r\n',
     'GET / HTTP/1.1\r\nHost: localhost:6379\r\n\r\nSET pwned 1\r\n',
-  ])('runs nothing that a web page has had sent here: %j', async (sent) => {
+  ])('runs no commands embedded in an HTTP request: %j', async (sent) => {
     const replies = await answersTo(await open(), sent);
     expect(replies.at(-1)).toBe('-ERR this port does not speak HTTP');
     const client = await open();
@@ -85,7 +85,7 @@ describe.each([
     ]);
   });
 
-  it.each([1, 2, 3, 7, 13])('puts requests together that come in pieces of %i bytes', async (piece) => {
+  it.each([1, 2, 3, 7, 13])('reassembles requests sent in chunks of %i bytes', async (piece) => {
     const client = await open();
     const value = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const bytes = Buffer.concat([
@@ -104,7 +104,7 @@ describe.each([
     expect((await client.replies(4)).map(plain)).toEqual(['PONG', 'OK', 'aA\n b', "it's"]);
   });
 
-  it('takes empty and null requests for none', async () => {
+  it('ignores empty and null requests', async () => {
     const client = await open();
     client.send('*0\r\n*-1\r\n*1\r\n$4\r\nPING\r\n');
     expect(await client.replies(1)).toEqual(['PONG']);
@@ -127,11 +127,11 @@ describe.each([
     expect(await answersTo(client, bytes)).toEqual(['OK', `-ERR Protocol error: ${text}`]);
   });
 
-  it('takes nothing that comes after a protocol error', async () => {
+  it('ignores everything after a protocol error', async () => {
     const client = await open();
     client.send(Buffer.concat([request('SET', 'after', 'no'), Buffer.from('*1\r\n+\r\n')]));
     for (let i = 0; i < 20; i++) client.send(request('SET', 'after', 'yes'));
-    // A client that writes to a closed connection may not get to see what it was told.
+    // Writing to a closed connection may discard replies that the client has not read yet.
     const replies = await client.closed();
     expect(['OK', "-ERR Protocol error: expected '$', got '+'"].slice(0, replies.length)).toEqual(replies);
     expect(await (await open()).call('GET', 'after')).toBe('no');
@@ -189,7 +189,7 @@ describe.each([
     for (let i = 0; i < 100; i++) expect(await client.call('SET', `half${i}`, i)).toBe('OK');
   });
 
-  it('closes after QUIT, once all before it is answered', async () => {
+  it('closes after QUIT, once earlier commands are answered', async () => {
     const client = await open();
     expect(await answersTo(client, Buffer.concat([request('PING'), request('QUIT'), request('PING')]))).toEqual([
       'PONG',
@@ -197,7 +197,7 @@ describe.each([
     ]);
   });
 
-  it('answers what came before a client stopped sending', async () => {
+  it('answers requests received before a half-close', async () => {
     const client = await open();
     client.send(Buffer.concat(Array.from({ length: 1000 }, (_, i) => request('SET', `half-closed${i}`, i))));
     client.socket.end();

@@ -1,6 +1,6 @@
 /**
- * Pipelines of PUBLISH, which the engine gathers: whatever stands between them and wherever reads cut them, each message comes to
- * everybody once, in order, and each request has its reply in its place.
+ * The engine batches pipelined PUBLISH commands. However they are interleaved with other commands or split across
+ * reads, every subscriber gets each message once and in order, and replies stay in order.
  */
 import { expect, it } from 'vitest';
 import { Random } from '../support/random.js';
@@ -16,8 +16,8 @@ interface Step {
   readonly message?: readonly [channel: string, payload: string];
 }
 
-/** `told` is how many hear each message. */
-function makeSteps(random: Random, count: number, told: number): Step[] {
+/** `receivers` is the expected reply to each PUBLISH that has subscribers. */
+function makeSteps(random: Random, count: number, receivers: number): Step[] {
   return Array.from({ length: count }, (_, i): Step => {
     const kind = random.below(12);
     if (kind === 0) return { bytes: request('SET', `k${i}`, i), reply: 'OK' };
@@ -28,11 +28,11 @@ function makeSteps(random: Random, count: number, told: number): Step[] {
     const channel = kind === 5 ? 'newt' : 'news';
     const payload = `${i}:${'x'.repeat(random.below(random.below(20) === 0 ? 40_000 : 200))}`;
     const bytes = kind === 6 ? Buffer.from(`PUBLISH ${channel} ${payload}\r\n`) : request('PUBLISH', channel, payload);
-    return { bytes, reply: told, message: [channel, payload] };
+    return { bytes, reply: receivers, message: [channel, payload] };
   });
 }
 
-/** In pieces that end anywhere, not all of them at once. */
+/** Sends randomly sized chunks, with occasional pauses. */
 async function sendCut(client: RawClient, random: Random, bytes: Buffer): Promise<void> {
   for (let at = 0; at < bytes.length; ) {
     const end = at + 1 + random.below(random.below(3) === 0 ? 60 : 8000);
@@ -45,7 +45,7 @@ async function sendCut(client: RawClient, random: Random, bytes: Buffer): Promis
 it.each([
   ['subscribers of both protocols', false],
   ['one of them by a pattern', true],
-])('reach everybody once and in order: %s', async (_, hasPattern) => {
+])('delivers each message once and in order: %s', async (_, hasPattern) => {
   const random = new Random(SEED);
   const [second, third, publisher] = [await open(), await open(), await open()];
   await third.call('HELLO', 3);
@@ -66,7 +66,7 @@ it.each([
   expect(seen, `SEED=${SEED}`).toEqual(messages.map((message) => [...head, ...message]));
 });
 
-it('are counted one by one, and silent when the client wants no replies', async () => {
+it('counts each PUBLISH and honors CLIENT REPLY', async () => {
   const [listener, publisher] = [await open(), await open()];
   await listener.call('SUBSCRIBE', 'c');
   const calls = async () =>

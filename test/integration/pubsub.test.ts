@@ -31,7 +31,7 @@ describe.each([{ shards: 1 }, { shards: 3 }])('publish and subscribe, shards: $s
     ]);
   });
 
-  it('allows a subscriber in RESP2 little, until it is none any more', async () => {
+  it("restricts a RESP2 client's commands while it is subscribed", async () => {
     const client = await open();
     await client.call('SUBSCRIBE', 'a');
     expect(await client.call('GET', 'k')).toBe(REFUSED);
@@ -75,7 +75,7 @@ describe.each([{ shards: 1 }, { shards: 3 }])('publish and subscribe, shards: $s
     }
   });
 
-  it('tells who is subscribed to what', async () => {
+  it('reports subscriptions in PUBSUB, CLIENT LIST and INFO', async () => {
     const [a, b, c] = [await open(), await open(), await open()];
     a.send(request('SUBSCRIBE', 'one', 'two'));
     await next(a, 2);
@@ -94,7 +94,7 @@ describe.each([{ shards: 1 }, { shards: 3 }])('publish and subscribe, shards: $s
     expect(await c.call('SPUBLISH', 's', 'x')).toBe(0);
   });
 
-  it('confirms and delivers also to clients that want no replies', async () => {
+  it('confirms and delivers under CLIENT REPLY OFF', async () => {
     const [client, other] = [await open(), await open()];
     client.send(Buffer.concat([request('CLIENT', 'REPLY', 'OFF'), request('SUBSCRIBE', 'off'), request('PING')]));
     expect(await next(client)).toEqual([['subscribe', 'off', 1]]);
@@ -106,7 +106,7 @@ describe.each([{ shards: 1 }, { shards: 3 }])('publish and subscribe, shards: $s
 describe('a subscriber that does not read', () => {
   const servers = useServers();
 
-  it('is cut off and counted, and neither publisher nor others wait for it', async () => {
+  it('is disconnected and counted, without blocking other clients', async () => {
     const server = await servers.start({ 'client-output-buffer-limit': 'pubsub 2mb 1mb 60' });
     const [lazy, keen, publisher] = [
       await servers.open(server),
@@ -116,11 +116,11 @@ describe('a subscriber that does not read', () => {
     for (const client of [lazy, keen]) await client.call('SUBSCRIBE', 'c');
     lazy.socket.pause();
     const payload = Buffer.alloc(32 * 1024, 'x');
-    let told = 2;
+    let receivers = 2;
     let sent = 0;
-    while (told === 2) {
+    while (receivers === 2) {
       expect(sent++).toBeLessThan(2000);
-      told = (await publisher.call('PUBLISH', 'c', payload)) as number;
+      receivers = (await publisher.call('PUBLISH', 'c', payload)) as number;
     }
     expect((await keen.replies(sent)).length).toBe(sent);
     expect(await publisher.call('INFO', 'stats')).toMatch(/client_output_buffer_limit_disconnections:1\r\n/);
@@ -149,7 +149,7 @@ describe('clients', () => {
     expect(await subscriber.psubscribe('a*')).toBe(3);
     const pipeline = publisher.pipeline();
     for (let i = 0; i < 100; i++) pipeline.publish('a', String(i));
-    expect((await pipeline.exec())?.every(([error, told]) => error === null && told === 2)).toBe(true);
+    expect((await pipeline.exec())?.every(([error, receivers]) => error === null && receivers === 2)).toBe(true);
     await waitFor(() => got.length === 200);
     expect(got.filter((line) => line.startsWith('a '))).toEqual(Array.from({ length: 100 }, (_, i) => `a ${i}`));
     expect(await subscriber.unsubscribe('a', 'b')).toBe(1);

@@ -5,13 +5,13 @@ import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
 const servers = useServers();
-/** An address of this machine that is not the loopback interface's. */
+/** A non-loopback address of the test host. */
 const OTHER_ADDRESS = Object.values(networkInterfaces())
   .flat()
   .find((one) => one !== undefined && one.family === 'IPv4' && !one.internal)?.address;
 
 describe('safety', () => {
-  it('lets no more clients in than maxclients', async () => {
+  it('enforces maxclients', async () => {
     const server = await servers.start({ maxclients: 3 });
     const clients = await Promise.all([servers.open(server), servers.open(server), servers.open(server)]);
     for (const client of clients) expect(await client.call('PING')).toBe('PONG');
@@ -39,7 +39,7 @@ describe('safety', () => {
     expect(await busy.call('PING')).toBe('PONG');
   });
 
-  it('answers nothing without the password', async () => {
+  it('refuses commands without the password', async () => {
     const server = await servers.start({ requirepass: 'secret', shards: 2 });
     const client = await servers.open(server);
     for (const words of [['GET', 'a'], ['PING'], ['MGET', 'a', 'b'], ['KEYS', '*'], ['DBSIZE']]) {
@@ -57,7 +57,7 @@ describe('safety', () => {
     expect(await client.call('GET', 'a')).toBe(null);
   });
 
-  it('takes only small requests from clients that are not let in yet', async () => {
+  it('accepts only small requests before authentication', async () => {
     const server = await servers.start({ requirepass: 'secret' });
     const many = await servers.open(server);
     many.send('*11\r\n');
@@ -106,7 +106,7 @@ describe('safety', () => {
     expect(await (await servers.open(server, OTHER_ADDRESS)).call('AUTH', 'secret')).toBe('OK');
   });
 
-  it('with a password serves other addresses than the loopback interface', async () => {
+  it('listens on several addresses with a password', async () => {
     const server = await servers.start({ bind: '127.0.0.1 127.0.0.2', requirepass: 'secret' });
     expect(server.output).toContain(`127.0.0.1:${server.port} and 127.0.0.2:${server.port}`);
   });

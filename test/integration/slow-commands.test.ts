@@ -5,7 +5,7 @@ import { waitFor } from '../support/wait.js';
 
 const KEYS = 200_000;
 const TIMES = 10;
-/** Fits none of them, which takes a while to find out. */
+/** Matches no key, and is slow to evaluate. */
 const PATTERN = `*:${'*[0-9]'.repeat(4)}*x`;
 
 describe.each([
@@ -15,7 +15,7 @@ describe.each([
 ])('long commands ($shards shards, dispatch $dispatch)', (options) => {
   const { open } = useServer({ ...options, maxmemory: '512mb' });
 
-  it('KEYS over 200 000 keys lets others through', async () => {
+  it('KEYS over 200 000 keys does not block other clients', async () => {
     const client = await open();
     client.send(Buffer.concat(Array.from({ length: KEYS }, (_, i) => request('SET', `key:${i}`, i))));
     await client.replies(KEYS);
@@ -27,7 +27,7 @@ describe.each([
       expect(await other.call('PING')).toBe('PONG');
       answered++;
     }
-    // More often than it would happen between one KEYS and the next.
+    // More replies than could fit in the gaps between the KEYS commands.
     expect(answered).toBeGreaterThan(2 * TIMES);
     expect(await client.replies(TIMES)).toEqual(Array.from({ length: TIMES }, () => []));
     client.send(Buffer.concat([request('KEYS', '*'), request('PING')]));
@@ -45,7 +45,7 @@ describe.each([
     expect(await client.replies(3)).toEqual([1, 0, 'OK']);
   });
 
-  it('BITCOUNT of 100 MB lets others through, and holds back writes to its key', async () => {
+  it('BITCOUNT of 100 MB does not block other clients, and holds back writes to its key', async () => {
     const client = await open();
     const writer = await open();
     const other = await open();
@@ -62,7 +62,7 @@ describe.each([
     expect(await other.call('STRLEN', 'bits')).toBe(0);
   });
 
-  it('FLUSHALL of many keys is at once, for everybody', async () => {
+  it('FLUSHALL of many keys takes effect at once', async () => {
     const client = await open();
     client.send(Buffer.concat(Array.from({ length: 50_000 }, (_, i) => request('SET', `flush:${i}`, i))));
     await client.replies(50_000);
@@ -76,7 +76,7 @@ describe.each([
 describe('expiry', () => {
   const servers = useServers();
 
-  it.each([1, 4])('20 000 keys vanish at their time without being read (%i shards)', async (shards) => {
+  it.each([1, 4])('20 000 keys expire without being read (%i shards)', async (shards) => {
     const server = await servers.start({ shards });
     const client = await servers.open(server);
     const count = 20_000;

@@ -1,4 +1,4 @@
-/** Memory that no data needs any more goes back to the system while clients write, with and without a log. */
+/** Unused memory is returned to the OS while clients write, with and without a log. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,14 +25,14 @@ async function residentBytes(client: RawClient): Promise<number> {
   return Number(/used_memory_rss:(\d+)/.exec(String(await client.call('INFO', 'memory')))?.[1]);
 }
 
-/** Counts as long as it is wanted; each answer must be the next number. */
+/** Increments until `isOver`, checking that the replies are consecutive. */
 async function count(client: RawClient, key: string, isOver: () => boolean): Promise<number> {
   let last = 0;
   while (!isOver()) expect(await client.call('INCR', key)).toBe(++last);
   return last;
 }
 
-it.each(['no', 'yes'])('with appendonly %s', { timeout: LIMIT_MS }, async (appendonly) => {
+it.each(['no', 'yes'])('releases memory with appendonly %s', { timeout: LIMIT_MS }, async (appendonly) => {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-spare-'));
   servers.later(() => rmSync(dir, { recursive: true, force: true }));
   const [memcached, http] = [await freePort(), await freePort()];
@@ -63,7 +63,7 @@ it.each(['no', 'yes'])('with appendonly %s', { timeout: LIMIT_MS }, async (appen
     const full = await residentBytes(client);
     expect(await client.call('DEL', ...FILLERS)).toBe(FILLERS.length);
     const before = given();
-    // What is left of the writers' data may be too much for it to happen by itself.
+    // The writers' remaining data may be too large for an automatic release.
     await waitFor(async () => (await client.call('MEMORY', 'PURGE')) === 'OK' && given() > before);
     await waitFor(async () => full - (await residentBytes(client)) > 100 * MIB);
   }
@@ -81,7 +81,7 @@ it.each(['no', 'yes'])('with appendonly %s', { timeout: LIMIT_MS }, async (appen
   expect(server.output).not.toMatch(/has failed|unexpectedly/);
 });
 
-it('on every node of a cluster', { timeout: LIMIT_MS }, async () => {
+it('releases memory on every node of a cluster', { timeout: LIMIT_MS }, async () => {
   const cluster = await Cluster.start(
     3,
     { shards: 2, maxmemory: '1gb', 'log-segment-size': '4mb', 'log-keep-size': 0 },

@@ -19,14 +19,14 @@ function lines(text: string): string[] {
 }
 
 describe('start', () => {
-  it('says in one line what runs, and answers', async () => {
+  it('logs one ready line and serves', async () => {
     const server = await servers.start({ shards: 2, maxmemory: '64mb' });
     expect(lines(server.output)).toHaveLength(1);
     expect(server.output).toMatch(/Ready to accept connections: .*2 shards.*maxmemory 64mb .*redis-cli -p \d+/);
     expect(await (await servers.open(server)).call('PING')).toBe('PONG');
   });
 
-  it('names a taken port in one line, and ends with 1', async () => {
+  it('reports a port in use in one line, and exits with 1', async () => {
     const { port } = await servers.start();
     const { code, output } = await runProgram(['--port', String(port), '--bind', '127.0.0.1']);
     expect(code).toBe(1);
@@ -34,7 +34,7 @@ describe('start', () => {
     expect(output).toContain(`port ${port}: Address already in use`);
   });
 
-  it('names a taken port for other nodes in one line, and ends with 1', async () => {
+  it('reports a peer port in use in one line, and exits with 1', async () => {
     const { port } = await servers.start();
     const peers = ['--cluster-enabled', 'yes', '--node-id', 'a', '--peers', `a=127.0.0.1:${port}`];
     const { code, output } = await runProgram(['--port', '0', '--bind', '127.0.0.1', '--dir', folder(), ...peers]);
@@ -43,7 +43,7 @@ describe('start', () => {
     expect(output).toMatch(new RegExp(`can't listen for other nodes: .*in use.*:${port}`));
   });
 
-  it('does not take a port half: a taken IPv4 address ends it', async () => {
+  it('exits even if the port is in use only on IPv4', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     servers.later(() => other.close());
@@ -58,7 +58,7 @@ describe('start', () => {
     ['a missing config file', ['/nowhere/ringshard.conf'], /No such file/i],
     ['too little memory for the shards', ['--maxmemory', '1mb', '--shards', '4'], /maxmemory/],
     ['more memory than shards can hold', ['--maxmemory', '5gb', '--shards', '1'], /maxmemory/],
-  ])('refuses %s in one line, and ends with 2', async (_, args, text) => {
+  ])('refuses %s in one line, and exits with 2', async (_, args, text) => {
     const { code, output, errors } = await runProgram(args);
     expect(code).toBe(2);
     expect(output).toBe('');
@@ -78,7 +78,7 @@ describe('start', () => {
     expect(version.output).toMatch(/^ringshard \d+\.\d+\.\d+\n$/);
   });
 
-  it('takes options from a file, the environment and the command line, the later the stronger', async () => {
+  it('prefers the command line to the environment, and the environment to the file', async () => {
     const conf = join(folder(), 'ringshard.conf');
     writeFileSync(conf, 'databases 3\nrequirepass "from file"\nmaxmemory 100mb\nsave 900 1\n');
     const server = await servers.start(
@@ -93,20 +93,20 @@ describe('start', () => {
     expect(await client.call('SELECT', 3)).toBe('-ERR DB index is out of range');
   });
 
-  it('listens on the port that RINGSHARD_PORT says', async () => {
+  it('uses the port in RINGSHARD_PORT', async () => {
     const { port } = await servers.start();
     const { code, output } = await runProgram(['--bind', '127.0.0.1'], { RINGSHARD_PORT: String(port) });
     expect(code).toBe(1);
     expect(output).toContain(`port ${port}: Address already in use`);
   });
 
-  it('refuses a variable that it does not know', async () => {
+  it('refuses an unknown environment variable', async () => {
     const { code, errors } = await runProgram([], { RINGSHARD_MAXMEMROY: '1gb' });
     expect(code).toBe(2);
     expect(errors).toContain('RINGSHARD_MAXMEMORY');
   });
 
-  it('writes its process id into a file while it runs, and its log into another', async () => {
+  it('writes pidfile and logfile', async () => {
     const path = folder();
     const pidfile = join(path, 'pid');
     const logfile = join(path, 'log');

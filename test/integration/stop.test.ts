@@ -7,20 +7,17 @@ const servers = useServers();
 const VALUE = Buffer.alloc(1000, 'v');
 
 describe('stop', () => {
-  it.each(['SIGTERM', 'SIGINT'] as const)(
-    'ends with 0 at %s, without a client and with an idle one',
-    async (signal) => {
-      const server = await servers.start({ shards: 2 });
-      const client = await servers.open(server);
-      await client.call('SET', 'a', 1);
-      server.signal(signal);
-      expect(await server.exited).toBe(0);
-      expect(await client.closed()).toEqual([]);
-      expect(server.output).toContain('Bye');
-    },
-  );
+  it.each(['SIGTERM', 'SIGINT'] as const)('exits with 0 on %s, closing an idle client', async (signal) => {
+    const server = await servers.start({ shards: 2 });
+    const client = await servers.open(server);
+    await client.call('SET', 'a', 1);
+    server.signal(signal);
+    expect(await server.exited).toBe(0);
+    expect(await client.closed()).toEqual([]);
+    expect(server.output).toContain('Bye');
+  });
 
-  it.each(['ring', 'direct', 'auto'])('under load answers in whole replies (dispatch %s)', async (dispatch) => {
+  it.each(['ring', 'direct', 'auto'])('truncates no reply under load (dispatch %s)', async (dispatch) => {
     const server = await servers.start({ shards: 2, dispatch });
     const clients = await Promise.all(Array.from({ length: 4 }, () => servers.open(server)));
     for (const client of clients) {
@@ -54,7 +51,7 @@ describe('stop', () => {
     expect(await server.exited).toBe(0);
   });
 
-  it('ends with 0 at SHUTDOWN', async () => {
+  it('exits with 0 on SHUTDOWN', async () => {
     const server = await servers.start({ shards: 2 });
     const client = await servers.open(server);
     client.send(Buffer.concat([request('SET', 'a', 1), request('SHUTDOWN', 'NOSAVE')]));
@@ -78,7 +75,7 @@ describe('stop', () => {
     expect(await server.exited).toBe(1);
   });
 
-  it('does not wait for ever for a client that does not read', async () => {
+  it('times out a client that does not read', async () => {
     const server = await servers.start({ 'shutdown-timeout': 0 });
     const client = await servers.open(server);
     await client.call('SET', 'big', Buffer.alloc(40_000_000));
@@ -89,7 +86,7 @@ describe('stop', () => {
     expect(await server.exited).toBe(0);
   });
 
-  it('accepts nobody while it stops', async () => {
+  it('refuses new connections during shutdown', async () => {
     const server = await servers.start({ 'shutdown-timeout': 3600 });
     const client = await servers.open(server);
     await client.call('SET', 'big', Buffer.alloc(40_000_000));

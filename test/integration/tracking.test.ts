@@ -1,4 +1,4 @@
-/** Client-side caching: a copy that a client keeps is never left stale, whatever way its commands and others' go. */
+/** Client-side caching: stale copies are always invalidated, on the direct and ring lanes. */
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
 import { Random } from '../support/random.js';
@@ -8,7 +8,7 @@ import { waitFor } from '../support/wait.js';
 
 const END = 'end';
 
-/** A client that keeps copies of what it reads until it is told that they are old. */
+/** A client that caches its reads until they are invalidated. */
 class Cache {
   readonly copies = new Map<string, string | null>();
   readonly #client: RawClient;
@@ -23,7 +23,7 @@ class Cache {
     this.#client.send(keys.length === 1 ? request('GET', keys[0] as string) : request('MGET', ...keys));
   }
 
-  /** Takes all that has come until the reply to a PING. */
+  /** Sends PING and processes everything that arrives before its reply. */
   async settle(): Promise<void> {
     this.#client.send(request('PING', END));
     for (;;) {
@@ -58,7 +58,7 @@ const LANES = [
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `key:${i}`);
 
-/** Some write. */
+/** A random write. */
 function change(random: Random, number: number): Buffer {
   const [one, other] = [random.pick(KEYS), random.pick(KEYS)];
   const kind = random.below(4);
@@ -67,7 +67,7 @@ function change(random: Random, number: number): Buffer {
   return request('SET', one, `v${number}`);
 }
 
-describe.each(LANES)('copies, $shards shards, dispatch $dispatch', (options) => {
+describe.each(LANES)('cached copies, $shards shards, dispatch $dispatch', (options) => {
   const { open } = useServer(options);
 
   it.each([[[]], [['BCAST']]])('are never stale for long, tracking with %j', async (mode) => {
@@ -95,7 +95,7 @@ describe.each(LANES)('copies, $shards shards, dispatch $dispatch', (options) => 
     expect(cache.copies.size).toBeGreaterThan(0);
   });
 
-  it('are given up behind the reply of the command that changes them, or not at all with NOLOOP', async () => {
+  it("are invalidated after the reply to the client's own write, except with NOLOOP", async () => {
     const [client, other] = [await open(), await open()];
     await track(client);
     await client.call('SET', 'k', 1);
@@ -114,10 +114,10 @@ describe.each(LANES)('copies, $shards shards, dispatch $dispatch', (options) => 
     expect(told.sort()).toEqual(['l', 'm']);
   });
 
-  it('are all given up after FLUSHALL, and one by one when keys expire or there is no room to remember', async () => {
+  it('are invalidated by FLUSHALL, expiry and a full tracking table', async () => {
     const [client, other] = [await open(), await open()];
     await track(client);
-    // In one piece, so that it is read before it expires.
+    // Pipelined, so that the key is read before it expires.
     client.send(Buffer.concat([request('SET', 'k', 1, 'PX', 50), request('GET', 'k')]));
     expect((await client.replies(2)).map(plain)).toEqual(['OK', '1']);
     expect(plain(await client.reply())).toEqual(['invalidate', ['k']]);
@@ -133,10 +133,10 @@ describe.each(LANES)('copies, $shards shards, dispatch $dispatch', (options) => 
   });
 });
 
-describe('how clients are told', () => {
+describe('invalidation messages', () => {
   const { open } = useServer({ shards: 2 });
 
-  it('of prefixes only, once for several changes', async () => {
+  it('BCAST covers only the given prefixes', async () => {
     const [client, other] = [await open(), await open()];
     await track(client, 'BCAST', 'PREFIX', 'a:', 'PREFIX', 'b:');
     await other.call('MSET', 'a:1', 1, 'c:1', 1);
@@ -153,7 +153,7 @@ describe('how clients are told', () => {
   it.each([
     ['OPTIN', 'YES', 'asked'],
     ['OPTOUT', 'NO', 'plain'],
-  ])('%s with CACHING %s is about the next command only', async (option, answer, told) => {
+  ])('%s with CACHING %s applies to the next command only', async (option, answer, told) => {
     const [client, other] = [await open(), await open()];
     await track(client, option);
     client.send(
@@ -172,7 +172,7 @@ describe('how clients are told', () => {
     await client.call('CLIENT', 'TRACKING', 'OFF');
   });
 
-  it('by way of another client, on a channel in RESP2; and that this one is gone', async () => {
+  it('REDIRECT uses a channel in RESP2 and reports a closed target', async () => {
     const [client, listener, other] = [await open(), await open(), await open()];
     const id = (await listener.call('CLIENT', 'ID')) as number;
     await listener.call('SUBSCRIBE', '__redis__:invalidate');
@@ -198,7 +198,7 @@ describe('the cache of node-redis', () => {
   const { server } = useServer({ shards: 2 });
   const guards = useServers();
 
-  it('is told of changes by others', async () => {
+  it("is invalidated by other clients' writes", async () => {
     const connect = async (cached: boolean) => {
       const cache = { ttl: 0, maxEntries: 0, evictPolicy: 'LRU' } as const;
       const socket = { port: server().port, host: '127.0.0.1' };

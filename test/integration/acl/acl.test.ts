@@ -1,4 +1,4 @@
-/** Users over every protocol, in a server within the test. */
+/** ACL users over every protocol, on an embedded server. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,8 +39,8 @@ const ALICE = 'alice on >pw ~foo:* +@all resetchannels &news:*';
 const NO_KEY = '-NOPERM No permissions to access a key';
 const NO_CHANNEL = '-NOPERM No permissions to access a channel';
 
-describe('who is let in', () => {
-  it('users with their passwords, by AUTH and HELLO', async () => {
+describe('authentication', () => {
+  it('checks passwords in AUTH and HELLO', async () => {
     const server = await start({ user: ALICE });
     const client = await open(server);
     const wrong = '-WRONGPASS invalid username-password pair or user is disabled.';
@@ -61,7 +61,7 @@ describe('who is let in', () => {
     ]);
   });
 
-  it('nobody without a word, if the default user has a password or is off', async () => {
+  it('is required if the default user has a password or is off', async () => {
     const server = await start({ requirepass: 'secret', user: 'bob on nopass ~* +@all' });
     const client = await open(server);
     expect(await client.call('SET', 'a', 'b')).toBe('-NOAUTH Authentication required.');
@@ -74,7 +74,7 @@ describe('who is let in', () => {
     expect(await waiting.call('PING')).toBe('PONG');
   });
 
-  it('keeps names and passwords that are no text', async () => {
+  it('supports binary names and passwords', async () => {
     const server = await start();
     const client = await open(server);
     const [name, password] = [Buffer.from([0x61, 0xff]), Buffer.from([0x3e, 0xfe, 0xff])];
@@ -86,7 +86,7 @@ describe('who is let in', () => {
     expect(await client.call('SET', Buffer.from([0xfc, 1]), 'x')).toBe(NO_KEY);
   });
 
-  it('cuts off the clients of a user who is deleted', async () => {
+  it('disconnects the clients of a deleted user', async () => {
     const server = await start({ user: ALICE });
     const [admin, alice, self] = [
       await open(server),
@@ -101,7 +101,7 @@ describe('who is let in', () => {
     expect(await admin.call('ACL', 'USERS')).toEqual(['default']);
   });
 
-  it('keeps what is secret out of the slow log', async () => {
+  it('keeps passwords out of the slow log', async () => {
     const client = await open(await start({ slowlogLogSlowerThan: '0' }));
     await client.call('ACL', 'SETUSER', 'alice', '>secret');
     await client.call('AUTH', 'alice', 'secret');
@@ -110,7 +110,7 @@ describe('who is let in', () => {
 });
 
 describe('channels', () => {
-  it('are published to and listened to by rules, also the quick way', async () => {
+  it('enforce ACL rules on subscribe and publish, including the fast path', async () => {
     const server = await start({ user: ALICE });
     const client = await open(server, 'alice', 'pw');
     expect(await client.call('PUBLISH', 'news:1', 'x')).toBe(0);
@@ -125,7 +125,7 @@ describe('channels', () => {
     expect(await client.call('SUBSCRIBE', 'news:1')).toEqual(['subscribe', 'news:1', 1]);
   });
 
-  it('that a user may no longer use cut off its subscribers, and no others', async () => {
+  it('disconnect only the subscribers whose access was revoked', async () => {
     const server = await start({ user: ALICE });
     const admin = await open(server);
     const listeners = await Promise.all([1, 2, 3].map(() => open(server, 'alice', 'pw')));
@@ -142,7 +142,7 @@ describe('channels', () => {
 });
 
 describe('memcached', () => {
-  it('knows users over TCP, and datagrams are the default user', async () => {
+  it('authenticates users over TCP and runs UDP as the default user', async () => {
     const port = await freePort();
     const server = await start({ user: ALICE, memcachedPort: String(port), memcachedUdpPort: String(port) });
     const admin = await open(server);
@@ -180,7 +180,7 @@ describe('HTTP', () => {
     return { status: answer.status, text: await answer.text() };
   };
 
-  it('has keys by users, whichever way they are reached', async () => {
+  it('enforces key permissions for every method', async () => {
     const server = await start({ user: ALICE, httpPort: 'any' });
     const alice = basic('alice:pw');
     expect((await ask(server, 'PUT', '/v1/keys/bar', {}, '1')).status).toBe(201);
@@ -203,7 +203,7 @@ describe('HTTP', () => {
     expect((await ask(server, 'GET', '/v1/keys/bar')).text).toBe('1');
   });
 
-  it('runs commands as the user, and tells figures to those who may know', async () => {
+  it('runs commands as the user and restricts statistics', async () => {
     const server = await start({ user: `${ALICE}\nbob on >b ~* +get`, httpPort: 'any', httpWrites: 'yes' });
     const json = (headers: object) => ({ ...headers, 'Content-Type': 'application/json' });
     const run = (user: string, words: string[], path = '/v1/commands') =>
@@ -221,7 +221,7 @@ describe('HTTP', () => {
     expect((await ask(server, 'GET', '/v1/keys', basic('bob:b'))).status).toBe(403);
   });
 
-  it('lets in only who is right about who it is', async () => {
+  it('accepts only valid credentials', async () => {
     const server = await start({ user: ALICE, requirepass: 'secret', httpPort: 'any' });
     for (const [headers, status] of [
       [{}, 401],
@@ -261,7 +261,7 @@ describe('files', () => {
     expect(await admin.call('ACL', 'LIST')).toEqual(list);
   });
 
-  it('without an ACL file there is none to load or save', async () => {
+  it('ACL LOAD and ACL SAVE fail without an ACL file', async () => {
     const client = await open(await start());
     for (const word of ['LOAD', 'SAVE'])
       expect(await client.call('ACL', word)).toContain('not configured to use an ACL file');

@@ -32,7 +32,7 @@ async function enter(http: HttpServer, name: string, room = 'lobby') {
   return { client, entered: await client.until('entered') };
 }
 
-/** What this process does every so many seconds, the server's renewals among it, is done 20 times as often. */
+/** Speeds up setInterval 20 times in this process, including the server's presence renewals. */
 function hurry(): void {
   const timer = setInterval(() => vi.advanceTimersByTime(1000), 50);
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
@@ -42,7 +42,7 @@ function hurry(): void {
   });
 }
 
-/** Somebody at a terminal, whose lines are gathered. */
+/** Runs the terminal client and collects its output. */
 class Terminal {
   readonly process: ChildProcess;
   text = '';
@@ -67,7 +67,7 @@ class Terminal {
 }
 
 describe('browsers', () => {
-  it('see what is said in their room, who is there, comes and goes, and nothing of other rooms', async () => {
+  it('see the messages and presence of their own room only', async () => {
     const http = await start({ shards: 2 });
     const { client: ada, entered } = await enter(http, ' Ada ', 'Tea');
     expect(entered).toMatchObject({ room: 'tea', name: 'Ada', people: ['Ada'], messages: [], rooms: ['tea'] });
@@ -90,7 +90,7 @@ describe('browsers', () => {
     expect(await eve.until('message')).toMatchObject({ n: 1, text: 'alone' });
   });
 
-  it('change rooms, and leave no trace of themselves in the old one', async () => {
+  it('leave no keys behind when they change rooms', async () => {
     const http = await start();
     const { client } = await enter(http, 'Ada', 'one');
     client.send({ type: 'enter', room: 'two', name: 'Ada' });
@@ -109,7 +109,7 @@ describe('browsers', () => {
     [{ type: 'enter', room: 'lobby' }, 400, /^name: /],
     [{ type: 'say', text: 'x' }, 422, /^enter a room first$/],
     [{ type: 'shout' }, 400, /^type: type must be enter, say or leave$/],
-  ])('are told what is wrong with %j', async (document, status, detail) => {
+  ])('get an error for %j', async (document, status, detail) => {
     const http = await start();
     await enter(http, 'Taken');
     const client = await browser(http);
@@ -117,7 +117,7 @@ describe('browsers', () => {
     expect(await client.until('error')).toMatchObject({ status, detail: expect.stringMatching(detail) });
   });
 
-  it('can say only so much, and so fast', async () => {
+  it('are limited in message length and rate', async () => {
     const http = await start();
     const { client } = await enter(http, 'Ada');
     client.send({ type: 'say', text: 'x'.repeat(1001) });
@@ -126,7 +126,7 @@ describe('browsers', () => {
     expect((await client.until('error')).detail).toBe('not so fast: wait a moment');
   });
 
-  it('are kept out where the API may not write, or there is no chat room', async () => {
+  it('are refused if the API is read-only or the chat is disabled', async () => {
     const http = await start({ httpApi: 'read-only' });
     const client = await browser(http);
     client.send({ type: 'enter', room: 'lobby', name: 'Ada' });
@@ -136,7 +136,7 @@ describe('browsers', () => {
     await expect(browser(http)).rejects.toThrow('404');
   });
 
-  it('are not shown what breaks the rules, whoever publishes it', async () => {
+  it('do not receive invalid messages published directly to the channel', async () => {
     const http = await start();
     const { client } = await enter(http, 'Ada');
     const inner = http.server.client();
@@ -147,7 +147,7 @@ describe('browsers', () => {
     expect(await client.until('message')).toMatchObject({ text: 'fine' });
   });
 
-  it('are told within seconds that somebody has crashed', async () => {
+  it('see a crashed user leave when its presence expires', async () => {
     hurry();
     const http = await start();
     const { client } = await enter(http, 'Ada');
@@ -191,7 +191,7 @@ describe('terminals', () => {
     expect(await http.server.client().call('KEYS', 'chat:*:seat:*')).toEqual([]);
   });
 
-  it('say in one line what is wrong', async () => {
+  it('report errors in one line', async () => {
     const http = await start();
     await enter(http, 'Ada');
     const cases: [string[], number, string][] = [

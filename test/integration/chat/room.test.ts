@@ -1,4 +1,4 @@
-/** Rooms made of keys: what is kept when many write at once, and who is here. */
+/** Chat rooms stored in keys: history under concurrent writers, and presence. */
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Call, Room, roomsInUse } from '../../../src/chat/room.js';
@@ -10,14 +10,14 @@ beforeEach(async () => {
 });
 afterEach(() => server.close());
 
-/** A client of its own for each. */
+/** Each call opens a new client. */
 function callOf(): Call {
   const client = server.client();
   return (words) => client.call(...(words as [string, ...string[]]));
 }
 
 describe('messages', () => {
-  it('are kept, the last fifty of them, each with a number of its own, however many write at once', async () => {
+  it('get unique numbers under concurrent writers, and the last fifty are kept', async () => {
     const rooms = Array.from({ length: 8 }, () => new Room(callOf(), 'busy'));
     const said = await Promise.all(
       rooms.flatMap((room, writer) => Array.from({ length: 20 }, (_, i) => room.say(`w${writer}`, `${writer}:${i}`))),
@@ -32,7 +32,7 @@ describe('messages', () => {
     expect(Math.min(...(lives as number[]))).toBeGreaterThan(0);
   });
 
-  it('are apart by room, and those that somebody has spoilt are passed over', async () => {
+  it('are isolated by room, and skipped if corrupt', async () => {
     const [a, b] = [new Room(callOf(), 'a'), new Room(callOf(), 'b')];
     await a.say('Ada', 'one');
     await b.say('Bob', 'two');
@@ -44,7 +44,7 @@ describe('messages', () => {
     await expect(a.say('Ada', ' ')).rejects.toThrow('the message is empty');
   });
 
-  it('go on where they were when the oldest are gone', async () => {
+  it('keep their numbering after old ones expire', async () => {
     const room = new Room(callOf(), 'old');
     await room.say('Ada', 'one');
     server.clock.advance('720h');
@@ -61,7 +61,7 @@ describe('people', () => {
   };
   const here = (room = 'r') => new Room(callOf(), room).people();
 
-  it('have names of their own in each room', async () => {
+  it('have unique names within a room', async () => {
     const ada = await take('Ada', 't1');
     await expect(take('ADA', 't2')).rejects.toThrow('somebody in r is called ADA already');
     await take('Ada', 't2', 'other');
@@ -73,22 +73,22 @@ describe('people', () => {
     expect(await here()).toEqual(['ada', 'Bob']);
   });
 
-  it('are one when several want the same name at once', async () => {
+  it('race for a name with exactly one winner', async () => {
     const outcomes = await Promise.allSettled(Array.from({ length: 10 }, (_, i) => take('Ada', `t${i}`)));
     expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
     expect(await here()).toEqual(['Ada']);
   });
 
-  it('all find a seat, as long as there is one', async () => {
+  it('get seats until the room is full', async () => {
     const outcomes = await Promise.allSettled(Array.from({ length: 70 }, (_, i) => take(`p${i}`, `t${i}`)));
     const refused = outcomes.filter((one) => one.status === 'rejected').map(({ reason }) => String(reason.message));
     expect(refused).toEqual(Array(6).fill('r is full'));
     expect(await here()).toHaveLength(64);
-    // The names of those who were refused are free.
+    // Refused users do not keep their names reserved.
     expect(await callOf()(['EXISTS', ...Array.from({ length: 70 }, (_, i) => `chat:{r}:name:p${i}`)])).toBe(64);
   });
 
-  it('are gone within half a minute when they crash, and stay as long as they are renewed', async () => {
+  it('expire after 30 seconds unless renewed', async () => {
     const [ada] = [await take('Ada', 't1'), await take('Bob', 't2')];
     server.clock.advance('20s');
     expect(await ada.renew()).toBe(true);
@@ -98,7 +98,7 @@ describe('people', () => {
     expect(await here()).toEqual([]);
   });
 
-  it('come back after a sleep, unless somebody else has the name; and harm nobody then', async () => {
+  it('reclaim an expired name only if it is free, without disturbing a new owner', async () => {
     const [ada, bob] = [await take('Ada', 't1'), await take('Bob', 't2')];
     server.clock.advance('1h');
     const other = await take('Bob', 't3');
@@ -112,6 +112,6 @@ describe('people', () => {
   });
 });
 
-it('lists rooms that somebody listens to', async () => {
+it('lists no rooms without subscribers', async () => {
   expect(await roomsInUse(callOf())).toEqual([]);
 });

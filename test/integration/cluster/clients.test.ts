@@ -1,4 +1,4 @@
-/** Cluster clients of Redis that are not restarted: they find the leader, and find the next one when it is killed. */
+/** Redis Cluster clients find the leader and follow a failover without being restarted. */
 import { Cluster as IoredisCluster } from 'ioredis';
 import { createCluster } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -8,7 +8,7 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { isInstalled } from '../../support/load/real-servers.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const { cluster } = useCluster(3, { shards: 2, 'cluster-write-timeout': 1500 });
 
 interface Client {
@@ -16,13 +16,13 @@ interface Client {
   get(key: string): Promise<string | null>;
 }
 
-/** On a busy machine leaders change, and nodes say so. No client may fail in any other way before a node is killed. */
+/** A busy machine may trigger elections. Only the resulting errors are acceptable before a node is killed. */
 function toldByCluster(error: Error): false {
   expect(error.message).toMatch(/\b(CLUSTERDOWN|UNKNOWNOUTCOME) /);
   return false;
 }
 
-/** Writes and reads, kills the leader in the middle, and expects all that was acknowledged. */
+/** Kills the leader during writes, then checks that every acknowledged write survived. */
 async function failOver(name: string, client: Client): Promise<void> {
   const whole = cluster();
   const leader = await whole.leader();
@@ -41,7 +41,7 @@ async function failOver(name: string, client: Client): Promise<void> {
       return false;
     }
   };
-  for (let i = 0; i < 50; i++) await waitFor(() => write(`${name}:before:${i}`).catch(toldByCluster), PATIENCE_MS);
+  for (let i = 0; i < 50; i++) await waitFor(() => write(`${name}:before:${i}`).catch(toldByCluster), TIMEOUT_MS);
   let isKilled = false;
   const killed = leader.kill().then(() => {
     isKilled = true;
@@ -49,7 +49,7 @@ async function failOver(name: string, client: Client): Promise<void> {
   for (let i = 0; !isKilled; i++) await tryToWrite(`${name}:during:${i}`);
   await killed;
   expect(await whole.leader()).not.toBe(leader);
-  await waitFor(() => tryToWrite(`${name}:after`), PATIENCE_MS);
+  await waitFor(() => tryToWrite(`${name}:after`), TIMEOUT_MS);
   for (const key of acknowledged) {
     let value: string | null = null;
     await waitFor(async () => {
@@ -59,12 +59,12 @@ async function failOver(name: string, client: Client): Promise<void> {
       } catch {
         return false;
       }
-    }, PATIENCE_MS);
+    }, TIMEOUT_MS);
     expect(value, key).toBe('written');
   }
 }
 
-/** A client that knows these nodes to begin with. */
+/** `nodes` are the client's seed nodes. */
 function openIoredis(nodes: readonly ClusterNode[]): Client {
   const client = new IoredisCluster(
     nodes.map(({ ports }) => ({ host: '127.0.0.1', port: ports.client })),
@@ -88,26 +88,26 @@ async function openNodeRedis(nodes: readonly ClusterNode[]): Promise<Client> {
 const CLIENTS = { 'ioredis.Cluster': openIoredis, 'node-redis': openNodeRedis };
 
 describe.each(Object.entries(CLIENTS))('%s', (name, openClient) => {
-  it('goes on through a fail-over', { timeout: PATIENCE_MS }, async () => {
+  it('survives a failover', { timeout: TIMEOUT_MS }, async () => {
     await cluster().leader();
     await failOver(name, await openClient(cluster().nodes));
   });
 
-  it('is served in the end if it comes while nobody leads', { timeout: PATIENCE_MS }, async () => {
+  it('is eventually served if it connects while there is no leader', { timeout: TIMEOUT_MS }, async () => {
     const whole = cluster();
     const node = await whole.leader();
     for (const link of whole.around(node.id)) link.break();
-    await waitFor(async () => (await node.raftInfo())?.leader === '', PATIENCE_MS);
+    await waitFor(async () => (await node.raftInfo())?.leader === '', TIMEOUT_MS);
     const client = await openClient([node]);
     const written = client.set(`${name}:early`, 'written').catch(toldByCluster);
     await whole.heal();
     await written;
-    await waitFor(() => client.set(`${name}:early`, 'written').then(() => true, toldByCluster), PATIENCE_MS);
+    await waitFor(() => client.set(`${name}:early`, 'written').then(() => true, toldByCluster), TIMEOUT_MS);
     await expect.poll(() => client.get(`${name}:early`).catch(toldByCluster)).toBe('written');
   });
 });
 
-it.skipIf(!isInstalled('redis-cli'))('redis-cli -c', { timeout: PATIENCE_MS }, async () => {
+it.skipIf(!isInstalled('redis-cli'))('redis-cli -c', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
   const [other] = cluster().others(leader.id) as [ClusterNode];
   const client = new RedisCli(other.ports.client);

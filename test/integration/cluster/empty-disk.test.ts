@@ -1,4 +1,4 @@
-/** Nodes come back with empty disks: what was acknowledged is there still, and nobody goes on without it unless an operator says so. */
+/** Nodes restart with empty disks. The cluster never drops acknowledged writes unless an operator forces recovery. */
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../support/cluster/cluster.js';
 import { emptyDisk, saysAllVote, statusOf } from '../../support/cluster/lost-disk.js';
@@ -7,14 +7,14 @@ import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { waitFor } from '../../support/wait.js';
 
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 const { cluster, open } = useCluster(3, { shards: 2 });
 
 async function allVote(all: Cluster): Promise<void> {
-  for (const node of all.nodes) await waitFor(() => saysAllVote(all, node), PATIENCE_MS);
+  for (const node of all.nodes) await waitFor(() => saysAllVote(all, node), TIMEOUT_MS);
 }
 
-it('waits for the node that has the data, and is taken back', { timeout: PATIENCE_MS }, async () => {
+it('an emptied node waits for the node with the data, then rejoins', { timeout: TIMEOUT_MS }, async () => {
   const { nodes } = cluster();
   const full = await cluster().leader();
   const [emptied, behind] = cluster().others(full.id) as [ClusterNode, ClusterNode];
@@ -25,9 +25,9 @@ it('waits for the node that has the data, and is taken back', { timeout: PATIENC
   emptied.start();
   behind.start();
   await Promise.all([emptied.ready(), behind.ready()]);
-  // Two of three are there, and none of them has the writes.
+  // Two of three nodes are up, but neither has the writes.
   const words = `without: ${emptied.id}; can't be reached: ${full.id}`;
-  await waitFor(() => [emptied, behind].every(({ output }) => output.includes(words)), PATIENCE_MS);
+  await waitFor(() => [emptied, behind].every(({ output }) => output.includes(words)), TIMEOUT_MS);
   const { leader, missing } = await statusOf(behind);
   expect([leader, missing]).toEqual(['', expect.stringContaining(words)]);
   const ready = await fetch(`http://127.0.0.1:${behind.ports.http}/readyz`);
@@ -43,7 +43,7 @@ it('waits for the node that has the data, and is taken back', { timeout: PATIENC
   }
 });
 
-it('goes on with what one node has when an operator says so', { timeout: PATIENCE_MS }, async () => {
+it('RAFT RECOVER continues from the data of a single node', { timeout: TIMEOUT_MS }, async () => {
   const { nodes } = cluster();
   const [last, ...others] = nodes as [ClusterNode, ClusterNode, ClusterNode];
   expect(await ask(last, 'SET', 'left', 'over')).toBe('OK');
@@ -52,7 +52,7 @@ it('goes on with what one node has when an operator says so', { timeout: PATIENC
   for (const node of others) emptyDisk(node);
   for (const node of nodes) node.start();
   await Promise.all(nodes.map((node) => node.ready()));
-  await waitFor(() => last.output.includes(`at this node goes on with what it has`), PATIENCE_MS);
+  await waitFor(() => last.output.includes(`at this node goes on with what it has`), TIMEOUT_MS);
   expect((await statusOf(last)).missing).toContain("'ringshard cluster recover' at this node");
   const client = await open(last);
   expect(await (await open(others[0] as ClusterNode)).call('RAFT', 'RECOVER')).toBe('-ERR this node has no data');

@@ -1,4 +1,4 @@
-/** Clients write and read while a cluster of real processes is broken in many ways; nothing acknowledged is lost. */
+/** Injects faults into a cluster of real processes under load. No acknowledged write may be lost. */
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -8,9 +8,9 @@ import { verify } from '../../support/cluster/workload/verify.js';
 import { Workload } from '../../support/cluster/workload/workload.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
-/** Time for clients to do something, before and during trouble. Nothing depends on it. */
+/** How long clients run before and during a fault. Correctness does not depend on it. */
 const A_WHILE_MS = 1000;
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const SEED = 20261122;
 
 const { cluster, open } = useCluster(3, { shards: 2, 'cluster-write-timeout': 1500 });
@@ -30,7 +30,7 @@ async function under(prefix: string, trouble: (cluster: Cluster) => Promise<void
   expect(counts.known).toBeGreaterThan(0);
 }
 
-it('the leader is killed, replaced and started again', { timeout: PATIENCE_MS }, () =>
+it('the leader is killed, replaced and started again', { timeout: TIMEOUT_MS }, () =>
   under('kill:', async (whole) => {
     const first = await whole.leader();
     await first.kill();
@@ -39,11 +39,11 @@ it('the leader is killed, replaced and started again', { timeout: PATIENCE_MS },
   }),
 );
 
-it('the leader is cut off, a follower stands still, and all of it ends', { timeout: PATIENCE_MS }, () =>
+it('the leader is partitioned, then a follower is paused', { timeout: TIMEOUT_MS }, () =>
   under('cut:', async (whole) => {
     const first = await whole.leader();
     for (const link of whole.around(first.id)) link.hold();
-    await waitFor(async () => (await whole.leader()) !== first, PATIENCE_MS);
+    await waitFor(async () => (await whole.leader()) !== first, TIMEOUT_MS);
     await sleep(A_WHILE_MS);
     for (const link of whole.around(first.id)) link.clear();
     const stopped = whole.others((await whole.leader()).id)[0] as ClusterNode;
@@ -52,20 +52,20 @@ it('the leader is cut off, a follower stands still, and all of it ends', { timeo
   }),
 );
 
-it('all nodes are killed at once', { timeout: PATIENCE_MS }, () =>
+it('all nodes are killed at once', { timeout: TIMEOUT_MS }, () =>
   under('all:', async (whole) => {
     await Promise.all(whole.nodes.map((node) => node.kill()));
   }),
 );
 
-it('a node that is cut off refuses what it can not do, and does it again later', { timeout: PATIENCE_MS }, async () => {
+it('a partitioned node refuses requests until the partition heals', { timeout: TIMEOUT_MS }, async () => {
   const whole = cluster();
   const leader = await whole.leader();
   for (const link of whole.around(leader.id)) link.break();
   const client = await open(leader);
-  // What it has put into its log may still be confirmed by others, later.
+  // An entry in its log may still be committed later.
   expect(await client.call('SET', 'cut-off', 'first')).toMatch(/^-UNKNOWNOUTCOME /);
-  await waitFor(async () => (await leader.raftInfo())?.role !== 'leader', PATIENCE_MS);
+  await waitFor(async () => (await leader.raftInfo())?.role !== 'leader', TIMEOUT_MS);
   expect(await client.call('SET', 'cut-off', 'second')).toMatch(/^-(CLUSTERDOWN|UNKNOWNOUTCOME) /);
   expect(await client.call('GET', 'cut-off')).toMatch(/^-CLUSTERDOWN /);
   const other = whole.others(leader.id)[0] as ClusterNode;

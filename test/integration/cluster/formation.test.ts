@@ -1,4 +1,4 @@
-/** A cluster of three real processes begins, takes writes at any node, and reads them at any. */
+/** Three real processes form a cluster that serves writes and reads on any node. */
 import { expect, it } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
@@ -6,7 +6,7 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 
 const { cluster, open } = useCluster(3, { shards: 2 });
 
-it('has one leader, and takes writes at any node that reads at any node see', async () => {
+it('has one leader, and a write on any node is visible on all', async () => {
   const { nodes } = cluster();
   const leader = await cluster().leader();
   expect(nodes).toContain(leader);

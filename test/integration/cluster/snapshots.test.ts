@@ -1,4 +1,4 @@
-/** Nodes that lack more than the log has: they get a snapshot of the data from the leader, and serve again by themselves. */
+/** A node that has fallen behind the start of the leader's log catches up from a snapshot. */
 import { expect, it } from 'vitest';
 import type { ClusterDocument } from '../../../src/acceptor/cluster/document.js';
 import { compareContents } from '../../support/cluster/contents.js';
@@ -7,8 +7,8 @@ import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { waitFor } from '../../support/wait.js';
 
-const PATIENCE_MS = 120_000;
-/** More than a segment of the log in a few writes. */
+const TIMEOUT_MS = 120_000;
+/** Fills a log segment in a few writes. */
 const VALUE = 'x'.repeat(100_000);
 const { cluster, open } = useCluster(3, { shards: 2, 'log-keep-size': 0, 'cluster-compare-interval': 1 });
 
@@ -16,7 +16,7 @@ async function statusOf(node: ClusterNode): Promise<ClusterDocument> {
   return JSON.parse(String(await ask(node, 'RAFT', 'STATUS'))) as ClusterDocument;
 }
 
-/** Writes until the log of the leader begins behind what a node has. */
+/** Writes until the leader has compacted its log past index `last`. */
 async function outrun(leader: ClusterNode, last: number): Promise<void> {
   const client = await open(leader);
   for (let round = 0; (await statusOf(leader)).log.first <= last; round++) {
@@ -26,7 +26,7 @@ async function outrun(leader: ClusterNode, last: number): Promise<void> {
   }
 }
 
-it('a node that was away for longer than the log reaches', { timeout: PATIENCE_MS }, async () => {
+it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
   const [away, other] = cluster().others(leader.id) as [ClusterNode, ClusterNode];
   await ask(leader, 'SET', 'gone', 'by then');
@@ -41,15 +41,15 @@ it('a node that was away for longer than the log reaches', { timeout: PATIENCE_M
   await compareContents(cluster().nodes);
   expect(await ask(away, 'GET', 'gone')).toBeNull();
   expect((await statusOf(leader)).snapshots.sentBytes).toBeGreaterThan(0);
-  // And so do all nodes find when they compare what they have.
+  // The nodes' own consistency check agrees.
   await waitFor(async () => {
     const found = await Promise.all([leader, away, other].map(async (node) => (await statusOf(node)).snapshots));
     expect(found.map(({ mismatch }) => mismatch)).toEqual(['', '', '']);
     return found.every(({ agreedIndex }) => agreedIndex > log.last);
-  }, PATIENCE_MS);
+  }, TIMEOUT_MS);
 });
 
-it('a node that was cut off while it had data of its own to answer with', { timeout: PATIENCE_MS }, async () => {
+it('a partitioned node serves no stale data while it catches up', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
   const [away] = cluster().others(leader.id) as [ClusterNode];
   await ask(leader, 'SET', 'changed', 'before');
@@ -59,13 +59,13 @@ it('a node that was cut off while it had data of its own to answer with', { time
   await ask(leader, 'SET', 'changed', 'after');
   await outrun(leader, log.last);
   for (const link of cluster().around(away.id)) link.clear();
-  // Whoever asks it is told the newest, or that it is loading; never what was.
+  // Reads return the new value or an error, never the old value.
   const client = await open(away);
   await waitFor(async () => {
     const answer = await client.call('GET', 'changed');
     if (answer !== 'after') expect(answer).toMatch(/^-(LOADING|CLUSTERDOWN)/);
     return answer === 'after';
-  }, PATIENCE_MS);
+  }, TIMEOUT_MS);
   await cluster().settle();
   await compareContents(cluster().nodes);
 });

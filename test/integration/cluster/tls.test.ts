@@ -1,4 +1,4 @@
-/** Three nodes that talk over TLS (`tls-cluster yes`), let nobody in who has no certificate, and have clients with TLS. */
+/** A three-node cluster with mutual TLS between peers (`tls-cluster yes`), and TLS clients. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import { Cluster as IoredisCluster } from 'ioredis';
@@ -12,7 +12,7 @@ import { ask } from '../../support/cluster/retry.js';
 import { RawClient } from '../../support/raw-client.js';
 import { soon, waitFor } from '../../support/wait.js';
 
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 let authority: Authority;
 let files: ReturnType<typeof writeFiles>;
 let cluster: Cluster;
@@ -23,21 +23,21 @@ beforeAll(async () => {
   await renew();
   const options = {
     'tls-cluster': 'yes',
-    // The system chooses them when the nodes listen.
+    // The OS picks the ports.
     'tls-port': 'any',
     'tls-cert-file': files.path('node.crt'),
     'tls-key-file': files.path('node.key'),
     'tls-ca-cert-file': files.path('ca.crt'),
-    // Of clients; nodes must have a certificate all the same.
+    // Applies to clients only; peers still need a certificate.
     'tls-auth-clients': 'no',
   };
   cluster = await Cluster.start(3, { shards: 1, ...options }, false);
-}, PATIENCE_MS);
+}, TIMEOUT_MS);
 
 afterAll(async () => {
   await cluster?.end();
   rmSync(files.folder, { recursive: true, force: true });
-}, PATIENCE_MS);
+}, TIMEOUT_MS);
 
 async function renew(): Promise<void> {
   const { cert, key } = await authority.issue('node');
@@ -45,8 +45,8 @@ async function renew(): Promise<void> {
   writeFileSync(files.path('node.key'), key);
 }
 
-/** The serial number that a node shows on its port for nodes, and how it ends with somebody without a certificate. */
-async function knock(node: ClusterNode): Promise<{ serial: string; end: string }> {
+/** Connects to the peer port without a certificate. Returns the node's serial number and how the connection ended. */
+async function probePeerPort(node: ClusterNode): Promise<{ serial: string; end: string }> {
   const socket = connect({ host: '127.0.0.1', port: node.ports.peer, ca: authority.cert });
   let serial = '';
   socket.on('secureConnect', () => {
@@ -59,21 +59,21 @@ async function knock(node: ClusterNode): Promise<{ serial: string; end: string }
   return { end: await soon(end), serial };
 }
 
-it('they are one cluster, and strangers are shown out', { timeout: PATIENCE_MS }, async () => {
+it('forms a cluster and rejects peers without a certificate', { timeout: TIMEOUT_MS }, async () => {
   const [first, ...others] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   expect(await ask(first, 'SET', 'key', 'value')).toBe('OK');
   for (const node of others) expect(await ask(node, 'GET', 'key')).toBe('value');
-  const { serial, end } = await knock(first);
+  const { serial, end } = await probePeerPort(first);
   expect(serial).not.toBe('');
   expect(end).toMatch(/certificate required|closed/);
 });
 
-it('certificates are exchanged while they run', { timeout: PATIENCE_MS }, async () => {
+it('reloads certificates at runtime', { timeout: TIMEOUT_MS }, async () => {
   const [first, second] = cluster.nodes as [ClusterNode, ClusterNode];
-  const { serial: before } = await knock(first);
+  const { serial: before } = await probePeerPort(first);
   await renew();
   first.process.signal('SIGHUP');
-  await waitFor(async () => (await knock(first)).serial !== before);
+  await waitFor(async () => (await probePeerPort(first)).serial !== before);
   await second.kill();
   second.start();
   await second.ready();
@@ -81,7 +81,7 @@ it('certificates are exchanged while they run', { timeout: PATIENCE_MS }, async 
   expect(await ask(second, 'GET', 'key')).toBe('value');
 });
 
-/** Ports without TLS, and those with it, by what a node says of all. */
+/** The plain and TLS ports of all nodes, as `node` reports them. */
 async function portsOf(node: ClusterNode): Promise<{ plain: number[]; secure: number[] }> {
   const shards = JSON.stringify(await ask(node, 'CLUSTER', 'SHARDS'));
   const found = (name: string) =>
@@ -89,7 +89,7 @@ async function portsOf(node: ClusterNode): Promise<{ plain: number[]; secure: nu
   return { plain: found('port'), secure: found('tls-port') };
 }
 
-it('clients with TLS are told ports with TLS, others those without', { timeout: PATIENCE_MS }, async () => {
+it('advertises TLS ports to TLS clients and plain ports to others', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster.leader();
   const [follower] = cluster.others(leader.id) as [ClusterNode];
   await waitFor(async () => (await portsOf(follower)).secure.length === 3);
@@ -119,7 +119,7 @@ it('clients with TLS are told ports with TLS, others those without', { timeout: 
   for (const port of secure) expect(shown.at(-1)).toContain(`127.0.0.1:${port}`);
   expect(await run('status')).toBe(1);
   expect(shown.at(-1)).toContain('--cacert names who has signed it');
-  // An address alone asks for the status.
+  // `status` is the default subcommand.
   expect(await runCluster([url, '--cacert', files.path('ca.crt')], {}, output)).toBe(0);
   expect(shown.at(-1)).toContain(`127.0.0.1:${at(follower)}`);
 

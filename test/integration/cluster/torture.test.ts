@@ -1,4 +1,4 @@
-/** A short torture: some rounds of a fixed plan. `npm run torture` goes on for as long as it is told. */
+/** A short torture run with a fixed seed. Use `npm run torture` for longer runs. */
 import { expect, it } from 'vitest';
 import { torture } from '../../torture/torture.js';
 

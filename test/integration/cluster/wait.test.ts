@@ -1,4 +1,4 @@
-/** `ringshard cluster wait`, with nodes that answer what the test wants. */
+/** `ringshard cluster wait`, against fake nodes. */
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { runCluster } from '../../../src/cli/cluster/main.js';
@@ -10,7 +10,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** Gives each question the next answer, the last one again and again. Resolves to host:port. */
+/** Starts a fake node that sends `answers` in order and repeats the last. Resolves to host:port. */
 async function node(...answers: readonly (string | object)[]): Promise<string> {
   const left = [...answers];
   const server = createServer((socket) => {
@@ -38,7 +38,7 @@ async function wait(address: string, timeout: string): Promise<{ code: number; t
   return { code: await runCluster(args, {}, { out: write, error: write }), text };
 }
 
-it('goes on until each node is ready', async () => {
+it('waits until every node is ready', async () => {
   const b = await node('-LOADING this node is opening its log', { ...ready, isReady: false, node: 'b' }, ready);
   const all = { ...ready, nodes: [...ready.nodes, other('b', b)] };
   const away = { ...ready, nodes: [...ready.nodes, other('b', '', false)] };
@@ -50,19 +50,19 @@ it.each([
   [{ ...ready, isReady: false, leader: '', missing: 'b says nothing' }, 'there is no leader: b says nothing'],
   [{ ...ready, isReady: false }, 'node a is loading'],
   [{ ...ready, nodes: [other('c', '', false)] }, "node c can't be reached by node a"],
-])('says what is missing when the time is up (%#)', async (answer, missing) => {
+])('reports what is missing on timeout (%#)', async (answer, missing) => {
   const { code, text } = await wait(await node(answer), '0.05');
   expect(text).toBe(`ringshard cluster: not ready within 0.05: ${missing}\n`);
   expect(code).toBe(3);
 });
 
-it('waits for a server that is still to start', async () => {
+it('treats a refused connection as not ready', async () => {
   const address = `127.0.0.1:${await freePort()}`;
   const text = `ringshard cluster: not ready within 0: ${address}: connection refused\n`;
   expect(await wait(address, '0')).toEqual({ code: 3, text });
 });
 
-it('does not wait for what will not come', async () => {
+it('fails at once on an authentication error', async () => {
   const { code, text } = await wait(await node('-NOAUTH Authentication required.'), '10m');
   expect(text).toContain('NOAUTH Authentication required.');
   expect(code).toBe(1);

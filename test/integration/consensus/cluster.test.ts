@@ -1,10 +1,10 @@
-/** Nodes that are a cluster over real sockets: elections, changes of the membership, WAIT. */
+/** Consensus nodes over real sockets: elections, membership changes and WAIT. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { MiniNode, type Place } from '../../support/peers/mini-node.js';
 import { waitFor } from '../../support/wait.js';
 
-const PATIENCE = 120_000;
+const TIMEOUT_MS = 120_000;
 const nodes = new Map<string, MiniNode>();
 let places: Place[] = [];
 
@@ -49,15 +49,15 @@ function addressOf(id: string): string {
   return places.find((place) => place.id === id)?.address as string;
 }
 
-describe('a cluster', { timeout: PATIENCE }, () => {
-  it('elects a leader and copies what it writes', async () => {
+describe('a cluster', { timeout: TIMEOUT_MS }, () => {
+  it('elects a leader and replicates its writes', async () => {
     const all = await begin('a', 'b', 'c');
     leader().write(500);
     await waitFor(() => all.every(({ applied }) => applied >= 500));
     expect(new Set(all.map(({ status }) => status.leader)).size).toBe(1);
   });
 
-  it('hands leadership over when any node is asked to', async () => {
+  it('transfers leadership on a request to any node', async () => {
     await begin('a', 'b', 'c');
     const heir = follower().id;
     expect(await follower().administer({ action: 'transfer', target: heir })).toBeUndefined();
@@ -67,7 +67,7 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     expect(await follower().administer({ action: 'transfer', target: 'z' })).toBe('ERR there is no voter z');
   });
 
-  it('takes a new node in, whose address all nodes know from the log', async () => {
+  it('adds a node and distributes its address through the log', async () => {
     await begin('a', 'b', 'c');
     leader().write(300);
     const [known] = [places.filter(({ id }) => id !== 'd')];
@@ -83,7 +83,7 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     expect(node('d').status.role).toBe('leader');
   });
 
-  it('takes one in as a learner, and promotes it later', async () => {
+  it('adds a learner and promotes it later', async () => {
     await begin('a', 'b');
     await start('d', [...places.filter(({ id }) => id !== 'c')], ['a', 'b']);
     const add = { action: 'add', id: 'd', address: addressOf('d'), asVoter: false } as const;
@@ -97,7 +97,7 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     expect(await leader().administer(again)).toBe(`ERR '${addressOf('d')}' is the address of node d`);
   });
 
-  it('promotes a node when it has caught up, whoever leads then', async () => {
+  it('promotes a node once it has caught up, even after a leader change', async () => {
     await begin('a', 'b', 'c');
     const add = { action: 'add', id: 'd', address: addressOf('d'), asVoter: true } as const;
     const added = leader().administer(add);
@@ -112,7 +112,7 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     expect(leader().status.membership.nominees).toBeUndefined();
   });
 
-  it('removes a node, which says so and campaigns no more', async () => {
+  it('removes a node, which logs it and stops campaigning', async () => {
     await begin('a', 'b', 'c');
     const gone = follower();
     const other = [...nodes.values()].find(({ id }) => id !== gone.id && id !== leader().id) as MiniNode;
@@ -129,7 +129,7 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     await waitFor(() => !gone.duties.isRemoved && gone.applied === leader().applied);
   });
 
-  it('removes its leader, which another one follows', async () => {
+  it('removes its leader and elects another', async () => {
     await begin('a', 'b', 'c');
     const old = leader();
     expect(await old.administer({ action: 'remove', id: old.id })).toBeUndefined();
@@ -137,14 +137,14 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     expect(leader().status.membership.voters).not.toContain(old.id);
   });
 
-  it('does not believe a node that knows less of the membership', async () => {
+  it('ignores removal notices that are stale or from unknown nodes', async () => {
     const [a] = (await begin('a', 'b', 'c')) as [MiniNode];
     expect(a.duties.take('b', { kind: 'removed', index: a.status.membershipIndex })).toBe(true);
     expect(a.duties.take('z', { kind: 'removed', index: 1e9 })).toBe(true);
     expect(a.duties.isRemoved).toBe(false);
   });
 
-  it('refuses what makes no sense', async () => {
+  it('refuses invalid requests', async () => {
     await begin('a', 'b', 'c');
     const one = leader();
     expect(await one.administer({ action: 'remove', id: 'z' })).toBe('ERR there is no node z');
@@ -155,7 +155,7 @@ describe('a cluster', { timeout: PATIENCE }, () => {
     node('a').duties.take('b', { kind: 'ask', number: 1, body: { what: 'admin', action: { action: 'x' } } });
   });
 
-  it('knows how many nodes have what was written, whichever is asked', async () => {
+  it('answers WAIT on any node', async () => {
     await begin('a', 'b', 'c');
     leader().write(20);
     expect(await leader().wait(2, 0)).toBe(2);

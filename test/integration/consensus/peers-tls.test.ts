@@ -1,4 +1,4 @@
-/** TLS between nodes: both sides must have a certificate of the same authority. */
+/** Mutual TLS between nodes: both sides need a certificate from the same CA. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,7 @@ function hasOpenssl(): boolean {
   }
 }
 
-/** A certificate that is its own authority. */
+/** A self-signed certificate. */
 function certificate(name: string): SecureContextOptions {
   const [key, cert] = [join(directory, `${name}.key`), join(directory, `${name}.pem`)];
   const curve = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
@@ -40,7 +40,7 @@ describe.skipIf(!hasOpenssl())('nodes with TLS', () => {
     expect(Buffer.compare(b.forwarded[0]?.data[0] as Uint8Array, new Uint8Array(500_000).fill(1))).toBe(0);
   });
 
-  it('let nobody in without a certificate, or with one of somebody else', async () => {
+  it('reject peers with a missing or untrusted certificate', async () => {
     const a = await nodes.node('a', { tls: certificate('two') });
     const plain = await nodes.node('b');
     const other = await nodes.node('c', { tls: certificate('three') });

@@ -10,7 +10,7 @@ import { waitFor } from '../../support/wait.js';
 const nodes = new TestNodes();
 afterEach(() => nodes.end());
 
-/** Node a, which reaches b over a link. */
+/** Node a connects to b through a proxy that can inject faults. */
 async function overLink(options = {}): Promise<{ a: TestNode; b: TestNode; link: Link }> {
   const a = await nodes.node('a', options);
   const b = await nodes.node('b', { aliveMs: 20 });
@@ -40,7 +40,7 @@ describe('nodes', () => {
     });
   });
 
-  it('know of each other where clients find them', async () => {
+  it('exchange their client addresses', async () => {
     const [a, b] = (await nodes.mesh(['a', 'b'])) as [TestNode, TestNode];
     expect(a.peers.clientAddress('b')).toMatchObject({ host: 'b.example', port: 6379 });
     expect(a.peers.clientAddress('a')).toMatchObject({ host: 'a.example', port: 6379 });
@@ -52,7 +52,7 @@ describe('nodes', () => {
     expect([a.peers.clientAddress('b'), b.peers.clientAddress('b')]).toEqual([moved, moved]);
   });
 
-  it('pass entries on, and what is seldom', async () => {
+  it('forward entries and send control messages', async () => {
     const [a, b, c] = (await nodes.mesh(['a', 'b', 'c'])) as [TestNode, TestNode, TestNode];
     const data = [new Uint8Array(ENTRY_HEADER).fill(1), new Uint8Array(200_000).fill(2)];
     expect(a.peers.forward('b', data)).toBe(true);
@@ -67,7 +67,7 @@ describe('nodes', () => {
     expect(c.controls[1]).toEqual({ from: 'a', value: { kind: 'y' }, payload: new Uint8Array(0) });
   });
 
-  it('talk to whoever talks to them, as long as it does', async () => {
+  it('connect back to an unlisted peer while it stays connected', async () => {
     const a = await nodes.node('a');
     const b = await nodes.node('b');
     a.peers.setPeers([{ id: 'b', address: b.address }]);
@@ -93,7 +93,7 @@ describe('nodes', () => {
 });
 
 describe('a connection that', () => {
-  it('is cut is made again', async () => {
+  it('is dropped is reestablished', async () => {
     const { a, b, link } = await overLink();
     for (let round = 1; round <= 3; round++) {
       link.cut();
@@ -105,7 +105,7 @@ describe('a connection that', () => {
     expect(a.lines.some((line) => line.startsWith('warning the connection to a node has ended'))).toBe(true);
   });
 
-  it('is half open is given up by both sides', async () => {
+  it('is half-open times out and is reestablished', async () => {
     const { a, b, link } = await overLink({ aliveMs: 20 });
     await waitFor(() => b.peers.isConnected('a'));
     link.stall();
@@ -117,17 +117,17 @@ describe('a connection that', () => {
     await waitFor(() => b.ticksFrom('a').includes(1));
   });
 
-  it('is idle stays', async () => {
+  it('is idle stays open', async () => {
     const { a, link } = await overLink({ aliveMs: 20 });
     await new Promise((resolve) => setTimeout(resolve, 400));
     expect(link.connections).toBe(1);
     expect(a.changes).toEqual(['+b']);
   });
 
-  it('is not read from queues so much, and keeps room for heartbeats', async () => {
+  it('is stalled bounds its queue and reserves space for heartbeats', async () => {
     const { a, b, link } = await overLink({ queueBytes: 4_000_000, aliveMs: 100_000 });
     link.stall();
-    // What the system itself takes is no part of the queue.
+    // Bytes in the kernel's socket buffer do not count toward the queue.
     for (let index = 1; a.peers.counters.dropped === 0; index++) a.peers.send([appendOf('a', 'b', index, 1_000_000)]);
     expect(a.unreachable).toEqual(['b']);
     a.peers.send([appendOf('a', 'b', 1000, 1_000_000), heartbeat('a', 'b', 7)]);
@@ -144,7 +144,7 @@ describe('a connection that', () => {
 });
 
 describe('a node that connects twice', () => {
-  it('is heard over the newer connection, and it is told', async () => {
+  it('has its older connection replaced, with a notice in the server log', async () => {
     const b = await nodes.node('b');
     const first = await nodes.node('a');
     first.peers.setPeers([{ id: 'b', address: b.address }]);
@@ -156,8 +156,8 @@ describe('a node that connects twice', () => {
   });
 });
 
-describe('what is not sent', () => {
-  it('is counted, and data is reported', async () => {
+describe('dropped messages', () => {
+  it('are counted, and dropped appends report the peer as unreachable', async () => {
     const a = await nodes.node('a');
     a.peers.send([heartbeat('a', 'b', 1)]);
     expect(a.unreachable).toEqual([]);
@@ -168,8 +168,8 @@ describe('what is not sent', () => {
   });
 });
 
-describe('a node does not let in', () => {
-  it('a node of another cluster, and both say so', async () => {
+describe('a node refuses', () => {
+  it('a peer from another cluster, and both log it', async () => {
     const a = await nodes.node('a', {}, 'other');
     const b = await nodes.node('b');
     a.peers.setPeers([{ id: 'b', address: b.address }]);
@@ -182,14 +182,14 @@ describe('a node does not let in', () => {
     expect(a.peers.isConnected('b') || b.peers.isConnected('a')).toBe(false);
   });
 
-  it('one that looks for another node', async () => {
+  it('a peer that expects a different node', async () => {
     const a = await nodes.node('a');
     const b = await nodes.node('b');
     a.peers.setPeers([{ id: 'c', address: b.address }]);
     await waitFor(() => a.lines.some((line) => line.includes('refused: node a expects node c where node b is')));
   });
 
-  it('one with its own id', async () => {
+  it('a peer with the same id', async () => {
     const first = await nodes.node('a');
     const second = await nodes.node('a');
     second.peers.setPeers([{ id: 'b', address: first.address }]);
@@ -212,7 +212,7 @@ describe('a node does not let in', () => {
     expect(b.changes).toEqual(['+a']);
   });
 
-  it('one of another version, and tells it its own', async () => {
+  it('a peer with another protocol version, and replies with its own', async () => {
     const b = await nodes.node('b');
     const [host, port] = b.address.split(':') as [string, string];
     const socket = connect({ host, port: Number(port) });
@@ -229,7 +229,7 @@ describe('a node does not let in', () => {
     expect(b.peers.counters).toEqual({ malformed: 0, refused: 1, dropped: 0 });
   });
 
-  it('one that says nothing', async () => {
+  it('a silent connection', async () => {
     const b = await nodes.node('b', { aliveMs: 10 });
     const [host, port] = b.address.split(':') as [string, string];
     const socket = connect({ host, port: Number(port) });
@@ -238,7 +238,7 @@ describe('a node does not let in', () => {
     await waitFor(() => socket.destroyed);
   });
 
-  it('anybody at an address that is taken', async () => {
+  it('to listen on an address in use', async () => {
     const a = await nodes.node('a');
     const { TestNode: Node } = await import('../../support/peers/nodes.js');
     const other = nodes.add(new Node('b', a.address, {}).peers);

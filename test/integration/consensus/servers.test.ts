@@ -8,7 +8,7 @@ import { runProgram } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
 
-const PATIENCE = 120_000;
+const TIMEOUT_MS = 120_000;
 const servers = useServers();
 
 function directory(): string {
@@ -17,7 +17,7 @@ function directory(): string {
   return path;
 }
 
-/** Three nodes that can be begun, and begun again, by their ids. */
+/** Returns a function that starts or restarts one of three nodes by id. */
 async function prepare() {
   const path = directory();
   const ports = await Promise.all(['a', 'b', 'c'].map(async (id) => [id, await freePort()] as const));
@@ -32,8 +32,8 @@ async function prepare() {
     });
 }
 
-describe('servers that are a cluster', { timeout: PATIENCE }, () => {
-  it('have the same data, also one that was killed and has come back', async () => {
+describe('clustered servers', { timeout: TIMEOUT_MS }, () => {
+  it('hold the same data, including a node restarted after a kill', async () => {
     const begin = await prepare();
     const [a, b, c] = await Promise.all([begin('a'), begin('b'), begin('c')]);
     const clients = await Promise.all([a, b, c].map((server) => servers.open(server)));
@@ -47,7 +47,7 @@ describe('servers that are a cluster', { timeout: PATIENCE }, () => {
     for (let i = 0; i < 3; i++) expect(await again.call('STRLEN', `key${i}`)).toBe(100_000 * i);
   });
 
-  it('tell each other what their clients publish, in its order and once', async () => {
+  it('forward published messages in order, exactly once', async () => {
     const begin = await prepare();
     const nodes = await Promise.all([begin('a'), begin('b'), begin('c')]);
     const listeners = await Promise.all(nodes.map((server) => servers.open(server)));
@@ -57,7 +57,7 @@ describe('servers that are a cluster', { timeout: PATIENCE }, () => {
     }
     const publisher = await servers.open(nodes[0]);
     const heard = () => Promise.all(listeners.map((listener) => listener.replies(1)));
-    // When all have the write, all are connected.
+    // A successful WAIT shows that all nodes are connected.
     await waitFor(async () => (await publisher.call('WAIT', '2', '1000')) === 2);
     for (let i = 0; i < 20; i++) expect(await publisher.call('PUBLISH', 'news', `message ${i} \0`)).toBe(1);
     expect(await publisher.call('SPUBLISH', 'shard', '')).toBe(1);

@@ -1,4 +1,4 @@
-/** The system's clock was wrong and is put right: what is to live for a while lives for that while, and no longer. */
+/** TTLs keep their duration when a wrong wall clock is corrected. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,13 +19,13 @@ function clockAhead(ms: number): SystemClock {
   return clock;
 }
 
-/** How far what a server shows as its time is from the true one. */
+/** The difference between the server's TIME and the real time, in ms. */
 async function errorOf(client: RawClient): Promise<number> {
   const [seconds] = (await client.call('TIME')) as string[];
   return Math.abs(Number(seconds) * 1000 - Date.now());
 }
 
-/** Spans are as long as they were meant, and moments are those of the true time. */
+/** Checks that relative TTLs keep their duration and absolute expiries follow the real time. */
 async function expectRightTimes(client: RawClient): Promise<void> {
   await waitFor(async () => (await errorOf(client)) < SPAN_MS / 10);
   expect(await client.call('SET', 'lock', 'me', 'NX', 'PX', 500)).toBe('OK');
@@ -45,7 +45,7 @@ function isSpan(ms: unknown): boolean {
 }
 
 describe.each(['no', 'yes'])('with appendonly %s', (appendonly) => {
-  it('a clock that was an hour ahead does no harm when it is put right, nor after another start', async () => {
+  it('TTLs survive setting the clock back an hour, and a restart', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
     onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
     const clock = clockAhead(HOUR_MS);
@@ -69,7 +69,7 @@ describe.each(['no', 'yes'])('with appendonly %s', (appendonly) => {
   });
 });
 
-it('a clock that jumps forward ends keys, and no client that was not idle', async () => {
+it('a forward clock jump expires keys but does not time out clients', async () => {
   const clock = clockAhead(0);
   const server = await startServer({ timeout: SPAN_MS / 1000 }, clock);
   onTestFinished(() => server.kill());
@@ -77,12 +77,12 @@ it('a clock that jumps forward ends keys, and no client that was not idle', asyn
   await quiet.call('SET', 'span', 1, 'PX', SPAN_MS);
   clock.set(HOUR_MS);
   const client = await RawClient.open(server.port);
-  // Clients are reviewed as soon as the server has seen the new time.
+  // The idle check runs as soon as the server sees the new time.
   await waitFor(async () => (await errorOf(client)) > SPAN_MS);
   expect(await quiet.call('EXISTS', 'span')).toBe(0);
 });
 
-it('nodes of a cluster go by the time of their leader, however wrong their own clocks are', async () => {
+it("cluster nodes follow the leader's time regardless of their own clocks", async () => {
   const cluster = await Cluster.make(3, { shards: 1, 'cluster-write-timeout': 20_000 }, false);
   onTestFinished(() => cluster.end());
   const clocks = cluster.nodes.map((node, i) => {
@@ -110,7 +110,7 @@ it('nodes of a cluster go by the time of their leader, however wrong their own c
   await expectRightSpans();
   for (const clock of clocks) clock.set(0);
   const leader = await (await cluster.leader()).open();
-  // One that was behind jumps, and what is written before that is over an hour earlier.
+  // Wait for a slow clock to jump forward: keys written before the jump would expire an hour early.
   await waitFor(async () => (await errorOf(leader)) < SPAN_MS / 10);
   leader.close();
   await expectRightSpans();

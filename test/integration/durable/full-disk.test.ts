@@ -1,6 +1,6 @@
 /**
- * The disk gets full under a running server: it refuses writes and says why, keeps all that it has acknowledged, and goes on
- * by itself when there is room. Among several nodes another one leads meanwhile. Needs a small file system: root only.
+ * On a full disk the server refuses writes, keeps all acknowledged data, and resumes when space is freed. In a cluster,
+ * another node takes over as leader. Mounts a small file system, so it needs root.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,15 +16,15 @@ import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
 
 const MEGABYTES = 16;
-/** More than what is left of the segments that are there already. */
+/** Enough to exhaust the segments that are already allocated. */
 const WRITES = 40;
 const VALUE = 'v'.repeat(100_000);
 const OPTIONS = { shards: 2, 'log-segment-size': '1mb', 'cluster-write-timeout': 1000 };
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 const servers = useServers();
 
-/** A small file system at `directory`; the test is skipped where there can't be one. */
+/** Mounts a small file system at `directory`, or skips the test. */
 function smallDisk({ skip }: TestContext, directory: string): void {
   const problem = mountSmallDisk(directory, MEGABYTES);
   if (problem !== undefined) skip(problem);
@@ -48,7 +48,7 @@ async function statusOf(port: number, path: string): Promise<[number, string]> {
 }
 
 describe('a single node', () => {
-  it('refuses writes while its disk is full, and loses nothing', { timeout: PATIENCE_MS }, async (context) => {
+  it('refuses writes while its disk is full, and loses nothing', { timeout: TIMEOUT_MS }, async (context) => {
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
     servers.later(() => rmSync(dir, { recursive: true, force: true }));
     smallDisk(context, dir);
@@ -77,12 +77,12 @@ describe('a single node', () => {
 });
 
 describe('a cluster', () => {
-  it('has another leader when the disk of the first is full', { timeout: PATIENCE_MS }, async (context) => {
+  it("elects a new leader when the leader's disk is full", { timeout: TIMEOUT_MS }, async (context) => {
     const cluster = await Cluster.make(3, OPTIONS, false);
     servers.later(() => cluster.end());
     const [full, ...others] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     smallDisk(context, full.directory);
-    // Undone in the reverse order: no process may be left by then.
+    // Cleanup runs in reverse order, so the nodes are killed before the unmount.
     servers.later(() => unmount(full.directory));
     servers.later(() => Promise.all(cluster.nodes.map((node) => node.kill())));
     for (const node of cluster.nodes) node.start();

@@ -1,7 +1,7 @@
 /**
- * A server with a log of its own is killed at random moments while clients write over every protocol. What it has
- * acknowledged is there after each start; what it has not may or may not be, as it was asked for. Snapshots are taken all the
- * time, and the log is cut behind them: some kills hit a server in the middle of that.
+ * Kills a single node at random moments while clients write over every protocol. Acknowledged writes must survive;
+ * unacknowledged ones are either intact or absent. Snapshots and log compaction run continuously, so some kills
+ * interrupt them.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ const ROUNDS = 4;
 const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 const LIMIT_MS = 120_000;
 
-/** Has one snapshot taken after the other, until the server is gone; settles when the first is there. */
+/** Takes snapshots in a loop until the server dies. Resolves after the first. */
 async function takeSnapshots(server: ServerProcess): Promise<void> {
   const client = await RawClient.open(server.port);
   const take = () => client.call('RAFT', 'SNAPSHOT');
@@ -27,7 +27,7 @@ async function takeSnapshots(server: ServerProcess): Promise<void> {
   void goOn();
 }
 
-it('has all that it has acknowledged after every kill -9', { timeout: LIMIT_MS }, async () => {
+it('keeps every acknowledged write across kill -9', { timeout: LIMIT_MS }, async () => {
   const random = new Random(SEED);
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-kill-'));
   const [memcached, http] = [await freePort(), await freePort()];

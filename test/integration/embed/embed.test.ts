@@ -1,4 +1,4 @@
-/** A server within the program, as whoever installs the package has it. */
+/** The embedded server, through the package's public API. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,12 +44,12 @@ describe('createServer', () => {
     await expect(createServer({ shard: 1 } as never)).rejects.toMatchObject({ code: 'UNKNOWN_OPTION' });
   });
 
-  it('says so when a port is taken', async () => {
+  it('rejects when the port is in use', async () => {
     const { port } = await start();
     await expect(createServer({ port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
   });
 
-  it('says so when it can not go on with the data that is there', async () => {
+  it('rejects when the stored data is incompatible', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
     try {
       const first = await createServer({ dir, appendonly: true, shards: 2 });
@@ -74,7 +74,7 @@ describe('createServer', () => {
     expect(new Set(many.map(({ port }) => port)).size).toBe(20);
   });
 
-  it('has a clock that can be moved, in every thread', async () => {
+  it('advances its clock in every thread', async () => {
     for (const dispatch of ['direct', 'ring'] as const) {
       const server = await start({ dispatch });
       const client = server.client();
@@ -87,7 +87,7 @@ describe('createServer', () => {
       const left = (await client.ttl('long')) as number;
       expect(left).toBeGreaterThan(3_500_000);
       expect(left).toBeLessThanOrEqual(3_600_000);
-      // Nobody has asked for it: the shard's thread has freed it.
+      // This key is never read, so the shard's thread must expire it.
       await client.set('unseen', 'x', { ttl: 1000 });
       server.clock.advance(5000);
       await expect.poll(() => client.dbSize()).toBe(1);
@@ -95,7 +95,7 @@ describe('createServer', () => {
     }
   });
 
-  it('is quiet, or logs where it is told to', async () => {
+  it('sends its server log to onLog', async () => {
     const lines: string[] = [];
     const server = await start({ onLog: (line) => lines.push(line), loglevel: 'verbose' });
     const client = await RawClient.open(server.port);
@@ -104,7 +104,7 @@ describe('createServer', () => {
     expect(lines.join('')).toContain('no request');
   });
 
-  it('tells when it has ended by itself', async () => {
+  it('calls onEnd after SHUTDOWN', async () => {
     const ended = new Promise((resolve) => {
       void start({ onEnd: (exitCode) => resolve(exitCode) }).then(
         (server) =>
@@ -114,7 +114,7 @@ describe('createServer', () => {
     expect(await ended).toBe(0);
   });
 
-  it('answers what was asked before it closes, and nothing afterwards', async () => {
+  it('finishes pending calls on close and rejects later ones', async () => {
     const server = await start();
     const client = server.client();
     const asked = Promise.all([client.set('a', 1), client.incr('a'), client.call('SET', 'b', Buffer.alloc(5_000_000))]);
@@ -154,7 +154,7 @@ describe('its client', () => {
     expect(await client.info('server')).toMatch(/^# Server\r\n/);
   });
 
-  it('goes through all keys', async () => {
+  it('scans all keys', async () => {
     const client = (await start({ shards: 2 })).client();
     const names = Array.from({ length: 500 }, (_, i) => `key:${i}`);
     await client.mset(names.map((name) => [name, 'x']));
@@ -190,7 +190,7 @@ describe('its client', () => {
     expect([await small, set, then, value.equals(got as Buffer)]).toEqual([true, true, '1', true]);
   });
 
-  it('tells who has written too much when to go on', async () => {
+  it('applies backpressure through ready()', async () => {
     const client = (await start()).client();
     const value = Buffer.alloc(4_000_000);
     const calls = [client.set('a', value)];
@@ -221,7 +221,7 @@ describe('its client', () => {
     await expect(client.get('a')).rejects.toThrow(/closed/);
   });
 
-  it('learns that it was killed', async () => {
+  it('rejects calls after CLIENT KILL', async () => {
     const server = await start();
     const [killer, victim] = [server.client(), server.client({ name: 'victim' })];
     await victim.ping();

@@ -11,10 +11,10 @@ const LIBRARY = new URL('../../../dist/index.js', import.meta.url).href;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Says so, and ends it, if there is still a program after a while. */
-const LOOK_LATER = "setTimeout(() => { console.log('goes on'); process.exit(); }, 500).unref();";
+/** Prints a line and exits if the process is still alive after 500 ms. */
+const REPORT_IF_ALIVE = "setTimeout(() => { console.log('goes on'); process.exit(); }, 500).unref();";
 
-/** What a program has written when it has ended by itself. */
+/** Runs a program until it exits and returns its stdout. */
 async function outputOf(program: string): Promise<string> {
   const text = `import { createServer } from ${JSON.stringify(LIBRARY)};\n${program}`;
   const file = join(folder, 'program.mjs');
@@ -36,23 +36,26 @@ const ASKED = 'const server = await createServer(); server.url;';
 
 describe('a program that forgets to close its server', () => {
   it.each([
-    ['has it for itself', 'const server = await createServer({ shards: 2 }); await server.client().set("a", 1);'],
     [
-      'offers all that there is',
+      'uses only the in-process client',
+      'const server = await createServer({ shards: 2 }); await server.client().set("a", 1);',
+    ],
+    [
+      'enables every protocol',
       "await createServer({ httpPort: 'any', memcachedPort: 'any', memcachedUdpPort: 'any' });",
     ],
     ['is a test (Mocha, Jest)', `globalThis.describe = globalThis.it = () => {}; ${ASKED}`],
     ["is a test (Node's own runner)", `await import('node:test'); ${ASKED}`],
-    ['has ended it by a command', `${ASKED} server.client().call('SHUTDOWN').catch(() => {});`],
-  ])('ends when it %s', async (_, program) => {
+    ['has sent SHUTDOWN', `${ASKED} server.client().call('SHUTDOWN').catch(() => {});`],
+  ])('exits when it %s', async (_, program) => {
     expect(await outputOf(program)).toBe('');
   });
 
   it.each([
     ['has chosen a port', async () => `await createServer({ port: ${await freePort()} });`],
-    ['may have told somebody where it is', async () => ASKED],
-  ])('goes on when it %s', async (_, program) => {
-    expect(await outputOf(`${await program()}\n${LOOK_LATER}`)).toBe('goes on\n');
+    ['has read the server URL', async () => ASKED],
+  ])('stays alive when it %s', async (_, program) => {
+    expect(await outputOf(`${await program()}\n${REPORT_IF_ALIVE}`)).toBe('goes on\n');
   });
 
   it('still gets its replies', async () => {

@@ -1,4 +1,4 @@
-/** The package as npm packs it, in a folder of somebody else's. */
+/** The output of `npm pack`, installed in another project. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,7 @@ const IMPORTED = `import { createServer } from 'ringshard';\n${PROGRAM}`;
 const REQUIRED = `const { createServer } = require('ringshard');\n(async () => {${PROGRAM}})();`;
 
 describe('the package', () => {
-  it('has what runs, and needs nothing else', () => {
+  it('contains only runtime files and has no dependencies', () => {
     const { dependencies, optionalDependencies, scripts } = JSON.parse(
       readFileSync(join(installed, 'package.json'), 'utf8'),
     );
@@ -59,7 +59,7 @@ describe('the package', () => {
     expect(packed.size).toBeLessThan(1_200_000);
   });
 
-  it('names the licences of what it is made of', () => {
+  it('includes the licences of bundled code', () => {
     const text = readFileSync(join(installed, 'dist/lib/third-party-licences.txt'), 'utf8');
     for (const name of ['piscina', 'hono', 'zod', 'ws', 'commander', 'uplot']) {
       expect(text).toMatch(new RegExp(`^${name} \\d.*\\(MIT\\)\\n\\n[^-]*Copyright`, 'm'));
@@ -70,12 +70,12 @@ describe('the package', () => {
     expect(run(process.execPath, join(installed, 'dist/main.js'), '--version')).toMatch(/^ringshard \d/);
   });
 
-  it('is imported, and ends without a trace', () => {
+  it('can be imported, and exits cleanly', () => {
     write('program.mjs', IMPORTED);
     expect(run(process.execPath, 'program.mjs')).toBe('hello\n');
   });
 
-  it('is required, also by loaders that know only CommonJS', () => {
+  it('can be required, even by CommonJS-only loaders', () => {
     write('program.cjs', REQUIRED);
     expect(run(process.execPath, 'program.cjs')).toBe('hello\n');
     const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
@@ -84,7 +84,7 @@ describe('the package', () => {
     ).not.toThrow();
   });
 
-  it('goes on in a test whose clocks stand still', () => {
+  it('works under fake timers', () => {
     const stopped =
       "for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask']) globalThis[name] = () => {};";
     write(
@@ -97,7 +97,7 @@ describe('the package', () => {
     expect(run(process.execPath, 'stopped.cjs')).toBe('hello\n');
   });
 
-  it.each(['esm', 'cjs'] as const)('is a part of a program that somebody bundles (%s)', async (format) => {
+  it.each(['esm', 'cjs'] as const)('can be bundled into an application (%s)', async (format) => {
     write(
       'whole.mjs',
       format === 'esm' ? IMPORTED : `import { createServer } from 'ringshard';\n(async () => {${PROGRAM}})();`,

@@ -1,4 +1,4 @@
-/** Lists, batches, commands, health, metrics, the API's description. */
+/** Key listing, batches, commands, health checks, metrics and the OpenAPI document. */
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { describe, expect, it } from 'vitest';
 import { useHttpServer } from '../../support/http-server.js';
@@ -30,7 +30,7 @@ describe('/v1/keys', () => {
     expect(new Set(found)).toEqual(new Set(names));
   });
 
-  it('tells keys that are no text in base64', async () => {
+  it('lists binary keys in base64', async () => {
     const key = Buffer.from([0xff, 0xfe]);
     await http().server.client({ database: 6 }).set(key, 'x');
     expect(await keysOf('/v1/keys?db=6&encoding=base64')).toEqual([key.toString('base64')]);
@@ -40,7 +40,7 @@ describe('/v1/keys', () => {
     expect(await json('GET', `/v1/keys?${query}`)).toMatchObject({ status: 400, body: { status: 400 } });
   });
 
-  it('says which parameter nobody knows', async () => {
+  it('names an unknown parameter', async () => {
     const { body } = await json('GET', '/v1/keys?mach=x');
     expect(body).toMatchObject({ detail: 'the parameters: Unrecognized key: "mach"' });
   });
@@ -77,7 +77,7 @@ describe('/v1/keys:batch', () => {
     ).toEqual(Buffer.from([254, 0]));
   });
 
-  it('says what is wrong', async () => {
+  it('refuses invalid requests', async () => {
     const many = Array.from({ length: 1001 }, () => ({ op: 'get', key: 'a' }));
     expect(await json('POST', '/v1/keys:batch', { operations: many })).toMatchObject({ status: 413 });
     expect(await json('POST', '/v1/keys:batch', { operations: [{ op: 'put', key: 'a' }] })).toMatchObject({
@@ -130,12 +130,12 @@ describe('/v1/commands', () => {
       ],
       '[1][1]: Invalid input',
     ],
-  ])('refuses %j, and says where it is wrong', async (body, detail) => {
+  ])('refuses %j and locates the error', async (body, detail) => {
     const answer = await json('POST', '/v1/commands', body);
     expect(answer).toMatchObject({ status: 400, body: { detail: expect.stringContaining(detail) } });
   });
 
-  it('takes no base64 that is none', async () => {
+  it('refuses invalid base64', async () => {
     const asked = (text: string, path = '/v1/commands') =>
       ask('POST', path, text, { 'Content-Type': 'application/json' });
     const notBase64 = { status: 400, text: expect.stringContaining("'!!!!' is no base64") };
@@ -146,19 +146,19 @@ describe('/v1/commands', () => {
   });
 });
 
-describe('what JSON may lose', () => {
+describe('lossless JSON', () => {
   const asked = (path: string, body: string | Buffer) =>
     ask('POST', path, body, { 'Content-Type': 'application/json' });
   const stored = async (key: string) => (await ask('GET', `/v1/keys/${key}`)).text;
 
-  it.each(['12345678901234567890', '1e400', '1.0', '-0', '1E2', '7'])('takes %s as it was written', async (number) => {
+  it.each(['12345678901234567890', '1e400', '1.0', '-0', '1E2', '7'])('passes %s on verbatim', async (number) => {
     await asked('/v1/commands', `["SET", "number", ${number}]`);
     expect(await stored('number')).toBe(number);
     await asked('/v1/commands?encoding=base64', `[["SET", "bnVtYmVy", ${number}]]`);
     expect(await stored('number')).toBe(number);
   });
 
-  it('counts exactly', async () => {
+  it('increments without rounding', async () => {
     await ask('PUT', '/v1/keys/counter', '1234567890123456789');
     const by = async (text: string) => (await asked('/v1/keys/counter:increment', `{"by": ${text}}`)).text;
     expect(await by('1000000000000000001')).toBe('{"value":"2234567890123456790"}\n');
@@ -168,7 +168,7 @@ describe('what JSON may lose', () => {
     expect(await by('100000000000000000000.5')).toBe(`{"value":${await stored('counter')}}\n`);
   });
 
-  it('refuses what is no text, before anything is done', async () => {
+  it('refuses invalid UTF-8 and lone surrogates before running anything', async () => {
     for (const value of ['caf\xe9', '\\ud800']) {
       const operations = `{"operations":[{"op":"set","key":"a-text","value":"1"},{"op":"set","key":"b","value":"${value}"}]}`;
       const command = `["SET","a-text","${value}"]`;
@@ -185,7 +185,7 @@ describe('what JSON may lose', () => {
 });
 
 describe('for operators', () => {
-  it('says how it is', async () => {
+  it('answers health checks', async () => {
     expect(await json('GET', '/livez')).toEqual({ status: 200, body: { status: 'ok' } });
     expect(await json('GET', '/readyz?noleader')).toEqual({ status: 200, body: { status: 'ok' } });
     expect(await json('GET', '/healthz')).toMatchObject({ status: 200, body: { status: 'ok', shards: 2 } });
@@ -210,7 +210,7 @@ describe('for operators', () => {
     for (const name of ['redis_memory_used_bytes', 'redis_connected_clients', 'redis_keyspace_hits_total', 'redis_evicted_keys_total', 'ringshard_shards 2', 'ringshard_direct_turns_total']) expect(text).toContain(name); // biome-ignore format: short
   });
 
-  it('describes its API in a form that a validator accepts', async () => {
+  it('serves a valid OpenAPI document', async () => {
     const { body } = await json('GET', '/openapi.json');
     const result = await new Validator().validate(body as Record<string, unknown>);
     expect(result).toMatchObject({ valid: true });

@@ -1,11 +1,11 @@
-/** What the dashboard is made of; test/browser opens it in one. */
+/** The dashboard's endpoints. test/browser tests the page itself. */
 import { afterEach, expect, it } from 'vitest';
 import { type HttpServer, startHttpServer } from '../../support/http-server.js';
 
 let http: HttpServer | undefined;
 afterEach(() => http?.server.close());
 
-it('is one page that loads nothing from elsewhere', async () => {
+it('is one page without external resources', async () => {
   http = await startHttpServer();
   const { status, headers, text } = await http.ask('GET', '/');
   expect([status, headers.get('content-type')]).toEqual([200, 'text/html; charset=utf-8']);
@@ -14,7 +14,7 @@ it('is one page that loads nothing from elsewhere', async () => {
   expect((await http.ask('POST', '/')).headers.get('allow')).toBe('GET, HEAD, OPTIONS');
 });
 
-it('has figures that grow', async () => {
+it('reports current statistics', async () => {
   http = await startHttpServer({ shards: 2 });
   const client = http.server.client();
   await client.set('a', 'x');
@@ -30,7 +30,7 @@ it('has figures that grow', async () => {
   });
 });
 
-it('reads, and writes only if it may', async () => {
+it('allows writes only with http-writes', async () => {
   http = await startHttpServer();
   const client = http.server.client();
   const run = async (...words: unknown[]) => (await http?.json('POST', '/dashboard/commands?db=0', words))?.body;

@@ -1,4 +1,4 @@
-/** The resource of one key. */
+/** `/v1/keys/{key}`. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { describe, expect, it } from 'vitest';
@@ -11,7 +11,7 @@ const statusOf = async (...args: Parameters<typeof ask>) => (await ask(...args))
 const JSON_TYPE = { 'Content-Type': 'application/json' };
 
 describe('GET, PUT and DELETE', () => {
-  it('keeps bytes as they are, under keys of any bytes', async () => {
+  it('stores binary keys and values unchanged', async () => {
     const value = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const key = '/v1/keys/%00%ff%2F/a%3Ab:increment';
     const put = await ask('PUT', key, value);
@@ -34,7 +34,7 @@ describe('GET, PUT and DELETE', () => {
     ['elsewhere?db=3', '/v1/keys/elsewhere?db=3'],
     ['..', undefined],
     ['%2E', undefined],
-  ])('tells where %s is in a way that clients follow to it', async (name, location) => {
+  ])('escapes the Location of %s against URL normalization', async (name, location) => {
     // fetch would resolve dots in the path itself.
     const put = request(`${http().url}/`, { method: 'PUT', path: `/v1/keys/${name}` }).end(name);
     const [answer] = (await once(put, 'response')) as [IncomingMessage];
@@ -77,7 +77,7 @@ describe('GET, PUT and DELETE', () => {
     expect(await statusOf('HEAD', '/v1/keys/none')).toBe(404);
   });
 
-  it('takes JSON that is JSON, and gives any text as JSON', async () => {
+  it('validates JSON bodies and serves any text as JSON', async () => {
     expect(await statusOf('PUT', '/v1/keys/doc', '{"a":', JSON_TYPE)).toBe(400);
     expect(await statusOf('PUT', '/v1/keys/doc', '{"a": 1}', JSON_TYPE)).toBe(201);
     const accept = { Accept: 'application/json' };
@@ -94,7 +94,7 @@ describe('GET, PUT and DELETE', () => {
     );
   });
 
-  it('sends parts', async () => {
+  it('serves ranges', async () => {
     await ask('PUT', '/v1/keys/part', '0123456789');
     const part = async (range: string, more = {}) => {
       const answer = await ask('GET', '/v1/keys/part', undefined, { Range: range, ...more });
@@ -110,7 +110,7 @@ describe('GET, PUT and DELETE', () => {
     expect(await part('bytes=0-1', { 'If-Range': '"other"' })).toEqual([200, null, '0123456789']);
   });
 
-  it('has no tag for a long value, and sends parts of it all the same', async () => {
+  it('serves ranges of a long value, without an ETag', async () => {
     const value = Buffer.alloc(5_000_000, 'abcdefghijk');
     await ask('PUT', '/v1/keys/long', value);
     const [head, whole] = [await ask('HEAD', '/v1/keys/long'), await ask('GET', '/v1/keys/long')];
@@ -122,7 +122,7 @@ describe('GET, PUT and DELETE', () => {
     expect(past.status).toBe(416);
   });
 
-  it('says what is wrong as a problem', async () => {
+  it('reports errors as problem+json', async () => {
     const { headers, status, text } = await ask('GET', '/v1/keys/none');
     expect([status, headers.get('content-type')]).toEqual([404, 'application/problem+json']);
     expect(JSON.parse(text)).toEqual({ type: 'about:blank', title: 'Not Found', status: 404, detail: 'there is no such key' }); // biome-ignore format: short
@@ -141,7 +141,7 @@ describe('GET, PUT and DELETE', () => {
 describe('conditions', () => {
   const etagOf = async (key: string) => (await ask('GET', key)).headers.get('etag') as string;
 
-  it('spares what the client has', async () => {
+  it('answers 304 for an unchanged value', async () => {
     await ask('PUT', '/v1/keys/cached', 'v1');
     const etag = await etagOf('/v1/keys/cached');
     expect(await statusOf('GET', '/v1/keys/cached', undefined, { 'If-None-Match': `"x", W/${etag}` })).toBe(304);
@@ -151,7 +151,7 @@ describe('conditions', () => {
     expect(await statusOf('GET', '/v1/keys/cached', undefined, { 'If-None-Match': 'v2' })).toBe(400);
   });
 
-  it('sets only what is as it was seen', async () => {
+  it('writes only if the precondition holds', async () => {
     const key = '/v1/keys/cas';
     expect(await statusOf('PUT', key, 'a', { 'If-Match': '*' })).toBe(412);
     expect(await statusOf('PUT', key, 'a', { 'If-None-Match': '*' })).toBe(201);
@@ -170,7 +170,7 @@ describe('conditions', () => {
     expect(await statusOf('DELETE', key, undefined, { 'If-None-Match': '"x"' })).toBe(404);
   });
 
-  it('loses no change of many clients at once, over HTTP and the Redis protocol', async () => {
+  it('loses no concurrent update over HTTP and the Redis protocol', async () => {
     const key = '/v1/keys/contended';
     await ask('PUT', key, '0');
     const redis = http().server.client();
@@ -194,12 +194,12 @@ describe('conditions', () => {
 });
 
 describe('POST and PATCH', () => {
-  it('creates what is not there', async () => {
+  it('creates a key only if it is absent', async () => {
     expect([await statusOf('POST', '/v1/keys/new?ttl=9', 'x'), await statusOf('POST', '/v1/keys/new', 'y')]).toEqual([201, 409]); // biome-ignore format: short
     expect((await ask('GET', '/v1/keys/new')).text).toBe('x');
   });
 
-  it('counts', async () => {
+  it('increments', async () => {
     const by = async (body?: unknown) => (await http().json('POST', '/v1/keys/count%3Aer:increment', body)).body;
     expect(await by()).toEqual({ value: 1 });
     expect(await by({ by: 41 })).toEqual({ value: 42 });
@@ -228,7 +228,7 @@ describe('POST and PATCH', () => {
       expect(await expire(body)).toBe(400);
   });
 
-  it('patches documents, as one step each', async () => {
+  it('patches documents atomically', async () => {
     const key = '/v1/keys/patched';
     const patch = (body: unknown, more = {}) =>
       statusOf('PATCH', key, JSON.stringify(body), { 'Content-Type': 'application/merge-patch+json', ...more });

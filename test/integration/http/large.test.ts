@@ -1,4 +1,4 @@
-/** Documents near the limit, and such that are nested as deeply as hardly anybody nests them. */
+/** Very large and very deeply nested JSON documents. */
 import { describe, expect, it } from 'vitest';
 import { useHttpServer } from '../../support/http-server.js';
 
@@ -22,7 +22,7 @@ describe('a document nested 5000 deep', () => {
   });
 
   it.each(['/v1/commands', '/v1/keys:batch', '/v1/channels/a', '/dashboard/commands', '/v1/keys/n:increment'])(
-    'says nothing to %s, and is told so',
+    'is refused by %s',
     async (path) => {
       for (const text of [lists, objects('1')]) {
         const { status, text: answer } = await ask('POST', path, text, JSON_TYPE);
@@ -35,8 +35,8 @@ describe('a document nested 5000 deep', () => {
   );
 });
 
-describe('a command with very many words', () => {
-  it('is run, and its long answer is whole', async () => {
+describe('a command with very many arguments', () => {
+  it('runs and returns its complete reply', async () => {
     const keys = Array.from({ length: 20_000 }, (_, i) => `key:${i}`);
     const run = async (words: string) => JSON.parse((await ask('POST', '/v1/commands', words, JSON_TYPE)).text);
     const pairs = keys.map((key, i) => `"${key}",${i}.0`);

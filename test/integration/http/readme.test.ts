@@ -1,4 +1,4 @@
-/** The README's examples of HTTP, word by word. */
+/** Runs the README's HTTP examples. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => http.server.close());
 
-it('answers as it says', async () => {
+it('produces the output shown in the README', async () => {
   const text = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
   const [, commands, output] = /## HTTP[\s\S]*?```sh\n([\s\S]*?)```\s+```\n([\s\S]*?)```/.exec(text) ?? [];
   const here = (commands as string).replaceAll('http://localhost:8080', http.url).replaceAll('curl ', 'curl -sS ');

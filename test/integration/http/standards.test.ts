@@ -1,4 +1,4 @@
-/** What RFC 9110, 9112 and 9457 ask of a server, beside what the other tests need of them. */
+/** Requirements of RFC 9110, 9112 and 9457 that other tests do not cover. */
 import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { useHttpServer } from '../../support/http-server.js';
@@ -11,7 +11,7 @@ const ask = (method: string, path: string, body?: string | Buffer, headers = {})
 const statusOf = async (...args: Parameters<typeof ask>) => (await ask(...args)).status;
 const LONG = Buffer.alloc(1024 * 1024 + 1, 'long');
 
-/** Sends bytes as they are; all that comes until the server ends the connection, which HTTP/1.0 does by itself. */
+/** Sends raw bytes and reads until the server closes the connection, which is the default in HTTP/1.0. */
 function raw(text: string): Promise<string> {
   const socket = connect(Number(new URL(http().url).port), '127.0.0.1');
   socket.write(text);
@@ -19,7 +19,7 @@ function raw(text: string): Promise<string> {
 }
 
 describe('conditions', () => {
-  it.each(['short', 'long'])('hold for HEAD and parts of a %s value as for the whole', async (name) => {
+  it.each(['short', 'long'])('apply to GET, HEAD and ranges of a %s value', async (name) => {
     const key = `/v1/keys/${name}`;
     const put = await ask('PUT', key, name === 'long' ? LONG : 'short');
     const etag = put.headers.get('etag');
@@ -36,7 +36,7 @@ describe('conditions', () => {
       expect(await status({ 'If-Match': '*' })).toBe(full);
       expect(await status({ 'If-None-Match': '*' })).toBe(304);
       expect(await status({ 'If-None-Match': '"other"' })).toBe(full);
-      // The first one decides: who wants another value is told so, be the rest as it may.
+      // If-Match takes precedence over If-None-Match.
       expect(await status({ 'If-Match': '"other"', 'If-None-Match': '*' })).toBe(412);
       if (etag === null) continue;
       // If-Match and If-Range compare strongly, If-None-Match weakly.
@@ -46,7 +46,7 @@ describe('conditions', () => {
     }
   });
 
-  it('take the tag of a text that was read as JSON, and tell its forms apart', async () => {
+  it('distinguish the ETag of the JSON representation, and accept it for writes', async () => {
     const key = '/v1/keys/text';
     const json = { Accept: 'application/json' };
     await ask('PUT', key, 'plain');
@@ -60,7 +60,7 @@ describe('conditions', () => {
     expect(await statusOf('DELETE', key, undefined, { 'If-Match': formTag })).toBe(412);
   });
 
-  it('are kept or refused by POST, never passed over', async () => {
+  it('are honored or refused by POST, never ignored', async () => {
     await ask('PUT', '/v1/keys/log', 'a');
     expect(await statusOf('POST', '/v1/keys/log:append', 'b', { 'If-Match': '"other"' })).toBe(400);
     expect(await statusOf('POST', '/v1/keys/fresh', 'b', { 'If-Match': '*' })).toBe(412);
@@ -69,7 +69,7 @@ describe('conditions', () => {
     expect((await ask('GET', '/v1/keys/log')).text).toBe('a');
   });
 
-  it.each(['/', '/docs', '/openapi.json'])('hold for %s', async (path) => {
+  it.each(['/', '/docs', '/openapi.json'])('apply to %s', async (path) => {
     const etag = (await ask('GET', path)).headers.get('etag') as string;
     expect(await statusOf('GET', path, undefined, { 'If-None-Match': `"other", ${etag}` })).toBe(304);
     expect(await statusOf('GET', path, undefined, { 'If-Match': '"other"' })).toBe(412);
@@ -77,7 +77,7 @@ describe('conditions', () => {
 });
 
 describe('headers', () => {
-  it('are those of GET when HEAD asks', async () => {
+  it('are the same for HEAD and GET', async () => {
     await ask('PUT', '/v1/keys/h?ttl=100', 'x');
     await ask('PUT', '/v1/keys/hl?ttl=100', LONG);
     const named = async (method: string, path: string) => {
@@ -91,7 +91,7 @@ describe('headers', () => {
     }
   });
 
-  it('rule types out, and parts of JSON are parts too', async () => {
+  it('Accept with q=0 excludes a type, and Range applies to JSON', async () => {
     await ask('PUT', '/v1/keys/accepted', '[1,2]');
     const with_ = (Accept: string, more = {}) => ask('GET', '/v1/keys/accepted', undefined, { Accept, ...more });
     expect((await with_('application/octet-stream;q=0, */*')).headers.get('content-type')).toBe('application/json');
@@ -100,10 +100,10 @@ describe('headers', () => {
     expect([part.status, part.text]).toEqual([206, '1,2]']);
   });
 
-  it('leave out the byte-order mark of a document', async () => {
+  it('a JSON media type strips the byte-order mark', async () => {
     const type = { 'Content-Type': 'application/json; charset="UTF-8"' };
     const marked = '\ufeff{"a":1}';
-    // A tag would say that it is kept as it was sent.
+    // An ETag would claim that the body was stored unchanged.
     expect((await ask('PUT', '/v1/keys/marked', marked, type)).headers.get('etag')).toBeNull();
     expect((await ask('GET', '/v1/keys/marked')).bytes).toEqual(Buffer.from('{"a":1}'));
     await ask('PUT', '/v1/keys/marked', marked);
@@ -114,7 +114,7 @@ describe('headers', () => {
     expect((await ask('GET', '/v1/keys/marked')).text).toBe('{"a":1,"b":2}');
   });
 
-  it('ask for no body that would be refused', async () => {
+  it('Expect gets no 100 Continue if the request is refused', async () => {
     const head = (path: string, more: string) =>
       `PUT ${path} HTTP/1.1\r\nHost: localhost\r\n${more}Expect: 100-continue\r\nContent-Length: 2\r\n\r\n`;
     expect(await raw(head('/v1/keys/e', ''))).toMatch(/^HTTP\/1\.1 401 /);
@@ -125,7 +125,7 @@ describe('headers', () => {
     );
   });
 
-  it('say how to log in, and what there is, in the words of the standard', async () => {
+  it('errors carry WWW-Authenticate, Allow, Upgrade and standard titles', async () => {
     const { status, headers, text } = await http().ask('GET', '/v1/keys/a');
     expect([status, headers.get('www-authenticate')]).toEqual([401, expect.stringContaining('Bearer')]);
     expect(JSON.parse(text)).toMatchObject({ title: 'Unauthorized', detail: expect.stringContaining('password') });
@@ -157,7 +157,7 @@ describe('targets and hosts', () => {
     expect(await raw(`${request}\r\n\r\n`)).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `));
   });
 
-  it('goes by the host of a whole address', async () => {
+  it('prefers the host of an absolute-form target', async () => {
     const status = async (target: string, host: string, more = '') => {
       const text = await raw(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n${more}Connection: close\r\n\r\n`);
       return Number(text.slice(9, 12));

@@ -10,7 +10,7 @@ async function start(options: HttpOptions = {}): Promise<HttpServer> {
   return http;
 }
 
-it('tells the hottest keys of all shards, on both lanes', async () => {
+it('reports the hottest keys of all shards, on both lanes', async () => {
   for (const dispatch of ['direct', 'ring'] as const) {
     const { server, json } = await start({ shards: 3, dispatch });
     const client = server.client();
@@ -27,7 +27,7 @@ it('tells the hottest keys of all shards, on both lanes', async () => {
   }
 });
 
-it('tells the biggest keys of all shards and databases, as MEMORY USAGE does', async () => {
+it('reports the biggest keys of all shards and databases, as MEMORY USAGE does', async () => {
   const { server, json } = await start({ shards: 2 });
   const client = server.client();
   for (let i = 0; i < 3000; i++) void client.set(`small:${i}`, 'x');
@@ -48,7 +48,7 @@ it('tells the biggest keys of all shards and databases, as MEMORY USAGE does', a
   });
 });
 
-it('looks again: what is gone is no longer told', async () => {
+it('drops deleted keys on a rescan', async () => {
   const { server } = await start();
   const client = server.client();
   await client.set('big', 'x'.repeat(100_000));
@@ -62,7 +62,7 @@ it('looks again: what is gone is no longer told', async () => {
   await expect.poll(names).toEqual(['next']);
 });
 
-it('answers at once when there is nothing, and refuses what it can not read', async () => {
+it('handles an empty server and refuses invalid parameters', async () => {
   const { json, ask } = await start({ shards: 2 });
   expect((await json('GET', '/v1/keys:biggest')).body).toMatchObject({ lookedAt: 0, complete: true, keys: [] });
   expect((await json('GET', '/v1/keys:hottest')).body).toMatchObject({ perSecond: 0, keys: [] });
@@ -72,7 +72,7 @@ it('answers at once when there is nothing, and refuses what it can not read', as
   expect((await ask('POST', '/v1/keys:biggest')).status).toBe(405);
 });
 
-it('gives the dashboard keys of any bytes', async () => {
+it('sends binary keys to the dashboard', async () => {
   const { server, json } = await start();
   const key = Buffer.from([0, 0xff, 0x80]);
   await server.client().set(key, 'x');
@@ -84,8 +84,8 @@ it('gives the dashboard keys of any bytes', async () => {
     });
 });
 
-it('counts lanes, doorbells and what waits in the rings', async () => {
-  const figures = async ({ server }: HttpServer) => {
+it('counts commands per lane, doorbells and queued bytes', async () => {
+  const stats = async ({ server }: HttpServer) => {
     const text = String(await server.client().call('INFO', 'ringshard'));
     const number = (name: string) => Number(new RegExp(`\\b${name}[:=](\\d+)`).exec(text)?.[1]);
     const names = ['direct_commands', 'ring_commands', 'doorbells', 'doorbells_back', 'queued_peak_bytes'];
@@ -97,15 +97,15 @@ it('counts lanes, doorbells and what waits in the rings', async () => {
   };
   const direct = await start({ shards: 1, dispatch: 'direct' });
   await writeKeys(direct);
-  expect(await figures(direct)).toMatchObject({ direct_commands: 20, ring_commands: 0 });
+  expect(await stats(direct)).toMatchObject({ direct_commands: 20, ring_commands: 0 });
   await http?.server.close();
   const ring = await start({ shards: 1, dispatch: 'ring' });
   await writeKeys(ring);
-  expect(await figures(ring)).toMatchObject({ direct_commands: 0, ring_commands: 20 });
-  // Either side is woken only if it had gone to sleep, which on a busy machine it may not do between two commands.
+  expect(await stats(ring)).toMatchObject({ direct_commands: 0, ring_commands: 20 });
+  // A doorbell rings only for a sleeping thread, and on a busy machine neither may sleep between two commands.
   const isSeen = async () => {
     await ring.server.client().set('key', 'x');
-    const { doorbells = 0, doorbells_back = 0, queued_peak_bytes = 0 } = await figures(ring);
+    const { doorbells = 0, doorbells_back = 0, queued_peak_bytes = 0 } = await stats(ring);
     return doorbells > 0 && doorbells_back > 0 && queued_peak_bytes > 0;
   };
   await expect.poll(isSeen).toBe(true);

@@ -1,4 +1,4 @@
-/** What concerns the server and not a key. */
+/** memcached's administrative commands and connection limits. */
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
@@ -22,8 +22,8 @@ afterEach(async () => {
   await server.close();
 });
 
-/** One of the figures of `stats`, which come in one reply where a datagram was asked. */
-async function figure(name: string, kind = ''): Promise<string | undefined> {
+/** One field of `stats`. Uses UDP, where all lines arrive as one reply. */
+async function stat(name: string, kind = ''): Promise<string | undefined> {
   const udp = await UdpClient.open(port);
   const text = await udp.ask(1, `stats${kind}\r\n`);
   udp.close();
@@ -34,13 +34,13 @@ it('cache_memlimit changes maxmemory', async () => {
   await start({ maxmemory: '64mb' });
   expect(await client.ask('cache_memlimit 32\r\n')).toBe('OK\r\n');
   expect(await server.client().call('CONFIG', 'GET', 'maxmemory')).toEqual(new Map([['maxmemory', String(32 << 20)]]));
-  expect(await figure('maxbytes', ' settings')).toBe(String(32 << 20));
+  expect(await stat('maxbytes', ' settings')).toBe(String(32 << 20));
   expect(await client.ask('cache_memlimit 16 noreply\r\nmn\r\n')).toBe('MN\r\n');
-  expect(await figure('limit_maxbytes')).toBe(String(16 << 20));
+  expect(await stat('limit_maxbytes')).toBe(String(16 << 20));
   expect(await client.ask('cache_memlimit 2\r\n')).toMatch(/^MEMLIMIT_TOO_SMALL /);
   // More than a shard can have.
   expect(await client.ask('cache_memlimit 100000\r\n')).toMatch(/^MEMLIMIT_ADJUST_FAILED /);
-  expect(await figure('limit_maxbytes')).toBe(String(16 << 20));
+  expect(await stat('limit_maxbytes')).toBe(String(16 << 20));
 });
 
 it('flush_all can be forbidden', async () => {
@@ -56,26 +56,26 @@ it('flush_all can be forbidden', async () => {
   ]);
   udp.close();
   expect(await client.ask('get a\r\n')).toBe('VALUE a 0 1\r\nx\r\nEND\r\n');
-  expect(await figure('flush_enabled', ' settings')).toBe('no');
+  expect(await stat('flush_enabled', ' settings')).toBe('no');
   expect(await server.client().call('CONFIG', 'SET', 'memcached-flush-all', 'yes')).toBe('OK');
   expect(await client.ask('flush_all\r\nget a\r\n', 2)).toBe('OK\r\nEND\r\n');
 });
 
 it('clients that were idle for too long are counted', async () => {
   await start({ timeout: 60 });
-  expect(await figure('idle_kicks')).toBe('0');
+  expect(await stat('idle_kicks')).toBe('0');
   const idle = await TextClient.open(port);
   expect(await idle.ask('mn\r\n')).toBe('MN\r\n');
-  // Idle time begins when the server first sees that nothing goes on.
+  // Idle time starts when the server first sees the client inactive.
   await waitFor(() => {
     server.clock.advance('2m');
     return idle.isClosed && client.isClosed;
   });
   client = await TextClient.open(port);
-  expect(await figure('idle_kicks')).toBe('2');
+  expect(await stat('idle_kicks')).toBe('2');
 });
 
-it('a client too many is told so in memcached’s words', async () => {
+it("a client over maxclients gets memcached's error", async () => {
   await start({ maxclients: 2 });
   const second = await TextClient.open(port);
   expect(await second.ask('mn\r\n')).toBe('MN\r\n');

@@ -1,4 +1,4 @@
-/** The clients for Node that people use. */
+/** Popular memcached clients for Node.js. */
 
 import { MemcacheClient } from 'memcache-client';
 import Memcached from 'memcached';
@@ -62,7 +62,7 @@ describe.each([{ shards: 1 }, { shards: 4, dispatch: 'ring' }])('with %j', (opti
     expect(await client.add('j1', 'other', {})).toBe(false);
     expect(await client.replace('j1', 'third', {})).toBe(true);
     expect(await client.append('j1', '!')).toBe(true);
-    // Its prepend sends what append does.
+    // prepend is not tested, because memjs sends it as append.
     expect((await client.get('j1')).value?.toString()).toBe('third!');
     expect((await client.increment('jn', 5, { initial: 10 })).value).toBe(10);
     expect((await client.increment('jn', 5, { initial: 10 })).value).toBe(15);
@@ -77,7 +77,7 @@ describe.each([{ shards: 1 }, { shards: 4, dispatch: 'ring' }])('with %j', (opti
   });
 });
 
-it('lets memjs in with the right password only', async () => {
+it('authenticates memjs only with the right password', async () => {
   const server = await startMemcached({ requirepass: 'secret' });
   const right = memjs.Client.create(`127.0.0.1:${server.port}`, { username: 'default', password: 'secret' });
   expect(await right.set('a', 'b', {})).toBe(true);

@@ -1,4 +1,4 @@
-/** What is written over one protocol and read over another. */
+/** Interoperation of memcached and Redis commands on the same keys. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type MemcachedServer, startMemcached } from '../../support/memcached-server.js';
 import { RawClient, request } from '../../support/raw-client.js';
@@ -24,7 +24,7 @@ describe.each([
     await server.process.kill();
   });
 
-  it('a value that memcached wrote is plain for Redis', async () => {
+  it('a value written by memcached is an ordinary Redis string', async () => {
     await text.ask('set a 5 100 3\r\nabc\r\n');
     expect(await resp.call('GET', 'a')).toBe('abc');
     expect(await resp.call('TTL', 'a')).toBeCloseTo(100, -2);
@@ -45,7 +45,7 @@ describe.each([
     expect(await resp.call('MEMORY', 'USAGE', 'a')).not.toBe(before);
   });
 
-  it('gets gives a CAS id to what has none, and cas takes it', async () => {
+  it('gets assigns a CAS id on demand, and cas accepts it', async () => {
     await resp.call('SET', 'a', 'abc', 'EX', 100);
     const [, cas] = /VALUE a 0 3 (\d+)\r/.exec(await text.ask('gets a\r\n')) ?? [];
     expect(await text.ask('gets a\r\n')).toContain(`VALUE a 0 3 ${cas}\r`);
@@ -67,7 +67,7 @@ describe.each([
     INCRBYFLOAT: ['INCRBYFLOAT', 'a', '0.5'],
     RENAME: ['RENAME', 'other', 'a'],
   };
-  it.each(Object.keys(WRITES))('%s makes an earlier CAS id worthless', async (name) => {
+  it.each(Object.keys(WRITES))('%s invalidates an earlier CAS id', async (name) => {
     await text.ask('set a 7 100 3\r\n123\r\n');
     const [, cas] = /VALUE a 7 3 (\d+)\r/.exec(await text.ask('gets a\r\n')) ?? [];
     await resp.call('SET', 'other', 'x');
@@ -77,7 +77,7 @@ describe.each([
     expect(await text.ask(`cas a 0 0 1 ${again}\r\nx\r\n`)).toBe('STORED\r\n');
   });
 
-  it('EXPIRE and PERSIST leave flags and CAS id', async () => {
+  it('EXPIRE and PERSIST preserve flags and CAS id', async () => {
     await text.ask('set a 7 0 3\r\nabc\r\n');
     const before = await text.ask('gets a\r\n');
     expect(await resp.call('EXPIRE', 'a', 100)).toBe(1);
@@ -90,7 +90,7 @@ describe.each([
     expect(await resp.call('TTL', 'a')).toBe(-1);
   });
 
-  it('numbers go both ways', async () => {
+  it('numbers are shared by both protocols', async () => {
     await resp.call('SET', 'n', 10);
     expect(await text.ask('incr n 5\r\n')).toBe('15\r\n');
     expect(await resp.call('INCR', 'n')).toBe(16);
@@ -98,7 +98,7 @@ describe.each([
     expect(await resp.call('GET', 'n')).toBe('0 ');
   });
 
-  it('long values go both ways', async () => {
+  it('long values are shared by both protocols', async () => {
     const value = 'v'.repeat(600_000);
     expect(await text.ask(`set big 3 0 600000\r\n${value}\r\n`)).toBe('STORED\r\n');
     expect(await resp.call('GET', 'big')).toBe(value);
@@ -125,7 +125,7 @@ describe.each([
     expect(await text.ask('incr a 1\r\nget a\r\n', 2)).toBe('2\r\nVALUE a 0 1\r\n2\r\nEND\r\n');
   });
 
-  it('items of all kinds live through eviction and expiry', async () => {
+  it('handles mixed items under eviction and expiry', async () => {
     for (let round = 0; round < 40; round++) {
       const indices = Array.from({ length: 500 }, (_, i) => i);
       const expiring = indices.filter((n) => n % 3 === 0);
@@ -147,7 +147,7 @@ function keyOf(round: number, i: number): string {
   return `k${(round * 37 + i * 11) % 3000}`;
 }
 
-/** Quiet requests that set a key, and then mostly change it. */
+/** noreply requests that set a key and, for every fifth, modify it. */
 function linesOf(round: number, i: number): string {
   const key = keyOf(round, i);
   const value = 'v'.repeat((i * 131) % 8000);
@@ -160,7 +160,7 @@ function linesOf(round: number, i: number): string {
   return i % 5 === 0 ? `${set}${more.join('')}` : set;
 }
 
-it('a crash leaves clients of memcached an error and their items', async () => {
+it('a shard restart keeps items, and an emptied shard never reuses a CAS id', async () => {
   for (const dispatch of ['ring', 'direct']) {
     const server = await startMemcached({ dispatch, 'restart-limit': 1000 });
     const resp = await RawClient.open(server.process.port);
@@ -171,9 +171,9 @@ it('a crash leaves clients of memcached an error and their items', async () => {
     const again = await TextClient.open(server.port);
     expect(await again.ask('get a\r\n')).toBe('VALUE a 7 3\r\nabc\r\nEND\r\n');
     const before = /VALUE a 7 3 (\d+)/.exec(await again.ask('gets a\r\n'))?.[1];
-    // In the middle of a change: the shard is emptied, and no CAS id is given twice.
+    // A crash during a write empties the shard.
     expect(await resp.call('DEBUG', 'SHARD', 0, 'TRAP')).toBe('OK');
-    // It may have been on its way to the shard.
+    // The PING may have been in flight during the crash.
     expect(['PONG', '-ERR shard 0 failed and was emptied']).toContain(await resp.call('PING'));
     const third = await TextClient.open(server.port);
     await third.ask('set a 0 0 1\r\nx\r\n');

@@ -1,4 +1,4 @@
-/** libmemcached's test of servers, where it is installed. */
+/** Runs libmemcached's conformance test, if installed. */
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';

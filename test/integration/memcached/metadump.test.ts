@@ -1,4 +1,4 @@
-/** `lru_crawler metadump`, which memcached-tool's `keys` and `dump` are made of. */
+/** `lru_crawler metadump`, used by memcached-tool's `keys` and `dump`. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -40,7 +40,7 @@ describe.each([{ shards: 1 }, { shards: 3 }])('a dump ($shards shards)', (option
     ]);
   });
 
-  it('goes on as its client reads, and holds nobody up', async () => {
+  it('streams with backpressure and does not block other clients', async () => {
     const count = 100_000;
     await resp.call('FLUSHALL');
     await resp.call('DEBUG', 'POPULATE', String(count), 'k'.repeat(200), '1');

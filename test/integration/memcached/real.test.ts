@@ -1,4 +1,4 @@
-/** The same conversations with a real memcached, where there is one, and with ours. */
+/** Compares replies with those of a real memcached, if installed. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -14,7 +14,7 @@ import { waitFor } from '../../support/wait.js';
 const isThere = spawnSync('memcached', ['--version']).status === 0;
 const asRoot = process.getuid?.() === 0 ? ['-u', 'root'] : [];
 
-/** All that a server answers until it has closed the connection, which has been closed on this side. */
+/** Sends the requests, half-closes, and reads until the server closes. */
 async function converse(port: number, said: string | Buffer): Promise<string> {
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true });
   socket.end(Buffer.isBuffer(said) ? said : Buffer.from(said, 'latin1'));
@@ -36,7 +36,7 @@ async function listens(port: number): Promise<boolean> {
 describe.runIf(isThere).each([
   { shards: 1, dispatch: 'auto' },
   { shards: 3, dispatch: 'ring' },
-])('beside memcached ($shards shards, dispatch $dispatch)', (options) => {
+])('compared with memcached ($shards shards, dispatch $dispatch)', (options) => {
   let real: ChildProcess;
   let server: ServerProcess | undefined;
   let realPort = 0;

@@ -1,4 +1,4 @@
-/** The program that memcached's own tests start in place of memcached, and its socket for the clock. */
+/** The wrapper that memcached's own tests start in place of memcached, and its clock control socket. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -18,7 +18,7 @@ function start(cwd: string, port: number): ChildProcess {
   return child;
 }
 
-/** Moves the clock by a second; false while nobody listens. */
+/** Advances the clock by a second. Returns false if the socket is not listening. */
 async function moveClock(socketPath: string): Promise<boolean> {
   const socket = connect(socketPath);
   try {
@@ -33,7 +33,7 @@ async function moveClock(socketPath: string): Promise<boolean> {
   }
 }
 
-it('starts after one that was killed, and leaves no socket when it is told to end', async () => {
+it('starts despite a stale socket file, and removes it on SIGTERM', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'stand-in-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const port = await freePort();

@@ -39,7 +39,7 @@ describe.each([
     expect(await client.ask(5, 'nonsense\r\n')).toBe('ERROR\r\n');
   });
 
-  it('says nothing to quiet requests', async () => {
+  it('sends nothing for noreply requests', async () => {
     const client = await open();
     await client.send(1, 'set q 0 0 1 noreply\r\nx\r\n');
     expect(await client.ask(2, 'get q\r\n')).toBe('VALUE q 0 1\r\nx\r\nEND\r\n');
@@ -65,14 +65,14 @@ describe.each([
     expect(reply.charCodeAt(0)).toBe(0x81);
   });
 
-  it('counts what is malformed and goes on', async () => {
+  it('counts malformed datagrams and keeps serving', async () => {
     const client = await open();
     const before = Number((await statsOf(client)).udp_malformed);
     await client.sendRaw(Buffer.alloc(0));
     await client.sendRaw(Buffer.from([0, 1, 0, 0, 0, 1, 0]));
     await client.sendRaw(Buffer.from([0, 1, 0, 0, 0, 1, 0, 0]));
     await client.sendRaw(Buffer.from([0, 1, 0, 0, 0, 0, 0, 0, 0x67]));
-    // Requests of which a part is missing.
+    // Truncated requests.
     await client.send(2, 'get a');
     await client.send(3, 'set a 0 0 100\r\nabc');
     await client.send(4, Buffer.from([0x80, 0, 0]));
@@ -83,7 +83,7 @@ describe.each([
     expect(await client.ask(100, 'version\r\n')).toBe('VERSION 1.6.18\r\n');
   });
 
-  it('takes any datagram', async () => {
+  it('survives random datagrams', async () => {
     const client = await open();
     const random = new Random(7);
     const kinds = Object.values(KINDS);
@@ -92,7 +92,7 @@ describe.each([
       const header = random.chance(0.5) ? Buffer.from([1, 2, 0, 0, 0, 1, 0, 0]) : random.bytes(random.below(12));
       const body = random.pick(kinds)(random).subarray(0, 1400);
       await client.sendRaw(Buffer.concat([header, random.chance(0.2) ? Buffer.alloc(0) : body]));
-      // So that none is lost before it is read.
+      // Let the server catch up, so that its receive buffer does not overflow.
       if (i % 50 === 49) await client.ask(5, 'version\r\n');
     }
     const own = await open();
@@ -103,7 +103,7 @@ describe.each([
     expect(await own.ask(1, 'mn\r\n')).toBe('MN\r\n');
   });
 
-  it('answers many at once', async () => {
+  it('serves many clients at once', async () => {
     const many = await Promise.all(Array.from({ length: 40 }, open));
     const replies = await Promise.all(
       many.map(async (client, i) => {
@@ -115,8 +115,8 @@ describe.each([
   });
 });
 
-describe('an address that has not proved itself', () => {
-  /** Datagrams that are answered in a second. */
+describe('an unverified source address', () => {
+  /** Datagrams answered per second. */
   const RATE = 100;
   let server: MemcachedServer;
   let client: UdpClient;
@@ -127,24 +127,24 @@ describe('an address that has not proved itself', () => {
   afterAll(() => server.process.kill());
   afterEach(() => client.close());
 
-  it('gains nothing by a burst, until it has a connection', async () => {
+  it('gets no amplification until it opens a TCP connection', async () => {
     const admin = await RawClient.open(server.process.port);
     await admin.call('SET', 'long', 'v'.repeat(100_000));
     admin.close();
-    // Until the server has seen the end of that connection, the address counts as proved.
+    // The address stays verified until the server sees that connection close.
     const probe = await UdpClient.open(server.port);
     let probes = 0;
     await waitFor(async () => (await probe.ask(++probes, 'get long\r\n')).startsWith('SERVER_ERROR too long'));
     probe.close();
     const from = performance.now();
     for (let i = 0; i < 3000; i++) await client.send(i, 'get long\r\n');
-    // The server has read them all when it answers what was sent after them: it may be too many a second for that, so again.
+    // A reply to a later request shows that the burst has been read. Retry, since it may be rate-limited.
     await waitFor(async () => {
       await client.send(20_000, 'version\r\n');
       await sleep(50);
       return client.datagrams.some((datagram) => datagram.readUInt16BE(0) === 20_000);
     });
-    // What is answered at all is answered with less than was sent for it, and no more than the rate allows.
+    // The replies total fewer bytes than the requests, and stay within the rate limit.
     expect(client.received).toBeLessThan(client.sent);
     expect(client.datagrams.every((datagram) => datagram.length <= 3 * 18)).toBe(true);
     const seconds = (performance.now() - from) / 1000;

@@ -1,4 +1,4 @@
-/** Servers that begin with files in which keys stand twice: what they serve, and what they say. */
+/** Startup from snapshots that contain duplicate keys. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ function record(key: string, value: string, cas?: bigint): SnapshotKey {
   return { database: 0, key: Buffer.from(key), value: Buffer.from(value), expiry: 0, ...extension };
 }
 
-/** Makes the snapshots of a log look as if a server had taken them that had lost sight of a key. */
+/** Rewrites the snapshots as if the server that took them had failed to find a key and stored it twice. */
 function damageSnapshots(dir: string): void {
   const images = join(dir, 'snapshotdir');
   for (const name of readdirSync(images)) {
@@ -49,7 +49,7 @@ function damageSnapshots(dir: string): void {
   }
 }
 
-it("takes the last of several records, however long, of a file that is nobody's with a log", async () => {
+it('keeps the last duplicate in a plain dump.rdb, whatever its size', async () => {
   const dir = directory();
   const others = Array.from({ length: 100 }, (_, i) => record(`other:${i}`, 'x'));
   const long = 'long'.repeat(50_000);
@@ -62,7 +62,7 @@ it("takes the last of several records, however long, of a file that is nobody's 
   expect(log.join('')).toMatch(/DB loaded from disk keys=102/);
 });
 
-it('makes the data anew from the log if that goes back to the beginning', async () => {
+it('rebuilds the data from the log if the log is complete', async () => {
   const options = { dir: directory(), appendonly: true };
   const { server, client } = await start(options);
   for (const value of ['first', 'right']) await client.call('SET', 'twice', value);
@@ -79,7 +79,7 @@ it('makes the data anew from the log if that goes back to the beginning', async 
   expect((await start(options)).log.join('')).toContain('data was loaded from an image');
 });
 
-it('else has each key once, and says how many there were twice', async () => {
+it('deduplicates keys and logs their count if the log was compacted', async () => {
   const options = { dir: directory(), appendonly: true, logSegmentSize: 2 ** 20, logKeepSize: 0 };
   const { server, client } = await start(options);
   for (let i = 0; i < 3; i++) {

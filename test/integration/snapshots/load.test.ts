@@ -1,4 +1,4 @@
-/** Beginning with what a file of Redis's has, with real processes. */
+/** Loading an RDB file at startup. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,6 @@ import { TextClient } from '../../support/text-client.js';
 import { waitFor } from '../../support/wait.js';
 
 const servers = useServers();
-/** The machine may be busy with other tests. */
 
 function fixture(name: string): string {
   return fileURLToPath(new URL(`../../fixtures/${name}`, import.meta.url));
@@ -31,7 +30,7 @@ function directoryWith(file?: string): string {
   return dir;
 }
 
-/** A server within this process: it starts in no time. */
+/** Starts an embedded server, which is faster than a process. */
 async function begin(options: CreateServerOptions): Promise<{ client: Client; log: readonly string[] }> {
   const log: string[] = [];
   const server = await createServer({ ...options, onLog: (line) => log.push(line) });
@@ -39,7 +38,7 @@ async function begin(options: CreateServerOptions): Promise<{ client: Client; lo
   return { client: server.client(), log };
 }
 
-it('begins with a dump.rdb of Redis', async () => {
+it('loads a dump.rdb written by Redis', async () => {
   const { client } = await begin({ dir: directoryWith(fixture('redis-7.0-strings.rdb')), shards: 3 });
   expect(await client.call('DBSIZE')).toBe(9);
   expect(await client.call('GET', 'number')).toBe('12345');
@@ -49,7 +48,7 @@ it('begins with a dump.rdb of Redis', async () => {
   expect(await client.call('GET', 'elsewhere')).toBe('here');
 });
 
-it('answers a client that comes while it starts with what the file has', async () => {
+it('serves the loaded data to a client that connects during startup', async () => {
   const [dir, port] = [directoryWith(fixture('redis-7.0-strings.rdb')), await freePort()];
   const server = new ServerProcess(['--port', String(port), '--memcached-port', '0', '--http-port', '0', '--dir', dir]);
   servers.later(() => server.kill());
@@ -62,7 +61,7 @@ it('answers a client that comes while it starts with what the file has', async (
   expect(server.output).toMatch(/DB loaded from disk keys=10 file=\S+dump\.rdb ms=\d+/);
 });
 
-it('refuses a file with other types unless it is told to leave them out', async () => {
+it('refuses unsupported types unless rdb-unknown-types is skip', async () => {
   const dir = directoryWith(fixture('redis-7.0-all-types.rdb'));
   await expect(begin({ dir })).rejects.toThrow(
     /dump.rdb can't be loaded: it has 3 sets, 2 hashes.*--rdb-unknown-types skip/,
@@ -72,7 +71,7 @@ it('refuses a file with other types unless it is told to leave them out', async 
   expect(await client.call('GET', 'short')).toBe('abc');
 });
 
-it('begins with keys that are longer than what travels at once', async () => {
+it('loads keys longer than one transfer chunk', async () => {
   const dir = directoryWith();
   const keys = Array.from({ length: 24 }, (_, i) => ({
     database: 0,
@@ -103,8 +102,8 @@ it('does not start with a damaged file, or one that is too large', async () => {
   expect(await client.call('DBSIZE')).toBeGreaterThan(1000);
 });
 
-// A pipe comes to its end when the test wants it to.
-it.skipIf(process.platform === 'win32')('tells everybody that it is loading until it is done', async () => {
+// A FIFO lets the test decide when loading ends.
+it.skipIf(process.platform === 'win32')('reports loading on every protocol until done', async () => {
   const dir = directoryWith();
   execFileSync('mkfifo', [join(dir, 'dump.rdb')]);
   const [port, memcachedPort, httpPort] = [await freePort(), await freePort(), await freePort()];

@@ -9,7 +9,6 @@ import { waitFor } from '../../support/wait.js';
 
 const servers = useServers();
 const VALUE = Buffer.alloc(200, 'v');
-/** The machine may be busy with other tests. */
 
 function newDirectory(): string {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-save-'));
@@ -17,7 +16,7 @@ function newDirectory(): string {
   return dir;
 }
 
-/** What a save writes until it is finished. */
+/** Temporary files of unfinished saves. */
 function unfinished(dir: string): string[] {
   return readdirSync(dir).filter((name) => name.endsWith('.tmp'));
 }
@@ -27,7 +26,7 @@ async function persistence(client: RawClient): Promise<Record<string, string>> {
   return Object.fromEntries(lines.map((line) => line.split(':') as [string, string]));
 }
 
-/** Until no save is under way. */
+/** Waits until no save is in progress. */
 async function saved(client: RawClient): Promise<void> {
   await waitFor(async () => (await persistence(client)).rdb_bgsave_in_progress === '0');
 }
@@ -37,7 +36,7 @@ async function fill(client: RawClient, count: number): Promise<void> {
   await client.replies(count);
 }
 
-it('saves when it is asked to, and tells about it as Redis does', async () => {
+it('saves on request and reports it as Redis does', async () => {
   const dir = newDirectory();
   const server = await servers.start({ shards: 2, dir });
   const client = await servers.open(server);
@@ -54,7 +53,7 @@ it('saves when it is asked to, and tells about it as Redis does', async () => {
   expect(await client.call('LASTSAVE')).toBeGreaterThan(0);
   expect(readFileSync(join(dir, 'dump.rdb')).toString('latin1', 0, 9)).toMatch(/^REDIS00\d\d$/);
   expect(await client.call('BGSAVE', 'nonsense')).toBe('-ERR syntax error');
-  // Requests of one go are taken before the file can be there.
+  // Pipelined requests are handled before the first save can finish.
   client.send(Buffer.concat([request('BGSAVE'), request('BGSAVE', 'SCHEDULE'), request('SAVE')]));
   expect((await client.replies(3)).map(plain)).toEqual([
     'Background saving started',
@@ -65,7 +64,7 @@ it('saves when it is asked to, and tells about it as Redis does', async () => {
   expect(server.output).toContain('DB saved on disk');
 });
 
-it('saves at save points, and when it ends if there are any', async () => {
+it('saves at save points, and at shutdown if any are configured', async () => {
   const dir = newDirectory();
   const server = await servers.start({ dir, save: '1 10' });
   const client = await servers.open(server);
@@ -94,7 +93,7 @@ it.each([
       return (await client.replies(2))[1];
     },
   ],
-])('does not begin with what was given up: %s', async (_, flush) => {
+])('does not restore flushed data: %s', async (_, flush) => {
   const dir = newDirectory();
   const server = await servers.start({ dir, save: '3600 1' });
   const client = await servers.open(server);
@@ -105,7 +104,7 @@ it.each([
   expect(await (await servers.open(await servers.start({ dir }))).call('DBSIZE')).toBe(0);
 });
 
-it('keeps the last file when a save fails, refuses changes if saves are wanted, and goes on when they work again', async () => {
+it('refuses writes after a failed save, until a save succeeds', async () => {
   const dir = newDirectory();
   const server = await servers.start({ dir, save: '3600 1' });
   const client = await servers.open(server);
@@ -123,7 +122,7 @@ it('keeps the last file when a save fails, refuses changes if saves are wanted, 
   expect(unfinished(dir)).toEqual([]);
 });
 
-it('leaves the last file in force when it is killed while it saves', async () => {
+it('keeps a valid dump when killed during a save', async () => {
   const dir = newDirectory();
   const server = await servers.start({ dir });
   const client = await servers.open(server);
@@ -142,7 +141,7 @@ it('leaves the last file in force when it is killed while it saves', async () =>
 it.each([
   ['throw', 20_000],
   ['trap', 0],
-] as const)('a shard that fails (%s) while an image is being taken holds nothing up', async (how, least) => {
+] as const)('a shard that fails (%s) during a snapshot does not block saving', async (how, least) => {
   const dir = newDirectory();
   const server = await servers.start({ shards: 2, dir, 'enable-debug-command': 'yes' });
   const client = await servers.open(server);
@@ -156,7 +155,7 @@ it.each([
   expect(server.output).toContain(`DB saved on disk keys=${keys} `);
 });
 
-it('saves what several shards hold at one and the same moment', async () => {
+it('saves a point-in-time snapshot across shards', async () => {
   const dir = newDirectory();
   const server = await servers.start({ shards: 4, dir });
   const client = await servers.open(server);

@@ -1,4 +1,4 @@
-/** What a server that is stopped leaves behind, whatever its clients do. */
+/** Shutdown persists the data regardless of what clients do. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -12,7 +12,7 @@ import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
 
 const servers = useServers();
-/** Clients may take as long as they like: what has to be done without them is not done by the clock. */
+/** A long timeout, so that no test passes merely because shutdown timed out. */
 const PATIENT = { 'shutdown-timeout': 3600 };
 const POINT = { save: '3600 1' };
 
@@ -22,14 +22,14 @@ function newDirectory(): string {
   return dir;
 }
 
-/** For a server whose save is held until the file is removed, and fails then. */
+/** Launch options that block a save until `file` is removed, and then fail it. */
 function heldSave(file: string): Launch {
   writeFileSync(file, '');
   const preload = new URL('../../support/held-save.mjs', import.meta.url);
   return { env: { NODE_OPTIONS: `--import=${preload}`, HELD_SAVE: file } };
 }
 
-/** Somebody who asks for more than sockets hold, and reads none of it. */
+/** Adds a client that requests more than the socket buffers hold and never reads. */
 async function addStuckClient(port: number, open: () => Promise<RawClient>): Promise<void> {
   const client = await open();
   await client.call('SET', 'big', Buffer.alloc(40_000_000));
@@ -48,7 +48,7 @@ it('saves before it waits for clients', async () => {
   await addStuckClient(server.port, () => servers.open(server));
   await client.call('SET', 'a', 1);
   server.signal('SIGTERM');
-  // Whoever is owed nothing is let go; the other one is waited for.
+  // Idle clients are closed while the server waits for the stuck one.
   expect(await client.closed()).toEqual([]);
   expect(existsSync(join(dir, 'dump.rdb'))).toBe(true);
   expect(server.hasExited).toBe(false);
@@ -66,13 +66,13 @@ it('closes the log before it waits for clients', async () => {
   await client.call('SET', 'a', 1);
   server.signal('SIGTERM');
   expect(await client.closed()).toEqual([]);
-  // Nobody else could have the directory before.
+  // The second server can lock the directory only if the log is closed.
   const again = await servers.open(await servers.start(log));
   expect(await again.call('GET', 'a')).toBe('1');
   expect(server.hasExited).toBe(false);
 });
 
-it.each(['direct', 'ring'])('has saved all that it has acknowledged under load (dispatch %s)', async (dispatch) => {
+it.each(['direct', 'ring'])('saves every acknowledged write under load (dispatch %s)', async (dispatch) => {
   const dir = newDirectory();
   const server = await servers.start({ dir, shards: 3, dispatch, ...POINT, 'shutdown-timeout': 60 });
   const clients = await Promise.all(Array.from({ length: 4 }, () => servers.open(server)));
@@ -96,13 +96,13 @@ it.each(['direct', 'ring'])('has saved all that it has acknowledged under load (
   for (const [who, client] of clients.entries()) {
     const replies = await client.closed();
     expect(new Set(replies)).toEqual(new Set(['OK']));
-    // The last one may have been renamed by a request that was not answered any more.
+    // An unacknowledged request may have renamed the last key.
     const keys = replies.slice(0, -1).flatMap((_, i) => (i % 10 === 8 ? [] : [`${who}:${i}`]));
     expect(await reader.call('EXISTS', ...keys)).toBe(keys.length);
   }
 });
 
-it('answers reads while it saves, lets writes wait, and goes on with them when the data can not be saved', async () => {
+it('serves reads and holds writes during the final save, and resumes if it fails', async () => {
   const dir = newDirectory();
   const hold = join(dir, 'hold');
   const options = { dir, ...POINT, 'stop-writes-on-bgsave-error': 'no', 'http-port': 'any' };
@@ -122,14 +122,14 @@ it('answers reads while it saves, lets writes wait, and goes on with them when t
   expect(await writer.replies(1)).toEqual([2]);
   expect(server.output).toContain("Error trying to save the DB, can't exit");
   expect(await client.call('SHUTDOWN', 'ABORT')).toBe('-ERR No shutdown in progress.');
-  // Now it can.
+  // This time the save succeeds.
   server.signal('SIGTERM');
   expect(await server.exited).toBe(0);
   const again = await servers.open(await servers.start({ dir }));
   expect(await again.call('GET', 'a')).toBe('2');
 });
 
-it('ends without the data if it is told to, and says so', async () => {
+it('exits with an error despite a failed save if shutdown is forced', async () => {
   const dir = newDirectory();
   const server = await servers.start({ dir, ...POINT, 'shutdown-on-sigterm': 'force' });
   await (await servers.open(server)).call('SET', 'a', 1);
@@ -140,10 +140,10 @@ it('ends without the data if it is told to, and says so', async () => {
   expect(server.output).toMatch(/The data was not saved: .*no such file/);
 });
 
-it('a stop during the start leaves the file as it is', async () => {
+it('leaves the dump untouched when stopped during startup', async () => {
   const dir = newDirectory();
   const file = join(dir, 'dump.rdb');
-  // It can't be read to its end.
+  // Loading from a FIFO without a writer never finishes.
   execFileSync('mkfifo', [file]);
   const options = ['--port', '0', '--http-port', '0', '--memcached-port', '0', '--shards', '1', '--save', '3600 1'];
   const server = new ServerProcess([...options, '--dir', dir, '--pidfile', join(dir, 'pid')]);

@@ -1,4 +1,4 @@
-/** `ringshard import` and `ringshard export`, against servers within this process. */
+/** `ringshard import` and `ringshard export`, against embedded servers. */
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,14 +38,14 @@ async function run(name: 'import' | 'export', ...args: readonly string[]): Promi
   return { code, text };
 }
 
-/** How many of the keys a server has, with all that belongs to them. */
+/** Counts the keys that the server has with the right value and expiry. */
 async function countFound(server: EmbeddedServer, keys: readonly SnapshotKey[]): Promise<number> {
   const client = server.client();
   let found = 0;
   for (const { database, key, value, expiry } of keys) {
     await client.call('SELECT', database);
     const [read, time] = await Promise.all([client.callBytes('GET', key), client.call<number>('PEXPIRETIME', key)]);
-    // It travels as the time that is left.
+    // The expiry is transferred as a relative TTL, so it may drift.
     if (value.equals(read as Buffer) && (expiry === 0 ? time === -1 : Math.abs(time - expiry) < 20_000)) found++;
   }
   return found;
@@ -71,7 +71,7 @@ it('moves keys from a file into a server, on to another one, and into a file aga
   expect(await countFound(third, keys), `seed ${seed}`).toBe(keys.length);
 });
 
-it('changes nothing when there are types that do not exist here, unless it may leave them out', async () => {
+it('imports nothing from a file with unsupported types, unless --skip-unknown is given', async () => {
   const server = await start();
   const refused = await run('import', ALL_TYPES, '--url', server.url);
   expect(refused.code).toBe(1);
@@ -82,7 +82,7 @@ it('changes nothing when there are types that do not exist here, unless it may l
   expect(await server.client().call('DBSIZE')).toBe(9);
 });
 
-it('says in one line what is wrong, and leaves a file that it can not replace', async () => {
+it('reports errors in one line, and keeps the old file if an export fails', async () => {
   const server = await start();
   const path = newFile();
   expect(await run('import', path, '--url', server.url)).toMatchObject({

@@ -1,4 +1,4 @@
-/** A server some of whose keys clients can't find by their names says so whenever it looks at all of them, and keeps no such snapshot. */
+/** Full scans detect and report keys that lookups cannot find. A Raft snapshot with such keys is discarded. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ async function start(options: Readonly<Record<string, unknown>>): Promise<Starte
   return { server, client, log };
 }
 
-/** Sets keys while the shards hash names with another key than the rest of the server. */
+/** Sets keys while the shards use a different hash key from the rest of the server. */
 async function setWrongly({ server, client }: Started): Promise<void> {
   const { ports } = server.parts;
   const [right] = ports.map(({ engine }) => engine.hashKey);
@@ -49,7 +49,7 @@ function directory(): string {
   return dir;
 }
 
-it('with a log: the comparison says so, the log stays as it is, and a restart mends it', async () => {
+it('with a log: the consistency check reports them, snapshots fail, and a restart repairs them', async () => {
   const options = { dir: directory(), appendonly: true, clusterCompareInterval: 1 };
   const started = await start(options);
   const { client, log } = started;
@@ -64,7 +64,7 @@ it('with a log: the comparison says so, the log stays as it is, and a restart me
   expect(await found((await start(options)).client)).toBe(KEYS);
 });
 
-it('without one: SAVE writes them all, and says so', async () => {
+it('without a log: SAVE writes all keys and warns', async () => {
   const options = { dir: directory() };
   const started = await start(options);
   await setWrongly(started);

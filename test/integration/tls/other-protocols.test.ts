@@ -31,7 +31,7 @@ function ask(url: string, options: { method?: string; body?: string; cert?: stri
 }
 
 describe('HTTPS', () => {
-  it('serves the same keys as Redis clients have, beside HTTP', async () => {
+  it('shares its keys with Redis and plain HTTP clients', async () => {
     const server = await start({ httpTlsPort: 'any', httpPort: 'any' });
     expect(server.httpsUrl).toMatch(/^https:\/\/127\.0\.0\.1:\d+$/);
     const value = 'v'.repeat(100_000);
@@ -44,20 +44,20 @@ describe('HTTPS', () => {
     expect((await ask(`${server.httpsUrl}/metrics`)).text).toMatch(/^ringshard_tls_certificate_expiry_seconds \d{10}/m);
   });
 
-  it('is there without HTTP', async () => {
+  it('works with plain HTTP disabled', async () => {
     const server = await start({ httpTlsPort: 'any' });
     expect(server.httpUrl).toBeUndefined();
     expect(await ask(`${server.httpsUrl}/livez`)).toMatchObject({ status: 200 });
   });
 
-  it('asks for a certificate where clients must have one', async () => {
+  it('requires a client certificate with tls-auth-clients', async () => {
     const server = await start({ httpTlsPort: 'any', tlsAuthClients: 'yes' });
     await expect(ask(`${server.httpsUrl}/livez`)).rejects.toThrow();
     const { cert, key } = world().client;
     expect(await ask(`${server.httpsUrl}/livez`, { cert, key })).toMatchObject({ status: 200 });
   });
 
-  it('closes a connection whose request does not come in time', async () => {
+  it('times out a slow request', async () => {
     const server = await start({ httpTlsPort: 'any', httpHeaderTimeout: 1, httpRequestTimeout: 1 });
     const socket = connect({ port: Number(new URL(server.httpsUrl as string).port), ca: world().authority.cert });
     let text = '';

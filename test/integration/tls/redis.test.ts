@@ -1,4 +1,4 @@
-/** Redis clients over TLS: all that holds for plain connections holds for them. */
+/** Redis clients behave the same over TLS as over plain TCP. */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -14,7 +14,7 @@ import { waitFor } from '../../support/wait.js';
 const { world, start, open } = useTls();
 
 describe('Redis over TLS', () => {
-  it('has a URL of its own, and no port beside it unless one is asked for', async () => {
+  it('has its own URL, and opens a plain port only on request', async () => {
     const only = await start({ port: 0 });
     expect(only.url).toBe(`rediss://127.0.0.1:${only.port}`);
     expect(only.tlsUrl).toBe(only.url);
@@ -52,7 +52,7 @@ describe('Redis over TLS', () => {
     }
   });
 
-  it.runIf(hasRedisCli)('serves redis-cli, with a certificate of its own', async () => {
+  it.runIf(hasRedisCli)('serves redis-cli, with a client certificate', async () => {
     const { client, path } = world();
     const server = await start({ tlsAuthClients: 'yes' });
     writeFileSync(path('client.crt'), client.cert);
@@ -62,7 +62,7 @@ describe('Redis over TLS', () => {
     expect(stdout).toBe('PONG\n');
   });
 
-  it('answers a pipeline in order, whatever the pieces it comes in', async () => {
+  it('answers a pipeline in order, however it is chunked', async () => {
     const server = await start({ shards: 2 });
     const client = await open(server.port);
     const random = new Random(7);
@@ -90,13 +90,13 @@ describe('Redis over TLS', () => {
     expect(value.equals((await client.reply()) as Buffer)).toBe(true);
   });
 
-  it('does not read on from a client that does not read', async () => {
+  it('applies backpressure to a client that does not read', async () => {
     const server = await start();
     const [slow, other] = [await open(server.port), await open(server.port)];
     await other.call('SET', 'value', Buffer.alloc(10_000, 'v'));
     slow.socket.pause();
     const count = 8000;
-    // 80 MB of replies, of which those to 128 KiB of requests may be under way.
+    // 80 MB of replies. Only the replies to 128 KiB of requests may be in flight.
     slow.send(Buffer.concat(Array.from({ length: count }, () => request('GET', 'value'))));
     for (let i = 0; i < 100; i++) expect(await other.call('SET', `other${i}`, i)).toBe('OK');
     const list = String(await other.call('CLIENT', 'LIST'));
@@ -106,7 +106,7 @@ describe('Redis over TLS', () => {
     expect(replies.every((reply) => Buffer.isBuffer(reply) && reply.length === 10_000)).toBe(true);
   });
 
-  it('cuts off a client that leaves too much unread, and no other', async () => {
+  it('closes only the client that exceeds the output limit', async () => {
     const limits = { clientOutputPause: '64mb', clientOutputBufferLimit: 'normal 8mb 4mb 60' };
     const server = await start(limits);
     const [slow, other] = [await open(server.port), await open(server.port)];
@@ -130,7 +130,7 @@ describe('Redis over TLS', () => {
     expect(messages).toEqual(Array.from({ length: count }, (_, i) => ['message', 'news', String(i)]));
   });
 
-  it('ends a client at CLIENT KILL and at QUIT', async () => {
+  it('closes a client on CLIENT KILL and QUIT', async () => {
     const server = await start();
     const [victim, killer] = [await open(server.port), await open(server.port)];
     expect(await killer.call('CLIENT', 'KILL', 'ID', Number(await victim.call('CLIENT', 'ID')))).toBe(1);
@@ -146,7 +146,7 @@ describe('Redis over TLS', () => {
     expect(await client.closed()).toEqual([]);
   });
 
-  it('answers a client that has said that it sends no more', async () => {
+  it('answers requests received before a half-close', async () => {
     const server = await start();
     const client = await open(server.port);
     const count = 500;
@@ -154,7 +154,7 @@ describe('Redis over TLS', () => {
     expect(await client.closed()).toHaveLength(count);
   });
 
-  it('answers what it has received when it ends', async () => {
+  it('answers received requests at shutdown', async () => {
     const server = await start();
     const client = await open(server.port);
     client.send(Buffer.concat(Array.from({ length: 3000 }, (_, i) => request('SET', `k${i}`, 'v'))));

@@ -1,4 +1,4 @@
-/** Settings that change while the server runs: by CONFIG SET, by SIGHUP, by a program. */
+/** Changing TLS settings at runtime: CONFIG SET, SIGHUP and `reloadTls()`. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import type { TLSSocket } from 'node:tls';
 import { describe, expect, it } from 'vitest';
@@ -9,11 +9,11 @@ import { waitFor } from '../../support/wait.js';
 
 const { world, start, open } = useTls();
 
-/** Whose certificate the server has shown. */
-const shownTo = ({ socket }: RawClient) => (socket as TLSSocket).getPeerCertificate().subject.CN;
+/** The common name in the server's certificate. */
+const commonName = ({ socket }: RawClient) => (socket as TLSSocket).getPeerCertificate().subject.CN;
 
 describe('CONFIG SET', () => {
-  it('exchanges the certificate for new connections', async () => {
+  it('replaces the certificate for new connections', async () => {
     const { authority, path } = world();
     const { cert, key } = await authority.issue('another');
     writeFileSync(path('another.crt'), cert);
@@ -23,12 +23,12 @@ describe('CONFIG SET', () => {
     const set = ['tls-cert-file', path('another.crt'), 'tls-key-file', path('another.key')];
     expect(await before.call('CONFIG', 'SET', ...set)).toBe('OK');
     const after = await open(server.port);
-    expect([shownTo(before), shownTo(after)]).toEqual(['server', 'another']);
+    expect([commonName(before), commonName(after)]).toEqual(['server', 'another']);
     expect(await before.call('PING')).toBe('PONG');
     expect(await after.call('CONFIG', 'GET', 'tls-cert-file')).toEqual(['tls-cert-file', path('another.crt')]);
   });
 
-  it('to the same file names reads the files again', async () => {
+  it('reloads the files even if their names are unchanged', async () => {
     const { authority, path, files } = world();
     for (const end of ['crt', 'key']) copyFileSync(path(`server.${end}`), path(`same.${end}`));
     const server = await start({ ...files, tlsCertFile: path('same.crt'), tlsKeyFile: path('same.key') });
@@ -39,19 +39,19 @@ describe('CONFIG SET', () => {
     expect(await client.call(...set)).toMatch(/does not belong to the certificate/);
     writeFileSync(path('same.key'), key);
     expect(await client.call(...set)).toBe('OK');
-    expect(shownTo(await open(server.port))).toBe('renewed');
+    expect(commonName(await open(server.port))).toBe('renewed');
     const again = await authority.issue('again');
     writeFileSync(path('same.crt'), again.cert);
     writeFileSync(path('same.key'), again.key);
     expect(await client.call('CONFIG', 'SET', 'tls-key-file-pass', '')).toBe('OK');
-    expect(shownTo(await open(server.port))).toBe('again');
+    expect(commonName(await open(server.port))).toBe('again');
   });
 
   it.each([
     [['tls-cert-file', '/nowhere'], "can't read tls-cert-file '/nowhere': no such file or directory"],
     [['tls-protocols', 'TLSv9'], "tls-protocols: 'tlsv9' is none of"],
     [['tls-ciphers', 'nothing'], 'OpenSSL refuses the TLS options'],
-  ])('refuses %j, and all stays as it was', async (set, reason) => {
+  ])('refuses %j and changes nothing', async (set, reason) => {
     const server = await start();
     const client = await open(server.port);
     const [name = ''] = set;
@@ -60,7 +60,7 @@ describe('CONFIG SET', () => {
       new RegExp(`^-ERR CONFIG SET failed .*Unable to update TLS configuration: ${reason}`),
     );
     expect(await client.call('CONFIG', 'GET', name)).toEqual(before);
-    expect(shownTo(await open(server.port))).toBe('server');
+    expect(commonName(await open(server.port))).toBe('server');
   });
 
   it('chooses versions, ciphers and whether clients need a certificate', async () => {
@@ -84,7 +84,7 @@ describe('CONFIG SET', () => {
     expect(await client.call('PING')).toBe('PONG');
   });
 
-  it('decides whether sessions can be taken up again', async () => {
+  it('controls session resumption', async () => {
     const server = await start({ tlsProtocols: 'TLSv1.2' });
     const first = await open(server.port);
     await first.call('PING');
@@ -101,7 +101,7 @@ describe('CONFIG SET', () => {
   });
 });
 
-describe('certificates that are exchanged on disk', () => {
+describe('certificates replaced on disk', () => {
   it('are used from SIGHUP on; a broken file leaves the old ones in use', async () => {
     const { authority, path } = world();
     for (const end of ['crt', 'key']) copyFileSync(path(`server.${end}`), path(`live.${end}`));
@@ -113,38 +113,38 @@ describe('certificates that are exchanged on disk', () => {
     });
     try {
       const first = await open(server.port);
-      expect(shownTo(first)).toBe('server');
+      expect(commonName(first)).toBe('server');
       const renewed = await authority.issue('renewed');
       writeFileSync(path('live.crt'), renewed.cert);
       writeFileSync(path('live.key'), renewed.key);
       server.signal('SIGHUP');
       await waitFor(() => server.output.includes('Certificates and keys were read again'));
-      expect(shownTo(await open(server.port))).toBe('renewed');
+      expect(commonName(await open(server.port))).toBe('renewed');
       expect(await first.call('PING')).toBe('PONG');
       writeFileSync(path('live.crt'), 'broken');
       server.signal('SIGHUP');
       await waitFor(() => server.output.includes('The old certificates stay in use: tls-cert-file'));
-      expect(shownTo(await open(server.port))).toBe('renewed');
+      expect(commonName(await open(server.port))).toBe('renewed');
     } finally {
       await server.kill();
     }
   });
 
-  it('are used when a program says so', async () => {
+  it('are loaded by reloadTls()', async () => {
     const { authority, path, files } = world();
     for (const end of ['crt', 'key']) copyFileSync(path(`server.${end}`), path(`own.${end}`));
     const server = await start({ ...files, tlsCertFile: path('own.crt'), tlsKeyFile: path('own.key') });
     const renewed = await authority.issue('renewed');
     writeFileSync(path('own.crt'), renewed.cert);
     expect(() => server.reloadTls()).toThrow(/does not belong to the certificate/);
-    expect(shownTo(await open(server.port))).toBe('server');
+    expect(commonName(await open(server.port))).toBe('server');
     writeFileSync(path('own.key'), renewed.key);
     server.reloadTls();
-    expect(shownTo(await open(server.port))).toBe('renewed');
+    expect(commonName(await open(server.port))).toBe('renewed');
   });
 });
 
-describe('a start that can not be', () => {
+describe('a failed start', () => {
   it.each([
     [[], /Could not start: no tls-cert-file configured/],
     [

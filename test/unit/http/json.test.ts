@@ -1,4 +1,4 @@
-/** JSON that belongs to users: what is not to be changed comes out as it went in. */
+/** JSON parsing and merge patches preserve everything that they are not asked to change. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { atOnce, type Steps } from '../../../src/acceptor/scheduling/slices.js';
@@ -73,11 +73,11 @@ describe('mergePatch', () => {
     ['{\n  "a": 1,\n  "b": 2.0\n}', '{"c":3,"a":null}', '{"b":2.0,"c":3}'],
     [' {"a" : true , "b":false} ', '{"b":null}', '{"a":true}'],
     ['{"a":1}', '{"__proto__":{"polluted":true}}', '{"a":1,"__proto__":{"polluted":true}}'],
-  ])('%s and %s make %s, as they were written', (target, patch, result) => {
+  ])('%s and %s make %s, verbatim', (target, patch, result) => {
     expect(merge(target, patch)).toBe(result);
   });
 
-  it('does what RFC 7396 says with any documents, also where names come twice', () => {
+  it('follows RFC 7396 for random documents, including duplicate names', () => {
     const text = fc.letrec<{ value: string }>((tie) => ({
       value: fc.oneof(
         { maxDepth: 4 },
@@ -94,7 +94,7 @@ describe('mergePatch', () => {
         try {
           result = merge(target, patch);
         } catch (error) {
-          // The next but one test is about these.
+          // The test for unbounded growth covers this case.
           fc.pre(!String(error).includes('too often'));
           throw error;
         }
@@ -104,14 +104,14 @@ describe('mergePatch', () => {
     );
   });
 
-  it('goes as deep as texts do', () => {
+  it('handles very deep nesting', () => {
     const deep = (inner: string) => `${'{"a":'.repeat(200_000)}${inner}${'}'.repeat(200_000)}`;
     expect(merge(deep('{"b":1.0}'), deep('{"c":2.0}'))).toBe(deep('{"b":1.0,"c":2.0}'));
     const arrays = '['.repeat(200_000) + ']'.repeat(200_000);
     expect(merge(`{"a":${arrays}}`, '{"b":1}')).toBe(`{"a":${arrays},"b":1}`);
   });
 
-  it('leaves others time all the while, however many members there are', () => {
+  it('yields regularly in objects with many members', () => {
     const members = (from: number, value: number) =>
       Array.from({ length: 50_000 }, (_, i) => `"k${(from + i) % 75_000}":${value}`).join(',');
     for (const [target, patch, most] of [
@@ -130,7 +130,7 @@ describe('mergePatch', () => {
     }
   });
 
-  it('refuses a document that would grow without end', () => {
+  it('refuses unbounded growth from duplicate members', () => {
     const often = `{${'"a":{},'.repeat(5000)}"a":{}}`;
     expect(() => merge(often, `{"a":{"b":"${'x'.repeat(5000)}"}}`)).toThrow('too often');
   });
@@ -139,11 +139,11 @@ describe('mergePatch', () => {
 describe('documents', () => {
   const read = (text: string | Buffer, isExact = false) => atOnce(documentOf(Buffer.from(text), { isExact }));
 
-  it('are what JSON.parse takes, and say the same', () => {
+  it('parse exactly as with JSON.parse', () => {
     const text = fc.oneof(
       fc.json(),
       fc.json().map((json) => JSON.stringify(JSON.parse(json), null, 1)),
-      // Nearly all of them are no JSON.
+      // Mostly invalid JSON.
       fc.array(fc.constantFrom(...'[]{},:"\\ue01-.+ntf \n'), { maxLength: 12 }).map((letters) => letters.join('')),
       fc.tuple(fc.json(), fc.nat(), fc.constantFrom(...'[]{},:"\\0')).map(([json, at, letter]) => {
         const cut = at % json.length;
@@ -166,24 +166,24 @@ describe('documents', () => {
     );
   });
 
-  it('have numbers as they were written, if that is asked for', () => {
+  it('keep the text of numbers with isExact', () => {
     const text = '["1.0", 1, 1.0, -0, 1e400, 0.1, [12345678901234567890, "\\"2.0"], 1E2]';
     const shown = JSON.stringify(read(text, true), (_, value) => (value instanceof RawNumber ? `=${value}` : value));
     expect(shown).toBe('["1.0",1,"=1.0","=-0","=1e400",0.1,["=12345678901234567890","\\"2.0"],"=1E2"]');
     expect(read('[1.0]')).toEqual([1]);
   });
 
-  it('have no bytes that are no UTF-8, nor halves of characters', () => {
+  it('must not contain invalid UTF-8 or lone surrogates', () => {
     const latin1 = Buffer.from('["caf\xe9"]', 'latin1');
     for (const of of [documentOf, walkJson]) expect(() => atOnce<unknown>(of(latin1))).toThrow(/no JSON/);
     expect(read('"\\ud83d\\ude00"')).toBe('😀');
     for (const text of ['["\\ud800"]', '{"\\uDC00x":1}', '"\\ude00\\ud83d"', '"\\ud83dx\\ude00"', '"\\ud83d\\n"'])
       expect(() => read(text)).toThrow(/surrogate/);
-    // What is kept as it was written loses nothing.
+    // Validation alone allows lone surrogates, since the text is stored verbatim.
     expect(atOnce(walkJson(Buffer.from('"\\ud800"')))).toMatchObject({ hasLoneSurrogates: true });
   });
 
-  it('may be long and deep, and leave others time all the while', () => {
+  it('are walked with regular yields when long or deep', () => {
     const long = `a\n"😀ä`.repeat(30_000);
     for (const text of [JSON.stringify(long), `"${long.replaceAll('\n', '').replaceAll('"', '')}"`]) {
       expect(read(text)).toBe(JSON.parse(text));
@@ -202,7 +202,7 @@ function pausesOf(steps: Steps<unknown>): number {
   return pauses;
 }
 
-it('long replies are written in pieces that are JSON together', () => {
+it('long replies are written in chunks that join to valid JSON', () => {
   const text = 'ä😀"\n'.repeat(20_000);
   for (const encoding of ['utf8', 'base64'] as const) {
     const json = new JsonText();

@@ -1,4 +1,4 @@
-/** The parts of the HTTP service that are functions. */
+/** Pure functions of the HTTP service. */
 import { describe, expect, it } from 'vitest';
 import { Users } from '../../../src/acceptor/acl/users.js';
 import { configOf, LiveConfig } from '../../../src/config/index.js';
@@ -26,7 +26,7 @@ describe('rangeOf', () => {
 });
 
 describe('entity tags', () => {
-  it('name bytes', () => {
+  it('depend only on the bytes', () => {
     expect(etagOf(Buffer.from('a'))).toBe(etagOf(Buffer.from('a')));
     expect(etagOf(Buffer.from('a'))).not.toBe(etagOf(Buffer.from('b')));
     expect(etagOf(Buffer.alloc(0))).toMatch(/^"[\w-]{22}"$/);
@@ -59,12 +59,12 @@ it.each([
   ['application/json;q=0', undefined],
 ] as const)('Accept: %s wants %s', (accept, form) => expect(formOf(accept)).toBe(form));
 
-it('takes percent-encoded bytes', () => {
+it('decodes percent-encoded bytes', () => {
   expect(decodeBytes('a%2Fb%ff+%00')).toEqual(Buffer.from([0x61, 0x2f, 0x62, 0xff, 0x2b, 0]));
   for (const wrong of ['%', '%1', '%g0', 'a%zz']) expect(() => decodeBytes(wrong)).toThrow(/percent-encoded/);
 });
 
-it('knows its own names', () => {
+it('recognizes allowed hosts', () => {
   for (const name of ['localhost', 'a.localhost:80', '127.0.0.1', '[::1]:1', '[fe80::1]'])
     expect(isKnownHost(name, [])).toBe(true);
   for (const name of ['', 'localhost.evil', 'evil', '1.2.3', '127.0.0.1.nip.io', '[x]'])
@@ -72,7 +72,7 @@ it('knows its own names', () => {
   expect([isKnownHost('A.B:9', ['a.b']), isKnownHost('anything', ['*'])]).toEqual([true, true]);
 });
 
-it('reads who somebody says to be', () => {
+it('parses credentials', () => {
   const users = new Users(new LiveConfig(configOf({ user: 'alice on >a' }).config));
   const basic = (text: string) => `Basic ${Buffer.from(text).toString('base64')}`;
   const given = (header: string | undefined) => {
@@ -87,14 +87,14 @@ it('reads who somebody says to be', () => {
   for (const none of [undefined, '', 'Bearer', basic('no colon'), 'Digest p:w']) expect(given(none)).toBeUndefined();
 });
 
-it("writes Prometheus's text", () => {
+it('writes the Prometheus text format', () => {
   const text = new MetricsText();
   text.add('gauge', 'a', 'An a', 1.5, { who: 'x"y\\z\n' });
   text.add('gauge', 'a', 'An a', Number.POSITIVE_INFINITY);
   expect(text.toString()).toBe('# HELP a An a\n# TYPE a gauge\na{who="x\\"y\\\\z\\n"} 1.5\na +Inf\n');
 });
 
-it('takes parameters that are texts, and no others', () => {
+it('accepts only UTF-8 parameters', () => {
   expect(targetOf('/v1/keys?match=%C3%A9*&x=%zz').query?.get('match')).toBe('é*');
   expect(() => targetOf('/v1/keys?match=%E9*')).toThrow(/no UTF-8/);
 });

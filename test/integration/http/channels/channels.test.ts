@@ -1,4 +1,4 @@
-/** Channels over HTTP: the same as those of the Redis protocol, whoever publishes and however one listens. */
+/** Pub/sub over HTTP shares its channels with the Redis protocol, for every kind of publisher and subscriber. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { EventClient } from '../../../support/event-client.js';
 import { useHttpServer } from '../../../support/http-server.js';
@@ -39,7 +39,7 @@ const PUBLISHERS: Record<string, () => Promise<Send>> = {
   },
 };
 
-/** Gives the messages of a channel, as texts. */
+/** Resolves to the next `count` messages. */
 type Receive = (count: number) => Promise<string[]>;
 const LISTENERS: Record<string, (channel: string) => Promise<Receive>> = {
   'the Redis protocol': async (channel) => {
@@ -79,7 +79,7 @@ describe.each(Object.keys(PUBLISHERS))('published over %s', (by) => {
 });
 
 describe('events', () => {
-  it('carry bytes that are no text as base64, under a type of their own', async () => {
+  it('carry non-text payloads as base64 with type binary', async () => {
     const listener = await events('/v1/channels/%FF%00');
     const publisher = await redis();
     for (const bytes of [Buffer.from([0xff, 0]), Buffer.from('a\rb')]) {
@@ -88,7 +88,7 @@ describe('events', () => {
     }
   });
 
-  it('of patterns say which pattern and channel they are of', async () => {
+  it('include the matching pattern and channel', async () => {
     const listener = await events('/v1/channels?pattern=weather.*&pattern=*.berlin&channel=weather.berlin');
     expect((await http().json('POST', '/v1/channels/weather.berlin', { message: 'rain' })).body).toEqual({
       receivers: 3,
@@ -101,7 +101,7 @@ describe('events', () => {
     ]);
   });
 
-  it('end the subscription when the client goes', async () => {
+  it('end the subscription on disconnect', async () => {
     const listener = await events('/v1/channels/short');
     expect(listener.response.headers).toMatchObject({
       'content-type': 'text/event-stream; charset=utf-8',
@@ -113,7 +113,7 @@ describe('events', () => {
     expect(await publisher.call('PUBSUB', 'CHANNELS', 'short')).toEqual([]);
   });
 
-  it('have a head that subscribes nobody', async () => {
+  it('leave no subscription after HEAD', async () => {
     const { status, headers } = await http().ask('HEAD', '/v1/channels/head');
     expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8']);
     expect(await (await redis()).call('PUBSUB', 'CHANNELS', 'head')).toEqual([]);
@@ -162,7 +162,7 @@ describe('publishing', () => {
 });
 
 describe('a WebSocket', () => {
-  it('subscribes, unsubscribes, publishes and answers by number', async () => {
+  it('subscribes, unsubscribes, publishes and echoes request ids', async () => {
     const client = await web();
     expect(await client.ask({ type: 'subscribe', channels: ['a', 'b'], patterns: ['p*'], id: 1 })).toEqual({
       ...{ type: 'subscribed', channels: 2, patterns: 1, id: 1 },
@@ -183,7 +183,7 @@ describe('a WebSocket', () => {
     expect(await client.ask({ type: 'ping', id: 7 })).toEqual({ type: 'pong', id: 7 });
   });
 
-  it('carries names and messages that are no text as base64', async () => {
+  it('carries binary names and messages as base64', async () => {
     const client = await web();
     await client.ask({ type: 'subscribe', channelsBase64: ['/wA='], patternsBase64: ['/yo='] });
     client.send({ type: 'publish', channelBase64: '/wA=', messageBase64: '/v8=' });
@@ -193,7 +193,7 @@ describe('a WebSocket', () => {
     ]);
   });
 
-  it('answers requests in their order, however many come at once', async () => {
+  it('answers pipelined requests in order', async () => {
     const client = await web();
     for (let id = 0; id < 500; id++) {
       if (id % 2 === 0) client.send({ type: 'publish', channel: 'many', message: String(id), id });
@@ -210,7 +210,7 @@ describe('a WebSocket', () => {
     [{ type: 'publish', channel: 'a', id: 5 }, 'the document: expected message or messageBase64'],
     [{ type: 'publish', message: 'a' }, 'the document: expected channel or channelBase64'],
     [['subscribe'], /^the document: /],
-  ])('says what is wrong with %j', async (document, detail) => {
+  ])('reports the error in %j', async (document, detail) => {
     const client = await web();
     const answer = await client.ask(document);
     expect(answer).toEqual({
@@ -222,7 +222,7 @@ describe('a WebSocket', () => {
     expect(await client.ask({ type: 'ping' })).toEqual({ type: 'pong' });
   });
 
-  it('is closed to what is no document', async () => {
+  it('refuses invalid JSON and closes on a binary message', async () => {
     const client = await web();
     client.socket.send('{');
     expect(await client.next()).toEqual([expect.objectContaining({ type: 'error', status: 400 })]);
@@ -230,7 +230,7 @@ describe('a WebSocket', () => {
     await waitFor(() => client.closeCode === 1003);
   });
 
-  it('answers what came before a binary message, and nothing behind it', async () => {
+  it('answers what came before a binary message, and nothing after it', async () => {
     const client = await web();
     for (let id = 0; id < 100; id++) client.send({ type: 'publish', channel: 'a', message: 'x', id });
     client.socket.send(Buffer.from([1]));

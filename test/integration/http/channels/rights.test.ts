@@ -46,14 +46,14 @@ describe('a user who may use some channels', () => {
     expect(await client.ask({ type: 'subscribe', channels: ['news:a'] })).toMatchObject({ channels: 1 });
   });
 
-  it('has tickets that are good for no more than that', async () => {
+  it('has the same restrictions with a ticket', async () => {
     const http = await start();
     const { ticket } = JSON.parse((await http.ask('POST', '/v1/tickets', undefined, ADA)).text) as { ticket: string };
     const client = await web(http, `/v1/socket?ticket=${ticket}`, {});
     expect(await client.ask({ type: 'subscribe', channels: ['other'] })).toMatchObject({ status: 403 });
   });
 
-  it('is cut off when a channel is taken away, and when the user is', async () => {
+  it('is disconnected when a channel is revoked or the user is deleted', async () => {
     const http = await start();
     const redis = http.server.client();
     const [stays, goes] = [await events(http, '/v1/channels/news:a'), await events(http, '/v1/channels/news:b')];
@@ -64,13 +64,13 @@ describe('a user who may use some channels', () => {
     const { ticket } = JSON.parse((await http.ask('POST', '/v1/tickets', undefined, ADA)).text) as { ticket: string };
     await redis.call('ACL', 'DELUSER', 'ada');
     await waitFor(() => stays.isClosed && socket.closeCode !== undefined);
-    // Without a user's ticket one is the default user, who may listen to all here.
+    // A revoked ticket falls back to the default user, who is unrestricted here.
     await web(http, `/v1/socket?ticket=${ticket}`, {});
   });
 });
 
 describe('the chat room', () => {
-  it('is open to whoever may use its channel', async () => {
+  it("requires access to the room's channel", async () => {
     const http = await start();
     const ada = await web(http, '/chat/socket');
     expect(await ada.ask({ type: 'enter', room: 'lobby', name: 'ada' })).toMatchObject({ type: 'error', status: 403 });

@@ -1,4 +1,4 @@
-/** The parts of channels over HTTP that need no server. */
+/** Message encodings and tickets of HTTP pub/sub. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ function deliveryOf(payload: Uint8Array, channel = 'c', pattern?: string): Deliv
   return delivery.as(pattern === undefined ? 'message' : 'pmessage', channel, pattern, headsOf('message', channel));
 }
 
-/** What a browser makes of an event, by the rules of the HTML standard. */
+/** Parses an event as a browser does, following the HTML standard. */
 function eventOf(text: string): { type: string; data: string } {
   let type = 'message';
   let data = '';
@@ -27,7 +27,7 @@ function eventOf(text: string): { type: string; data: string } {
 }
 
 describe('a message as an event', () => {
-  it('gives back every text and all bytes', () => {
+  it('round-trips any text or bytes', () => {
     const text = fc.string({
       unit: fc.constantFrom('a', ' ', ':', '\n', '\r', 'ü', '\0', '€', '"', '\u2028', '\ufeff'),
     });
@@ -42,14 +42,14 @@ describe('a message as an event', () => {
     );
   });
 
-  it('is one line, as a document', () => {
+  it('is a single line in JSON form', () => {
     const delivery = deliveryOf(Buffer.from('a\nb'), 'c\xff', 'p*');
     const document = { type: 'message', pattern: 'p*', channelBase64: 'Y/8=', message: 'a\nb' };
     expect(JSON.parse(asDocument(delivery).toString())).toEqual(document);
     expect(asEventOfDocument(delivery).toString()).toBe(`data: ${JSON.stringify(document)}\n\n`);
   });
 
-  it('is made once for all, and anew for the next message', () => {
+  it('is encoded once per form and message', () => {
     const delivery = deliveryOf(Buffer.from('a'));
     const first = delivery.formed(asEvent);
     expect(delivery.formed(asEvent)).toBe(first);
@@ -63,7 +63,7 @@ const ADA = {} as User;
 const BEN = {} as User;
 
 describe('tickets', () => {
-  it('are worth nothing when their user is gone', () => {
+  it('are revoked when their user is deleted', () => {
     const tickets = new Tickets();
     const [hers, his] = [tickets.issue(ADA, 0), tickets.issue(BEN, 0)];
     tickets.forget(ADA);
@@ -71,7 +71,7 @@ describe('tickets', () => {
     expect(tickets.redeem(his, 1)).toBe(BEN);
   });
 
-  it('are good once, and for half a minute', () => {
+  it('are valid once, for 30 seconds', () => {
     const tickets = new Tickets();
     const [first, second] = [tickets.issue(ADA, 1000), tickets.issue(ADA, 1000)];
     expect(first).not.toBe(second);
@@ -82,14 +82,14 @@ describe('tickets', () => {
     expect(tickets.userOf(new URLSearchParams({ ticket: 'x' }), 0)).toBeUndefined();
   });
 
-  it('open their event stream again for who knows its id, while it is there and for five minutes', () => {
+  it('reopen a stream given its id, while it is open and for five minutes after', () => {
     const tickets = new Tickets();
     const ticket = tickets.issue(ADA, 0);
     const query = new URLSearchParams({ ticket });
     expect(tickets.userOf(query, 1)).toBe(ADA);
     const id = tickets.begin(ticket, ADA);
     expect([tickets.userOf(query, 2), tickets.userOf(query, 2, 'other'), tickets.userOf(query, 9e9, id)]).toEqual([undefined, undefined, ADA]); // biome-ignore format: short
-    // The stream that broke off is noticed after the next one has begun.
+    // The server notices the broken stream only after the reconnect.
     expect(tickets.begin(ticket, ADA)).toBe(id);
     tickets.end(ticket, 1000);
     expect(tickets.userOf(query, 9e9, id)).toBe(ADA);
@@ -99,7 +99,7 @@ describe('tickets', () => {
     expect(tickets.userOf(query, 1001, id)).toBeUndefined();
   });
 
-  it('are bounded: of too many the oldest are worth nothing', () => {
+  it('are bounded by dropping the oldest', () => {
     const tickets = new Tickets();
     const all = Array.from({ length: 10_001 }, () => tickets.issue(ADA, 0));
     expect(tickets.redeem(all[0] as string, 1)).toBeUndefined();

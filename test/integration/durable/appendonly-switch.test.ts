@@ -1,4 +1,4 @@
-/** CONFIG SET appendonly while clients write: after its OK a kill -9 loses nothing, and what can't be done changes nothing. */
+/** CONFIG SET appendonly under load. After OK, kill -9 loses nothing; a failed switch changes nothing. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ async function isLogKept(client: RawClient): Promise<[option: unknown, info: str
   return [option, /aof_enabled:(\d)/.exec(String(await client.call('INFO', 'persistence')))?.[1]];
 }
 
-/** Begins anew with the log that it has kept. */
+/** Kills the server and restarts it from its log. */
 async function restart(server: ServerProcess, options: Options): Promise<ServerProcess> {
   await server.kill();
   return servers.start({ ...options, appendonly: 'yes' });
@@ -43,7 +43,7 @@ async function killed(server: ServerProcess, options: Options): Promise<RawClien
   return servers.open(await restart(server, options));
 }
 
-/** Counts until the server is gone; the number of the last count that was answered. */
+/** Increments until the server dies. Returns the last acknowledged value. */
 async function count(client: RawClient, key: string): Promise<number> {
   for (let last = 0; ; ) {
     const reply = await client.call('INCR', key).catch(() => undefined);
@@ -52,7 +52,7 @@ async function count(client: RawClient, key: string): Promise<number> {
   }
 }
 
-it('has all that was there before, and each change since, once', { timeout: LIMIT_MS }, async () => {
+it('keeps existing data and applies each later write exactly once', { timeout: LIMIT_MS }, async () => {
   const random = new Random(SEED);
   const [memcached, http] = [await freePort(), await freePort()];
   const options = {
@@ -67,7 +67,7 @@ it('has all that was there before, and each change since, once', { timeout: LIMI
   const writers = (await openSetters(server, memcached, http)).map(([name, set]) => write(name, expected, random, set));
   const counters = await Promise.all(Array.from({ length: COUNTERS }, () => servers.open(server)));
   const counts = counters.map((each, i) => count(each, `count:${i}`));
-  // Off again, and on: what changes in between is in no log but in the snapshot that the next one begins with.
+  // Writes made while the log is off survive only in the next log's initial snapshot.
   for (const value of ['yes', 'no', 'yes'] as const) {
     expect(await keepLog(client, value)).toBe('OK');
     expect(await isLogKept(client)).toEqual(value === 'yes' ? ['yes', '1'] : ['no', '0']);
@@ -77,14 +77,14 @@ it('has all that was there before, and each change since, once', { timeout: LIMI
   await check(restarted, expected);
   const next = await servers.open(restarted);
   for (const [i, last] of (await Promise.all(counts)).entries()) {
-    // One more may have been on its way.
+    // One more INCR may have been in flight.
     expect([last, last + 1], `seed ${SEED}`).toContain(Number(await next.call('GET', `count:${i}`)));
     expect(last).toBeGreaterThan(0);
   }
   expect(await next.call('EXISTS', ...before.filter((_, i) => i % 2 === 0))).toBe(20_000);
 });
 
-it('takes wishes that come together one after the other', async () => {
+it('serializes concurrent switches', async () => {
   const options = optionsIn(newDirectory());
   const server = await servers.start(options);
   const clients = await Promise.all([1, 2, 3, 4].map(() => servers.open(server)));
@@ -92,7 +92,7 @@ it('takes wishes that come together one after the other', async () => {
   expect(await Promise.all(wishes)).toEqual(['OK', 'OK', 'OK', 'OK']);
   const [client] = clients as [RawClient];
   expect(await isLogKept(client)).toEqual(['no', '0']);
-  // That file has nothing that the log lacks: no later start speaks of it.
+  // The log supersedes this dump, so later starts must not warn about it.
   expect(await client.call('SAVE')).toBe('OK');
   expect(await keepLog(client, 'yes')).toBe('OK');
   expect(await keepLog(client, 'yes')).toBe('OK');
@@ -102,7 +102,7 @@ it('takes wishes that come together one after the other', async () => {
   expect(next.output).not.toContain('is not read');
 });
 
-it('goes on with times to expire, and with its limit of memory', { timeout: LIMIT_MS }, async () => {
+it('keeps enforcing TTLs and maxmemory', { timeout: LIMIT_MS }, async () => {
   const options = { ...optionsIn(newDirectory()), maxmemory: '16mb', 'maxmemory-policy': 'allkeys-lru' };
   const server = await servers.start(options);
   const client = await servers.open(server);
@@ -123,7 +123,7 @@ it('goes on with times to expire, and with its limit of memory', { timeout: LIMI
   await waitFor(async () => (await client.call('EXISTS', 'short')) === 0);
 });
 
-it('leaves a log alone that the server has not read', async () => {
+it('refuses to overwrite a log that it has not loaded', async () => {
   const options = optionsIn(newDirectory());
   const first = await servers.start({ ...options, appendonly: 'yes' });
   await (await servers.open(first)).call('SET', 'a', 'in the log');
@@ -137,7 +137,7 @@ it('leaves a log alone that the server has not read', async () => {
   expect(await (await killed(second, options)).call('GET', 'a')).toBe('in the log');
 });
 
-it('says why there can be no log, and goes on without one', async () => {
+it('reports why the log cannot be created, and keeps running', async () => {
   const dir = newDirectory();
   writeFileSync(join(dir, 'appendonlydir'), 'no directory');
   const client = await servers.open(await servers.start(optionsIn(dir)));
@@ -151,7 +151,7 @@ it('says why there can be no log, and goes on without one', async () => {
   expect(await keepLog(client, 'yes')).toBe('OK');
 });
 
-it('gives up a log that the disk has no room for', { timeout: LIMIT_MS }, async ({ skip }) => {
+it('abandons the switch when the disk is full', { timeout: LIMIT_MS }, async ({ skip }) => {
   const dir = newDirectory();
   const problem = mountSmallDisk(dir, 32);
   if (problem !== undefined) skip(problem);
@@ -164,7 +164,7 @@ it('gives up a log that the disk has no room for', { timeout: LIMIT_MS }, async 
   expect(await keepLog(client, 'no')).toBe('OK');
   const files = () => readdirSync(join(dir, 'appendonlydir')).filter((name) => !name.startsWith('lock'));
   const log = readFileSync(join(dir, 'appendonlydir', files()[0] as string));
-  // More than there is room for, as a text that can't be made short.
+  // Incompressible data that exceeds the disk's capacity.
   const random = new Random(1);
   const value = () => Buffer.from(Array.from({ length: 1e6 }, () => random.below(256)));
   for (let i = 0; i < 40; i++) expect(await client.call('SET', `k${i}`, value())).toBe('OK');
@@ -177,11 +177,11 @@ it('gives up a log that the disk has no room for', { timeout: LIMIT_MS }, async 
   expect(await keepLog(client, 'yes')).toMatch(/^-ERR CONFIG SET failed/);
   makeRoom(dir);
   expect(await client.call('SET', 'a', '3')).toBe('OK');
-  // What the log had when it ended.
+  // The value from when the log was switched off.
   expect(await (await killed(server, options)).call('GET', 'a')).toBe('1');
 });
 
-it('ends in good order while a log begins', async () => {
+it('shuts down cleanly during a switch', async () => {
   const options = { ...optionsIn(newDirectory()), save: '3600 1' };
   const server = await servers.start(options);
   const client = await servers.open(server);
@@ -193,7 +193,7 @@ it('ends in good order while a log begins', async () => {
   expect(await (await servers.open(await servers.start(options))).call('GET', 'a')).toBe('1');
 });
 
-it('is a matter of course in a cluster', async () => {
+it('cannot be switched off in a cluster', async () => {
   const options = optionsIn(newDirectory());
   const client = await servers.open(await servers.start({ ...options, 'cluster-enabled': 'yes' }));
   expect(await keepLog(client, 'yes')).toBe('OK');

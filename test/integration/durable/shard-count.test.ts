@@ -1,4 +1,4 @@
-/** A server that begins with a log has as many shards as have kept it, on whatever machine it starts. */
+/** A server restarts with the shard count recorded in its log, on any machine. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ const PATIENT = { timeout: 20_000 };
 const isSnapshot = (name: string) => /^\d+-\d+\.rdb$/.test(name);
 
 /** The value of `a`, and how many shards there are. */
-async function look(options: CreateServerOptions) {
+async function readState(options: CreateServerOptions) {
   const server = await createServer(options);
   const client = server.client();
   const found = [await client.get('a'), await client.call('CONFIG', 'GET', 'shards')];
@@ -28,21 +28,21 @@ async function look(options: CreateServerOptions) {
   return found;
 }
 
-it('unless somebody says how many', async () => {
+it('takes the shard count from the log and refuses a different one', async () => {
   const server = await createServer({ ...LOG, shards: 3 });
   const client = server.client();
   await client.set('a', 'b');
   await server.close();
-  expect(await look(LOG)).toEqual(['b', new Map([['shards', '3']])]);
+  expect(await readState(LOG)).toEqual(['b', new Map([['shards', '3']])]);
   await expect(createServer({ ...LOG, shards: 2 })).rejects.toThrow('start with --shards 3');
 });
 
-it('also when images have taken the place of the beginning of the log', async () => {
+it('keeps the shard count after log compaction', async () => {
   const server = await createServer(LOG);
   const client = server.client();
   const files = () => readdirSync(join(dir, LOG.appenddirname));
   const [first] = files();
-  // Two snapshots are kept, and what the older one has not.
+  // The server retains two snapshots and the log since the older one.
   for (let i = 0; i < 2; i++) {
     for (let j = 0; j < 3; j++) await client.set('long', 'x'.repeat(900_000));
     await client.call('BGREWRITEAOF');
@@ -50,5 +50,5 @@ it('also when images have taken the place of the beginning of the log', async ()
   }
   await expect.poll(files, PATIENT).not.toContain(first);
   await server.close();
-  expect(await look(LOG)).toEqual(['b', new Map([['shards', '3']])]);
+  expect(await readState(LOG)).toEqual(['b', new Map([['shards', '3']])]);
 });

@@ -1,4 +1,4 @@
-/** A server that saved to a file and keeps a log from now on, or the other way round; and files that it has never read. */
+/** Switching between dump.rdb and the log across restarts, and protection of files that were never loaded. */
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ async function begin(options: CreateServerOptions): Promise<Begun> {
   return { server, client: server.client(), log };
 }
 
-/** A dump.rdb with keys `a` and `b`, the second one with a time to expire. */
+/** A dump.rdb with keys `a` and `b`; `b` has an expiry. */
 async function directoryWithDump(options: CreateServerOptions = {}): Promise<string> {
   const dir = newDirectory();
   const { server, client } = await begin({ dir, ...options });
@@ -39,7 +39,7 @@ async function directoryWithDump(options: CreateServerOptions = {}): Promise<str
   return dir;
 }
 
-it('begins its log with what was saved before, once', async () => {
+it('seeds a new log from dump.rdb, only once', async () => {
   const dir = await directoryWithDump({ shards: 2 });
   const dump = readFileSync(join(dir, 'dump.rdb'));
   const first = await begin({ dir, appendonly: true, shards: 3 });
@@ -55,12 +55,12 @@ it('begins its log with what was saved before, once', async () => {
   expect(first.log.join()).toMatch(/DB loaded from disk keys=2 file=\S+dump\.rdb ms=\d+/);
   expect(second.log.join()).toMatch(/DB loaded from disk keys=1 file=\S+appendonlydir ms=\d+/);
   expect(readFileSync(join(dir, 'dump.rdb'))).toEqual(dump);
-  // All that it has is in the log: there is nothing to keep.
+  // The log contains all of the dump's data, so no backup is needed.
   expect(await second.client.call('SAVE')).toBe('OK');
   expect(readdirSync(dir).filter((name) => name.startsWith('dump.rdb'))).toEqual(['dump.rdb']);
 });
 
-it('begins its log with what BGREWRITEAOF has written without one', async () => {
+it('seeds the log from a BGREWRITEAOF run with appendonly off', async () => {
   const dir = newDirectory();
   const { server, client } = await begin({ dir });
   await client.call('SET', 'a', '1');
@@ -74,7 +74,7 @@ it('begins its log with what BGREWRITEAOF has written without one', async () => 
   expect(await (await begin({ dir, appendonly: true })).client.call('GET', 'a')).toBe('1');
 });
 
-it('begins with what was saved after the log had been ended, and with that only once', async () => {
+it('loads a dump saved after the log was switched off, only once', async () => {
   const dir = newDirectory();
   const first = await begin({ dir, appendonly: true });
   await first.client.call('SET', 'a', 'in the log');
@@ -91,7 +91,7 @@ it('begins with what was saved after the log had been ended, and with that only 
   expect(await (await begin({ dir, appendonly: true })).client.call('GET', 'a')).toBe('in the log again');
 });
 
-it('begins with a file that was put there after the first start, as long as nobody has written', async () => {
+it('loads a dump added after the first start if the log has no writes', async () => {
   const [dir, other] = [newDirectory(), await directoryWithDump()];
   await (await begin({ dir, appendonly: true })).server.close();
   copyFileSync(join(other, 'dump.rdb'), join(dir, 'dump.rdb'));
@@ -99,7 +99,7 @@ it('begins with a file that was put there after the first start, as long as nobo
   expect(await client.call('GET', 'a')).toBe('saved');
 });
 
-it('does not begin a log with a damaged file, and leaves all as it is', async () => {
+it('refuses to seed the log from a corrupt dump, and changes nothing', async () => {
   const dir = await directoryWithDump();
   const path = join(dir, 'dump.rdb');
   const whole = readFileSync(path);
@@ -113,7 +113,7 @@ it('does not begin a log with a damaged file, and leaves all as it is', async ()
   expect(await client.call('GET', 'a')).toBe('saved');
 });
 
-it('keeps a file that it has not read when it saves, and only that', async () => {
+it('backs up an existing dump on save only if it was never loaded', async () => {
   const [dir, other] = [newDirectory(), await directoryWithDump()];
   const first = await begin({ dir, appendonly: true });
   await first.client.call('SET', 'own', '1');
@@ -122,7 +122,7 @@ it('keeps a file that it has not read when it saves, and only that', async () =>
   expect(await first.client.call('SAVE')).toBe('OK');
   expect(first.log.join()).toContain(`it is kept as ${join(dir, 'dump.rdb.kept')}`);
   await first.server.close();
-  // What the same log has saved in an earlier run is its own.
+  // A dump saved from the same log in an earlier run needs no backup.
   const second = await begin({ dir, appendonly: true });
   expect(await second.client.call('SAVE')).toBe('OK');
   await second.server.close();
@@ -135,7 +135,7 @@ it('keeps a file that it has not read when it saves, and only that', async () =>
   expect(kept()).toEqual(['dump.rdb', 'dump.rdb.kept', 'dump.rdb.kept-2']);
 });
 
-it('says that a log is not read any more, as long as it is newer than what was saved', async () => {
+it('warns when the ignored log or dump is the newer one', async () => {
   const dir = newDirectory();
   const logged = await begin({ dir, appendonly: true });
   await logged.client.call('SET', 'a', '1');

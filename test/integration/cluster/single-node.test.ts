@@ -26,7 +26,7 @@ async function clusterOfOne(options: Options = {}): Promise<Options> {
   return { 'cluster-enabled': 'yes', 'node-id': 'a', peers, dir: directory(), ...options };
 }
 
-/** Many requests at once, which the disk is waited for a few times only. */
+/** Pipelines the requests, so that they share a few fsyncs. */
 function together(client: RawClient, count: number, requestOf: (i: number) => Buffer): Promise<Reply[]> {
   client.send(Buffer.concat(Array.from({ length: count }, (_, i) => requestOf(i))));
   return client.replies(count);
@@ -73,7 +73,7 @@ describe('a cluster of one node', () => {
     expect(await client.call('CLUSTER', 'GETKEYSINSLOT', slot, 5)).toHaveLength(5);
   });
 
-  it('counts itself in WAITAOF, and nobody in WAIT', async () => {
+  it('counts itself in WAITAOF, and no replicas in WAIT', async () => {
     const client = await servers.open(await servers.start(await clusterOfOne({ appendfsync: 'always' })));
     await recovered(client);
     expect(await client.call('SET', 'a', 'b')).toBe('OK');
@@ -116,7 +116,7 @@ describe('a cluster of one node', () => {
   });
 });
 
-it('adds a node as a voter, and tells how far it is', async () => {
+it('adds a node as a voter and reports its progress', async () => {
   const options = await clusterOfOne();
   const server = await servers.start(options);
   await recovered(await servers.open(server));
@@ -125,7 +125,7 @@ it('adds a node as a voter, and tells how far it is', async () => {
   const output = { out: () => {}, error: () => {}, progress: (line: string) => void lines.push(line) };
   const url = `redis://127.0.0.1:${server.port}`;
   const added = runCluster(['add', 'd', address, '--voter', '--url', url], {}, output);
-  // It is not there when it is added, and comes when it is waited for.
+  // The node starts only after the command has begun waiting for it.
   await waitFor(() => lines.some((line) => line.includes("node d can't be reached")));
   expect(lines[0]).toMatch(/^node d votes as soon as it has caught up/);
   const peers = `${options.peers},d=${address}`;
@@ -136,8 +136,8 @@ it('adds a node as a voter, and tells how far it is', async () => {
   expect(status.nodes).toMatchObject([{ name: 'a' }, { name: 'd', role: 'follower', isNominee: false }]);
 });
 
-describe('a server that is no cluster', () => {
-  it('says so', async () => {
+describe('a standalone server', () => {
+  it('refuses cluster commands', async () => {
     const client = await servers.open(await servers.start());
     const disabled = '-ERR This instance has cluster support disabled';
     for (const words of [
@@ -156,8 +156,8 @@ describe('a server that is no cluster', () => {
   });
 });
 
-describe('a node without the others', () => {
-  it('is not ready, says so on every protocol, and can be looked at', async () => {
+describe('a node without a quorum', () => {
+  it('reports not ready on every protocol, but answers INFO and CONFIG', async () => {
     const [http, memcached] = [await freePort(), await freePort()];
     const peers = `a=127.0.0.1:${await freePort()},b=127.0.0.1:${await freePort()},c=127.0.0.1:${await freePort()}`;
     const options = { 'http-port': http, 'memcached-port': memcached, 'memcached-udp-port': 0 };
@@ -180,8 +180,8 @@ describe('a node without the others', () => {
   });
 });
 
-describe('what was acknowledged', () => {
-  it('is there after kill -9, whichever protocol it came over', async () => {
+describe('acknowledged data', () => {
+  it('survives kill -9, on every protocol', async () => {
     const [http, memcached] = [await freePort(), await freePort()];
     const options = {
       ...{ appendonly: 'yes', appendfsync: 'always', dir: directory(), shards: 2 },
@@ -218,13 +218,13 @@ describe('what was acknowledged', () => {
     expect(await again.ask('get text\r\n')).toBe('VALUE text 5 3\r\nabc\r\nEND\r\n');
     expect(await again.ask('flush_all\r\n')).toBe('OK\r\n');
     expect(await next.call('DBSIZE')).toBe(0);
-    // HTTP tells what the log is like.
+    // HTTP reports the status of the log.
     const told = (await (await fetch(`http://127.0.0.1:${http}/v1/cluster`)).json()) as object;
     expect(told).toMatchObject({ isCluster: false, node: 'single', role: 'leader', isReady: true });
     expect(await (await fetch(`http://127.0.0.1:${http}/metrics`)).text()).toMatch(/\nringshard_raft_is_leader 1\n/);
   });
 
-  it('is in an image and the log behind it; the image before serves when the newest is damaged', async () => {
+  it('is recovered from the previous snapshot and the log if the newest snapshot is corrupt', async () => {
     const options: Options = { appendonly: 'yes', appendfsync: 'always', dir: directory(), shards: 2 };
     const images = join(String(options.dir), 'snapshotdir');
     const server = await servers.start(options);
@@ -249,7 +249,7 @@ describe('what was acknowledged', () => {
     expect(next.output.split('\n').filter((line) => line.includes(newest))).toHaveLength(1);
     await next.kill();
 
-    // What is left without the log is not taken for all there was, nor removed.
+    // With the log missing, the server neither trusts nor deletes the snapshots.
     rmSync(join(String(options.dir), 'appendonlydir'), { recursive: true });
     const before = files();
     const given = Object.entries({ port: 0, bind: '127.0.0.1', 'http-port': 0, 'memcached-port': 0, ...options });
@@ -259,7 +259,7 @@ describe('what was acknowledged', () => {
     expect(files()).toEqual(before);
   });
 
-  it('is never made up from a damaged log: one line, and exit code 1', async () => {
+  it('is never recovered from a corrupt log: one error line, exit code 1', async () => {
     const options: Options = { appendonly: 'yes', appendfsync: 'always', dir: directory() };
     const server = await servers.start(options);
     const client = await servers.open(server);
@@ -270,7 +270,7 @@ describe('what was acknowledged', () => {
       .filter((name) => name.endsWith('.log'))
       .find((name) => readFileSync(join(folder, name)).includes('valuevalue')) as string;
     const bytes = readFileSync(join(folder, segment));
-    // In the middle of the log: what follows is whole, so it is not the torn end of a crash.
+    // Intact records follow the corruption, so it cannot pass for a torn write.
     const at = bytes.indexOf('valuevalue');
     bytes[at] = (bytes[at] as number) ^ 1;
     writeFileSync(join(folder, segment), bytes);

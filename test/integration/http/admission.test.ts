@@ -1,4 +1,4 @@
-/** Who is let in, and what is too much. */
+/** HTTP access control and limits. */
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { createServer } from 'ringshard';
@@ -18,7 +18,7 @@ async function start(options: HttpOptions = {}): Promise<HttpServer> {
   return http;
 }
 
-/** fetch does not let anyone choose these headers. */
+/** Uses node:http, because fetch does not allow setting these headers. */
 function askWith({ url }: HttpServer, headers: Record<string, string>, method = 'GET', path = '/v1/keys/a') {
   return new Promise<{ status: number; headers: Record<string, unknown> }>((resolve, reject) => {
     const req = request(url + path, { method, headers }, (res) => {
@@ -30,7 +30,7 @@ function askWith({ url }: HttpServer, headers: Record<string, string>, method = 
   });
 }
 
-/** Sends bytes as they are, and gives back all that comes until the server closes the connection. */
+/** Sends raw bytes and reads until the server closes the connection. */
 async function sendRaw({ url }: HttpServer, ...pieces: string[]): Promise<string> {
   const { hostname, port } = new URL(url);
   const socket = connect(Number(port), hostname);
@@ -39,7 +39,7 @@ async function sendRaw({ url }: HttpServer, ...pieces: string[]): Promise<string
 }
 
 describe('password', () => {
-  it('is asked for by Bearer or Basic', async () => {
+  it('is accepted as Bearer or Basic', async () => {
     const http = await start({ requirepass: 's3cret:x' });
     const basic = (text: string) => ({ Authorization: `Basic ${Buffer.from(text).toString('base64')}` });
     const statusWith = async (headers: Record<string, string>, path = '/v1/keys') => (await http.ask('GET', path, undefined, headers)).status; // biome-ignore format: short
@@ -56,14 +56,14 @@ describe('password', () => {
 });
 
 describe('hosts and origins', () => {
-  it('answers to its own names only', async () => {
+  it('accepts only known host names', async () => {
     const http = await start({ httpHosts: 'cache.example' });
     const status = async (Host: string) => (await askWith(http, { Host })).status;
     for (const name of ['localhost', 'LOCALHOST:1', 'app.localhost', '127.0.0.1:99', '[::1]:8080', '10.1.2.3', 'cache.example', 'Cache.Example.:80']) expect(await status(name)).toBe(404); // biome-ignore format: short
     for (const name of ['evil.example', 'cache.example.evil.example', 'localhost.evil.example', '127.0.0.1.evil.example', ' ', '[::1', 'a:b:c']) expect(await status(name)).toBe(421); // biome-ignore format: short
   });
 
-  it('refuses a request with two hosts, be they the same', async () => {
+  it('refuses two Host headers, even identical ones', async () => {
     const http = await start();
     for (const more of ['Host: localhost', 'hOST: evil.example']) {
       const head = `HTTP/1.1\r\nHost: localhost\r\n${more}\r\nConnection: close\r\n`;
@@ -72,7 +72,7 @@ describe('hosts and origins', () => {
     }
   });
 
-  it('lets no page of another origin change anything, unless it was named', async () => {
+  it('refuses writes from unlisted origins', async () => {
     const http = await start({ httpCorsOrigins: ['https://app.example'] });
     const ask = (Origin: string, method: string, more = {}) => askWith(http, { Origin, ...more }, method);
     expect((await ask('https://evil.example', 'PUT')).status).toBe(403);
@@ -86,8 +86,8 @@ describe('hosts and origins', () => {
   });
 });
 
-describe('what the API may do', () => {
-  it('is read-only if it is told so', async () => {
+describe('http-api', () => {
+  it('read-only refuses writes', async () => {
     const http = await start({ httpApi: 'read-only' });
     await http.server.client().set('a', '1');
     expect((await http.ask('GET', '/v1/keys/a')).text).toBe('1');
@@ -99,7 +99,7 @@ describe('what the API may do', () => {
     expect(await http.json('POST', '/v1/keys:batch', { operations: [{ op: 'delete', key: 'a' }] })).toMatchObject({ status: 403 }); // biome-ignore format: short
   });
 
-  it('is nothing if it is off', async () => {
+  it('off disables the API but not the health checks', async () => {
     const http = await start({ httpApi: 'off' });
     expect((await http.ask('GET', '/v1/keys')).status).toBe(404);
     expect((await http.ask('GET', '/livez')).status).toBe(200);
@@ -107,7 +107,7 @@ describe('what the API may do', () => {
 });
 
 describe('limits', () => {
-  it('refuses values that are too long, announced or not, and asks no client to send them', async () => {
+  it('refuses oversized bodies, chunked or not, and sends no 100 Continue for them', async () => {
     const http = await start({ httpBodyLimit: '4kb' });
     expect((await http.ask('PUT', '/v1/keys/a', 'x'.repeat(4096))).status).toBe(201);
     expect((await http.ask('PUT', '/v1/keys/a', 'x'.repeat(4097))).status).toBe(413);
@@ -125,7 +125,7 @@ describe('limits', () => {
     expect((await http.ask('GET', '/v1/keys/a')).text).toBe('ok');
   });
 
-  it('refuses what is no HTTP, and headers that are too long', async () => {
+  it('refuses malformed HTTP and oversized headers', async () => {
     const http = await start({ httpHeaderLimit: '2kb' });
     expect(await sendRaw(http, '*1\r\n$4\r\nPING\r\n')).toMatch(/^HTTP\/1\.1 400/);
     expect(await sendRaw(http, 'GET / HTTP/1.1\r\n\r\n')).toMatch(/^HTTP\/1\.1 400/);
@@ -138,7 +138,7 @@ describe('limits', () => {
     expect((await http.ask('GET', '/livez')).status).toBe(200);
   });
 
-  it('does not wait for ever for a request that comes slowly', async () => {
+  it('times out slow requests', async () => {
     const http = await start({ httpHeaderTimeout: 1, httpRequestTimeout: 1 });
     const text = await sendRaw(http, 'GET /livez HTTP/1.1\r\nHost: localhost\r\nX-Slow:');
     expect(text).toMatch(/^(HTTP\/1\.1 408|$)/);
@@ -146,7 +146,7 @@ describe('limits', () => {
     expect(body).toMatch(/^(HTTP\/1\.1 408|$)/);
   });
 
-  it('answers requests that come one behind the other in their order', async () => {
+  it('answers pipelined requests in order', async () => {
     const http = await start();
     const host = 'HTTP/1.1\r\nHost: localhost\r\n';
     const put = `PUT /v1/keys/p ${host}Content-Length: 1\r\n\r\n7`;
@@ -160,7 +160,7 @@ describe('limits', () => {
 });
 
 describe('the service', () => {
-  it('goes on without HTTP when the usual port is taken, and says so; a port that was named must be free', async () => {
+  it('warns if the default port is in use, and fails if an explicit port is', async () => {
     const usual = await takePort(8080);
     undo.push(usual.release);
     const lines: string[] = [];
@@ -176,20 +176,20 @@ describe('the service', () => {
     await expect(taken).rejects.toThrow(/can't serve HTTP.*EADDRINUSE/);
   });
 
-  it('finishes what it has begun before it ends, and leaves no connection behind', async () => {
+  it('finishes responses in progress on shutdown, then refuses connections', async () => {
     const http = await startHttpServer();
     await http.ask('PUT', '/v1/keys/a', Buffer.alloc(3_000_000, 'x'));
     const asked = Promise.allSettled(Array.from({ length: 5 }, () => http.ask('GET', '/v1/keys/a')));
     await new Promise((resolve) => setTimeout(resolve, 20));
     await http.server.close();
-    // What had not arrived yet may be refused; what was answered is whole.
+    // Late requests may be refused, but no response may be truncated.
     for (const answer of await asked) {
       if (answer.status === 'fulfilled') expect(answer.value.bytes).toHaveLength(3_000_000);
     }
     await expect(http.ask('GET', '/livez')).rejects.toThrow();
   });
 
-  it('finds its way back when its own connections were killed', async () => {
+  it('reopens its in-process clients after CLIENT KILL', async () => {
     const http = await start();
     await http.ask('PUT', '/v1/keys/a', 'x');
     const client = http.server.client();
@@ -199,7 +199,7 @@ describe('the service', () => {
   });
 });
 
-it('takes whole addresses as targets, as proxies get them', async () => {
+it('accepts absolute-form targets', async () => {
   const http = await start();
   const ask = (target: string) =>
     sendRaw(http, `GET ${target} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);

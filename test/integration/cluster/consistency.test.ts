@@ -1,4 +1,4 @@
-/** All nodes of a cluster have the same: commands over several shards, expiry, and every protocol. */
+/** All nodes hold the same data after multi-shard commands, expiry, and writes over every protocol. */
 import { expect, it } from 'vitest';
 import { compareContents } from '../../support/cluster/contents.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -7,16 +7,15 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { TextClient } from '../../support/text-client.js';
 import { waitFor } from '../../support/wait.js';
 
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const { cluster, open } = useCluster(3, { shards: 4 });
 
-/** A node in the middle of it and another one. */
 async function leaderAndFollower(): Promise<[ClusterNode, ClusterNode]> {
   const leader = await cluster().leader();
   return [leader, cluster().others(leader.id)[0] as ClusterNode];
 }
 
-it('commands over several shards', { timeout: PATIENCE_MS }, async () => {
+it('replicates multi-shard commands', { timeout: TIMEOUT_MS }, async () => {
   const nodes = await leaderAndFollower();
   for (const [i, node] of nodes.entries()) {
     const client = await open(node);
@@ -37,8 +36,8 @@ it('commands over several shards', { timeout: PATIENCE_MS }, async () => {
   expect(await compareContents(cluster().nodes)).toBe(0);
 });
 
-it('two clients that rename to and fro at two nodes never lose or double the key', {
-  timeout: PATIENCE_MS,
+it('concurrent RENAMEs on two nodes never lose or duplicate the key', {
+  timeout: TIMEOUT_MS,
 }, async () => {
   const nodes = await leaderAndFollower();
   await ask(nodes[0], 'SET', 'here', 'only one');
@@ -57,27 +56,27 @@ it('two clients that rename to and fro at two nodes never lose or double the key
   await compareContents(cluster().nodes);
 });
 
-it('keys expire at all nodes', { timeout: PATIENCE_MS }, async () => {
+it('keys expire at all nodes', { timeout: TIMEOUT_MS }, async () => {
   const [leader, other] = await leaderAndFollower();
   const client = await open(other);
   for (let i = 0; i < 20; i++) await client.call('SET', `short:${i}`, 'x', 'PX', 100 + i);
   await client.call('SET', 'long', 'x', 'EX', 1000);
   for (const node of [leader, other]) {
-    await waitFor(async () => (await ask(node, 'EXISTS', 'short:0', 'short:19')) === 0, PATIENCE_MS);
+    await waitFor(async () => (await ask(node, 'EXISTS', 'short:0', 'short:19')) === 0, TIMEOUT_MS);
   }
   for (const node of cluster().nodes) {
-    // Also those that nobody asks for are gone.
+    // Keys that are never read expire too.
     await waitFor(async () => {
       const keys = (await ask(node, 'KEYS', '*')) as string[];
       return !keys.some((key) => key.startsWith('short:'));
-    }, PATIENCE_MS);
+    }, TIMEOUT_MS);
   }
   await cluster().settle();
   await compareContents(cluster().nodes);
   expect(await ask(leader, 'PEXPIRETIME', 'long')).toBe(await ask(other, 'PEXPIRETIME', 'long'));
 });
 
-it('memcached and HTTP write and read at any node', { timeout: PATIENCE_MS }, async () => {
+it('memcached and HTTP write and read at any node', { timeout: TIMEOUT_MS }, async () => {
   const { nodes } = cluster();
   await cluster().leader();
   for (const node of nodes) {
@@ -103,13 +102,13 @@ it('memcached and HTTP write and read at any node', { timeout: PATIENCE_MS }, as
   }
 });
 
-it('a CAS id that one node has told holds at the others', { timeout: PATIENCE_MS }, async () => {
+it('a CAS id from one node is valid on the others', { timeout: TIMEOUT_MS }, async () => {
   const [leader, other] = await leaderAndFollower();
   for (const [asked, changed] of [
     [leader, other],
     [other, leader],
   ] as const) {
-    // Values of Redis's commands get their id when somebody asks for it.
+    // A value written by a Redis command gets its CAS id on demand.
     await ask(leader, 'SET', 'redis', 'value');
     const reader = await TextClient.open(asked.ports.memcached);
     const writer = await TextClient.open(changed.ports.memcached);

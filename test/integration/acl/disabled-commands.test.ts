@@ -1,4 +1,4 @@
-/** Commands that `rename-command` turns off are off for everybody, whatever protocol they come by. */
+/** Commands disabled by `rename-command` are disabled for every user and protocol. */
 import { createServer } from 'ringshard';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
@@ -23,7 +23,7 @@ afterAll(async () => {
   await server.close();
 });
 
-it('Redis clients, whoever they are', async () => {
+it('disables commands for every Redis user', async () => {
   for (const user of ['default', 'alice', 'bob']) {
     expect(await client.call('AUTH', user, 'x')).toBe('OK');
     expect(await client.call('SET', 'a', 1)).toBe('OK');
@@ -43,7 +43,7 @@ it('Redis clients, whoever they are', async () => {
   expect(await client.call('GET', 'a')).toBe('1');
 });
 
-it("clients of memcached's protocols and HTTP", async () => {
+it('disables commands for memcached and HTTP clients', async () => {
   const text = await TextClient.open(memcachedPort);
   expect(await text.ask('flush_all\r\n')).toMatch(/ERROR.*unknown command 'flushdb'/);
   text.close();
@@ -55,7 +55,7 @@ it("clients of memcached's protocols and HTTP", async () => {
   expect(await answer.text()).toMatch(/unknown command 'flushall'.*"1"/);
 });
 
-it('a name that nobody knows is refused: what it was meant for would stay on', async () => {
+it('refuses an unknown command name, since a typo would leave the command enabled', async () => {
   await expect(createServer({ renameCommand: 'FLUSHAL ""' })).rejects.toThrow(
     'rename-command FLUSHAL: no such command',
   );

@@ -1,4 +1,4 @@
-/** Servers that are given the same directory: one at a time writes there. */
+/** Directory locking: only one server at a time writes to a data directory. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ beforeEach(() => {
 
 const options = () => ({ appendonly: 'yes', dir, 'log-segment-size': '1mb' });
 
-/** Does not wait until it serves. */
+/** Starts a server without waiting for it to be ready. */
 function begin(more: Readonly<Record<string, string>> = {}): ServerProcess {
   const off = { port: '0', bind: '127.0.0.1', 'memcached-port': '0', 'http-port': '0', shards: '1' };
   const all = Object.entries({ ...off, ...options(), ...more });
@@ -25,7 +25,7 @@ function begin(more: Readonly<Record<string, string>> = {}): ServerProcess {
   return server;
 }
 
-it('a second server says for whom it waits, and takes over with all data when the first one has ended', async () => {
+it('a second server logs the lock holder, and takes over the data when it exits', async () => {
   const first = await servers.start(options());
   expect(await (await servers.open(first)).call('SET', 'a', '1')).toBe('OK');
   const second = begin();
@@ -37,16 +37,16 @@ it('a second server says for whom it waits, and takes over with all data when th
   expect(await (await servers.open(second)).call('GET', 'a')).toBe('1');
 });
 
-it('images have a directory that can be taken, too', async () => {
+it('the snapshot directory is locked too', async () => {
   const first = await servers.start(options());
   const second = begin({ appenddirname: 'another' });
   await waitFor(() => second.output.includes('waiting for its end'));
   expect(second.output).toContain(`${dir}/snapshotdir: the directory is in use by process ${first.pid}`);
 });
 
-it('a server whose directory was taken over ends, and says why', async () => {
+it('a server that loses its lock exits and logs why', async () => {
   const server = await servers.start(options());
-  // As the one that takes over does it.
+  // Simulate a takeover by removing the lock file.
   const directory = join(dir, 'appendonlydir');
   for (const name of readdirSync(directory)) if (name.startsWith('lock-')) rmSync(join(directory, name));
   expect(await server.exited).toBe(1);

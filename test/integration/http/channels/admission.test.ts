@@ -1,4 +1,4 @@
-/** Who may listen and publish over HTTP, and what becomes of those who do not read, do not answer, or stay to the end. */
+/** Pub/sub over HTTP: access control, slow and dead subscribers, and shutdown. */
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { EventClient } from '../../../support/event-client.js';
@@ -37,7 +37,7 @@ async function redis({ server }: HttpServer) {
   return client;
 }
 
-/** Sends a request as it is, and gives back all that comes until the server closes the connection. */
+/** Sends a raw request and reads until the server closes the connection. */
 async function sendRaw({ url }: HttpServer, text: string): Promise<string> {
   const { hostname, port } = new URL(url);
   const socket = connect(Number(port), hostname);
@@ -45,8 +45,8 @@ async function sendRaw({ url }: HttpServer, text: string): Promise<string> {
   return readToEnd(socket);
 }
 
-describe('pages from elsewhere', () => {
-  it('get no WebSocket, unless they were named; programs send no origin', async () => {
+describe('cross-origin pages', () => {
+  it('get a WebSocket only if listed; clients without an Origin are allowed', async () => {
     const http = await start({ httpCorsOrigins: ['https://app.example'] });
     for (const path of ['/v1/socket', '/v1/channels/a']) {
       await expect(web(http, path, {}, 'https://evil.example')).rejects.toThrow('403');
@@ -58,13 +58,13 @@ describe('pages from elsewhere', () => {
     }
   });
 
-  it('are turned away by the name that they use for the server', async () => {
+  it('are refused for an unknown Host', async () => {
     const http = await start();
     await expect(web(http, '/v1/socket', { Host: 'evil.example' })).rejects.toThrow('421');
     expect((await events(http, '/v1/channels/a', { Host: 'evil.example' })).response.statusCode).toBe(421);
   });
 
-  it('publish nothing', async () => {
+  it('cannot publish', async () => {
     const http = await start();
     const from = (Origin: string) => ({ Origin, 'Content-Type': 'text/plain' });
     expect((await http.ask('POST', '/v1/channels/a', 'x', from('https://evil.example'))).status).toBe(403);
@@ -75,7 +75,7 @@ describe('pages from elsewhere', () => {
 describe('with a password', () => {
   const bearer = { Authorization: 'Bearer secret' };
 
-  it('nobody listens or publishes who does not know it', async () => {
+  it('subscribing and publishing require it', async () => {
     const http = await start({ requirepass: 'secret' });
     await expect(web(http)).rejects.toThrow('401');
     await expect(web(http, '/v1/socket?ticket=')).rejects.toThrow('401');
@@ -108,7 +108,7 @@ describe('with a password', () => {
     await expect(web(http, `/v1/socket?ticket=${old}`)).rejects.toThrow('401');
   });
 
-  it('a ticket takes a stream up again that broke off, for who was told its id', async () => {
+  it('a used ticket reconnects a stream only with its event id', async () => {
     const http = await start({ requirepass: 'secret' });
     const { ticket } = JSON.parse((await http.ask('POST', '/v1/tickets', undefined, bearer)).text) as {
       ticket: string;
@@ -125,8 +125,8 @@ describe('with a password', () => {
   });
 });
 
-describe('what the API may do', () => {
-  it('is to listen, if it is read-only', async () => {
+describe('http-api', () => {
+  it('read-only allows subscribing but not publishing', async () => {
     const http = await start({ httpApi: 'read-only' });
     const client = await web(http);
     await client.ask({ type: 'subscribe', channels: ['a'] });
@@ -137,18 +137,18 @@ describe('what the API may do', () => {
     expect(await client.next()).toEqual([{ type: 'message', channel: 'a', message: 'y' }]);
   });
 
-  it('is nothing, if it is off', async () => {
+  it('off disables pub/sub', async () => {
     const http = await start({ httpApi: 'off' });
     await expect(web(http)).rejects.toThrow('404');
     expect((await events(http, '/v1/channels/a')).response.statusCode).toBe(404);
   });
 });
 
-describe('what is no request for a WebSocket', () => {
+describe('an upgrade request', () => {
   const host = 'Host: localhost\r\n';
   const upgrade = (to: string) => `${host}Connection: Upgrade\r\nUpgrade: ${to}\r\n`;
 
-  it('is refused in one line', async () => {
+  it('is refused if invalid', async () => {
     const http = await start();
     const wanted = 'Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n';
     const cases = [
@@ -161,7 +161,7 @@ describe('what is no request for a WebSocket', () => {
     expect((await http.ask('GET', '/v1/keys/a')).status).toBe(404);
   });
 
-  it('is answered as if nothing had been said, if it asks for something else in passing', async () => {
+  it('for another protocol is served as an ordinary request', async () => {
     const http = await start();
     const answer = await sendRaw(http, `GET /livez HTTP/1.1\r\n${upgrade('h2c')}\r\n`);
     expect(answer).toMatch(/^HTTP\/1\.1 200 [\s\S]*"status":"ok"/);
@@ -169,7 +169,7 @@ describe('what is no request for a WebSocket', () => {
 });
 
 describe('limits', () => {
-  it('cut off a listener that does not read, and count it; nobody waits for it', async () => {
+  it('disconnect and count a slow subscriber without blocking others', async () => {
     const http = await start({ clientOutputBufferLimit: 'pubsub 2mb 1mb 60' });
     const [stream, socket] = [await events(http, '/v1/channels/c'), await web(http, '/v1/channels/c')];
     const [keen, publisher] = [await web(http, '/v1/channels/c'), await redis(http)];
@@ -189,7 +189,7 @@ describe('limits', () => {
     expect(text).toMatch(/^ringshard_http_listeners\{kind="websocket"\} 1$/m);
   });
 
-  it('bound messages, and what one connection listens to', async () => {
+  it('bound message size and subscriptions per connection', async () => {
     const http = await start({ httpJsonLimit: '4kb', httpBodyLimit: '8kb', httpBatchLimit: 3 });
     expect((await http.ask('POST', '/v1/channels/a', 'x'.repeat(8193))).status).toBe(413);
     const client = await web(http);
@@ -213,7 +213,7 @@ describe('limits', () => {
     await waitFor(() => web(http).then(() => true, () => false)); // biome-ignore format: short
   });
 
-  it('close a WebSocket that does not answer, and send others signs of life', async () => {
+  it('close a WebSocket that misses a ping, and send heartbeats to the others', async () => {
     const http = await start({ httpHeartbeat: 1 });
     const [dead, alive] = [await web(http), await web(http)];
     const stream = await events(http, '/v1/channels/a');
@@ -228,8 +228,8 @@ describe('limits', () => {
   });
 });
 
-describe('a server that ends', () => {
-  it('ends streams and WebSockets in order, and waits for none', async () => {
+describe('shutdown', () => {
+  it('closes streams and WebSockets gracefully, before the timeout', async () => {
     const http = await startHttpServer({ shutdownTimeout: 5 });
     const [client, stream] = [await web(http), await events(http, '/v1/channels/a')];
     client.send({ type: 'subscribe', channels: ['a'] });

@@ -1,4 +1,4 @@
-/** Commands whose work grows with what there is: whoever asks for something short meanwhile is answered first. */
+/** Long-running acceptor commands do not block other clients. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ const MANY = 10_000;
 const CLIENTS = 1000;
 const names = (prefix: string, count = MANY) => Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 
-describe('while a command is worked on', () => {
+describe('during a long acceptor command', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-many-'));
   const aclfile = join(folder, 'users.acl');
   let server: ServerProcess;
@@ -32,7 +32,7 @@ describe('while a command is worked on', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** Sends a command, and PING from another client; the reply, and what was answered first. */
+  /** Races a command against another client's PING. Returns its reply and which was answered first. */
   async function race(...words: Word[]): Promise<{ reply: unknown; first: string }> {
     await Promise.all([asking.call('PING'), other.call('PING')]);
     const order: string[] = [];
@@ -52,12 +52,12 @@ describe('while a command is worked on', () => {
     ['ACL SETUSER', ['ACL', 'SETUSER', 'many', ...names('~')], String, 'OK'],
     ['ACL DELUSER', ['ACL', 'DELUSER', ...names('u', 5000)], Number, 5000],
     ['CLIENT LIST', ['CLIENT', 'LIST'], (reply) => String(reply).trimEnd().split('\n').length, CLIENTS],
-  ])('%s keeps nobody waiting', async (_, words, seen, expected) => {
+  ])('%s does not block other clients', async (_, words, seen, expected) => {
     const { reply, first } = await race(...words);
     expect([seen(reply), first]).toEqual([expected, 'PING']);
   });
 
-  it('changes of users come one after the other, and a file is read as a whole', async () => {
+  it('ACL changes are serialized, and ACL LOAD is atomic', async () => {
     await asking.call('ACL', 'LOAD');
     const changed = asking.call('ACL', 'SETUSER', 'u1', 'reset', ...names('~'));
     const saved = other.call('ACL', 'SAVE');
@@ -71,7 +71,7 @@ describe('while a command is worked on', () => {
     expect(await asking.call('ACL', 'USERS')).toHaveLength(MANY + 1);
   });
 
-  it('a password that is set while the default user is changed stays', async () => {
+  it('requirepass survives a concurrent change to the default user', async () => {
     const selector = `(${names('~').join(' ')})`;
     const changed = asking.call('ACL', 'SETUSER', 'default', selector);
     const set = other.call('CONFIG', 'SET', 'requirepass', 'secret');
@@ -84,7 +84,7 @@ describe('while a command is worked on', () => {
     await asking.call('CONFIG', 'SET', 'requirepass', '');
   });
 
-  it('CLIENT KILL ends all that are meant, and answers who has asked', async () => {
+  it('CLIENT KILL closes all matching clients and still replies to the caller', async () => {
     expect(await asking.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'no')).toBe(CLIENTS - 1);
     await expect.poll(() => clients.filter(({ isClosed }) => !isClosed).length).toBe(1);
   });
