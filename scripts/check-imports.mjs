@@ -1,13 +1,15 @@
 /**
- * Checks the import rules (.dependency-cruiser.cjs) on the compiled program, and two that imports don't show: only
- * ring/ uses Atomics, and what is compiled twice (engine/layout, load/engine/layout.ts) holds nothing but integer constants.
+ * Checks the import rules: .dependency-cruiser.cjs on the compiled program, cycles and layers on the sources. Also checks
+ * that only ring/ uses Atomics, and that the files that both compilers read contain only integer constants.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { cycles, importGraph, layerViolations } from './imports/graph.mjs';
+import { LAYERS } from './imports/layers.mjs';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
-/** Fewer modules than this mean that the checker has not looked where it should. */
+/** With fewer modules than this, the checker has missed the program. */
 const MODULES_MIN = 60;
 
 const problems = [];
@@ -26,7 +28,7 @@ function cruise() {
   const { summary } = JSON.parse(output.toString());
   if (summary.totalCruised < MODULES_MIN) problems.push(`only ${summary.totalCruised} modules were looked at`);
   for (const { from, to, rule } of summary.violations) {
-    // An earlier build may have left what has no source any more.
+    // An earlier build may have left output whose source is gone.
     const source = new URL(`../${from.replace(/^dist/, 'src').replace(/\.js$/, '.ts')}`, import.meta.url);
     if (existsSync(source)) problems.push(`${rule.name}: ${from} -> ${to}`);
   }
@@ -45,8 +47,11 @@ function read(path) {
 }
 
 cruise();
-for (const path of sources('src')) {
-  const text = read(path);
+const texts = new Map([...sources('src')].map((path) => [path, read(path)]));
+const graph = importGraph(texts);
+problems.push(...cycles(graph));
+for (const [folder, layers] of Object.entries(LAYERS)) problems.push(...layerViolations(graph, folder, layers));
+for (const [path, text] of texts) {
   if (/\bAtomics\./.test(text) && !path.startsWith('src/ring/') && !path.startsWith('src/engine/')) {
     problems.push(`atomics-only-in-rings: ${path}`);
   }

@@ -1,0 +1,12 @@
+/**
+ * The layers of the source tree, lowest first (docs/architecture.md). Within each folder, an entry may import only
+ * entries before it. Type imports count too.
+ */
+export const LAYERS = {
+  src: `
+    version.ts engine base raft chat files message cluster commands ring wasm logger consensus config load acceptor
+    snapshot shard http server embed cli index.ts main.ts`,
+  'src/acceptor': `
+    environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal pubsub clients
+    handler.ts in-process key-events tracking stats replicated cluster commands memcached sockets`,
+};
