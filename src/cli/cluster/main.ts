@@ -2,12 +2,14 @@
  * `ringshard cluster`: shows a cluster's status and changes its membership. Exit codes: 0 success, 1 refused, 2 usage
  * error, 3 not ready in time.
  */
+
 import { Command, CommanderError } from 'commander';
 import type { ClusterDocument } from '../../acceptor/cluster/document.js';
 import { readDuration } from '../../load/plan/quantity.js';
 import { UsageError } from '../../load/plan/usage-error.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME } from '../fail.js';
+import { addServerOptions } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { readAddress } from '../transfer/address.js';
 import { untilVoter } from './catch-up.js';
@@ -23,7 +25,6 @@ const CHANGE_TIMEOUT_MS = 75_000;
 const LATER = 'LATER ';
 /** A day. */
 const LONGEST_WAIT_S = 86_400;
-const DEFAULT_URL = 'redis://127.0.0.1:6379';
 
 interface Options extends TlsFlags {
   readonly url: string;
@@ -96,18 +97,12 @@ function createProgram(
     .usage('[redis://host:port] [command] [options]')
     .description('Inspect a cluster and change its membership.');
   const command = (usage: string, about: string) =>
-    addTlsOptions(program.command(usage))
+    addServerOptions(
+      addTlsOptions(program.command(usage)),
+      'a node: redis://[[user]:password@]host:port; rediss:// with TLS',
+      environment,
+    )
       .description(about)
-      .option(
-        '--url <url>',
-        'a node: redis://[[user]:password@]host:port; rediss:// with TLS',
-        environment.RINGSHARD_URL ?? DEFAULT_URL,
-      )
-      .option(
-        '--password <password>',
-        "the server's password (also RINGSHARD_PASSWORD)",
-        environment.RINGSHARD_PASSWORD,
-      )
       .option('--json', 'print JSON');
   const change = (
     wordsOf: (names: readonly string[], options: Options & { voter?: boolean }) => string[],

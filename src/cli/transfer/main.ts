@@ -2,12 +2,14 @@
  * `ringshard import` copies keys from an RDB file or a server into a running server. `ringshard export` writes a
  * server's keys to an RDB file. Exit codes: 0 success, 1 failure, 2 usage error.
  */
+
 import { Command, CommanderError } from 'commander';
 import { UsageError } from '../../load/plan/usage-error.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import { describeCounts } from '../../snapshot/rdb/types.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME } from '../fail.js';
+import { addServerOptions } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { type Address, isAddress, readAddress } from './address.js';
 import { exportKeys } from './export.js';
@@ -19,7 +21,6 @@ import { ServerSource } from './server-source.js';
 import type { Source } from './source.js';
 
 const EXIT_USAGE = 2;
-const DEFAULT_URL = 'redis://127.0.0.1:6379';
 
 interface Options extends TlsFlags {
   readonly url: string;
@@ -67,12 +68,10 @@ type Report = (action: () => Promise<string>) => void;
 type Environment = Readonly<Record<string, string | undefined>>;
 
 function importCommand(environment: Environment, progress: Progress, report: Report): Command {
-  return addTlsOptions(new Command('ringshard import'))
+  return addServerOptions(addTlsOptions(new Command('ringshard import')), 'the destination server', environment)
     .description('Copy the keys of an RDB file or of another server into a running server.')
     .argument('<source>', 'a dump.rdb, or redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('[target]', 'the destination server; defaults to --url')
-    .option('--url <url>', 'the destination server', environment.RINGSHARD_URL ?? DEFAULT_URL)
-    .option('--password <password>', 'its password (also RINGSHARD_PASSWORD)', environment.RINGSHARD_PASSWORD)
     .option('--skip-unknown', 'skip unsupported types, such as lists and hashes, instead of failing')
     .action((from: string, to: string | undefined, { url, password, skipUnknown, ...tls }: Options) =>
       report(async () => {
