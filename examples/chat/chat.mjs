@@ -51,6 +51,7 @@ const visit = await Visit.begin(url, room, options.positionals[0], {
 );
 
 const COMMANDS = {
+  __proto__: null,
   '/who': async () => `here: ${(await visit.refreshPeople()).join(', ')}`,
   '/rooms': async () => `rooms: ${(await visit.rooms()).join(', ')}`,
   '/quit': () => terminal.close(),

@@ -67,7 +67,13 @@ export class Room {
     const at = Number(time[0]) * 1000 + Math.floor(Number(time[1]) / 1000);
     const message: ChatMessage = { type: 'message', n, name, text: said, at };
     await this.#call(['SET', this.messageKey(n), JSON.stringify(message), 'EX', KEPT_SECONDS]);
-    await Promise.all([this.#call(['DEL', this.messageKey(n - KEPT)]), this.publish(message)]);
+    const [last] = await Promise.all([
+      this.#call(['GET', this.countKey]),
+      this.#call(['DEL', this.messageKey(n - KEPT)]),
+      this.publish(message),
+    ]);
+    // The writer of message n + KEPT may have deleted this key before it was set.
+    if (Number(last) >= n + KEPT) await this.#call(['DEL', this.messageKey(n)]);
     return message;
   }
 
