@@ -65,7 +65,7 @@ function queueWarnings({ queueing: fit, steps, knee }: SweepResult): string[] {
   if (fit === undefined) return [];
   const below = steps.filter(({ offered, sustained }) => sustained && offered < fit.capacity);
   const deviation = relativeDeviation(
-    below.map(({ latency }) => latency.mean),
+    below.map(({ response, latency }) => response ?? latency.mean),
     below.map(({ offered }) => responseAt(fit, offered)),
   );
   const reached = Math.max(knee?.offered ?? 0, ...below.map(({ offered }) => offered));
