@@ -1,8 +1,9 @@
 /** The allocator: blocks up to 16 KiB come from slabs, larger ones are page runs. */
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
+import { ITEM_RUN } from "./blocks";
 import {
-  allocatePages, entryOf, extendPages, freePages, hasPages, KIND_MASK, KIND_RUN, numberOf, pageOf,
+  allocatePages, entryOf, extendPages, freePages, hasPages, KIND_MASK, KIND_RUN, kindOf, numberOf, pageOf,
 } from "./pages";
 import {
   allocateBlock, available, blockSize, classOf, freeBlock, ITEMS, sizeClass, SLAB_BLOCK_MAX, WORK,
@@ -16,7 +17,7 @@ function pagesFor(size: u32): u32 {
 /** Allocates an item; 0 if over the limit. Call `makeSpace` (eviction/reclaim.ts) first. */
 @inline
 export function allocateItem(size: u32): usize {
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), 0) : allocateRun(size, 0);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), 0) : allocateItemRun(size, 0);
 }
 
 /**
@@ -25,7 +26,7 @@ export function allocateItem(size: u32): usize {
  */
 export function allocateItemWithReserve(size: u32): usize {
   const extra = state().reservePages;
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), extra) : allocateRun(size, extra);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), extra) : allocateItemRun(size, extra);
 }
 
 /** A block for work in progress, which may use the reserve; 0 when even that is spent. */
@@ -42,10 +43,18 @@ export function allocateRun(size: u32, extra: u32): usize {
   return address;
 }
 
+function allocateItemRun(size: u32, extra: u32): usize {
+  const address = allocateRun(size, extra);
+  if (address != 0) store<u32>(entryOf(pageOf(address)), ITEM_RUN, 4);
+  return address;
+}
+
 export function free(block: usize): void {
   const word = load<u32>(entryOf(pageOf(block)));
   if ((word & KIND_MASK) == KIND_RUN) {
     state().usedBytes -= (word >> 4) << PAGE_SHIFT;
+    // Clear ITEM_RUN: the next run at this page may be no item.
+    store<u32>(entryOf(pageOf(block)), 0, 4);
     freePages(block);
   } else {
     freeBlock(block);
@@ -64,8 +73,9 @@ export function roundedSize(size: u32): u32 {
   return pagesFor(size) << PAGE_SHIFT;
 }
 
-/** Grows a run of pages in place; false when its neighbours are taken. */
+/** Grows a block in place; false if it is part of a slab or the following pages are taken. */
 export function extend(block: usize, size: u32): bool {
+  if (kindOf(pageOf(block)) != KIND_RUN) return false;
   const pages = pagesFor(size);
   const more = pages - numberOf(pageOf(block));
   if (!extendPages(block, pages)) return false;

@@ -2,7 +2,8 @@
 import { hash, isFrozen, now, root } from "../../command/context";
 import { findKey, peekKey, readKey } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
-import { expire, EXPIRED_NOW } from "../../keyspace/expire";
+import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
+import { failReply } from "../../wire/reply";
 import { FETCHED, hasExtension, marksOf, setMarks } from "../../keyspace/extension";
 import { EXPIRY_FIELDS, itemBytes } from "../../keyspace/item";
 import { clearExpiry, lastSlot, noteChange } from "../../keyspace/keys";
@@ -52,7 +53,8 @@ export function setTime(item: usize, time: i32): void {
     return;
   }
   const outcome = expire(item, lastSlot(), hash, expiry);
-  noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
+  if (outcome == NO_MEMORY) failReply();
+  else noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
 }
 
 /** Whether a memcached expiry time is in the past. */

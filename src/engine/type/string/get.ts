@@ -6,7 +6,8 @@ import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-optio
 import { findKey, readKey } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
-import { expire, EXPIRED_NOW } from "../../keyspace/expire";
+import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
+import { failReply } from "../../wire/reply";
 import { blobOfItem, EXPIRY_FIELDS, flagsOf, itemBytes, SEPARATE } from "../../keyspace/item";
 import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
@@ -100,7 +101,8 @@ export function getex(): void {
     if (clearExpiry(root, item)) noteChange(NOTE_PERSIST);
   } else if (unit >= 0) {
     const outcome = expire(item, lastSlot(), hash, expiryTime);
-    noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
+    if (outcome == NO_MEMORY) failReply();
+    else noteChange(outcome == EXPIRED_NOW ? NOTE_DEL : NOTE_EXPIRE);
   }
 }
 
