@@ -77,7 +77,8 @@ export class RaftLog {
     if (stableTo === to || entries.length <= stableTo - from) return entries;
     const left = maxBytes - bytesOf(entries);
     if (this.unstable.at(offset).data.byteLength > left) return entries;
-    for (let i = offset; i <= this.#fit(offset, to, left); i++) entries.push(this.unstable.at(i));
+    const last = this.#fit(offset, to, left);
+    for (let i = offset; i <= last; i++) entries.push(this.unstable.at(i));
     return entries;
   }
 
@@ -113,7 +114,7 @@ export class RaftLog {
     let high = Math.min(index, this.lastIndex);
     // Terms never decrease along the log. Compacted entries are assumed to match.
     while (low < high) {
-      const middle = (low + high + 1) >> 1;
+      const middle = low + Math.ceil((high - low) / 2);
       if (this.term(middle) <= term) low = middle;
       else high = middle - 1;
     }

@@ -22,6 +22,13 @@ describe('a log with stable and unstable entries', () => {
     expect(log.entries(3, 4, 5)).toHaveLength(1);
   });
 
+  it.each([2 ** 30, 2 ** 32, 2 ** 50])('finds the match point after index %d', (index) => {
+    const log = new RaftLog(storedLogOf([]), 0, 0);
+    log.restore({ index, term: 1, membership: NO_MEMBERS });
+    log.append(entriesOf(index + 1, 1, 2, 2, 3));
+    expect([1, 2, 3].map((term) => log.findByTerm(index + 4, term) - index)).toEqual([1, 3, 4]);
+  });
+
   it('finds the same match point as a linear search', () => {
     const random = new Random(3);
     for (let round = 0; round < 200; round++) {
