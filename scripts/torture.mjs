@@ -52,10 +52,10 @@ const options = {
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 console.log(`seed ${seed}`);
 try {
-  const { rounds, faults, known, unknown, refused, undecided, images, loaded } = await torture(options);
+  const { rounds, faults, known, unknown, refused, undecided, snapshots, loaded } = await torture(options);
   console.log(
     `${rounds} rounds, ${faults} faults: ${known} operations, ${unknown} of unknown outcome, ${refused} refused; ` +
-      `${images} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
+      `${snapshots} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );
 } catch (error) {

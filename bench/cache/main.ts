@@ -9,7 +9,7 @@ import { COMMAND_LINE, type Options } from './options.js';
 import { comparisonRows } from './report.js';
 import { makeTraces, type Trace } from './traces.js';
 
-/** A shard's minimum memory (src/config/shard-memory.ts), plus headroom for the limit search. */
+/** A shard's minimum memory (machine/shard-memory.ts), plus headroom for the limit search. */
 const LEAST_BYTES = 4.2 * 1024 ** 2;
 
 /** The `--json` output. */

@@ -1,5 +1,5 @@
 /** docs/commands.md: every command, from the command table. */
-import { requestText } from '../../dist/commands/command-docs.js';
+import { requestText } from '../../dist/commands/replies/command-docs.js';
 import { PUBLIC_COMMANDS } from '../../dist/commands/table.js';
 import { cell, code } from './table-cell.mjs';
 

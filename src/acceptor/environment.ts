@@ -8,7 +8,7 @@ export interface Environment {
   /** Server time in Unix milliseconds. Keys expire by it. It never goes back, but may jump forward. */
   readonly now: () => number;
   /** Converts server time to wall-clock time, for display and for comparison with times from outside. */
-  readonly shown: (at: number) => number;
+  readonly toWallClock: (at: number) => number;
   /** Monotonic milliseconds, for all durations and timeouts. */
   readonly elapsed: () => number;
 }

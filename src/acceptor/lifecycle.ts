@@ -12,7 +12,7 @@ export interface Lifecycle {
   /** How many shards were restarted, and how many emptied, after a crash. */
   readonly recoveries: () => Recoveries;
   /** Stops the server as SIGTERM would. Resolves only if it keeps running because the data can't be saved. */
-  readonly shutDown: (how: HowToEnd) => Promise<void>;
+  readonly shutDown: (how: ShutdownOptions) => Promise<void>;
   /** Cancels a shutdown. Returns false if there is none that can still be cancelled. */
   readonly abortShutDown: () => boolean;
   /** Returns unused shard memory to the operating system. */
@@ -24,7 +24,7 @@ interface Recoveries {
   readonly emptied: number;
 }
 
-export interface HowToEnd {
+export interface ShutdownOptions {
   /** Whether to save a snapshot first. By default, only if save points are configured. */
   readonly saves?: boolean;
   /** Shut down even if saving fails. */

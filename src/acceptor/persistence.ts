@@ -3,7 +3,7 @@
 export interface PersistenceParts {
   readonly saves: Saving;
   readonly loads: Loading;
-  readonly logKeeping: () => LogKeeping;
+  readonly logControl: () => LogControl;
 }
 
 export interface Saving {
@@ -50,7 +50,7 @@ export interface LoadingStatus {
 }
 
 /** Turns the log on or off at run time. */
-export interface LogKeeping {
+export interface LogControl {
   /**
    * Applies a configuration change, and resolves once the log is on or off accordingly. `change` returns its undo
    * function. On failure, rolls back and rejects with a ConfigError.

@@ -11,7 +11,7 @@ export interface SteadyClockParts {
    * Receives every change once publishing has started: the offset to the monotonic clock and the lead over the wall
    * clock.
    */
-  readonly tell: (offset: number, ahead: number) => void;
+  readonly publish: (offset: number, ahead: number) => void;
 }
 
 /** A sample of the two clocks that takes longer than this is discarded: the thread was preempted. */
@@ -47,7 +47,7 @@ export class SteadyClock {
   }
 
   /** Starts publishing the time. Until then it may come from an old log that is being replayed. */
-  show(): void {
+  startPublishing(): void {
     this.#isPublishing = true;
     this.#publish();
   }
@@ -68,7 +68,7 @@ export class SteadyClock {
   }
 
   /** Advances the clock to at least `timeMs`. */
-  reach(timeMs: number): void {
+  advanceTo(timeMs: number): void {
     const seen = timeMs - this.#parts.monotonic();
     if (seen <= this.#offset) return;
     this.#offset = seen;
@@ -97,6 +97,6 @@ export class SteadyClock {
     if (this.#offset === this.#publishedOffset && this.#ahead === this.#publishedAhead) return;
     this.#publishedOffset = this.#offset;
     this.#publishedAhead = this.#ahead;
-    this.#parts.tell(this.#offset, this.#ahead);
+    this.#parts.publish(this.#offset, this.#ahead);
   }
 }

@@ -1,7 +1,7 @@
 /** Validation of room names, user names and messages. */
-export const NAME_MOST = 24;
-export const TEXT_MOST = 1000;
-export const ROOM_MOST = 32;
+export const MAX_NAME_LENGTH = 24;
+export const MAX_TEXT_LENGTH = 1000;
+export const MAX_ROOM_LENGTH = 32;
 
 /** An error whose message is shown to the user. */
 export class ChatError extends Error {
@@ -11,15 +11,15 @@ export class ChatError extends Error {
 /** Normalises a room name. Throws a `ChatError` if it is invalid. */
 export function roomOf(text: string): string {
   const room = text.trim().toLowerCase();
-  if (/^[a-z0-9][a-z0-9-]*$/.test(room) && room.length <= ROOM_MOST) return room;
-  throw new ChatError(`a room's name is made of a-z, 0-9 and -, at most ${ROOM_MOST} of them`);
+  if (/^[a-z0-9][a-z0-9-]*$/.test(room) && room.length <= MAX_ROOM_LENGTH) return room;
+  throw new ChatError(`a room's name is made of a-z, 0-9 and -, at most ${MAX_ROOM_LENGTH} of them`);
 }
 
 /** Normalises a user name. Throws a `ChatError` if it is invalid. */
 export function nameOf(text: string): string {
   const name = text.normalize('NFC').trim().replace(/\s+/g, ' ');
-  if (/^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._-]*$/u.test(name) && lengthOf(name) <= NAME_MOST) return name;
-  throw new ChatError(`a name is made of letters, digits, spaces and . _ -, at most ${NAME_MOST} of them`);
+  if (/^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._-]*$/u.test(name) && lengthOf(name) <= MAX_NAME_LENGTH) return name;
+  throw new ChatError(`a name is made of letters, digits, spaces and . _ -, at most ${MAX_NAME_LENGTH} of them`);
 }
 
 /** The canonical form in which names are compared. */
@@ -35,8 +35,8 @@ export function textOf(text: string): string {
   const clean = text.replace(/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu, ' ').trim();
   if (clean === '') throw new ChatError('the message is empty');
   const length = lengthOf(clean);
-  if (length > TEXT_MOST)
-    throw new ChatError(`the message has ${length} characters, and at most ${TEXT_MOST} are allowed`);
+  if (length > MAX_TEXT_LENGTH)
+    throw new ChatError(`the message has ${length} characters, and at most ${MAX_TEXT_LENGTH} are allowed`);
   return clean;
 }
 

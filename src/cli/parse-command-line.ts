@@ -9,12 +9,12 @@ import {
   exactEnvironment,
   findOption,
   type Machine,
-  placeOf,
   type ReadFile,
   readConf,
   readEnvironment,
   readIncluded,
   resolveConfig,
+  resolveOptionPath,
   textOfBytes,
 } from '../config/index.js';
 import { machineWithData } from '../server/durability/stored-shards.js';
@@ -55,7 +55,7 @@ export function parseCommandLine(
         : assignmentsOf(SERVE.includes(args[0]) ? readConf(file, readFile) : readConfOrHint(file, readFile));
     const flags = assignmentsOfFlags(request.options, readFile);
     const dir = dirOf(flags) ?? (environment.RINGSHARD_DIR || dirOf(inFile));
-    const readInDir: ReadFile = (path) => readFile(dir === undefined ? path : placeOf({ dir }, path));
+    const readInDir: ReadFile = (path) => readFile(dir === undefined ? path : resolveOptionPath({ dir }, path));
     const assignments = [...inFile, ...readEnvironment(environment, readInDir), ...flags];
     const hasFile = file !== undefined || request.options.some(isInclude);
     const resolved = resolveConfig(assignments, machine, {}, hasFile);

@@ -3,7 +3,7 @@ import { humanBytes } from '../base/human-bytes.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { formatAddress } from '../consensus/peers/address.js';
 import { Logger } from '../logger/index.js';
-import { howKept } from '../server/durability/stored-data.js';
+import { describePersistence } from '../server/durability/stored-data.js';
 import { type Address, Server } from '../server/server.js';
 import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
@@ -66,7 +66,7 @@ function readyText(config: Config, { listeners, httpAddresses, httpsAddresses }:
   return (
     `Ready to accept connections: ringshard ${VERSION} on ${where.join(' and ')}, ${shards}, ${memory}, ` +
     `dispatch ${config.dispatch}${webText('HTTP', httpAddresses)}${webText('HTTPS', httpsAddresses)}; ` +
-    `${howKept(config)}; connect with: ${client}`
+    `${describePersistence(config)}; connect with: ${client}`
   );
 }
 

@@ -41,7 +41,7 @@ export class StopSignals {
     } else if (!this.#server.isStopping) {
       const { shutdownOnSigint, shutdownOnSigterm } = config();
       this.stop(`Received ${signal}`, signal === 'SIGINT' ? shutdownOnSigint : shutdownOnSigterm);
-    } else if (!this.#server.isKeeping) {
+    } else if (!this.#server.isPersisting) {
       log.warning(`Received ${signal} again: ending at once`);
       exit(EXIT_RUNTIME);
     } else if (signal === 'SIGINT' && ++this.#sigints === SIGINTS_TO_ABORT) {

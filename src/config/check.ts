@@ -3,10 +3,10 @@ import { humanBytes } from '../base/human-bytes.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
-import { formatMemory } from './memory-text.js';
 import type { Config, OptionName } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
 import { type Assignment, labelOf, locationPrefix } from './sources/assignment.js';
+import { formatMemory } from './text/memory-text.js';
 
 /** Throws a `ConfigError` if individually valid values conflict. Returns warnings for the conflicts it tolerates. */
 export function checkConstraints(

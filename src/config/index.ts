@@ -6,13 +6,10 @@
  * the quoting and encoding helpers.
  */
 
-export { bytesOfText, textOfBytes } from './byte-text.js';
 export { ConfigError, systemErrorText } from './error.js';
-export { exactEnvironment } from './exact-words.js';
 export { LiveConfig, refusal } from './live.js';
 export { type Machine, thisMachine } from './machine/machine.js';
 export { hasLog, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardShare } from './machine/shard-memory.js';
-export { formatMemory, parseMemory } from './memory-text.js';
 export { defaultOf } from './options/option.js';
 export { snapshotMemory } from './options/snapshots.js';
 export {
@@ -25,12 +22,15 @@ export {
   OPTION_LIST,
   type OptionName,
 } from './options/table.js';
-export { placeOf, resolveOutputPath } from './paths.js';
+export { resolveOptionPath, resolveOutputPath } from './paths.js';
 export { type ConfigOptions, configOf, resolveConfig } from './resolve.js';
 export { type Assignment, type Origin, suggestion } from './sources/assignment.js';
 export { readEnvironment, variableOf } from './sources/environment.js';
 export { assignmentsOf, parseConf, type ReadFile, readConf, readIncluded } from './sources/redis-conf.js';
-export { plainBytes } from './text-file.js';
+export { bytesOfText, textOfBytes } from './text/byte-text.js';
+export { exactEnvironment } from './text/exact-words.js';
+export { formatMemory, parseMemory } from './text/memory-text.js';
+export { plainBytes } from './text/text-file.js';
+export { quoteIfNeeded, quoteWord, splitWords } from './text/words.js';
 export { listenAddresses } from './types/bind.js';
 export { ANY, AUTO } from './types/port.js';
-export { quoteIfNeeded, quoteWord, splitWords } from './words.js';

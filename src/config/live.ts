@@ -2,7 +2,6 @@
 
 import { isGlob, matchesGlob } from '../base/glob.js';
 import { replaceFile } from '../files/replace-file.js';
-import { bytesOfText } from './byte-text.js';
 import { ConfigError, systemErrorText } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { thisMachine } from './machine/machine.js';
@@ -19,6 +18,7 @@ import {
   type ValueOf,
 } from './options/table.js';
 import { type Entry, readOldFile, rewriteText } from './rewrite.js';
+import { bytesOfText } from './text/byte-text.js';
 
 /**
  * Called with a new value before CONFIG SET replies. To reject the value, throw without changing anything. If a later

@@ -1,9 +1,9 @@
 /** CONFIG REWRITE: updates a config file's text to the current values with minimal changes. */
 import { readFileSync } from 'node:fs';
-import { textOfBytes } from './byte-text.js';
 import { findOption } from './options/table.js';
-import { plainBytes } from './text-file.js';
-import { splitWords } from './words.js';
+import { textOfBytes } from './text/byte-text.js';
+import { plainBytes } from './text/text-file.js';
+import { splitWords } from './text/words.js';
 
 /** The lines that the file should contain for one option. */
 export interface Entry {

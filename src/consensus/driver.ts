@@ -267,7 +267,7 @@ export class Driver {
     const { timeMs, aheadMs } = this.applier;
     if (timeMs === this.#appliedMs) return;
     this.#appliedMs = timeMs;
-    if (raft.role === 'leader') clock.reach(timeMs);
+    if (raft.role === 'leader') clock.advanceTo(timeMs);
     else clock.followOther(timeMs, aheadMs);
   }
 
@@ -373,7 +373,7 @@ export class Driver {
     if (!isHandedOn || !shards.every((shard) => shard.isDone)) return;
     if (this.#own.boot === 0n) this.#own.boot = this.origins.nextBoot(this.#settings.id, this.#parts.now());
     this.#isRecovered = true;
-    this.#parts.clock.show();
+    this.#parts.clock.startPublishing();
     post({ type: 'recovered', index });
   }
 

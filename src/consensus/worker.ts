@@ -272,9 +272,9 @@ function logClock(): SteadyClock {
   const clock = new SteadyClock({
     monotonic: () => monotonic() + sharedClock.moved,
     system: () => systemMs() + sharedClock.moved,
-    tell: (offset, ahead) => sharedClock.set(offset, ahead),
+    publish: (offset, ahead) => sharedClock.set(offset, ahead),
   });
-  if (settings.successor !== undefined) clock.reach(settings.successor.timeMs);
+  if (settings.successor !== undefined) clock.advanceTo(settings.successor.timeMs);
   return clock;
 }
 

@@ -12,7 +12,7 @@ export interface ClientOptions {
   readonly name?: string;
 }
 
-/** The transport: an in-process client (acceptor/in-process/local-client.ts). */
+/** The transport: an in-process client (acceptor/in-process/client.ts). */
 interface Caller {
   call(words: readonly Word[], wantsBytes?: boolean): Promise<Reply>;
   ready(): Promise<void>;

@@ -2,10 +2,10 @@
  * `createServer`: a server inside a program or a test. It installs no signal handlers, never exits the process, and
  * prints nothing by default.
  */
-import { LocalClient } from '../acceptor/in-process/local-client.js';
+import { InProcessClient } from '../acceptor/in-process/client.js';
 import { ANY, type Config, type ConfigOptions, configOf, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { Logger, type LogLevel } from '../logger/index.js';
-import { howKept } from '../server/durability/stored-data.js';
+import { describePersistence } from '../server/durability/stored-data.js';
 import { machineWithData } from '../server/durability/stored-shards.js';
 import { type Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
@@ -86,7 +86,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
       onEnd?.(...how);
     };
     const server = await Server.start({ config: live, log, isFresh, onEnd: ended });
-    log.notice(`Ready: ${howKept(config)}`);
+    log.notice(`Ready: ${describePersistence(config)}`);
     embedded = new Embedded(server, log, hasFixedAddress(config));
     return embedded;
   } catch (error) {
@@ -113,8 +113,8 @@ class Embedded implements EmbeddedServer {
     this.#log = log;
     server.unref();
     if (hasFixedAddress) this.#alive.markExposed();
-    const { now, shown } = server.clock;
-    this.clock = { now: () => Math.floor(shown(now())), advance: (span) => server.advance(msOf(span)) };
+    const { now, toWallClock } = server.clock;
+    this.clock = { now: () => Math.floor(toWallClock(now())), advance: (span) => server.advance(msOf(span)) };
   }
 
   /** Called when the server has stopped by itself. */
@@ -156,7 +156,7 @@ class Embedded implements EmbeddedServer {
   client(options: ClientOptions = {}): Client {
     if (this.#server.parts.isStopping()) throw new Error('the server is closed');
     const onBusy = (isBusy: boolean) => this.#alive.need(isBusy);
-    return new Client(new LocalClient(this.#server.parts, { ...options, onBusy }));
+    return new Client(new InProcessClient(this.#server.parts, { ...options, onBusy }));
   }
 
   async close(): Promise<void> {

@@ -81,7 +81,7 @@ export class NewFile {
   }
 
   /** Removes temporary files left by interrupted attempts. */
-  removeRests(): void {
+  removeLeftovers(): void {
     const directory = dirname(this.#path);
     const name = basename(this.#path);
     // Take the current time from the file system, whose clock may differ from this machine's.

@@ -5,7 +5,7 @@ import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import type { Environment } from '../acceptor/environment.js';
-import { LocalClient } from '../acceptor/in-process/local-client.js';
+import { InProcessClient } from '../acceptor/in-process/client.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { PersistenceParts } from '../acceptor/persistence.js';
@@ -38,8 +38,8 @@ export class HttpContext {
   readonly server: HttpParts;
   readonly listeners: Listeners;
   readonly tickets = new Tickets();
-  readonly #clients = new Map<string, LocalClient>();
-  readonly #dedicated = new Set<LocalClient>();
+  readonly #clients = new Map<string, InProcessClient>();
+  readonly #dedicated = new Set<InProcessClient>();
 
   constructor(server: HttpParts) {
     this.server = server;
@@ -51,7 +51,7 @@ export class HttpContext {
    * The shared client for a purpose, database and user. Without a user it is unrestricted. Opened on first use, and
    * reopened if it was closed.
    */
-  client(purpose: Purpose, database: number, user: User | undefined): LocalClient {
+  client(purpose: Purpose, database: number, user: User | undefined): InProcessClient {
     const key = `${purpose}:${database}:${user?.name ?? '*'}`;
     const known = this.#clients.get(key);
     // After ACL LOAD the same name may belong to a new User object.
@@ -62,7 +62,7 @@ export class HttpContext {
   }
 
   /** Runs `use` with a dedicated client, then closes it. */
-  async withDedicatedClient<T>(database: number, user: User, use: (client: LocalClient) => Promise<T>): Promise<T> {
+  async withDedicatedClient<T>(database: number, user: User, use: (client: InProcessClient) => Promise<T>): Promise<T> {
     const client = this.#open('commands', database, user);
     this.#dedicated.add(client);
     try {
@@ -73,11 +73,11 @@ export class HttpContext {
     }
   }
 
-  #open(purpose: Purpose, database: number, user: User | undefined): LocalClient {
+  #open(purpose: Purpose, database: number, user: User | undefined): InProcessClient {
     // The user may have been deleted while the request was being received.
     if (user !== undefined && this.server.access.users.get(user.name) !== user)
       throw new Problem(401, 'the user is gone');
-    const client = new LocalClient(this.server, { database, name: `http-${purpose}`, isOwn: true });
+    const client = new InProcessClient(this.server, { database, name: `http-${purpose}`, isOwn: true });
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
     return client;
   }

@@ -11,7 +11,7 @@ import type { Connection } from '../acceptor/connection/connection.js';
 import type { Address } from '../acceptor/lifecycle.js';
 import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
-import type { TlsDoor } from '../acceptor/tls/door.js';
+import type { TlsHandshaker } from '../acceptor/tls/handshaker.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
 import { expectBody } from './body.js';
 import type { HttpParts } from './context.js';
@@ -36,11 +36,11 @@ export class HttpService {
   readonly #router: Router;
   readonly #upgrades: Upgrades;
   readonly #listeners: Server[] = [];
-  readonly #tlsEndpoints: TlsDoor[] = [];
+  readonly #tlsEndpoints: TlsHandshaker[] = [];
   readonly #rejected = new RejectedSockets();
   /** Connection count and limit over all listeners. `http-max-connections` also limits each listener. */
   #connections = 0;
-  most = Number.POSITIVE_INFINITY;
+  maxConnections = Number.POSITIVE_INFINITY;
   #addresses: readonly Address[] = [];
   #secureAddresses: readonly Address[] = [];
   /** The response to each connection's latest request. */
@@ -91,7 +91,7 @@ export class HttpService {
     const listener = this.#newListener();
     const serve = listener.listeners('connection');
     listener.removeAllListeners('connection');
-    const endpoint = this.#server.tls.door(
+    const endpoint = this.#server.tls.handshaker(
       () => false,
       (socket) => {
         for (const each of serve) each.call(listener, socket);
@@ -150,7 +150,7 @@ export class HttpService {
     let count = 0;
     listener.on('connection', (socket: Socket) => {
       const { httpMaxConnections } = this.#server.config.current;
-      if (count >= httpMaxConnections || this.#connections >= this.most) {
+      if (count >= httpMaxConnections || this.#connections >= this.maxConnections) {
         this.#rejected.add(socket, TOO_MANY);
         return;
       }
@@ -188,7 +188,7 @@ export class HttpService {
   }
 
   /** The in-process connections that carry requests to the acceptor. */
-  get lanes(): ReadonlySet<Connection> {
+  get internalConnections(): ReadonlySet<Connection> {
     return this.#context.connections;
   }
 
@@ -204,7 +204,7 @@ export class HttpService {
   }
 
   /** Stops accepting connections. */
-  closeDoors(): void {
+  stopAccepting(): void {
     for (const endpoint of this.#tlsEndpoints) endpoint.close();
     for (const listener of this.#listeners) listener.close();
   }
@@ -214,7 +214,7 @@ export class HttpService {
    * uploads get 503 at once.
    */
   async stop(until: number): Promise<void> {
-    this.closeDoors();
+    this.stopAccepting();
     this.#context.listeners.end();
     for (const res of this.#open) if (!res.req.complete && !res.headersSent) sendProblem(res, new Problem(503, ENDING));
     for (;;) {

@@ -2,7 +2,7 @@
  * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
  * it works. The acceptor borrows it for a batch while the shard is idle.
  */
-import { OWNER, OWNER_ACCEPTOR, OWNER_NOBODY, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
+import { OWNER, OWNER_ACCEPTOR, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
 
 /** Longest sleep of the shard's thread before it checks again whether the borrower has finished. */
 const RECHECK_MS = 5;
@@ -22,8 +22,8 @@ export class Ownership {
   /** Takes the memory for the shard's own thread, waiting for a borrower to finish. */
   takeForShard(): void {
     for (;;) {
-      const before = Atomics.compareExchange(this.#words, this.#owner, OWNER_NOBODY, OWNER_SHARD);
-      if (before === OWNER_NOBODY || before === OWNER_SHARD) return;
+      const before = Atomics.compareExchange(this.#words, this.#owner, OWNER_NONE, OWNER_SHARD);
+      if (before === OWNER_NONE || before === OWNER_SHARD) return;
       Atomics.store(this.#words, this.#wanted, 1);
       Atomics.wait(this.#words, this.#owner, before, RECHECK_MS);
       Atomics.store(this.#words, this.#wanted, 0);
@@ -33,11 +33,11 @@ export class Ownership {
   /** Borrows the memory for the acceptor. Fails if it is owned or the shard's thread is waiting for it. */
   tryBorrow(): boolean {
     if (Atomics.load(this.#words, this.#wanted) !== 0) return false;
-    return Atomics.compareExchange(this.#words, this.#owner, OWNER_NOBODY, OWNER_ACCEPTOR) === OWNER_NOBODY;
+    return Atomics.compareExchange(this.#words, this.#owner, OWNER_NONE, OWNER_ACCEPTOR) === OWNER_NONE;
   }
 
   release(): void {
-    Atomics.store(this.#words, this.#owner, OWNER_NOBODY);
+    Atomics.store(this.#words, this.#owner, OWNER_NONE);
     if (Atomics.load(this.#words, this.#wanted) !== 0) Atomics.notify(this.#words, this.#owner);
   }
 

@@ -10,9 +10,9 @@ import {
   REQUESTS_HEAD,
   REQUESTS_TAIL,
   RINGS,
-  ROOM_WANTED,
   SLEEPING,
   SLOW_THRESHOLD,
+  SPACE_WANTED,
 } from '../engine/layout/control.js';
 import {
   COMMITS,
@@ -57,7 +57,7 @@ export function orderFlag(words: Int32Array): Flag {
 }
 
 export function roomWantedFlag(words: Int32Array): Flag {
-  return new Flag(words, CONTROL + ROOM_WANTED);
+  return new Flag(words, CONTROL + SPACE_WANTED);
 }
 
 export function slowThreshold(words: Int32Array): Flag {

@@ -30,7 +30,7 @@ export class SharedClock {
     Math.floor(monotonic() + (this.#words[OFFSET] as number) + (this.#words[MOVED] as number));
 
   /** Converts a reading of `now` to wall-clock time, for display or for comparison with other clocks. */
-  readonly shown = (at: number): number => at - (this.#words[AHEAD] as number);
+  readonly toWallClock = (at: number): number => at - (this.#words[AHEAD] as number);
 
   /** Monotonic milliseconds, for durations and timeouts. */
   readonly elapsed = (): number => Math.floor(monotonic() + (this.#words[MOVED] as number));

@@ -4,14 +4,19 @@
  * previous one, so the last chunk read stays allocated, though the blobs it refers to are released.
  */
 import {
+  SNAPSHOT_CHUNKS,
   SNAPSHOT_ENDED,
   SNAPSHOT_FIRST,
   SNAPSHOT_NUMBER,
-  SNAPSHOT_PIECES,
   SNAPSHOT_READ,
 } from '../engine/layout/control.js';
 import { CONTROL } from '../engine/layout/memory.js';
-import { PIECE_BYTES, PIECE_HEADER, PIECE_NEXT, SNAPSHOT_LOST } from '../engine/layout/snapshot.js';
+import {
+  SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_CHUNK_HEADER,
+  SNAPSHOT_CHUNK_NEXT,
+  SNAPSHOT_LOST,
+} from '../engine/layout/snapshot.js';
 import { Doorbell } from './doorbell.js';
 import { Flag } from './flag.js';
 import { DOORBELL } from './shard-rings.js';
@@ -26,7 +31,7 @@ class SnapshotQueue {
   constructor(words: Int32Array) {
     this.number = new Flag(words, CONTROL + SNAPSHOT_NUMBER);
     this.first = new Flag(words, CONTROL + SNAPSHOT_FIRST);
-    this.chunks = new Flag(words, CONTROL + SNAPSHOT_PIECES);
+    this.chunks = new Flag(words, CONTROL + SNAPSHOT_CHUNKS);
     this.ended = new Flag(words, CONTROL + SNAPSHOT_ENDED);
     this.read = new Flag(words, CONTROL + SNAPSHOT_READ);
   }
@@ -127,7 +132,7 @@ export class SnapshotReceiver {
       this.#chunk =
         this.#taken === 0
           ? this.#queue.first.get() >>> 0
-          : (this.#unsigned[(this.#chunk + PIECE_NEXT) >>> 2] as number);
+          : (this.#unsigned[(this.#chunk + SNAPSHOT_CHUNK_NEXT) >>> 2] as number);
     }
     if (this.#queue.read.get() !== this.#taken) {
       this.#queue.read.set(this.#taken);
@@ -136,8 +141,8 @@ export class SnapshotReceiver {
     }
     if (!hasNext) return undefined;
     this.#taken++;
-    const from = this.#chunk + PIECE_HEADER;
-    return { from, end: from + (this.#unsigned[(this.#chunk + PIECE_BYTES) >>> 2] as number) };
+    const from = this.#chunk + SNAPSHOT_CHUNK_HEADER;
+    return { from, end: from + (this.#unsigned[(this.#chunk + SNAPSHOT_CHUNK_BYTES) >>> 2] as number) };
   }
 
   /** The shard's final status (SNAPSHOT_...), or 0 until then. SNAPSHOT_LOST invalidates all chunks read so far. */

@@ -22,16 +22,20 @@ export class ServerClock extends SharedClock {
   constructor(memories: readonly WebAssembly.Memory[], hasLog: boolean) {
     super(memories);
     this.#hasLog = hasLog;
-    this.#steady = new SteadyClock({ monotonic, system: systemMs, tell: (offset, ahead) => this.set(offset, ahead) });
+    this.#steady = new SteadyClock({
+      monotonic,
+      system: systemMs,
+      publish: (offset, ahead) => this.set(offset, ahead),
+    });
     this.#steady.followSystem();
-    this.#steady.show();
+    this.#steady.startPublishing();
   }
 
   /** Whether the consensus thread sets the time from now on. */
   followLog(on: boolean): void {
     this.#hasLog = on;
     // The log's time may have run ahead of this thread's.
-    if (!on) this.#steady.reach(this.now() - this.moved);
+    if (!on) this.#steady.advanceTo(this.now() - this.moved);
   }
 
   /** Call periodically. */
@@ -42,8 +46,8 @@ export class ServerClock extends SharedClock {
   /** Warns about clock skew, once per change. Call after `review`. */
   reportSkew(log: Logger): void {
     const now = this.now();
-    const ahead = now - this.shown(now);
-    const leaderSkew = systemMs() + this.moved - this.shown(now);
+    const ahead = now - this.toWallClock(now);
+    const leaderSkew = systemMs() + this.moved - this.toWallClock(now);
     if (Math.abs(ahead - this.#ahead) < SKEW_MS && Math.abs(leaderSkew - this.#leaderSkew) < SKEW_MS) {
       this.#checks = 0;
       return;

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
-import type { Address, HowToEnd, Lifecycle } from '../acceptor/lifecycle.js';
+import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.js';
 import type { MemcachedCommands } from '../acceptor/memcached/commands.js';
 import type { Replication } from '../acceptor/replicated/replication.js';
 import { Listeners } from '../acceptor/sockets/listeners.js';
@@ -99,7 +99,7 @@ export class Server {
     durability?.announce();
     await this.#startHttp();
     const http = limitClients(config, this.#options.log, this.#http !== undefined);
-    if (this.#http !== undefined) this.#http.most = http;
+    if (this.#http !== undefined) this.#http.maxConnections = http;
     if (loads) {
       began = performance.now();
       await this.#snapshots.loadLast();
@@ -137,12 +137,12 @@ export class Server {
     const key = hashKey(config.current.hashSeed);
     const memories = makeMemories(module, config, key, Date.now());
     this.clock = new ServerClock(memories.all.slice(0, -1), hasLog(config.current));
-    const { now, shown, elapsed } = this.clock;
+    const { now, toWallClock, elapsed } = this.clock;
     const { acceptor: engine } = memories;
     const isLogged = hasLog(config.current);
     const replication = (): Replication | undefined => this.#logSwitch?.durability?.replication;
     const { parts, snapshots, memcached, configureShards } = wire({
-      environment: { config, log, now, shown, elapsed },
+      environment: { config, log, now, toWallClock, elapsed },
       lifecycle: this.#lifecycle(),
       module,
       memories,
@@ -153,7 +153,7 @@ export class Server {
       consensus: replication,
       // The shards get their first settings before the log switch exists.
       keepsLog: () => (this.#logSwitch === undefined ? isLogged : this.#logSwitch.durability !== undefined),
-      logKeeping: () => this.#logSwitch,
+      logControl: () => this.#logSwitch,
     });
     const { dispatcher, internal, acceptor, ports, keyNotes, gate } = parts;
     this.parts = parts;
@@ -218,7 +218,7 @@ export class Server {
       stopAccepting: () => {
         this.listeners.close();
         this.#memcached.stop();
-        this.#http?.closeDoors();
+        this.#http?.stopAccepting();
       },
     });
     this.#reviews = setInterval(() => this.#review(), REVIEW_MS);
@@ -276,12 +276,12 @@ export class Server {
   #review(): void {
     this.clock.review();
     if (!this.parts.gate.isLoading) this.clock.reportSkew(this.parts.log);
-    const { now, shown, elapsed } = this.parts;
+    const { now, toWallClock, elapsed } = this.parts;
     this.parts.acceptor.time = elapsed();
     this.parts.sampler.tick(elapsed());
     void this.#reviewClients();
     this.parts.acceptor.pool.trim();
-    this.parts.cluster.review(shown(now()));
+    this.parts.cluster.review(toWallClock(now()));
     this.parts.redirects.review();
     this.parts.replication()?.evictor.review();
     this.#snapshots.saves.review();
@@ -294,14 +294,15 @@ export class Server {
     this.#isReviewing = true;
     const { slices, clients, clientMemory } = this.parts;
     try {
-      for (const steps of [clients.review(), clientMemory.look(), this.listeners.count()]) await slices.run(steps);
+      for (const steps of [clients.enforceLimits(), clientMemory.measure(), this.listeners.count()])
+        await slices.run(steps);
     } finally {
       this.#isReviewing = false;
     }
   }
 
   /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */
-  async #endBySelf(exitCode: number, reason?: string, how: HowToEnd = { isForced: true }): Promise<void> {
+  async #endBySelf(exitCode: number, reason?: string, how: ShutdownOptions = { isForced: true }): Promise<void> {
     if (!this.#hasStarted && reason !== undefined) {
       this.#onEndedEarly(new Error(reason));
       return;
@@ -316,7 +317,7 @@ export class Server {
   }
 
   /** Whether shutdown is still writing data to disk. */
-  get isKeeping(): boolean {
+  get isPersisting(): boolean {
     return this.#shutdown.isPersisting;
   }
 
@@ -328,7 +329,7 @@ export class Server {
    * Stops accepting, finishes received requests, persists the data and closes everything (shutdown.ts). If saving
    * fails, resolves to the reason, and the server keeps running (see `isStopping`) unless the stop was forced.
    */
-  stop(how: HowToEnd = {}): Promise<string | undefined> {
+  stop(how: ShutdownOptions = {}): Promise<string | undefined> {
     const earlier = this.#stopping;
     if (earlier !== undefined && how.isForced === true) {
       return earlier.then((problem) => (this.isStopping ? problem : this.stop(how)));
@@ -337,7 +338,7 @@ export class Server {
     return this.#stopping;
   }
 
-  async #stop(how: HowToEnd): Promise<string | undefined> {
+  async #stop(how: ShutdownOptions): Promise<string | undefined> {
     await this.#logSwitch.settle();
     const { save, shutdownTimeout } = this.#options.config.current;
     // A save during startup could replace the saved file with partial data.

@@ -13,7 +13,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../acceptor/clients/client.js';
 import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { HowToEnd } from '../acceptor/lifecycle.js';
+import type { ShutdownOptions } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import type { HttpService } from '../http/index.js';
@@ -56,7 +56,7 @@ export class Shutdown {
    * unless the shutdown is forced.
    */
   async run(
-    { saves = false, isForced = false, isHurried = false }: HowToEnd,
+    { saves = false, isForced = false, isHurried = false }: ShutdownOptions,
     limitMs: number,
   ): Promise<string | undefined> {
     const { server, stopAccepting } = this.#parts;
@@ -143,7 +143,7 @@ export class Shutdown {
 
   /** Exempts HTTP's in-process connections, which carry requests that HTTP has already received. */
   #stopReading(): void {
-    const lanes = this.#parts.http()?.lanes;
+    const lanes = this.#parts.http()?.internalConnections;
     for (const { connection } of this.#parts.server.clients) {
       if (lanes?.has(connection) !== true) connection.stopReading();
     }

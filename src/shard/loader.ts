@@ -68,7 +68,7 @@ export class Loader {
       return false;
     }
     const copy = { from: this.#memory(memory), at: address, left: bytes, to: exports.loadFrame(entry) >>> 0 };
-    // Copy the header now, so that the engine can already identify the command (engine/job/half-made.ts).
+    // Copy the header now, so that the engine can already identify the command (engine/job/partial-write.ts).
     copyBytes(this.#engine.bytes, copy.to, copy.from, copy.at, FRAME_HEADER);
     this.#loads.push({ entry, memory, copy, chunk: 0 });
     return true;

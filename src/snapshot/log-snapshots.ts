@@ -186,6 +186,6 @@ export class LogSnapshots {
     // Reads that have already been allowed are answered from the old data.
     while (log.lane.reads.hasAllowed) await after(POLL_MS);
     await this.#options.snapshots.empty();
-    tracking.forgetAll();
+    tracking.invalidateAll();
   }
 }

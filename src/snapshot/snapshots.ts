@@ -50,7 +50,7 @@ const FRESH_FIELD = 'ringshard-fresh';
 
 type Parts = Pick<
   Environment & RequestParts & SchedulingParts & StatsParts & ClusterParts,
-  'config' | 'log' | 'ports' | 'internal' | 'counters' | 'gate' | 'longChanges' | 'now' | 'shown' | 'replication'
+  'config' | 'log' | 'ports' | 'internal' | 'counters' | 'gate' | 'longChanges' | 'now' | 'toWallClock' | 'replication'
 >;
 
 export class Snapshots {
@@ -204,10 +204,10 @@ export class Snapshots {
 
   /** Loads the saved file at startup. */
   async loadLast(): Promise<void> {
-    const { config, log, now, shown } = this.#server;
+    const { config, log, now, toWallClock } = this.#server;
     const { path } = this;
     this.#files.note(path);
-    const snapshot = await this.load({ path, unknownTypes: config.current.rdbUnknownTypes, now: shown(now()) });
+    const snapshot = await this.load({ path, unknownTypes: config.current.rdbUnknownTypes, now: toWallClock(now()) });
     this.loadedPath = path;
     const { skipped } = snapshot;
     warnOfDuplicates(log, snapshot);
@@ -238,13 +238,13 @@ export class Snapshots {
 
   async #write(onProgress: (progress: Progress) => void, signal: AbortSignal): Promise<SnapshotFile> {
     const { path } = this;
-    const { now, shown } = this.#server;
+    const { now, toWallClock } = this.#server;
     const time = now();
-    const ahead = time - shown(time);
+    const ahead = time - toWallClock(time);
     const aux = {
       'redis-ver': '7.2.4',
       'redis-bits': '64',
-      ctime: String(Math.floor(shown(time) / 1000)),
+      ctime: String(Math.floor(toWallClock(time) / 1000)),
       'used-mem': String(Math.round(this.#server.counters.usedBytes)),
       'aof-base': '0',
       'ringshard-ver': VERSION,

@@ -92,7 +92,7 @@ describeBrowser('the chat room', () => {
     const { page } = await enter('Ada');
     await say(page, 'before');
     await message(page, 'before').waitFor();
-    browser.forgive(/ERR_CONNECTION_REFUSED|WebSocket connection/);
+    browser.ignore(/ERR_CONNECTION_REFUSED|WebSocket connection/);
     await server.close();
     await page.locator('#status', { hasText: 'Trying again' }).waitFor();
     expect(await page.isDisabled('#text')).toBe(true);

@@ -13,7 +13,7 @@ describeBrowser('dashboard', () => {
     for (const step of undo.splice(0).reverse()) await step();
   });
   // Hooks run in reverse order, so the pages close before the server.
-  const { visit, forgive } = useBrowser();
+  const { visit, ignore } = useBrowser();
 
   async function start(options: HttpOptions = {}): Promise<{ readonly server: EmbeddedServer; readonly url: string }> {
     const { server, url } = await startHttpServer({ shards: 2, maxmemory: '64mb', ...options });
@@ -173,7 +173,7 @@ describeBrowser('dashboard', () => {
   it('explains why statistics are unavailable', async () => {
     const { server, url } = await start({ requirepass: 'secret' });
     await server.client().call('ACL', 'SETUSER', 'reader', 'on', '>word', '~*', '+get');
-    forgive(/403/);
+    ignore(/403/);
     const { page } = await visit(url, { httpCredentials: { username: 'reader', password: 'word' } });
     await showsSoon(page, '#trouble').toContain("User reader has no permissions to run the 'info' command");
   });

@@ -30,7 +30,7 @@ describeBrowser('an EventSource', () => {
 
   it('reconnects with its ticket', async () => {
     await once(proxy.listen(0, '127.0.0.1').unref(), 'listening');
-    browser.forgive(/./);
+    browser.ignore(/./);
     const { page } = await browser.visit(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}/livez`);
     await page.evaluate(OPEN);
     const client = http().server.client();

@@ -1,6 +1,12 @@
 /** Writes over one protocol and reads over another, for every ordered pair of protocols. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Babel, PROTOCOLS, type Protocol, type Speaker, startBabel } from '../support/speakers/index.js';
+import {
+  type AllProtocols,
+  PROTOCOLS,
+  type Protocol,
+  type Speaker,
+  startAllProtocols,
+} from '../support/speakers/index.js';
 
 const BYTES = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i));
 const VALUES = ['', 'x', 'a\r\nEND\r\n', BYTES, BYTES.repeat(400)];
@@ -13,12 +19,12 @@ describe.each([
   { shards: 1, dispatch: 'auto' as const },
   { shards: 3, dispatch: 'ring' as const },
 ])('with $shards shards, dispatch $dispatch', (options) => {
-  let babel: Babel;
+  let babel: AllProtocols;
   let keys = 0;
   const newKey = () => `key:${++keys}`;
   const of = (...names: readonly Protocol[]) => names.map((name) => babel.speakers[name]) as [Speaker, Speaker];
   beforeAll(async () => {
-    babel = await startBabel(options);
+    babel = await startAllProtocols(options);
   });
   afterAll(() => babel.close());
 
@@ -167,7 +173,7 @@ describe.each([
 });
 
 it('all protocols see the same evictions', async () => {
-  const babel = await startBabel({ maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru' });
+  const babel = await startAllProtocols({ maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru' });
   const speakers = Object.values(babel.speakers);
   const keys = Array.from({ length: speakers.length * 300 }, (_, i) => `key:${i}`);
   const value = 'v'.repeat(8_000);

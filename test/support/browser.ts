@@ -36,7 +36,7 @@ export interface Visitor {
 export function useBrowser(): {
   visit(url: string, options?: BrowserContextOptions): Promise<Visitor>;
   /** Ignores matching problems in this test. */
-  forgive(pattern: RegExp): void;
+  ignore(pattern: RegExp): void;
 } {
   let browser: Promise<Browser> | undefined;
   const contexts: BrowserContext[] = [];
@@ -49,7 +49,7 @@ export function useBrowser(): {
   });
   afterAll(async () => (await browser)?.close());
   return {
-    forgive: (pattern) => void ignored.push(pattern),
+    ignore: (pattern) => void ignored.push(pattern),
     async visit(url, options = {}) {
       browser ??= chromium.launch({ executablePath: EXECUTABLE, args: ARGS });
       const context = await (await browser).newContext(options);

@@ -79,7 +79,7 @@ export class Stack {
     const memories = makeMemories(module, config, hashKey, now(), CAPACITY);
     const log = new Logger({ level: 'nothing', write: () => {} });
     const { parts } = wire({
-      environment: { config, log, now, shown: (at) => at, elapsed: now },
+      environment: { config, log, now, toWallClock: (at) => at, elapsed: now },
       lifecycle: {
         since: now(),
         runId: '0'.repeat(40),
@@ -99,7 +99,7 @@ export class Stack {
       replication: () => undefined,
       consensus: () => status && { status: status(), isRecovered: true, clusterId: 'c'.repeat(40) },
       keepsLog: () => false,
-      logKeeping: needsServer,
+      logControl: needsServer,
     });
     for (const port of parts.ports) port.setSlowThreshold(slowFrom);
 

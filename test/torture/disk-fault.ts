@@ -3,7 +3,7 @@
  */
 import type { Cluster } from '../support/cluster/cluster.js';
 import type { Fault } from '../support/cluster/faults.js';
-import { fill, makeRoom, mountSmallDisk } from '../support/cluster/full-disk.js';
+import { fill, freeSpace, mountSmallDisk } from '../support/cluster/full-disk.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 
 /** Enough for the log of a long run. */
@@ -31,6 +31,6 @@ export class DiskFault implements Fault {
   }
 
   end(): void {
-    makeRoom(this.node.directory);
+    freeSpace(this.node.directory);
   }
 }

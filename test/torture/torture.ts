@@ -37,7 +37,7 @@ export interface TortureResult {
   refused: number;
   undecided: number;
   /** Numbers of snapshots taken and loaded. */
-  images: number;
+  snapshots: number;
   loaded: number;
 }
 
@@ -64,7 +64,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     unknown: 0,
     refused: 0,
     undecided: 0,
-    images: 0,
+    snapshots: 0,
     loaded: 0,
   };
   const random = new Random(seed);
@@ -87,7 +87,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     }
     const output = cluster.outputs();
     if (output.includes(MISMATCH)) throw new Error('nodes have found that their data differs');
-    total.images = output.split('an image was taken').length - 1;
+    total.snapshots = output.split('an image was taken').length - 1;
     total.loaded = output.split('data was loaded from an image').length - 1;
     return total;
   } catch (error) {

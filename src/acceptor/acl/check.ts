@@ -1,7 +1,7 @@
 /** The complete ACL check of a request. The engine has a fast check for a subset of the rules (rights.ts). */
 import { latin1 } from '../../commands/ascii.js';
-import { type KeyAmong, keysAmong, type Word } from '../../commands/command-keys.js';
 import { keyAccess } from '../../commands/key-spec.js';
+import { type KeyAmong, keysAmong, type Word } from '../../commands/replies/command-keys.js';
 import type { Command } from '../../commands/table.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';

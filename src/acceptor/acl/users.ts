@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { absentTopic } from '../../commands/absent.js';
 import { type Command, commandByFullName } from '../../commands/table.js';
-import { type LiveConfig, placeOf, plainBytes, quoteIfNeeded, systemErrorText } from '../../config/index.js';
+import { type LiveConfig, plainBytes, quoteIfNeeded, resolveOptionPath, systemErrorText } from '../../config/index.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
 import { parseAclFile } from './acl-file.js';
 import { ByName } from './by-name.js';
@@ -101,7 +101,7 @@ export class Users {
     const path = this.#config.current.aclfile;
     let text: string;
     try {
-      const bytes = readFileSync(placeOf(this.#config.current, path));
+      const bytes = readFileSync(resolveOptionPath(this.#config.current, path));
       yield;
       text = plainBytes(bytes).toString('latin1');
     } catch (error) {

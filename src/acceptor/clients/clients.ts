@@ -5,7 +5,7 @@ import type { Logger } from '../../logger/index.js';
 import type { Users } from '../acl/users.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
-import { leavesTooMuch } from '../connection/output-limit.js';
+import { exceedsOutputLimit } from '../connection/output-limit.js';
 import type { Steps } from '../scheduling/slices.js';
 import { Client, isLocal } from './client.js';
 import { idleSince, takenBy } from './idle.js';
@@ -102,7 +102,7 @@ export class Clients {
   }
 
   /** Whether a connection is authenticated. */
-  isLetIn: (connection: Connection) => boolean = () => true;
+  isAuthenticated: (connection: Connection) => boolean = () => true;
 
   /** Unregisters a closed connection. Idempotent. */
   closed(connection: Connection): void {
@@ -137,7 +137,7 @@ export class Clients {
   }
 
   /** Closes clients that exceed the idle timeout or an output buffer limit. Called periodically. */
-  *review(): Steps<void> {
+  *enforceLimits(): Steps<void> {
     const now = this.#now();
     for (const client of this.#clients.values()) {
       if (this.#isTooIdle(client, now)) {
@@ -156,7 +156,7 @@ export class Clients {
   }
 
   /** Closes a subscriber that exceeds the hard pub/sub output limit. Called after sending it messages. */
-  reviewPosts(connection: Connection): void {
+  checkPubSubLimit(connection: Connection): void {
     const { hardBytes } = this.#config.current.clientOutputBufferLimit.pubsub;
     if (hardBytes === 0 || connection.output.buffered <= hardBytes) return;
     const client = this.#clients.get(connection);
@@ -180,7 +180,7 @@ export class Clients {
     const { pending, buffered } = output;
     // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
-    if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isLetIn(connection)) return true;
-    return leavesTooMuch(output, { pending, buffered, taken }, isSubscribed ? pubsub : normal, now);
+    if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
+    return exceedsOutputLimit(output, { pending, buffered, taken }, isSubscribed ? pubsub : normal, now);
   }
 }

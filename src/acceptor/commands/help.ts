@@ -1,5 +1,5 @@
 /** The HELP subcommand of every container command, generated from the command table. */
-import { commandHelp } from '../../commands/command-docs.js';
+import { commandHelp } from '../../commands/replies/command-docs.js';
 import { type Command, PUBLIC_COMMANDS } from '../../commands/table.js';
 import type { Handler, Handlers } from '../handler.js';
 

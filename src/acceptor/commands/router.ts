@@ -5,7 +5,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { requestText } from '../../commands/command-docs.js';
+import { requestText } from '../../commands/replies/command-docs.js';
 import { type Command, commandById, subcommandByName } from '../../commands/table.js';
 import { type Config, textOfBytes } from '../../config/index.js';
 import {
@@ -36,7 +36,7 @@ import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
 import { wordsOfNote } from '../stats/slow-log.js';
 import type { TrackingParts } from '../tracking/parts.js';
-import type { LocalCommands, LocalReply, LocalRequest } from '../turn/acceptor-requests.js';
+import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
@@ -51,7 +51,7 @@ interface SlowWords {
 /** The command or subcommand to run, and its arguments without the names. */
 interface Resolved {
   readonly command: Command;
-  readonly request: Pick<LocalRequest, 'args' | 'frame'>;
+  readonly request: Pick<AcceptorRequest, 'args' | 'frame'>;
 }
 
 type RouterParts = Environment &
@@ -64,7 +64,7 @@ type RouterParts = Environment &
   ClusterParts;
 
 /** `Parts` must also include the parts that the handlers use. */
-export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
+export class CommandRouter<Parts extends RouterParts> implements AcceptorCommands {
   readonly #server: Parts;
   readonly #handlers: Handlers<Parts>;
   readonly #spread: Handler<Parts>;
@@ -79,7 +79,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     this.#unknown = new UnknownCommands(server.log);
   }
 
-  run(connection: Connection, request: LocalRequest): LocalReply | Promise<LocalReply> {
+  run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
     let answer: Answer | Promise<Answer>;
     try {
       answer = this.#answer(connection, request);
@@ -123,7 +123,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     });
   }
 
-  #encode(connection: Connection, answer: Answer): LocalReply {
+  #encode(connection: Connection, answer: Answer): AcceptorReply {
     if (answer === NO_REPLY) return [];
     if (answer instanceof Pieces) return answer.pieces;
     if (answer instanceof Failure) this.#server.stats.noteError(answer.text);
@@ -137,7 +137,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
     return new Failure('ERR internal error');
   }
 
-  #answer(connection: Connection, request: LocalRequest): Answer | Promise<Answer> {
+  #answer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
     const { reason } = request;
     const command = commandById(request.command);
     if (reason === LOCAL_UNKNOWN || command === undefined) return this.#unknown.command(connection, request.args);
@@ -175,7 +175,7 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
   }
 
   /** Resolves the subcommand, if the command has any, and removes its name from the arguments. */
-  #resolve(command: Command, request: LocalRequest): Failure | Resolved {
+  #resolve(command: Command, request: AcceptorRequest): Failure | Resolved {
     if (command.subcommands.size === 0 || request.args.length === 0) return { command, request };
     const { args } = request;
     const word = Buffer.from(args[0] as Uint8Array).toString('utf8');
@@ -261,9 +261,9 @@ export class CommandRouter<Parts extends RouterParts> implements LocalCommands {
   }
 
   #noteTime(command: Command, client: Client, micros: number, failed: boolean, words: () => SlowWords): void {
-    const { stats, slowLog, latency, config, now, shown } = this.#server;
+    const { stats, slowLog, latency, config, now, toWallClock } = this.#server;
     stats.note(command, micros, failed);
-    const at = shown(now());
+    const at = toWallClock(now());
     latency.noteCommand(command, at, micros);
     const threshold = config.current.slowlogLogSlowerThan;
     if (threshold < 0 || micros < threshold || command.flags.has('skip_slowlog')) return;

@@ -1,7 +1,7 @@
 /** Errors for unknown commands: typos, HTTP requests from browsers, and unsupported Redis or module commands. */
 import { absentTopic } from '../../commands/absent.js';
 import { latin1 } from '../../commands/ascii.js';
-import { unknownSubcommand } from '../../commands/command-docs.js';
+import { unknownSubcommand } from '../../commands/replies/command-docs.js';
 import type { Command } from '../../commands/table.js';
 import type { Logger } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';

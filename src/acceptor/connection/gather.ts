@@ -11,7 +11,7 @@ import type { Exchange, Part } from './exchange.js';
 import type { Output } from './output.js';
 
 /** Bytes that the gatherer needs in the acceptor's memory. */
-export const GATHER_ROOM = 8 * 1024 * 1024;
+export const GATHER_BUFFER_BYTES = 8 * 1024 * 1024;
 const OUT_BYTES = 4 * 1024 * 1024;
 const LIST_BYTES = 512;
 /** Spare output bytes. Merging never grows the replies, except that a sum may be longer than its addends. */
@@ -34,7 +34,7 @@ export class Gatherer {
     this.#list = room;
     this.#out = room + LIST_BYTES;
     this.#arena = this.#out + OUT_BYTES;
-    this.#arenaEnd = room + GATHER_ROOM;
+    this.#arenaEnd = room + GATHER_BUFFER_BYTES;
     this.#next = this.#arena;
   }
 

@@ -20,7 +20,7 @@ export interface Unread {
 }
 
 /** True if output is above the hard limit, or has been above the soft limit or stalled for `softSeconds`. */
-export function leavesTooMuch(
+export function exceedsOutputLimit(
   watch: UnreadWatch,
   { pending, buffered, taken }: Unread,
   { hardBytes, softBytes, softSeconds }: Config['clientOutputBufferLimit']['pubsub'],

@@ -107,7 +107,7 @@ const IN_RING_MAX = 128 * 1024;
 const FIRST_NOTES = Math.min(KEY_NOTES, SLOW_NOTES);
 export const NO_MEMORY = 'ERR no memory for a request of this size';
 /** Size of the scratch buffer for hashing keys. */
-export const HASH_ROOM = 64 * 1024;
+export const HASH_BUFFER_BYTES = 64 * 1024;
 
 export class InternalRequests {
   readonly #engine: Engine;
@@ -147,7 +147,7 @@ export class InternalRequests {
    */
   #withKey<T>(key: Uint8Array, none: T, compute: (at: number, length: number) => T): T {
     const { bytes, exports } = this.#engine;
-    if (key.byteLength <= HASH_ROOM) {
+    if (key.byteLength <= HASH_BUFFER_BYTES) {
       bytes.set(key, this.#scratch);
       return compute(this.#scratch, key.byteLength);
     }

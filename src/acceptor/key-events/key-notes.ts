@@ -32,7 +32,7 @@ export class KeyNotes {
     this.#onClasses();
   };
 
-  readonly take = (notes: readonly KeyNote[]): void => {
+  readonly emitAll = (notes: readonly KeyNote[]): void => {
     for (const note of notes) this.emit(note);
   };
 

@@ -90,7 +90,7 @@ export class KeyspaceNotifications implements NoteReader {
   }
 
   /** Applies the value of `notify-keyspace-events`. */
-  choose(letters: string): void {
+  configure(letters: string): void {
     this.#byKey = letters.includes('K');
     this.#byEvent = letters.includes('E');
     const chosen = [...letters].reduce((classes, letter) => classes | (CLASSES[letter] ?? 0), 0);

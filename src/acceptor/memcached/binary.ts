@@ -14,7 +14,7 @@ import {
   STATUS_OK,
 } from '../../engine/layout/memcached-binary.js';
 import type { Connection } from '../connection/connection.js';
-import type { LocalReply } from '../turn/acceptor-requests.js';
+import type { AcceptorReply } from '../turn/acceptor-requests.js';
 import { logIn, readPlain } from './login.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
 import { FLUSH, RESET_STATS, refusalText, STATS } from './permission.js';
@@ -74,7 +74,7 @@ export function binaryCommand(
   parts: MemcachedParts,
   connection: Connection,
   args: readonly Uint8Array[],
-): LocalReply | Promise<LocalReply> {
+): AcceptorReply | Promise<AcceptorReply> {
   const request = readRequest(args);
   switch (request.opcode) {
     case BINARY_FLUSH:
@@ -94,7 +94,7 @@ export function binaryCommand(
   }
 }
 
-async function flush(parts: MemcachedParts, connection: Connection, request: BinaryRequest): Promise<LocalReply> {
+async function flush(parts: MemcachedParts, connection: Connection, request: BinaryRequest): Promise<AcceptorReply> {
   if (!parts.server.config.current.memcachedFlushAll)
     return [reply(request, STATUS_AUTH, Buffer.from('Auth failure.'))];
   const refused = refusalText(parts, connection, FLUSH);

@@ -11,7 +11,7 @@ import { piecesOf } from '../commands/replies.js';
 import type { Connection } from '../connection/connection.js';
 import { type Answer, Pieces } from '../handler.js';
 import type { UdpCounts } from '../stats/counters.js';
-import type { LocalCommands, LocalReply, LocalRequest } from '../turn/acceptor-requests.js';
+import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { binaryCommand, refuseBinary } from './binary.js';
 import { Flusher } from './flush.js';
 import { refusedReply } from './gate-errors.js';
@@ -26,19 +26,19 @@ const NOT_ALLOWED = 'No permissions';
 const LINE = commandId('mc|local');
 
 /** Converts the result of a request that went through the log into a memcached reply. */
-function toReply(answer: Answer): LocalReply {
+function toReply(answer: Answer): AcceptorReply {
   if (answer instanceof Pieces) return answer.pieces;
   return answer instanceof Failure ? [Buffer.from(`SERVER_ERROR ${answer.text}\r\n`)] : [];
 }
 
-export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
+export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   readonly parts: MemcachedParts;
 
   constructor(server: MemcachedParts['server'], udp: () => UdpCounts) {
     this.parts = { server, flusher: new Flusher(server), baseline: new Baseline(server.ports), udp };
   }
 
-  run(connection: Connection, request: LocalRequest): LocalReply | Promise<LocalReply> {
+  run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
     try {
       const reply = this.#answer(connection, request);
       return reply instanceof Promise ? reply.catch((error: unknown) => this.#failed(connection, error)) : reply;
@@ -48,13 +48,13 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
   }
 
   /** Closes the connection after an unexpected error, which neither protocol can express. */
-  #failed(connection: Connection, error: unknown): LocalReply {
+  #failed(connection: Connection, error: unknown): AcceptorReply {
     this.parts.server.log.warning('a command of memcached failed unexpectedly', { error: String(error) });
     connection.endAfterReply();
     return [];
   }
 
-  #answer(connection: Connection, request: LocalRequest): LocalReply | Promise<LocalReply> {
+  #answer(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
     if (request.reason === LOCAL_REFUSED) return this.#refuse(connection, request);
     if (request.reason === LOCAL_PAUSED) return this.#runLater(connection, request);
     const { command, args } = request;
@@ -64,7 +64,7 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
   }
 
   /** Handles an engine command that the gate refuses, or a write delayed by CLIENT PAUSE. */
-  async #runLater(connection: Connection, { command: id, args }: LocalRequest): Promise<LocalReply> {
+  async #runLater(connection: Connection, { command: id, args }: AcceptorRequest): Promise<AcceptorReply> {
     const { internal, acceptor, gate, replication } = this.parts.server;
     const command = commandById(id) as Command;
     const protocol = acceptor.records.protocol(connection);
@@ -80,7 +80,7 @@ export class MemcachedCommands implements Pick<LocalCommands, 'run'> {
   }
 
   /** The engine's ACL refusal is final here, because the acceptor sees only one key of a multi-key `get`. */
-  #refuse(connection: Connection, { command: id, args }: LocalRequest): LocalReply {
+  #refuse(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {
     const command = commandById(id) as Command;
     const text = refusalText(this.parts, connection, command, args) ?? NOT_ALLOWED;
     const protocol = this.parts.server.acceptor.records.protocol(connection);

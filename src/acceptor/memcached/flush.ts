@@ -36,9 +36,9 @@ export class Flusher {
       await this.#empty();
       return;
     }
-    const { now, shown, elapsed } = this.#server;
+    const { now, toWallClock, elapsed } = this.#server;
     const ms = seconds * 1000;
-    this.#due = elapsed() + (seconds > RELATIVE_MAX_SECONDS ? ms - shown(now()) : ms);
+    this.#due = elapsed() + (seconds > RELATIVE_MAX_SECONDS ? ms - toWallClock(now()) : ms);
     this.#wait();
   }
 

@@ -3,7 +3,7 @@ import type { Command } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
 import { STATUS_NO_MEMORY, STATUS_TEMPORARY } from '../../engine/layout/memcached-binary.js';
-import type { LocalReply } from '../turn/acceptor-requests.js';
+import type { AcceptorReply } from '../turn/acceptor-requests.js';
 import { readRequest, reply } from './binary.js';
 
 const FULL = 'SERVER_ERROR out of memory storing object\r\n';
@@ -14,7 +14,7 @@ export function refusedReply(
   protocol: number,
   { name }: Command,
   args: readonly Uint8Array[],
-): LocalReply {
+): AcceptorReply {
   const isFull = error.startsWith('OOM');
   if (protocol === PROTOCOL_MEMCACHED_BINARY) {
     const status = isFull ? STATUS_NO_MEMORY : STATUS_TEMPORARY;

@@ -1,6 +1,6 @@
 /**
  * ACL checks for memcached requests, by equivalent Redis command. Engine commands name theirs in the command table
- * (src/commands/memcached.ts). Acceptor commands use the constants below.
+ * (definitions/memcached.ts). Acceptor commands use the constants below.
  */
 import { type Command, commandByFullName } from '../../commands/table.js';
 import type { Connection } from '../connection/connection.js';

@@ -2,7 +2,7 @@
 
 import type { Connection } from '../connection/connection.js';
 import type { Environment } from '../environment.js';
-import type { LocalReply } from '../turn/acceptor-requests.js';
+import type { AcceptorReply } from '../turn/acceptor-requests.js';
 import { metadump } from './metadump.js';
 import { numberOf } from './number.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
@@ -32,7 +32,7 @@ export function textCommand(
   parts: MemcachedParts,
   connection: Connection,
   line: string,
-): LocalReply | Promise<LocalReply> {
+): AcceptorReply | Promise<AcceptorReply> {
   const words = line.split(' ').filter((word) => word !== '');
   const [name = ''] = words;
   const handler = Object.hasOwn(HANDLERS, name) ? HANDLERS[name] : undefined;
@@ -40,7 +40,7 @@ export function textCommand(
   return answer instanceof Promise ? answer.then(encode) : encode(answer);
 }
 
-function encode(answer: string | undefined): LocalReply {
+function encode(answer: string | undefined): AcceptorReply {
   if (answer === undefined) return [];
   return [Buffer.from(answer.endsWith('\r\n') ? answer : `${answer}\r\n`, 'latin1')];
 }

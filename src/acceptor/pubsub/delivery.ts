@@ -31,7 +31,7 @@ export function headsOf(kind: MessageKind, ...names: readonly Name[]): Heads {
 }
 
 /** A custom message encoder, such as for Server-Sent Events. */
-export type Form = (delivery: Delivery) => Buffer;
+export type MessageEncoder = (delivery: Delivery) => Buffer;
 
 /** The slab range of an encoded message. Saved because the slab's own range changes with each allocation. */
 interface EncodedRange {
@@ -55,14 +55,14 @@ export class Delivery {
   #end = 0;
   readonly #encoded2: EncodedRange = { bytes: NOTHING, start: 0, end: 0 };
   readonly #encoded3: EncodedRange = { bytes: NOTHING, start: 0, end: 0 };
-  readonly #customEncoded = new Map<Form, Buffer>();
+  readonly #customEncoded = new Map<MessageEncoder, Buffer>();
 
   constructor(posts: Posts) {
     this.#posts = posts;
   }
 
   /** Sets the payload. The bytes must not change until all subscribers have been called. */
-  carry(from: Uint8Array, start: number, end: number): void {
+  setPayload(from: Uint8Array, start: number, end: number): void {
     this.#from = from;
     this.#start = start;
     this.#end = end;
@@ -90,7 +90,7 @@ export class Delivery {
   }
 
   /** Encodes the message once per encoder. Callers may keep the result but must not change it. */
-  formed(form: Form): Buffer {
+  encodeWith(form: MessageEncoder): Buffer {
     let bytes = this.#customEncoded.get(form);
     if (bytes === undefined) {
       bytes = form(this);

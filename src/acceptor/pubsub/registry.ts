@@ -115,7 +115,7 @@ export class PubSubRegistry implements PubSub {
   }
 
   publish(channel: Name, from: Uint8Array, start: number, end: number): number {
-    this.#delivery.carry(from, start, end);
+    this.#delivery.setPayload(from, start, end);
     const topic = this.#topics.channel.get(channel);
     const direct = topic === undefined ? 0 : this.#deliver(topic, 'message', channel);
     return this.#topics.pattern.size === 0 ? direct : direct + this.#deliverToPatterns(channel);
@@ -134,7 +134,7 @@ export class PubSubRegistry implements PubSub {
   publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number {
     const topic = this.#topics.shard.get(channel);
     if (topic === undefined) return 0;
-    this.#delivery.carry(from, start, end);
+    this.#delivery.setPayload(from, start, end);
     return this.#deliver(topic, 'smessage', channel);
   }
 

@@ -11,7 +11,7 @@ import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../environment.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Address, Lifecycle } from '../lifecycle.js';
-import { refusalText } from '../memcached/refusal.js';
+import { connectionErrorText } from '../memcached/connection-error.js';
 import type { Steps } from '../scheduling/slices.js';
 import type { Traffic } from '../stats/counters.js';
 import type { TlsParts } from '../tls/parts.js';
@@ -90,14 +90,15 @@ export class Listeners {
     const resp: TcpOptions = { ...common, refusal: (error) => `-${error}\r\n`, flags: () => clients.flags() };
     const memcached: TcpOptions = {
       ...common,
-      refusal: refusalText,
+      refusal: connectionErrorText,
       flags: () => clients.flags() | CONN_MEMCACHED | CONN_UNDECIDED,
     };
-    const door: NonNullable<TcpOptions['door']> = (opened) => tls.door((underWay) => clients.isFull(underWay), opened);
+    const handshaker: NonNullable<TcpOptions['handshaker']> = (opened) =>
+      tls.handshaker((underWay) => clients.isFull(underWay), opened);
     this.#resp = new TcpListener(acceptor, resp);
-    this.#respTls = new TcpListener(acceptor, { ...resp, door });
+    this.#respTls = new TcpListener(acceptor, { ...resp, handshaker });
     this.#memcached = new TcpListener(acceptor, memcached);
-    this.#memcachedTls = new TcpListener(acceptor, { ...memcached, door });
+    this.#memcachedTls = new TcpListener(acceptor, { ...memcached, handshaker });
   }
 
   get #tcp(): readonly TcpListener[] {

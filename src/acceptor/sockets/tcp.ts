@@ -10,8 +10,8 @@ import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
-import { FEW } from '../stats/client-memory.js';
-import type { TlsDoor } from '../tls/door.js';
+import { MEASURE_ON_DEMAND_MAX } from '../stats/client-memory.js';
+import type { TlsHandshaker } from '../tls/handshaker.js';
 import { beginsTls } from '../tls/hello.js';
 import type { Acceptor } from '../turn/acceptor.js';
 import { ReadWindow } from '../turn/read-window.js';
@@ -25,7 +25,7 @@ export interface TcpOptions {
   /** Returns the error to reject a client with, or undefined to accept it. */
   readonly refuse: (socket: Socket) => string | undefined;
   /** Creates the handshaker of a TLS port. Throws if the TLS configuration is invalid. */
-  readonly door?: (opened: (socket: TLSSocket) => void) => TlsDoor;
+  readonly handshaker?: (opened: (socket: TLSSocket) => void) => TlsHandshaker;
   /** Called before closing a client that speaks TLS to a plaintext port. */
   readonly unwantedTls: (socket: Socket) => void;
   /** Encodes an error from `refuse` in the port's protocol. */
@@ -60,7 +60,7 @@ export class TcpListener {
   #bytesWritten = 0;
   /** Each socket's `bytesWritten` when it was last counted. */
   readonly #sockets = new Map<Socket, number>();
-  #handshaker: TlsDoor | undefined;
+  #handshaker: TlsHandshaker | undefined;
 
   constructor(acceptor: Acceptor, options: TcpOptions) {
     this.#acceptor = acceptor;
@@ -70,7 +70,7 @@ export class TcpListener {
 
   /** Listens on an address; resolves to the port (0 asks for any). */
   listen(host: string, port: number): Promise<number> {
-    this.#handshaker ??= this.#options.door?.((socket) => this.#admitSecure(socket));
+    this.#handshaker ??= this.#options.handshaker?.((socket) => this.#admitSecure(socket));
     const server = createServer({ pauseOnConnect: this.#handshaker === undefined, noDelay: true }, (socket) => {
       const seconds = this.#options.keepAlive();
       if (seconds > 0) socket.setKeepAlive(true, seconds * 1000);
@@ -91,7 +91,7 @@ export class TcpListener {
 
   /** Exact with few clients. With many, it is the total as of the last `count`. */
   get bytesWritten(): number {
-    if (this.#sockets.size <= FEW) atOnce(this.count());
+    if (this.#sockets.size <= MEASURE_ON_DEMAND_MAX) atOnce(this.count());
     return this.#bytesWritten;
   }
 

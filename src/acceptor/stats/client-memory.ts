@@ -9,7 +9,7 @@ import { atOnce, type Steps } from '../scheduling/slices.js';
 import type { Acceptor } from '../turn/acceptor.js';
 
 /** With up to this many clients, memory is measured on demand. */
-export const FEW = 200;
+export const MEASURE_ON_DEMAND_MAX = 200;
 
 /** One client's memory use in bytes. */
 export interface ClientBytes {
@@ -39,7 +39,7 @@ export class ClientMemory {
     this.#acceptor = acceptor;
   }
 
-  *look(): Steps<void> {
+  *measure(): Steps<void> {
     const seen = { total: 0, mostInput: 0, mostOutput: 0 };
     for (const client of this.#clients) {
       const { input, request, output } = memoryOf(this.#acceptor, client);
@@ -53,7 +53,7 @@ export class ClientMemory {
 
   /** Total bytes of all clients, and the largest input and output of any one client. */
   get current(): { readonly total: number; readonly mostInput: number; readonly mostOutput: number } {
-    if (this.#clients.size <= FEW) atOnce(this.look());
+    if (this.#clients.size <= MEASURE_ON_DEMAND_MAX) atOnce(this.measure());
     return this.#last;
   }
 }

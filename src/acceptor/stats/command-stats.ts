@@ -54,13 +54,13 @@ export class CommandStats {
 
   /** Counts `times` calls that the acceptor answered, each of which took `micros`. */
   note(command: Command, micros: number, failed: boolean, times = 1): void {
-    const figures = this.#ownMetrics(command);
+    const metrics = this.#ownMetrics(command);
     this.ownCalls += times;
-    figures.calls += times;
-    figures.micros += micros * times;
-    if (failed) figures.failed += times;
+    metrics.calls += times;
+    metrics.micros += micros * times;
+    if (failed) metrics.failed += times;
     const bucket = micros < 1 ? 0 : Math.min(Math.ceil(Math.log2(micros)) + 1, STAT_SAMPLE_BUCKETS - 1);
-    figures.histogram[bucket] = (figures.histogram[bucket] as number) + times;
+    metrics.histogram[bucket] = (metrics.histogram[bucket] as number) + times;
   }
 
   /** Counts a command that was refused before it began. */
@@ -89,21 +89,21 @@ export class CommandStats {
   }
 
   #ownMetrics({ name }: Command): CommandMetrics {
-    let figures = this.#own.get(name);
-    if (figures === undefined) {
-      figures = none();
-      this.#own.set(name, figures);
+    let metrics = this.#own.get(name);
+    if (metrics === undefined) {
+      metrics = none();
+      this.#own.set(name, metrics);
     }
-    return figures;
+    return metrics;
   }
 
   /** Statistics since the last reset for each command that was used, by full name (`config|get`). */
-  figures(): ReadonlyMap<string, CommandMetrics> {
-    const figures = this.#sum();
-    for (const [name, before] of this.#metricsBefore) subtract(figures.get(name), before);
-    for (const [name, { histogram }] of this.#untracked()) addHistogram(figures.get(name), histogram, -1);
-    for (const [name, { calls, rejected }] of figures) if (calls === 0 && rejected === 0) figures.delete(name);
-    return figures;
+  metrics(): ReadonlyMap<string, CommandMetrics> {
+    const metrics = this.#sum();
+    for (const [name, before] of this.#metricsBefore) subtract(metrics.get(name), before);
+    for (const [name, { histogram }] of this.#untracked()) addHistogram(metrics.get(name), histogram, -1);
+    for (const [name, { calls, rejected }] of metrics) if (calls === 0 && rejected === 0) metrics.delete(name);
+    return metrics;
   }
 
   /** Error replies since the last reset, by their first word. */
@@ -138,9 +138,9 @@ export class CommandStats {
   /** The increase since histogram recording was turned off. */
   #untracked(): MetricsByName {
     if (this.#untrackedSince === undefined) return new Map();
-    const figures = this.#sum();
-    for (const [name, before] of this.#untrackedSince) subtract(figures.get(name), before);
-    return figures;
+    const metrics = this.#sum();
+    for (const [name, before] of this.#untrackedSince) subtract(metrics.get(name), before);
+    return metrics;
   }
 
   #sum(): MetricsByName {
@@ -155,29 +155,29 @@ export class CommandStats {
         if (part !== command.name) addEngine(sum, command.name, commandId(part), engine);
       }
       this.#correctSplit(sum.get(command.name), command);
-      const figures = sum.get(command.name);
-      this.#subtractInternal(figures, before, command);
+      const metrics = sum.get(command.name);
+      this.#subtractInternal(metrics, before, command);
       // Each part of a request may have failed.
-      if (figures !== undefined) figures.failed = Math.min(figures.failed, figures.calls);
+      if (metrics !== undefined) metrics.failed = Math.min(metrics.failed, metrics.calls);
     }
     return sum;
   }
 
   /** Counts a split request once, although the shards counted each of its parts. */
-  #correctSplit(figures: CommandMetrics | undefined, { id }: Command): void {
+  #correctSplit(metrics: CommandMetrics | undefined, { id }: Command): void {
     const { buffer } = this.#acceptor.memory;
     const [correction = 0n] = new BigInt64Array(buffer, STATS + STAT_CALLS + id * STAT_CALLS_ENTRY, 1);
-    if (figures !== undefined) figures.calls += Number(correction);
+    if (metrics !== undefined) metrics.calls += Number(correction);
   }
 
   /** Subtracts the server's internal requests. */
-  #subtractInternal(figures: CommandMetrics | undefined, before: CommandMetrics, { id }: Command): void {
+  #subtractInternal(metrics: CommandMetrics | undefined, before: CommandMetrics, { id }: Command): void {
     const internal = this.#internalCalls(id);
-    if (figures === undefined || internal === 0) return;
-    const calls = figures.calls - before.calls;
+    if (metrics === undefined || internal === 0) return;
+    const calls = metrics.calls - before.calls;
     const left = Math.max(0, calls - internal);
-    figures.calls = before.calls + left;
-    figures.micros = before.micros + ((figures.micros - before.micros) * left) / calls;
+    metrics.calls = before.calls + left;
+    metrics.micros = before.micros + ((metrics.micros - before.micros) * left) / calls;
   }
 
   #sumErrors(): Map<string, number> {
@@ -201,28 +201,28 @@ function addEngine(sum: MetricsByName, name: string, id: number, { memory: { buf
   const at = STATS + STAT_SAMPLES + id * STAT_SAMPLE_ENTRY;
   const [samples = 0, micros = 0] = new Float64Array(buffer, at, 2);
   const buckets = new Uint32Array(buffer, at + 16, STAT_SAMPLE_BUCKETS);
-  const figures = sum.get(name) ?? none();
-  sum.set(name, figures);
-  figures.calls += calls;
-  figures.failed += Number(counts[1]) - rejected;
-  figures.rejected += rejected;
-  if (samples > 0) figures.micros += (micros / samples) * calls;
-  for (const [i, n] of buckets.entries()) figures.histogram[i] = (figures.histogram[i] as number) + n;
+  const metrics = sum.get(name) ?? none();
+  sum.set(name, metrics);
+  metrics.calls += calls;
+  metrics.failed += Number(counts[1]) - rejected;
+  metrics.rejected += rejected;
+  if (samples > 0) metrics.micros += (micros / samples) * calls;
+  for (const [i, n] of buckets.entries()) metrics.histogram[i] = (metrics.histogram[i] as number) + n;
 }
 
-function subtract(figures: CommandMetrics | undefined, before: CommandMetrics): void {
-  if (figures === undefined) return;
-  figures.calls -= before.calls;
+function subtract(metrics: CommandMetrics | undefined, before: CommandMetrics): void {
+  if (metrics === undefined) return;
+  metrics.calls -= before.calls;
   // Both are estimates from samples that may have changed since.
-  figures.micros = figures.calls === 0 ? 0 : Math.max(0, figures.micros - before.micros);
-  figures.failed -= before.failed;
-  figures.rejected -= before.rejected;
-  addHistogram(figures, before.histogram, -1);
+  metrics.micros = metrics.calls === 0 ? 0 : Math.max(0, metrics.micros - before.micros);
+  metrics.failed -= before.failed;
+  metrics.rejected -= before.rejected;
+  addHistogram(metrics, before.histogram, -1);
 }
 
-function addHistogram(figures: CommandMetrics | undefined, histogram: readonly number[], times: number): void {
-  if (figures === undefined) return;
-  for (const [i, n] of histogram.entries()) figures.histogram[i] = (figures.histogram[i] as number) + n * times;
+function addHistogram(metrics: CommandMetrics | undefined, histogram: readonly number[], times: number): void {
+  if (metrics === undefined) return;
+  for (const [i, n] of histogram.entries()) metrics.histogram[i] = (metrics.histogram[i] as number) + n * times;
 }
 
 function count(map: Map<string, number>, key: string, n: number): void {

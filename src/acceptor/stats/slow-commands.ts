@@ -15,7 +15,7 @@ export interface SlowCommandsOptions {
   readonly latency: LatencyMonitor;
   /** Returns the client for a connection id, or undefined if it has disconnected. */
   readonly client: (connection: number) => Client | undefined;
-  readonly shown: (at: number) => number;
+  readonly toWallClock: (at: number) => number;
 }
 
 /** Shards read the threshold as a 32-bit integer. */
@@ -24,12 +24,12 @@ const NO_CLIENT = { address: '', name: '' };
 
 /** Creates the handler for the shards' slow-command notes. */
 export function slowCommands(options: SlowCommandsOptions): (note: SlowNote) => void {
-  const { config, slowLog, latency, client, shown } = options;
+  const { config, slowLog, latency, client, toWallClock } = options;
   return (note) => {
     // Internal requests are parts of a command that is timed as a whole (../commands/router.ts).
     if (note.connection === INTERNAL) return;
     const { micros } = note;
-    const at = shown(note.at);
+    const at = toWallClock(note.at);
     const command = commandById(commandOf(note));
     if (command !== undefined) latency.noteCommand(command, at, micros);
     const threshold = config.current.slowlogLogSlowerThan;

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions, type TlsOptions } from 'node:tls';
 import { systemErrorText } from '../../config/error.js';
-import { type Config, placeOf, plainBytes } from '../../config/index.js';
+import { type Config, plainBytes, resolveOptionPath } from '../../config/index.js';
 import { protocolsOf } from './protocols.js';
 
 type AuthClients = Config['tlsAuthClients'];
@@ -65,7 +65,7 @@ export function readNodeTls(config: Config): SecureContextOptions {
 function readPem(config: Config, name: string, path: string): string {
   if (path === '') throw new Error(`no ${name} configured`);
   try {
-    return plainBytes(readFileSync(placeOf(config, path))).toString();
+    return plainBytes(readFileSync(resolveOptionPath(config, path))).toString();
   } catch (error) {
     throw new Error(`can't read ${name} '${path}': ${systemErrorText(error)}`, { cause: error });
   }
@@ -109,7 +109,7 @@ function authoritiesOf(config: Config): readonly string[] {
     ...(tlsCaCertFile === '' ? [] : [{ name: 'tls-ca-cert-file', path: tlsCaCertFile }]),
     ...(tlsCaCertDir === ''
       ? []
-      : filesOf(placeOf(config, tlsCaCertDir)).map((path) => ({ name: 'tls-ca-cert-dir', path }))),
+      : filesOf(resolveOptionPath(config, tlsCaCertDir)).map((path) => ({ name: 'tls-ca-cert-dir', path }))),
   ].map(({ name, path }) => ({ name, path, text: readPem(config, name, path) }));
   const bad = found.find(({ name, text }) => name === 'tls-ca-cert-file' && !CERTIFICATE.test(text));
   if (bad !== undefined) throw new Error(`tls-ca-cert-file '${bad.path}' holds no certificate`);

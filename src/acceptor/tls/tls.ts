@@ -3,8 +3,8 @@ import type { TLSSocket } from 'node:tls';
 import { timerMs } from '../../base/timer.js';
 import type { LiveConfig, OptionName } from '../../config/index.js';
 import type { Logger } from '../../logger/index.js';
-import { TlsDoor } from './door.js';
 import { TlsFailures } from './failures.js';
+import { TlsHandshaker } from './handshaker.js';
 import { readTlsSettings, type TlsSettings } from './settings.js';
 
 /** Changing one of these options reloads the settings. */
@@ -28,13 +28,13 @@ export interface TlsOptions {
   readonly config: LiveConfig;
   readonly log: Logger;
   readonly now: () => number;
-  readonly shown: (at: number) => number;
+  readonly toWallClock: (at: number) => number;
 }
 
 export class Tls {
   readonly #parts: TlsOptions;
   #settings: TlsSettings | undefined;
-  readonly #handshakers: TlsDoor[] = [];
+  readonly #handshakers: TlsHandshaker[] = [];
   readonly failures: TlsFailures;
 
   constructor(parts: TlsOptions) {
@@ -43,18 +43,18 @@ export class Tls {
   }
 
   /** Creates a port's handshaker, which the caller must close. Throws if the configuration is invalid. */
-  door(isFull: (underWay: number) => boolean, opened: (socket: TLSSocket) => void): TlsDoor {
+  handshaker(isFull: (underWay: number) => boolean, opened: (socket: TLSSocket) => void): TlsHandshaker {
     const { config } = this.#parts;
     this.#settings ??= this.#begin();
-    const door = new TlsDoor({
+    const handshaker = new TlsHandshaker({
       settings: this.#settings,
       failures: this.failures,
       handshakeMs: () => timerMs(config.current.tlsHandshakeTimeout),
       isFull,
       opened,
     });
-    this.#handshakers.push(door);
-    return door;
+    this.#handshakers.push(handshaker);
+    return handshaker;
   }
 
   #begin(): TlsSettings {
@@ -73,9 +73,9 @@ export class Tls {
   }
 
   #read(): TlsSettings {
-    const { config, log, now, shown } = this.#parts;
+    const { config, log, now, toWallClock } = this.#parts;
     const settings = readTlsSettings(config.current);
-    if (settings.expires < shown(now())) {
+    if (settings.expires < toWallClock(now())) {
       log.warning(`the server's certificate has expired: ${config.current.tlsCertFile}`);
     }
     return settings;
@@ -83,7 +83,7 @@ export class Tls {
 
   #use(settings: TlsSettings): void {
     this.#settings = settings;
-    for (const door of this.#handshakers) door.use(settings);
+    for (const handshaker of this.#handshakers) handshaker.use(settings);
   }
 
   /** Reloads the files. If they are invalid, throws and keeps the old settings. */
@@ -103,10 +103,10 @@ export class Tls {
 
   /** Completed handshakes, including resumed sessions. */
   get handshakes(): number {
-    return this.#handshakers.reduce((sum, door) => sum + door.handshakes, 0);
+    return this.#handshakers.reduce((sum, handshaker) => sum + handshaker.handshakes, 0);
   }
 
   get resumed(): number {
-    return this.#handshakers.reduce((sum, door) => sum + door.resumed, 0);
+    return this.#handshakers.reduce((sum, handshaker) => sum + handshaker.resumed, 0);
   }
 }

@@ -93,7 +93,7 @@ export class Tracking implements NoteReader {
   note({ event, connection, key }: KeyNote): void {
     const by = connection === 0 ? undefined : this.#options.clientOf(this.#options.connection(connection));
     if (key === undefined) {
-      if (event !== NOTE_READ) this.forgetAll();
+      if (event !== NOTE_READ) this.invalidateAll();
       return;
     }
     const name = nameOf(key);
@@ -137,7 +137,7 @@ export class Tracking implements NoteReader {
   }
 
   /** Invalidates all keys for every client. */
-  forgetAll(): void {
+  invalidateAll(): void {
     this.#table.clear();
     for (const client of this.#clients.values()) this.#notify(client, null);
   }

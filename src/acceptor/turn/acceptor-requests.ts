@@ -13,7 +13,7 @@ import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import type { Dispatcher } from './dispatcher.js';
 
-export interface LocalRequest extends Request {
+export interface AcceptorRequest extends Request {
   /** Why it was not staged: LOCAL_... */
   readonly reason: number;
   /** Address of its frame in the acceptor's memory, valid until it is answered. Undefined if only `args` is kept. */
@@ -21,8 +21,8 @@ export interface LocalRequest extends Request {
 }
 
 /** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
-export interface LocalCommands {
-  run(connection: Connection, request: LocalRequest): LocalReply | Promise<LocalReply>;
+export interface AcceptorCommands {
+  run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
   /** Tries a fast path for the request at `frame`, and returns true if answered. No earlier reply is outstanding. */
   runQuickly(connection: Connection, frame: number): boolean;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
@@ -32,10 +32,10 @@ export interface LocalCommands {
 }
 
 /** The chunks to send, in order. Empty for a command without a reply. */
-export type LocalReply = readonly (Buffer | Reference)[];
+export type AcceptorReply = readonly (Buffer | Reference)[];
 
 /** A request that may have many keys. Arguments are decoded lazily: an object for each would dominate its cost. */
-class FramedRequest implements LocalRequest {
+class FramedRequest implements AcceptorRequest {
   readonly command: number;
   readonly reason: number;
   readonly frame: number;
@@ -58,13 +58,13 @@ class FramedRequest implements LocalRequest {
 export class AcceptorRequests {
   readonly #engine: Engine;
   readonly #dispatcher: Dispatcher;
-  readonly #commands: LocalCommands;
+  readonly #commands: AcceptorCommands;
   #arePaused = false;
   /** Requests that became runnable during the pause. */
   #afterPause: (() => void)[] = [];
 
   /** `engine` is the acceptor's. */
-  constructor(engine: Engine, dispatcher: Dispatcher, commands: LocalCommands) {
+  constructor(engine: Engine, dispatcher: Dispatcher, commands: AcceptorCommands) {
     this.#engine = engine;
     this.#dispatcher = dispatcher;
     this.#commands = commands;
@@ -108,14 +108,14 @@ export class AcceptorRequests {
     };
   }
 
-  #read(frame: number, isInHeap: boolean, reason: number): LocalRequest {
+  #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
     const { bytes, halves } = this.#engine;
     const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
     const staysThere = isInHeap && commandById(command)?.spec.split !== undefined;
     return staysThere ? new FramedRequest(bytes, frame, command, reason) : { ...readFrame(bytes, frame), reason };
   }
 
-  #run(connection: Connection, request: LocalRequest): void {
+  #run(connection: Connection, request: AcceptorRequest): void {
     const { muted } = connection;
     connection.waitingFrame = 0;
     connection.isInCommand = true;
@@ -135,7 +135,7 @@ export class AcceptorRequests {
     });
   }
 
-  #release({ frame }: LocalRequest): void {
+  #release({ frame }: AcceptorRequest): void {
     if (frame !== undefined) this.#engine.exports.releaseRequest(frame);
   }
 }

@@ -25,7 +25,7 @@ import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';
 import { PendingInput } from '../connection/pending-input.js';
 import { WritePool } from '../connection/write-pool.js';
-import { AcceptorRequests, type LocalCommands } from './acceptor-requests.js';
+import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';
 import { LargeRequests } from './large-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
@@ -33,7 +33,7 @@ import { protocolErrorReply } from './protocol-errors.js';
 export interface AcceptorOptions {
   readonly engine: Engine;
   readonly dispatcher: Dispatcher;
-  readonly commands: LocalCommands;
+  readonly commands: AcceptorCommands;
   /** Reading from a client pauses at this many bytes of pending output. */
   readonly outputPause: () => number;
   /** Called on a protocol error, with its text. */
@@ -60,7 +60,7 @@ export class Acceptor {
   /** The shared input buffer in the engine's memory. It is free again when `received` returns. */
   readonly readBuffer: Uint8Array;
   readonly #dispatcher: Dispatcher;
-  readonly #commands: LocalCommands;
+  readonly #commands: AcceptorCommands;
   readonly #requests: AcceptorRequests;
   readonly #large: LargeRequests;
   readonly #pendingInput: PendingInput;

@@ -1,5 +1,5 @@
 /** Parses server URLs: `redis://[[user]:password@]host[:port]`, or `rediss://` for TLS. */
-import { percentDecoded } from '../../config/percent.js';
+import { percentDecoded } from '../../config/text/percent.js';
 
 export interface Address {
   readonly host: string;

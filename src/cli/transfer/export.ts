@@ -15,7 +15,7 @@ const GROUP_BYTES = 64 * 1024 * 1024;
 export async function exportKeys(source: Source, path: string, onKeys: (keys: number) => void): Promise<number> {
   const file = new NewFile(path);
   try {
-    file.removeRests();
+    file.removeLeftovers();
     const engine = new Engine(compileEngine(), reserveMemory());
     const encoder = new Encoder(engine, (piece) => file.write(piece));
     encoder.begin({ 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) });

@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { type Reply, ReplyError, ReplyParser } from '../../acceptor/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../acceptor/in-process/request-writer.js';
-import { bytesOfText } from '../../config/byte-text.js';
+import { bytesOfText } from '../../config/text/byte-text.js';
 import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from './address.js';

@@ -1,9 +1,9 @@
 /** An assignment: an option, its unparsed words and their source. Every configuration source yields a list of these. */
 import { ConfigError } from '../error.js';
-import { nearest } from '../nearest.js';
 import { type NamedOption, namesOf, OPTION_LIST } from '../options/table.js';
+import { nearest } from '../text/nearest.js';
+import { quoteWord, splitWords } from '../text/words.js';
 import { type Parsed, WRONG_NUMBER } from '../types/type.js';
-import { quoteWord, splitWords } from '../words.js';
 
 /** Where an assignment came from, for error messages. */
 export type Origin =

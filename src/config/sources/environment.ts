@@ -5,9 +5,9 @@
  */
 
 import { ConfigError, systemErrorText } from '../error.js';
-import { nearest } from '../nearest.js';
 import { type NamedOption, namesOf, OPTION_LIST } from '../options/table.js';
-import { secretText } from '../text-file.js';
+import { nearest } from '../text/nearest.js';
+import { secretText } from '../text/text-file.js';
 import type { Assignment } from './assignment.js';
 import type { ReadFile } from './redis-conf.js';
 

@@ -2,10 +2,10 @@
 
 import { ConfigError, systemErrorText } from '../error.js';
 import { findOption } from '../options/table.js';
-import { placeOf } from '../paths.js';
-import { plainText } from '../text-file.js';
+import { resolveOptionPath } from '../paths.js';
+import { plainText } from '../text/text-file.js';
+import { splitWords } from '../text/words.js';
 import { WRONG_NUMBER } from '../types/type.js';
-import { splitWords } from '../words.js';
 import type { Assignment } from './assignment.js';
 import { suggestion } from './assignment.js';
 import { expandWildcards } from './wildcards.js';
@@ -63,7 +63,7 @@ export function readConf(file: string, readFile: ReadFile): readonly Directive[]
       if (name !== 'include') return directive;
       if (word === undefined || more.length > 0) throw refusal(directive, WRONG_NUMBER);
       if (depth >= MAX_INCLUDE_DEPTH) throw refusal(directive, 'files include each other too deeply');
-      const place = dir === undefined ? word : placeOf({ dir }, word);
+      const place = dir === undefined ? word : resolveOptionPath({ dir }, word);
       return expandWildcards(place).flatMap((found) => read(found, depth + 1));
     });
   return read(file, 0);
@@ -79,7 +79,9 @@ export function readIncluded(
   if (word === undefined || more.length > 0) {
     throw new ConfigError('CONFIG_FILE', `'${['include', ...words].join(' ')}': ${WRONG_NUMBER}`);
   }
-  return expandWildcards(dir === undefined ? word : placeOf({ dir }, word)).flatMap((path) => readConf(path, readFile));
+  return expandWildcards(dir === undefined ? word : resolveOptionPath({ dir }, word)).flatMap((path) =>
+    readConf(path, readFile),
+  );
 }
 
 function textOfFile(path: string, readFile: ReadFile): string {

@@ -1,5 +1,5 @@
 /** Value types used only by accepted options, which have no effect. */
-import { quoteIfNeeded } from '../words.js';
+import { quoteIfNeeded } from '../text/words.js';
 import { manyWords, type OptionType, ParseFailure, replace, WRONG_NUMBER } from './type.js';
 
 /** Adjustments of the out-of-memory score: of a master, of a replica and of a child process. */

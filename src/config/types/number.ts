@@ -1,5 +1,5 @@
 /** Numeric value types: integers, file modes and memory sizes. */
-import { formatMemory, parseMemory } from '../memory-text.js';
+import { formatMemory, parseMemory } from '../text/memory-text.js';
 import { type OptionType, oneWord, ParseFailure } from './type.js';
 
 /** The limits of C's integer types, as Redis uses them. LONG_MAX is capped at the largest safe integer. */

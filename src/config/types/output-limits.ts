@@ -1,5 +1,5 @@
 /** The value type of `client-output-buffer-limit`. */
-import { formatMemory, parseMemory } from '../memory-text.js';
+import { formatMemory, parseMemory } from '../text/memory-text.js';
 import { manyWords, type OptionType, ParseFailure } from './type.js';
 
 /**

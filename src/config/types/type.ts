@@ -2,7 +2,7 @@
  * The interface of a value type: how an option is parsed and formatted. Every value goes through `parse`, whether it
  * comes from a flag, a file, the environment, CONFIG SET or a program.
  */
-import { quoteIfNeeded } from '../words.js';
+import { quoteIfNeeded } from '../text/words.js';
 
 /** A value, or Redis's error text. */
 export type Parsed<P> = { readonly ok: true; readonly value: P } | { readonly ok: false; readonly reason: string };

@@ -1,5 +1,5 @@
 /** The value type of repeatable directives such as `user` and `rename-command`. */
-import { quoteIfNeeded, splitWords } from '../words.js';
+import { quoteIfNeeded, splitWords } from '../text/words.js';
 import { type OptionType, type Parsed, WRONG_NUMBER } from './type.js';
 
 /** The words after the option's name. */

@@ -44,15 +44,15 @@ export class Compaction {
     const store = new SnapshotStore(disk);
     const jobs = new Jobs(parts);
     const taking = new Taking(settings, parts, store, jobs);
-    const { id, pieceBytes, sendBytesPerSecond: bytesPerSecond, compareMs } = settings;
+    const { id, chunkBytes, sendBytesPerSecond: bytesPerSecond, compareMs } = settings;
     this.#store = store;
     this.jobs = jobs;
     this.#taking = taking;
     this.#comparing = new Comparing(compareMs, parts, jobs);
     this.#learners = new Learners(raft);
-    this.#pace = new Pace({ bytesPerSecond, pieceBytes, grown: () => applier.bytes });
+    this.#pace = new Pace({ bytesPerSecond, chunkBytes, grown: () => applier.bytes });
     this.#sender = new Sender({
-      ...{ id, store, pieceBytes, pace: this.#pace },
+      ...{ id, store, chunkBytes, pace: this.#pace },
       send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
         warn(parts, 'the image that another node needs can not be read: a new one is taken', { index, error });

@@ -14,7 +14,7 @@ const IDLE_TIMES = 8;
 export interface PaceOptions {
   readonly bytesPerSecond: number;
   /** The bucket holds at least one chunk. */
-  readonly pieceBytes: number;
+  readonly chunkBytes: number;
   /** A running total of the log's growth, in bytes. */
   readonly grown: () => number;
 }
@@ -37,7 +37,7 @@ export class Pace {
     if (now - this.#sampledAt >= SAMPLE_MS) this.#sample(now);
     const earned = ((now - this.#earnedAt) * this.rate) / 1000;
     this.#earnedAt = now;
-    return Math.min(Math.max(this.#options.pieceBytes, (BURST_MS * this.rate) / 1000), left + earned);
+    return Math.min(Math.max(this.#options.chunkBytes, (BURST_MS * this.rate) / 1000), left + earned);
   }
 
   /** Milliseconds until the budget `left` is no longer overdrawn. */

@@ -23,7 +23,7 @@ export interface SnapshotSettings extends SnapshotLimits {
   /** Log bytes to keep for lagging nodes even if a snapshot covers them. */
   readonly keepBytes: number;
   /** Chunk size and rate limit of snapshot transfers. */
-  readonly pieceBytes: number;
+  readonly chunkBytes: number;
   readonly sendBytesPerSecond: number;
   /** Interval between replica comparisons; 0 disables them. */
   readonly compareMs: number;

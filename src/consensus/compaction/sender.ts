@@ -16,7 +16,7 @@ const QUIET_MS = 5000;
 export interface SenderOptions {
   readonly id: NodeId;
   readonly store: SnapshotStore;
-  readonly pieceBytes: number;
+  readonly chunkBytes: number;
   readonly pace: Pace;
   readonly send: (chunk: SnapshotChunk) => void;
   /** A requested snapshot is missing or unreadable. */
@@ -76,10 +76,10 @@ export class Sender {
 
   /** Returns the number of bytes sent. */
   #send({ to, term, meta, offset }: ChunkRequest): number {
-    const { id: from, pieceBytes, send, missing } = this.#options;
+    const { id: from, chunkBytes, send, missing } = this.#options;
     try {
       const { file, size } = this.#fileOf(meta);
-      const data = file.read(offset, pieceBytes, this.#bufferFor(to, offset));
+      const data = file.read(offset, chunkBytes, this.#bufferFor(to, offset));
       const isLast = offset + data.byteLength >= size;
       send({ type: 'snapshot', from, to, term, meta, offset, data, isLast });
       this.sentBytes += data.byteLength;
@@ -97,7 +97,7 @@ export class Sender {
   #bufferFor(to: NodeId, offset: number): Buffer {
     const last = this.#sent.get(to);
     const isFree = last?.isNew === true && offset > last.offset;
-    const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(this.#options.pieceBytes);
+    const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(this.#options.chunkBytes);
     this.#sent.set(to, { offset, buffer, isNew: offset !== last?.offset });
     return buffer;
   }

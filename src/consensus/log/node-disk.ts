@@ -14,7 +14,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { Hold } from '../../files/lock/hold.js';
+import type { DirectoryLock } from '../../files/lock/hold.js';
 import { DirectoryInUse } from '../../files/lock/in-use.js';
 import { type LockOptions, lockDirectory } from '../../files/lock/lock-directory.js';
 import { makeDirectory, syncDirectory } from '../../files/sync-directory.js';
@@ -27,7 +27,7 @@ const LOCK_NAME = 'lock';
 
 export class NodeDisk implements Disk {
   readonly path: string;
-  readonly #lock: Hold;
+  readonly #lock: DirectoryLock;
   readonly #writes = new InPlace();
   readonly #syncs = new InPlace();
   /** Descriptors of unlinked files that are still to be closed. */
@@ -44,7 +44,7 @@ export class NodeDisk implements Disk {
     }
   }
 
-  private constructor(path: string, lock: Hold) {
+  private constructor(path: string, lock: DirectoryLock) {
     this.path = path;
     this.#lock = lock;
   }
@@ -116,11 +116,11 @@ const NOTHING = 'the disk has written nothing';
 
 class NodeFile implements DiskFile {
   readonly #fd: number;
-  readonly #lock: Hold;
+  readonly #lock: DirectoryLock;
   readonly #writes: InPlace;
   readonly #syncs: InPlace;
 
-  constructor(fd: number, lock: Hold, writes: InPlace, syncs: InPlace) {
+  constructor(fd: number, lock: DirectoryLock, writes: InPlace, syncs: InPlace) {
     this.#fd = fd;
     this.#lock = lock;
     this.#writes = writes;

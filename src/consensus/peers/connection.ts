@@ -67,7 +67,7 @@ export class PeerConnection {
     socket.cork();
     if (!this.#hasSentPreamble) socket.write(preamble());
     this.#hasSentPreamble = true;
-    for (const chunk of batch.pieces) socket.write(chunk);
+    for (const chunk of batch.chunks) socket.write(chunk);
     socket.uncork();
   }
 

@@ -11,7 +11,7 @@ const BUFFER_BYTES = 4096;
 
 export class FrameBatch {
   /** The buffers to write, in order. */
-  readonly pieces: Uint8Array[] = [];
+  readonly chunks: Uint8Array[] = [];
   #buffer: Buffer;
   #start = 0;
   #at = 0;
@@ -37,7 +37,7 @@ export class FrameBatch {
     this.#need(FRAME_HEAD);
     this.#headBuffer = this.#buffer;
     this.#head = this.#at;
-    this.#firstChunk = this.pieces.length;
+    this.#firstChunk = this.chunks.length;
     this.#before = this.#bytes;
     this.#buffer.writeUInt32LE(type, this.#at + FRAME_TYPE);
     this.#at += FRAME_HEAD;
@@ -45,10 +45,10 @@ export class FrameBatch {
 
   end(): void {
     this.#close();
-    const { pieces } = this;
+    const { chunks } = this;
     let crc = 0;
-    for (let i = this.#firstChunk; i < pieces.length; i++) {
-      const chunk = pieces[i] as Uint8Array;
+    for (let i = this.#firstChunk; i < chunks.length; i++) {
+      const chunk = chunks[i] as Uint8Array;
       crc = crc32(i === this.#firstChunk ? chunk.subarray(FRAME_TYPE) : chunk, crc);
     }
     this.#headBuffer.writeUInt32LE(this.#bytes - this.#before - FRAME_HEAD, this.#head);
@@ -97,7 +97,7 @@ export class FrameBatch {
   }
 
   #push(chunk: Uint8Array): void {
-    this.pieces.push(chunk);
+    this.chunks.push(chunk);
     this.#bytes += chunk.byteLength;
   }
 }

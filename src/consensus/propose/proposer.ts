@@ -62,7 +62,7 @@ export class Proposer {
   #time(): number {
     const { clock, applier } = this.#parts;
     const latest = Math.max(this.#stampedMs, applier.timeMs);
-    clock.reach(latest);
+    clock.advanceTo(latest);
     clock.followSystem();
     return Math.max(clock.now(), latest);
   }

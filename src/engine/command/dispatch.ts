@@ -3,7 +3,7 @@ import * as C from "../generated/commands";
 import { parsedInteger, readSigned } from "../base/decimal";
 import { evictCommand, victimsCommand } from "../eviction/victims";
 import { PONG, WRONG_ARITY_PING } from "../generated/texts";
-import { hasPartialWrite } from "../job/half-made";
+import { hasPartialWrite } from "../job/partial-write";
 import { loadCommand, reserveCommand } from "../snapshot/fill";
 import { getbit, setbit } from "../type/bits/bit";
 import { bitop } from "../type/bits/combine";

@@ -21,7 +21,7 @@ export const COMMITS_DONE: u32 = 960;
 /** 1 while the thread whose memory this is sleeps, or is about to. */
 export const SLEEPING: u32 = 384;
 /** 1 while the shard waits for space in its reply ring. */
-export const ROOM_WANTED: u32 = 448;
+export const SPACE_WANTED: u32 = 448;
 /** An instruction to the shard's thread: ORDER_... */
 export const ORDER: u32 = 512;
 /** Counts the shard's duty cycles, so that a hung thread can be detected. */
@@ -44,11 +44,11 @@ export const RINGS: u32 = 704;
  */
 export const SNAPSHOT_NUMBER: u32 = 1024;
 export const SNAPSHOT_FIRST: u32 = 1088;
-export const SNAPSHOT_PIECES: u32 = 1152;
+export const SNAPSHOT_CHUNKS: u32 = 1152;
 export const SNAPSHOT_ENDED: u32 = 1216;
 export const SNAPSHOT_READ: u32 = 1280;
 
-export const OWNER_NOBODY: u32 = 0;
+export const OWNER_NONE: u32 = 0;
 export const OWNER_SHARD: u32 = 1;
 export const OWNER_ACCEPTOR: u32 = 2;
 

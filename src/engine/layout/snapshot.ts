@@ -39,9 +39,9 @@ export const SNAPSHOT_BLOB: u32 = 2;
 /** The item's RAW: edited in place, so it never counts as a short or an integer string. */
 export const SNAPSHOT_RAW: u32 = 4;
 
-export const PIECE_NEXT: u32 = 0;
-export const PIECE_BYTES: u32 = 4;
-export const PIECE_HEADER: u32 = 32;
+export const SNAPSHOT_CHUNK_NEXT: u32 = 0;
+export const SNAPSHOT_CHUNK_BYTES: u32 = 4;
+export const SNAPSHOT_CHUNK_HEADER: u32 = 32;
 
 /** Outcomes of a shard's snapshot: complete; over its memory limit; lost because the shard was reset. */
 export const SNAPSHOT_COMPLETE: u32 = 1;

@@ -5,7 +5,7 @@
 import { BLOB_HEADER, blobLength, dropBlob, shareBlob } from "../keyspace/blob";
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import {
-  PIECE_HEADER, SNAPSHOT_BLOB, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
+  SNAPSHOT_CHUNK_HEADER, SNAPSHOT_BLOB, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE,
 } from "../layout/snapshot";
 import { allocateRun, free, sizeOf } from "../memory/heap";
@@ -41,11 +41,11 @@ export function claimRecord(size: u32, waits: bool): usize {
   let address: usize = state().openChunk;
   if (address == 0 || chunkAt(address).used + size > chunkAt(address).capacity) {
     closeChunk();
-    address = openChunk(max<u32>(CHUNK_SIZE, size + PIECE_HEADER), waits);
+    address = openChunk(max<u32>(CHUNK_SIZE, size + SNAPSHOT_CHUNK_HEADER), waits);
     if (address == 0) return 0;
   }
   const chunk = chunkAt(address);
-  const record = address + PIECE_HEADER + chunk.used;
+  const record = address + SNAPSHOT_CHUNK_HEADER + chunk.used;
   chunk.used += size;
   return record;
 }
@@ -63,7 +63,7 @@ function openChunk(size: u32, waits: bool): usize {
   const chunk = chunkAt(address);
   chunk.next = 0;
   chunk.used = 0;
-  chunk.capacity = (pages << PAGE_SHIFT) - PIECE_HEADER;
+  chunk.capacity = (pages << PAGE_SHIFT) - SNAPSHOT_CHUNK_HEADER;
   chunk.referred = 0;
   chunk.kept = 0;
   chunk.unread = pages << PAGE_SHIFT;
@@ -148,7 +148,7 @@ function releaseContents(address: usize): void {
   s.chunkBytes -= chunk.unread;
   chunk.unread = 0;
   if (chunk.referred == 0) return;
-  dropBlobs(address + PIECE_HEADER, address + PIECE_HEADER + chunk.used);
+  dropBlobs(address + SNAPSHOT_CHUNK_HEADER, address + SNAPSHOT_CHUNK_HEADER + chunk.used);
   s.referredBytes -= chunk.referred;
   s.keptBytes -= chunk.kept;
   raiseLimits(-(chunk.kept >> PAGE_SHIFT));

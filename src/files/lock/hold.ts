@@ -28,7 +28,7 @@ export interface DirectoryLockOptions {
   readonly onLost: (error: DirectoryInUse) => void;
 }
 
-export class Hold {
+export class DirectoryLock {
   readonly #options: DirectoryLockOptions;
   readonly #path: string;
   readonly #stopHeartbeats: () => void;

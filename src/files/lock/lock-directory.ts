@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { ClaimWatcher, type CurrentOwner, HEARTBEAT_TIMEOUT_MS, type View } from './claim-watcher.js';
 import { claimsIn, makeClaim, nextClaim, readClaim, removeClaim } from './claims.js';
 import { type LockClock, SYSTEM_CLOCK } from './clock.js';
-import { Hold } from './hold.js';
+import { DirectoryLock } from './hold.js';
 import { DirectoryInUse } from './in-use.js';
 import { writeLegacyLock } from './legacy.js';
 import { type Owner, ownerHere } from './owner.js';
@@ -38,7 +38,7 @@ export interface LockOptions {
 }
 
 /** Acquires the lock. Rejects with `DirectoryInUse` if the current owner does not release it in time. */
-export async function lockDirectory(directory: string, options: LockOptions = {}): Promise<Hold> {
+export async function lockDirectory(directory: string, options: LockOptions = {}): Promise<DirectoryLock> {
   const { onWait = () => {}, clock = SYSTEM_CLOCK } = options;
   const here = { ...ownerHere(directory), ...options.here };
   const watcher = new ClaimWatcher(directory, here, clock);
@@ -77,7 +77,7 @@ async function tryAcquire(
   here: Owner,
   { staleClaims, hasTimedOut }: View,
   { onLost = () => {}, clock = SYSTEM_CLOCK }: LockOptions,
-): Promise<Hold | undefined> {
+): Promise<DirectoryLock | undefined> {
   const socket = await listen(directory);
   const name = nextClaim(staleClaims.map((claim) => claim.name));
   const text = `${JSON.stringify({ ...here, socket: socket?.name ?? '' })}\n`;
@@ -93,7 +93,7 @@ async function tryAcquire(
     return undefined;
   }
   const isCertain = here.isLocal && socket !== undefined;
-  const hold = new Hold({ directory, name, text, socket, isCertain, clock, onLost });
+  const hold = new DirectoryLock({ directory, name, text, socket, isCertain, clock, onLost });
   for (const claim of staleClaims) {
     removeClaim(directory, claim.name);
     if (claim.socket !== '') rmSync(join(directory, claim.socket), { force: true });

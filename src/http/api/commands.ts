@@ -1,6 +1,6 @@
 /** `POST /v1/commands`: runs Redis commands given as JSON arrays. */
 import type { User } from '../../acceptor/acl/user.js';
-import { type LocalClient, WORDS_AT_ONCE } from '../../acceptor/in-process/local-client.js';
+import { type InProcessClient, WORDS_AT_ONCE } from '../../acceptor/in-process/client.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
@@ -46,7 +46,7 @@ export async function runCommands(
   if (commands.length > httpBatchLimit) throw new Problem(413, `at most ${httpBatchLimit} commands in one request`);
   const database = databaseOf(db, databases);
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
-  const call = (client: LocalClient) => callAll(context, client, requests, encoding === 'base64');
+  const call = (client: InProcessClient) => callAll(context, client, requests, encoding === 'base64');
   const settled = requests.some(({ length }) => length > WORDS_AT_ONCE)
     ? await context.withDedicatedClient(database, user, call)
     : await call(context.client('commands', database, user));
@@ -55,7 +55,7 @@ export async function runCommands(
 
 async function callAll(
   { server }: HttpContext,
-  client: LocalClient,
+  client: InProcessClient,
   commands: readonly Word[][],
   wantsBytes: boolean,
 ): Promise<readonly PromiseSettledResult<Reply>[]> {

@@ -1,6 +1,6 @@
 /** Encodings of a published message for HTTP subscribers. */
 import { isUtf8 } from 'node:buffer';
-import type { Delivery, Form } from '../../acceptor/pubsub/delivery.js';
+import type { Delivery, MessageEncoder } from '../../acceptor/pubsub/delivery.js';
 import { bytesOfName, field } from './names.js';
 
 function documentOf(delivery: Delivery): string {
@@ -14,16 +14,16 @@ function documentOf(delivery: Delivery): string {
 }
 
 /** JSON, for a WebSocket. */
-export const asDocument: Form = (delivery) => Buffer.from(documentOf(delivery));
+export const asDocument: MessageEncoder = (delivery) => Buffer.from(documentOf(delivery));
 
 /** An event with JSON data, for streams of several channels. */
-export const asEventOfDocument: Form = (delivery) => Buffer.from(`data: ${documentOf(delivery)}\n\n`);
+export const asEventOfDocument: MessageEncoder = (delivery) => Buffer.from(`data: ${documentOf(delivery)}\n\n`);
 
 /**
  * An event whose data is the raw message. Browsers would alter invalid UTF-8 and carriage returns, so such messages are
  * sent in base64 as events of type `binary`.
  */
-export const asEvent: Form = (delivery) => {
+export const asEvent: MessageEncoder = (delivery) => {
   const payload = delivery.payload();
   if (!isUtf8(payload) || payload.includes('\r')) {
     return Buffer.from(`event: binary\ndata: ${payload.toString('base64')}\n\n`);

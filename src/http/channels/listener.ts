@@ -7,9 +7,9 @@ import type { Socket } from 'node:net';
 import { mayListen } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
-import { leavesTooMuch, type Unread, type UnreadWatch } from '../../acceptor/connection/output-limit.js';
+import { exceedsOutputLimit, type Unread, type UnreadWatch } from '../../acceptor/connection/output-limit.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Delivery, Form, Name } from '../../acceptor/pubsub/delivery.js';
+import type { Delivery, MessageEncoder, Name } from '../../acceptor/pubsub/delivery.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { type Subscriber, Subscriptions, type TopicKind } from '../../acceptor/pubsub/registry.js';
 import { Problem } from '../problem.js';
@@ -38,12 +38,12 @@ export class Listener implements Subscriber {
   readonly transport: Transport;
   readonly user: User;
   readonly #context: ListenerContext;
-  readonly #form: Form;
+  readonly #form: MessageEncoder;
   readonly #watch: UnreadWatch = { taken: 0, stalledSince: 0, aboveSince: 0 };
   #isCorked = false;
   #isDisconnected = false;
 
-  constructor(context: ListenerContext, transport: Transport, form: Form, user: User) {
+  constructor(context: ListenerContext, transport: Transport, form: MessageEncoder, user: User) {
     this.#context = context;
     this.transport = transport;
     this.#form = form;
@@ -74,7 +74,7 @@ export class Listener implements Subscriber {
   }
 
   take(delivery: Delivery): void {
-    this.send(delivery.formed(this.#form));
+    this.send(delivery.encodeWith(this.#form));
   }
 
   send(bytes: Buffer): void {
@@ -99,7 +99,7 @@ export class Listener implements Subscriber {
   checkOutputLimit(now: number): void {
     if (this.#isDisconnected) return;
     const { pubsub } = this.#context.server.config.current.clientOutputBufferLimit;
-    if (leavesTooMuch(this.#watch, this.#unread(), pubsub, now)) this.#disconnect();
+    if (exceedsOutputLimit(this.#watch, this.#unread(), pubsub, now)) this.#disconnect();
   }
 
   #unread(): Unread {

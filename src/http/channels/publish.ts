@@ -1,4 +1,4 @@
-/** `POST /v1/channels/{name}`: publishes the body. Next: acceptor/in-process/local-client.ts sends the PUBLISH. */
+/** `POST /v1/channels/{name}`: publishes the body. Next: acceptor/in-process/client.ts sends the PUBLISH. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { z } from 'zod';

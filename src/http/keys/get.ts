@@ -1,4 +1,4 @@
-/** GET and HEAD of a key. Next: acceptor/in-process/local-client.ts sends the commands. */
+/** GET and HEAD of a key. Next: acceptor/in-process/client.ts sends the commands. */
 import { isUtf8 } from 'node:buffer';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';

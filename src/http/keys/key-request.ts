@@ -1,7 +1,7 @@
 /** Parses a `/v1/keys/{key}` request for resource.ts and picks its in-process client. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
-import type { LocalClient } from '../../acceptor/in-process/local-client.js';
+import type { InProcessClient } from '../../acceptor/in-process/client.js';
 import type { HttpContext } from '../context.js';
 import { databaseOf, decodeBytes, type Target } from '../target.js';
 
@@ -18,7 +18,7 @@ export interface KeyRequest {
   readonly verb: Verb | undefined;
   readonly query: URLSearchParams | undefined;
   readonly database: number;
-  readonly client: LocalClient;
+  readonly client: InProcessClient;
 }
 
 const VERBS = ['increment', 'append', 'expire'] as const;

@@ -1,5 +1,5 @@
 /**
- * PUT, POST (create only) and DELETE of a key. Next: acceptor/in-process/local-client.ts sends the SET or DEL, and the
+ * PUT, POST (create only) and DELETE of a key. Next: acceptor/in-process/client.ts sends the SET or DEL, and the
  * response is written here. ETag conditions go through acceptor/commands/multi-shard/compare-and-set.ts to be atomic.
  */
 

@@ -69,7 +69,7 @@ function addField(text: MetricsText, kind: 'gauge' | 'counter', name: string, fi
 
 function addInstance(
   text: MetricsText,
-  { config, since, slowLog, now, shown, elapsed }: Environment & Lifecycle & StatsParts,
+  { config, since, slowLog, now, toWallClock, elapsed }: Environment & Lifecycle & StatsParts,
   info: Fields,
 ): void {
   const names = [
@@ -91,7 +91,7 @@ function addInstance(
     'gauge',
     'redis_start_time_seconds',
     'When the server was started',
-    Math.floor((shown(now()) - elapsed() + since) / 1000),
+    Math.floor((toWallClock(now()) - elapsed() + since) / 1000),
   );
   text.add('gauge', 'redis_config_maxclients', 'Option maxclients', config.current.maxclients);
   text.add('gauge', 'redis_config_maxmemory', 'Option maxmemory', config.current.maxmemory);
@@ -103,7 +103,7 @@ function addInstance(
 }
 
 function* addCommands(text: MetricsText, { stats }: StatsParts): Steps<void> {
-  const rows = [...stats.figures()].filter(([, { calls }]) => calls > 0);
+  const rows = [...stats.metrics()].filter(([, { calls }]) => calls > 0);
   const each = function* (name: string, help: string, select: (of: (typeof rows)[number][1]) => number) {
     for (const [cmd, of] of rows) text.add('counter', name, help, select(of), { cmd });
     yield;

@@ -1,5 +1,5 @@
 /** The chat page at `/chat`. It loads no external resources. */
-import { NAME_MOST, ROOM_MOST, TEXT_MOST } from '../../chat/index.js';
+import { MAX_NAME_LENGTH, MAX_ROOM_LENGTH, MAX_TEXT_LENGTH } from '../../chat/index.js';
 import { CHAT_SCRIPT } from './chat-script.js';
 import { CHAT_STYLE } from './chat-style.js';
 
@@ -17,8 +17,8 @@ export const CHAT_PAGE = `<!doctype html>
 <form id="door">
 <p>Everybody in a room sees what is said there. The last 50 messages are kept.</p>
 <p id="trouble" role="alert"></p>
-<label>Your name<input id="name" maxlength="${NAME_MOST}" autocomplete="nickname" autofocus required></label>
-<label>Room<input id="room" maxlength="${ROOM_MOST}" autocomplete="off" autocapitalize="off" spellcheck="false" required></label>
+<label>Your name<input id="name" maxlength="${MAX_NAME_LENGTH}" autocomplete="nickname" autofocus required></label>
+<label>Room<input id="room" maxlength="${MAX_ROOM_LENGTH}" autocomplete="off" autocapitalize="off" spellcheck="false" required></label>
 <button class="main" id="enter" disabled>Enter</button>
 </form>
 <main>
@@ -27,7 +27,7 @@ export const CHAT_PAGE = `<!doctype html>
 <section aria-label="People"><h2>Here: <span id="count">0</span></h2><ul id="people"></ul></section>
 <section id="others" aria-label="Other rooms" hidden><h2>Other rooms</h2><ul id="rooms"></ul></section>
 </aside>
-<form id="say"><input id="text" aria-label="Message" placeholder="Say something" maxlength="${TEXT_MOST}" autocomplete="off" disabled><button class="main" id="send" disabled>Send</button></form>
+<form id="say"><input id="text" aria-label="Message" placeholder="Say something" maxlength="${MAX_TEXT_LENGTH}" autocomplete="off" disabled><button class="main" id="send" disabled>Send</button></form>
 </main>
 <script type="module">${CHAT_SCRIPT}</script>
 </body>

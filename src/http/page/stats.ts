@@ -19,7 +19,8 @@ const SLOW_ENTRIES = 12;
 const WORD_MAX = 60;
 
 export function* dashboardStats(server: Parts): Steps<object> {
-  const { config, counters, clients, blocked, dispatcher, ports, stats, slowLog, since, now, shown, elapsed } = server;
+  const { config, counters, clients, blocked, dispatcher, ports, stats, slowLog, since, now, toWallClock, elapsed } =
+    server;
   const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
   const time = now();
   const { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut } = counters.totals();
@@ -34,7 +35,7 @@ export function* dashboardStats(server: Parts): Steps<object> {
   yield;
   return {
     version: VERSION,
-    time: shown(time),
+    time: toWallClock(time),
     uptimeMs: elapsed() - since,
     totals: { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut },
     memory: { used, resident, max: maxmemory, policy: maxmemoryPolicy },
@@ -48,7 +49,7 @@ export function* dashboardStats(server: Parts): Steps<object> {
     keys: shards.reduce((sum, { keys }) => sum + keys, 0),
     databases,
     commands: Object.fromEntries(
-      [...stats.figures()].map(([name, { calls, micros, failed, histogram }]) => [
+      [...stats.metrics()].map(([name, { calls, micros, failed, histogram }]) => [
         name,
         { calls, micros, failed, histogram },
       ]),

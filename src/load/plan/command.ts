@@ -6,8 +6,8 @@
  *                      in single quotes is unquoted
  */
 import { isUtf8 } from 'node:buffer';
-import { bytesOfText } from '../../config/byte-text.js';
-import { splitWords } from '../../config/words.js';
+import { bytesOfText } from '../../config/text/byte-text.js';
+import { splitWords } from '../../config/text/words.js';
 import type { Protocol } from './target.js';
 import { hasValue, parseWord, textOf } from './template.js';
 import { UsageError } from './usage-error.js';

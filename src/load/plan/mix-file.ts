@@ -6,7 +6,7 @@
  *   25 SET {key} {value}
  */
 import { systemErrorText } from '../../config/error.js';
-import { plainText } from '../../config/text-file.js';
+import { plainText } from '../../config/text/text-file.js';
 import { readCommand, uniqueNames } from './command.js';
 import { readWeight } from './quantity.js';
 import type { Protocol } from './target.js';

@@ -1,5 +1,5 @@
 /** Parses target URLs: `redis://user:pass@host:6379/2`, `memcached://host`, `http://host:8080/v1/keys/{key}`. */
-import { percentDecoded } from '../../config/percent.js';
+import { percentDecoded } from '../../config/text/percent.js';
 import type { Protocol, Target } from './target.js';
 import { UsageError } from './usage-error.js';
 

@@ -219,7 +219,7 @@ function settingsOf(
       minBytes: config.autoAofRewriteMinSize,
       percentage: config.autoAofRewritePercentage,
       keepBytes: config.logKeepSize,
-      pieceBytes: CHUNK_BYTES,
+      chunkBytes: CHUNK_BYTES,
       sendBytesPerSecond: config.snapshotSendRate,
       compareMs: config.clusterCompareInterval * 1000,
     },

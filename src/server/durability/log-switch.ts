@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path';
-import type { LogKeeping } from '../../acceptor/persistence.js';
+import type { LogControl } from '../../acceptor/persistence.js';
 import { hasLog, refusal } from '../../config/index.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { ServerClock } from '../clock.js';
@@ -21,7 +21,7 @@ export interface LogSwitchOptions extends Omit<DurabilityOptions, 'successor' | 
   readonly hasReadLog: boolean;
 }
 
-export class LogSwitch implements LogKeeping {
+export class LogSwitch implements LogControl {
   readonly #options: LogSwitchOptions;
   #durability: Durability | undefined;
   #isUnref = false;

@@ -67,7 +67,7 @@ export class StoredData {
 }
 
 /** Describes in one sentence how data is persisted. */
-export function howKept(config: Config): string {
+export function describePersistence(config: Config): string {
   const ways: string[] = [];
   const { clusterEnabled, save } = config;
   if (hasLog(config)) ways.push(`in the log in ${logDirectory(config)} (appendfsync ${fsyncOf(config)})`);

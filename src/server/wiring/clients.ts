@@ -20,7 +20,7 @@ export function makeClientParts(
 ): ClientParts {
   const users = new Users(config);
   const clients = new Clients(config, users, log, elapsed);
-  clients.isLetIn = (connection) => (acceptor.records.flags(connection) & CONN_AUTHENTICATED) !== 0;
+  clients.isAuthenticated = (connection) => (acceptor.records.flags(connection) & CONN_AUTHENTICATED) !== 0;
   const access = new Access({
     acceptor,
     users,

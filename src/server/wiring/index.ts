@@ -17,7 +17,7 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { MemcachedCommands } from '../../acceptor/memcached/commands.js';
-import type { LogKeeping, PersistenceParts } from '../../acceptor/persistence.js';
+import type { LogControl, PersistenceParts } from '../../acceptor/persistence.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import type { Replication } from '../../acceptor/replicated/replication.js';
 import { Gate } from '../../acceptor/scheduling/gate.js';
@@ -66,7 +66,7 @@ export interface WiringOptions {
   readonly consensus: () => ConsensusView | undefined;
   /** Whether writes go through the log now. */
   readonly keepsLog: () => boolean;
-  readonly logKeeping: () => LogKeeping;
+  readonly logControl: () => LogControl;
 }
 
 export interface Wiring {
@@ -78,7 +78,7 @@ export interface Wiring {
 }
 
 export function wire(options: WiringOptions): Wiring {
-  const { environment, lifecycle, module, memories, cores, replication, keepsLog, logKeeping } = options;
+  const { environment, lifecycle, module, memories, cores, replication, keepsLog, logControl } = options;
   const { config, log } = environment;
   const requestParts: RequestParts = makeRequestParts(environment, {
     memories,
@@ -97,7 +97,7 @@ export function wire(options: WiringOptions): Wiring {
       });
     },
     onSlow: (note) => noteSlow(note),
-    onKeyNotes: (notes) => keyNotes.take(notes),
+    onKeyNotes: (notes) => keyNotes.emitAll(notes),
   });
   const { acceptor, internal, ports } = requestParts;
   const gate = new Gate(acceptor.engine);
@@ -122,7 +122,7 @@ export function wire(options: WiringOptions): Wiring {
     tls: new Tls(environment),
     saves: snapshots.saves,
     loads: snapshots.loads,
-    logKeeping,
+    logControl,
   };
 
   const router = new CommandRouter(parts, HANDLERS, spread);

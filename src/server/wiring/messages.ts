@@ -18,7 +18,7 @@ export function makeMessageParts(
   { config, acceptor, dispatcher, clients }: Environment & RequestParts & ClientParts,
   updateShards: () => void,
 ): PubSubParts & TrackingParts {
-  const posts = new Posts((connection) => clients.reviewPosts(connection));
+  const posts = new Posts((connection) => clients.checkPubSubLimit(connection));
   const pubsub = new PubSubRegistry(posts);
   const publisher = new Publisher(pubsub);
   const notifications = new KeyspaceNotifications(pubsub);
@@ -36,9 +36,9 @@ export function makeMessageParts(
     dispatcher.awaited.listen('key notes', keyNotes.classes !== 0);
     updateShards();
   });
-  notifications.choose(config.current.notifyKeyspaceEvents);
+  notifications.configure(config.current.notifyKeyspaceEvents);
   config.on('notify-keyspace-events', (letters) => {
-    notifications.choose(letters);
+    notifications.configure(letters);
     keyNotes.update();
   });
   return { pubsub, publisher, posts, keyNotes, tracking };

@@ -1,8 +1,8 @@
 /** Builds the path of a request: acceptor, dispatcher, and a port for each shard. */
 
-import { GATHER_ROOM, Gatherer } from '../../acceptor/connection/gather.js';
+import { GATHER_BUFFER_BYTES, Gatherer } from '../../acceptor/connection/gather.js';
 import type { Environment } from '../../acceptor/environment.js';
-import { HASH_ROOM, InternalRequests } from '../../acceptor/internal/internal-requests.js';
+import { HASH_BUFFER_BYTES, InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
@@ -34,7 +34,7 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
   const dispatcher: Dispatcher = new Dispatcher({
     engine,
     ports,
-    gatherer: new Gatherer(engine, allocate(GATHER_ROOM)),
+    gatherer: new Gatherer(engine, allocate(GATHER_BUFFER_BYTES)),
     dispatch: config.current.dispatch,
     cores,
     now,
@@ -46,7 +46,7 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
       else internal.onReply(reply);
     },
   });
-  const internal = new InternalRequests(engine, dispatcher, allocate(HASH_ROOM));
+  const internal = new InternalRequests(engine, dispatcher, allocate(HASH_BUFFER_BYTES));
   const outputPause = (): number => config.current.clientOutputPause;
   const acceptor: Acceptor = new Acceptor({ engine, dispatcher, commands, outputPause, onBroken });
   return { acceptor, dispatcher, internal, ports };

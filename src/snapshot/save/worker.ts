@@ -11,7 +11,7 @@ import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { SnapshotError } from '../file.js';
 import { Encoder } from '../rdb/encoder.js';
 import type { FromSnapshot, SaveTask, ToSnapshot } from './messages.js';
-import { ShardChunks } from './shard-pieces.js';
+import { ShardChunks } from './shard-chunks.js';
 
 /** Sleep when no chunk is ready. The shards can work this far ahead. */
 const PAUSE_MS = 0.5;
@@ -36,7 +36,7 @@ function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTas
   codec ??= new Engine(module, reserveMemory());
   const file = names && new NewFile(names.path, names);
   try {
-    file?.removeRests();
+    file?.removeLeftovers();
     const encoder = new Encoder(codec, file && ((chunk) => file.write(chunk)));
     post({ type: 'ready' });
     encoder.begin(waitForCut(), sizes, ahead);

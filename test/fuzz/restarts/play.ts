@@ -13,7 +13,7 @@ import { Model } from '../model/index.js';
 import { isPrivate, isTimeless, type Words } from '../privacy.js';
 import { playRounds, type RoundsOptions } from '../rounds.js';
 import { Speaker } from '../speaker.js';
-import { ReplySocket } from './line.js';
+import { ReplySocket } from './reply-socket.js';
 import { type Ending, OneServer, type Servers, ThreeNodes } from './servers.js';
 
 const CLIENTS_MAX = 24;

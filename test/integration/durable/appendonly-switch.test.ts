@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { fill, makeRoom, mountSmallDisk, unmount } from '../../support/cluster/full-disk.js';
+import { fill, freeSpace, mountSmallDisk, unmount } from '../../support/cluster/full-disk.js';
 import { check, Expected, openSetters, write } from '../../support/durable-writers.js';
 import { freePort } from '../../support/free-port.js';
 import { Random } from '../../support/random.js';
@@ -175,7 +175,7 @@ it('abandons the switch when the disk is full', { timeout: LIMIT_MS }, async ({ 
   expect(readdirSync(join(dir, 'snapshotdir')).filter((name) => name.startsWith('new-'))).toEqual([]);
   fill(dir);
   expect(await keepLog(client, 'yes')).toMatch(/^-ERR CONFIG SET failed/);
-  makeRoom(dir);
+  freeSpace(dir);
   expect(await client.call('SET', 'a', '3')).toBe('OK');
   // The value from when the log was switched off.
   expect(await (await killed(server, options)).call('GET', 'a')).toBe('1');

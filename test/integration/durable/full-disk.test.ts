@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { Cluster } from '../../support/cluster/cluster.js';
-import { fill, makeRoom, mountSmallDisk, unmount } from '../../support/cluster/full-disk.js';
+import { fill, freeSpace, mountSmallDisk, unmount } from '../../support/cluster/full-disk.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { freePort } from '../../support/free-port.js';
@@ -66,7 +66,7 @@ describe('a single node', () => {
     expect(await statusOf(http, '/readyz')).toEqual([503, expect.stringContaining('log failed')]);
     expect((await statusOf(http, '/metrics'))[1]).toMatch(/^ringshard_raft_log_failed 1$/m);
     expect(server.output).toMatch(/the log can not be written: .*ENOSPC/);
-    makeRoom(dir);
+    freeSpace(dir);
     await waitFor(async () => (await client.call('SET', 'first', '3')) === 'OK');
     expect(await statusOf(http, '/readyz')).toEqual([200, expect.anything()]);
     await server.kill();
@@ -97,7 +97,7 @@ describe('a cluster', () => {
     expect(await ask(others[0], 'SET', 'meanwhile', 'done')).toBe('OK');
     expect(await client.call('SET', 'meanwhile', 'lost')).toMatch(/^-MISCONF /);
     expect(await client.call('GET', 'meanwhile')).toMatch(/^-CLUSTERDOWN this node can't write its log/);
-    makeRoom(full.directory);
+    freeSpace(full.directory);
     await cluster.settle();
     expect(await ask(full, 'GET', 'meanwhile')).toBe('done');
     expect(await ask(full, 'EXISTS', ...kept)).toBe(kept.length);

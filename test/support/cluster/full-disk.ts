@@ -30,6 +30,6 @@ export function fill(directory: string): void {
   }
 }
 
-export function makeRoom(directory: string): void {
+export function freeSpace(directory: string): void {
   rmSync(join(directory, FILLER), { force: true });
 }

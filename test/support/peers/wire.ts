@@ -6,7 +6,7 @@ import { FrameReader } from '../../../src/consensus/peers/frame-reader.js';
 export function framesOf(write: (batch: FrameBatch) => void): Buffer {
   const batch = new FrameBatch();
   write(batch);
-  return Buffer.concat(batch.pieces);
+  return Buffer.concat(batch.chunks);
 }
 
 export interface Frame {

@@ -19,7 +19,7 @@ export type Protocol = (typeof PROTOCOLS)[number];
 /** Longest value to send in one datagram. */
 const DATAGRAM_BYTES = 1000;
 
-export interface Babel {
+export interface AllProtocols {
   readonly server: EmbeddedServer;
   readonly speakers: Readonly<Record<Protocol, Speaker>>;
   close(): Promise<void>;
@@ -38,7 +38,7 @@ async function overUdp(port: number): Promise<Carrier> {
   return { name: 'UDP', mostBytes: DATAGRAM_BYTES, ask, close: () => client.close() };
 }
 
-export async function startBabel(options: Parameters<typeof createServer>[0] = {}): Promise<Babel> {
+export async function startAllProtocols(options: Parameters<typeof createServer>[0] = {}): Promise<AllProtocols> {
   const port = await freePort();
   const server = await createServer({ memcachedPort: port, memcachedUdpPort: port, httpPort: 'any', ...options });
   const speakers = {

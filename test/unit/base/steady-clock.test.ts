@@ -10,7 +10,7 @@ let wrong: number;
 let clock: SteadyClock;
 
 function clockOf(): SteadyClock {
-  return new SteadyClock({ monotonic: () => passed, system: () => START + passed + wrong, tell: () => {} });
+  return new SteadyClock({ monotonic: () => passed, system: () => START + passed + wrong, publish: () => {} });
 }
 
 beforeEach(() => {
@@ -54,7 +54,7 @@ it('ignores small corrections', () => {
 });
 
 it('never falls behind a time that it was advanced to', () => {
-  clock.reach(START + HOUR);
+  clock.advanceTo(START + HOUR);
   expect(pass(100)).toBe(HOUR + 100);
   expect(clock.ahead).toBe(HOUR);
 });

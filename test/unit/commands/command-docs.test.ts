@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { commandDocs, commandHelp, requestText, unknownSubcommand } from '../../../src/commands/command-docs.js';
+import {
+  commandDocs,
+  commandHelp,
+  requestText,
+  unknownSubcommand,
+} from '../../../src/commands/replies/command-docs.js';
 import { COMMANDS, type Command, commandByName, PUBLIC_COMMANDS } from '../../../src/commands/table.js';
 import { Failure, SetOf, Status, type Value } from '../../../src/message/value.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { commandCount, commandInfo, commandInfos, commandList } from '../../../src/commands/command-info.js';
+import { commandCount, commandInfo, commandInfos, commandList } from '../../../src/commands/replies/command-info.js';
 import { COMMANDS, commandByName, PUBLIC_COMMANDS } from '../../../src/commands/table.js';
 import { Failure, SetOf, Status, type Value } from '../../../src/message/value.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { commandKeys } from '../../../src/commands/command-keys.js';
+import { commandKeys } from '../../../src/commands/replies/command-keys.js';
 import { Failure, SetOf, Status, type Value } from '../../../src/message/value.js';
 
 const INVALID = 'ERR Invalid command specified';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { countWords } from '../../../src/commands/arguments.js';
-import { argumentsOf } from '../../../src/commands/command-docs.js';
 import type { KeySpec } from '../../../src/commands/key-spec.js';
 import { NUMBERED } from '../../../src/commands/numbers.js';
+import { argumentsOf } from '../../../src/commands/replies/command-docs.js';
 import {
   COMMANDS,
   commandByFullName,

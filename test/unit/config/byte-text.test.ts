@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { bytesOfText, textOfBytes } from '../../../src/config/byte-text.js';
 import { quoteWord, splitWords } from '../../../src/config/index.js';
+import { bytesOfText, textOfBytes } from '../../../src/config/text/byte-text.js';
 import { Random } from '../../support/random.js';
 
 it('converts valid UTF-8 normally', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nearest } from '../../../src/config/nearest.js';
+import { nearest } from '../../../src/config/text/nearest.js';
 
 const NAMES = ['port', 'bind', 'save', 'maxmemory', 'maxmemory-policy', 'requirepass'];
 

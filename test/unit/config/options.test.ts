@@ -11,7 +11,7 @@ import {
   OPTION_LIST,
 } from '../../../src/config/index.js';
 import { propertyOf } from '../../../src/config/options/table.js';
-import { splitWords } from '../../../src/config/words.js';
+import { splitWords } from '../../../src/config/text/words.js';
 import { REDIS_CONF_DIRECTIVES, REDIS_DEFAULTS, REDIS_HIDDEN } from './redis-config.js';
 
 const machine = { cores: 4, memoryBytes: 8 * 1024 ** 3, directory: '/data' };

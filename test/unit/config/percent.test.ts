@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { textOfBytes } from '../../../src/config/index.js';
-import { percentDecoded } from '../../../src/config/percent.js';
+import { percentDecoded } from '../../../src/config/text/percent.js';
 
 it('decodes arbitrary bytes and rejects malformed escapes', () => {
   expect(percentDecoded('a%20b%C3%a4ä+')).toBe('a bää+');

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/parse-command-line.js';
-import { textOfBytes } from '../../../src/config/byte-text.js';
 import { LiveConfig, OPTION_LIST, SHARD_MAX_BYTES } from '../../../src/config/index.js';
+import { textOfBytes } from '../../../src/config/text/byte-text.js';
 
 const machine = { cores: 5, memoryBytes: 8 * 1024 ** 3, directory: '/data' };
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-rewritten-'));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { plainBytes, secretBytes } from '../../../src/config/text-file.js';
+import { plainBytes, secretBytes } from '../../../src/config/text/text-file.js';
 
 const TEXT = 'port 1\r\nrequirepass "ä€😀"\n';
 const swapped = (text: string) => Buffer.from(text, 'utf16le').swap16();

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteIfNeeded, quoteWord, splitWords } from '../../../src/config/words.js';
+import { quoteIfNeeded, quoteWord, splitWords } from '../../../src/config/text/words.js';
 import { anyText } from '../../support/any-text.js';
 
 describe('splitWords', () => {

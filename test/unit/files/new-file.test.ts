@@ -73,7 +73,7 @@ it('removes only leftovers from a crash', () => {
   const young = temporaryName(path);
   new NewFile(path, { temporary: young });
   const file = new NewFile(path);
-  file.removeRests();
+  file.removeLeftovers();
   file.finish();
   expect(readdirSync(directory).sort()).toEqual(
     ['dump.rdb', 'dump.rdb.old.tmp', 'other.rdb.tmp', basename(young)].sort(),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OWNER_ACCEPTOR, OWNER_NOBODY, OWNER_SHARD, OWNER_WANTED } from '../../../src/engine/layout/control.js';
+import { OWNER_ACCEPTOR, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../../../src/engine/layout/control.js';
 import { Ownership } from '../../../src/ring/ownership.js';
 
 function make(): { ownership: Ownership; words: Int32Array } {
@@ -9,7 +9,7 @@ function make(): { ownership: Ownership; words: Int32Array } {
 
 it('allows one borrower at a time', () => {
   const { ownership } = make();
-  expect(ownership.holder()).toBe(OWNER_NOBODY);
+  expect(ownership.holder()).toBe(OWNER_NONE);
   expect(ownership.tryBorrow()).toBe(true);
   expect(ownership.holder()).toBe(OWNER_ACCEPTOR);
   expect(ownership.tryBorrow()).toBe(false);
@@ -37,7 +37,7 @@ it('cannot be borrowed while the shard waits for it', () => {
   const { ownership, words } = make();
   words[OWNER_WANTED >> 2] = 1;
   expect(ownership.tryBorrow()).toBe(false);
-  expect(ownership.holder()).toBe(OWNER_NOBODY);
+  expect(ownership.holder()).toBe(OWNER_NONE);
 });
 
 it('can be seized from a dead thread', () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import {
-  PIECE_BYTES,
-  PIECE_HEADER,
-  PIECE_NEXT,
+  SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_CHUNK_HEADER,
+  SNAPSHOT_CHUNK_NEXT,
   SNAPSHOT_COMPLETE,
   SNAPSHOT_LOST,
 } from '../../../src/engine/layout/snapshot.js';
@@ -14,8 +14,8 @@ it('passes chunks at any address, including above 2 GiB', () => {
   const places = [0x08000000, 0x90000000, 0xf0000000];
   const view = new DataView(memory.buffer);
   for (const [i, place] of places.entries()) {
-    view.setUint32(place + PIECE_NEXT, places[i + 1] ?? 0, true);
-    view.setUint32(place + PIECE_BYTES, 8 * (i + 1), true);
+    view.setUint32(place + SNAPSHOT_CHUNK_NEXT, places[i + 1] ?? 0, true);
+    view.setUint32(place + SNAPSHOT_CHUNK_BYTES, 8 * (i + 1), true);
   }
   const sender = new SnapshotSender(new Int32Array(memory.buffer));
   const receiver = new SnapshotReceiver(memory, 7);
@@ -25,7 +25,7 @@ it('passes chunks at any address, including above 2 GiB', () => {
   sender.end(SNAPSHOT_COMPLETE);
   for (const [i, place] of places.entries()) {
     expect(receiver.ended).toBe(0);
-    const from = place + PIECE_HEADER;
+    const from = place + SNAPSHOT_CHUNK_HEADER;
     expect(receiver.next()).toEqual({ from, end: from + 8 * (i + 1) });
   }
   expect(receiver.ended).toBe(SNAPSHOT_COMPLETE);

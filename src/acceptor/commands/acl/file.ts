@@ -1,6 +1,6 @@
 /** ACL LOAD and ACL SAVE. */
 
-import { placeOf, systemErrorText } from '../../../config/index.js';
+import { resolveOptionPath, systemErrorText } from '../../../config/index.js';
 import { replaceFile } from '../../../files/replace-file.js';
 import { Failure, OK } from '../../../message/value.js';
 import { formatAclFile } from '../../acl/acl-file.js';
@@ -43,7 +43,7 @@ function* save({ server: { access, config, log } }: CommandContext<Parts>): Step
   if (aclfile === '') return NO_FILE;
   const pieces = yield* formatAclFile(access.users.all);
   try {
-    replaceFile(placeOf(config.current, aclfile), ...pieces);
+    replaceFile(resolveOptionPath(config.current, aclfile), ...pieces);
     return OK;
   } catch (error) {
     log.warning('the ACL file was not written', { error: systemErrorText(error) });

@@ -20,18 +20,18 @@ const SECOND = 1000;
 
 function* log(context: CommandContext<Parts>): Steps<Answer> {
   const { server, words } = context;
-  const { access, now, shown } = server;
+  const { access, now, toWallClock } = server;
   if (words.length > 1) return wrongArguments('acl', 'log');
   if (words[0]?.toLowerCase() === 'reset') {
     access.log.clear();
     return OK;
   }
   const count = words.length === 0 ? DEFAULT_COUNT : Math.max(0, integerOf(words[0]));
-  return yield* arrayOf(context, access.log.newest(count), (entry) => describe(entry, now(), shown));
+  return yield* arrayOf(context, access.log.newest(count), (entry) => describe(entry, now(), toWallClock));
 }
 
 /** `context` is always `toplevel`, because there are no transactions or scripts yet. */
-function describe(entry: AclLogEntry, now: number, shown: (at: number) => number): Value {
+function describe(entry: AclLogEntry, now: number, toWallClock: (at: number) => number): Value {
   return new Map<Value, Value>([
     ['count', entry.count],
     ['reason', entry.reason],
@@ -41,8 +41,8 @@ function describe(entry: AclLogEntry, now: number, shown: (at: number) => number
     ['age-seconds', new Double((now - entry.updated) / SECOND)],
     ['client-info', entry.clientInfo],
     ['entry-id', entry.id],
-    ['timestamp-created', shown(entry.created)],
-    ['timestamp-last-updated', shown(entry.updated)],
+    ['timestamp-created', toWallClock(entry.created)],
+    ['timestamp-last-updated', toWallClock(entry.updated)],
   ]);
 }
 

@@ -15,7 +15,7 @@ type Parts = Environment & SchedulingParts & ClusterParts;
 
 function nodes(context: CommandContext<Parts>): Answer {
   markClusterAware(context);
-  return new Verbatim(nodesText(topologyFor(context), Math.floor(context.server.shown(context.server.now()))));
+  return new Verbatim(nodesText(topologyFor(context), Math.floor(context.server.toWallClock(context.server.now()))));
 }
 
 /** Replies with a single range that covers all slots: the master first, then its replicas. */
@@ -85,7 +85,7 @@ function replicas(context: CommandContext<Parts>): Answer {
   const { master } = topology;
   if (nodeNamed(topology, context.words[0] as string) !== master)
     return new Failure('ERR The specified node is not a master');
-  const now = Math.floor(context.server.shown(context.server.now()));
+  const now = Math.floor(context.server.toWallClock(context.server.now()));
   return topology.nodes.filter((node) => node !== master).map((node) => nodeLine(node, topology, now));
 }
 

@@ -37,7 +37,7 @@ function graph(context: CommandContext<Parts>): Answer {
   const series = seriesOf(context);
   const event = context.words[0] as string;
   if (series === undefined) return new Failure(`ERR No samples available for event '${event}'`);
-  return new Verbatim(latencyGraph(event.toLowerCase(), series, server.shown(server.now())));
+  return new Verbatim(latencyGraph(event.toLowerCase(), series, server.toWallClock(server.now())));
 }
 
 function doctor({ server }: CommandContext<Parts>): Answer {
@@ -51,5 +51,5 @@ export const LATENCY_HANDLERS: Handlers<Parts> = {
   'latency|reset': reset,
   'latency|graph': graph,
   'latency|doctor': doctor,
-  'latency|histogram': ({ server, words }) => histograms(server.stats.figures(), words),
+  'latency|histogram': ({ server, words }) => histograms(server.stats.metrics(), words),
 };

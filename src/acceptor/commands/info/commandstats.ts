@@ -19,5 +19,5 @@ export const COMMANDSTATS: Section<StatsParts> = {
   names: ['commandstats'],
   title: 'Commandstats',
   isDefault: false,
-  fields: ({ stats }) => commandFields(stats.figures()),
+  fields: ({ stats }) => commandFields(stats.metrics()),
 };

@@ -29,7 +29,7 @@ function percentile(histogram: readonly number[], p: number): number {
 
 function fields({ config, stats }: Environment & StatsParts): Fields {
   const { latencyTracking, latencyTrackingInfoPercentiles } = config.current;
-  return latencyTracking ? latencyFields(stats.figures(), latencyTrackingInfoPercentiles) : {};
+  return latencyTracking ? latencyFields(stats.metrics(), latencyTrackingInfoPercentiles) : {};
 }
 
 export const LATENCYSTATS: Section<Environment & StatsParts> = {

@@ -19,12 +19,12 @@ function fields({
   gate,
   cluster,
   replication,
-  logKeeping,
-  shown,
+  logControl,
+  toWallClock,
 }: Environment & SchedulingParts & ClusterParts & PersistenceParts): Fields {
   const log = replication();
   const snapshots = cluster.status?.snapshots;
-  const { isWriting, problem } = logKeeping();
+  const { isWriting, problem } = logControl();
   const { ms, keys, keysInAll, extraBytes } = saves.progress;
   return {
     loading: gate.isLoading ? 1 : 0,
@@ -37,7 +37,7 @@ function fields({
     current_save_keys_total: keysInAll,
     rdb_changes_since_last_save: saves.unsaved,
     rdb_bgsave_in_progress: saves.isSaving ? 1 : 0,
-    rdb_last_save_time: Math.floor(shown(saves.lastSave) / 1000),
+    rdb_last_save_time: Math.floor(toWallClock(saves.lastSave) / 1000),
     rdb_last_bgsave_status: saves.isOk ? 'ok' : 'err',
     rdb_last_bgsave_time_sec: saves.lastMs === undefined ? -1 : Math.floor(saves.lastMs / 1000),
     rdb_current_bgsave_time_sec: Math.floor(ms / 1000),

@@ -4,14 +4,14 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Word } from '../../../commands/command-keys.js';
+import type { Word } from '../../../commands/replies/command-keys.js';
 import { type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
-import type { LocalClient } from '../../in-process/local-client.js';
+import type { InProcessClient } from '../../in-process/client.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
 import type { InternalResult } from '../../internal/internal-requests.js';
 import type { RequestParts } from '../../internal/parts.js';
@@ -52,7 +52,7 @@ export type Held = Omit<HeldKey, 'shard' | 'key'>;
  */
 export async function compareAndSet(
   server: Parts,
-  client: LocalClient,
+  client: InProcessClient,
   database: number,
   key: Uint8Array,
   decide: (held: Held) => Change | Promise<Change>,
@@ -110,7 +110,7 @@ async function changeWhileHeld(
 async function changeThroughLog(
   server: Parts,
   log: Replication,
-  client: LocalClient,
+  client: InProcessClient,
   database: number,
   key: Uint8Array,
   decide: (held: Held) => Change | Promise<Change>,

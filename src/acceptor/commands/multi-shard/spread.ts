@@ -36,7 +36,7 @@ async function allOk(context: CommandContext<Parts>): Promise<Answer> {
 async function flush(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
   const results = await askAll(context);
-  if (results.every(({ error }) => error === undefined)) server.tracking.forgetAll();
+  if (results.every(({ error }) => error === undefined)) server.tracking.invalidateAll();
   // With a log, the log entry already makes the flush durable.
   if (command.name === 'flushall' && server.replication() === undefined) await server.saves.emptied();
   return okOf(results);

@@ -1,8 +1,8 @@
 /** COMMAND and its subcommands: introspection of the command table. */
 
-import { commandDocs } from '../../../commands/command-docs.js';
-import { commandCount, commandInfos, commandList } from '../../../commands/command-info.js';
-import { commandKeys } from '../../../commands/command-keys.js';
+import { commandDocs } from '../../../commands/replies/command-docs.js';
+import { commandCount, commandInfos, commandList } from '../../../commands/replies/command-info.js';
+import { commandKeys } from '../../../commands/replies/command-keys.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';

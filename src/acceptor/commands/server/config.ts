@@ -43,7 +43,7 @@ function set({ server, client, words }: CommandContext<Parts>): Answer | Promise
   // Switching the log on or off saves the data, which can take a while.
   if (pairs.some(([name]) => name.toLowerCase() === 'appendonly'))
     return server
-      .logKeeping()
+      .logControl()
       .follow(change)
       .then(() => OK, refused);
   return orRefusal(change);

@@ -31,7 +31,7 @@ function bgsave({ server, words }: CommandContext<Parts>): Answer {
 }
 
 function lastsave({ server }: CommandContext<Parts>): Answer {
-  return Math.floor(server.shown(server.saves.lastSave) / 1000);
+  return Math.floor(server.toWallClock(server.saves.lastSave) / 1000);
 }
 
 /**
@@ -40,7 +40,7 @@ function lastsave({ server }: CommandContext<Parts>): Answer {
  */
 function bgrewriteaof({ server }: CommandContext<Parts>): Answer {
   const log = server.replication();
-  const keeping = server.logKeeping();
+  const keeping = server.logControl();
   if (keeping.isWriting || log?.status?.snapshots.isTaking === true) {
     return new Failure('ERR Background append only file rewriting already in progress');
   }

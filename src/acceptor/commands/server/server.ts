@@ -14,7 +14,7 @@ const MAX_CLOCK_SKEW_MS = 2;
 
 /** Replies with Unix seconds and the microseconds within that second. */
 function time({ server }: CommandContext<Parts>): Answer {
-  const now = server.shown(server.now());
+  const now = server.toWallClock(server.now());
   const fine = performance.timeOrigin + performance.now();
   const micros = Math.floor((Math.abs(fine - now) < MAX_CLOCK_SKEW_MS ? fine : now) * 1000);
   return [String(Math.floor(micros / 1e6)), String(micros % 1e6)];

@@ -17,7 +17,7 @@ const ALWAYS_ZERO: readonly Stat[] = [
 
 /** Command counters cover only memcached requests. Memory and item counts cover all protocols. */
 export function general({ server, baseline, flusher, udp }: MemcachedParts): readonly Stat[] {
-  const { config, clients, counters, now, shown, elapsed, since, ports } = server;
+  const { config, clients, counters, now, toWallClock, elapsed, since, ports } = server;
   const counts = baseline.counts();
   const datagrams = udp();
   const { bytesIn, bytesOut } = counters.flow();
@@ -26,7 +26,7 @@ export function general({ server, baseline, flusher, udp }: MemcachedParts): rea
   return [
     ['pid', process.pid],
     ['uptime', Math.floor((elapsed() - since) / 1000)],
-    ['time', Math.floor(shown(now()) / 1000)],
+    ['time', Math.floor(toWallClock(now()) / 1000)],
     ['version', MEMCACHED_VERSION],
     ['pointer_size', 32],
     ['rusage_user', (cpu.user / MICROS_PER_SECOND).toFixed(6)],

@@ -50,7 +50,7 @@ export class UdpGuard {
   }
 
   /** Whether the address is verified. */
-  isProved(address: string): boolean {
+  isVerified(address: string): boolean {
     return (isLoopback(address) && this.#options.trustLoopback()) || this.#verified.has(withoutPrefix(address));
   }
 
@@ -70,7 +70,7 @@ export class UdpGuard {
   }
 
   /** Maximum reply size for an unverified address. */
-  mostFor(requestBytes: number): number {
+  maxReplyBytes(requestBytes: number): number {
     return requestBytes * this.#options.replyFactor();
   }
 }

@@ -94,12 +94,12 @@ export class UdpListener {
       this.counts.malformed++;
       return;
     }
-    const verified = guard.isProved(address);
+    const verified = guard.isVerified(address);
     if (isClosed() || (isProtected() && !isLoopback(address)) || (!verified && !guard.admits(address))) {
       this.counts.refused++;
       return;
     }
-    const maxBytes = verified ? Number.POSITIVE_INFINITY : guard.mostFor(datagram.length);
+    const maxBytes = verified ? Number.POSITIVE_INFINITY : guard.maxReplyBytes(datagram.length);
     const requester: Requester = { address, port, id: header.id, maxBytes };
     if (!header.isWhole) {
       this.counts.malformed++;

@@ -1,6 +1,6 @@
 /** Limits on a client's unread output. */
 import { describe, expect, it } from 'vitest';
-import { leavesTooMuch, type UnreadWatch } from '../../../../src/acceptor/connection/output-limit.js';
+import { exceedsOutputLimit, type UnreadWatch } from '../../../../src/acceptor/connection/output-limit.js';
 
 const LIMIT = { hardBytes: 1000, softBytes: 100, softSeconds: 10 };
 
@@ -8,7 +8,7 @@ const LIMIT = { hardBytes: 1000, softBytes: 100, softSeconds: 10 };
 function checks(...steps: readonly [pending: number, taken: number, seconds: number][]): boolean[] {
   const watch: UnreadWatch = { taken: 0, stalledSince: 0, aboveSince: 0 };
   return steps.map(([pending, taken, seconds]) =>
-    leavesTooMuch(watch, { pending, buffered: pending, taken }, LIMIT, 1_000_000 + seconds * 1000),
+    exceedsOutputLimit(watch, { pending, buffered: pending, taken }, LIMIT, 1_000_000 + seconds * 1000),
   );
 }
 

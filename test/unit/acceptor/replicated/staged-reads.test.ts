@@ -89,7 +89,7 @@ it('counts a refused request once, as rejected, however many shards it spans', a
   parked.refuse(2, 'CLUSTERDOWN nobody leads');
   await stack.settle();
   expect(stack.stats.errors()).toEqual(new Map([['CLUSTERDOWN', 5]]));
-  const figures = stack.stats.figures();
+  const figures = stack.stats.metrics();
   expect(figures.get('get')).toMatchObject({ calls: 3, rejected: 3, failed: 0 });
   expect(figures.get('mget')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });
   expect(figures.get('exists')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });

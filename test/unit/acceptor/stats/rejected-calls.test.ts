@@ -5,7 +5,7 @@ import { Stack } from '../../../support/stack.js';
 
 /** Formats a command's counters as `calls=1 rejected=2 failed=3`. */
 function countsOf({ stats }: Stack, name: string): string {
-  const { calls = 0, rejected = 0, failed = 0 } = stats.figures().get(name) ?? {};
+  const { calls = 0, rejected = 0, failed = 0 } = stats.metrics().get(name) ?? {};
   return `calls=${calls} rejected=${rejected} failed=${failed}`;
 }
 

@@ -13,7 +13,7 @@ function few(): () => number {
 }
 
 function paceOf(grown = few()): Pace {
-  return new Pace({ bytesPerSecond: 10_000, pieceBytes: CHUNK, grown });
+  return new Pace({ bytesPerSecond: 10_000, chunkBytes: CHUNK, grown });
 }
 
 /** Sends chunks as fast as allowed, polling every `step` milliseconds. Returns the bytes sent. */

@@ -19,8 +19,8 @@ function send(...offsets: readonly number[]): Buffer[] {
   const sender = new Sender({
     id: 'a',
     store: store as unknown as SnapshotStore,
-    pieceBytes: CHUNK,
-    pace: new Pace({ bytesPerSecond: 1e6, pieceBytes: CHUNK, grown: () => 0 }),
+    chunkBytes: CHUNK,
+    pace: new Pace({ bytesPerSecond: 1e6, chunkBytes: CHUNK, grown: () => 0 }),
     send: ({ data }) => sent.push(data as Buffer),
     missing: () => expect.unreachable(),
   });
@@ -47,12 +47,12 @@ it('does not reuse a buffer that may still be in flight', () => {
 
 it('respects the rate limit', () => {
   const sent: number[] = [];
-  const pace = new Pace({ bytesPerSecond: 1000, pieceBytes: CHUNK, grown: () => 0 });
+  const pace = new Pace({ bytesPerSecond: 1000, chunkBytes: CHUNK, grown: () => 0 });
   const file = { size: () => CHUNK, read: () => Buffer.alloc(CHUNK), close: () => {} };
   const sender = new Sender({
     id: 'a',
     store: { at: () => ({ name: 'x' }), open: () => file } as unknown as SnapshotStore,
-    pieceBytes: CHUNK,
+    chunkBytes: CHUNK,
     pace,
     send: ({ offset }) => sent.push(offset),
     missing: () => expect.unreachable(),

@@ -52,7 +52,7 @@ describe('messages between nodes', () => {
     const data = new Uint8Array(COPY_MAX + 1);
     const batch = new FrameBatch();
     writeMessage(batch, appendOf(data));
-    expect(batch.pieces.some((piece) => piece === data)).toBe(true);
+    expect(batch.chunks.some((piece) => piece === data)).toBe(true);
   });
 
   it('gives entries memory of their own, whose slices are copies', () => {

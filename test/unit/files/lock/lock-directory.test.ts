@@ -5,7 +5,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { SYSTEM_CLOCK } from '../../../../src/files/lock/clock.js';
-import type { Hold } from '../../../../src/files/lock/hold.js';
+import type { DirectoryLock } from '../../../../src/files/lock/hold.js';
 import { type LockOptions, lockDirectory } from '../../../../src/files/lock/lock-directory.js';
 import type { Owner } from '../../../../src/files/lock/owner.js';
 import { startTimeOf } from '../../../../src/files/lock/process.js';
@@ -32,7 +32,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function lock(options: LockOptions = {}): Promise<Hold> {
+async function lock(options: LockOptions = {}): Promise<DirectoryLock> {
   const hold = await lockDirectory(directory, { clock, ...options });
   ended.push(() => hold.release());
   return hold;

@@ -10,7 +10,7 @@ import { Tickets } from '../../../../src/http/channels/tickets.js';
 
 function deliveryOf(payload: Uint8Array, channel = 'c', pattern?: string): Delivery {
   const delivery = new Delivery(new Posts());
-  delivery.carry(payload, 0, payload.length);
+  delivery.setPayload(payload, 0, payload.length);
   return delivery.as(pattern === undefined ? 'message' : 'pmessage', channel, pattern, headsOf('message', channel));
 }
 
@@ -51,11 +51,11 @@ describe('a message as an event', () => {
 
   it('is encoded once per form and message', () => {
     const delivery = deliveryOf(Buffer.from('a'));
-    const first = delivery.formed(asEvent);
-    expect(delivery.formed(asEvent)).toBe(first);
-    expect(delivery.formed(asDocument)).not.toBe(first);
+    const first = delivery.encodeWith(asEvent);
+    expect(delivery.encodeWith(asEvent)).toBe(first);
+    expect(delivery.encodeWith(asDocument)).not.toBe(first);
     delivery.as('message', 'd', undefined, headsOf('message', 'd'));
-    expect(JSON.parse(delivery.formed(asDocument).toString()).channel).toBe('d');
+    expect(JSON.parse(delivery.encodeWith(asDocument).toString()).channel).toBe('d');
   });
 });
 

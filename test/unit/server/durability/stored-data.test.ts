@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type ConfigOptions, configOf } from '../../../../src/config/index.js';
-import { howKept } from '../../../../src/server/durability/stored-data.js';
+import { describePersistence } from '../../../../src/server/durability/stored-data.js';
 
 const machine = { cores: 3, memoryBytes: 8 * 1024 ** 3, directory: '/data' };
 const PEERS = 'a=h:1,b=h:2,c=h:3';
@@ -17,5 +17,5 @@ it.each<[ConfigOptions, string]>([
     'in the log in /data/appendonlydir (appendfsync always); on all nodes of the cluster (3 to begin with)',
   ],
 ])('%j', (options, text) => {
-  expect(howKept(configOf(options, machine).config)).toBe(`data is kept ${text}`);
+  expect(describePersistence(configOf(options, machine).config)).toBe(`data is kept ${text}`);
 });

@@ -17,20 +17,20 @@ function guardWith(changes: Partial<typeof settings> = {}): { guard: UdpGuard; n
 describe('an address', () => {
   it('is verified while it has an open connection', () => {
     const { guard } = guardWith();
-    expect(guard.isProved('192.0.2.1')).toBe(false);
+    expect(guard.isVerified('192.0.2.1')).toBe(false);
     guard.opened('192.0.2.1');
     guard.opened('::ffff:192.0.2.1');
     guard.closed('192.0.2.1');
-    expect(guard.isProved('::ffff:192.0.2.1')).toBe(true);
-    expect(guard.isProved('192.0.2.2')).toBe(false);
+    expect(guard.isVerified('::ffff:192.0.2.1')).toBe(true);
+    expect(guard.isVerified('192.0.2.2')).toBe(false);
     guard.closed('192.0.2.1');
-    expect(guard.isProved('192.0.2.1')).toBe(false);
+    expect(guard.isVerified('192.0.2.1')).toBe(false);
   });
 
   it('on loopback is verified only if trustLoopback is set', () => {
-    expect(guardWith().guard.isProved('127.0.0.1')).toBe(true);
-    expect(guardWith().guard.isProved('::1')).toBe(true);
-    expect(guardWith({ trustLoopback: false }).guard.isProved('127.0.0.1')).toBe(false);
+    expect(guardWith().guard.isVerified('127.0.0.1')).toBe(true);
+    expect(guardWith().guard.isVerified('::1')).toBe(true);
+    expect(guardWith({ trustLoopback: false }).guard.isVerified('127.0.0.1')).toBe(false);
   });
 
   it('is rate-limited per second', () => {
@@ -45,7 +45,7 @@ describe('an address', () => {
   });
 
   it('gets replies of at most replyFactor times the request size', () => {
-    expect(guardWith().guard.mostFor(20)).toBe(60);
+    expect(guardWith().guard.maxReplyBytes(20)).toBe(60);
   });
 });
 

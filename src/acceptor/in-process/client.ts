@@ -37,7 +37,7 @@ const UNSUPPORTED: ReadonlySet<string> = new Set([
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe', 'monitor'],
 ]);
 
-export class LocalClient {
+export class InProcessClient {
   readonly #connection: InProcessConnection;
   readonly #writer: RequestWriter;
   readonly #onBusy: ((isBusy: boolean) => void) | undefined;

@@ -2,6 +2,6 @@
 import { TOO_MANY_CLIENTS } from '../clients/clients.js';
 
 /** Translates a RESP error, using memcached's own message where it has one. */
-export function refusalText(error: string): string {
+export function connectionErrorText(error: string): string {
   return error === TOO_MANY_CLIENTS ? 'ERROR Too many open connections\r\n' : `SERVER_ERROR ${error}\r\n`;
 }

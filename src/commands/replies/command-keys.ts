@@ -1,9 +1,9 @@
 /** COMMAND GETKEYS and GETKEYSANDFLAGS: finds a request's keys and how they are accessed. */
-import { Failure, type Value } from '../message/value.js';
-import { latin1 } from './ascii.js';
+import { Failure, type Value } from '../../message/value.js';
+import { latin1 } from '../ascii.js';
+import type { KeyAccess, KeySpec, KeyUse } from '../key-spec.js';
+import { type Command, commandByName, subcommandByName } from '../table.js';
 import { keyFlags } from './command-info.js';
-import type { KeyAccess, KeySpec, KeyUse } from './key-spec.js';
-import { type Command, commandByName, subcommandByName } from './table.js';
 
 export type Word = string | Uint8Array;
 

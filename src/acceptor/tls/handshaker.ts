@@ -30,7 +30,7 @@ interface Handshake {
   isReported: boolean;
 }
 
-export class TlsDoor {
+export class TlsHandshaker {
   readonly #options: HandshakerOptions;
   #server: Server;
   #authClients: TlsSettings['authClients'];

@@ -1,9 +1,9 @@
 /** COMMAND DOCS in the shape of Redis 7.2, and the HELP subcommands. */
-import { Failure, Status, type Value } from '../message/value.js';
-import { type Argument, argumentsText } from './arguments.js';
+import { Failure, Status, type Value } from '../../message/value.js';
+import { type Argument, argumentsText } from '../arguments.js';
+import { parseSyntax } from '../syntax.js';
+import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../table.js';
 import { statuses } from './command-info.js';
-import { parseSyntax } from './syntax.js';
-import { type Command, commandByFullName, PUBLIC_COMMANDS } from './table.js';
 
 /** A command's argument tree; empty if its entry has no `syntax`. */
 export function argumentsOf(command: Command): readonly Argument[] {
