@@ -10,6 +10,14 @@ it('evicts items whose keys are too long for a slab, and keeps the one in use', 
   }
 });
 
+it.each(['SET', 'SETNX', 'MSET', 'GETSET', 'APPEND'])(
+  '%s evicts for a value that is just too long for its item',
+  async (command) => {
+    const stack = new Stack({ maxmemory: '16mb', maxmemoryPolicy: 'allkeys-lru' });
+    for (let i = 0; i < 1500; i++) expect(await stack.ask(command, `key:${i}`, 'v'.repeat(16_380))).not.toMatch(/^-/);
+  },
+);
+
 it('GETEX and touch fail like EXPIRE when there is no memory for a TTL', async () => {
   const stack = new Stack({ maxmemory: '64mb', maxmemoryPolicy: 'noeviction' });
   // Every other item stays, so that no slab becomes free when the rest move to larger blocks.

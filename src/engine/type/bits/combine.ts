@@ -19,7 +19,8 @@ import { allocateRun } from "../../memory/heap";
 import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { NOT_A_STRING, readOperand } from "../string/operand";
-import { itemSize, NO_EXPIRY, putBlob, putString } from "../string/value";
+import { NO_EXPIRY, putBlob, putString } from "../string/value";
+import { makeSpaceForString } from "../string/space";
 
 let operation: u64 = 0;
 /** The destination, and the first source. */
@@ -96,7 +97,7 @@ function removeDestination(): void {
 
 function combineShort(length: u32): void {
   combine(SCRATCH_LIST, 0, length);
-  if (!makeSpace(itemSize(argLength(destination), length, false))) {
+  if (!makeSpaceForString(argLength(destination), length, false)) {
     outOfMemory();
     return;
   }

@@ -15,6 +15,7 @@ import { allocateItem, allocateRun } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
 import { KEEP_EXPIRY, NO_EXPIRY, stringData } from "../string/value";
+import { makeSpaceWithBlob } from "../string/space";
 
 @inline
 function baseSize(expires: bool): u32 {
@@ -24,7 +25,7 @@ function baseSize(expires: bool): u32 {
 /** Makes space for a value of the current key. Returns false if out of memory. */
 export function makeSpaceForValue(length: u32, expires: bool): bool {
   const size = baseSize(expires) + length;
-  return makeSpace(size <= INLINE_ITEM_MAX ? size : BLOB_HEADER + length);
+  return size <= INLINE_ITEM_MAX ? makeSpace(size) : makeSpaceWithBlob(baseSize(expires), length);
 }
 
 /** Sets the current key, found as `item` (or 0), to an argument. Returns the item, or 0 if out of memory. */

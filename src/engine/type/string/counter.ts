@@ -4,7 +4,6 @@ import { lastInteger, readInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
-import { makeSpace } from "../../eviction/reclaim";
 import {
   DECREMENT_OVERFLOW, INCREMENT_NOT_FINITE, INCREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER,
 } from "../../generated/texts";
@@ -13,8 +12,9 @@ import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_INCRBY, NOTE_INCRBYFLOAT } from "../../layout/note";
 import { failReply } from "../../wire/reply";
 import { bulk, integer } from "../../wire/resp";
-import { isString, itemSize, KEEP_EXPIRY, putString, stringData, stringLength } from "./value";
+import { isString, KEEP_EXPIRY, putString, stringData, stringLength } from "./value";
 import * as LongDouble from "../../base/long-double";
+import { makeSpaceForString } from "./space";
 
 /** Longest text of a 64-bit integer. */
 const INTEGER_MAX: u32 = 20;
@@ -62,7 +62,7 @@ function add(delta: i64): void {
 }
 
 function makeSpaceForNumber(length: u32): bool {
-  if (makeSpace(itemSize(keyBytes(), length, true))) return true;
+  if (makeSpaceForString(keyBytes(), length, true)) return true;
   outOfMemory();
   return false;
 }

@@ -23,7 +23,8 @@ import { allocateRun, extend, sizeOf } from "../../memory/heap";
 import { preserve } from "../../snapshot/copy-on-write";
 import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
-import { itemSize, KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
+import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
+import { makeSpaceForString } from "./space";
 
 const LARGE: u32 = 4 * 1024 * 1024;
 
@@ -65,7 +66,7 @@ export function lengthen(item: usize, length: u32): usize {
   if (takesLong(item, old, length)) return startEdit(item, length, 0, 0);
   if (item != 0 && canGrowInPlace(item, length)) return grown(item, old, length);
   const more = old == 0 ? 0 : slack(length);
-  if (!makeSpace(spaceNeeded(length + more))) {
+  if (!makeSpaceForString(keyBytes(), length + more, true)) {
     outOfMemory();
     return 0;
   }
@@ -84,10 +85,6 @@ export function lengthen(item: usize, length: u32): usize {
 /** Whether the copying or zeroing needs a job. */
 function takesLong(item: usize, old: u32, length: u32): bool {
   return length > SLICE && !(item != 0 && canGrowInPlace(item, length) && length - old <= SLICE);
-}
-
-function spaceNeeded(length: u32): u32 {
-  return itemSize(keyBytes(), length, true) < length ? length + BLOB_HEADER : itemSize(keyBytes(), length, true);
 }
 
 function canGrowInPlace(item: usize, length: u32): bool {

@@ -4,7 +4,6 @@ import { adoptBlob, argc, argData, argLength, firstArg, hash, isExternal, nextAr
 import { outOfMemory, syntaxError } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
 import { findKey, keyBytes, readKey } from "../../command/key";
-import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SET, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
 import { find, noteChange, noteChangeOf } from "../../keyspace/keys";
@@ -13,11 +12,12 @@ import { noteKey } from "../../notify";
 import { failReply } from "../../wire/reply";
 import { boolean, nil, ok } from "../../wire/resp";
 import { replyStringOrNil } from "./get";
-import { itemSize, KEEP_EXPIRY, NO_EXPIRY, putBlob, putString } from "./value";
+import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString } from "./value";
+import { makeSpaceForArgument } from "./space";
 
 /** Makes space for a key and value. Returns false after an out-of-memory reply. */
 function makeSpaceFor(key: usize, value: usize, expires: bool): bool {
-  if (makeSpace(itemSize(argLength(key), argLength(value), expires))) return true;
+  if (makeSpaceForArgument(argLength(key), value, expires)) return true;
   outOfMemory();
   return false;
 }
@@ -127,7 +127,7 @@ function setWithTime(unit: u32, invalid: u32): void {
 /** One pair of MSET or MSETNX. Returns false if out of memory; the reply then becomes an error. */
 export function msetOne(key: usize, keyHash: u64): bool {
   const value = nextArg(key);
-  if (!makeSpace(itemSize(argLength(key), argLength(value), false))) {
+  if (!makeSpaceForArgument(argLength(key), value, false)) {
     failReply();
     return false;
   }
@@ -139,7 +139,7 @@ export function msetOne(key: usize, keyHash: u64): bool {
 
 export function getset(): void {
   const value = nextArg(firstArg);
-  if (!makeSpace(itemSize(keyBytes(), argLength(value), false))) {
+  if (!makeSpaceForArgument(keyBytes(), value, false)) {
     outOfMemory();
     return;
   }

@@ -3,7 +3,6 @@ import { lastInteger, readInteger } from "../../command/arguments";
 import { argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, readKey } from "../../command/key";
-import { makeSpace } from "../../eviction/reclaim";
 import { OFFSET_OUT_OF_RANGE, STRING_TOO_LONG } from "../../generated/texts";
 import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
@@ -12,7 +11,8 @@ import { state } from "../../state";
 import { bulk, bulkOfBlob, integer } from "../../wire/resp";
 import { writeAt } from "./edit";
 import { putArgument } from "./put";
-import { isString, itemSize, NO_EXPIRY, stringData, stringLength } from "./value";
+import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
+import { makeSpaceForArgument } from "./space";
 
 export function getrange(): void {
   const startArg = nextArg(firstArg);
@@ -83,7 +83,7 @@ export function append(): void {
     if (allowsLength(length, argLength(value))) writeAt(item, length, value);
     return;
   }
-  if (!makeSpace(itemSize(keyBytes(), argLength(value), false))) {
+  if (!makeSpaceForArgument(keyBytes(), value, false)) {
     outOfMemory();
     return;
   }

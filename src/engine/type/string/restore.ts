@@ -8,7 +8,6 @@ import {
 } from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
-import { makeSpace } from "../../eviction/reclaim";
 import {
   BAD_PAYLOAD, BUSY_KEY, INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL, NO_HASHES, NO_LISTS, NO_MODULES, NO_SETS,
   NO_SORTED_SETS, NO_STREAMS, WRONG_PAYLOAD,
@@ -26,7 +25,8 @@ import { lastStringData, lastStringLength, openChunk, readBody, readByte, readHe
 import { beginSkip, KEY_META_LAYOUT, skip } from "../../snapshot/rdb/skip";
 import { ok } from "../../wire/resp";
 import { FOOTER } from "./dump";
-import { itemSize, NO_EXPIRY, putBlob, putString } from "./value";
+import { NO_EXPIRY, putBlob, putString } from "./value";
+import { makeSpaceForString } from "./space";
 
 /** The parsed options. */
 let replaces: bool = false;
@@ -171,7 +171,7 @@ function problemOf(type: u32): u32 {
 /** Sets the key to the string whose head has been read. */
 function put(): void {
   const isShort = lastStringLength() <= INLINE_ITEM_MAX;
-  if (!makeSpace(isShort ? itemSize(keyBytes(), lastStringLength(), expiry != 0) : BLOB_HEADER + lastStringLength())) {
+  if (!makeSpaceForString(keyBytes(), lastStringLength(), expiry != 0)) {
     outOfMemory();
     return;
   }
