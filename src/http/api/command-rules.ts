@@ -1,5 +1,6 @@
 /** Which commands are allowed over HTTP. Requests share connections, so none may block one or change its state. */
-import { commandByName, subcommandByName } from '../../commands/table.js';
+import type { Word } from '../../acceptor/in-process/request-writer.js';
+import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
 
 const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
@@ -17,39 +18,31 @@ const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
   ],
 ]);
 
-/** Commands that have side effects but no `write` flag. */
-const SIDE_EFFECTS: ReadonlySet<string> = new Set([
-  ...['debug', 'config|set', 'config|rewrite', 'config|resetstat', 'client|kill', 'client|pause'],
-  ...['client|unblock', 'client|unpause', 'slowlog|reset', 'latency|reset', 'publish', 'spublish', 'acl|setuser'],
-  ...[
-    'acl|deluser',
-    'acl|load',
-    'acl|save',
-    'memory|purge',
-    'swapdb',
-    'failover',
-    'replicaof',
-    'slaveof',
-    'save',
-    'bgsave',
-    'raft|add',
-    'raft|promote',
-    'raft|recover',
-    'raft|remove',
-    'raft|transfer',
-    'cluster|failover',
-    'bgrewriteaof',
-  ],
+/** Commands that have side effects but neither the `write` nor the `admin` flag. */
+const SIDE_EFFECTS: ReadonlySet<string> = new Set(['publish', 'spublish', 'memory|purge']);
+
+/** The `admin` commands that only read. Any other counts as a change, so a new command is refused by default. */
+const ADMIN_READS: ReadonlySet<string> = new Set([
+  ...['hotkeys', 'bigkeys', 'client|list', 'config|get', 'module|list', 'slowlog|get', 'slowlog|len'],
+  ...['latency|doctor', 'latency|graph', 'latency|histogram', 'latency|history', 'latency|latest'],
+  ...['acl|dryrun', 'acl|getuser', 'acl|list', 'acl|users'],
+  ...['cluster|count-failure-reports', 'cluster|replicas', 'cluster|slaves', 'raft|status'],
 ]);
 
-/** Throws a Problem if the command is not allowed. */
-export function checkCommand(words: readonly string[], mayWrite: boolean): void {
-  const name = (words[0] as string).toLowerCase();
+function changesState({ name, flags }: Command, words: readonly Word[]): boolean {
+  if (name === 'acl|log') return keywordOf(words[2]) === 'reset';
+  return flags.has('write') || SIDE_EFFECTS.has(name) || (flags.has('admin') && !ADMIN_READS.has(name));
+}
+
+function keywordOf(word: Word = ''): string {
+  return String(word instanceof Uint8Array ? Buffer.from(word) : word).toLowerCase();
+}
+
+/** Throws a Problem if the command is not allowed. `words` must be exactly the request that will run. */
+export function checkCommand(words: readonly Word[], mayWrite: boolean): void {
+  const name = keywordOf(words[0]);
   const container = commandByName(name);
-  const sub =
-    container === undefined || words.length < 2
-      ? undefined
-      : subcommandByName(container, (words[1] as string).toLowerCase());
+  const sub = container?.subcommands.size ? subcommandByName(container, keywordOf(words[1])) : undefined;
   const command = sub ?? container;
   const names = [name, ...(sub === undefined ? [] : [sub.name])];
   if (names.some((known) => CONNECTION_COMMANDS.has(known)) || command?.flags.has('blocking')) {
@@ -61,7 +54,7 @@ export function checkCommand(words: readonly string[], mayWrite: boolean): void 
   // Shutdown waits for open requests, and this request would wait for the shutdown.
   if (name === 'shutdown') throw new Problem(422, 'a server is not ended over HTTP');
   if (mayWrite || command === undefined) return;
-  if (names.some((known) => SIDE_EFFECTS.has(known)) || command.flags.has('write')) {
+  if (changesState(command, words)) {
     throw new Problem(403, `${names.at(-1)?.replace('|', ' ')} changes something, and only reading is allowed here`);
   }
 }

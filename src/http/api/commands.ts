@@ -91,12 +91,13 @@ function* wordsOf(
 ): Steps<readonly Word[][]> {
   const requests: Word[][] = [];
   for (const command of commands) {
-    checkCommand(command.slice(0, 2).map(String), mayWrite);
     const words: Word[] = [];
     for (const word of command) {
       words.push(typeof word === 'string' && words.length !== 0 ? wordOf(word, encoding) : String(word));
       yield;
     }
+    // Check after decoding, because a subcommand may be in base64.
+    checkCommand(words, mayWrite);
     requests.push(words);
   }
   return requests;

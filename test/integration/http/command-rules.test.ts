@@ -1,0 +1,32 @@
+/** The rules for commands over HTTP apply to the decoded request. */
+import { describe, expect, it } from 'vitest';
+import { useHttpServer } from '../../support/http-server.js';
+
+const http = useHttpServer({ httpApi: 'read-only' });
+
+describe.each(['utf8', 'base64'] as const)('with %s arguments', (encoding) => {
+  function post(path: string, request: string) {
+    const [name, ...args] = request.split(' ');
+    const words = [name, ...args.map((arg) => Buffer.from(arg).toString(encoding))];
+    return http().json('POST', `${path}?encoding=${encoding}`, words);
+  }
+
+  it.each([
+    ['RAFT SNAPSHOT', 403],
+    ['ACL LOG reset', 403],
+    ['ACL SETUSER alice', 403],
+    ['CONFIG SET timeout 500', 403],
+    ['MEMORY PURGE', 403],
+    ['CLIENT SETNAME a', 422],
+  ])('refuses %s', async (request, status) => {
+    expect((await post('/v1/commands', request)).status).toBe(status);
+    expect((await post('/dashboard/commands', request)).body).toMatchObject({ error: { code: 'REFUSED' } });
+  });
+
+  it.each(['ACL LOG', 'ACL LOG 5', 'CONFIG GET timeout', 'CLIENT LIST', 'SLOWLOG LEN'])(
+    'allows %s',
+    async (request) => {
+      expect((await post('/v1/commands', request)).body).toHaveProperty('result');
+    },
+  );
+});
