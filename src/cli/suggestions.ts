@@ -1,4 +1,5 @@
 /** "Did you mean" hints for unknown flags and commands, which may be typos or come from another program. */
+import { ownValue } from '../base/own.js';
 import { findOption, suggestion } from '../config/index.js';
 import { nearest } from '../config/text/nearest.js';
 import { COMMANDS } from './command-arguments.js';
@@ -63,8 +64,7 @@ function all(meant: string, ...typed: readonly string[]): Readonly<Record<string
 /** The hint for an unknown flag: ` (did you mean --port?)`, or ''. */
 export function suggestFlag(flag: string): string {
   // memcached takes `-m64` too.
-  const equivalent =
-    equivalentOf(FOREIGN_FLAGS, flag) ?? equivalentOf(FOREIGN_FLAGS, flag.replace(/^(-[a-z])\d+$/i, '$1'));
+  const equivalent = ownValue(FOREIGN_FLAGS, flag) ?? ownValue(FOREIGN_FLAGS, flag.replace(/^(-[a-z])\d+$/i, '$1'));
   if (equivalent !== undefined) return question(equivalent);
   const name = flag.replace(/^-+/, '');
   if (findOption(name) !== undefined) return question(`--${name}`);
@@ -73,12 +73,8 @@ export function suggestFlag(flag: string): string {
 
 /** The hint for a word that is neither a command nor a file: ` (did you mean ringshard serve?)`, or ''. */
 export function suggestCommand(word: string): string {
-  const meant = equivalentOf(FOREIGN_COMMANDS, word) ?? nearest(word, COMMANDS);
+  const meant = ownValue(FOREIGN_COMMANDS, word) ?? nearest(word, COMMANDS);
   return meant === undefined ? '' : question(`ringshard ${meant}`);
-}
-
-function equivalentOf(table: Readonly<Record<string, string>>, word: string): string | undefined {
-  return Object.hasOwn(table, word) ? table[word] : undefined;
 }
 
 function question(meant: string): string {

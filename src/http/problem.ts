@@ -1,6 +1,8 @@
 /** Error responses as application/problem+json (RFC 9457). */
+
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import { ReplyError } from '../acceptor/in-process/reply-parser.js';
+import { ownValue } from '../base/own.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
@@ -55,7 +57,7 @@ export function problemOf(error: unknown): Problem | undefined {
   if (error instanceof Problem) return error;
   if (!(error instanceof ReplyError)) return undefined;
   const { code, message } = error;
-  const status = STATUSES[code] ?? (message.includes('was restarted') ? 503 : 400);
+  const status = ownValue(STATUSES, code) ?? (message.includes('was restarted') ? 503 : 400);
   return new Problem(status, message, {}, code);
 }
 

@@ -1,5 +1,6 @@
 /** CLIENT KILL: the old form with an address, and the form with filters, all of which must match. */
 
+import { ownValue } from '../../../base/own.js';
 import { Failure, OK } from '../../../message/value.js';
 import { latin1Of } from '../../acl/latin1.js';
 import type { Client } from '../../clients/client.js';
@@ -55,7 +56,7 @@ function readFilters(context: CommandContext<Parts>): readonly Filter[] {
   for (let i = 0; i < words.length; i += 2) {
     const name = (words[i] as string).toLowerCase();
     const value = words[i + 1];
-    const filter = FILTERS[name];
+    const filter = ownValue(FILTERS, name);
     if (filter === undefined || value === undefined) throw SYNTAX_ERROR;
     choosesSelf ||= name === 'skipme';
     filters.push(filter(value, context));

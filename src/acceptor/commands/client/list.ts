@@ -1,5 +1,6 @@
 /** CLIENT LIST and CLIENT INFO: a line about each client, in the format of Redis 7.2. */
 
+import { ownValue } from '../../../base/own.js';
 import { commandById } from '../../../commands/table.js';
 import { Failure, Verbatim } from '../../../message/value.js';
 import type { Client } from '../../clients/client.js';
@@ -32,7 +33,7 @@ const TYPES: Readonly<Record<string, ClientType>> = {
 
 /** Parses the argument of a TYPE filter. Throws a Failure if it is invalid. */
 export function clientType(word: string): ClientType {
-  const type = TYPES[word.toLowerCase()];
+  const type = ownValue(TYPES, word.toLowerCase());
   if (type === undefined) throw new Failure(`ERR Unknown client type '${word}'`);
   return type;
 }

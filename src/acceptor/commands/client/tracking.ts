@@ -1,5 +1,6 @@
 /** CLIENT TRACKING, TRACKINGINFO, CACHING and GETREDIR. */
 
+import { ownValue } from '../../../base/own.js';
 import { commandId } from '../../../commands/table.js';
 import { CONN_SINGLE, CONN_TRACKED } from '../../../engine/layout/connection.js';
 import { Failure, OK, SetOf, type Value } from '../../../message/value.js';
@@ -29,7 +30,8 @@ function readMode({ server, args, words }: CommandContext<Parts>): RequestedMode
   for (let i = 1; i < words.length; i++) {
     const word = words[i]?.toLowerCase() ?? '';
     const hasMore = i + 1 < words.length;
-    if (word in FLAGS) flags[FLAGS[word as keyof typeof FLAGS]] = true;
+    const flag = ownValue(FLAGS, word);
+    if (flag !== undefined) flags[flag] = true;
     else if (word === 'prefix' && hasMore) prefixes.push(nameOf(args[++i] as Uint8Array));
     else if (word === 'redirect' && hasMore) redirect = readRedirect(server, redirect, words[++i]);
     else throw SYNTAX_ERROR;

@@ -1,5 +1,6 @@
 /** DEBUG SHARD (not in Redis): injects a shard failure to test recovery. */
 
+import { ownValue } from '../../../base/own.js';
 import { ORDER_THROW, ORDER_TRAP } from '../../../engine/layout/control.js';
 import { Failure, OK } from '../../../message/value.js';
 import type { Answer, CommandContext } from '../../handler.js';
@@ -15,7 +16,7 @@ const ORDERS: Readonly<Record<string, number>> = { throw: ORDER_THROW, trap: ORD
 export function failShard({ server }: CommandContext<RequestParts>, words: readonly string[]): Answer {
   const [shard, how = '', where] = words;
   const port = server.ports[integerOf(shard)];
-  const order = ORDERS[how.toLowerCase()];
+  const order = ownValue(ORDERS, how.toLowerCase());
   if (port === undefined) return new Failure(`ERR there is no shard ${shard}`);
   if (order === undefined || (where !== undefined && where.toLowerCase() !== 'direct')) return SYNTAX_ERROR;
   port.order(order, where === undefined ? 'ring' : 'direct');
