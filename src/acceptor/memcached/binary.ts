@@ -10,8 +10,10 @@ import {
   BINARY_SASL_STEP,
   BINARY_STAT,
   STATUS_AUTH,
+  STATUS_NO_MEMORY,
   STATUS_NOT_FOUND,
   STATUS_OK,
+  STATUS_TEMPORARY,
 } from '../../engine/layout/memcached-binary.js';
 import type { Connection } from '../connection/connection.js';
 import type { AcceptorReply } from '../turn/acceptor-requests.js';
@@ -44,12 +46,7 @@ export function readRequest([key = NOTHING, options = NOTHING, value = NOTHING]:
   };
 }
 
-export function reply(
-  { opcode, opaque }: BinaryRequest,
-  status: number,
-  value: Uint8Array = NOTHING,
-  key = '',
-): Buffer {
+function reply({ opcode, opaque }: BinaryRequest, status: number, value: Uint8Array = NOTHING, key = ''): Buffer {
   const head = Buffer.alloc(BINARY_HEADER);
   head[0] = BINARY_REPLY;
   head[1] = opcode;
@@ -59,6 +56,13 @@ export function reply(
   // Echo the opaque field byte for byte.
   head.writeUInt32LE(opaque, 12);
   return Buffer.concat([head, Buffer.from(key, 'latin1'), value]);
+}
+
+/** The reply for a RESP error such as OOM or LOADING. Quiet commands get it too. */
+export function failure(request: BinaryRequest, error: string): Buffer {
+  return error.startsWith('OOM')
+    ? reply(request, STATUS_NO_MEMORY, Buffer.from('Out of memory'))
+    : reply(request, STATUS_TEMPORARY, Buffer.from('Temporary failure'));
 }
 
 function refusal(request: BinaryRequest, text: string): Buffer {
@@ -100,7 +104,8 @@ async function flush(parts: MemcachedParts, connection: Connection, request: Bin
   const refused = refusalText(parts, connection, FLUSH);
   if (refused !== undefined) return [refusal(request, refused)];
   if (!(await pauseIsOver(parts, connection))) return [];
-  await parts.flusher.flush(request.time);
+  const error = await parts.flusher.flush(request.time);
+  if (error !== undefined) return [failure(request, error)];
   return request.quiet ? [] : [reply(request, STATUS_OK)];
 }
 

@@ -9,7 +9,7 @@ import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
 import { Failure } from '../../message/value.js';
 import { piecesOf } from '../commands/replies.js';
 import type { Connection } from '../connection/connection.js';
-import { type Answer, Pieces } from '../handler.js';
+import { Pieces } from '../handler.js';
 import type { UdpCounts } from '../stats/counters.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { binaryCommand, refuseBinary } from './binary.js';
@@ -24,12 +24,6 @@ import { refuseText, textCommand } from './text.js';
 const AUTH = commandId('mc|auth');
 const NOT_ALLOWED = 'No permissions';
 const LINE = commandId('mc|local');
-
-/** Converts the result of a request that went through the log into a memcached reply. */
-function toReply(answer: Answer): AcceptorReply {
-  if (answer instanceof Pieces) return answer.pieces;
-  return answer instanceof Failure ? [Buffer.from(`SERVER_ERROR ${answer.text}\r\n`)] : [];
-}
 
 export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   readonly parts: MemcachedParts;
@@ -74,7 +68,11 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     const late = gate.refusal(command);
     if (late !== undefined) return refusedReply(late, protocol, command, args);
     const log = replication();
-    if (log !== undefined) return toReply(await log.run(command, args, { database: 0, protocol }));
+    if (log !== undefined) {
+      const answer = await log.run(command, args, { database: 0, protocol });
+      if (answer instanceof Failure) return refusedReply(answer.text, protocol, command, args);
+      return answer instanceof Pieces ? answer.pieces : [];
+    }
     const shard = internal.shardOf(args[0] as Uint8Array);
     return piecesOf(await internal.call(shard, id, args, { protocol })).pieces;
   }

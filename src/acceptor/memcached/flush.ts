@@ -3,15 +3,18 @@
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
+import { Failure } from '../../message/value.js';
 import type { ClusterParts } from '../cluster/parts.js';
+import { errorAmong } from '../commands/replies.js';
 import type { Environment } from '../environment.js';
+import { type Answer, Pieces } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { PersistenceParts } from '../persistence.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & PersistenceParts;
 
-const FLUSHDB = commandId('flushdb');
+const FLUSHDB = commandById(commandId('flushdb')) as Command;
 const DATABASE = 0;
 /** Larger values are Unix timestamps. */
 const RELATIVE_MAX_SECONDS = 30 * 24 * 3600;
@@ -28,18 +31,18 @@ export class Flusher {
     this.#server = server;
   }
 
-  /** `seconds` has the format of a memcached expiry time. Zero or less flushes immediately. */
-  async flush(seconds: number): Promise<void> {
+  /** `seconds` is a memcached expiry time; zero or less flushes immediately. Resolves to a RESP error on failure. */
+  async flush(seconds: number): Promise<string | undefined> {
     this.calls++;
+    const refusal = this.#server.gate.refusal(FLUSHDB);
+    if (refusal !== undefined) return refusal;
     this.cancel();
-    if (seconds <= 0) {
-      await this.#empty();
-      return;
-    }
+    if (seconds <= 0) return this.#empty();
     const { now, toWallClock, elapsed } = this.#server;
     const ms = seconds * 1000;
     this.#due = elapsed() + (seconds > RELATIVE_MAX_SECONDS ? ms - toWallClock(now()) : ms);
     this.#wait();
+    return undefined;
   }
 
   cancel(): void {
@@ -49,22 +52,34 @@ export class Flusher {
 
   #wait(): void {
     const left = this.#due - this.#server.elapsed();
-    if (left <= 0) void this.#empty();
+    if (left <= 0) void this.#emptyDelayed();
     else this.#timer = setTimeout(() => this.#wait(), Math.min(left, TIMER_MAX_MS)).unref();
   }
 
-  async #empty(): Promise<void> {
-    await this.#server.longChanges.make(() => this.#emptyNow());
-    if (this.#server.replication() === undefined) await this.#server.saves.emptied();
+  /** The client already has its reply, so a failure can only go to the server log. */
+  async #emptyDelayed(): Promise<void> {
+    const error = await this.#empty().catch(String);
+    if (error !== undefined) this.#server.log.warning('a delayed flush_all failed', { error });
   }
 
-  async #emptyNow(): Promise<void> {
+  async #empty(): Promise<string | undefined> {
+    const error = await this.#server.longChanges.make(() => this.#emptyNow());
+    if (this.#server.replication() === undefined) await this.#server.saves.emptied();
+    return error;
+  }
+
+  async #emptyNow(): Promise<string | undefined> {
     const { internal, ports, replication } = this.#server;
     const log = replication();
-    if (log !== undefined) {
-      await log.run(commandById(FLUSHDB) as Command, [], { database: DATABASE, protocol: PROTOCOL_RESP2 });
-      return;
-    }
-    await Promise.all(ports.map(({ shard }) => internal.call(shard, FLUSHDB, [], { database: DATABASE })));
+    const options = { database: DATABASE, protocol: PROTOCOL_RESP2 };
+    if (log !== undefined) return errorOf(await log.run(FLUSHDB, [], options));
+    const results = await Promise.all(ports.map(({ shard }) => internal.call(shard, FLUSHDB.id, [], options)));
+    return errorOf(errorAmong(results));
   }
+}
+
+/** The log reports an error as a Failure, and a shard as an encoded reply. */
+function errorOf(answer: Answer | undefined): string | undefined {
+  if (answer instanceof Failure) return answer.text;
+  return answer instanceof Pieces ? /^-(.*)/.exec(answer.pieces.join(''))?.[1] : undefined;
 }

@@ -1,5 +1,6 @@
 /** The memcached text commands that the acceptor handles. Replies use memcached's own wording. */
 
+import { ownValue } from '../../base/own.js';
 import type { Connection } from '../connection/connection.js';
 import type { Environment } from '../environment.js';
 import type { AcceptorReply } from '../turn/acceptor-requests.js';
@@ -35,7 +36,7 @@ export function textCommand(
 ): AcceptorReply | Promise<AcceptorReply> {
   const words = line.split(' ').filter((word) => word !== '');
   const [name = ''] = words;
-  const handler = Object.hasOwn(HANDLERS, name) ? HANDLERS[name] : undefined;
+  const handler = ownValue(HANDLERS, name);
   const answer = handler === undefined ? unknown(connection, words) : handler(parts, connection, words);
   return answer instanceof Promise ? answer.then(encode) : encode(answer);
 }
@@ -103,8 +104,9 @@ async function flushAll(
   const refused = refusalText(parts, connection, FLUSH);
   if (refused !== undefined) return quiet ? undefined : clientError(refused);
   if (!(await pauseIsOver(parts, connection))) return undefined;
-  await parts.flusher.flush(seconds);
-  return quiet ? undefined : OK;
+  const error = await parts.flusher.flush(seconds);
+  if (quiet) return undefined;
+  return error === undefined ? OK : `SERVER_ERROR ${error}`;
 }
 
 /** Has no effect: all protocols share the server log, so memcached clients do not control its level. */
