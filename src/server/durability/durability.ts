@@ -140,7 +140,7 @@ export class Durability {
     return this.#logSnapshots.isIdle && this.replication.isQuiet;
   }
 
-  /** Disconnects the log from the running server. Requires `isQuiet`. */
+  /** Disconnects the log from the server and its configuration. Requires `isQuiet` if the log was attached. */
   detach(): void {
     this.replication.detach();
     this.#logSnapshots.close();

@@ -179,6 +179,8 @@ export class LogSwitch implements LogControl {
           await configureShards();
         },
       );
+    } else {
+      durability.detach();
     }
     await durability.stop(true);
     clock.followLog(false);
