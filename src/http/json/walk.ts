@@ -20,7 +20,7 @@ export interface Visitor {
 }
 
 /** Work done between yields. */
-const CHUNK = 16 * 1024;
+const CHUNK = 4 * 1024;
 const TOKENS = 256;
 const UTF8_CHUNK = 256 * 1024;
 
@@ -59,8 +59,11 @@ class Walk {
   }
 
   *all(): Steps<void> {
-    for (let tokens = 1; ; tokens++) {
-      if (tokens % TOKENS === 0) yield;
+    for (let tokens = 1, yieldAt = CHUNK; ; tokens++) {
+      if (tokens % TOKENS === 0 || this.#at >= yieldAt) {
+        yieldAt = this.#at + CHUNK;
+        yield;
+      }
       let byte = this.#bytes[this.#at];
       if (byte === undefined || byte <= SPACE) byte = yield* this.#skipSpaces();
       if (this.#next === AFTER_VALUE && this.#open.depth === 0) {

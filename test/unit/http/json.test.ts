@@ -215,3 +215,13 @@ it('long replies are written in chunks that join to valid JSON', () => {
     expect(json.bytes).toBe(whole.length);
   }
 });
+
+it.each([
+  ['strings', `"${'x'.repeat(4000)}"`],
+  ['escapes', `"${'\\n'.repeat(2000)}"`],
+  ['numbers', '1'.repeat(4000)],
+  ['spaces', `${' '.repeat(4000)}1`],
+])('validation yields regularly in a document of few tokens with long %s', (_, item) => {
+  const bytes = Buffer.from(`[${Array(250).fill(item)}]`);
+  expect(pausesOf(walkJson(bytes))).toBeGreaterThan(bytes.length / 16_384);
+});
