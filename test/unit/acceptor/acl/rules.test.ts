@@ -1,8 +1,11 @@
 /** Parsing ACL rules into users, and describing users as rules. */
+
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { applyRule } from '../../../../src/acceptor/acl/rules.js';
 import type { User } from '../../../../src/acceptor/acl/user.js';
+import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
 import { CATEGORIES } from '../../../../src/commands/spec.js';
 import { COMMANDS, commandByFullName, PUBLIC_COMMANDS } from '../../../../src/commands/table.js';
 import { COMMAND_MAX } from '../../../../src/engine/layout/command.js';
@@ -142,14 +145,17 @@ const rule = fc.oneof(
 );
 
 it("a user's description reproduces the user", () => {
+  let withSelectors = 0;
   fc.assert(
     fc.property(fc.array(rule, { maxLength: 20 }), (rules) => {
       // Leave out the * patterns, because any pattern after them is an error.
       const given = rules.filter((each) => !/^[~&]\*+$/.test(each));
       const user = userOf('');
-      for (const each of given) user.apply(each, { allChannels: false });
+      for (const each of given) atOnce(applyRule(user, each, { allChannels: false }));
+      if (user.selectors.length > 1) withSelectors++;
       const again = userOf('');
-      for (const each of splitRules(user.describe())) expect(again.apply(each, { allChannels: true })).toBeUndefined();
+      for (const each of splitRules(user.describe()))
+        expect(atOnce(applyRule(again, each, { allChannels: true }))).toBeUndefined();
       expect(again.describe()).toBe(user.describe());
       expect(again.selectors.map(({ commands }) => commands)).toEqual(user.selectors.map(({ commands }) => commands));
       expect(again.selectors.map(({ keys, channels }) => [keys, channels])).toEqual(
@@ -158,6 +164,7 @@ it("a user's description reproduces the user", () => {
     }),
     { numRuns: 200, seed: 20261121 },
   );
+  expect(withSelectors).toBeGreaterThan(20);
 });
 
 /** Splits at spaces, but keeps each selector as one rule. */
