@@ -21,7 +21,7 @@ import { ttlMs, ttlWords } from './ttl.js';
 const FAILED = 'the key does not hold what the condition asks for';
 
 export async function putKey(request: KeyRequest): Promise<void> {
-  const { req, res, query, client, key } = request;
+  const { req, query, client, key } = request;
   checkParameters(query, 'db', 'ttl');
   if (req.headers['content-range'] !== undefined) throw new Problem(400, 'a part of a value can not be set');
   const ifMatch = conditionOf(req.headers['if-match'], 'If-Match');
@@ -31,7 +31,7 @@ export async function putKey(request: KeyRequest): Promise<void> {
   const [value, headers] = await readValue(request);
   if (isList(ifMatch) || isList(ifNone)) {
     const existed = await putIf(request, value, ttl, ifMatch, ifNone);
-    sendEmpty(res, existed ? 204 : 201, headers);
+    sendStored(request, existed, headers);
     return;
   }
   if (ifMatch === '*' && ifNone === '*') throw new Problem(412, FAILED);
@@ -40,8 +40,12 @@ export async function putKey(request: KeyRequest): Promise<void> {
   const set: Word[] = ['SET', key, value, ...words];
   const [existed, reply] = await Promise.all([client.call(['EXISTS', key]), client.call(set)]);
   if (reply === null) throw new Problem(412, FAILED);
-  if (existed === 1) sendEmpty(res, 204, headers);
-  else sendEmpty(res, 201, { ...locationHeader(request), ...headers });
+  sendStored(request, existed === 1, headers);
+}
+
+function sendStored(request: KeyRequest, existed: boolean, headers: Record<string, string>): void {
+  if (existed) sendEmpty(request.res, 204, headers);
+  else sendEmpty(request.res, 201, { ...locationHeader(request), ...headers });
 }
 
 function isList(condition: TagCondition | undefined): boolean {
@@ -106,7 +110,7 @@ export async function checkConditions(
 
 /** POST: sets a key that must not exist. */
 export async function createKey(request: KeyRequest): Promise<void> {
-  const { req, res, query, client, key } = request;
+  const { req, query, client, key } = request;
   checkParameters(query, 'db', 'ttl');
   const words = ttlWords(query?.get('ttl'));
   const ifNone = conditionOf(req.headers['if-none-match'], 'If-None-Match');
@@ -115,7 +119,7 @@ export async function createKey(request: KeyRequest): Promise<void> {
   const [value, headers] = await readValue(request);
   const reply = await client.call(['SET', key, value, ...words, 'NX']);
   if (reply === null) throw new Problem(ifNone === '*' ? 412 : 409, 'there is such a key already');
-  sendEmpty(res, 201, { ...locationHeader(request), ...headers });
+  sendStored(request, false, headers);
 }
 
 export async function deleteKey(request: KeyRequest): Promise<void> {

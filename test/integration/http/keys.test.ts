@@ -151,6 +151,11 @@ describe('conditions', () => {
     expect(await statusOf('GET', '/v1/keys/cached', undefined, { 'If-None-Match': 'v2' })).toBe(400);
   });
 
+  it('sends Location when a PUT with a list of tags creates the key', async () => {
+    const put = await ask('PUT', '/v1/keys/listed', 'a', { 'If-None-Match': '"x", "y"' });
+    expect([put.status, put.headers.get('location')]).toEqual([201, '/v1/keys/listed']);
+  });
+
   it('writes only if the precondition holds', async () => {
     const key = '/v1/keys/cas';
     expect(await statusOf('PUT', key, 'a', { 'If-Match': '*' })).toBe(412);

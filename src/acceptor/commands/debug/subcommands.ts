@@ -35,7 +35,6 @@ interface Subcommand {
 }
 
 const ACTIVE_EXPIRE = commandId('_active-expire');
-const NOTHING_SAVED = new Failure('ERR this server saves nothing, so there is nothing to load');
 
 function entry(name: string, [minArgs, maxArgs]: readonly [number, number], usage: string, about: string, run: Run) {
   return [name, { minArgs, maxArgs, usage, about, run }] as const;
@@ -43,6 +42,10 @@ function entry(name: string, [minArgs, maxArgs]: readonly [number, number], usag
 
 /** A no-op, for subcommands that Redis's tests call but that have no meaning here. */
 const accept: Run = () => undefined;
+
+function cannotLoad(name: string): Run {
+  return () => new Failure(`ERR DEBUG ${name} is not supported: restart the server to load its stored data`);
+}
 
 /** Deliberately blocks the acceptor's thread, so that no client is served. */
 function sleep(_: CommandContext<Parts>, [seconds = '']: readonly string[]): undefined {
@@ -83,7 +86,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
       'ERR The value stored at the specified key is not represented using an hash table')),
   entry('listpack', [1, 1], '<key>', 'Always fails: no value is encoded as a listpack.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a listpack encoded object.')),
-  entry('loadaof', [0, 0], '', 'Not supported.', () => NOTHING_SAVED),
+  entry('loadaof', [0, 0], '', 'Not supported.', cannotLoad('LOADAOF')),
   entry('log', [1, 1], '<message>', "Write a message to the server's log.",
     ({ server }, [message = '']) => { server.log.warning(`DEBUG LOG: ${message}`); return undefined; }),
   entry('object', [1, 2], '<key>', 'Show how the value at a key is stored.',
@@ -97,7 +100,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is encoded as a quicklist.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
   entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
-  entry('reload', [0, 3], '[option ...]', 'Not supported.', () => NOTHING_SAVED),
+  entry('reload', [0, 3], '[option ...]', 'Not supported.', cannotLoad('RELOAD')),
   entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Has no effect.', accept),
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
     (context, _, args) => sdslen(context, keyOf(args))),

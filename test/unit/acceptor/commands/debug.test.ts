@@ -8,6 +8,7 @@ import { encodeReply } from '../../../../src/acceptor/connection/resp.js';
 import { PUBLIC_COMMANDS } from '../../../../src/commands/table.js';
 import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../../src/engine/layout/batch.js';
 import { Failure } from '../../../../src/message/value.js';
+import { Stack } from '../../../support/stack.js';
 
 function item(key: string, value: string, expiry = 0, type = 1) {
   return { key: Buffer.from(key), value: Buffer.from(value), expiry, type };
@@ -75,4 +76,8 @@ describe('LOLWUT', () => {
     expect(shades(1).size).toBe(1);
     expect(shades(5).size).toBe(5);
   });
+});
+
+it.each(['RELOAD', 'LOADAOF'])('DEBUG %s says that it is not supported', async (name) => {
+  expect(await new Stack({ enableDebugCommand: 'yes' }).ask('DEBUG', name)).toMatch(`DEBUG ${name} is not supported`);
 });
