@@ -34,6 +34,11 @@ interface Change {
   readonly previous: unknown;
 }
 
+/** Runs a generator to its end, possibly in slices. */
+interface Scheduler {
+  run<T>(steps: Generator<void, T, void>): T | Promise<T>;
+}
+
 export interface LiveConfigOptions {
   /** The config file that CONFIG REWRITE writes. */
   readonly file?: string | undefined;
@@ -48,7 +53,7 @@ export class LiveConfig {
   readonly #machine: Machine;
   readonly #listeners = new Map<OptionName, Set<ConfigListener<OptionName>>>();
 
-  readonly #described = new Map<OptionName, () => readonly string[]>();
+  readonly #described = new Map<OptionName, () => Iterable<string>>();
 
   constructor(config: Config, { file, machine = thisMachine() }: LiveConfigOptions = {}) {
     this.#values = { ...config };
@@ -63,7 +68,7 @@ export class LiveConfig {
   }
 
   /** Overrides the lines that CONFIG REWRITE writes for an option. */
-  describe(name: OptionName, lines: () => readonly string[]): void {
+  describe(name: OptionName, lines: () => Iterable<string>): void {
     this.#described.set(name, lines);
   }
 
@@ -107,13 +112,17 @@ export class LiveConfig {
     return () => this.#apply(made.map((change) => ({ ...change, value: change.previous, previous: change.value })));
   }
 
-  /** Writes the options to the config file. `force` includes those at their default value. */
-  rewrite({ force = false } = {}): void {
+  /**
+   * Writes the options to the config file. `force` includes those at their default value. The caller must keep
+   * CONFIG SET and other rewrites waiting until it has finished.
+   */
+  async rewrite(scheduler: Scheduler, { force = false } = {}): Promise<void> {
     if (this.#file === undefined) {
       throw new ConfigError('CONFIG_FILE', 'The server is running without a config file');
     }
     try {
-      replaceFile(this.#file, bytesOfText(rewriteText(readOldFile(this.#file), this.#entries(force))));
+      const text = await scheduler.run(rewriteText(await readOldFile(this.#file), this.#entries(force)));
+      await replaceFile(this.#file, [bytesOfText(text)]);
     } catch (error) {
       throw new ConfigError('CONFIG_FILE', `Rewriting config file: ${systemErrorText(error)}`, { cause: error });
     }
@@ -174,17 +183,19 @@ export class LiveConfig {
     }
   }
 
-  #entries(force: boolean): Entry[] {
-    return OPTION_LIST.map((option) => {
-      const { name, type, auto } = option;
-      const described = this.#described.get(name)?.();
-      if (described !== undefined) return { name, lines: described, force: true };
-      const value = this.#value(option);
-      const isDefault = same(option, value, this.#defaultOf(option));
-      // A computed default is written as its `auto` value, because it would differ on another machine.
-      const lines = type.lines(isDefault && auto !== undefined ? auto : value);
-      return { name, lines, force: (force && !option.unlisted) || !isDefault };
-    });
+  *#entries(force: boolean): Iterable<Entry> {
+    for (const option of OPTION_LIST) yield this.#entry(option, force);
+  }
+
+  #entry(option: NamedOption, force: boolean): Entry {
+    const { name, type, auto } = option;
+    const described = this.#described.get(name)?.();
+    if (described !== undefined) return { name, lines: described, force: true };
+    const value = this.#value(option);
+    const isDefault = same(option, value, this.#defaultOf(option));
+    // A computed default is written as its `auto` value, because it would differ on another machine.
+    const lines = type.lines(isDefault && auto !== undefined ? auto : value);
+    return { name, lines, force: (force && !option.unlisted) || !isDefault };
   }
 
   #value(option: NamedOption): unknown {

@@ -5,7 +5,6 @@
 import { randomBytes } from 'node:crypto';
 import {
   closeSync,
-  fchmodSync,
   fdatasyncSync,
   fstatSync,
   fsyncSync,
@@ -33,8 +32,6 @@ export function temporaryName(path: string): string {
 export interface NewFileOptions {
   /** The temporary name. Pass it if another thread must clean up should this one be terminated. */
   readonly temporary?: string;
-  /** The file's permissions, regardless of the umask. */
-  readonly mode?: number;
 }
 
 export class NewFile {
@@ -44,17 +41,10 @@ export class NewFile {
   /** Undefined once closed, because the descriptor may be reused. */
   #fd: number | undefined;
 
-  constructor(path: string, { temporary = temporaryName(path), mode }: NewFileOptions = {}) {
+  constructor(path: string, { temporary = temporaryName(path) }: NewFileOptions = {}) {
     this.#path = path;
     this.#temporary = temporary;
-    this.#fd = openSync(temporary, 'w', mode === undefined ? 0o644 : 0o600);
-    if (mode === undefined) return;
-    try {
-      fchmodSync(this.#fd, mode);
-    } catch (error) {
-      this.abandon();
-      throw error;
-    }
+    this.#fd = openSync(temporary, 'w', 0o644);
   }
 
   write(bytes: Uint8Array): void {

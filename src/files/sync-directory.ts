@@ -1,5 +1,6 @@
 /** Directory syncing. New and renamed entries survive a power loss only after their directory is synced. */
 import { closeSync, fsyncSync, mkdirSync, openSync, realpathSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** Errors to ignore: the file system cannot sync directories or is read-only, or the directory is unreadable. */
@@ -16,6 +17,17 @@ export function syncDirectory(path: string): void {
     } finally {
       closeSync(fd);
     }
+  } catch (error) {
+    if (!UNABLE.has((error as NodeJS.ErrnoException).code)) throw error;
+  }
+}
+
+/** Like `syncDirectory`, for a thread that serves clients. */
+export async function syncDirectoryAsync(path: string): Promise<void> {
+  if (process.platform === 'win32') return;
+  try {
+    const directory = await open(path, 'r');
+    await directory.sync().finally(() => directory.close());
   } catch (error) {
     if (!UNABLE.has((error as NodeJS.ErrnoException).code)) throw error;
   }

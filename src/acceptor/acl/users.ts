@@ -3,10 +3,11 @@
  * object.
  */
 import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { absentTopic } from '../../commands/absent.js';
 import { type Command, commandByFullName } from '../../commands/table.js';
 import { type LiveConfig, plainBytes, quoteIfNeeded, resolveOptionPath, systemErrorText } from '../../config/index.js';
-import { atOnce, type Steps } from '../scheduling/slices.js';
+import { atOnce, type Slices, type Steps, type Waiting } from '../scheduling/slices.js';
 import { parseAclFile } from './acl-file.js';
 import { ByName } from './by-name.js';
 import { latin1Of, textOf } from './latin1.js';
@@ -96,19 +97,28 @@ export class Users {
     return this.#users.delete(name);
   }
 
+  /** The ACL file's resolved path. */
+  get path(): string {
+    return resolveOptionPath(this.#config.current, this.#config.current.aclfile);
+  }
+
   /** Returns the users in the ACL file, or all of its errors as one line. */
-  *readFile(): Steps<ByName<User> | string> {
-    const path = this.#config.current.aclfile;
-    let text: string;
+  async readFile(slices: Slices, waiting: Waiting): Promise<ByName<User> | string> {
+    let bytes: Buffer;
     try {
-      const bytes = readFileSync(resolveOptionPath(this.#config.current, path));
-      yield;
-      text = plainBytes(bytes).toString('latin1');
+      bytes = plainBytes(await readFile(this.path));
     } catch (error) {
-      return `Error loading ACLs, opening file '${path}': ${systemErrorText(error)}`;
+      return this.#unreadable(error);
     }
-    yield;
-    return yield* parseAclFile(text, path, this.#defaults);
+    return slices.run(this.#parse(bytes), waiting);
+  }
+
+  #parse(bytes: Buffer): Steps<ByName<User> | string> {
+    return parseAclFile(bytes.toString('latin1'), this.#config.current.aclfile, this.#defaults);
+  }
+
+  #unreadable(error: unknown): string {
+    return `Error loading ACLs, opening file '${this.#config.current.aclfile}': ${systemErrorText(error)}`;
   }
 
   /** Replaces all users and returns the removed ones. If `users` has no default user, it is reset to be open. */
@@ -122,7 +132,13 @@ export class Users {
   }
 
   #loadFile(): void {
-    const users = atOnce(this.readFile());
+    let bytes: Buffer;
+    try {
+      bytes = plainBytes(readFileSync(this.path));
+    } catch (error) {
+      throw new Error(this.#unreadable(error));
+    }
+    const users = atOnce(this.#parse(bytes));
     if (typeof users === 'string') throw new Error(users);
     this.replaceAll(users);
   }
@@ -144,14 +160,14 @@ export class Users {
   }
 
   /** Returns each user's ACL file line, without the leading `user`. */
-  describe(): readonly string[] {
-    return [...this.all].map((user) => `${user.name} ${user.describe()}`);
+  *describe(): Iterable<string> {
+    for (const user of this.all) yield `${user.name} ${user.describe()}`;
   }
 
   /** The `user` directives for CONFIG REWRITE. Empty if `requirepass` is sufficient or an ACL file is in use. */
-  lines(): readonly string[] {
-    if (this.#config.current.aclfile !== '' || !this.#areConfigured) return [];
-    return this.describe().map((line) => textOf(line).split(' ').map(quoteIfNeeded).join(' '));
+  *lines(): Iterable<string> {
+    if (this.#config.current.aclfile !== '' || !this.#areConfigured) return;
+    for (const line of this.describe()) yield textOf(line).split(' ').map(quoteIfNeeded).join(' ');
   }
 
   /** Whether the users have any settings that `requirepass` alone cannot express. */

@@ -1,8 +1,10 @@
 /** For every option, any value that CONFIG SET accepts must survive CONFIG REWRITE and a restart. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { Slices } from '../../../src/acceptor/scheduling/slices.js';
 import { parseCommandLine } from '../../../src/cli/parse-command-line.js';
 import { LiveConfig, OPTION_LIST, SHARD_MAX_BYTES } from '../../../src/config/index.js';
 import { textOfBytes } from '../../../src/config/text/byte-text.js';
@@ -66,7 +68,7 @@ function takenBy(live: LiveConfig, { name, type }: (typeof options)[number]): st
   });
 }
 
-it('a restart preserves every value that CONFIG SET accepted', () => {
+it('a restart preserves every value that CONFIG SET accepted', async () => {
   const probe = fresh();
   const taken = options.map((option) => ({ name: option.name, values: takenBy(probe, option) }));
   expect(taken.filter(({ values }) => values.length === 0)).toEqual([]);
@@ -74,7 +76,7 @@ it('a restart preserves every value that CONFIG SET accepted', () => {
   for (let round = 0; round < rounds; round++) {
     const live = fresh();
     for (const { name, values } of taken) live.set([[name, values[round % values.length] as string]]);
-    live.rewrite();
+    await live.rewrite(new Slices());
     const names = taken.map(({ name }) => name);
     expect(restarted().get(['*', ...names]), `round ${round}`).toEqual(live.get(['*', ...names]));
   }

@@ -1,10 +1,12 @@
 /** ACL LOAD and ACL SAVE. */
 
-import { resolveOptionPath, systemErrorText } from '../../../config/index.js';
+import { systemErrorText } from '../../../config/index.js';
 import { replaceFile } from '../../../files/replace-file.js';
 import { Failure, OK } from '../../../message/value.js';
 import { formatAclFile } from '../../acl/acl-file.js';
+import type { ByName } from '../../acl/by-name.js';
 import { textOf } from '../../acl/latin1.js';
+import type { User } from '../../acl/user.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
@@ -23,14 +25,19 @@ const NO_FILE = new Failure(
 );
 
 /** Replaces all users with those in the file, or none on error. Only the default user's clients can stay connected. */
-function* load(context: CommandContext<Parts>): Steps<Answer> {
-  const { access, config, log } = context.server;
+async function load(context: CommandContext<Parts>): Promise<Answer> {
+  const { access, config, log, slices } = context.server;
   if (config.current.aclfile === '') return NO_FILE;
-  const users = yield* access.users.readFile();
+  const users = await access.users.readFile(slices, context);
   if (typeof users === 'string') {
     log.warning('the ACL file was not loaded', { error: textOf(users) });
     return new Failure(`ERR ${textOf(users)}`);
   }
+  return slices.run(replaceUsers(context, users), context);
+}
+
+function* replaceUsers(context: CommandContext<Parts>, users: ByName<User>): Steps<Answer> {
+  const { access } = context.server;
   const gone = access.users.replaceAll(users);
   yield* access.changed(access.users.default);
   yield* access.forget(gone);
@@ -38,12 +45,12 @@ function* load(context: CommandContext<Parts>): Steps<Answer> {
   return OK;
 }
 
-function* save({ server: { access, config, log } }: CommandContext<Parts>): Steps<Answer> {
-  const { aclfile } = config.current;
-  if (aclfile === '') return NO_FILE;
-  const pieces = yield* formatAclFile(access.users.all);
+async function save(context: CommandContext<Parts>): Promise<Answer> {
+  const { access, config, log, slices } = context.server;
+  if (config.current.aclfile === '') return NO_FILE;
+  const chunks = await slices.run(formatAclFile(access.users.all), context);
   try {
-    replaceFile(resolveOptionPath(config.current, aclfile), ...pieces);
+    await replaceFile(access.users.path, chunks);
     return OK;
   } catch (error) {
     log.warning('the ACL file was not written', { error: systemErrorText(error) });

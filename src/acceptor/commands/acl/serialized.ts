@@ -1,13 +1,7 @@
-/** Wraps commands that change or save users, so that they run in slices and one at a time. */
+/** Wraps commands that change or save users, so that they run one at a time. */
 import type { ClientParts } from '../../clients/parts.js';
-import type { Answer, CommandContext, Handler } from '../../handler.js';
-import type { SchedulingParts } from '../../scheduling/parts.js';
-import type { Steps } from '../../scheduling/slices.js';
-import { inSlices } from '../in-slices.js';
+import type { Handler } from '../../handler.js';
 
-export function serialized<Parts>(
-  work: (context: CommandContext<Parts>) => Steps<Answer>,
-): Handler<Parts & SchedulingParts & ClientParts> {
-  const handler = inSlices(work);
+export function serialized<Parts>(handler: Handler<Parts>): Handler<Parts & ClientParts> {
   return (context) => context.server.access.changes.run(() => handler(context));
 }

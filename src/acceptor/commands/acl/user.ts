@@ -9,6 +9,7 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import { inSlices } from '../in-slices.js';
 import { disconnectRevoked } from './disconnect.js';
 import { serialized } from './serialized.js';
 
@@ -55,6 +56,6 @@ function* deluser(context: CommandContext<Parts>): Steps<Answer> {
 }
 
 export const ACL_USER_HANDLERS: Handlers<Parts> = {
-  'acl|setuser': serialized(setuser),
-  'acl|deluser': serialized(deluser),
+  'acl|setuser': serialized(inSlices(setuser)),
+  'acl|deluser': serialized(inSlices(deluser)),
 };

@@ -1,22 +1,23 @@
 /** The table of DEBUG subcommands. It covers those that Redis's test suite uses, where they apply here. */
 
 import { commandId } from '../../../commands/table.js';
-import { ConfigError } from '../../../config/index.js';
 import { Failure, OK } from '../../../message/value.js';
 import { sleepThread } from '../../../ring/sleep.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { integerOf } from '../arguments.js';
+import { rewriteConfig } from '../server/config.js';
 import { digest, digestValue } from './digest.js';
 import { hashTableStats, object, otherEncoding, sdslen } from './object.js';
 import { populate } from './populate.js';
 import { protocolReply } from './protocol.js';
 import { failShard } from './shard.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts;
 
 /** Runs a subcommand. Returning undefined replies OK. */
 type Run = (
@@ -59,22 +60,13 @@ async function setActiveExpire({ server }: CommandContext<Parts>, [word]: readon
   return OK;
 }
 
-function rewriteConfig({ server }: CommandContext<Parts>): Answer | undefined {
-  try {
-    server.config.rewrite({ force: true });
-  } catch (error) {
-    if (error instanceof ConfigError) return new Failure(`ERR ${error.message}`);
-    throw error;
-  }
-  return undefined;
-}
-
 const keyOf = (args: readonly Uint8Array[]) => args[0] as Uint8Array;
 
 // biome-ignore format: a table
 export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
   entry('change-repl-id', [0, 0], '', 'Has no effect.', accept),
-  entry('config-rewrite-force-all', [0, 0], '', 'Like CONFIG REWRITE, with all options.', rewriteConfig),
+  entry('config-rewrite-force-all', [0, 0], '', 'Like CONFIG REWRITE, with all options.',
+    ({ server }) => rewriteConfig(server, { force: true })),
   entry('digest', [0, 0], '', 'Return a signature of all keys and values.', (context) => digest(context)),
   entry('digest-value', [0, Number.POSITIVE_INFINITY], '<key> [<key> ...]', 'Return signatures of values.',
     (context, _, keys) => digestValue(context, keys)),

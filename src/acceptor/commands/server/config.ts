@@ -57,8 +57,16 @@ function resetstat({ server }: CommandContext<Parts>): Answer {
   return OK;
 }
 
-function rewrite({ server }: CommandContext<Parts>): Answer {
-  const answer = orRefusal(() => server.config.rewrite());
+/** Queued with CONFIG SET and ACL changes, so that the file gets a consistent state and rewrites finish in order. */
+export function rewriteConfig(
+  { access, config, slices }: Environment & SchedulingParts & ClientParts,
+  { force = false } = {},
+): Answer | Promise<Answer> {
+  return access.changes.run<Answer>(() => config.rewrite(slices, { force }).then(() => OK, refused));
+}
+
+async function rewrite({ server }: CommandContext<Parts>): Promise<Answer> {
+  const answer = await rewriteConfig(server);
   if (answer === OK) server.log.notice('CONFIG REWRITE executed with success.');
   else server.log.warning('CONFIG REWRITE failed');
   return answer;

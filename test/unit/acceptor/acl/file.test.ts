@@ -37,20 +37,20 @@ describe('configured users', () => {
   const usersOf = (options: Parameters<typeof configOf>[0]) => new Users(new LiveConfig(configOf(options).config));
 
   it('begin with the default user, whose password is requirepass', () => {
-    expect(usersOf({}).describe()).toEqual(['default on nopass sanitize-payload ~* &* +@all']);
-    expect(usersOf({}).lines()).toEqual([]);
+    expect([...usersOf({}).describe()]).toEqual(['default on nopass sanitize-payload ~* &* +@all']);
+    expect([...usersOf({}).lines()]).toEqual([]);
     const users = usersOf({ requirepass: 'p' });
     expect(users.default.isOpen).toBe(false);
     expect(users.default.accepts(Buffer.from('p'))).toBe(true);
-    expect(users.lines()).toEqual([]);
+    expect([...users.lines()]).toEqual([]);
   });
 
   it('round-trip through user directives', () => {
     const users = usersOf({ requirepass: 'p', user: 'alice on >a ~x +get\ndefault off' });
     expect([...users.all].map(({ name }) => name)).toEqual(['alice', 'default']);
     expect(users.default.enabled).toBe(false);
-    expect(users.lines()[1]).toBe('default off sanitize-payload resetchannels -@all');
-    expect(usersOf({ user: users.lines().join('\n') }).describe()).toEqual(users.describe());
+    expect([...users.lines()][1]).toBe('default off sanitize-payload resetchannels -@all');
+    expect([...usersOf({ user: [...users.lines()].join('\n') }).describe()]).toEqual([...users.describe()]);
   });
 
   it('get all channels if acl-pubsub-default is allchannels', () => {
