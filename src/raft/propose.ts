@@ -1,4 +1,7 @@
-/** Appends proposals to the leader's own log (section 3.5). replicate.ts sends them to the followers. */
+/**
+ * Appends proposals to the leader's own log (section 3.5). Next: replicate.ts sends them to the followers and commits
+ * them once a quorum has them. consensus/driver.ts performs the I/O.
+ */
 import { REFUSED_NOT_LEADER, REFUSED_TOO_MUCH, REFUSED_TRANSFERRING } from './codes.js';
 import type { Core } from './core.js';
 import { ENTRY_COMMANDS, type Entry, type EntryKind } from './entry.js';

@@ -1,6 +1,7 @@
 /**
- * The fast path of PUBLISH and SPUBLISH. The payload is copied straight from the framer's memory into the encoded
- * message, and the reply is coalesced like the messages. Special cases fall back to commands/pubsub.ts.
+ * The fast path of PUBLISH and SPUBLISH, tried before the router's usual steps. The payload is copied straight from the
+ * framer's memory into the encoded message. The reply comes from integer-replies.ts and is coalesced like the messages.
+ * Special cases fall back to commands/pubsub.ts.
  *
  * Next: publisher.ts.
  */

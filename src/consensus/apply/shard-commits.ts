@@ -3,7 +3,7 @@
  * ring is stored in this thread's memory, from where the shard fetches it.
  *
  * Next: the shard's thread, or acceptor/shards/committed.ts if the shard is idle, runs the batches in the engine
- * (engine/command/logged.ts).
+ * (engine/command/execute.ts). Batches that another node proposed run without replies.
  */
 import { BATCH_FLAGS, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { MARK_SIZE, type Mark, silence, writeMark } from '../../message/commit.js';

@@ -1,6 +1,6 @@
 /**
- * Batches from the log. Every replica runs them and must reach the same data. So a batch runs at its entry's time, and
- * the version of a write is derived from its position in the log.
+ * The rules by which execute.ts runs batches from the log. Every replica must reach the same data. So a batch runs at
+ * its entry's time, and the version of a write is derived from its position in the log.
  *
  *   version   36 bits index of the entry | 12 bits position of the batch in it | 16 bits index of the frame's reply
  *

@@ -1,4 +1,4 @@
-/** Writes RESP2 and RESP3 replies into the reply area (reply.ts). */
+/** Writes RESP2 and RESP3 replies into the reply area (reply.ts). Next: acceptor/turn/reply-delivery.ts. */
 import { copyBytes } from "../base/bytes";
 import { digitCount, writeSigned, writeUnsigned } from "../base/decimal";
 import { protocol } from "../command/context";
