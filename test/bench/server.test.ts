@@ -37,6 +37,7 @@ describe('bench:server', () => {
       'many-keys/del/2500',
       'many-keys/others/none',
       'many-keys/others/mset',
+      'many-keys/others/control',
       'expiry/gone',
       'expiry/p999',
       'eviction/set/per-second',

@@ -1,0 +1,129 @@
+/** `npm run bench:steps`: the longest step of commands with many keys, measured by probe.mjs. See `--help`. */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { countText } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
+import type { OptionsOf } from '../support/options.js';
+import { publish } from '../support/report.js';
+import { encodeRequest, keyOf, valueText } from '../support/requests.js';
+import { printProgress, runBenchmark } from '../support/run.js';
+import { type RunningServer, ringshardCommand, withServer } from '../support/servers.js';
+import { COMMAND_LINE } from './options.js';
+
+type Options = OptionsOf<typeof COMMAND_LINE>;
+
+const PROBE = new URL('./probe.mjs', import.meta.url).href;
+const VALUE_BYTES = 16;
+const REPORT_LIMIT_MS = 30_000;
+const PONG = '+PONG\r\n';
+const COLUMNS = ['acceptor', 'shard', 'whole command'] as const;
+
+/** The commands that prepare the connection, by setup. */
+const PREPARE: Readonly<Record<string, readonly string[]>> = {
+  tracking: ['HELLO 3', 'CLIENT TRACKING ON'],
+  restricted: ['ACL SETUSER bench on nopass +@all ~other:* ~key:*', 'AUTH bench any'],
+};
+
+/** Sends a request and a PING, and skips everything up to the PONG. Parsing long replies would dominate the run. */
+function call(socket: Socket, request: Buffer | string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let tail = '';
+    const onClose = () => reject(new Error('the server has closed the connection'));
+    const onData = (chunk: Buffer) => {
+      const text = tail + chunk.toString('latin1');
+      const error = /^-[A-Z].*/m.exec(text);
+      tail = text.slice(-PONG.length);
+      if (error !== null) reject(new Error(error[0]));
+      if (!text.includes(PONG)) return;
+      socket.off('data', onData).off('close', onClose).off('error', reject);
+      resolve();
+    };
+    socket.on('data', onData).on('close', onClose).on('error', reject);
+    socket.write(request);
+    socket.write(encodeRequest(['PING']));
+  });
+}
+
+/** Returns a function that fetches the acceptor's and the shards' longest step since its last call, in microseconds. */
+function probeOf(server: RunningServer): () => Promise<number[]> {
+  let reports = 0;
+  return async () => {
+    const pattern = new RegExp(`steps ${++reports}: (\\d+) (\\d+)\n`);
+    process.kill(server.pid, 'SIGUSR2');
+    for (const until = performance.now() + REPORT_LIMIT_MS; performance.now() < until; await sleep(2)) {
+      const found = pattern.exec(server.output());
+      if (found !== null) return found.slice(1).map(Number);
+    }
+    throw new Error('the probe does not answer');
+  };
+}
+
+/** One round's requests. MSET and MSETNX find none of the keys, and the other commands find all of them. */
+function roundOf({ keys: count, commands }: Options): (readonly [string, Buffer])[] {
+  const keys = Array.from({ length: count }, (_, i) => keyOf({ prefix: 'key:', count }, i));
+  const pairs = keys.flatMap((key) => [key, valueText(VALUE_BYTES)]);
+  const reads = ['MGET', 'EXISTS'].filter((name) => commands.includes(name));
+  const names = ['MSET', ...reads, 'DEL', ...(commands.includes('MSETNX') ? ['MSETNX', 'UNLINK'] : [])];
+  return names.map((name) => [name, Buffer.from(encodeRequest([name, ...(name.startsWith('MSET') ? pairs : keys)]))]);
+}
+
+/** Returns each command's least result over the rounds, for each of COLUMNS. */
+async function measure(server: RunningServer, setup: string, round: ReturnType<typeof roundOf>, rounds: number) {
+  const socket = connect({ port: server.port, host: '127.0.0.1', noDelay: true });
+  await once(socket, 'connect');
+  const longestSteps = probeOf(server);
+  const least = new Map<string, number[]>();
+  try {
+    for (const line of PREPARE[setup] ?? []) await call(socket, encodeRequest(line.split(' ')));
+    for (let i = 0; i < rounds; i++) {
+      for (const [name, request] of round) {
+        await longestSteps();
+        const since = performance.now();
+        await call(socket, request);
+        const whole = (performance.now() - since) * 1000;
+        const results = [...(await longestSteps()), whole].map((us, at) => Math.min(us, least.get(name)?.[at] ?? us));
+        least.set(name, results);
+      }
+    }
+  } finally {
+    socket.destroy();
+  }
+  return least;
+}
+
+await runBenchmark(COMMAND_LINE, async (options) => {
+  if (process.platform !== 'linux') throw new Error("a thread's CPU time is read from /proc, which needs Linux");
+  const metrics = new Metrics();
+  const round = roundOf(options);
+  for (const setup of options.only) {
+    for (const shards of options.shards) {
+      const group = `${setup}, ${countText(Number(shards), 'shard')}`;
+      printProgress(`${group}\n`);
+      const flags = ['--shards', shards, '--maxmemory', '2gb', '--appendonly', setup === 'log' ? 'yes' : 'no'];
+      const command = ringshardCommand('ringshard', flags, ['--import', PROBE]);
+      await metrics.attempt(group, async () => {
+        const least = await withServer(command, (server) => measure(server, setup, round, options.rounds));
+        for (const label of options.commands) {
+          const metric = { id: `${setup}/${shards}/${label.toLowerCase()}`, group, label, unit: 'us' } as const;
+          for (const [at, column] of COLUMNS.entries()) metrics.add(metric, column, 0, least.get(label)?.[at]);
+        }
+      });
+    }
+  }
+  publish(
+    COMMAND_LINE,
+    {
+      setup: `${countText(options.keys, 'key')} of 16 B per command, values of ${VALUE_BYTES} B, the least of ${countText(options.rounds, 'round')}`,
+      metrics,
+      columns: COLUMNS.map((name) => ({ name, title: name, role: 'aside' })),
+      notes: [
+        'acceptor: CPU time of the longest event-loop iteration. shard: of the longest duty-cycle round on any shard.',
+        'Both include system calls and garbage collection. The whole command is in elapsed time, slowed by the probe.',
+        'Taking the least hides one-time costs, such as compiling and the first use of memory. `--rounds 1` shows them.',
+        'With tracking, MGET enters the keys in the tracking table and DEL sends an invalidation for each.',
+      ],
+    },
+    options,
+  );
+});
