@@ -19,6 +19,7 @@ import {
 } from '../../message/frames.js';
 import { KEY_NOTES } from '../../message/notes.js';
 import { SLOW_NOTES } from '../../message/slow.js';
+import { copyOf } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Part } from '../connection/exchange.js';
 import { BlockAllocator, LongText } from '../connection/long-text.js';
@@ -352,6 +353,7 @@ export class InternalRequests {
     if (pending === undefined) return;
     this.#end(exchange, pending);
     pending.text?.drop();
+    releaseReferences(pending.references);
     pending.resolve(new InternalResult([error]));
   }
 
@@ -368,7 +370,7 @@ function addText(pending: Pending, { from, start, end, references: all }: Part):
   const { chunks, references, text } = pending;
   let at = 0;
   const add = (bytes: Uint8Array) => {
-    if (text === undefined) chunks.push(Buffer.from(bytes));
+    if (text === undefined) chunks.push(copyOf(bytes, 0, bytes.byteLength));
     else text.add(bytes);
     pending.bytes += bytes.byteLength;
   };

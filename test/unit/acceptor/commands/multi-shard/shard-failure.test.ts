@@ -1,5 +1,6 @@
 /** Multi-shard commands when one shard fails. */
 import { expect, it } from 'vitest';
+import { commandId } from '../../../../../src/commands/table.js';
 import { request } from '../../../../support/resp.js';
 import { Stack } from '../../../../support/stack.js';
 
@@ -45,5 +46,26 @@ it('frees the replies of the other shards', async () => {
   expect(client.takeBytes().toString()).toBe(ERROR);
   expect(await stack.ask('DEL', ...some)).toBe(':100\r\n');
   await stack.settle();
+  expect(usedBytes() - before).toBeLessThan(100_000);
+});
+
+it('frees the values in the part of a reply that had arrived', async () => {
+  const stack = new Stack({ dispatch: 'ring' });
+  const usedBytes = () => stack.shards[0]?.exports.usedBytes() ?? 0;
+  const before = usedBytes();
+  await stack.ask('SET', 'long', 'x'.repeat(1_000_000));
+  const onReply = stack.internal.onReply.bind(stack.internal);
+  stack.internal.onReply = (reply) => {
+    onReply(reply);
+    stack.internal.failExchange(reply.exchange, Buffer.from(ERROR));
+  };
+  const result = stack.internal.call(
+    0,
+    commandId('mget'),
+    ['long', ...keys].map((key) => Buffer.from(key)),
+  );
+  await stack.settle();
+  expect((await result).payload.toString()).toBe(ERROR);
+  await stack.ask('DEL', 'long');
   expect(usedBytes() - before).toBeLessThan(100_000);
 });
