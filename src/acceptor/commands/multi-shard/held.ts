@@ -107,8 +107,8 @@ async function holding(
   try {
     const error = errorAmong(results);
     if (error !== undefined) return error;
-    const byShard = new Map(shards.map((shard, i) => [shard, readHeld(results[i] as InternalResult)]));
-    const held = keys.map(({ shard, key }) => ({ shard, key, ...(byShard.get(shard)?.shift() as Found) }));
+    const byShard = new Map(shards.map((shard, i) => [shard, readHeld(results[i] as InternalResult).values()]));
+    const held = keys.map(({ shard, key }) => ({ shard, key, ...(byShard.get(shard)?.next().value as Found) }));
     return await body(held);
   } finally {
     for (const shard of shards) void internal.call(shard, RELEASE, [token], { force: true, logged });
@@ -233,11 +233,11 @@ async function exists(context: CommandContext<Parts>, { shard, key }: HeldKey, d
 
 export function msetnx(context: CommandContext<Parts>): Promise<Answer> | Answer {
   const { server, command, args } = context;
-  const keys = args.filter((_, i) => i % 2 === 0).map((key) => toHold(server.internal, key));
+  const keys = keysOf(server.internal, command, args);
   const options = { ...optionsOf(context), force: true };
   return withHeld(context, keys, false, async (held) => {
     if (held.some(({ type }) => type !== 0)) return 0;
-    const groups = groupByShard(command, args, keysOf(server.internal, command, args));
+    const groups = groupByShard(command, args, keys);
     const results = await Promise.all(
       groups.map((group) => server.internal.call(group.shard, MSET, group.args, options)),
     );
