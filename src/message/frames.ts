@@ -55,6 +55,37 @@ export function readFrame(bytes: Uint8Array, at: number): Request {
   return { command: view.getUint16(at + FRAME_COMMAND, true), args };
 }
 
+/** A cursor over a frame's arguments, for frames with too many to read at once. */
+export class FrameArguments {
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
+  #at: number;
+  /** Number of arguments from the current one on. */
+  left: number;
+
+  constructor(bytes: Uint8Array, frame: number) {
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset);
+    this.#at = frame + FRAME_HEADER;
+    this.left = this.#view.getUint32(frame + FRAME_ARGC, true);
+  }
+
+  /** The current argument, valid as long as the frame. */
+  peek(): Uint8Array {
+    const word = this.#view.getUint32(this.#at, true);
+    const length = word & ARG_LENGTH;
+    const start = this.#at + 4;
+    if ((word & ARG_EXTERNAL) === 0) return this.#bytes.subarray(start, start + length);
+    return readChunks(this.#bytes, this.#view, this.#view.getUint32(start, true), length);
+  }
+
+  skip(): void {
+    const word = this.#view.getUint32(this.#at, true);
+    this.#at += (word & ARG_EXTERNAL) === 0 ? 4 + (((word & ARG_LENGTH) + 3) & ~3) : 8;
+    this.left--;
+  }
+}
+
 function readChunks(bytes: Uint8Array, view: DataView, first: number, length: number): Uint8Array {
   const whole = new Uint8Array(length);
   let at = 0;

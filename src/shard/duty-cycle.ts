@@ -59,6 +59,8 @@ const TICK_MS = 100;
 const SNAPSHOT_PAUSE_MS = 1;
 /** Maximum size of a record of key notes. The longest key fits in it. */
 const NOTES_MAX = 128 * 1024;
+/** A slice of a job also ends at this many key notes, which the acceptor must handle in one go. */
+const NOTES_PER_SLICE = 256;
 
 export interface Clock {
   /** Milliseconds since 1970. */
@@ -319,7 +321,7 @@ export class DutyCycle {
       }
       this.#replies.commit(exports.runJobs(area, area + this.#replies.claimed, this.#clock.now()));
       this.#noteEndedJob();
-    } while (this.#clock.elapsed() < until);
+    } while (this.#noteTaker.count < NOTES_PER_SLICE && this.#clock.elapsed() < until);
     this.#publish();
     return worked;
   }

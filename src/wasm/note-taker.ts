@@ -18,6 +18,10 @@ export class NoteTaker {
     return this.#notes.length === 0;
   }
 
+  get count(): number {
+    return this.#notes.length;
+  }
+
   take(): readonly KeyNote[] {
     if (this.#notes.length === 0) return NONE;
     const notes = this.#notes;

@@ -38,6 +38,7 @@ import { wordsOfNote } from '../stats/slow-log.js';
 import type { TrackingParts } from '../tracking/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
+import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
 import { UnknownCommands } from './unknown.js';
@@ -144,12 +145,31 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     if (reason === LOCAL_ARITY || reason === LOCAL_NO_AUTH) this.#server.stats.noteRejected(command);
     if (reason === LOCAL_ARITY) return wrongArity(command);
     if (reason === LOCAL_NO_AUTH) return new Failure('NOAUTH Authentication required.');
+    const { frame } = request;
+    const server = this.#server;
+    const isAllowed = reason === LOCAL_SPREAD;
+    const screening = frame === undefined ? undefined : screenKeys({ server, connection, command, frame }, isAllowed);
+    if (screening === undefined) return this.#route(connection, command, request, isAllowed);
+    return Promise.resolve(server.slices.run(screening)).then((refusal) => {
+      if (connection.closed) return NO_REPLY;
+      if (refusal === undefined) return this.#route(connection, command, request, true);
+      server.stats.noteRejected(command);
+      return refusal;
+    });
+  }
+
+  /** Runs a known command's handler unless it is refused. `isAllowed` means that it has passed the ACL check. */
+  #route(
+    connection: Connection,
+    command: Command,
+    request: AcceptorRequest,
+    isAllowed: boolean,
+  ): Answer | Promise<Answer> {
+    const { reason } = request;
     const resolved = this.#resolve(command, request);
     if (resolved instanceof Failure) return resolved;
     const isComplete = resolved.command === command || matchesArity(resolved.command, request.args.length + 1);
-    const refused = isComplete
-      ? this.#refusal(connection, resolved, reason === LOCAL_SPREAD)
-      : wrongArity(resolved.command);
+    const refused = isComplete ? this.#refusal(connection, resolved, isAllowed) : wrongArity(resolved.command);
     if (refused !== undefined) {
       this.#server.stats.noteRejected(resolved.command);
       return refused;
@@ -160,7 +180,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     // Engine subcommands (OBJECT ENCODING) arrive here because their container command belongs to the acceptor.
     const isOfEngine = resolved.command.place !== 'acceptor';
     const isSpread = reason === LOCAL_SPREAD || reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED || isOfEngine;
-    if (isSpread) rememberKeys(context);
+    if (isSpread && request.frame === undefined) rememberKeys(context);
     const handler = isSpread ? this.#runMultiShard : this.#handlers[resolved.command.name];
     if (handler === undefined) return new Failure(`ERR ${requestText(command.name, command)} is not supported`);
     const { pause } = this.#server;
@@ -187,7 +207,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
 
   /**
    * Returns an error if ACL rules, subscriber mode, a redirect or the gate prevent the command from running.
-   * `isAllowed` means that it has already passed the engine's ACL check.
+   * `isAllowed` means that it has already passed the ACL check.
    */
   #refusal(connection: Connection, { command, request }: Resolved, isAllowed: boolean): Failure | undefined {
     const { access, clients, gate, redirects } = this.#server;

@@ -7,6 +7,8 @@ import {
   CONN_DATABASE,
   CONN_EXCHANGE,
   CONN_FLAGS,
+  CONN_FRAME,
+  CONN_FRAME_USED,
   CONN_HELD,
   CONN_PROTOCOL,
   CONN_READS_HERE,
@@ -76,6 +78,13 @@ export class ConnectionRecords {
     const record = this.#record(connection) >> 2;
     const carried = unsigned[record + (CONN_CARRY >> 2)] === 0 ? 0 : (unsigned[record + (CONN_CARRY_LENGTH >> 2)] ?? 0);
     return carried + (unsigned[record + (CONN_HELD >> 2)] ?? 0);
+  }
+
+  /** Size so far of a partly received request's frame, which excludes long arguments. */
+  partialFrame(connection: Connection): number {
+    const { unsigned } = this.#engine;
+    const record = this.#record(connection) >> 2;
+    return unsigned[record + (CONN_FRAME >> 2)] === 0 ? 0 : (unsigned[record + (CONN_FRAME_USED >> 2)] as number);
   }
 
   /** Whether a request has been partly received. */

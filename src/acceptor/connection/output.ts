@@ -105,12 +105,21 @@ export class Output {
   writeAll(pieces: readonly (Buffer | Reference)[]): void {
     let group: (Buffer | Reference)[] = [];
     let bytes = 0;
+    let textBytes = 0;
     for (const piece of pieces) {
-      if (bytes + piece.length > WRITE_MAX) {
+      // The kernel may accept megabytes at once, so leave the rest of a long text to the pump.
+      const isDeferred = Buffer.isBuffer(piece) && textBytes >= PUMP_MAX;
+      if (isDeferred || bytes + piece.length > WRITE_MAX) {
         this.#writeGroup(group);
         group = [];
         bytes = 0;
       }
+      if (isDeferred) {
+        this.#enqueue(piece, piece.length);
+        this.#pumpLater();
+        continue;
+      }
+      if (Buffer.isBuffer(piece)) textBytes += piece.length;
       group.push(piece);
       bytes += piece.length;
     }

@@ -7,9 +7,9 @@
 
 import { BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_SIZE, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CONTROL } from '../../engine/layout/memory.js';
-import { REPLY_SIZE } from '../../engine/layout/reply.js';
+import { REPLY_CONNECTION, REPLY_EXCHANGE, REPLY_SIZE } from '../../engine/layout/reply.js';
 import { RING_PAD } from '../../engine/layout/ring.js';
-import type { KeyNote } from '../../message/notes.js';
+import { KEY_MAX, KEY_NOTES, type KeyNote } from '../../message/notes.js';
 import { SLOW_FRAME_MAX, type SlowNote } from '../../message/slow.js';
 import { Doorbell } from '../../ring/doorbell.js';
 import type { Flag } from '../../ring/flag.js';
@@ -31,6 +31,7 @@ import { Meter } from '../../wasm/meter.js';
 import { NoteTaker } from '../../wasm/note-taker.js';
 import { Committed } from './committed.js';
 import { DirectLane, type OnDirectFailure } from './direct-lane.js';
+import { INTERNAL } from './internal-connection.js';
 import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
 export class ShardPort implements ShardView {
@@ -237,9 +238,37 @@ export class ShardPort implements ShardView {
       this.#replies.advance(end - start);
       this.#replies.release();
     }
-    if (any && this.#roomWanted.take() !== 0) this.wake();
-    if (this.#backlog.length !== 0) this.#flushBacklog();
+    this.#endDrain(any);
     return any;
+  }
+
+  /**
+   * Like `drain`, but stops once `noteBytes` of key notes have been delivered. A shard writes notes faster than the
+   * acceptor handles them. The notes that follow a reply are still delivered with it.
+   */
+  drainSome(deliver: Deliver, noteBytes: number): void {
+    const { unsigned } = this.engine;
+    let any = false;
+    let followsReply = false;
+    for (let at = this.#replies.next(); at >= 0; at = this.#replies.next()) {
+      const size = unsigned[(at + REPLY_SIZE) >> 2] as number;
+      const isInternal = unsigned[(at + REPLY_CONNECTION) >> 2] === INTERNAL;
+      const isNotes = isInternal && unsigned[(at + REPLY_EXCHANGE) >> 2] === KEY_NOTES;
+      if (noteBytes <= 0 && !(isNotes && followsReply)) break;
+      if (isNotes) noteBytes -= size;
+      // The notes of one run continue in another record only if this one had no space for a further key.
+      followsReply = !isNotes || (followsReply && size > KEY_MAX / 2);
+      any = true;
+      deliver(this, at);
+      this.#replies.advance(size);
+      this.#replies.release();
+    }
+    this.#endDrain(any);
+  }
+
+  #endDrain(hasFreed: boolean): void {
+    if (hasFreed && this.#roomWanted.take() !== 0) this.wake();
+    if (this.#backlog.length !== 0) this.#flushBacklog();
   }
 
   hasReplies(): boolean {

@@ -4,8 +4,13 @@ import type { Name } from '../pubsub/delivery.js';
 /** Most keys have one reader, whose id is stored without a Set. */
 type Readers = number | Set<number>;
 
+/** A Map finds its first key by skipping all deleted ones, so the oldest keys are fetched this many at a time. */
+const OLDEST_BATCH = 1024;
+
 export class TrackingTable {
   readonly #readers = new Map<Name, Readers>();
+  /** The first few keys of `#readers`, or none. */
+  readonly #oldest = new Set<Name>();
   /** Number of (key, client) pairs. */
   items = 0;
 
@@ -32,17 +37,22 @@ export class TrackingTable {
     const readers = this.#readers.get(key);
     if (readers === undefined) return [];
     this.#readers.delete(key);
+    this.#oldest.delete(key);
     const all = typeof readers === 'number' ? [readers] : [...readers];
     this.items -= all.length;
     return all;
   }
 
   oldest(): Name | undefined {
-    return this.#readers.keys().next().value;
+    if (this.#oldest.size === 0) {
+      for (const key of this.#readers.keys()) if (this.#oldest.add(key).size === OLDEST_BATCH) break;
+    }
+    return this.#oldest.values().next().value;
   }
 
   clear(): void {
     this.#readers.clear();
+    this.#oldest.clear();
     this.items = 0;
   }
 }

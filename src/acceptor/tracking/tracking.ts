@@ -24,6 +24,7 @@ import type { Name } from '../pubsub/delivery.js';
 import type { Posts } from '../pubsub/posts.js';
 import { brokenRedirectText, invalidationText } from './messages.js';
 import { Prefixes } from './prefixes.js';
+import { InvalidationQueue } from './queue.js';
 import { TrackingTable } from './table.js';
 
 export interface TrackingOptions {
@@ -46,6 +47,7 @@ export class Tracking implements NoteReader {
   readonly #options: TrackingOptions;
   /** Tracking clients by id. */
   readonly #clients = new Map<number, Client>();
+  readonly #queues = new Map<Client, InvalidationQueue>();
   readonly #table = new TrackingTable();
   readonly #prefixes = new Prefixes();
   #scheduled = false;
@@ -70,14 +72,15 @@ export class Tracking implements NoteReader {
   /** Turns tracking on or changes its options. In broadcast mode, existing prefixes are kept. */
   enable(client: Client, mode: TrackingMode, prefixes: readonly Name[]): void {
     const own = client.tracking?.prefixes ?? new Set<Name>();
-    const waiting = client.tracking?.waiting ?? [];
-    client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false, waiting };
+    const queue = this.#queues.get(client) ?? new InvalidationQueue();
+    this.#queues.set(client, queue);
+    client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false, waiting: [] };
     for (const prefix of mode.broadcast && prefixes.length === 0 ? [''] : prefixes) {
       own.add(prefix);
       this.#prefixes.add(prefix, client);
     }
     this.#clients.set(client.id, client);
-    client.connection.onAnswered = () => this.#sendQueued(client);
+    client.connection.onAnswered = () => this.#sendQueued(client, queue);
     this.#options.onClasses();
   }
 
@@ -87,6 +90,7 @@ export class Tracking implements NoteReader {
     client.tracking = undefined;
     client.connection.onAnswered = undefined;
     this.#clients.delete(client.id);
+    this.#queues.delete(client);
     this.#options.onClasses();
   }
 
@@ -146,16 +150,17 @@ export class Tracking implements NoteReader {
     const state = client.tracking as TrackingState;
     const behind = client.connection.answering;
     if (state.redirect !== 0) this.#sendToRedirect(client, state, keys);
-    else if (behind !== undefined) state.waiting.push({ keys, behind });
+    else if (behind !== undefined) this.#queues.get(client)?.add(invalidationText(keys, true), behind);
     else this.#sendToSelf(client, keys);
   }
 
-  #sendQueued(client: Client): void {
-    const waiting = client.tracking?.waiting ?? [];
-    for (let first = waiting[0]; first !== undefined; first = waiting[0]) {
-      if (!client.connection.hasAnswered(first.behind)) return;
-      waiting.shift();
-      this.#sendToSelf(client, first.keys);
+  #sendQueued(client: Client, queue: InvalidationQueue): void {
+    const { connection } = client;
+    for (let run = queue.takeDue(connection); run !== undefined; run = queue.takeDue(connection)) {
+      if (!this.#options.isResp3(client)) continue;
+      // Unlike posts, a long reply is written over several event-loop iterations.
+      if (run.chunks.length !== 0 && !connection.endsAfterReply) connection.reply(run.chunks, false);
+      for (const message of run.recent) this.#post(client, message);
     }
   }
 

@@ -187,7 +187,8 @@ export class Acceptor {
     this.#frameAll(connection, length);
     if (this.#stops >= CORK_FROM) connection.socket.uncork?.();
     this.#framed = undefined;
-    connection.unanswered += length;
+    // Bytes that were put back count when they are framed.
+    connection.unanswered += length - (connection.input?.length ?? 0);
     this.#dispatcher.endLongTurn();
     if (connection.unanswered >= UNANSWERED_MAX) this.#awaitAnswers(connection);
   }
@@ -197,6 +198,9 @@ export class Acceptor {
     this.#dispatcher.turn();
     if (connection.exchanges.length === 0) {
       connection.unanswered = 0;
+      // Node.js reads a stream (TCP, TLS) up to 32 times in a row. Framing 2 MiB of short arguments takes milliseconds.
+      const isStream = connection.socket.cork !== undefined;
+      if (isStream && this.records.partialFrame(connection) >= READ_BYTES) this.#yieldToOthers(connection);
     } else if (!connection.awaitsAnswers) {
       connection.awaitsAnswers = true;
       connection.hold();
@@ -249,7 +253,7 @@ export class Acceptor {
     return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
   }
 
-  /** Holds a client until the next event-loop iteration, so that a long pipeline cannot starve others. */
+  /** Holds a client until the next event-loop iteration, so that a long pipeline or request cannot starve others. */
   #yieldToOthers(connection: Connection): void {
     connection.hold();
     setImmediate(() => connection.release());

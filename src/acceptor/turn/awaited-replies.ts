@@ -38,6 +38,11 @@ export class AwaitedReplies {
     return this.count !== 0 || this.#listensFor.size !== 0;
   }
 
+  /** Whether shards may send key notes. */
+  get expectsNotes(): boolean {
+    return this.#listensFor.has('key notes');
+  }
+
   /** Keeps the doorbell armed for an event source, even with no replies outstanding. */
   listen(what: UnsolicitedEvent, on = true): void {
     if (on) this.#listensFor.add(what);

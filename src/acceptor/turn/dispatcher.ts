@@ -29,6 +29,8 @@ export type Dispatch = 'auto' | 'direct' | 'ring';
  */
 const AUTO_RING_BYTES = 64 * 1024;
 const AUTO_RING_CORES = 3;
+/** A turn stops draining a ring after this many bytes of key notes, about 250 of them. */
+const NOTE_BYTES = 8 * 1024;
 
 export interface DispatcherOptions {
   readonly engine: Engine;
@@ -129,7 +131,7 @@ export class Dispatcher {
   /** Runs one turn: delivers replies from the rings, applies committed batches and dispatches staged ones. */
   readonly turn = (): void => {
     this.#scheduled = false;
-    if (this.awaited.isExpecting) this.drain();
+    if (this.awaited.isExpecting) this.drain(this.awaited.expectsNotes);
     this.runCommitted();
     if (this.#staged.count !== 0) this.#dispatchStaged();
     for (const port of this.ports) {
@@ -258,9 +260,12 @@ export class Dispatcher {
     port.giveBack();
   }
 
-  /** Delivers the replies in all rings, and releases connections that waited for space. */
-  drain(): void {
-    for (const port of this.ports) port.drain(this.#deliver);
+  /** Delivers the replies in all rings, and releases connections that waited for space. `isBounded`: see NOTE_BYTES. */
+  drain(isBounded = false): void {
+    for (const port of this.ports) {
+      if (isBounded) port.drainSome(this.#deliver, NOTE_BYTES);
+      else port.drain(this.#deliver);
+    }
     if (this.#waitingForSpace.length === 0) return;
     if (this.ports.some((port) => port.hasBacklog) || this.log?.proposals.hasBacklog === true) return;
     const waiting = this.#waitingForSpace;

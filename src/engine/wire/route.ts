@@ -26,6 +26,8 @@ import { FRAME_MAX, Framer, framer, stage } from "./staging";
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
 const UNUSUAL: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED;
+/** The acceptor matches more keys than this against ACL patterns, in slices. Their frame is always in the heap. */
+const MATCHED_MAX: u32 = FRAME_MAX / 4;
 /** Cursors carry the shard in their low bits (command/scan.ts). */
 export const CURSOR_SHARD_BITS: u32 = 6;
 
@@ -95,8 +97,10 @@ function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32
   if ((state & CONN_SUBSCRIBED) != 0) return LOCAL_SUBSCRIBED;
   const first: u32 = load<u8>(entry, COMMAND_FIRST);
   if ((state & CONN_RESTRICTED) != 0) {
-    const keys = first == 0 ? 0 : keyCount(entry, argc - first);
-    if (!mayRun(connection, id, entry, argument(first), keys)) return LOCAL_REFUSED;
+    const keys: u32 = first == 0 ? 0 : keyCount(entry, argc - first);
+    // Without keys, `mayRun` allows only commands that need no pattern.
+    const matched: u32 = keys > MATCHED_MAX && (flags & SPLITTABLE) != 0 ? 0 : keys;
+    if (!mayRun(connection, id, entry, argument(first), matched)) return LOCAL_REFUSED;
   }
   if ((state & CONN_REDIRECTED) == 0 || first == 0) return LOCAL_COMMAND;
   return (flags & COMMAND_WRITE) != 0 || (state & CONN_READS_HERE) == 0 ? LOCAL_REDIRECTED : LOCAL_COMMAND;

@@ -11,10 +11,18 @@ import type { TrackingParts } from '../../tracking/parts.js';
 import { nameOf } from '../../tracking/tracking.js';
 import { keysOf } from './keys-of.js';
 
-export function rememberKeys(context: CommandContext<RequestParts & TrackingParts>): void {
+/** Whether the command's keys must be recorded for this client. */
+export function tracksReads(
+  context: Pick<CommandContext<RequestParts>, 'server' | 'client' | 'connection' | 'command'>,
+): boolean {
   const { server, client, connection, command } = context;
-  const { acceptor, tracking, internal } = server;
-  if (client.tracking === undefined || !command.flags.has('readonly')) return;
-  if ((acceptor.records.flags(connection) & CONN_TRACKED) === 0) return;
-  for (const { key } of keysOf(internal, command, context.args)) tracking.remember(client, nameOf(key));
+  if (client.tracking === undefined || !command.flags.has('readonly')) return false;
+  return (server.acceptor.records.flags(connection) & CONN_TRACKED) !== 0;
+}
+
+/** For large requests, screen-keys.ts does this in slices. */
+export function rememberKeys(context: CommandContext<RequestParts & TrackingParts>): void {
+  if (!tracksReads(context)) return;
+  const { server, client, command, args } = context;
+  for (const { key } of keysOf(server.internal, command, args)) server.tracking.remember(client, nameOf(key));
 }

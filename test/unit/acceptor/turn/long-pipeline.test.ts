@@ -43,3 +43,10 @@ it('leaks nothing if the client disconnects mid-pipeline', async () => {
   expect(await stack.ask('PING')).toBe('+PONG\r\n');
   expect(stack.dispatcher.awaited.count).toBe(0);
 });
+
+it('counts only the framed part of a read as unanswered', () => {
+  const client = new Stack({ dispatch: 'ring' }).connect();
+  const framed = 'GET k\r\nCLIENT ID\r\n';
+  client.send(Buffer.from(framed + 'PING\r\n'.repeat(100)));
+  expect(client.connection.unanswered).toBe(framed.length);
+});
