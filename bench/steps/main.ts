@@ -82,6 +82,8 @@ async function measure(server: RunningServer, setup: string, round: ReturnType<t
         const since = performance.now();
         await call(socket, request);
         const whole = (performance.now() - since) * 1000;
+        // A step may go on after the reply. DBSIZE waits for every shard.
+        await call(socket, encodeRequest(['DBSIZE']));
         const results = [...(await longestSteps()), whole].map((us, at) => Math.min(us, least.get(name)?.[at] ?? us));
         least.set(name, results);
       }

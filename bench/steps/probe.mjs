@@ -39,6 +39,7 @@ if (isMainThread) {
   endIteration();
   let reports = 0;
   process.on('SIGUSR2', () => {
+    endStep();
     process.stdout.write(`steps ${++reports}: ${longest[0]} ${Math.max(...longest.subarray(1))}\n`);
     longest.fill(0);
     since = cpuMicros();
