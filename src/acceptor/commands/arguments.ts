@@ -1,5 +1,7 @@
 /** Argument parsing, with Redis's rules and error messages. */
+
 import { Failure } from '../../message/value.js';
+import type { Steps } from '../scheduling/slices.js';
 
 export const SYNTAX_ERROR = new Failure('ERR syntax error');
 const NOT_AN_INTEGER = new Failure('ERR value is not an integer or out of range');
@@ -45,4 +47,18 @@ export function wrongArguments(container: string, subcommand: string): Failure {
     `ERR unknown subcommand or wrong number of arguments for '${subcommand.slice(0, 128)}'. ` +
       `Try ${container.toUpperCase()} HELP.`,
   );
+}
+
+/**
+ * Reduces any number of names to the distinct ones that `find` knows, in lower case. The first name is always kept,
+ * because an empty list would select the command's default.
+ */
+export function* knownNames(words: readonly string[], find: (name: string) => unknown): Steps<readonly string[]> {
+  const names = new Set<string>();
+  for (const word of words) {
+    const name = word.toLowerCase();
+    if (names.size === 0 || find(name)) names.add(name);
+    yield;
+  }
+  return [...names];
 }

@@ -27,8 +27,11 @@ export function commandInfo(command: Command): Value {
 
 /** COMMAND and COMMAND INFO [name ...]: yields one entry per command, or null for an unknown name. */
 export function* commandInfos(names: readonly string[]): Generator<Value, void> {
-  const commands = names.length === 0 ? PUBLIC_COMMANDS : names.map(commandByFullName);
-  for (const command of commands) yield command === undefined ? null : commandInfo(command);
+  if (names.length === 0) for (const command of PUBLIC_COMMANDS) yield commandInfo(command);
+  for (const name of names) {
+    const command = commandByFullName(name);
+    yield command === undefined ? null : commandInfo(command);
+  }
 }
 
 /** COMMAND COUNT. */

@@ -7,8 +7,8 @@ import { keyFlags } from './command-info.js';
 
 export type Word = string | Uint8Array;
 
-/** The reply for the request `words`, which starts with the command's name. */
-export function commandKeys(words: readonly Word[], withFlags: boolean): Value {
+/** The reply's elements, computed lazily, for the request `words`, which starts with the command's name. */
+export function commandKeys(words: readonly Word[], withFlags: boolean): Failure | Iterable<Value> {
   const command = commandOf(words);
   if (command === undefined) return new Failure('ERR Invalid command specified');
   if (!command.keys.some(({ access }) => access !== 'not_key'))
@@ -16,10 +16,12 @@ export function commandKeys(words: readonly Word[], withFlags: boolean): Value {
   if (command.arity > 0 ? words.length !== command.arity : words.length < -command.arity) {
     return new Failure('ERR Invalid number of arguments specified for command');
   }
-  const keys = keysAmong(command, words).map(({ key, spec }) =>
-    withFlags ? [key, keyFlags(spec.access, spec.uses)] : key,
-  );
-  return keys.length === 0 ? new Failure('ERR Invalid arguments specified for command') : keys;
+  if (eachKey(command, words).next().done) return new Failure('ERR Invalid arguments specified for command');
+  return describeKeys(eachKey(command, words), withFlags);
+}
+
+function* describeKeys(keys: Iterable<KeyAmong>, withFlags: boolean): Iterable<Value> {
+  for (const { key, spec } of keys) yield withFlags ? [key, keyFlags(spec.access, spec.uses)] : key;
 }
 
 /** A key, its position in the request, and its key specification. */
@@ -31,15 +33,17 @@ export interface KeyAmong {
 
 /** The keys of a request. `words` starts with the command's name. */
 export function keysAmong(command: Command, words: readonly Word[]): readonly KeyAmong[] {
-  const found: KeyAmong[] = [];
+  return [...eachKey(command, words)];
+}
+
+function* eachKey(command: Command, words: readonly Word[]): Generator<KeyAmong, void> {
   for (const spec of specsOf(command, words)) {
     const last = spec.last < 0 ? words.length + spec.last : spec.first + spec.last;
     for (let place = spec.first; place <= last; place += spec.step) {
       const key = words[place];
-      if (key !== undefined) found.push({ key, place, spec });
+      if (key !== undefined) yield { key, place, spec };
     }
   }
-  return found;
 }
 
 function commandOf(words: readonly Word[]): Command | undefined {

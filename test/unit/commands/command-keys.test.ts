@@ -2,6 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { commandKeys } from '../../../src/commands/replies/command-keys.js';
 import { Failure, SetOf, Status, type Value } from '../../../src/message/value.js';
 
+function replyTo(...args: Parameters<typeof commandKeys>) {
+  const keys = commandKeys(...args);
+  return keys instanceof Failure ? keys : [...keys];
+}
+
 const INVALID = 'ERR Invalid command specified';
 const NO_KEYS = 'ERR The command has no key arguments';
 const ARITY = 'ERR Invalid number of arguments specified for command';
@@ -19,7 +24,7 @@ describe('COMMAND GETKEYS', () => {
     ['object encoding k', ['k']],
     ['MEMORY USAGE k samples 5', ['k']],
   ])('of %s', (request, keys) => {
-    expect(commandKeys(request.split(' '), false)).toEqual(keys);
+    expect(replyTo(request.split(' '), false)).toEqual(keys);
   });
 
   it.each([
@@ -37,17 +42,17 @@ describe('COMMAND GETKEYS', () => {
     ['object encoding', ARITY],
   ])('refuses %s', (request, error) => {
     for (const withFlags of [false, true]) {
-      expect(commandKeys(request.split(' '), withFlags)).toEqual(new Failure(error));
+      expect(replyTo(request.split(' '), withFlags)).toEqual(new Failure(error));
     }
   });
 
   it('rejects an empty request', () => {
-    expect(commandKeys([], false)).toEqual(new Failure(INVALID));
+    expect(replyTo([], false)).toEqual(new Failure(INVALID));
   });
 
   it('returns binary keys unchanged', () => {
     const key = Uint8Array.of(0, 255, 13);
-    expect(commandKeys([Buffer.from('GET'), key], false)).toEqual([key]);
+    expect(replyTo([Buffer.from('GET'), key], false)).toEqual([key]);
   });
 });
 
@@ -70,6 +75,6 @@ describe('COMMAND GETKEYSANDFLAGS', () => {
     ],
   ])('of %s', (request, expected) => {
     const flags = (text: string): Value => new SetOf(text.split(' ').map((flag) => new Status(flag)));
-    expect(commandKeys(request.split(' '), true)).toEqual(expected.map(([key, text]) => [key, flags(text)]));
+    expect(replyTo(request.split(' '), true)).toEqual(expected.map(([key, text]) => [key, flags(text)]));
   });
 });

@@ -88,7 +88,9 @@ function commandOf(words: readonly Uint8Array[]): { readonly command: Command; r
   return subcommand === undefined ? undefined : { command: subcommand, names: 2 };
 }
 
-function dryrun({ server, args: [name, ...request], words }: CommandContext<Parts>): Answer {
+function dryrun({ server, args, words }: CommandContext<Parts>): Answer {
+  const [name] = args;
+  const request = args.slice(1);
   const user = server.access.users.get(latin1(name as Uint8Array));
   if (user === undefined) return new Failure(`ERR User '${words[0]}' not found`);
   const found = commandOf(request);

@@ -31,8 +31,8 @@ function* textsOf(args: readonly Uint8Array[]): Steps<readonly string[]> {
 /** All rules take effect, or none. */
 function* setuser(context: CommandContext<Parts>): Steps<Answer> {
   const { access } = context.server;
-  const [name = '', ...rules] = yield* textsOf(context.args);
-  const draft = yield* access.users.draft(name, rules);
+  const texts = yield* textsOf(context.args);
+  const draft = yield* access.users.draft(texts[0] ?? '', texts.slice(1));
   if (typeof draft === 'string') return new Failure(`ERR ${textOf(draft)}`);
   const user = access.users.put(draft);
   yield* access.changed(user);

@@ -102,7 +102,8 @@ export function describeConnection(server: Parts, connection: Connection): strin
 
 function* wantedClients({ server, words }: CommandContext<Parts>): Steps<readonly Client[]> {
   const { clients } = server;
-  const [filter, ...values] = words;
+  const [filter] = words;
+  const values = words.slice(1);
   if (filter === undefined) return [...clients];
   const kind = filter.toLowerCase();
   if (kind === 'type' && values.length === 1) {

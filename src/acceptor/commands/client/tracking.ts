@@ -9,9 +9,12 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingMode } from '../../clients/tracking-state.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { Steps } from '../../scheduling/slices.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { nameOf } from '../../tracking/tracking.js';
 import { choice, integerOf, SYNTAX_ERROR } from '../arguments.js';
+import { inSlices } from '../in-slices.js';
 
 type Parts = RequestParts & ClientParts & TrackingParts;
 
@@ -23,7 +26,7 @@ interface RequestedMode extends TrackingMode {
 
 const FLAGS = { bcast: 'broadcast', optin: 'optIn', optout: 'optOut', noloop: 'noLoop' } as const;
 
-function readMode({ server, args, words }: CommandContext<Parts>): RequestedMode {
+function* readMode({ server, args, words }: CommandContext<Parts>): Steps<RequestedMode> {
   const flags = { broadcast: false, optIn: false, optOut: false, noLoop: false };
   const prefixes: string[] = [];
   let redirect = 0;
@@ -35,6 +38,7 @@ function readMode({ server, args, words }: CommandContext<Parts>): RequestedMode
     else if (word === 'prefix' && hasMore) prefixes.push(nameOf(args[++i] as Uint8Array));
     else if (word === 'redirect' && hasMore) redirect = readRedirect(server, redirect, words[++i]);
     else throw SYNTAX_ERROR;
+    yield;
   }
   return { redirect, ...flags, prefixes };
 }
@@ -49,20 +53,21 @@ function readRedirect({ clients }: ClientParts, before: number, word: string | u
 const SWITCH = 'before disabling tracking for this client, and then re-enabling it with a different mode.';
 
 /** Returns an error message if the requested options conflict with each other or with the client's current mode. */
-function conflict({ tracking }: Client, wanted: RequestedMode): string | undefined {
+function* conflict({ tracking }: Client, wanted: RequestedMode): Steps<string | undefined> {
   const { broadcast, optIn, optOut, prefixes } = wanted;
   if (!broadcast && prefixes.length !== 0) return 'PREFIX option requires BCAST mode to be enabled';
   if (tracking !== undefined && tracking.broadcast !== broadcast) return `You can't switch BCAST mode on/off ${SWITCH}`;
   if (broadcast && (optIn || optOut)) return 'OPTIN and OPTOUT are not compatible with BCAST';
   if (optIn && optOut) return "You can't specify both OPTIN mode and OPTOUT mode";
   if ((optIn && tracking?.optOut) || (optOut && tracking?.optIn)) return `You can't switch OPTIN/OPTOUT mode ${SWITCH}`;
-  return overlap([...(tracking?.prefixes ?? [])], prefixes);
+  return yield* overlap([...(tracking?.prefixes ?? [])], prefixes);
 }
 
-function overlap(own: readonly string[], wanted: readonly string[]): string | undefined {
+function* overlap(own: readonly string[], wanted: readonly string[]): Steps<string | undefined> {
   const rule = 'Prefixes for a single client must not overlap.';
   const collide = (a: string, b: string) => a.startsWith(b) || b.startsWith(a);
   for (const [i, prefix] of wanted.entries()) {
+    yield;
     const old = own.find((other) => collide(prefix, other));
     if (old !== undefined) return `Prefix '${prefix}' overlaps with an existing prefix '${old}'. ${rule}`;
     const other = wanted.slice(i + 1).find((next) => collide(prefix, next));
@@ -71,15 +76,17 @@ function overlap(own: readonly string[], wanted: readonly string[]): string | un
   return undefined;
 }
 
-function tracking(context: CommandContext<Parts>): Answer {
+function* tracking(context: CommandContext<Parts>): Steps<Answer> {
   const { server, client, words } = context;
-  const wanted = readMode(context);
+  const wanted = yield* readMode(context);
   if (!choice(words[0], 'on', 'off')) {
     endTracking(server, client);
     return OK;
   }
-  const reason = conflict(client, wanted);
+  const reason = yield* conflict(client, wanted);
   if (reason !== undefined) return new Failure(`ERR ${reason}`);
+  // Tracking enabled after the client has closed would leak.
+  if (client.connection.closed) return OK;
   const { prefixes, ...mode } = wanted;
   server.tracking.enable(client, mode, prefixes);
   updateReadTracking(server, client);
@@ -149,8 +156,8 @@ function trackinginfo({ client }: CommandContext<Parts>): Answer {
   ]);
 }
 
-export const CLIENT_TRACKING_HANDLERS: Handlers<Parts> = {
-  'client|tracking': tracking,
+export const CLIENT_TRACKING_HANDLERS: Handlers<Parts & SchedulingParts> = {
+  'client|tracking': inSlices(tracking),
   'client|trackinginfo': trackinginfo,
   'client|caching': caching,
   'client|getredir': ({ client }) => client.tracking?.redirect ?? -1,

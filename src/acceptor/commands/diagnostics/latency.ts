@@ -1,10 +1,15 @@
 /** The LATENCY subcommands: latency monitor events and per-command histograms. */
 
+import { commandByFullName } from '../../../commands/table.js';
 import { Failure, type Value, Verbatim } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { Steps } from '../../scheduling/slices.js';
 import type { LatencySeries } from '../../stats/latency-monitor.js';
 import type { StatsParts } from '../../stats/parts.js';
+import { knownNames } from '../arguments.js';
+import { inSlices } from '../in-slices.js';
 import { latencyReport } from './latency-doctor.js';
 import { latencyGraph } from './latency-graph.js';
 import { histograms } from './latency-histogram.js';
@@ -27,9 +32,15 @@ function latest({ server }: CommandContext<Parts>): Answer {
   });
 }
 
-function reset({ server, words }: CommandContext<Parts>): Answer {
-  if (words.length === 0) return server.latency.reset();
-  return words.reduce((count, event) => count + server.latency.reset(event), 0);
+function* reset({ server: { latency }, words }: CommandContext<Parts>): Steps<Answer> {
+  if (words.length === 0) return latency.reset();
+  const events = yield* knownNames(words, (name) => latency.events.has(name));
+  return events.reduce((count, event) => count + latency.reset(event), 0);
+}
+
+function* histogram({ server, words }: CommandContext<Parts>): Steps<Answer> {
+  const names = yield* knownNames(words, commandByFullName);
+  return histograms(server.stats.metrics(), names);
 }
 
 function graph(context: CommandContext<Parts>): Answer {
@@ -45,11 +56,11 @@ function doctor({ server }: CommandContext<Parts>): Answer {
   return new Verbatim(latencyReport(server.latency.events, latencyMonitorThreshold, slowlogLogSlowerThan));
 }
 
-export const LATENCY_HANDLERS: Handlers<Parts> = {
+export const LATENCY_HANDLERS: Handlers<Parts & SchedulingParts> = {
   'latency|history': history,
   'latency|latest': latest,
-  'latency|reset': reset,
+  'latency|reset': inSlices(reset),
   'latency|graph': graph,
   'latency|doctor': doctor,
-  'latency|histogram': ({ server, words }) => histograms(server.stats.metrics(), words),
+  'latency|histogram': inSlices(histogram),
 };

@@ -14,6 +14,7 @@ import type { Steps } from '../../scheduling/slices.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { TlsParts } from '../../tls/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
+import { knownNames } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { CLIENTS } from './clients.js';
 import { CLUSTER } from './cluster.js';
@@ -65,7 +66,8 @@ export const SECTIONS: readonly Section<Parts>[] = [
 
 function* info({ server, connection: { socket }, words }: CommandContext<Parts>): Steps<Answer> {
   const sections: { readonly title: string; readonly fields: Fields }[] = [];
-  for (const { title, fields } of selectSections(words, SECTIONS)) {
+  const names = yield* knownNames(words, (name) => selectSections([name], SECTIONS).length !== 0);
+  for (const { title, fields } of selectSections(names, SECTIONS)) {
     sections.push({ title, fields: fields(server, socket) });
     yield;
   }

@@ -3,10 +3,13 @@
 import { commandDocs } from '../../../commands/replies/command-docs.js';
 import { commandCount, commandInfos, commandList } from '../../../commands/replies/command-info.js';
 import { commandKeys } from '../../../commands/replies/command-keys.js';
+import { commandByFullName } from '../../../commands/table.js';
+import { Failure } from '../../../message/value.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import { knownNames } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf, LongMap } from '../long-reply.js';
 
@@ -18,19 +21,24 @@ function info(context: CommandContext<Parts>): Steps<Answer> {
 
 function* docs(context: CommandContext<Parts>): Steps<Answer> {
   const all = new LongMap(context);
-  for (const [name, one] of commandDocs(context.words)) {
+  for (const [name, one] of commandDocs(yield* knownNames(context.words, commandByFullName))) {
     all.set(name, one);
     yield;
   }
   return all.end();
 }
 
+function* getKeys(context: CommandContext<RequestParts>, withFlags: boolean): Steps<Answer> {
+  const keys = commandKeys(context.args, withFlags);
+  return keys instanceof Failure ? keys : yield* arrayOf(context, keys, (key) => key);
+}
+
 export const COMMAND_HANDLERS: Handlers<Parts> = {
   command: inSlices(info),
   'command|count': () => commandCount(),
   'command|docs': inSlices(docs),
-  'command|getkeys': ({ args }) => commandKeys(args, false),
-  'command|getkeysandflags': ({ args }) => commandKeys(args, true),
+  'command|getkeys': inSlices((context) => getKeys(context, false)),
+  'command|getkeysandflags': inSlices((context) => getKeys(context, true)),
   'command|info': inSlices(info),
   'command|list': ({ words }) => commandList(words),
 };
