@@ -59,7 +59,8 @@ describe('during a long acceptor command', () => {
 
   it('ACL changes are serialized, and ACL LOAD is atomic', async () => {
     await asking.call('ACL', 'LOAD');
-    const changed = asking.call('ACL', 'SETUSER', 'u1', 'reset', ...names('~'));
+    // One argument, so that the command is queued as soon as it arrives.
+    const changed = asking.call('ACL', 'SETUSER', 'u1', 'reset', `(${names('~').join(' ')})`);
     const saved = other.call('ACL', 'SAVE');
     expect([await changed, await saved]).toEqual(['OK', 'OK']);
     const line = readFileSync(aclfile, 'latin1')

@@ -1,6 +1,8 @@
 /** Keeps secrets out of the slow log. */
+
 import { isSecret } from '../../config/index.js';
 import type { CommandContext } from '../handler.js';
+import { ARGUMENTS_MAX } from '../stats/slow-log.js';
 
 const REDACTED = '(redacted)';
 
@@ -20,9 +22,10 @@ function isAuth(word: string | undefined): boolean {
   return word?.toLowerCase() === 'auth';
 }
 
-/** Returns the request's arguments with secrets replaced. */
+/** Returns as many arguments as the slow log can keep, with secrets replaced. */
 export function redact(context: Pick<CommandContext, 'command' | 'words' | 'args'>): readonly Word[] {
-  const { command, args } = context;
+  const { command } = context;
+  const args = context.args.slice(0, ARGUMENTS_MAX);
   const isHidden = SECRETS[command.name];
   if (isHidden === undefined) return args;
   const { words } = context;

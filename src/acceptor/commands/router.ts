@@ -37,6 +37,7 @@ import type { StatsParts } from '../stats/parts.js';
 import { wordsOfNote } from '../stats/slow-log.js';
 import type { TrackingParts } from '../tracking/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
+import { decodeArguments } from './decode-arguments.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
@@ -52,7 +53,7 @@ interface SlowWords {
 /** The command or subcommand to run, and its arguments without the names. */
 interface Resolved {
   readonly command: Command;
-  readonly request: Pick<AcceptorRequest, 'args' | 'frame'>;
+  readonly request: Pick<AcceptorRequest, 'args' | 'words' | 'frame'>;
 }
 
 type RouterParts = Environment &
@@ -83,7 +84,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
     let answer: Answer | Promise<Answer>;
     try {
-      answer = this.#answer(connection, request);
+      answer = this.#decodeAndAnswer(connection, request);
     } catch (error) {
       return this.#encode(connection, this.#failed(error));
     }
@@ -136,6 +137,17 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     if (error instanceof Failure) return error;
     this.#server.log.warning('a command failed unexpectedly', { error: String(error) });
     return new Failure('ERR internal error');
+  }
+
+  /** Multi-key commands work on their frame. Any other request that comes as a frame is first decoded in slices. */
+  #decodeAndAnswer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
+    const { command, reason, frame } = request;
+    if (frame === undefined || reason === LOCAL_ARITY || commandById(command)?.spec.split !== undefined)
+      return this.#answer(connection, request);
+    const { slices, acceptor, clients } = this.#server;
+    return Promise.resolve(slices.run(decodeArguments(acceptor.engine.bytes, frame))).then((decoded) =>
+      clients.find(connection) === undefined ? NO_REPLY : this.#answer(connection, { command, reason, ...decoded }),
+    );
   }
 
   #answer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
@@ -202,7 +214,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     const subcommand = subcommandByName(command, word);
     return subcommand === undefined
       ? this.#unknown.subcommand(command, word)
-      : { command: subcommand, request: { args: args.slice(1) } };
+      : { command: subcommand, request: { args: args.slice(1), words: request.words?.slice(1) } };
   }
 
   /**
@@ -275,7 +287,10 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
 
   #slowWords(context: CommandContext<Parts>): SlowWords {
     const { command, frame } = context;
-    if (frame === undefined) return { words: [...command.name.split('|'), ...redact(context)] };
+    if (frame === undefined) {
+      const kept = redact(context);
+      return { words: [...command.name.split('|'), ...kept], missing: context.args.length - kept.length };
+    }
     const { bytes } = this.#server.acceptor.engine;
     return wordsOfNote({ frame: bytes.slice(frame, frame + SLOW_FRAME_MAX) });
   }
@@ -295,7 +310,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
     const client = this.#server.clients.of(connection);
     client.lastLocal = command;
-    let words: readonly string[] | undefined;
+    let { words } = request;
     return {
       server: this.#server,
       client,

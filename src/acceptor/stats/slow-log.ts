@@ -4,7 +4,7 @@ import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } fro
 import type { SlowNote } from '../../message/slow.js';
 
 /** Redis's limits: arguments per entry, and bytes per argument. */
-const ARGUMENTS_MAX = 32;
+export const ARGUMENTS_MAX = 32;
 const ARGUMENT_MAX = 128;
 
 export interface SlowEntry {

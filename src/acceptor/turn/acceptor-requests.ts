@@ -5,8 +5,8 @@
  * Next: commands/router.ts, which passes PUBLISH to pubsub/quick-publish.ts.
  */
 import { commandById } from '../../commands/table.js';
-import { FRAME_COMMAND } from '../../engine/layout/batch.js';
-import { LOCAL_COMMAND } from '../../engine/layout/connection.js';
+import { FRAME_ARGC, FRAME_COMMAND } from '../../engine/layout/batch.js';
+import { LOCAL_ARITY, LOCAL_COMMAND } from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
@@ -18,6 +18,8 @@ export interface AcceptorRequest extends Request {
   readonly reason: number;
   /** Address of its frame in the acceptor's memory, valid until it is answered. Undefined if only `args` is kept. */
   readonly frame?: number;
+  /** The arguments as text, if they are already decoded. */
+  readonly words?: readonly string[] | undefined;
 }
 
 /** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
@@ -53,6 +55,16 @@ class FramedRequest implements AcceptorRequest {
     this.#args ??= readFrame(this.#bytes, this.frame).args;
     return this.#args;
   }
+}
+
+/** Up to this many arguments are decoded in one step. */
+const ARGS_AT_ONCE = 1024;
+
+/** Whether the router takes the request as a frame, and reads its arguments in slices or not at all. */
+function isReadInSlices(id: number, argc: number, reason: number): boolean {
+  const command = commandById(id);
+  if (command?.spec.split !== undefined) return true;
+  return argc > ARGS_AT_ONCE && (command === undefined || command.place === 'acceptor' || reason === LOCAL_ARITY);
 }
 
 export class AcceptorRequests {
@@ -109,9 +121,9 @@ export class AcceptorRequests {
   }
 
   #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
-    const { bytes, halves } = this.#engine;
+    const { bytes, halves, unsigned } = this.#engine;
     const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
-    const staysThere = isInHeap && commandById(command)?.spec.split !== undefined;
+    const staysThere = isInHeap && isReadInSlices(command, unsigned[(frame + FRAME_ARGC) >> 2] as number, reason);
     return staysThere ? new FramedRequest(bytes, frame, command, reason) : { ...readFrame(bytes, frame), reason };
   }
 
