@@ -3,7 +3,6 @@
  * holds the keys on every shard, reads, writes and releases them; other commands on those keys wait. All shards receive
  * holds in the same order, so holds cannot deadlock.
  */
-import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { Job, JOB_HOLD, startJob } from "../job/job";
 import { release, Suspended } from "../job/suspended";
@@ -13,7 +12,8 @@ import { countChange, find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
 import { state } from "../state";
 import { putArgument } from "../type/string/put";
-import { itemSize, stringData, stringLength } from "../type/string/value";
+import { makeSpaceForArgument } from "../type/string/space";
+import { stringData, stringLength } from "../type/string/value";
 import { array, bulk, bulkOfBlob, integer, nil, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, firstArg, hash, nextArg, root, suppressNotes } from "./context";
@@ -95,7 +95,7 @@ export function putCommand(): void {
   if (!readInteger(expiryArg)) return;
   const expiry = lastInteger();
   const value = nextArg(expiryArg);
-  if (!makeSpace(itemSize(argLength(firstArg), argLength(value), expiry != 0))) {
+  if (!makeSpaceForArgument(argLength(firstArg), value, expiry != 0)) {
     outOfMemory();
     return;
   }

@@ -6,12 +6,11 @@ import { firstOf, Pair, pair, secondOf } from "../../base/pair";
 import { AND, NOT, OR, wordOf, XOR } from "../../base/words";
 import { argc, argData, argLength, command, firstArg, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
-import { makeSpace } from "../../eviction/reclaim";
 import { BITOP_VALUES } from "../../generated/commands";
 import { BITOP_NOT } from "../../generated/texts";
 import { Job, JOB_COMBINE_BITS, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { INLINE_ITEM_MAX } from "../../keyspace/item";
+import { INLINE_ITEM_MAX, overhead } from "../../keyspace/item";
 import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_SET } from "../../layout/note";
@@ -20,7 +19,7 @@ import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { NOT_A_STRING, readOperand } from "../string/operand";
 import { NO_EXPIRY, putBlob, putString } from "../string/value";
-import { makeSpaceForString } from "../string/space";
+import { makeSpaceForString, makeSpaceWithBlob } from "../string/space";
 
 let operation: u64 = 0;
 /** The destination, and the first source. */
@@ -109,7 +108,8 @@ function combineShort(length: u32): void {
 }
 
 function combineLong(length: u32): void {
-  const blob = makeSpace(length + BLOB_HEADER) ? allocateRun(length + BLOB_HEADER, 0) : 0;
+  const hasSpace = makeSpaceWithBlob(overhead(argLength(destination), false), length);
+  const blob = hasSpace ? allocateRun(length + BLOB_HEADER, 0) : 0;
   if (blob == 0) {
     outOfMemory();
     return;

@@ -34,13 +34,6 @@ export function stringData(item: usize): usize {
   return (flagsOf(item) & SEPARATE) != 0 ? blobData(blobOfItem(item)) : valueField(item);
 }
 
-/** Bytes of the item that a string of that length needs, its blob not counted. */
-@inline
-export function itemSize(keyBytes: u32, length: u32, expires: bool): u32 {
-  const size = overhead(keyBytes, expires) + length;
-  return size <= INLINE_ITEM_MAX ? size : overhead(keyBytes, expires) + 4;
-}
-
 /**
  * Sets the key, found as `item` (or 0), to a string; `value` 0 fills it with zeros. Returns the item, or 0 if out of
  * memory, in which case the key is unchanged.
