@@ -1,6 +1,6 @@
 /**
  * Appends proposals to the leader's own log (section 3.5). Next: replicate.ts sends them to the followers and commits
- * them once a quorum has them. consensus/driver.ts performs the I/O.
+ * them once a quorum has them. consensus/driver.ts performs the I/O and passes them to consensus/apply/applier.ts.
  */
 import { REFUSED_NOT_LEADER, REFUSED_TOO_MUCH, REFUSED_TRANSFERRING } from './codes.js';
 import type { Core } from './core.js';

@@ -1,6 +1,5 @@
-/** A client's CLIENT TRACKING settings and pending invalidations. tracking/tracking.ts acts on them. */
+/** A client's CLIENT TRACKING settings. tracking/tracking.ts acts on them. */
 
-import type { Answering } from '../connection/connection.js';
 import type { Name } from '../pubsub/delivery.js';
 
 /** The options of CLIENT TRACKING. */
@@ -22,9 +21,4 @@ export interface TrackingState extends TrackingMode {
   caching: boolean;
   /** An invalidation could not be delivered, because the redirect target had disconnected. */
   isBroken: boolean;
-  /** Queued invalidations, in order. Each is sent after the replies identified by `behind`. */
-  readonly waiting: { readonly keys: Keys; readonly behind: Answering }[];
 }
-
-/** Invalidated keys; null means all keys. */
-export type Keys = readonly Name[] | null;

@@ -1,5 +1,5 @@
 /** RESP encoding of client tracking messages. */
-import type { Keys } from '../clients/tracking-state.js';
+import type { Name } from '../pubsub/delivery.js';
 
 const CHANNEL = '__redis__:invalidate';
 
@@ -18,3 +18,6 @@ export function brokenRedirectText(client: number): Buffer {
 function bulk(text: string): string {
   return `$${text.length}\r\n${text}\r\n`;
 }
+
+/** Invalidated keys; null means all keys. */
+export type Keys = readonly Name[] | null;

@@ -16,12 +16,13 @@ import {
 } from '../../engine/layout/note.js';
 import type { KeyNote } from '../../message/notes.js';
 import type { Client } from '../clients/client.js';
-import type { Keys, TrackingMode, TrackingState } from '../clients/tracking-state.js';
+import type { TrackingMode, TrackingState } from '../clients/tracking-state.js';
 import type { Connection } from '../connection/connection.js';
 import { wholeOf } from '../connection/slab.js';
 import type { NoteReader } from '../key-events/key-notes.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { Posts } from '../pubsub/posts.js';
+import type { Keys } from './messages.js';
 import { brokenRedirectText, invalidationText } from './messages.js';
 import { Prefixes } from './prefixes.js';
 import { InvalidationQueue } from './queue.js';
@@ -74,7 +75,7 @@ export class Tracking implements NoteReader {
     const own = client.tracking?.prefixes ?? new Set<Name>();
     const queue = this.#queues.get(client) ?? new InvalidationQueue();
     this.#queues.set(client, queue);
-    client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false, waiting: [] };
+    client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false };
     for (const prefix of mode.broadcast && prefixes.length === 0 ? [''] : prefixes) {
       own.add(prefix);
       this.#prefixes.add(prefix, client);
