@@ -2,7 +2,7 @@
  * Requests that the acceptor answers itself, such as INFO, CLIENT and PUBLISH. Each runs after all earlier requests of
  * its connection have been answered, and later ones wait for it.
  *
- * Next: commands/router.ts, which passes PUBLISH to pubsub/quick-publish.ts.
+ * Next: ../commands/router.ts, which passes PUBLISH to ../pubsub/quick-publish.ts.
  */
 import { commandById } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND } from '../../engine/layout/batch.js';

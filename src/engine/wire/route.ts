@@ -1,6 +1,7 @@
 /**
- * Routes a complete request. Most are staged for the shard that owns the key (staging.ts). Requests with keys on
- * several shards go to split.ts, and PUBLISH to publish.ts. The rest return to the acceptor.
+ * Routes a complete request. Most are staged for the shard that owns the key (staging.ts), or split over several
+ * (split.ts). The rest return to acceptor/turn/acceptor-requests.ts. So does a PUBLISH, unless it repeats the
+ * connection's last channel and can be batched (publish.ts).
  */
 import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal, nextArg } from "../command/context";
