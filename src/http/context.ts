@@ -1,35 +1,15 @@
 /** State shared by the HTTP handlers, including the in-process clients that carry their commands to the acceptor. */
 
 import type { User } from '../acceptor/acl/user.js';
-import type { ClientParts } from '../acceptor/clients/parts.js';
-import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { InfoParts } from '../acceptor/commands/info/index.js';
 import type { Connection } from '../acceptor/connection/connection.js';
-import type { Environment } from '../acceptor/environment.js';
 import { InProcessClient } from '../acceptor/in-process/client.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { Lifecycle } from '../acceptor/lifecycle.js';
-import type { PersistenceParts } from '../acceptor/persistence.js';
-import type { PubSubParts } from '../acceptor/pubsub/parts.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { StatsParts } from '../acceptor/stats/parts.js';
-import type { TlsParts } from '../acceptor/tls/parts.js';
-import type { TrackingParts } from '../acceptor/tracking/parts.js';
 import { Listeners } from './channels/listeners.js';
 import { Tickets } from './channels/tickets.js';
 import { Problem } from './problem.js';
 
 /** /metrics and the dashboard report on every part of the server. */
-export type HttpParts = Environment &
-  Lifecycle &
-  RequestParts &
-  SchedulingParts &
-  ClientParts &
-  PubSubParts &
-  TrackingParts &
-  StatsParts &
-  ClusterParts &
-  TlsParts &
-  PersistenceParts;
+export type HttpParts = InfoParts;
 
 /** Key and pub/sub requests use separate connections, so that slow commands do not delay them. */
 export type Purpose = 'keys' | 'commands' | 'channels';

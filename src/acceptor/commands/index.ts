@@ -1,17 +1,6 @@
 /** The handlers of all commands that the acceptor answers itself. router.ts looks them up by full command name. */
 
-import type { ClientParts } from '../clients/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
-import type { Environment } from '../environment.js';
 import type { Handlers } from '../handler.js';
-import type { RequestParts } from '../internal/parts.js';
-import type { Lifecycle } from '../lifecycle.js';
-import type { PersistenceParts } from '../persistence.js';
-import type { PubSubParts } from '../pubsub/parts.js';
-import type { SchedulingParts } from '../scheduling/parts.js';
-import type { StatsParts } from '../stats/parts.js';
-import type { TlsParts } from '../tls/parts.js';
-import type { TrackingParts } from '../tracking/parts.js';
 import { ACL_HANDLERS } from './acl/index.js';
 import { CLIENT_HANDLERS } from './client/client.js';
 import { CONNECTION_HANDLERS } from './client/connection.js';
@@ -28,6 +17,7 @@ import { MEMORY_HANDLERS } from './diagnostics/memory.js';
 import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
 import { HELP_HANDLERS } from './help.js';
+import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
 import { COMMAND_HANDLERS } from './server/command.js';
@@ -38,19 +28,7 @@ import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
 import { SERVER_HANDLERS } from './server/server.js';
 
-type Parts = Environment &
-  Lifecycle &
-  RequestParts &
-  SchedulingParts &
-  ClientParts &
-  PubSubParts &
-  TrackingParts &
-  StatsParts &
-  ClusterParts &
-  TlsParts &
-  PersistenceParts;
-
-export const HANDLERS: Handlers<Parts> = {
+export const HANDLERS: Handlers<InfoParts> = {
   ...CONNECTION_HANDLERS,
   ...CLIENT_HANDLERS,
   ...CLIENT_KILL_HANDLERS,

@@ -1,9 +1,8 @@
 /** /metrics: INFO fields under redis_exporter's names, and this server's own metrics as `ringshard_*`. */
 
-import type { ClientParts } from '../../acceptor/clients/parts.js';
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import { CLIENTS } from '../../acceptor/commands/info/clients.js';
 import { CPU } from '../../acceptor/commands/info/cpu.js';
+import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import { MEMORY } from '../../acceptor/commands/info/memory.js';
 import { PERSISTENCE } from '../../acceptor/commands/info/persistence.js';
 import { REPLICATION } from '../../acceptor/commands/info/replication.js';
@@ -13,35 +12,19 @@ import { STATS } from '../../acceptor/commands/info/stats.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import type { PersistenceParts } from '../../acceptor/persistence.js';
-import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
 import type { TlsParts } from '../../acceptor/tls/parts.js';
-import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import type { Listeners } from '../channels/listeners.js';
 import { COUNTERS, GAUGES } from './names.js';
 import { addRaft } from './raft.js';
 import { MetricsText } from './text.js';
 
-type Parts = Environment &
-  Lifecycle &
-  RequestParts &
-  SchedulingParts &
-  ClientParts &
-  PubSubParts &
-  TrackingParts &
-  StatsParts &
-  ClusterParts &
-  TlsParts &
-  PersistenceParts;
-
 const MICROS = 1e6;
 
-export function* metricsText(server: Parts, listeners: Listeners): Steps<string> {
+export function* metricsText(server: InfoParts, listeners: Listeners): Steps<string> {
   const text = new MetricsText();
   text.add('gauge', 'redis_up', 'Whether the server answers', 1);
   const info: Record<string, string | number> = {};
@@ -149,7 +132,7 @@ function addListeners(text: MetricsText, { counters }: StatsParts, listeners: Li
   text.add('counter', 'ringshard_output_limit_disconnections_total', cutOff, counters.totals().outputLimitClosed);
 }
 
-function addRingshard(text: MetricsText, server: Parts): void {
+function addRingshard(text: MetricsText, server: InfoParts): void {
   const { config, dispatcher, ports, recoveries } = server;
   const { restarts, emptied } = recoveries();
   const add = (kind: 'gauge' | 'counter', name: string, help: string, value: number) =>

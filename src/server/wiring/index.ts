@@ -3,13 +3,12 @@
  * no thread: ../server.ts does that.
  */
 
-import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { ConsensusView } from '../../acceptor/cluster/cluster.js';
 import { Cluster } from '../../acceptor/cluster/cluster.js';
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import { Redirects } from '../../acceptor/cluster/redirects.js';
 import { describeConnection } from '../../acceptor/commands/client/list.js';
 import { HANDLERS } from '../../acceptor/commands/index.js';
+import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
 import { CommandRouter } from '../../acceptor/commands/router.js';
 import type { Environment } from '../../acceptor/environment.js';
@@ -17,19 +16,14 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { MemcachedCommands } from '../../acceptor/memcached/commands.js';
-import type { LogControl, PersistenceParts } from '../../acceptor/persistence.js';
-import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
+import type { LogControl } from '../../acceptor/persistence.js';
 import type { Replication } from '../../acceptor/replicated/replication.js';
 import { Gate } from '../../acceptor/scheduling/gate.js';
 import { LongChanges } from '../../acceptor/scheduling/long-changes.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { Slices } from '../../acceptor/scheduling/slices.js';
 import type { Traffic, UdpCounts } from '../../acceptor/stats/counters.js';
-import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
-import type { TlsParts } from '../../acceptor/tls/parts.js';
 import { Tls } from '../../acceptor/tls/tls.js';
-import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { Snapshots } from '../../snapshot/snapshots.js';
 import { watchOptions } from '../live-options.js';
 import type { Memories } from '../memories.js';
@@ -39,18 +33,8 @@ import { makeMessageParts } from './messages.js';
 import { makeRequestParts } from './requests.js';
 import { makeStatsParts } from './stats.js';
 
-/** All groups of parts. Only the composition root sees them together; every other module names the groups it uses. */
-export type ServerParts = Environment &
-  Lifecycle &
-  RequestParts &
-  SchedulingParts &
-  ClientParts &
-  PubSubParts &
-  TrackingParts &
-  StatsParts &
-  ClusterParts &
-  TlsParts &
-  PersistenceParts;
+/** All groups of parts. Other modules name only the groups that they use. */
+export type ServerParts = InfoParts;
 
 /** The functions reach things that are built later, from the parts. */
 export interface WiringOptions {

@@ -33,7 +33,8 @@ import { type Fields, renderSections, type Section, selectSections } from './sec
 import { SERVER } from './server.js';
 import { STATS } from './stats.js';
 
-type Parts = Environment &
+/** INFO reports on every group of parts. Only modules that contain or embed it should need this type. */
+export type InfoParts = Environment &
   Lifecycle &
   RequestParts &
   SchedulingParts &
@@ -46,7 +47,7 @@ type Parts = Environment &
   PersistenceParts;
 
 /** In the order in which Redis shows them. */
-export const SECTIONS: readonly Section<Parts>[] = [
+export const SECTIONS: readonly Section<InfoParts>[] = [
   SERVER,
   CLIENTS,
   MEMORY,
@@ -64,7 +65,7 @@ export const SECTIONS: readonly Section<Parts>[] = [
   RAFT,
 ];
 
-function* info({ server, connection: { socket }, words }: CommandContext<Parts>): Steps<Answer> {
+function* info({ server, connection: { socket }, words }: CommandContext<InfoParts>): Steps<Answer> {
   const sections: { readonly title: string; readonly fields: Fields }[] = [];
   const names = yield* knownNames(words, (name) => selectSections([name], SECTIONS).length !== 0);
   for (const { title, fields } of selectSections(names, SECTIONS)) {
@@ -74,4 +75,4 @@ function* info({ server, connection: { socket }, words }: CommandContext<Parts>)
   return new Verbatim(renderSections(sections));
 }
 
-export const INFO_HANDLERS: Handlers<Parts> = { info: inSlices(info) };
+export const INFO_HANDLERS: Handlers<InfoParts> = { info: inSlices(info) };
