@@ -30,7 +30,13 @@ async function addExtra(metrics: Metrics, name: Name, data: Data): Promise<void>
   const { dataBytes, extraBytes, grownBytes, saveSeconds } = await measureExtra(name, data);
   const add = (id: string, label: string, unit: MetricInfo['unit'], value: number) =>
     metrics.add(
-      { id: `extra/${id}`, group: 'A save while every key is overwritten', label, unit, better: 'less' },
+      {
+        id: `extra/${id}`,
+        group: 'A save while every key is overwritten (snapshot-memory raised to 2gb)',
+        label,
+        unit,
+        better: 'less',
+      },
       name,
       0,
       value,

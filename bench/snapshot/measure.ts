@@ -77,7 +77,8 @@ interface Extra {
 
 /** Overwrites every key at full speed during a save. */
 export async function measureExtra(name: Name, data: Data): Promise<Extra> {
-  const contestant = await start(name);
+  // At the default limit, the save fails where clients write faster than the file does, and its need stays unknown.
+  const contestant = await start(name, name === 'ringshard' ? ['--snapshot-memory', '2gb'] : []);
   try {
     await fill(contestant, data);
     const dataBytes = await infoNumber(contestant, 'memory', 'used_memory');
@@ -89,8 +90,8 @@ export async function measureExtra(name: Name, data: Data): Promise<Extra> {
     }, POLL_MS);
     const saving = saveInBackground(contestant).finally(() => clearInterval(sampler));
     const all = ['--distribution', 'sequential', '-n', String(data.keys), '-t', 'set', '-c', '4', '-P', '16'];
-    await runLoad([contestant.url, ...shape(data), ...all, '--warmup', '0s'], contestant.server.pid);
-    const saveSeconds = await saving;
+    const writing = runLoad([contestant.url, ...shape(data), ...all, '--warmup', '0s'], contestant.server.pid);
+    const [saveSeconds] = await Promise.all([saving, writing]);
     const extraBytes = await infoNumber(contestant, 'persistence', 'rdb_last_cow_size');
     return { dataBytes, extraBytes, grownBytes: peak - before, saveSeconds };
   } finally {
