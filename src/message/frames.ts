@@ -37,29 +37,22 @@ export function isWhole(bytes: Uint8Array, at: number): boolean {
 
 /** Reads the frame at byte offset `at` of a memory. */
 export function readFrame(bytes: Uint8Array, at: number): Request {
-  const view = new DataView(bytes.buffer, bytes.byteOffset);
-  const argc = view.getUint32(at + FRAME_ARGC, true);
+  const cursor = new FrameArguments(bytes, at);
   const args: Uint8Array[] = [];
-  let arg = at + FRAME_HEADER;
-  for (let i = 0; i < argc; i++) {
-    const word = view.getUint32(arg, true);
-    const length = word & ARG_LENGTH;
-    if ((word & ARG_EXTERNAL) !== 0) {
-      args.push(readChunks(bytes, view, view.getUint32(arg + 4, true), length));
-      arg += 8;
-    } else {
-      args.push(bytes.slice(arg + 4, arg + 4 + length));
-      arg += 4 + ((length + 3) & ~3);
-    }
+  for (; cursor.left !== 0; cursor.skip()) {
+    const arg = cursor.peek();
+    // An external argument is already a copy.
+    args.push(arg.buffer === bytes.buffer ? arg.slice() : arg);
   }
-  return { command: view.getUint16(at + FRAME_COMMAND, true), args };
+  return { command: cursor.command, args };
 }
 
-/** A cursor over a frame's arguments, for frames with too many to read at once. */
+/** A cursor over a frame's arguments. */
 export class FrameArguments {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   #at: number;
+  readonly command: number;
   /** Number of arguments from the current one on. */
   left: number;
 
@@ -67,6 +60,7 @@ export class FrameArguments {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset);
     this.#at = frame + FRAME_HEADER;
+    this.command = this.#view.getUint16(frame + FRAME_COMMAND, true);
     this.left = this.#view.getUint32(frame + FRAME_ARGC, true);
   }
 
