@@ -1,4 +1,4 @@
-/** FUNCTION and MODULE stubs. They reply as a Redis without functions or modules would. */
+/** FUNCTION and MODULE. ringshard has neither, and replies as a Redis with none loaded would. */
 import { Failure, OK, type Value } from '../../../message/value.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { wrongArguments } from '../arguments.js';
