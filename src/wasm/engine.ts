@@ -71,7 +71,7 @@ export interface EngineExports {
   consumed(): number;
   /** Whether `execute` stopped inside a batch, which the next call resumes. */
   hasMore(): number;
-  /** Address of the frame that is running or ran last. */
+  /** Address of the frame that is running or ran last; 0 if the last `execute` ran none. */
   currentFrame(): number;
   /** Runs one round of suspended batches. Returns the size of the reply records written. */
   runJobs(area: number, areaEnd: number, nowMs: number): number;

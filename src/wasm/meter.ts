@@ -18,6 +18,8 @@ const SAMPLE_FRAMES = 8;
 const TIME_AGAIN_MS = 1;
 /** With a slow log threshold below this many microseconds, every command is timed. */
 const TIME_EACH_BELOW = 1000;
+/** `currentFrame` after a call that ran no command: the batch waits, is a mark, or must be fetched first. */
+const NO_FRAME = 0;
 
 /** Reports a command that reached the slow log's threshold. `frame` is an address in the shard's memory. */
 export type OnSlow = (frame: number, connection: number, micros: number) => void;
@@ -75,15 +77,14 @@ export class Meter {
     this.#busy[0] = (this.#busy[0] as number) + micros;
     if (threshold < 0 || micros < threshold) return written;
     const consumed = exports.consumed() >>> 0;
-    // The engine runs nothing if the next request has to be fetched first.
-    const hasRun = written !== 0 || consumed !== batches;
+    const frame = exports.currentFrame() >>> 0;
     // A slow call can be attributed to a command only if it ran just that one.
     const isOnly =
       halves[(batches + BATCH_FRAMES) >> 1] === 1 &&
       consumed <= batches + (unsigned[(batches + BATCH_SIZE) >> 2] as number);
-    if (hasRun && isOnly) {
+    if (frame !== NO_FRAME && isOnly) {
       const connection = unsigned[(batches + BATCH_CONNECTION) >> 2] as number;
-      this.#onSlow(exports.currentFrame() >>> 0, connection, micros);
+      this.#onSlow(frame, connection, micros);
     }
     return written;
   }
@@ -110,6 +111,7 @@ export class Meter {
       if (more === 0 && at === batch) break;
       written += more;
       const frame = exports.currentFrame() >>> 0;
+      if (frame === NO_FRAME) continue;
       this.#note(frame, micros);
       if (threshold >= 0 && micros >= threshold) {
         this.#onSlow(frame, unsigned[(batch + BATCH_CONNECTION) >> 2] as number, micros);

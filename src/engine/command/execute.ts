@@ -70,6 +70,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   const s = state();
   s.nowMs = <i64>nowMs;
   s.recordsEnd = <u32>area;
+  s.currentFrame = 0;
   let batch = batches;
   let record = area;
   let prefetched: u32 = 0;

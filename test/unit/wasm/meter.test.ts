@@ -26,7 +26,7 @@ function slowFrames(consumed: number): number[] {
       return 0;
     },
     consumed: () => consumed,
-    currentFrame: () => FRAME,
+    currentFrame: () => (consumed === BATCH ? 0 : FRAME),
   };
   const engine = { exports, halves, unsigned, memory: { buffer } } as unknown as Engine;
   const slow: number[] = [];
