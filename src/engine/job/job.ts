@@ -3,7 +3,7 @@
  * holds its keys, so no other command changes them between steps. A job stores offsets into the frame, not addresses,
  * because suspending a batch copies the frame.
  */
-import { allocateWork } from "../memory/heap";
+import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 
 /** Bytes that one step may process: a few hundred microseconds of work. */
@@ -23,9 +23,11 @@ export const JOB_LOAD: u32 = 10;
 
 export const JOB_DUMP: u32 = 11;
 export const JOB_RESTORE: u32 = 12;
+/** Brings its own functions (`startSteps`). */
+export const JOB_STEPS: u32 = 13;
 
 /** Bytes allocated for a job of any kind, so that all jobs share one slab size class. */
-const JOB_SIZE: u32 = 56;
+const JOB_SIZE: u32 = 128;
 
 /** The fields that all jobs have. Each kind extends this class. */
 @unmanaged
@@ -35,6 +37,15 @@ export class Job {
   steps: u32;
   /** Start time in Unix milliseconds. */
   since: i64;
+  /** It has pinned the values that it reads, so it holds only the keys that its command writes. */
+  pinsReads: bool;
+}
+
+@unmanaged
+export class SteppedJob extends Job {
+  /** Addresses of function objects. These are constants of the module, so they are valid on every thread. */
+  stepFunction: usize;
+  releaseFunction: usize;
 }
 
 @inline
@@ -47,6 +58,28 @@ export function isHold(job: usize): bool {
 export function startJob<T extends Job>(kind: u32): T | null {
   if (offsetof<T>() > JOB_SIZE) ERROR("The job's fields exceed JOB_SIZE.");
   return changetype<T | null>(allocateJob(kind));
+}
+
+/**
+ * Starts a job that calls `step` until it returns true. `release` frees what the job owns, whether it has finished or
+ * is abandoned. Returns null if out of memory.
+ */
+export function startSteps<T extends SteppedJob>(step: (job: T) => bool, release: (job: T) => void): T | null {
+  const job = startJob<T>(JOB_STEPS);
+  if (job == null) return null;
+  job.stepFunction = changetype<usize>(step);
+  job.releaseFunction = changetype<usize>(release);
+  return job;
+}
+
+export function runStep(job: SteppedJob): bool {
+  return changetype<(job: SteppedJob) => bool>(job.stepFunction)(job);
+}
+
+export function freeJob(address: usize): void {
+  const job = changetype<SteppedJob>(address);
+  if (job.kind == JOB_STEPS) changetype<(job: SteppedJob) => void>(job.releaseFunction)(job);
+  free(address);
 }
 
 function allocateJob(kind: u32): usize {

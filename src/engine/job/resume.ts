@@ -14,11 +14,10 @@ import {
 } from "../layout/batch";
 import { ENDED_FRAME, ENDED_FRAME_SIZE } from "../layout/memory";
 import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/reply";
-import { free } from "../memory/heap";
 import { state } from "../state";
 import { AREA_MIN, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
 import { clearFilter } from "./filter";
-import { Job, JOB_EACH_KEY, JOB_HOLD, JOB_LOAD } from "./job";
+import { freeJob, Job, JOB_EACH_KEY, JOB_HOLD, JOB_LOAD } from "./job";
 import { canStep, EachKeyJob } from "./many-keys";
 import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
 import { batchOf, hold, isAnyHeld, mustWait, removeEntry, Suspended } from "./suspended";
@@ -155,7 +154,7 @@ function step(entry: Suspended, flags: u32): u32 {
   if (s.startedJob != 0) {
     // The command restarted as a new job.
     rewind(start, referencesBefore);
-    free(entry.job);
+    freeJob(entry.job);
     entry.job = s.startedJob;
     s.startedJob = 0;
     return result & ~STEP_DONE;
@@ -171,7 +170,7 @@ function step(entry: Suspended, flags: u32): u32 {
   }
   if ((result & STEP_DONE) == 0) return result;
   noteEnded(entry, job);
-  free(entry.job);
+  freeJob(entry.job);
   entry.job = 0;
   if ((load<u32>(entry.frame, FRAME_JOIN) & FRAME_EXTERNALS) != 0) dropExternals(entry.frame);
   entry.frame += load<u32>(entry.frame, FRAME_SIZE);

@@ -11,6 +11,7 @@ import { LcsJob, stepLcs } from "../type/string/lcs";
 import { RestoreJob, stepRestore } from "../type/string/restore";
 import {
   Job, JOB_COMBINE_BITS, JOB_COUNT_BITS, JOB_DUMP, JOB_EACH_KEY, JOB_EDIT, JOB_FIND_BIT, JOB_KEYS, JOB_LCS, JOB_RESTORE,
+  JOB_STEPS, runStep, SteppedJob,
 } from "./job";
 import { EachKeyJob, READY } from "./many-keys";
 
@@ -47,6 +48,7 @@ export function stepJob(job: Job): u32 {
     case JOB_LCS: return doneIf(stepLcs(changetype<LcsJob>(job)));
     case JOB_DUMP: return doneIf(stepDump(changetype<DumpJob>(job)));
     case JOB_RESTORE: return doneIf(stepRestore(changetype<RestoreJob>(job)));
+    case JOB_STEPS: return doneIf(runStep(changetype<SteppedJob>(job)));
     case JOB_KEYS: {
       const keys = changetype<KeysJob>(job);
       const done = stepKeys(keys);

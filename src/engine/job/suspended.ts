@@ -14,7 +14,7 @@ import { count } from "../stats";
 import {
   holdConnection, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, listKeys, releaseKeys, releaseListed,
 } from "./filter";
-import { isHold, Job, JOB_LOAD } from "./job";
+import { freeJob, isHold, Job, JOB_LOAD } from "./job";
 import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
 
 @unmanaged
@@ -52,7 +52,7 @@ export function suspend(batch: usize, frame: usize, frames: u32, job: u32): bool
   const bytes = load<u32>(batch, BATCH_SIZE) - <u32>(frame - batch);
   const block = allocateWork(SUSPENDED_HEADER + BATCH_HEADER + bytes);
   if (block == 0) {
-    if (job != 0) free(job);
+    if (job != 0) freeJob(job);
     return false;
   }
   const entry = fillIn(block, batch, bytes, job);
@@ -122,7 +122,7 @@ export function forgetSuspended(batch: usize): void {
     if (batchOf(entry) == batch) {
       if (entry.job != 0) {
         if (isEachKeyJob(entry.job)) dequeueJob(changetype<EachKeyJob>(entry.job), entry.frame);
-        free(entry.job);
+        freeJob(entry.job);
       }
       removeEntry(entry, previous);
       state().rescan = 1;
@@ -152,7 +152,7 @@ export function hold(entry: Suspended): void {
 export function release(entry: Suspended, previous: u32): void {
   if (entry.list != 0) releaseListed(entry.list);
   else releaseKeys(entry.frame);
-  free(entry.job);
+  freeJob(entry.job);
   removeEntry(entry, previous);
   const s = state();
   for (let address = s.suspendedHead; address != 0 && s.rescan == 0; address = changetype<Suspended>(address).next) {
