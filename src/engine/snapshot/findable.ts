@@ -4,6 +4,7 @@
  */
 import { matches, slotAt } from "../index/bucket";
 import { hashOf } from "../index/hash";
+import { shardAmong } from "../index/placement";
 import { fingerprintOf, homeIndex } from "../index/segment";
 import { findSlot, highOf, isInSegment, Root } from "../index/table";
 import { keyLength, keyOf } from "../keyspace/item";
@@ -25,7 +26,7 @@ export function lookUp(root: Root, prefix: u32, depth: u32, index: u32, bucket: 
   const hash = hashOf(keyOf(item), keyLength(item));
   const high = highOf(hash);
   const s = state();
-  if (<u32>((<u64>high * s.shards) >> 32) != s.shard) return LOST;
+  if (shardAmong(keyOf(item), keyLength(item), s.shards) != s.shard) return LOST;
   const isAtHome = isInSegment(<u32>hash, prefix, depth) && homeIndex(high) == index;
   // A lookup tries the first matching fingerprint first.
   if (isAtHome && ctz<u32>(matches(bucket, fingerprintOf(high))) == i) return FOUND;

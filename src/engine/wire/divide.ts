@@ -11,7 +11,7 @@ import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from 
 import { COMMAND_STEP } from "../layout/command";
 import { allocateWork, free } from "../memory/heap";
 import { commandEntry } from "./commands";
-import { hashOfArgument, shardOf } from "./sharding";
+import { hashOfArgument, shardOfArgument } from "./sharding";
 import { framer } from "./staging";
 
 /** Budget of a step, in argument bytes. Each key costs KEY_COST on top of its bytes. */
@@ -76,12 +76,11 @@ export function locateKeys(division: usize): bool {
   const f = framer();
   let key: usize = d.next;
   for (let left = STEP; left > 0 && d.left != 0; d.left--) {
-    const hash = hashOfArgument(key);
-    const shard = shardOf(f, hash);
+    const shard = shardOfArgument(f, key);
     const from = key;
     for (let i: u32 = 0; i < d.step; i++) key = nextArg(key);
     const share = shareOf(division, shard);
-    if (share.keys++ == 0) share.hash = hash;
+    if (share.keys++ == 0) share.hash = hashOfArgument(from);
     share.bytes += <u32>(key - from);
     store<u8>(d.nextKeyShard++, shard);
     left -= <i32>(key - from) + KEY_COST;

@@ -20,7 +20,7 @@ import { keyCount } from "./keys";
 import { gatherMessage } from "./publish";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
 import { mayRun } from "./rights";
-import { hashOfArgument, shardOf } from "./sharding";
+import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
 import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
@@ -60,12 +60,11 @@ export function routeRequest(connection: usize): u32 {
   let shard: u32 = 0;
   if (first != 0) {
     const key = argument(first);
-    const hash = hashOfArgument(key);
-    store<u64>(frameAt, hash, FRAME_HASH);
+    store<u64>(frameAt, hashOfArgument(key), FRAME_HASH);
     if (f.shards > 1) {
       // The acceptor divides this many keys in slices (divide.ts).
       if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, id, LOCAL_SPREAD);
-      shard = shardOf(f, hash);
+      shard = shardOfArgument(f, key);
       if (load<i8>(entry, COMMAND_LAST) != <i32>first && isSpread(f, entry, key, argc - first, shard)) {
         // A request too large for a batch may have so many keys that splitting it here would stall other clients.
         if (!fits || (flags & SPLITTABLE) == 0) return localSealed(connection, id, LOCAL_SPREAD);
@@ -128,7 +127,7 @@ function isSpread(f: Framer, entry: usize, key: usize, args: u32, shard: u32): b
   const keys = keyCount(entry, args);
   for (let i: u32 = 1; i < keys; i++) {
     for (let j: u32 = 0; j < step; j++) key = nextArg(key);
-    if (shardOf(f, hashOfArgument(key)) != shard) return true;
+    if (shardOfArgument(f, key) != shard) return true;
   }
   return false;
 }

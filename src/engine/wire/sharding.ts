@@ -1,38 +1,52 @@
-/** Maps keys to shards. Each shard owns an equal range of the hash's high word. */
+/** The shard (index/placement.ts) and the hash of a key in the acceptor's memory, where long keys are in chunks. */
 import { argLength, isExternal } from "../command/context";
 import { hashOf } from "../index/hash";
+import { shardAmong } from "../index/placement";
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
 import { allocateWork, free } from "../memory/heap";
 import { Framer, framer } from "./staging";
 
-@inline
-export function shardOf(f: Framer, hash: u64): u32 {
-  return <u32>(((hash >> 32) * <u64>f.shards) >> 32);
-}
-
 /** The shard that the key of `length` bytes at `key` belongs to. */
 export function shardOfKey(key: usize, length: u32): u32 {
-  return shardOf(framer(), hashOf(key, length));
+  return shardAmong(key, length, framer().shards);
+}
+
+/** Shard of a key argument, which may be external. */
+@inline
+export function shardOfArgument(f: Framer, key: usize): u32 {
+  return isExternal(key) ? shardOfExternal(key) : shardAmong(key + 4, argLength(key), f.shards);
+}
+
+function shardOfExternal(key: usize): u32 {
+  const whole = joinChunks(key);
+  if (whole == 0) return 0;
+  const shard = shardOfKey(whole, argLength(key));
+  free(whole);
+  return shard;
 }
 
 /** Hash of a key argument, which may be external. */
 export function hashOfArgument(key: usize): u64 {
   if (!isExternal(key)) return hashOf(key + 4, argLength(key));
-  const length = argLength(key);
-  const whole = allocateWork(length);
-  // Out of memory: any shard will do, as it will have no memory for the key either.
+  const whole = joinChunks(key);
   if (whole == 0) return 0;
-  copyChunks(whole, load<u32>(key, 4));
-  const hash = hashOf(whole, length);
+  const hash = hashOf(whole, argLength(key));
   free(whole);
   return hash;
 }
 
-function copyChunks(to: usize, chunk: usize): void {
-  while (chunk != 0) {
+/**
+ * Copies an external argument to one block, which the caller frees. Returns 0 if out of memory. Any shard and hash will
+ * then do, as no shard has memory for the key either.
+ */
+function joinChunks(key: usize): usize {
+  const whole = allocateWork(argLength(key));
+  if (whole == 0) return 0;
+  let to = whole;
+  for (let chunk: usize = load<u32>(key, 4); chunk != 0; chunk = load<u32>(chunk, CHUNK_NEXT)) {
     const used = load<u32>(chunk, CHUNK_USED);
     memory.copy(to, chunk + CHUNK_HEADER, used);
     to += used;
-    chunk = load<u32>(chunk, CHUNK_NEXT);
   }
+  return whole;
 }

@@ -13,7 +13,7 @@ import {
 import { COMMAND_PART, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_SUM, COMMAND_STEP } from "../layout/command";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
 import { countMany } from "../stats";
-import { hashOfArgument, shardOf } from "./sharding";
+import { hashOfArgument, shardOfArgument } from "./sharding";
 import { FRAME_MAX, Framer, stage } from "./staging";
 
 /** Stages the parts of a request for command `id`, whose first key is the argument `key`. */
@@ -30,6 +30,7 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
   }
   for (let i: u32 = 0; i < keys; i++) {
     const hash = hashOfArgument(key);
+    const shard = shardOfArgument(f, key);
     let at = frame + FRAME_HEADER;
     for (let j: u32 = 0; j < step; j++) {
       const next = nextArg(key);
@@ -37,7 +38,7 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
       at += next - key;
       key = next;
     }
-    stagePart(f, frame, at, part, step, hash, join, shardOf(f, hash), flags);
+    stagePart(f, frame, at, part, step, hash, join, shard, flags);
     if (asArray) f.index++;
   }
   if (!asArray) f.index++;

@@ -4,7 +4,7 @@
  * end, so clients must not see the data before then.
  */
 import { copyBytes } from "../../base/bytes";
-import { hashOf } from "../../index/hash";
+import { shardAmong } from "../../index/placement";
 import { TYPE_STRING } from "../../keyspace/item";
 import {
   CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_LONG,
@@ -223,13 +223,6 @@ function decodeAux(): u32 {
   return DECODE_AUX;
 }
 
-/** Must agree with wire/sharding.ts. */
-@inline
-function shardOf(key: usize, keyBytes: u32): u32 {
-  const shards = codec().shards;
-  return shards == 1 ? 0 : <u32>(((hashOf(key, keyBytes) >> 32) * shards) >> 32);
-}
-
 function decodeString(): u32 {
   if (!readString(CODEC_KEY)) return DECODE_MORE;
   const key = lastStringData();
@@ -244,7 +237,7 @@ function decodeString(): u32 {
   const isLong = lastStringLength() >= LONG_VALUE;
   const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
   const size = (base + (isLong ? 4 : lastStringLength()) + 7) & ~7;
-  const shard = shardOf(key, keyBytes);
+  const shard = shardAmong(key, keyBytes, c.shards);
   const buffer = RECORD_BUFFERS + (shard << 3);
   const record: usize = load<u32>(buffer);
   c.shard = shard;

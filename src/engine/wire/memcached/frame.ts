@@ -2,6 +2,7 @@
 import { argLength } from "../../command/context";
 import { MC_AUTH, MC_BINARY_LOCAL, MC_LOCAL, MC_TEXT } from "../../generated/commands";
 import { hashOf } from "../../index/hash";
+import { shardAmong } from "../../index/placement";
 import { FRAME_HASH, FRAME_HEADER, FRAME_INDEX } from "../../layout/batch";
 import { COMMAND_FIRST, COMMAND_FLAGS } from "../../layout/command";
 import {
@@ -14,7 +15,6 @@ import {
 } from "../request";
 import { mayRun } from "../rights";
 import { local, remote } from "../route";
-import { shardOf } from "../sharding";
 import { framer, stage } from "../staging";
 
 /** Begins a frame whose first argument is its key. */
@@ -62,7 +62,7 @@ export function routeMemcached(connection: usize): u32 {
     const key = frameAt + FRAME_HEADER;
     const hash = hashOf(key + 4, argLength(key));
     store<u64>(frameAt, hash, FRAME_HASH);
-    if (f.shards > 1) shard = shardOf(f, hash);
+    shard = shardAmong(key + 4, argLength(key), f.shards);
   } else if (f.shards > 1) {
     shard = f.lastShard;
   }
