@@ -7,6 +7,8 @@ import { cell, code } from './table-cell.mjs';
 const GROUPS = new Map([
   ['string', 'Strings'],
   ['bitmap', 'Bitmaps'],
+  ['hash', 'Hashes'],
+  ['set', 'Sets'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],
   ['cluster', 'Cluster'],

@@ -42,6 +42,8 @@ export interface KeySpec {
   /** Offset of the last key from the first. If negative, its position from the end (-1 is the last word). */
   readonly last: number;
   readonly step: number;
+  /** The word at `first` is the number of keys, which follow it. */
+  readonly counted?: true;
   readonly notes?: string;
 }
 
@@ -58,6 +60,11 @@ export function keyAt(first: number, access: KeyAccess, ...uses: KeyUse[]): KeyS
 /** All arguments from that position on are keys. */
 export function keysFrom(first: number, access: KeyAccess, ...uses: KeyUse[]): KeySpec {
   return { access, uses, first, last: -1, step: 1 };
+}
+
+/** The argument at that position is `numkeys`, and that many keys follow. */
+export function countedKeys(first: number, access: KeyAccess, ...uses: KeyUse[]): KeySpec {
+  return { ...keyAt(first, access, ...uses), counted: true };
 }
 
 /** The arguments are key-value pairs. */
@@ -77,6 +84,7 @@ export interface KeyRange {
 export function keyRange(specs: readonly KeySpec[]): KeyRange {
   const [spec, ...rest] = specs;
   if (spec === undefined) return { first: 0, last: 0, step: 0 };
+  if (spec.counted) return { first: spec.first + 1, last: -1, step: 1 };
   let last = lastPosition(spec);
   for (const next of rest) {
     if (last !== next.first - 1 || spec.step !== 1 || next.step !== 1)

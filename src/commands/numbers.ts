@@ -13,6 +13,10 @@ mc|store mc|refused mc|delete mc|delta mc|touch mc|text mc|meta|get mc|meta|chan
 mc|meta|delete mc|meta|delta mc|meta|debug mc|binary|get mc|binary|gat mc|binary|store mc|binary|refused
 mc|binary|delete mc|binary|delta mc|binary|status mc|local mc|auth mc|binary|local
 _begin-snapshot _end-snapshot _load _reserve dump restore _half-made _metadump _go
+_encodings hset hsetnx hmset hget hmget hgetall hkeys hvals hlen hexists hstrlen hdel hgetdel hincrby
+hincrbyfloat hrandfield hscan hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime
+hpersist hgetex hsetex sadd srem smove sismember smismember scard smembers spop srandmember sscan sinter
+sinterstore sintercard sunion sunionstore sunioncard sdiff sdiffstore sdiffcard
 `
   .trim()
   .split(/\s+/);

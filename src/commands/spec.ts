@@ -56,7 +56,17 @@ export const CATEGORIES = [
 export type Category = (typeof CATEGORIES)[number];
 
 /** Redis's groups of commands, by which its documentation is ordered. */
-export type Group = 'generic' | 'string' | 'bitmap' | 'connection' | 'server' | 'scripting' | 'pubsub' | 'cluster';
+export type Group =
+  | 'generic'
+  | 'string'
+  | 'bitmap'
+  | 'hash'
+  | 'set'
+  | 'connection'
+  | 'server'
+  | 'scripting'
+  | 'pubsub'
+  | 'cluster';
 
 /**
  * Where a command runs. `shard`: in the engine, on the shard that owns its key (without a key, on shard 0 or on all).

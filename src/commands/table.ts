@@ -5,6 +5,7 @@
  *   1 ...   engine commands, including subcommands (OBJECT ENCODING) and internal.ts: permanent ids (numbers.ts)
  *   then    acceptor commands and their subcommands: ids are stable only within one build
  */
+
 import { COMMAND_MAX } from '../engine/layout/command.js';
 import { categoriesOf } from './categories.js';
 import { BITS } from './definitions/bits.js';
@@ -12,11 +13,14 @@ import { CLIENT } from './definitions/client.js';
 import { CLUSTER } from './definitions/cluster.js';
 import { CONNECTION } from './definitions/connection.js';
 import { DIAGNOSTICS } from './definitions/diagnostics.js';
+import { HASH_EXPIRY } from './definitions/hash-expiry.js';
+import { HASHES } from './definitions/hashes.js';
 import { INTERNAL } from './definitions/internal.js';
 import { INTROSPECTION } from './definitions/introspection.js';
 import { KEY_COMMANDS } from './definitions/keys.js';
 import { PUBSUB } from './definitions/pubsub.js';
 import { SERVER } from './definitions/server.js';
+import { SETS } from './definitions/sets.js';
 import { STRINGS } from './definitions/strings.js';
 import { type KeyRange, type KeySpec, keyAt, keyRange } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
@@ -52,6 +56,9 @@ export interface Command {
 const ENTRIES: readonly CommandSpec[] = [
   ...STRINGS,
   ...BITS,
+  ...HASHES,
+  ...HASH_EXPIRY,
+  ...SETS,
   ...KEY_COMMANDS,
   ...CONNECTION,
   CLIENT,

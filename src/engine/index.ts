@@ -2,6 +2,7 @@
  * The engine's Wasm exports. The same module is instantiated over every memory; which exports apply depends on the
  * memory's role. Requests enter at wire/resp-framer.ts on the acceptor, and at command/execute.ts on a shard.
  */
+import { initEncodings } from "./command/encodings";
 import { initWheel } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
@@ -18,6 +19,7 @@ export { commandEntry, defineCommand } from "./wire/commands";
 export { hashOf } from "./index/hash";
 
 // A shard's memory. The caller must hold the ownership word.
+export { setEncodings } from "./command/encodings";
 export { configure } from "./command/configure";
 export { logFailures, logMs, setReplicated, suspendedLogged } from "./command/logged";
 export { execute } from "./command/execute";
@@ -69,6 +71,7 @@ export function initShard(
   const lastCas = state().lastCas;
   initMemory(limitPages, reservePages, key0, key1);
   initDatabases(databases);
+  initEncodings();
   initWheel(<i64>nowMs);
   const s = state();
   s.lastCas = lastCas;

@@ -106,6 +106,12 @@ export class State {
   frequencyNamed: u32;
   /** Event classes that the host wants notes for (layout/note.ts). */
   notify: u32;
+  /** Limits of the compact encodings (layout/encoding.ts). They may differ between replicas. */
+  hashListpackEntries: u32;
+  hashListpackValue: u32;
+  setIntsetEntries: u32;
+  setListpackEntries: u32;
+  setListpackValue: u32;
 
   /** The last CAS id assigned (keyspace/extension.ts). */
   lastCas: u64;

@@ -1,4 +1,5 @@
 /** Passes options to the engines, at startup and after CONFIG SET. */
+
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
 import { commandId } from '../commands/table.js';
 import { type Config, hasLog, type LiveConfig, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardShare } from '../config/index.js';
@@ -12,6 +13,7 @@ import {
   POLICY_VOLATILE_TTL,
 } from '../engine/layout/policy.js';
 import type { Engine, HashKey } from '../wasm/engine.js';
+import { encodingLimits, watchEncodings } from './encoding-settings.js';
 
 const PAGE = 4096;
 const U32_MAX = 2 ** 32 - 1;
@@ -62,6 +64,7 @@ export function initShard(
   // `maxmemory` may be less than initialization needs, so it is applied afterwards.
   const most = Math.max(pages, SHARD_MIN_BYTES / PAGE);
   engine.exports.initShard(shard, current.shards, current.databases, most, reserve, now, ...key);
+  engine.exports.setEncodings(...encodingLimits(current));
   engine.exports.configure(...settingsOf(current, notify));
 }
 
@@ -111,6 +114,7 @@ export function watchSettings(
   config.on('proto-max-bulk-len', apply);
   config.on('client-query-buffer-limit', apply);
   config.on('memcached-item-size-max', apply);
+  watchEncodings(config, internal);
   return configureShards;
 }
 

@@ -47,6 +47,7 @@ export interface EngineExports {
     key1: bigint,
   ): void;
   /** Sets the memory limits (in pages), eviction policy (POLICY_...), argument size limit and key event classes. */
+  setEncodings(...limits: number[]): void;
   configure(
     pages: number,
     target: number,

@@ -74,8 +74,19 @@ const TAKEN = [
     `
     bitop, restore`,
   ],
+  // Hashes and sets; the commands that are newer than Redis 7.0 as in 8.8.
+  ['1', 'hgetall, hkeys, hlen, hvals, scard, smembers'],
+  ['1+', 'hrandfield, sdiff, sinter, spop, srandmember, sunion'],
+  ['2', 'hexists, hget, hstrlen, sismember'],
+  [
+    '2+',
+    'hdel, hmget, hscan, sadd, sdiffcard, sdiffstore, sintercard, sinterstore, smismember, srem, sscan, sunioncard, sunionstore',
+  ],
+  ['3', 'hincrby, hincrbyfloat, hsetnx, smove'],
+  ['4+', 'hexpiretime, hgetdel, hgetex, hpersist, hpexpiretime, hpttl, httl'],
+  ['5+', 'hexpire, hexpireat, hpexpire, hpexpireat, hsetex'],
 ] as const;
-/** Enough: every command that accepts four arguments also accepts five. */
+/** Enough: every command that accepts five arguments also accepts more. */
 const MOST = 5;
 
 /** Some of the commands save. */

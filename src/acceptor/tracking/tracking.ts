@@ -6,14 +6,7 @@
  * that the client had in flight at the time are answered.
  */
 
-import {
-  CLASS_EVICTED,
-  CLASS_EXPIRED,
-  CLASS_GENERIC,
-  CLASS_READ,
-  CLASS_STRING,
-  NOTE_READ,
-} from '../../engine/layout/note.js';
+import { CLASS_CHANGES, CLASS_READ, NOTE_READ } from '../../engine/layout/note.js';
 import type { KeyNote } from '../../message/notes.js';
 import type { Client } from '../clients/client.js';
 import type { TrackingMode, TrackingState } from '../clients/tracking-state.js';
@@ -42,7 +35,6 @@ export interface TrackingOptions {
 
 /** A Map holds at most 2^24 entries. */
 const KEYS_MAX = 16_000_000;
-const CHANGES = CLASS_GENERIC | CLASS_STRING | CLASS_EXPIRED | CLASS_EVICTED;
 
 export class Tracking implements NoteReader {
   readonly #options: TrackingOptions;
@@ -58,7 +50,7 @@ export class Tracking implements NoteReader {
   }
 
   get classes(): number {
-    return this.#clients.size === 0 ? 0 : CHANGES | CLASS_READ;
+    return this.#clients.size === 0 ? 0 : CLASS_CHANGES | CLASS_READ;
   }
 
   get clients(): number {

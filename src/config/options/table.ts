@@ -11,6 +11,7 @@ import { REPLICATION } from './accepted/replication.js';
 import { TLS_BETWEEN_SERVERS } from './accepted/tls.js';
 import { ANNOUNCE } from './announce.js';
 import { CONSENSUS, DURABILITY } from './durability.js';
+import { ENCODING_LIMITS } from './encodings.js';
 import { HTTP } from './http.js';
 import { LIMITS } from './limits.js';
 import { LOGGING } from './logging.js';
@@ -32,7 +33,7 @@ const GROUPS = {
   HTTP: HTTP,
   TLS: TLS,
   Security: SECURITY,
-  Memory: MEMORY,
+  Memory: { ...MEMORY, ...ENCODING_LIMITS },
   Snapshots: SNAPSHOTS,
   Durability: DURABILITY,
   Cluster: { ...CONSENSUS, ...ANNOUNCE },
@@ -52,6 +53,7 @@ const OPTIONS = {
   ...TLS,
   ...SECURITY,
   ...MEMORY,
+  ...ENCODING_LIMITS,
   ...SHARDING,
   ...SNAPSHOTS,
   ...DURABILITY,

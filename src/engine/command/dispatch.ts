@@ -31,6 +31,7 @@ import { array, bulk, integer, text } from "../wire/resp";
 import { activeExpireCommand, configCommand } from "./configure";
 import { argc, argData, argLength, command, firstArg } from "./context";
 import { eachKey } from "./each-key";
+import { encodingsCommand } from "./encodings";
 import { error, notLoaded } from "./errors";
 import { expireKey, persist, timeToLive } from "./expire";
 import { holdCommand, putCommand, releaseCommand, unpinCommand } from "./hold";
@@ -123,6 +124,7 @@ export function dispatch(): void {
     case C.UNPIN: unpinCommand(); break;
     case C.FAIL: notLoaded(); break;
     case C.CONFIG: configCommand(); break;
+    case C.ENCODINGS: encodingsCommand(); break;
     case C.ACTIVE_EXPIRE: activeExpireCommand(); break;
     case C.HOT: hotCommand(); break;
     case C.BIGGEST: biggest(); break;

@@ -20,6 +20,12 @@ export const CLASS_NEW: u32 = 16;
 export const CLASS_MISS: u32 = 32;
 /** A client with CLIENT TRACKING read a key. */
 export const CLASS_READ: u32 = 64;
+/** h */
+export const CLASS_HASH: u32 = 128;
+/** s */
+export const CLASS_SET: u32 = 256;
+/** A: every class of event that changes a key. */
+export const CLASS_CHANGES: u32 = CLASS_GENERIC | CLASS_STRING | CLASS_HASH | CLASS_SET | CLASS_EXPIRED | CLASS_EVICTED;
 
 export const NOTE_DEL: u32 = 0x101;
 export const NOTE_EXPIRE: u32 = 0x102;
@@ -43,3 +49,18 @@ export const NOTE_EVICTED: u32 = 0x801;
 export const NOTE_NEW: u32 = 0x1001;
 export const NOTE_MISS: u32 = 0x2001;
 export const NOTE_READ: u32 = 0x4001;
+
+export const NOTE_HSET: u32 = 0x8001;
+export const NOTE_HDEL: u32 = 0x8002;
+export const NOTE_HINCRBY: u32 = 0x8003;
+export const NOTE_HINCRBYFLOAT: u32 = 0x8004;
+export const NOTE_HEXPIRE: u32 = 0x8005;
+export const NOTE_HPERSIST: u32 = 0x8006;
+export const NOTE_HEXPIRED: u32 = 0x8007;
+
+export const NOTE_SADD: u32 = 0x10001;
+export const NOTE_SREM: u32 = 0x10002;
+export const NOTE_SPOP: u32 = 0x10003;
+export const NOTE_SINTERSTORE: u32 = 0x10004;
+export const NOTE_SUNIONSTORE: u32 = 0x10005;
+export const NOTE_SDIFFSTORE: u32 = 0x10006;

@@ -19,7 +19,7 @@ it('knows every command of Redis and Valkey', () => {
 });
 
 it.each([
-  ['HGET', 'hashes'],
+  ['LPOP', 'lists'],
   ['xinfo|stream', 'streams'],
   ['function|load', 'scripts'],
   ['function|nix', undefined],

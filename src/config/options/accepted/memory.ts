@@ -16,13 +16,8 @@ const MIB = 1024 ** 2;
 const NO_LIMIT: MemoryOrPercent = { bytes: 0 };
 
 export const ENCODING = {
-  'hash-max-listpack-entries': accepted(integer(0, LONG_MAX), 512, { alias: 'hash-max-ziplist-entries' }),
-  'hash-max-listpack-value': accepted(memory(0), 64, { alias: 'hash-max-ziplist-value' }),
   'list-max-listpack-size': accepted(integer(INT_MIN, INT_MAX), -2, { alias: 'list-max-ziplist-size' }),
   'list-compress-depth': accepted(integer(0, INT_MAX), 0),
-  'set-max-intset-entries': accepted(integer(0, LONG_MAX), 512),
-  'set-max-listpack-entries': accepted(integer(0, LONG_MAX), 128),
-  'set-max-listpack-value': accepted(memory(0), 64),
   'zset-max-listpack-entries': accepted(integer(0, LONG_MAX), 128, { alias: 'zset-max-ziplist-entries' }),
   'zset-max-listpack-value': accepted(memory(0), 64, { alias: 'zset-max-ziplist-value' }),
   'hll-sparse-max-bytes': accepted(memory(0), 3000),

@@ -17,7 +17,7 @@ it("names the unsupported feature after Redis's standard error text", () => {
   const begin = (name: string) => `ERR unknown command '${name}', with args beginning with: `;
   expect(errorFor('NIX', 'a')).toBe(`${begin('NIX')}'a' `);
   expect(lines).toEqual([]);
-  expect(errorFor('hset', 'h', 'f')).toBe(`${begin('hset')}'h' 'f' (ringshard has no hashes: see docs/protocol.md)`);
+  expect(errorFor('lset', 'h', 'f')).toBe(`${begin('lset')}'h' 'f' (ringshard has no lists: see docs/protocol.md)`);
   expect(errorFor('BF.ADD')).toBe(`${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/protocol.md)`);
   const container = commandByName('function');
   if (container === undefined) throw new Error('no FUNCTION');

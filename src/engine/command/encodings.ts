@@ -1,0 +1,38 @@
+/** Sets the limits of the compact encodings of collections. */
+import {
+  HASH_LISTPACK_ENTRIES, HASH_LISTPACK_VALUE, SET_INTSET_ENTRIES, SET_LISTPACK_ENTRIES, SET_LISTPACK_VALUE,
+} from "../layout/encoding";
+import { state } from "../state";
+import { ok } from "../wire/resp";
+import { lastInteger, readInteger } from "./arguments";
+import { firstArg, nextArg } from "./context";
+
+export function setEncodings(
+  hashEntries: u32, hashValue: u32, intsetEntries: u32, setEntries: u32, setValue: u32,
+): void {
+  const s = state();
+  s.hashListpackEntries = hashEntries;
+  s.hashListpackValue = hashValue;
+  s.setIntsetEntries = intsetEntries;
+  s.setListpackEntries = setEntries;
+  s.setListpackValue = setValue;
+}
+
+export function initEncodings(): void {
+  setEncodings(
+    HASH_LISTPACK_ENTRIES, HASH_LISTPACK_VALUE, SET_INTSET_ENTRIES, SET_LISTPACK_ENTRIES, SET_LISTPACK_VALUE,
+  );
+}
+
+/** `_encodings`, with the arguments of `setEncodings`. */
+export function encodingsCommand(): void {
+  setEncodings(limitAt(0), limitAt(1), limitAt(2), limitAt(3), limitAt(4));
+  ok();
+}
+
+function limitAt(index: u32): u32 {
+  let argument = firstArg;
+  for (; index != 0; index--) argument = nextArg(argument);
+  readInteger(argument);
+  return <u32>lastInteger();
+}

@@ -1,0 +1,10 @@
+/**
+ * Redis's default limits of the compact encodings: numbers of elements (ENTRIES) and bytes of one element (VALUE).
+ *
+ * Compiled by `tsc` and by `asc`.
+ */
+export const HASH_LISTPACK_ENTRIES: u32 = 512;
+export const HASH_LISTPACK_VALUE: u32 = 64;
+export const SET_INTSET_ENTRIES: u32 = 512;
+export const SET_LISTPACK_ENTRIES: u32 = 128;
+export const SET_LISTPACK_VALUE: u32 = 64;
