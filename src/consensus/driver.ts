@@ -26,7 +26,7 @@ import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
 import { OwnWrites, type OwnWritesSettings } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
-import { Proposer } from './propose/proposer.js';
+import { Proposer, type ProposerSettings } from './propose/proposer.js';
 import { Freshness } from './read/freshness.js';
 import { Reads } from './read/reads.js';
 import { TickClock } from './tick-clock.js';
@@ -39,7 +39,7 @@ const RETRY_TICKS = 5;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
-export interface DriverSettings extends OwnWritesSettings {
+export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
   readonly tickMs: number;
   /** After this time a pending write is answered with an error. */
   readonly writeTimeoutMs: number;
@@ -49,8 +49,6 @@ export interface DriverSettings extends OwnWritesSettings {
   readonly stalenessMs: number;
   /** Limit on this node's unapplied proposals. At the limit the proposal ring is not drained. */
   readonly maxPendingBytes: number;
-  /** An idle leader appends a LOG_TICK entry at this interval, so that keys expire. */
-  readonly idleTickMs: number;
   readonly firstRequest: number;
   /** There is no cluster, so leader changes are not logged. */
   readonly isAlone: boolean;
@@ -73,7 +71,7 @@ export interface DriverParts {
   /** The log's time, by which keys expire. The leader sets it, and followers take it from entries. */
   readonly clock: SteadyClock;
   /** Creates the genesis entry, for the leader of a log that has none. */
-  readonly genesis: () => Uint8Array;
+  readonly genesis: (level: number) => Uint8Array;
   /** Schedules a round. */
   readonly wake: () => void;
   /** This node does not belong to the cluster any more: it must not campaign. */
@@ -127,7 +125,6 @@ export class Driver {
     });
     this.applier = new Applier({
       shards,
-      commands: settings.commands,
       origins: this.origins,
       isOwn: ({ origin, boot }) => origin === settings.id && boot === this.#own.boot,
       ownApplied: ({ sequence }) => this.#own.applied(sequence, parts.monotonic()),
@@ -140,7 +137,7 @@ export class Driver {
       compare: (data) => this.compaction.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
-    this.#proposer = new Proposer(settings.idleTickMs, { ...parts, applier: this.applier });
+    this.#proposer = new Proposer(settings, { ...parts, applier: this.applier });
     this.compaction = new Compaction(settings.snapshots, {
       ...parts,
       disk: parts.snapshotDisk,
@@ -172,6 +169,11 @@ export class Driver {
   /** Changes of the leader that this node has seen. */
   get elections(): number {
     return this.#leadership.elections;
+  }
+
+  /** The feature level that a new member must support. */
+  get neededLevel(): number {
+    return this.#proposer.neededLevel;
   }
 
   /** This node's own proposals that have not been applied yet. */
@@ -258,7 +260,7 @@ export class Driver {
     const { writeTimeoutMs } = this.#settings;
     const timeoutMs = isRemoved() ? Math.min(REMOVED_MS, writeTimeoutMs) : writeTimeoutMs;
     this.#own.expire(now - timeoutMs, () => this.#whyNotPassed());
-    if (!this.#outage.isOn) this.#proposer.tick();
+    if (!this.#outage.isOn) this.#proposer.tick(this.isRecovered);
   }
 
   /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
@@ -371,6 +373,8 @@ export class Driver {
     const { index, isBehind } = this.applier;
     const isHandedOn = this.#proposer.hasGenesis && !isBehind && this.#freshness.since > Number.NEGATIVE_INFINITY;
     if (!isHandedOn || !shards.every((shard) => shard.isDone)) return;
+    // So that an upgraded single node has its new commands from the first request on.
+    if (!this.#outage.isOn && this.#proposer.raiseLevel()) return;
     if (this.#own.boot === 0n) this.#own.boot = this.origins.nextBoot(this.#settings.id, this.#parts.now());
     this.#isRecovered = true;
     this.#parts.clock.startPublishing();

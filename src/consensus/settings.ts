@@ -40,8 +40,8 @@ export interface ConsensusSettings {
   /** The acceptor runs committed batches on idle shards, so those need not be woken. */
   readonly acceptorRuns: boolean;
   readonly databases: number;
-  /** The number of shard commands. Entries refer to commands by fixed numbers (commands/numbers.ts). */
-  readonly commands: number;
+  /** The highest feature level that this node supports (commands/levels.ts). */
+  readonly maxLevel: number;
 }
 
 /** The thread's workerData. */

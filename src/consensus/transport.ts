@@ -30,6 +30,12 @@ export interface Transport {
   /** Sets the nodes to stay connected to. */
   setPeers(peers: readonly { readonly id: NodeId; readonly address: string }[]): void;
   isConnected(id: NodeId): boolean;
+  /** The highest feature level that a node supports; undefined unless it is connected. */
+  maxLevelOf(id: NodeId): number | undefined;
+  /** Like maxLevelOf, but dials the node if necessary. `done` gets 0 for a release without feature levels. */
+  askMaxLevel(id: NodeId, address: string, done: (maxLevel: number | undefined) => void): void;
+  /** Sets the cluster's feature level. From now on, nodes that do not support it fail the handshake. */
+  requireLevel(level: number): void;
   clientAddress(id: NodeId): ClientAddress;
   /** host:port; '' if unknown. */
   peerAddress(id: NodeId): string;
@@ -44,6 +50,9 @@ export const ALONE: Transport = {
   broadcast: () => 0,
   setPeers: () => {},
   isConnected: () => false,
+  maxLevelOf: () => undefined,
+  askMaxLevel: (_id, _address, done) => done(undefined),
+  requireLevel: () => {},
   clientAddress: () => NOWHERE,
   peerAddress: () => '',
   close: () => {},

@@ -50,7 +50,7 @@ const memories = (workerData as ConsensusTask).memories as WebAssembly.Memory[];
 const sharedClock = new SharedClock(memories.slice(0, -1));
 const port = parentPort as NonNullable<typeof parentPort>;
 const post = (message: FromConsensus) => port.postMessage(message);
-const genesis = () => genesisOf(settings);
+const genesis = (level = settings.maxLevel) => genesisOf(settings, level);
 
 class ConsensusThread implements ThreadControl {
   readonly #lane = new LaneMemory(buffer);
@@ -76,6 +76,7 @@ class ConsensusThread implements ThreadControl {
   #reportedLeader = '';
   #reportedFailure: LogError | undefined;
   #reportedMissing = '';
+  #reportedLevel = 1;
 
   /** `early`: messages that the main thread has sent during startup. */
   constructor(log: DiskLog, snapshotDisk: Disk, early: readonly ToConsensus[], successors: Successors | undefined) {
@@ -107,7 +108,7 @@ class ConsensusThread implements ThreadControl {
         stalenessMs: settings.stalenessMs,
         maxPendingBytes: settings.maxPendingBytes,
         idleTickMs: 1000,
-        commands: settings.commands,
+        maxLevel: settings.maxLevel,
         snapshots: { id: settings.id, ...settings.snapshots },
         firstRequest,
         isAlone: this.#transport === ALONE,
@@ -136,6 +137,7 @@ class ConsensusThread implements ThreadControl {
       transport: this.#transport,
       pending: this.#driver.pending,
       applied: () => this.#driver.applier.index,
+      neededLevel: () => this.#driver.neededLevel,
       addresses: new Map(settings.peers.map(({ id, address }) => [id, address])),
       monotonic: monotonicMs,
       post,
@@ -180,11 +182,11 @@ class ConsensusThread implements ThreadControl {
       post({ type: 'listening' });
       return ALONE;
     }
-    const { id: from, clusterName: cluster, clientAddress: client, commands } = settings;
+    const { id: from, clusterName: cluster, clientAddress: client, maxLevel } = settings;
     const wake = () => this.wake();
     const peers = new Peers(
       {
-        own: { cluster, from, address, client, commands },
+        own: { cluster, from, address, client, level: 1, maxLevel },
         random: Math.random,
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
         ...(settings.tls === undefined ? {} : { tls: settings.tls }),
@@ -217,8 +219,10 @@ class ConsensusThread implements ThreadControl {
     this.drainProposals();
     this.#driver.work();
     this.#duties.work();
+    const { level } = this.#driver.applier;
+    this.#transport.requireLevel(level);
     const hasChanged = this.#raft.leader !== this.#reportedLeader || this.#log.failure !== this.#reportedFailure;
-    if (hasChanged || this.#missing !== this.#reportedMissing) this.reportStatus();
+    if (hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel) this.reportStatus();
   }
 
   #hasProposals(): boolean {
@@ -234,6 +238,7 @@ class ConsensusThread implements ThreadControl {
     this.#reportedLeader = this.#raft.leader;
     this.#reportedFailure = this.#log.failure;
     this.#reportedMissing = this.#missing;
+    this.#reportedLevel = this.#driver.applier.level;
     post(statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, this.#missing));
   }
 

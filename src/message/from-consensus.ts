@@ -20,6 +20,13 @@ export interface LocalNext {
   readonly isOwn: boolean;
 }
 
+/** Like LocalNext, for an entry that raises the feature level. */
+export interface LevelNext {
+  readonly type: 'level';
+  readonly index: number;
+  readonly level: number;
+}
+
 /** Writes a snapshot to `path`, or only computes its digest if `path` is ''. Answered first with CutWanted. */
 export interface SnapshotWanted {
   readonly type: 'snapshot-wanted';
@@ -145,6 +152,7 @@ export type FromConsensus =
   | Published
   | Refused
   | LocalNext
+  | LevelNext
   | SnapshotWanted
   | FirstSnapshotWanted
   | CutMade

@@ -3,7 +3,7 @@
  * to have the same effect everywhere.
  *
  *   payload   40 bytes cluster id | u64, u64 hash key | u32 shards | u32 databases
- *             u32 number of commands (commands/numbers.ts)
+ *             u16 ignored | u16 feature level; 0 from releases without levels, which means 1
  */
 import { ENTRY_HEADER, ENTRY_KIND, LOG_GENESIS } from './log-entry.js';
 
@@ -13,8 +13,8 @@ export interface Genesis {
   readonly hashKey: readonly [bigint, bigint];
   readonly shards: number;
   readonly databases: number;
-  /** The number of shard commands when the log was created. */
-  readonly commands: number;
+  /** The feature level (commands/levels.ts). In a snapshot, the level as of its last entry. */
+  readonly level: number;
 }
 
 const ID = ENTRY_HEADER;
@@ -22,11 +22,11 @@ const ID_BYTES = 40;
 const KEY = ID + ID_BYTES;
 const SHARDS = KEY + 16;
 const DATABASES = SHARDS + 4;
-const COMMANDS = DATABASES + 4;
-const SIZE = COMMANDS + 4;
+const LEVEL = DATABASES + 6;
+const SIZE = LEVEL + 2;
 
 /** Returns the entry's data. The caller fills in the header. */
-export function writeGenesis({ clusterId, hashKey, shards, databases, commands }: Genesis): Uint8Array {
+export function writeGenesis({ clusterId, hashKey, shards, databases, level }: Genesis): Uint8Array {
   const data = new Uint8Array(SIZE);
   const view = new DataView(data.buffer);
   data[ENTRY_KIND] = LOG_GENESIS;
@@ -35,7 +35,7 @@ export function writeGenesis({ clusterId, hashKey, shards, databases, commands }
   view.setBigInt64(KEY + 8, hashKey[1], true);
   view.setUint32(SHARDS, shards, true);
   view.setUint32(DATABASES, databases, true);
-  view.setUint32(COMMANDS, commands, true);
+  view.setUint16(LEVEL, level, true);
   return data;
 }
 
@@ -46,6 +46,6 @@ export function readGenesis(data: Uint8Array): Genesis {
     hashKey: [view.getBigInt64(KEY, true), view.getBigInt64(KEY + 8, true)],
     shards: view.getUint32(SHARDS, true),
     databases: view.getUint32(DATABASES, true),
-    commands: view.getUint32(COMMANDS, true),
+    level: view.getUint16(LEVEL, true) || 1,
   };
 }

@@ -2,7 +2,7 @@
  * The format of a log entry's data. It is opaque to the Raft core.
  *
  *   entry     u8 kind (LOG_...) | u8 length of the origin's id
- *             u16 number of commands its writer knows (commands/numbers.ts); a node that knows fewer cannot run it
+ *             u16 format: ENTRY_FORMAT, or less in entries from releases without feature levels
  *             f32 milliseconds by which the time is ahead of the wall clock; 0 in entries from earlier versions
  *             f64 time in Unix milliseconds, from the leader's clock; never decreases along the log
  *             f64 sequence: counts the origin's proposals since its boot, from 1
@@ -15,6 +15,7 @@
  *   LOG_TICK      no payload: only advances the time
  *   LOG_GENESIS   a cluster's first entry: see genesis.ts
  *   LOG_COMPARE   u8 0: prepare for a digest of the state; 1: compute the digest as of this entry
+ *   LOG_LEVEL     u8 the feature level from this entry on (commands/levels.ts); never lowers it
  *
  * Batches refer to the origin's connections and exchanges; other nodes run them without replies. An origin's entries
  * take effect exactly once and in sequence order. A duplicate or out-of-order entry is skipped, and the origin
@@ -25,12 +26,19 @@ export const LOG_LOCAL = 2;
 export const LOG_TICK = 3;
 export const LOG_GENESIS = 4;
 export const LOG_COMPARE = 5;
+export const LOG_LEVEL = 6;
 /** First payload byte of a LOG_COMPARE entry: compute the digest now. */
 export const COMPARE_MAKE = 1;
 
+/**
+ * Releases without feature levels stored their number of commands in this field. They refuse an entry with a higher
+ * number, and so never misread ours. Do not raise it: a new kind of entry needs a feature level instead.
+ */
+export const ENTRY_FORMAT = 256;
+
 export const ENTRY_KIND = 0;
 const ENTRY_ORIGIN_LENGTH = 1;
-const ENTRY_COMMANDS = 2;
+const ENTRY_FORMAT_AT = 2;
 const ENTRY_AHEAD = 4;
 const ENTRY_TIME = 8;
 const ENTRY_SEQUENCE = 16;
@@ -45,7 +53,7 @@ export const SECTION_HEADER = 8;
 
 export interface EntryHead {
   readonly kind: number;
-  readonly commands: number;
+  readonly format: number;
   readonly timeMs: number;
   /** How far `timeMs` is ahead of the leader's wall clock. */
   readonly aheadMs: number;
@@ -59,12 +67,12 @@ function viewOf(data: Uint8Array): DataView {
 }
 
 /** Writes the header at the start of `data`. The leader sets the time later, with stampEntry(). */
-export function writeEntryHead(data: Uint8Array, head: Omit<EntryHead, 'aheadMs'>): void {
+export function writeEntryHead(data: Uint8Array, head: Omit<EntryHead, 'aheadMs' | 'format'>): void {
   const view = viewOf(data);
   data.fill(0, 0, ENTRY_HEADER);
   view.setUint8(ENTRY_KIND, head.kind);
   view.setUint8(ENTRY_ORIGIN_LENGTH, head.origin.length);
-  view.setUint16(ENTRY_COMMANDS, head.commands, true);
+  view.setUint16(ENTRY_FORMAT_AT, ENTRY_FORMAT, true);
   view.setFloat64(ENTRY_TIME, head.timeMs, true);
   view.setFloat64(ENTRY_SEQUENCE, head.sequence, true);
   view.setBigUint64(ENTRY_BOOT, head.boot, true);
@@ -76,7 +84,7 @@ export function readEntryHead(data: Uint8Array): EntryHead {
   const length = view.getUint8(ENTRY_ORIGIN_LENGTH);
   return {
     kind: view.getUint8(ENTRY_KIND),
-    commands: view.getUint16(ENTRY_COMMANDS, true),
+    format: view.getUint16(ENTRY_FORMAT_AT, true),
     timeMs: view.getFloat64(ENTRY_TIME, true),
     aheadMs: view.getFloat32(ENTRY_AHEAD, true),
     sequence: view.getFloat64(ENTRY_SEQUENCE, true),

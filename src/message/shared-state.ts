@@ -46,7 +46,7 @@ export function readSharedState(text: string): SharedState {
       term,
       membership,
       timeMs,
-      genesis: { ...genesis, hashKey: [first, second] },
+      genesis: { level: 1, ...genesis, hashKey: [first, second] },
       origins: new Map(
         origins.map(([id, boot, sequence]: [string, string, number]) => [id, { boot: BigInt(boot), sequence }]),
       ),

@@ -1,10 +1,11 @@
 /** The server's readmission of nodes with empty disks, wired as in src/consensus/cluster/duties.ts. */
+
 import { AdminJobs, readAction } from '../../src/consensus/cluster/admin.js';
 import { Blank } from '../../src/consensus/cluster/blank.js';
 import { type CallBody, Calls } from '../../src/consensus/cluster/calls.js';
 import { Survey } from '../../src/consensus/cluster/survey.js';
 import type { ControlValue } from '../../src/consensus/peers/control.js';
-import { ALONE } from '../../src/consensus/transport.js';
+import { ALONE, ALONE } from '../../src/consensus/transport.js';
 import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { RaftNode } from '../../src/raft/node.js';
@@ -52,7 +53,7 @@ export class Newcomer {
     this.#calls = new Calls({ ...ALONE, control }, firstNumber, (from, body, answer) =>
       this.#asked(from, body, answer),
     );
-    this.#admin = new AdminJobs(raft, () => '');
+    this.#admin = new AdminJobs(raft, ALONE, () => 1);
     const ask: Calls['ask'] = (...question) => this.#calls.ask(...question);
     this.#survey = new Survey({ id, status: () => raft.status, own, ask, monotonic });
     this.#blank = new Blank({

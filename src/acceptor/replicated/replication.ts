@@ -257,6 +257,9 @@ export class Replication {
       case 'genesis':
         if (this.begin(message.genesis)) post({ type: 'local-done', index: message.index });
         break;
+      case 'level':
+        post({ type: 'local-done', index: message.index });
+        break;
       case 'status':
         this.status = message;
         this.#noteLog(message.logError !== '');

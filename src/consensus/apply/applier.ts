@@ -4,13 +4,16 @@
  */
 
 import type { Mark } from '../../message/commit.js';
-import type { Genesis, LocalNext } from '../../message/consensus.js';
+import type { Genesis, LevelNext, LocalNext } from '../../message/consensus.js';
 import { readGenesis } from '../../message/genesis.js';
 import {
+  ENTRY_FORMAT,
+  ENTRY_HEADER,
   type EntryHead,
   LOG_BATCHES,
   LOG_COMPARE,
   LOG_GENESIS,
+  LOG_LEVEL,
   LOG_LOCAL,
   readEntryHead,
   readSections,
@@ -29,13 +32,11 @@ const WAITING_MAX = 16 * 1024 * 1024;
 export interface ApplierOptions {
   readonly shards: readonly ShardCommits[];
   readonly origins: Origins;
-  /** How many commands this version knows. */
-  readonly commands: number;
   /** Whether an entry was proposed by this run of this node. */
   readonly isOwn: (head: EntryHead) => boolean;
   /** Called when one of this node's entries takes effect. Returns whether its clients are still waiting. */
   readonly ownApplied: (head: EntryHead) => boolean;
-  readonly local: (next: LocalNext) => void;
+  readonly local: (next: LocalNext | LevelNext) => void;
   /** Called for the genesis entry. Call localDone() once all engines use its hash key. */
   readonly genesis: (index: number, genesis: Genesis) => void;
   /** Called right after a LOG_COMPARE entry has been applied. */
@@ -62,6 +63,8 @@ export class Applier {
   aheadMs = 0;
   /** All entries up to this index have been dispatched. */
   index = 0;
+  /** The feature level as of the latest entry. */
+  level = 1;
   /** Entry bytes dispatched since startup. */
   bytes = 0;
   /** Entry bytes that may be dispatched now. Negative after an entry that overdrew the budget. */
@@ -155,16 +158,20 @@ export class Applier {
       return;
     }
     const head = readEntryHead(data);
-    if (head.commands > this.#options.commands)
-      throw new Error(
-        `entry ${index} of the log was written by a later version, with commands that this one does not know`,
-      );
+    if (head.format > ENTRY_FORMAT) throw new Error(`entry ${index} of the log was written by a later version`);
     this.timeMs = Math.max(this.timeMs, head.timeMs);
     this.aheadMs = head.aheadMs;
     if (head.kind === LOG_GENESIS) {
       this.#localIndex = index;
       this.#isLocalBegun = true;
-      this.#options.genesis(index, readGenesis(data));
+      const genesis = readGenesis(data);
+      this.level = genesis.level;
+      this.#options.genesis(index, genesis);
+      return;
+    }
+    if (head.kind === LOG_LEVEL && (data[ENTRY_HEADER] as number) > this.level) {
+      this.level = data[ENTRY_HEADER] as number;
+      this.#waitFor({ type: 'level', index, level: this.level });
       return;
     }
     if (head.origin === '') {
@@ -178,20 +185,26 @@ export class Applier {
       return;
     }
     const isOwn = this.#options.isOwn(head) && this.#options.ownApplied(head);
-    this.#isAwaited ||= isOwn || head.kind === LOG_LOCAL;
+    this.#isAwaited ||= isOwn;
     if (head.kind === LOG_LOCAL) {
-      this.#markAll(index);
-      this.#localIndex = index;
-      this.#isLocalBegun = false;
       // Copy, because postMessage would clone the whole underlying buffer, which holds much more of the log.
-      this.#local = { type: 'local', index, data: data.slice(), isOwn };
+      this.#waitFor({ type: 'local', index, data: data.slice(), isOwn });
       return;
     }
     if (head.kind === LOG_BATCHES) this.#dispatch(index, data, isOwn);
     this.index = index;
   }
 
-  #local: LocalNext | undefined;
+  #local: LocalNext | LevelNext | undefined;
+
+  /** Blocks later entries until the main thread has applied this one. */
+  #waitFor(next: LocalNext | LevelNext): void {
+    this.#markAll(next.index);
+    this.#isAwaited = true;
+    this.#localIndex = next.index;
+    this.#isLocalBegun = false;
+    this.#local = next;
+  }
 
   #dispatch(index: number, data: Uint8Array, isOwn: boolean): void {
     for (const { shard, start, end } of readSections(data)) {
@@ -214,7 +227,7 @@ export class Applier {
   #maybeBeginLocal(): void {
     if (this.#options.shards.some((shard) => shard.hasBacklog)) return;
     this.#isLocalBegun = true;
-    this.#options.local(this.#local as LocalNext);
+    this.#options.local(this.#local as LocalNext | LevelNext);
   }
 
   /** The main thread has applied the entry at `index`. */

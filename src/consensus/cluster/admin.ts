@@ -10,6 +10,8 @@ import type { RaftNode } from '../../raft/node.js';
 import { isNodeId, NODE_ID_EXPECTED } from '../../raft/options.js';
 import type { RaftStatus } from '../../raft/status.js';
 import { parseAddress } from '../peers/address.js';
+import { problemWithLevel } from '../peers/hello.js';
+import type { Transport } from '../transport.js';
 
 const CHANGE_MS = 60_000;
 const TRANSFER_MS = 15_000;
@@ -26,6 +28,8 @@ interface Job {
   answer: AdminAnswer;
   /** Index of the change's entry; 0 until it is proposed. */
   index: number;
+  /** For `add`: the node's highest feature level. A node that is not running yet is checked when it connects. */
+  maxLevel?: number | 'asked' | undefined;
 }
 
 const DONE: AdminOutcome = {};
@@ -45,18 +49,20 @@ export function readAction(value: Readonly<Record<string, unknown>>): AdminActio
 
 export class AdminJobs {
   readonly #raft: RaftNode;
-  readonly #addressOf: (node: NodeId) => string;
+  readonly #transport: Transport;
+  readonly #neededLevel: () => number;
   #jobs: Job[] = [];
 
-  constructor(raft: RaftNode, addressOf: (node: NodeId) => string) {
+  constructor(raft: RaftNode, transport: Transport, neededLevel: () => number) {
     this.#raft = raft;
-    this.#addressOf = addressOf;
+    this.#transport = transport;
+    this.#neededLevel = neededLevel;
   }
 
   /** Starts an action. Answers with an error unless this node is the leader. */
   begin(action: AdminAction, now: number, answer: AdminAnswer): void {
     const { status } = this.#raft;
-    const error = problemWith(action, status, this.#addressOf);
+    const error = problemWith(action, status, (node) => this.#transport.peerAddress(node));
     if (error !== undefined) {
       answer({ error });
       return;
@@ -74,7 +80,14 @@ export class AdminJobs {
     const until = now + (action.action === 'transfer' ? TRANSFER_MS : CHANGE_MS);
     // An existing nominee needs no new entry. Readmission always does: only an entry newer than the loss is safe.
     const index = action.action !== 'readmit' && isInEffect(action, status) ? status.membershipIndex : 0;
-    this.#jobs.push({ action, since: now, until, answer, index });
+    const job: Job = { action, since: now, until, answer, index };
+    this.#jobs.push(job);
+    if (action.action === 'add') {
+      job.maxLevel = 'asked';
+      this.#transport.askMaxLevel(action.id, action.address, (maxLevel) => {
+        job.maxLevel = maxLevel;
+      });
+    }
     this.work(now);
   }
 
@@ -113,11 +126,27 @@ export class AdminJobs {
       }
     }
     if (status.role !== 'leader') return { error: 'ERR leadership has changed meanwhile: see what has become of it' };
-    if (index !== 0) return undefined;
+    return index === 0 ? this.#propose(job, status) : undefined;
+  }
+
+  /** Proposes the change if that is possible now. Returns an outcome only if it has failed for good. */
+  #propose(job: Job, status: RaftStatus): AdminOutcome | undefined {
+    const { action } = job;
+    if (job.maxLevel === 'asked') return undefined;
+    const error = this.#problemWithAdding(action, job.maxLevel);
+    if (error !== undefined) return { error };
     const proposed = this.#raft.changeMembership(changesOf(action, status));
     if (proposed > 0) job.index = proposed;
     if (proposed !== REFUSED_BAD_CHANGE) return undefined;
     return { error: `ERR ${REFUSALS[proposed]}: the last voter can't be removed` };
+  }
+
+  /** Checked right before the proposal, because level and membership may have changed while the node was asked. */
+  #problemWithAdding(action: AdminAction, maxLevel = Number.POSITIVE_INFINITY): string | undefined {
+    if (action.action !== 'add') return undefined;
+    const tooOld = problemWithLevel(action.id, maxLevel, this.#neededLevel());
+    if (tooOld !== undefined) return `ERR ${tooOld}`;
+    return problemWith(action, this.#raft.status, (node) => this.#transport.peerAddress(node));
   }
 }
 

@@ -33,6 +33,8 @@ export interface DutiesParts {
   readonly pending: Pending;
   /** The highest index dispatched to the shards. */
   readonly applied: () => number;
+  /** The feature level that a new member must support. */
+  readonly neededLevel: () => number;
   readonly addresses: ReadonlyMap<NodeId, string>;
   readonly monotonic: () => number;
   readonly post: (message: FromConsensus) => void;
@@ -61,7 +63,7 @@ export class Duties {
     this.#parts = parts;
     this.#calls = new Calls(transport, firstNumber, (from, body, answer) => this.#asked(from, body, answer));
     this.#waits = new Waits({ id, pending, calls: this.#calls, status, applied, monotonic });
-    this.#admin = new AdminJobs(raft, (node) => transport.peerAddress(node));
+    this.#admin = new AdminJobs(raft, transport, parts.neededLevel);
     const log = (line: Omit<LogLine, 'type'>) => post({ type: 'log', ...line });
     this.#members = new Members({ id, addresses, transport, status, log });
     const ask: Calls['ask'] = (...question) => this.#calls.ask(...question);

@@ -29,7 +29,7 @@ export class Comparing {
     const due = this.comparison.due(now, raft.role === 'leader' && this.#jobs.genesis !== undefined);
     if (due === undefined) return;
     const data = new Uint8Array(ENTRY_HEADER + 8);
-    writeEntryHead(data, { kind: LOG_COMPARE, commands: 0, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+    writeEntryHead(data, { kind: LOG_COMPARE, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
     data[ENTRY_HEADER] = due === 'make' ? COMPARE_MAKE : 0;
     propose(data);
   }

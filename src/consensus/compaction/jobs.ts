@@ -108,9 +108,9 @@ export class Jobs {
   #cut(number: number, batches: readonly Uint8Array[]): SnapshotMeta | undefined {
     const { applier, origins, raft, post } = this.#parts;
     if (this.genesis === undefined || !applier.cut(batches)) return undefined;
-    const { index, timeMs } = applier;
+    const { index, timeMs, level } = applier;
     const meta = raft.snapshotMeta(index);
-    const state = writeSharedState({ ...meta, timeMs, genesis: this.genesis, origins: origins.state });
+    const state = writeSharedState({ ...meta, timeMs, genesis: { ...this.genesis, level }, origins: origins.state });
     post({ type: 'cut-made', number, state });
     return meta;
   }

@@ -155,6 +155,7 @@ export class Restoring {
     if (state !== undefined) {
       origins.restore(state.origins);
       jobs.genesis = state.genesis;
+      applier.level = state.genesis.level;
       restored(state);
       raft.skipTo(state.index);
     }

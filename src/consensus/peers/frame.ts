@@ -13,7 +13,9 @@
  * crc: CRC32 from the type to the end of the body. Followers compute their disk checksums from the received bytes, and
  * TCP's 16-bit checksum, which any middlebox may recompute, is too weak to protect those.
  */
-export const VERSION = 1;
+
+/** Nodes with different versions refuse each other. To allow a rolling upgrade, add a feature level instead. */
+export const VERSION = 2;
 export const MAGIC = 'RSPEER';
 export const PREAMBLE_BYTES = MAGIC.length + 2;
 
@@ -50,7 +52,8 @@ export class OtherVersion extends Error {
   constructor(version: number) {
     const age = version > VERSION ? 'newer' : 'older';
     super(
-      `it speaks version ${version} of the protocol between nodes, which is ${age} than version ${VERSION} of this node`,
+      `it speaks version ${version} of the protocol between nodes, which is ${age} than version ${VERSION} of this node` +
+        ': stop all nodes, then start them all with the newer release',
     );
     this.version = version;
   }

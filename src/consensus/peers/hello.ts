@@ -23,8 +23,10 @@ export interface Hello {
    * receiver need not dial back.
    */
   readonly isOwnWish: boolean;
-  /** The number of shard commands. A node that knows fewer could not apply the other's entries. */
-  readonly commands: number;
+  /** The cluster's feature level, as far as the sender has applied the log (commands/levels.ts). */
+  readonly level: number;
+  /** The highest level that the sender supports. */
+  readonly maxLevel: number;
 }
 
 /** The same syntax as the cluster-name option. */
@@ -45,11 +47,12 @@ export function readHello(body: Uint8Array): Hello {
   } catch {
     throw new Malformed('its hello is no JSON');
   }
-  const { cluster, from, to, address, isOwnWish, commands } = value ?? {};
+  const { cluster, from, to, address, isOwnWish, level, maxLevel } = value ?? {};
   if (
     typeof cluster !== 'string' ||
     !CLUSTER.test(cluster) ||
-    typeof commands !== 'number' ||
+    !isLevel(level) ||
+    !isLevel(maxLevel) ||
     typeof isOwnWish !== 'boolean'
   )
     throw new Malformed('its hello lacks something');
@@ -60,8 +63,13 @@ export function readHello(body: Uint8Array): Hello {
     address: checked(address),
     client: readClientAddress(value ?? {}),
     isOwnWish,
-    commands,
+    level,
+    maxLevel,
   };
+}
+
+function isLevel(value: unknown): value is number {
+  return Number.isInteger(value) && (value as number) >= 1;
 }
 
 function checkedId(id: unknown): NodeId {
@@ -75,7 +83,7 @@ function checked(address: unknown): string {
   return address;
 }
 
-/** The JSON fields of a client address. Earlier releases read only `client` (host:port) and ignore the others. */
+/** The JSON fields of a client address. `client` is host:port. */
 export function writeClientAddress({ tlsPort, hostname, ...plain }: ClientAddress): Readonly<Record<string, unknown>> {
   return { client: plain.host === '' ? '' : hostPortText(plain), clientTlsPort: tlsPort, clientHostname: hostname };
 }
@@ -94,15 +102,23 @@ function isWord(value: unknown): value is string {
 
 /** Returns the reason to refuse this hello, if any. `expected` is the node that was dialled. */
 export function problemWith(hello: Hello, own: OwnHello, expected?: NodeId): string | undefined {
-  const { cluster, from, to, commands } = hello;
+  const { cluster, from, to } = hello;
   if (cluster !== own.cluster)
     return `node ${from} belongs to cluster '${cluster}', node ${own.from} to '${own.cluster}'`;
   if (from === own.from) return `there are two nodes with the id ${own.from}`;
   if (expected !== undefined && from !== expected) return `node ${from} is where node ${expected} should be`;
   if (to !== own.from) return `node ${from} expects node ${to} where node ${own.from} is`;
-  if (commands !== own.commands)
-    return `nodes ${from} and ${own.from} have different commands: run the same version on both`;
-  return undefined;
+  return problemWithLevel(from, hello.maxLevel, own.level) ?? problemWithLevel(own.from, own.maxLevel, hello.level);
+}
+
+/** Returns why a node can't be in a cluster at `level`, if so. `maxLevel` is 0 for a release without levels. */
+export function problemWithLevel(node: NodeId, maxLevel: number, level: number): string | undefined {
+  if (maxLevel >= level) return undefined;
+  if (maxLevel === 0) return `node ${node} runs a release without feature levels: upgrade it`;
+  return (
+    `the cluster is at feature level ${level}, but node ${node} supports only level ${maxLevel}: ` +
+    'upgrade that node, or raise its max-feature-level'
+  );
 }
 
 export function writeRefusal(batch: FrameBatch, reason: string): void {

@@ -18,6 +18,7 @@ import { type Hello, readClientAddress, writeClientAddress } from './hello.js';
 import { IncomingConnections } from './incoming.js';
 import { ALIVE_MS, type Counters, type Peer, type PeersOptions } from './options.js';
 import { Outgoing } from './outgoing.js';
+import { probeMaxLevel } from './probe.js';
 import { readMessage } from './read-message.js';
 import { replaceCertificates, serve } from './sockets.js';
 import { sizesOf, writeMessage } from './write-message.js';
@@ -117,6 +118,21 @@ export class Peers implements Transport {
 
   isConnected(id: NodeId): boolean {
     return this.#outgoing.get(id)?.isOpen === true;
+  }
+
+  maxLevelOf(id: NodeId): number | undefined {
+    const isThere = this.isConnected(id) || this.#incoming.initiatorHello(id) !== undefined;
+    return isThere ? this.#hellos.get(id)?.maxLevel : undefined;
+  }
+
+  askMaxLevel(id: NodeId, address: string, done: (maxLevel: number | undefined) => void): void {
+    const known = this.maxLevelOf(id);
+    if (known === undefined) probeMaxLevel({ id, address }, this.#options, done);
+    else done(known);
+  }
+
+  requireLevel(level: number): void {
+    if (level !== this.#options.own.level) this.#options.own = { ...this.#options.own, level };
   }
 
   clientAddress(id: NodeId): ClientAddress {

@@ -11,15 +11,15 @@ export function firstVoters({ id: own, peers, join }: ConsensusSettings): string
   return join ? ids.filter((id) => id !== own) : ids;
 }
 
-export function genesisOf({ shards, databases, commands, successor }: ConsensusSettings): Uint8Array {
+export function genesisOf({ shards, databases, successor }: ConsensusSettings, level: number): Uint8Array {
   const key = randomBytes(16);
   const data = writeGenesis({
     clusterId: randomBytes(20).toString('hex'),
     hashKey: successor?.hashKey ?? [key.readBigInt64LE(0), key.readBigInt64LE(8)],
     shards,
     databases,
-    commands,
+    level,
   });
-  writeEntryHead(data, { kind: data[0] as number, commands, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+  writeEntryHead(data, { kind: data[0] as number, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
   return data;
 }

@@ -14,8 +14,6 @@ const PASS_AGAIN_MS = 2000;
 
 export interface OwnWritesSettings {
   readonly id: NodeId;
-  /** How many commands this version knows. */
-  readonly commands: number;
 }
 
 export interface OwnWritesParts {
@@ -59,8 +57,8 @@ export class OwnWrites {
     if (entry.isSent) entry.data = entry.data.slice();
     const { sequence, data } = entry;
     const kind = data[ENTRY_KIND] as number;
-    const { id: origin, commands } = this.#settings;
-    writeEntryHead(data, { kind, commands, timeMs: 0, sequence, boot: this.boot, origin });
+    const { id: origin } = this.#settings;
+    writeEntryHead(data, { kind, timeMs: 0, sequence, boot: this.boot, origin });
   }
 
   /** An entry of this run has been applied; returns whether its clients still wait for the answer. */

@@ -1,12 +1,22 @@
 /**
  * On the leader, stamps entries with a time that never decreases and proposes them (next: raft/propose.ts). Also
- * proposes the genesis entry, and tick entries when idle so that keys expire.
+ * proposes the genesis entry, a higher feature level, and tick entries when idle so that keys expire.
  */
 import type { SteadyClock } from '../../base/steady-clock.js';
-import { ENTRY_HEADER, LOG_TICK, stampEntry, writeEntryHead } from '../../message/log-entry.js';
+import { ENTRY_HEADER, LOG_LEVEL, LOG_TICK, stampEntry, writeEntryHead } from '../../message/log-entry.js';
 import { REFUSALS } from '../../raft/codes.js';
+import { votersOf } from '../../raft/membership.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { Applier } from '../apply/applier.js';
+import type { Transport } from '../transport.js';
+
+export interface ProposerSettings {
+  readonly id: string;
+  /** An idle leader appends a LOG_TICK entry at this interval, so that keys expire. */
+  readonly idleTickMs: number;
+  /** The highest feature level that this node supports. */
+  readonly maxLevel: number;
+}
 
 export interface ProposerParts {
   readonly raft: RaftNode;
@@ -14,23 +24,27 @@ export interface ProposerParts {
   /** The log's time. */
   readonly clock: SteadyClock;
   /** Creates the genesis entry. */
-  readonly genesis: () => Uint8Array;
+  readonly genesis: (level: number) => Uint8Array;
+  readonly transport: Pick<Transport, 'maxLevelOf'>;
+  /** Schedules a round. */
+  readonly wake: () => void;
 }
 
 export class Proposer {
   readonly #parts: ProposerParts;
-  readonly #idleTickMs: number;
+  readonly #settings: ProposerSettings;
   /** The genesis entry has been applied, or is covered by the loaded snapshot. */
   hasGenesis = false;
   #isGenesisProposed = false;
+  /** The last feature level proposed. After that term, its entry may have been overwritten. */
+  #raised: { readonly level: number; readonly term: number } | undefined;
   /** Time of the newest entry that this node has put into the log. */
   #stampedMs = 0;
   /** The refusal code of the last proposal (raft/codes.ts); 0 if it was accepted. */
   #refusal = 0;
 
-  /** An idle leader proposes a tick entry every `idleTickMs`. */
-  constructor(idleTickMs: number, parts: ProposerParts) {
-    this.#idleTickMs = idleTickMs;
+  constructor(settings: ProposerSettings, parts: ProposerParts) {
+    this.#settings = settings;
     this.#parts = parts;
   }
 
@@ -50,12 +64,45 @@ export class Proposer {
     return true;
   }
 
-  /** Call on every tick. Proposes the genesis entry or a tick entry if one is due. */
-  tick(): void {
+  /** Call on every tick. Proposes the leader's own entries that are due. */
+  tick(isRecovered: boolean): void {
     const { raft, applier } = this.#parts;
+    const { idleTickMs } = this.#settings;
+    if (isRecovered) this.raiseLevel();
     if (raft.role !== 'leader') this.#isGenesisProposed = false;
     else if (!this.hasGenesis) this.#maybeProposeGenesis();
-    else if (this.#time() - Math.max(this.#stampedMs, applier.timeMs) >= this.#idleTickMs) this.#proposeTick();
+    else if (this.#time() - Math.max(this.#stampedMs, applier.timeMs) >= idleTickMs) this.#proposeOwn(LOG_TICK);
+  }
+
+  /** The current feature level, or the one that this leader has proposed. */
+  get neededLevel(): number {
+    const { raft, applier } = this.#parts;
+    return Math.max(applier.level, this.#raised?.term === raft.status.term ? this.#raised.level : 0);
+  }
+
+  /**
+   * On the leader, proposes the highest feature level that all members support. Returns true until it is applied. An
+   * unreachable member prevents it, whatever it supported before: it may come back with an older release.
+   */
+  raiseLevel(): boolean {
+    const { raft, applier, wake } = this.#parts;
+    if (raft.role !== 'leader' || applier.level >= this.#settings.maxLevel) return false;
+    const { term, isMembershipCommitted } = raft.status;
+    // The removal of an old node may still be undone.
+    const level = isMembershipCommitted ? this.#commonLevel(0) : 0;
+    if (level > this.neededLevel && this.#proposeOwn(LOG_LEVEL, level)) {
+      this.#raised = { level, term };
+      wake();
+    }
+    return level > applier.level;
+  }
+
+  /** The highest level that all members support, with `ofUnreachable` assumed for those that can't be asked. */
+  #commonLevel(ofUnreachable: number): number {
+    const { raft, transport } = this.#parts;
+    const { membership } = raft.status;
+    const others = [...votersOf(membership), ...membership.learners].filter((id) => id !== this.#settings.id);
+    return Math.min(this.#settings.maxLevel, ...others.map((id) => transport.maxLevelOf(id) ?? ofUnreachable));
   }
 
   /** The time for a new entry. It keeps advancing even if the wall clock is behind the log. */
@@ -67,8 +114,9 @@ export class Proposer {
     return Math.max(clock.now(), latest);
   }
 
-  /** Call after a log rollback, which may have lost the proposed genesis entry. */
+  /** Call after a log rollback, which may have lost the proposed genesis or level entry. */
   restart(): void {
+    this.#raised = undefined;
     this.#isGenesisProposed = false;
   }
 
@@ -77,12 +125,14 @@ export class Proposer {
     if (this.#isGenesisProposed || applier.index < raft.commit) return;
     // Until the first commit in this term, an earlier leader's genesis entry may still be committed.
     if (!raft.hasCommittedInTerm) return;
-    this.#isGenesisProposed = this.propose([genesis()]);
+    // A member that misses the founding of a cluster does not hold its level back.
+    this.#isGenesisProposed = this.propose([genesis(this.#commonLevel(this.#settings.maxLevel))]);
   }
 
-  #proposeTick(): void {
-    const tick = new Uint8Array(ENTRY_HEADER);
-    writeEntryHead(tick, { kind: LOG_TICK, commands: 0, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
-    this.propose([tick]);
+  #proposeOwn(kind: number, ...payload: number[]): boolean {
+    const data = new Uint8Array(ENTRY_HEADER + payload.length);
+    writeEntryHead(data, { kind, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+    data.set(payload, ENTRY_HEADER);
+    return this.propose([data]);
   }
 }

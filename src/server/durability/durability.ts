@@ -17,7 +17,7 @@ import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
-import { NUMBERED } from '../../commands/numbers.js';
+import { NEWEST_LEVEL } from '../../commands/levels.js';
 import type { Config } from '../../config/index.js';
 import { parsePeers } from '../../config/peers.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
@@ -239,7 +239,7 @@ function settingsOf(
     shards: config.shards,
     acceptorRuns: config.dispatch !== 'ring',
     databases: config.databases,
-    commands: NUMBERED.length,
+    maxLevel: NEWEST_LEVEL,
   };
 }
 

@@ -184,7 +184,7 @@ export class DriverGroup {
         stalenessMs: STALENESS_MS,
         maxPendingBytes: 1 << 20,
         idleTickMs: 1000,
-        commands: 0,
+        maxLevel: 1,
         snapshots: {
           id: node.id,
           minBytes: this.#options.snapshotBytes ?? 0,
@@ -217,6 +217,7 @@ export class DriverGroup {
     );
     node.duties = new Duties({
       ...{ id: node.id, raft, transport, pending: driver.pending, addresses: new Map() },
+      neededLevel: () => driver.neededLevel,
       applied: () => driver.applier.index,
       monotonic: () => this.#now,
       post: (message) => this.#take(node, message),
@@ -531,8 +532,8 @@ function numberOf(data: Uint8Array): number {
 }
 
 function genesis(): Uint8Array {
-  const parts = { hashKey: [1n, 2n], shards: 1, databases: 1, commands: 0 } as const;
+  const parts = { hashKey: [1n, 2n], shards: 1, databases: 1, level: 1 } as const;
   const data = writeGenesis({ clusterId: 'c'.repeat(40), ...parts });
-  writeEntryHead(data, { kind: data[0] as number, commands: 0, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+  writeEntryHead(data, { kind: data[0] as number, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
   return data;
 }

@@ -17,7 +17,6 @@ import {
 } from '../../../../src/message/log-entry.js';
 import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry } from '../../../../src/raft/entry.js';
 
-const COMMANDS = 100;
 const BYTES = 16;
 
 /** Records the calls to a shard as text. */
@@ -51,7 +50,6 @@ beforeEach(() => {
   applier = new Applier({
     shards: shards as unknown as ShardCommits[],
     origins: new Origins(),
-    commands: COMMANDS,
     isOwn: ({ origin }) => origin === 'a',
     ownApplied: () => true,
     local: ({ index }) => locals.push(index),
@@ -64,7 +62,7 @@ beforeEach(() => {
 /** An entry of a node, with a section for each of these shards. */
 function entryOf(index: number, kind: number, origin: string, sequence = 0, sections: readonly number[] = []): Entry {
   const data = new Uint8Array(ENTRY_HEADER + sections.length * (SECTION_HEADER + BYTES));
-  writeEntryHead(data, { kind, commands: COMMANDS, timeMs: 1000 + index, sequence, boot: 1n, origin });
+  writeEntryHead(data, { kind, timeMs: 1000 + index, sequence, boot: 1n, origin });
   const view = new DataView(data.buffer);
   for (const [i, shard] of sections.entries()) {
     const at = ENTRY_HEADER + i * (SECTION_HEADER + BYTES);
@@ -128,9 +126,9 @@ describe('an applier', () => {
   });
 
   it('waits at the genesis entry until all engines have its hash key', () => {
-    const genesis = { clusterId: 'c'.repeat(40), hashKey: [1n, 2n], shards: 2, databases: 16, commands: 9 } as const;
+    const genesis = { clusterId: 'c'.repeat(40), hashKey: [1n, 2n], shards: 2, databases: 16, level: 1 } as const;
     const data = writeGenesis(genesis);
-    writeEntryHead(data, { kind: LOG_GENESIS, commands: COMMANDS, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
+    writeEntryHead(data, { kind: LOG_GENESIS, timeMs: 0, sequence: 0, boot: 0n, origin: '' });
     run(
       { index: 1, term: 1, kind: ENTRY_COMMANDS, data },
       entryOf(2, LOG_BATCHES, 'b', 1, [0]),

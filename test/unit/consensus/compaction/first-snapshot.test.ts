@@ -17,7 +17,7 @@ type Disk = ReturnType<typeof diskAtOnce>;
 type Log = Awaited<ReturnType<typeof opened>>;
 
 const genesis = () =>
-  writeGenesis({ clusterId: 'c'.repeat(40), hashKey: [1n, 2n], shards: 3, databases: 16, commands: 100 });
+  writeGenesis({ clusterId: 'c'.repeat(40), hashKey: [1n, 2n], shards: 3, databases: 16, level: 1 });
 
 type Write = (state: string, done: (error: string) => void) => void;
 
@@ -39,7 +39,7 @@ function save(snapshotDisk: Disk, state: string): void {
 
 function entryOf(index: number, kind: number, origin: string): Entry {
   const data = new Uint8Array(ENTRY_HEADER);
-  writeEntryHead(data, { kind, commands: 1, timeMs: 1, sequence: 1, boot: 1n, origin });
+  writeEntryHead(data, { kind, timeMs: 1, sequence: 1, boot: 1n, origin });
   return { index, term: 1, kind: ENTRY_COMMANDS, data };
 }
 

@@ -29,7 +29,7 @@ beforeEach(() => {
 });
 
 function stateOf(index: number): string {
-  const genesis = { clusterId: 'c', hashKey: [1n, 2n], shards: 1, databases: 16, commands: 1 } as const;
+  const genesis = { clusterId: 'c', hashKey: [1n, 2n], shards: 1, databases: 16, level: 1 } as const;
   const membership = { voters: ['a'], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
   return writeSharedState({ index, term: 2, membership, timeMs: 0, genesis, origins: new Map() });
 }

@@ -8,7 +8,8 @@ const OWN = {
   from: 'b',
   address: 'hostb:7001',
   client: { host: 'hostb', port: 6379, tlsPort: 0, hostname: '' },
-  commands: 77,
+  level: 2,
+  maxLevel: 3,
 };
 const HELLO: Hello = {
   cluster: 'c1',
@@ -17,7 +18,8 @@ const HELLO: Hello = {
   address: '[::1]:7000',
   client: { host: 'fe80::1', port: 6379, tlsPort: 6380, hostname: 'a.example' },
   isOwnWish: true,
-  commands: 77,
+  level: 2,
+  maxLevel: 3,
 };
 
 /** A hello from a release without the TLS port. */
@@ -48,7 +50,18 @@ describe('the handshake', () => {
     [{ from: 'b' }, undefined, 'there are two nodes with the id b'],
     [{ to: 'c' }, undefined, 'node a expects node c where node b is'],
     [{}, 'c', 'node a is where node c should be'],
-    [{ commands: 78 }, undefined, 'nodes a and b have different commands: run the same version on both'],
+    [{ level: 1, maxLevel: 2 }, undefined, undefined],
+    [{ level: 3, maxLevel: 9 }, undefined, undefined],
+    [
+      { level: 1, maxLevel: 1 },
+      undefined,
+      'the cluster is at feature level 2, but node a supports only level 1: upgrade that node, or raise its max-feature-level',
+    ],
+    [
+      { level: 4, maxLevel: 4 },
+      undefined,
+      'the cluster is at feature level 4, but node b supports only level 3: upgrade that node, or raise its max-feature-level',
+    ],
   ])('refuses %j', (change, expected, problem) => {
     expect(problemWith({ ...HELLO, ...change }, OWN, expected)).toBe(problem);
   });
@@ -65,7 +78,8 @@ describe('the handshake', () => {
     ['an invalid client address', JSON.stringify({ ...OLD, client: 'a b' })],
     ['an invalid client port', JSON.stringify({ ...OLD, clientTlsPort: '6380' })],
     ['an invalid isOwnWish', JSON.stringify({ ...OLD, isOwnWish: 1 })],
-    ['no commands', JSON.stringify({ ...OLD, commands: '77' })],
+    ['no level', JSON.stringify({ ...OLD, level: '2' })],
+    ['no highest level', JSON.stringify({ ...OLD, maxLevel: 0 })],
   ])('rejects a hello with %s', (_, text) => {
     expect(() => readHello(Buffer.from(text))).toThrow(Malformed);
   });

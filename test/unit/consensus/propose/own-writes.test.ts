@@ -9,7 +9,7 @@ class Node {
   readonly errors: string[] = [];
   takes = true;
   readonly writes = new OwnWrites(
-    { id: 'a', commands: 9 },
+    { id: 'a' },
     {
       post: (message: FromConsensus) => {
         if (message.type === 'refused') this.errors.push(message.error);

@@ -1,0 +1,23 @@
+/**
+ * Feature levels let nodes of different releases share a log. Everything that an older node could not apply (a command,
+ * a value type, a kind of entry) belongs to a level, and is refused until the cluster has reached it. The leader raises
+ * the level once all members support it (consensus/propose/proposer.ts).
+ */
+import { NUMBERED } from './numbers.js';
+
+/** The last command (numbers.ts) of each level from 1 on, except the newest level, which has all the rest. */
+const LAST_COMMANDS: readonly string[] = ['_go'];
+
+export const NEWEST_LEVEL: number = LAST_COMMANDS.length + 1;
+
+const LAST_IDS: readonly number[] = [...LAST_COMMANDS.map((name) => NUMBERED.indexOf(name) + 1), NUMBERED.length];
+
+/** The id of the last engine command that `level` allows. */
+export function lastCommandOf(level: number): number {
+  return LAST_IDS[level - 1] as number;
+}
+
+/** The level that a command needs. Acceptor commands, whose ids follow the engine's, run at every level. */
+export function levelOfCommand(id: number): number {
+  return Math.max(1, LAST_IDS.findIndex((last) => id <= last) + 1);
+}
