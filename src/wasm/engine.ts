@@ -3,9 +3,11 @@
  * memory. Several threads may have instances over the same memory, but only its owner (ring/ownership.ts) may call
  * functions that modify it.
  */
+
 import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, TEXTS } from '../engine/layout/memory.js';
+import type { ShardLinks } from './lending.js';
 
 /**
  * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
@@ -348,6 +350,8 @@ export class Engine {
   unsigned!: Uint32Array;
   halves!: Uint16Array;
   onNote: OnNote | undefined;
+  /** Set while the shard is lent. */
+  links: ShardLinks | undefined;
 
   constructor(module: WebAssembly.Module, memory: WebAssembly.Memory) {
     this.#module = module;
@@ -359,7 +363,12 @@ export class Engine {
     this.memory = memory;
     const note: OnNote = (event, database, key, keyBytes, connection) =>
       this.onNote?.(event, database, key >>> 0, keyBytes >>> 0, connection >>> 0);
-    const instance = new WebAssembly.Instance(this.#module, { env: { memory, abort: failAssertion, note } });
+    const callShard: ShardLinks['callShard'] = (shard, task, a, b, c) =>
+      (this.links as ShardLinks).callShard(shard, task, a, b, c);
+    const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>
+      (this.links as ShardLinks).copyFrom(this.bytes, to, shard, from, bytes);
+    const env = { memory, abort: failAssertion, note, callShard, copyFrom };
+    const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
     // A memory has its full size from the beginning, so these never go stale.
     this.bytes = new Uint8Array(memory.buffer);

@@ -10,7 +10,7 @@ import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { PlacedReference } from '../../shards/reference.js';
 import type { TrackingParts } from '../../tracking/parts.js';
-import { type HeldKey, toHold, withHeld } from '../multi-shard/held.js';
+import { type HeldKey, toHold, withHeld } from '../multi-shard/hold-keys.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 

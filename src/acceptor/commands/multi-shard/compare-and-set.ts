@@ -19,7 +19,7 @@ import type { Replication } from '../../replicated/replication.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { optionsOf } from '../replies.js';
-import { type HeldKey, newToken, readHeld, toHold, withHeld } from './held.js';
+import { type HeldKey, newToken, readHeld, toHold, withHeld } from './hold-keys.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & ClusterParts;
 
