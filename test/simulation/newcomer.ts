@@ -5,7 +5,7 @@ import { Blank } from '../../src/consensus/cluster/blank.js';
 import { type CallBody, Calls } from '../../src/consensus/cluster/calls.js';
 import { Survey } from '../../src/consensus/cluster/survey.js';
 import type { ControlValue } from '../../src/consensus/peers/control.js';
-import { ALONE, ALONE } from '../../src/consensus/transport.js';
+import { ALONE } from '../../src/consensus/transport.js';
 import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { RaftNode } from '../../src/raft/node.js';
