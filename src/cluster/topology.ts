@@ -115,6 +115,7 @@ function absent(id: string): PeerStatus {
     clientAddress: NOWHERE,
     isVoter: false,
     isConnected: true,
+    maxLevel: undefined,
     matchIndex: 0,
     lagEntries: 0,
     isNominee: false,

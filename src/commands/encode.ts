@@ -1,4 +1,5 @@
 /** Encodes the command table in the engine's memory layout (engine/layout/command.ts). */
+
 import {
   COMMAND_ACCESS_FIRST,
   COMMAND_ACCESS_REST,
@@ -15,6 +16,7 @@ import {
   COMMAND_NAME,
   COMMAND_NAME_LENGTH,
   COMMAND_NAME_MAX,
+  COMMAND_NEWER,
   COMMAND_NO_AUTH,
   COMMAND_NOT_LOADING,
   COMMAND_PART,
@@ -27,6 +29,7 @@ import {
 } from '../engine/layout/command.js';
 import { asciiBytes } from './ascii.js';
 import { type KeyRange, keyAccess } from './key-spec.js';
+import { levelOfCommand } from './levels.js';
 import type { Split } from './spec.js';
 import { COMMANDS, type Command, commandId } from './table.js';
 
@@ -99,7 +102,7 @@ function engineRange({ container, keyRange }: Command): KeyRange {
   return { first: first - 1, last: last < 0 ? last : last - 1, step };
 }
 
-function flagsOf({ flags, place, spec }: Command): number {
+function flagsOf({ id, name, flags, place, spec }: Command): number {
   return (
     (place === 'acceptor' ? COMMAND_LOCAL : 0) |
     (place === 'anywhere' ? COMMAND_ANYWHERE : 0) |
@@ -107,6 +110,7 @@ function flagsOf({ flags, place, spec }: Command): number {
     (flags.has('denyoom') ? COMMAND_DENY_OOM : 0) |
     (flags.has('no_auth') ? COMMAND_NO_AUTH : 0) |
     (place === 'acceptor' || flags.has('loading') ? 0 : COMMAND_NOT_LOADING) |
+    (levelOfCommand(id) > 1 || name === 'restore' ? COMMAND_NEWER : 0) |
     (spec.slow ? COMMAND_SLOW : 0) |
     (spec.cursor ? COMMAND_CURSOR : 0) |
     (spec.split === undefined ? 0 : SPLIT_FLAGS[spec.split])

@@ -21,3 +21,8 @@ export function lastCommandOf(level: number): number {
 export function levelOfCommand(id: number): number {
   return Math.max(1, LAST_IDS.findIndex((last) => id <= last) + 1);
 }
+
+/** The highest level that this node supports with the given configuration. */
+export function supportedLevel({ maxFeatureLevel }: { readonly maxFeatureLevel: number }): number {
+  return Math.min(maxFeatureLevel || NEWEST_LEVEL, NEWEST_LEVEL);
+}

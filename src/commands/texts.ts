@@ -84,6 +84,7 @@ export const TEXTS = {
   NO_SETS: NO_TYPE('a set'),
   NO_SORTED_SETS: NO_TYPE('a sorted set'),
   NO_HASHES: NO_TYPE('a hash'),
+  NEWER_TYPE: '-FEATURELEVEL the type of this value needs a higher feature level\r\n',
   NO_STREAMS: NO_TYPE('a stream'),
   NO_MODULES: NO_TYPE("a module's value"),
 

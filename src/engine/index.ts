@@ -16,6 +16,7 @@ import { framer, initStaging } from "./wire/staging";
 
 // Both roles.
 export { commandEntry, defineCommand } from "./wire/commands";
+export { levelOfRdbType, setLevel } from "./level";
 export { hashOf } from "./index/hash";
 
 // A shard's memory. The caller must hold the ownership word.
@@ -150,8 +151,12 @@ export function setMemcachedItemMax(bytes: u32): void {
   framer().memcachedItemMax = bytes;
 }
 
-/** Makes the framer return commands with any of these flags (COMMAND_...) as LOCAL_PAUSED; 0 for none. */
-export function setPaused(flags: u32): void {
+/**
+ * Makes the framer return commands with any of these flags (COMMAND_...) as LOCAL_PAUSED; 0 for none. COMMAND_NEWER
+ * spares the ids up to `lastAllowed`.
+ */
+export function setPaused(flags: u32, lastAllowed: u32): void {
+  framer().lastAllowed = lastAllowed;
   framer().paused = flags;
 }
 

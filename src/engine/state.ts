@@ -113,6 +113,9 @@ export class State {
   setListpackEntries: u32;
   setListpackValue: u32;
 
+  /** The feature level (level.ts); 0: no limit. */
+  level: u32;
+
   /** The last CAS id assigned (keyspace/extension.ts). */
   lastCas: u64;
 

@@ -47,6 +47,7 @@ const STATUSES: Readonly<Record<string, number>> = {
   BUSY: 503,
   MASTERDOWN: 503,
   MISCONF: 503,
+  FEATURELEVEL: 503,
   CLUSTERDOWN: 503,
   TRYAGAIN: 503,
   UNKNOWNOUTCOME: 504,

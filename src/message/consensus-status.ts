@@ -10,6 +10,8 @@ export interface PeerStatus {
   readonly clientAddress: ClientAddress;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
+  /** The highest feature level that it supports; undefined unless it is connected. */
+  readonly maxLevel: number | undefined;
   /** Known only on the leader; 0 elsewhere. */
   readonly matchIndex: number;
   readonly lagEntries: number;
@@ -55,6 +57,8 @@ export interface ConsensusStatus {
   readonly term: number;
   /** '' when none is known. */
   readonly leader: string;
+  /** The feature level (commands/levels.ts). */
+  readonly level: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;

@@ -35,6 +35,8 @@ const POLL_MS = 2;
 
 /** The snapshot is below the requested SnapshotGrade. A better one may exist. */
 class DoubtfulSnapshot extends Error {}
+/** The snapshot is intact, but not for this node, which is stopping. */
+class UnsupportedSnapshot extends Error {}
 
 export interface LogSnapshotsOptions {
   readonly holdMemories: (on: boolean) => Promise<void>;
@@ -146,6 +148,8 @@ export class LogSnapshots {
       const state = path === '' ? '' : await this.#fill(path, grade, bytesPerSecond);
       post({ type: 'snapshot-loaded', number, state, error: '', isDoubtful: false });
     } catch (error) {
+      // After an error, the consensus thread would put the file aside as damaged.
+      if (error instanceof UnsupportedSnapshot) return;
       const isDoubtful = error instanceof DoubtfulSnapshot;
       post({ type: 'snapshot-loaded', number, state: '', error: (error as Error).message, isDoubtful });
     } finally {
@@ -165,7 +169,7 @@ export class LogSnapshots {
     const hasNewKey = server.ports.some(({ engine }) => String(engine.hashKey) !== String(genesis.hashKey));
     while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(POLL_MS);
     // Adopt the cluster's hash key before any key is inserted.
-    if (server.replication()?.begin(genesis) === false) throw new Error('it is of another kind of server');
+    if (server.replication()?.begin(genesis) === false) throw new UnsupportedSnapshot();
     const snapshot = await snapshots.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond });
     if (grade !== 'any' && snapshot.duplicates !== 0)
       throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);

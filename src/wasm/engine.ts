@@ -27,6 +27,9 @@ export interface EngineExports {
   hashKeyHigh(): bigint;
   /** Replaces the hash key. The memory must hold no keys. */
   setHashKey(key0: bigint, key1: bigint): void;
+  /** Sets the feature level (commands/levels.ts). No log entry may be running. */
+  setLevel(level: number): void;
+  levelOfRdbType(type: number): number;
 
   // Allocation for the host.
   /** Initializes a memory that serves only as a heap. */
@@ -186,7 +189,7 @@ export interface EngineExports {
   /** Limits the size of a memcached item, counted as memcached does. */
   setMemcachedItemMax(bytes: number): void;
   /** Makes the framer stop with LOCAL_PAUSED at commands that have one of these COMMAND_... flags. */
-  setPaused(flags: number): void;
+  setPaused(flags: number, lastAllowed: number): void;
   /** Address of the buffer that the framers read from. */
   readBuffer(): number;
   /** Initializes a connection's record with CONN_... flags. */

@@ -14,6 +14,8 @@ export interface NodeDocument {
   readonly role: 'leader' | 'follower' | 'learner';
   readonly isSelf: boolean;
   readonly isConnected: boolean;
+  /** The highest feature level that the node supports; null unless it is connected. */
+  readonly maxFeatureLevel: number | null;
   /** The node's match index. Only the leader knows it for other nodes; elsewhere it is null. */
   readonly match: number | null;
   readonly lag: number | null;
@@ -37,6 +39,7 @@ export interface ClusterDocument {
   /** Why no leader can be elected. Empty if there is a leader or may be one soon. */
   readonly missing: string;
   readonly isReady: boolean;
+  readonly featureLevel: number;
   readonly commit: number;
   readonly applied: number;
   readonly log: {
@@ -76,6 +79,7 @@ export function clusterDocument({ cluster, replication }: ClusterParts, asker?: 
       role: isLeader ? 'leader' : isVoter ? 'follower' : 'learner',
       isSelf,
       isConnected,
+      maxFeatureLevel: peers.get(name)?.maxLevel ?? null,
       match: knows || isSelf ? offset : null,
       lag: knows ? (isSelf ? 0 : lag) : null,
       isNominee,
@@ -91,6 +95,7 @@ export function clusterDocument({ cluster, replication }: ClusterParts, asker?: 
     leader: status.leader,
     missing: status.missing,
     isReady: log.isRecovered && status.leader !== '',
+    featureLevel: status.level,
     commit: status.commitIndex,
     applied: status.appliedIndex,
     log: {

@@ -230,7 +230,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     if (isRefusedToSubscriber(this.#server, client, command.name)) return refusedToSubscriber(command);
     const moved = redirects.moved(client, command, request);
     if (moved !== undefined) return moved;
-    const text = gate.refusal(command);
+    const text = gate.refusal(command, request);
     return text === undefined ? undefined : new Failure(text);
   }
 

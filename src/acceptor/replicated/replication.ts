@@ -3,6 +3,7 @@
  * and handles control messages. To follow a replicated write, start at log-lane.ts.
  */
 
+import { setTimeout as after } from 'node:timers/promises';
 import type { Command } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import type {
@@ -11,6 +12,7 @@ import type {
   ConsensusStatus,
   FromConsensus,
   Genesis,
+  LevelNext,
   LogLine,
   ToConsensus,
   WaitResult,
@@ -25,6 +27,7 @@ import type { Answer, CommandContext } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
+import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import type { StatsParts } from '../stats/parts.js';
 import { Broadcast } from './broadcast.js';
 import { Evictor } from './evictor.js';
@@ -43,6 +46,8 @@ export interface ReplicationOptions {
   readonly handler: LocalChangesOptions['handler'];
   /** Adopts the cluster's genesis. Returns false if this node cannot, in which case the server stops. */
   readonly genesis: (genesis: Genesis) => boolean;
+  /** Adopts a feature level. Returns false if this node cannot, in which case the server stops. */
+  readonly level: (level: number) => boolean;
   readonly log: (line: LogLine) => void;
   readonly cut: (args: readonly Uint8Array[]) => Promise<Readonly<Record<string, string>>>;
   /** Stops the server after an unrecoverable error. */
@@ -230,7 +235,16 @@ export class Replication {
   /** Adopts the cluster's genesis. Returns false if this node cannot. */
   begin(genesis: Genesis): boolean {
     this.clusterId = genesis.clusterId;
-    return this.#options.genesis(genesis);
+    return this.#options.level(genesis.level) && this.#options.genesis(genesis);
+  }
+
+  /** Raises the feature level once the shards have run all earlier entries at the old one. */
+  async #raiseLevel({ index, level }: LevelNext): Promise<void> {
+    const { server, post, level: adopt } = this.#options;
+    while (!this.lane.catchUp()) await after(CATCH_UP_POLL_MS);
+    if (!adopt(level)) return;
+    server.log.notice('the feature level was raised', { to: level, index });
+    post({ type: 'local-done', index });
   }
 
   /** Handles a message from the consensus thread. */
@@ -258,7 +272,7 @@ export class Replication {
         if (this.begin(message.genesis)) post({ type: 'local-done', index: message.index });
         break;
       case 'level':
-        post({ type: 'local-done', index: message.index });
+        void this.#raiseLevel(message);
         break;
       case 'status':
         this.status = message;

@@ -2,14 +2,18 @@
  * The gate blocks classes of commands for all clients, for example while loading or out of memory. The framer returns a
  * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
+
+import { lastCommandOf, levelOfCommand, NEWEST_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
 import {
   COMMAND_DENY_OOM,
+  COMMAND_NEWER,
   COMMAND_NOT_LOADING,
   COMMAND_SPLIT_OK,
   COMMAND_SPLIT_SUM,
   COMMAND_WRITE,
 } from '../../engine/layout/command.js';
+import type { Request } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
 
 const LOADING = 'LOADING Redis is loading the dataset in memory';
@@ -35,6 +39,8 @@ export interface GateState {
   readonly isBroken: boolean;
   /** The framer passes multi-key changes to the acceptor instead of staging them (long-changes.ts). */
   readonly divertsSplit: boolean;
+  /** Commands above this feature level are refused. So are reads, which follow a connection's writes into the log. */
+  readonly level: number;
 }
 
 const OPEN: GateState = {
@@ -44,6 +50,7 @@ const OPEN: GateState = {
   isUnsaved: false,
   isBroken: false,
   divertsSplit: false,
+  level: NEWEST_LEVEL,
 };
 
 export class Gate {
@@ -67,23 +74,41 @@ export class Gate {
     return this.#state.isFull;
   }
 
+  get level(): number {
+    return this.#state.level;
+  }
+
   set(change: Partial<GateState>): void {
     this.#state = { ...this.#state, ...change };
-    const { isPaused, isLoading, isFull, isUnsaved, isBroken, divertsSplit } = this.#state;
+    const { isPaused, isLoading, isFull, isUnsaved, isBroken, divertsSplit, level } = this.#state;
     const flags =
       (isPaused || isUnsaved || isBroken ? COMMAND_WRITE : 0) |
       (isLoading ? COMMAND_NOT_LOADING : 0) |
+      (level < NEWEST_LEVEL ? COMMAND_NEWER : 0) |
       (isFull ? COMMAND_DENY_OOM : 0) |
       (divertsSplit ? COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK : 0);
-    this.#engine.exports.setPaused(flags);
+    this.#engine.exports.setPaused(flags, lastCommandOf(level));
+    this.#engine.exports.setLevel(level);
   }
 
-  /** The RESP error for a command that is currently refused, or undefined. */
-  refusal({ flags }: Command): string | undefined {
+  /** The RESP error for a command that is currently refused, or undefined. Only RESTORE needs `request`. */
+  refusal(command: Command, request?: Pick<Request, 'args'>): string | undefined {
+    const { flags } = command;
     const { isLoading, isFull, isUnsaved, isBroken } = this.#state;
     if (isLoading && !flags.has('loading')) return LOADING;
     if (isBroken && flags.has('write')) return LOG_FAILED;
     if (isUnsaved && flags.has('write')) return MISCONF;
-    return isFull && flags.has('denyoom') ? OOM : undefined;
+    if (isFull && flags.has('denyoom')) return OOM;
+    return this.level < NEWEST_LEVEL ? this.#levelRefusal(command, request) : undefined;
+  }
+
+  #levelRefusal({ id, name }: Command, request: Pick<Request, 'args'> | undefined): string | undefined {
+    const type = name === 'restore' ? request?.args[2]?.[0] : undefined;
+    const needed = type === undefined ? levelOfCommand(id) : this.#engine.exports.levelOfRdbType(type);
+    if (needed <= this.level) return undefined;
+    return (
+      `FEATURELEVEL ${type === undefined ? `'${name}'` : 'the type of this value'} needs feature level ${needed}, ` +
+      `but level ${this.level} is in effect: upgrade all nodes, and raise max-feature-level where it is set`
+    );
   }
 }

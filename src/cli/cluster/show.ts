@@ -40,6 +40,7 @@ export function statusText(document: ClusterDocument): string {
     `log ${humanBytes(log.bytes)} in ${log.segments} files, entries ${log.first} to ${log.last}` +
       (log.error === '' ? '' : `, can't be written: ${log.error}`),
     ...snapshotLines(snapshots),
+    levelLine(document),
     '',
     ...table
       .toString()
@@ -47,6 +48,13 @@ export function statusText(document: ClusterDocument): string {
       .map((line) => line.trimEnd()),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** Names the nodes that keep the feature level from rising. */
+function levelLine({ featureLevel, nodes }: ClusterDocument): string {
+  const behind = nodes.filter(({ maxFeatureLevel }) => (maxFeatureLevel ?? 0) <= featureLevel).map(({ name }) => name);
+  const isWaiting = behind.length !== 0 && behind.length !== nodes.length;
+  return `feature level ${featureLevel}${isWaiting ? `, a higher one waits for: ${behind.join(' ')}` : ''}`;
 }
 
 function snapshotLines({

@@ -79,6 +79,10 @@ export const CONSENSUS = {
     default: false,
     summary: 'join an existing cluster: wait until this node is added to it',
   }),
+  'max-feature-level': effective(integer(0, 255), {
+    default: 0,
+    summary: 'highest feature level that this node accepts, to keep a way back during an upgrade; 0: no limit',
+  }),
   'cluster-tick': effective(integer(5, 10_000), {
     default: 50,
     summary: 'Raft tick: a heartbeat every 2 ticks, an election after 10 to 20 without one',

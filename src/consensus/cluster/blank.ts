@@ -16,9 +16,6 @@ import type { RaftNode } from '../../raft/node.js';
 import type { Calls } from './calls.js';
 import type { Survey } from './survey.js';
 
-/** A leader's answer to an action that it does not know. */
-export const UNKNOWN_ACTION = 'ERR this node does not know what is asked';
-
 /** How long to wait for silent voters, which may have data. After that, a majority of blank nodes bootstraps. */
 const LATE_MS = 10_000;
 /** How long a sole voter waits. A peer that knows it would have connected by then (peers/backoff.ts). */
@@ -113,7 +110,6 @@ export class Blank {
       this.#askAt = monotonic() + RETRY_MS;
       if (!this.#isOn) return;
       if (typeof answer?.term === 'number') this.#readmit(leader, answer.term);
-      else if (answer?.error === UNKNOWN_ACTION) this.#followEarlierVersion(leader);
       else {
         this.#leader = '';
         if (typeof answer?.error === 'string')
@@ -130,13 +126,6 @@ export class Blank {
     readmitted();
     raft.step({ type: 'heartbeat', from, to, term, commit: 0, tick: 0, round: 0 });
     this.#log('this node has no data: it gets all from the others, and votes when it has caught up', from);
-  }
-
-  /** An older leader cannot readmit, and counts this node as before. At least it was elected without this node. */
-  #followEarlierVersion(leader: NodeId): void {
-    this.#isOn = false;
-    this.#parts.readmitted();
-    this.#log('the leader runs an earlier version, and takes this node in as if it had never had data', leader);
   }
 
   #log(message: string, leader: NodeId, reason?: string): void {

@@ -7,7 +7,7 @@ import type { ControlValue } from '../peers/control.js';
 import type { Pending } from '../propose/pending.js';
 import type { Transport } from '../transport.js';
 import { AdminJobs, readAction } from './admin.js';
-import { Blank, UNKNOWN_ACTION } from './blank.js';
+import { Blank } from './blank.js';
 import { type CallBody, Calls } from './calls.js';
 import { Members } from './members.js';
 import { type Known, problemWithRecovery, whatIsMissing } from './missing.js';
@@ -190,7 +190,7 @@ export class Duties {
     if (this.#waits.asked(from, body, answer) || this.#survey.asked(from, body, answer) || body.what !== 'admin')
       return;
     const action = readAction((body.action ?? {}) as CallBody);
-    if (action === undefined) answer({ error: UNKNOWN_ACTION });
+    if (action === undefined) answer({ error: 'ERR this node does not know what is asked' });
     else this.#admin.begin(action, this.#parts.monotonic(), (outcome) => answer({ ...outcome }));
   }
 }

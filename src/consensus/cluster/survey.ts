@@ -78,7 +78,7 @@ export class Survey {
     return true;
   }
 
-  /** Older versions do not answer polls, but their vote requests carry the same information. */
+  /** A vote request carries the same information as an answer. */
   heard(message: Message): void {
     if (message.type !== 'pre-vote' && message.type !== 'vote') return;
     this.#note(message.from, { index: message.lastIndex, term: message.lastTerm });

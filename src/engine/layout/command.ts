@@ -45,3 +45,5 @@ export const COMMAND_SLOW: u32 = 256;
 export const COMMAND_CURSOR: u32 = 512;
 /** Refused until all writes acknowledged before the server started have been loaded. */
 export const COMMAND_NOT_LOADING: u32 = 1024;
+/** May need a feature level above 1 (wire/gate.ts). */
+export const COMMAND_NEWER: u32 = 32768;

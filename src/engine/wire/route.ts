@@ -16,6 +16,7 @@ import {
   LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
 } from "../layout/connection";
 import { commandEntry } from "./commands";
+import { isForAcceptor } from "./gate";
 import { keyCount } from "./keys";
 import { gatherMessage } from "./publish";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
@@ -48,7 +49,7 @@ export function routeRequest(connection: usize): u32 {
     const reason = refusal(connection, id, entry, flags, argc);
     if (reason != LOCAL_COMMAND) return local(connection, id, argc - 1, reason);
   }
-  if ((flags & (COMMAND_LOCAL | f.paused)) != 0) {
+  if (isForAcceptor(f, id, flags)) {
     if (gatherMessage(connection, id)) return FRAMED_ALL;
     return local(connection, id, argc - 1, (flags & COMMAND_LOCAL) != 0 ? LOCAL_COMMAND : LOCAL_PAUSED);
   }

@@ -59,6 +59,8 @@ export class Framer {
   maxHeld: u32;
   /** Commands with any of these flags (COMMAND_...) go to the acceptor, which delays or refuses them. */
   paused: u32;
+  /** Id of the last command that the feature level allows. */
+  lastAllowed: u32;
   /** wire/connections.ts */
   records: u32;
   readBuffer: u32;

@@ -17,7 +17,7 @@ import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
-import { NEWEST_LEVEL } from '../../commands/levels.js';
+import { supportedLevel } from '../../commands/levels.js';
 import type { Config } from '../../config/index.js';
 import { parsePeers } from '../../config/peers.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
@@ -27,6 +27,7 @@ import { LaneMemory, reserveLane } from '../../ring/lane-memory.js';
 import { LogSnapshots } from '../../snapshot/log-snapshots.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { Engine } from '../../wasm/engine.js';
+import { problemWithLogLevel, useLevel } from '../feature-level.js';
 import { announcedAddress } from './announced-address.js';
 import { fsyncOf } from './stored-data.js';
 
@@ -104,6 +105,12 @@ export class Durability {
         }
         for (const { exports } of engines) exports.setHashKey(...genesis.hashKey);
         return true;
+      },
+      level: (level) => {
+        const problem = problemWithLogLevel(level, current);
+        if (problem === undefined) useLevel(server, level);
+        else fatal(problem);
+        return problem === undefined;
       },
       log: ({ level, message, fields }: LogLine) => log[level](message, fields),
       fatal,
@@ -239,7 +246,7 @@ function settingsOf(
     shards: config.shards,
     acceptorRuns: config.dispatch !== 'ring',
     databases: config.databases,
-    maxLevel: NEWEST_LEVEL,
+    maxLevel: supportedLevel(config),
   };
 }
 

@@ -24,7 +24,9 @@ import { Slices } from '../../acceptor/scheduling/slices.js';
 import type { Traffic, UdpCounts } from '../../acceptor/stats/counters.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
 import { Tls } from '../../acceptor/tls/tls.js';
+import { supportedLevel } from '../../commands/levels.js';
 import { Snapshots } from '../../snapshot/snapshots.js';
+import { useLevel } from '../feature-level.js';
 import { watchOptions } from '../live-options.js';
 import type { Memories } from '../memories.js';
 import { watchSettings } from '../shard-settings.js';
@@ -87,6 +89,7 @@ export function wire(options: WiringOptions): Wiring {
   const gate = new Gate(acceptor.engine);
   const longChanges = new LongChanges(shardChanges({ gate, internal, ports }));
   const core = { ...environment, ...lifecycle, ...requestParts, gate, longChanges, slices: new Slices() };
+  useLevel(core, supportedLevel(core.config.current));
 
   const clientParts = makeClientParts(core, (connection) => describeConnection(parts, connection));
   const messageParts = makeMessageParts({ ...core, ...clientParts }, () => void configureShards());

@@ -219,12 +219,12 @@ describe('a node refuses', () => {
     const read: Buffer[] = [];
     socket.on('data', (chunk) => read.push(chunk));
     const newer = preamble();
-    newer[6] = 2;
+    newer[6] = 3;
     socket.write(newer);
     await waitFor(() => socket.destroyed);
     expect(Buffer.concat(read)).toEqual(preamble());
     expect(
-      b.lines.some((line) => /^warning a node is not let in .*version 2 .* is newer than version 1/.test(line)),
+      b.lines.some((line) => /^warning a node is not let in .*version 3 .* is newer than version 2/.test(line)),
     ).toBe(true);
     expect(b.peers.counters).toEqual({ malformed: 0, refused: 1, dropped: 0 });
   });

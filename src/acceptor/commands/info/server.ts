@@ -2,10 +2,12 @@
 
 import { machine, release, type } from 'node:os';
 import { resolve } from 'node:path';
+import { supportedLevel } from '../../../commands/levels.js';
 import { REDIS_VERSION, VERSION } from '../../../version.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Lifecycle } from '../../lifecycle.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Fields, Section } from './section.js';
 
 const DAY_SECONDS = 86400;
@@ -15,6 +17,7 @@ const LRU_CLOCK_MASK = 2 ** 24 - 1;
 function fields({
   config,
   cluster,
+  gate,
   runId,
   since,
   now,
@@ -22,7 +25,7 @@ function fields({
   elapsed,
   addresses,
   tlsAddresses,
-}: Environment & Lifecycle & ClusterParts): Fields {
+}: Environment & Lifecycle & ClusterParts & SchedulingParts): Fields {
   const time = now();
   const uptime = Math.max(0, Math.floor((elapsed() - since) / 1000));
   const listening = [
@@ -36,6 +39,8 @@ function fields({
     redis_git_dirty: 0,
     redis_build_id: VERSION,
     ringshard_version: VERSION,
+    feature_level: gate.level,
+    max_feature_level: supportedLevel(config.current),
     node_version: process.versions.node,
     redis_mode: cluster.isEnabled ? 'cluster' : 'standalone',
     os: `${type()} ${release()} ${machine()}`,
@@ -60,7 +65,7 @@ function fields({
   };
 }
 
-export const SERVER: Section<Environment & Lifecycle & ClusterParts> = {
+export const SERVER: Section<Environment & Lifecycle & ClusterParts & SchedulingParts> = {
   names: ['server'],
   title: 'Server',
   isDefault: true,

@@ -9,8 +9,8 @@ import {
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import {
-  BAD_PAYLOAD, BUSY_KEY, INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL, NO_HASHES, NO_LISTS, NO_MODULES, NO_SETS,
-  NO_SORTED_SETS, NO_STREAMS, WRONG_PAYLOAD,
+  BAD_PAYLOAD, BUSY_KEY, INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL, NEWER_TYPE, NO_HASHES, NO_LISTS, NO_MODULES,
+  NO_SETS, NO_SORTED_SETS, NO_STREAMS, WRONG_PAYLOAD,
 } from "../../generated/texts";
 import { Job, JOB_RESTORE, SLICE, startJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
@@ -19,14 +19,15 @@ import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_RESTORE } from "../../layout/note";
 import { RDB_KEY_META, RDB_STRING } from "../../layout/rdb";
+import { hasLevel, levelOfRdbType } from "../../level";
 import { allocateRun } from "../../memory/heap";
 import { crc64 } from "../../snapshot/rdb/crc64";
 import { lastStringData, lastStringLength, openChunk, readBody, readByte, readHead } from "../../snapshot/rdb/read";
 import { beginSkip, KEY_META_LAYOUT, skip } from "../../snapshot/rdb/skip";
 import { ok } from "../../wire/resp";
 import { FOOTER } from "./dump";
-import { NO_EXPIRY, putBlob, putString } from "./value";
 import { makeSpaceForString } from "./space";
+import { NO_EXPIRY, putBlob, putString } from "./value";
 
 /** The parsed options. */
 let replaces: bool = false;
@@ -135,6 +136,11 @@ function check(crc: u64): void {
     return;
   }
   const type: u32 = bytes == FOOTER ? u32.MAX_VALUE : readType(from, from + bytes - FOOTER);
+  // The gate refuses these too, but a RESTORE that failed under an earlier release must fail again when it is replayed.
+  if (!hasLevel(levelOfRdbType(type))) {
+    error(NEWER_TYPE);
+    return;
+  }
   if (type != RDB_STRING) {
     error(problemOf(type));
     return;

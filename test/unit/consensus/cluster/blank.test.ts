@@ -1,6 +1,6 @@
 /** When a node without a log may join Raft, and the diagnosis when too many nodes have no data. */
 import { beforeEach, expect, it } from 'vitest';
-import { Blank, UNKNOWN_ACTION } from '../../../../src/consensus/cluster/blank.js';
+import { Blank } from '../../../../src/consensus/cluster/blank.js';
 import type { CallBody } from '../../../../src/consensus/cluster/calls.js';
 import { type Known, problemWithRecovery, whatIsMissing } from '../../../../src/consensus/cluster/missing.js';
 import { type KnownLog, Survey } from '../../../../src/consensus/cluster/survey.js';
@@ -85,14 +85,6 @@ it('adopts the term of the leader that readmits it', () => {
   answers['c admin'] = { term: 5 };
   expect(live(1000)).toBe(true);
   expect(stepped).toEqual([{ type: 'heartbeat', from: 'c', to: 'a', term: 5, commit: 0, tick: 0, round: 0 }]);
-});
-
-it('joins without readmission under a leader of an earlier version', () => {
-  answers = { 'c admin': { error: UNKNOWN_ACTION } };
-  const { blank, live } = start(['a', 'b', 'c']);
-  expect(live(1000)).toBe(false);
-  blank.heard({ type: 'heartbeat', from: 'c', to: 'a', term: 9, commit: 0, tick: 1, round: 0 });
-  expect([live(1000), stepped]).toEqual([true, []]);
 });
 
 const OWN = { index: 9, term: 3, isBlank: false };

@@ -93,8 +93,8 @@ describe('frames', () => {
 
   it('report a version mismatch', () => {
     const other = preamble();
-    other[6] = 2;
+    other[6] = 3;
     expect(() => new FrameReader(() => {}).take(other)).toThrow(OtherVersion);
-    expect(() => new FrameReader(() => {}).take(other)).toThrow(/version 2 .* newer than version 1/);
+    expect(() => new FrameReader(() => {}).take(other)).toThrow(/version 3 .* newer than version 2/);
   });
 });
