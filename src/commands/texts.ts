@@ -39,6 +39,7 @@ export const TEXTS = {
   /** Field names in the reply to LCS IDX. */
   LCS_WORD_MATCHES: '$7\r\nmatches\r\n',
   LCS_WORD_LEN: '$3\r\nlen\r\n',
+  WRONG_ARITY_HSET: WRONG_ARITY('hset'),
   WRONG_ARITY_PING: WRONG_ARITY('ping'),
 
   // Expiration; the command's name is part of the error.
@@ -100,6 +101,10 @@ export const TEXTS = {
   TYPE_ZSET: '+zset\r\n',
   TYPE_HASH: '+hash\r\n',
   TYPE_STREAM: '+stream\r\n',
+  ENCODING_INTSET: '$6\r\nintset\r\n',
+  ENCODING_LISTPACK: '$8\r\nlistpack\r\n',
+  ENCODING_LISTPACK_EX: '$10\r\nlistpackex\r\n',
+  ENCODING_HASHTABLE: '$9\r\nhashtable\r\n',
   ENCODING_INT: '$3\r\nint\r\n',
   ENCODING_EMBSTR: '$6\r\nembstr\r\n',
   ENCODING_RAW: '$3\r\nraw\r\n',

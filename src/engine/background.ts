@@ -5,19 +5,23 @@ import { freeGarbage } from "./keyspace/flush";
 import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
 import { STAT_EVICTED } from "./layout/stats";
-import { compactOne } from "./memory/compact";
+import { compactNodes, compactOne } from "./memory/compact";
 import { noteItem } from "./notify";
 import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
 import { count } from "./stats";
+import { BLOCKS_PER_STEP, freeNodes } from "./value/nodes";
 
 const VICTIMS_PER_STEP: u32 = 64;
+/** Leaves change their size class as they grow. Each class keeps this many slabs' worth of free blocks for that. */
+const SPARE_SLABS: u32 = 4;
 
 /** Makes one step of housekeeping; false when there is nothing to do. */
 export function housekeep(): bool {
   state().changing = 1;
   // Keep flushed databases during a snapshot: freeing their items would force copies.
-  const busy = (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome() || (overTarget() && shrink());
+  const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome()
+    || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS));
   state().changing = 0;
   return busy;
 }
@@ -25,7 +29,7 @@ export function housekeep(): bool {
 /** Evicts and compacts towards the memory target. A replicated shard only compacts; it evicts through the log. */
 function shrink(): bool {
   let victims: u32 = 0;
-  while (victims < VICTIMS_PER_STEP && overTarget()) {
+  while (victims < VICTIMS_PER_STEP && overTarget() && state().garbageNodes == 0) {
     const victim = state().policy == 0 || state().replicated != 0 ? 0 : pickVictim();
     if (victim == 0) break;
     noteItem(NOTE_EVICTED, victim);

@@ -27,6 +27,7 @@ export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";
 export { expireDue } from "./expiry/expire";
 export { housekeep } from "./background";
+export { checkValues } from "./value/check";
 export { queueError } from "./eviction/check";
 export { releasePieces, walk } from "./snapshot/walk";
 export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loadSource } from "./job/load";

@@ -72,6 +72,10 @@ export class State {
   sweptDone: u32;
   garbageDatabases: u32;
   garbageKeys: u32;
+  /** memory/node.ts: head of the list of nodes without references. */
+  garbageNodes: u32;
+  /** A node has been allocated at some time. */
+  hasNodes: bool;
 
   /** command/execute.ts: where the last call stopped, and where to resume a batch that filled the reply area. */
   consumed: u32;
@@ -184,14 +188,14 @@ export const RUN_BINS: u32 = STATE + FIELDS_SIZE;
 export const RUN_BIN_COUNT: u32 = 192;
 export const RUN_BITMAP: u32 = RUN_BINS + RUN_BIN_COUNT * 4;
 
-/** Size classes of the slabs: 96 of 20 bytes, once for items and once for everything else. */
+/** Size classes of the slabs: 72 of 20 bytes for each of the three heaps. */
 export const CLASSES: u32 = RUN_BITMAP + 24 + 8;
-export const CLASS_COUNT: u32 = 96;
+export const CLASS_COUNT: u32 = 72;
 export const CLASS_ENTRY: u32 = 20;
 
-/** Physical databases: 256 roots of 32 bytes; and the map from a logical number to a physical one. */
-export const DATABASES: u32 = CLASSES + 2 * CLASS_COUNT * CLASS_ENTRY;
-export const DATABASE_ENTRY: u32 = 32;
+/** Physical databases: 256 roots of 40 bytes; and the map from a logical number to a physical one. */
+export const DATABASES: u32 = CLASSES + 3 * CLASS_COUNT * CLASS_ENTRY;
+export const DATABASE_ENTRY: u32 = 40;
 export const DATABASE_COUNT: u32 = 256;
 export const DATABASE_MAP: u32 = DATABASES + DATABASE_ENTRY * DATABASE_COUNT;
 

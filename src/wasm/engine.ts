@@ -169,6 +169,8 @@ export interface EngineExports {
   garbageKeys(): number;
 
   // Shard: for tests.
+  /** Asserts the invariants of hashes and sets. Returns the number of nodes in use. */
+  checkValues(): number;
   /** Error of an eviction queue's byte count. NaN if items are not where the policy requires. */
   queueError(isMain: number): number;
   /** Traps as if in the middle of a write. */

@@ -64,3 +64,19 @@ function copyShort(to: usize, from: usize, length: u32): void {
     for (let i: u32 = 0; i < length; i++) store<u8>(to + i, load<u8>(from + i));
   }
 }
+
+/** Copies between regions that may overlap. On shared memory, `memory.copy` moves unaligned bytes one at a time. */
+export function moveBytes(to: usize, from: usize, length: u32): void {
+  if (length < 16) {
+    if (length >= 4 || to <= from) copyShort(to, from, length);
+    else while (length-- != 0) store<u8>(to + length, load<u8>(from + length));
+    return;
+  }
+  const last = length - 16;
+  const head = v128.load(from);
+  const tail = v128.load(from + last);
+  if (to <= from) for (let i: u32 = 0; i < last; i += 16) v128.store(to + i, v128.load(from + i));
+  else for (let i = <i32>last; i > 0; i -= 16) v128.store(to + i, v128.load(from + i));
+  v128.store(to, head);
+  v128.store(to + last, tail);
+}

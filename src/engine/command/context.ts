@@ -2,6 +2,7 @@
  * The context of the running command. It is kept in globals because nearly every handler reads it. Globals are private
  * to a thread and valid only while a command runs: state that must outlive a call belongs in engine/state.ts.
  */
+import { blobSpan, Span, span } from "../base/span";
 import { Root } from "../index/table";
 import { blobData } from "../keyspace/blob";
 import { physicalOf, rootOf } from "../keyspace/databases";
@@ -128,6 +129,11 @@ export function isExternal(arg: usize): bool {
 @inline
 export function argData(arg: usize): usize {
   return isExternal(arg) ? blobData(load<u32>(arg, 4)) : arg + 4;
+}
+
+@inline
+export function argSpan(arg: usize): Span {
+  return isExternal(arg) ? blobSpan(argData(arg), argLength(arg)) : span(arg + 4, argLength(arg));
 }
 
 @inline

@@ -10,6 +10,7 @@ import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
+import { dispatchHash } from "../type/hash/dispatch";
 import {
   binaryDelete, binaryDelta, binaryGet, binaryRefused, binaryStatus, binaryStore,
 } from "../type/memcached/binary";
@@ -19,6 +20,7 @@ import { metaGet } from "../type/memcached/meta-get";
 import {
   memcachedDelete, memcachedDelta, memcachedGet, memcachedRefused, memcachedStore, memcachedText, memcachedTouch,
 } from "../type/memcached/text";
+import { dispatchSet } from "../type/set/dispatch";
 import { decr, decrby, incr, incrby, incrbyfloat } from "../type/string/counter";
 import { dump } from "../type/string/dump";
 import { get, getdel, getex, mgetPart, strlen } from "../type/string/get";
@@ -160,7 +162,7 @@ export function dispatch(): void {
     case C.MC_BINARY_DELETE: binaryDelete(); break;
     case C.MC_BINARY_DELTA: binaryDelta(); break;
     case C.MC_BINARY_STATUS: binaryStatus(); break;
-    default: unreachable();
+    default: if (!dispatchHash() && !dispatchSet()) unreachable();
   }
 }
 

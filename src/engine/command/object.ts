@@ -1,21 +1,17 @@
 /** The shard's side of OBJECT, MEMORY USAGE and DEBUG OBJECT. The acceptor parses the subcommands. */
-import { readSigned } from "../base/decimal";
 import { SAMPLES, wordOf } from "../base/words";
-import { ENCODING_EMBSTR, ENCODING_INT, ENCODING_RAW, LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
-import {
-  accessClock, blobOfItem, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf, RAW, SEPARATE,
-} from "../keyspace/item";
-import { sizeOf } from "../memory/heap";
+import { LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
+import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
 import { state } from "../state";
-import { stringData, stringLength } from "../type/string/value";
+import { stringLength } from "../type/string/value";
+import { encodingOf } from "../value/encoding";
+import { dictOf, isDict, weightOfItem } from "../value/value";
 import { array, integer, nil, text } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, clock, firstArg, nextArg } from "./context";
 import { error, syntaxError } from "./errors";
 import { inspectKey } from "./key";
 
-/** Longest string that Redis embeds in its object. */
-const EMBSTR_MAX: u32 = 44;
 /** Average index bytes per item: a 64-byte bucket holds about 8 items. */
 const INDEX_SHARE: u32 = 8;
 
@@ -23,13 +19,6 @@ export function objectEncoding(): void {
   const item = inspectKey();
   if (item == 0) nil();
   else text(encodingOf(item));
-}
-
-function encodingOf(item: usize): u32 {
-  if ((flagsOf(item) & RAW) != 0) return ENCODING_RAW;
-  const length = stringLength(item);
-  if (readSigned(stringData(item), length)) return ENCODING_INT;
-  return length <= EMBSTR_MAX ? ENCODING_EMBSTR : ENCODING_RAW;
 }
 
 export function objectRefcount(): void {
@@ -63,11 +52,10 @@ export function memoryUsage(): void {
 
 /** Memory used by an item, including its value and its share of the index. */
 export function bytesOfItem(item: usize): u32 {
-  const bytes = sizeOf(item) + INDEX_SHARE;
-  return (flagsOf(item) & SEPARATE) != 0 ? bytes + sizeOf(blobOfItem(item)) : bytes;
+  return weightOfItem(item) + INDEX_SHARE;
 }
 
-/** Validates the SAMPLES option, which has no effect on strings. */
+/** Validates the SAMPLES option, which has no effect: sizes are exact. */
 function readSamples(): bool {
   if (argc == 1) return true;
   const option = nextArg(firstArg);
@@ -90,7 +78,7 @@ export function debugObject(): void {
   array(5);
   integer(<u32>item);
   text(encodingOf(item));
-  integer(stringLength(item));
+  integer(isDict(item) ? dictOf(item).bytes : stringLength(item));
   integer(accessClock(item));
   integer(clockDistance(accessClock(item), clock));
 }

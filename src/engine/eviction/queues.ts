@@ -5,13 +5,13 @@
  */
 import { hashOf } from "../index/hash";
 import {
-  blobOfItem, COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, SEPARATE, setFlags,
-  TAG_MASK, TAG_SHIFT, VOLATILE,
+  COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK, TAG_SHIFT,
+  VOLATILE,
 } from "../keyspace/item";
 import { POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
-import { sizeOf } from "../memory/heap";
 import { QUEUES, state } from "../state";
+import { weightOfItem } from "../value/value";
 import { clearFifo, Fifo, pop, push } from "./fifo";
 import { addGhost, dropGhosts, resizeGhosts, takeGhost } from "./ghost";
 
@@ -33,12 +33,6 @@ function main(): Fifo {
 @inline
 function queueOf(flags: u32): Fifo {
   return (flags & MAIN) != 0 ? main() : small();
-}
-
-function bytesOf(item: usize): u64 {
-  let bytes = sizeOf(item);
-  if ((flagsOf(item) & SEPARATE) != 0) bytes += sizeOf(blobOfItem(item));
-  return bytes;
 }
 
 @inline
@@ -88,7 +82,7 @@ function enqueue(item: usize, queueBit: u32, accesses: u32): void {
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
-  queue.bytes += bytesOf(item);
+  queue.bytes += weightOfItem(item);
   const all = main().live + small().live;
   if ((all & 1023) == 0) resizeGhosts(all);
 }
@@ -105,15 +99,15 @@ export function notePersisted(item: usize): void {
   if (state().policy == POLICY_VOLATILE_FIFO) dequeueIfQueued(item);
 }
 
-/** Call when an item's blob has grown or been replaced. */
-export function noteBlobSize(item: usize, before: u32, after: u32): void {
+/** Call when the memory that a value uses outside its item has changed. */
+export function reweigh(item: usize, before: u32, after: u32): void {
   const flags = flagsOf(item);
   if (isQueued(flags)) queueOf(flags).bytes += <u64>after - <u64>before;
 }
 
 function dequeue(item: usize): void {
   const queue = queueOf(flagsOf(item));
-  const bytes = bytesOf(item);
+  const bytes: u64 = weightOfItem(item);
   queue.bytes = bytes < queue.bytes ? queue.bytes - bytes : 0;
   if (queue.live != 0) queue.live--;
   setFlags(item, flagsOf(item) & ~QUEUED);
@@ -202,7 +196,7 @@ export function isPlaced(item: usize): bool {
 /** For tests: bytes of an item in that queue, 0 if it is not in it. */
 export function weightIn(item: usize, isMain: bool): u64 {
   const flags = flagsOf(item);
-  return isQueued(flags) && ((flags & MAIN) != 0) == isMain ? bytesOf(item) : 0;
+  return isQueued(flags) && ((flags & MAIN) != 0) == isMain ? weightOfItem(item) : 0;
 }
 
 /** For tests: a queue's recorded bytes. */

@@ -1,4 +1,4 @@
-/** Reclaims memory for data: first flushed databases, then expired keys, then the eviction policy's victims. */
+/** Reclaims memory for data: first garbage, then expired keys, then the eviction policy's victims. */
 import { firstOf } from "../base/pair";
 import { nextDue } from "../expiry/wheel";
 import { freeGarbage } from "../keyspace/flush";
@@ -6,12 +6,13 @@ import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
 import { POLICY_NONE } from "../layout/policy";
 import { STAT_EVICTED, STAT_EXPIRED } from "../layout/stats";
-import { compactOne } from "../memory/compact";
+import { compactNodes, compactOne } from "../memory/compact";
 import { canAllocate, canEverAllocate } from "../memory/heap";
 import { releaseIdle } from "../memory/slab";
 import { noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
+import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
 import { pickVictim } from "./policy";
 
 /** Victims between two attempts to empty a slab. */
@@ -27,7 +28,8 @@ export function makeSpace(size: u32): bool {
 
 function reclaim(size: u32): bool {
   if (!canEverAllocate(size)) return false;
-  while (freeGarbage()) if (canAllocate(size)) return true;
+  if (freeNodesFor(size)) return true;
+  while (freeGarbage()) if (canAllocate(size) || freeNodesFor(size)) return true;
   // A replicated shard evicts only through the log (victims.ts).
   if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);
   let victims: u32 = 0;
@@ -45,10 +47,19 @@ function reclaim(size: u32): bool {
       removeByAddress(victim);
       count(STAT_EVICTED);
     }
-    if (canAllocate(size)) return true;
+    if (canAllocate(size) || freeNodesFor(size)) return true;
     if (++victims % COMPACT_EVERY == 0 && compactOne() && canAllocate(size)) return true;
   }
   return releaseIdle() && canAllocate(size) || compactFor(size);
+}
+
+/** Freed nodes are scattered over many slabs, so it takes compaction to gain a page. */
+function freeNodesFor(size: u32): bool {
+  if (!state().hasNodes) return false;
+  do {
+    while (compactNodes(0)) if (canAllocate(size)) return true;
+  } while (freeNodes(BLOCKS_PER_STEP) && !canAllocate(size));
+  return canAllocate(size);
 }
 
 function compactFor(size: u32): bool {

@@ -7,21 +7,23 @@ import { argc, argData, argLength, firstArg, nextArg, root } from "../command/co
 import { listSoonest } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
-import { blobOfItem, databaseOf, flagsOf, keyLength, keyOf, SEPARATE, VOLATILE } from "../keyspace/item";
+import { databaseOf, flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
 import { countChange, find, lastSlot, removeItem } from "../keyspace/keys";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { NOTE_EVICTED } from "../layout/note";
 import { POLICY_NONE, POLICY_VOLATILE_TTL } from "../layout/policy";
 import { STAT_EVICTED } from "../layout/stats";
-import { sizeOf } from "../memory/heap";
 import { logicalOf, noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
+import { freeNodes } from "../value/nodes";
+import { weightOfItem } from "../value/value";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
 import { pickVictim } from "./policy";
 import { adopt } from "./queues";
 
 const LIST_MAX: u32 = SCRATCH_LIST_SIZE >> 2;
+const GARBAGE_BLOCKS: i32 = 2048;
 
 /**
  * `_victims bytes most`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database and
@@ -31,11 +33,13 @@ export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
   const wanted = lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
-  const most = <u32>min<i64>(lastInteger(), LIST_MAX);
+  // Earlier victims still count as used memory until their nodes are freed.
+  freeNodes(GARBAGE_BLOCKS);
+  const most = state().garbageNodes != 0 ? 0 : <u32>min<i64>(lastInteger(), LIST_MAX);
   const listed = state().policy == POLICY_VOLATILE_TTL ? listSoonest(SCRATCH_LIST, most) : listPicked(wanted, most);
   let bytes: i64 = 0;
   let taken: u32 = 0;
-  while (taken < listed && bytes < wanted) bytes += bytesOf(itemAt(taken++));
+  while (taken < listed && bytes < wanted) bytes += weightOfItem(itemAt(taken++));
   let live: u32 = 0;
   for (let i: u32 = 0; i < taken; i++) if (isLive(itemAt(i))) live++;
   array(2 * live);
@@ -58,10 +62,6 @@ function isLive(item: usize): bool {
   return rootOf(databaseOf(item)).use == USE_LIVE;
 }
 
-function bytesOf(item: usize): u32 {
-  return sizeOf(item) + ((flagsOf(item) & SEPARATE) != 0 ? sizeOf(blobOfItem(item)) : 0);
-}
-
 function listPicked(wanted: i64, most: u32): u32 {
   if (state().policy == POLICY_NONE) return 0;
   let bytes: i64 = 0;
@@ -70,7 +70,7 @@ function listPicked(wanted: i64, most: u32): u32 {
     const item = pickVictim();
     if (item == 0) break;
     store<u32>(SCRATCH_LIST + (listed++ << 2), <u32>item);
-    bytes += bytesOf(item);
+    bytes += weightOfItem(item);
   }
   for (let i: u32 = 0; i < listed; i++) adopt(itemAt(i));
   return listed;

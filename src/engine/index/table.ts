@@ -38,6 +38,8 @@ export class Root {
   /** Segments whose local depth is the directory's. */
   deepest: u32;
   segments: u32;
+  /** Counts the flushes of this physical database. */
+  flushes: u32;
   /** See keyspace/databases.ts. */
   use: u32;
   spare: u32;

@@ -82,6 +82,12 @@ export function freeJob(address: usize): void {
   free(address);
 }
 
+/** Undoes `startSteps`, if it succeeded. */
+export function cancelStartedJob(): void {
+  if (state().startedJob != 0) freeJob(state().startedJob);
+  state().startedJob = 0;
+}
+
 function allocateJob(kind: u32): usize {
   const block = allocateWork(JOB_SIZE);
   if (block == 0) return 0;

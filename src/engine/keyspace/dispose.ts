@@ -4,8 +4,8 @@ import { unschedule } from "../expiry/wheel";
 import { Root } from "../index/table";
 import { free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
-import { dropBlob } from "./blob";
-import { blobOfItem, flagsOf, SEPARATE, VOLATILE } from "./item";
+import { dropValue } from "../value/value";
+import { flagsOf, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
   preserve(item);
@@ -14,6 +14,6 @@ export function disposeItem(root: Root, item: usize): void {
     root.volatileKeys--;
   }
   dequeueIfQueued(item);
-  if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
+  dropValue(item);
   free(item);
 }

@@ -2,6 +2,7 @@
 import { now, root } from "../command/context";
 import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
 import { allocateItemWithReserve, free } from "../memory/heap";
+import { valueMoved } from "../value/value";
 import { EXPIRY_FIELDS, flagsOf, HAS_EXPIRY_FIELDS, HEADER, itemBytes, setFlags } from "./item";
 import { removeItem, setExpiry } from "./keys";
 
@@ -38,6 +39,7 @@ function widen(item: usize, slot: usize): usize {
   const flags = flagsOf(item);
   setFlags(fresh, flags | HAS_EXPIRY_FIELDS);
   store<u32>(slot, <u32>fresh);
+  valueMoved(fresh);
   free(item);
   noteReplacement(fresh, flags);
   return fresh;

@@ -13,6 +13,7 @@ export function flush(logical: u32): u32 {
   const old = physicalOf(logical);
   const root = rootOf(old);
   const keys = root.keys;
+  root.flushes++;
   if (keys == 0) return 0;
   let fresh = freeDatabase();
   while (fresh == DATABASE_COUNT) {

@@ -5,11 +5,11 @@ import { insert, Root } from "../index/table";
 import { NOTE_NEW } from "../layout/note";
 import { allocateItemWithReserve, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
-import { shareBlob } from "./blob";
+import { dropValue, shareValue } from "../value/value";
 import { disposeItem } from "./dispose";
 import {
-  blobOfItem, databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead,
-  RAW, SEPARATE, setInlineLength, TYPE_MASK, valueField, VOLATILE,
+  databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead, RAW, SEPARATE,
+  TYPE_MASK, TYPE_STRING, typeOf, VOLATILE,
 } from "./item";
 import { initExpiry, lastSlot, setLastSlot } from "./keys";
 
@@ -17,7 +17,7 @@ export const NO_EXPIRY: i64 = 0;
 
 /**
  * Indexes `fresh`, replacing and freeing `old`, which must be the result of the last lookup (0 for a new key). If the
- * index cannot grow, frees `fresh` and returns false.
+ * index cannot grow, frees `fresh` and returns false; a string's blob stays the caller's.
  */
 export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry: i64): bool {
   if (old != 0) {
@@ -29,6 +29,7 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
   } else {
     const at = insert(root, fresh, hash);
     if (at == 0) {
+      if (typeOf(fresh) != TYPE_STRING) dropValue(fresh);
       free(fresh);
       return false;
     }
@@ -52,19 +53,13 @@ export function copySize(item: usize, keyBytes: u32): u32 {
   return overhead(keyBytes, expires) + ((flagsOf(item) & SEPARATE) != 0 ? 4 : inlineLength(item));
 }
 
-/** Copies an item under another key, without indexing it. A blob is shared. Returns 0 if out of memory. */
+/** Copies an item under another key, without indexing it. The value is shared. Returns 0 if out of memory. */
 export function copyItem(item: usize, database: u32, key: usize, keyBytes: u32): usize {
   const fresh = allocateItemWithReserve(copySize(item, keyBytes));
   if (fresh == 0) return 0;
   const flags = flagsOf(item);
   const kept = flags & (TYPE_MASK | RAW | SEPARATE);
   formatItem(fresh, kept | ((flags & VOLATILE) != 0 ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
-  if ((flags & SEPARATE) != 0) {
-    shareBlob(blobOfItem(item));
-    store<u32>(valueField(fresh), <u32>blobOfItem(item));
-  } else {
-    setInlineLength(fresh, inlineLength(item));
-    memory.copy(valueField(fresh), valueField(item), inlineLength(item));
-  }
+  shareValue(fresh, item);
   return fresh;
 }

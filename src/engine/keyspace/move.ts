@@ -3,6 +3,7 @@ import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
 import { relink } from "../expiry/wheel";
 import { allocateItem, allocateItemWithReserve, free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
+import { valueMoved } from "../value/value";
 import { extensionOf, newCas, setExtension } from "./extension";
 import { EXTENSION_FIELDS, flagsOf, HAS_EXTENSION, itemBytes, setFlags, VOLATILE } from "./item";
 
@@ -14,6 +15,7 @@ export function moveItem(item: usize, slot: usize, size: u32): usize {
   memory.copy(to, item, itemBytes(item));
   store<u32>(slot, <u32>to);
   if ((flagsOf(to) & VOLATILE) != 0) relink(to);
+  valueMoved(to);
   free(item);
   noteReplacement(to, flagsOf(to));
   return to;
@@ -34,6 +36,7 @@ export function addExtension(item: usize, slot: usize): usize {
   setExtension(fresh, newCas(), 0, 0);
   store<u32>(slot, <u32>fresh);
   if ((flags & VOLATILE) != 0) relink(fresh);
+  valueMoved(fresh);
   free(item);
   noteReplacement(fresh, flags);
   return fresh;

@@ -47,7 +47,7 @@ export const LOCKS: u32 = TEXTS + TEXTS_SIZE;
 export const LOCKS_SIZE: u32 = 64 * KIB;
 
 export const SCRATCH: u32 = LOCKS + LOCKS_SIZE;
-export const SCRATCH_SIZE: u32 = 64 * KIB;
+export const SCRATCH_SIZE: u32 = 84 * KIB;
 /** The index uses the first 4 KiB of SCRATCH. Then come the areas for formatting numbers and for lists of items. */
 export const SCRATCH_TEXT: u32 = SCRATCH + 4 * KIB;
 export const SCRATCH_DIGITS: u32 = SCRATCH + 12 * KIB;
@@ -56,6 +56,11 @@ export const ENDED_FRAME: u32 = SCRATCH + 56 * KIB;
 export const ENDED_FRAME_SIZE: u32 = 8 * KIB;
 export const SCRATCH_LIST: u32 = SCRATCH + 20 * KIB;
 export const SCRATCH_LIST_SIZE: u32 = 36 * KIB;
+/** For dicts (dict/): the open key's draft, the entry being put, a trie being built, and a missing key's dict. */
+export const SCRATCH_DRAFT: u32 = SCRATCH + 64 * KIB;
+export const SCRATCH_ENTRY: u32 = SCRATCH + 80 * KIB;
+export const SCRATCH_TRIE: u32 = SCRATCH + 81 * KIB;
+export const SCRATCH_EMPTY: u32 = SCRATCH + 82 * KIB;
 
 /** CRC tables (built on first use), the compressor's hash table, and the codec's state. */
 export const RDB_CRC: u32 = SCRATCH + SCRATCH_SIZE;

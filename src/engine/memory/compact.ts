@@ -1,5 +1,5 @@
 /**
- * Compaction: empties a size class's sparsest slab by moving its items to other slabs of the class, so that its pages
+ * Compaction: empties a size class's sparsest slab by moving its blocks to other slabs of the class, so that its pages
  * can be reused. Without it, memory would stay stuck in unused size classes when value sizes change.
  */
 import { moveEntry } from "../eviction/queues";
@@ -11,15 +11,31 @@ import { flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
 import { STAT_MOVED } from "../layout/stats";
 import { CLASS_COUNT } from "../state";
 import { count } from "../stats";
+import { nodeMoved } from "../value/nodes";
+import { valueMoved } from "../value/value";
 import { freshOf } from "./blocks";
+import { isMovable } from "./node";
 import { addressOf, entryOf } from "./pages";
-import { allocateBlock, freeBlock, ITEMS, setAside, SizeClass, sizeClass } from "./slab";
+import { allocateBlock, freeBlock, ITEMS, NODES, setAside, sizeClass, SizeClass } from "./slab";
 
 /** Slabs examined to find a sparse one. */
 const SLABS_EXAMINED: u32 = 32;
 
 /** Frees one slab. Returns false if no class has enough free blocks to absorb a slab's items. */
 export function compactOne(): bool {
+  return compactItems() || compactNodes(0);
+}
+
+/** Frees one slab of a class of nodes that has more than `spareSlabs` slabs' worth of unneeded blocks. */
+export function compactNodes(spareSlabs: u32): bool {
+  for (let c = NODES + CLASS_COUNT - 1; c > NODES; c--) {
+    const k = sizeClass(c);
+    if (k.free > k.capacity * (1 + spareSlabs) && empty(k, c)) return true;
+  }
+  return false;
+}
+
+function compactItems(): bool {
   let best: u32 = 0;
   let bestFree: u32 = 0;
   for (let i: u32 = 1; i < CLASS_COUNT; i++) {
@@ -37,7 +53,7 @@ export function compactOne(): bool {
 }
 
 function empty(k: SizeClass, c: u32): bool {
-  const page = sparsest(k);
+  const page = sparsest(k, c);
   if (page == 0) return false;
   const entry = entryOf(page);
   const used = load<u32>(entry) >> 16;
@@ -46,19 +62,26 @@ function empty(k: SizeClass, c: u32): bool {
   setAside(k, page);
   const start = addressOf(page);
   const end: usize = freshOf(page);
-  for (let item = start; item < end; item += k.size) {
-    if ((load<u32>(item) & 7) != 0) move(item, c, k.size);
+  for (let block = start; block < end; block += k.size) {
+    if (!isInUse(block)) continue;
+    const to = allocateBlock(c, 0);
+    assert(to != 0);
+    memory.copy(to, block, k.size);
+    if (c < NODES) itemMoved(block, to);
+    else nodeMoved(block, to);
+    freeBlock(block);
+    count(STAT_MOVED);
   }
   return true;
 }
 
-function sparsest(k: SizeClass): u32 {
+function sparsest(k: SizeClass, c: u32): u32 {
   let best: u32 = 0;
   let bestUsed: u32 = 0xffffffff;
   let page = k.partial;
   for (let i: u32 = 0; i < SLABS_EXAMINED && page != 0; i++) {
     const used = load<u32>(entryOf(page)) >> 16;
-    if (used < bestUsed) {
+    if (used < bestUsed && (c < NODES || areMovable(page, k.size))) {
       best = page;
       bestUsed = used;
     }
@@ -67,15 +90,21 @@ function sparsest(k: SizeClass): u32 {
   return best;
 }
 
-function move(item: usize, c: u32, size: u32): void {
-  const to = allocateBlock(c, 0);
-  assert(to != 0);
-  const hash = hashOf(keyOf(item), keyLength(item));
-  const slot = slotOf(databaseRoot(item), item, hash);
-  memory.copy(to, item, size);
-  store<u32>(slot, <u32>to);
+@inline
+function isInUse(block: usize): bool {
+  return (load<u32>(block) & 7) != 0;
+}
+
+function areMovable(page: u32, size: u32): bool {
+  for (let node = addressOf(page); node < <usize>freshOf(page); node += size) {
+    if (isInUse(node) && !isMovable(node)) return false;
+  }
+  return true;
+}
+
+function itemMoved(from: usize, to: usize): void {
+  store<u32>(slotOf(databaseRoot(to), from, hashOf(keyOf(to), keyLength(to))), <u32>to);
   if ((flagsOf(to) & VOLATILE) != 0) relink(to);
+  valueMoved(to);
   moveEntry(to);
-  freeBlock(item);
-  count(STAT_MOVED);
 }

@@ -1,6 +1,6 @@
 /**
- * Blocks of up to 16 KiB, in slabs: eight pages that hold blocks of one size class. Two heaps share the pages:
- * ITEMS, whose blocks begin with an item header and can be moved (memory/compact.ts), and WORK for everything else.
+ * Blocks of up to 16 KiB, in slabs: eight pages that hold blocks of one size class. Three heaps share the pages:
+ * ITEMS and NODES (memory/node.ts), whose blocks can be moved (memory/compact.ts), and WORK for everything else.
  *
  *   size classes   8 .. 256 bytes in steps of 8; then 8 a doubling to 4 KiB; then 32 KiB / 7, 6, 5, 4, 3, 2
  *
@@ -9,7 +9,7 @@
  *     first page    word 1 = list of free blocks   word 2, 3 = previous, next slab of the class with a free block
  *     second page   word 1 = first byte never handed out
  *
- *   free block     word 0 = 0 (an item's first word never is)   word 1 = next free block
+ *   free block     word 0 = 0 (never so in an item or node)   word 1 = next free block
  */
 import { PAGE_SHIFT } from "../layout/memory";
 import { CLASS_COUNT, CLASS_ENTRY, CLASSES, state } from "../state";
@@ -29,6 +29,7 @@ const ASIDE: u32 = 0xffffffff;
 /** Added to a class number: the heap it belongs to. */
 export const ITEMS: u32 = 0;
 export const WORK: u32 = CLASS_COUNT;
+export const NODES: u32 = 2 * CLASS_COUNT;
 
 @unmanaged
 export class SizeClass {
@@ -48,7 +49,7 @@ export function sizeClass(index: u32): SizeClass {
 }
 
 export function initSlabs(): void {
-  for (let heap: u32 = 0; heap <= WORK; heap += WORK) {
+  for (let heap: u32 = 0; heap <= NODES; heap += CLASS_COUNT) {
     for (let i: u32 = 1; i < FIRST_DIVIDED + 6; i++) {
       const c = sizeClass(heap + i);
       c.size = sizeOfClass(i);
@@ -207,7 +208,7 @@ function releaseCurrent(k: SizeClass): void {
 /** Frees current slabs that are empty. Returns false if there were none. */
 export function releaseIdle(): bool {
   let released = false;
-  for (let heap: u32 = 0; heap <= WORK; heap += WORK) {
+  for (let heap: u32 = 0; heap <= NODES; heap += CLASS_COUNT) {
     for (let i: u32 = 1; i < FIRST_DIVIDED + 6; i++) {
       const k = sizeClass(heap + i);
       if (k.current == 0 || load<u32>(entryOf(k.current)) >> 16 != 0) continue;

@@ -14,8 +14,8 @@ import { allocateWork, sizeOf } from "../memory/heap";
 
 /** Longest string that is copied into the area. */
 export const COPY_MAX: u32 = 16384;
-/** Bytes that must be free before a command starts: one string of COPY_MAX and its framing. */
-const SLACK: u32 = COPY_MAX + 4096;
+/** Bytes that must be free before a command starts: a field and a value of COPY_MAX, and their framing. */
+const SLACK: u32 = 2 * COPY_MAX + 4096;
 const REFERENCES_MAX: u32 = 512;
 /** References that must be free before a command starts: one per argument of a command that is not a job. */
 const REFERENCES_SLACK: u32 = 384;

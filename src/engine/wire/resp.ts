@@ -70,6 +70,11 @@ export function map(pairs: u32): void {
   else header(0x2a, pairs * 2);
 }
 
+/** A set in RESP3, an array in RESP2. */
+export function setHeader(members: u32): void {
+  header(protocol == PROTOCOL_RESP3 ? 0x7e : 0x2a, members);
+}
+
 function header(mark: u8, n: u32): void {
   if (!ensureSpace(16)) return;
   store<u8>(out, mark);

@@ -5,7 +5,7 @@
 import { argData, argLength, command, frame, hash } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
-import { noteBlobSize } from "../../eviction/queues";
+import { reweigh } from "../../eviction/queues";
 import { makeSpace } from "../../eviction/reclaim";
 import { APPEND } from "../../generated/commands";
 import { Job, JOB_EDIT, SLICE, startJob } from "../../job/job";
@@ -94,7 +94,7 @@ function canGrowInPlace(item: usize, length: u32): bool {
     const before = blobCapacity(blob);
     if (length <= before) return true;
     if (!extend(blob, BLOB_HEADER + length)) return false;
-    noteBlobSize(item, before, blobCapacity(blob));
+    reweigh(item, before, blobCapacity(blob));
     return true;
   }
   return itemBytes(item) - inlineLength(item) + length <= min<u32>(sizeOf(item), INLINE_ITEM_MAX);
@@ -134,7 +134,7 @@ function toNewBlob(item: usize, old: u32, length: u32, more: u32): usize {
 function install(item: usize, blob: usize): usize {
   if (item != 0 && (flagsOf(item) & SEPARATE) != 0) {
     preserve(item);
-    noteBlobSize(item, blobCapacity(blobOfItem(item)), blobCapacity(blob));
+    reweigh(item, blobCapacity(blobOfItem(item)), blobCapacity(blob));
     dropBlob(blobOfItem(item));
     store<u32>(valueField(item), <u32>blob);
   } else {

@@ -1,0 +1,150 @@
+/**
+ * An entry is one element of a dict: a hash's field with its value, or a set's member, whose value is empty.
+ *
+ *   u8 length of the name (127: it is a text), bit 7: expires | u8 length of the value (255: it is a text)
+ *   name | value | [ i64 expiry in ms ]
+ *
+ * A text (text.ts) is stored as its u32 address. Entries are not aligned. An entry's address is valid until the dict
+ * changes or `makeSpace` runs; that of a pinned dict, until it is freed.
+ */
+import { copyBytes, equalBytes } from "../base/bytes";
+import { blobSpan, Span, span, spanData, spanLength } from "../base/span";
+import { blobData, blobLength } from "../keyspace/blob";
+import { sizeOf } from "../memory/heap";
+import { dropText, newText, shareText } from "./text";
+
+const ENTRY_HEADER: u32 = 2;
+const NAME_IS_TEXT: u32 = 127;
+const VALUE_IS_TEXT: u32 = 255;
+const HAS_EXPIRY: u32 = 128;
+/** The expiry of an element that has none. */
+export const NEVER: i64 = i64.MAX_VALUE;
+
+@inline
+function nameCode(entry: usize): u32 {
+  return <u32>load<u8>(entry) & NAME_IS_TEXT;
+}
+
+@inline
+function valueCode(entry: usize): u32 {
+  return load<u8>(entry, 1);
+}
+
+@inline
+function valueStart(entry: usize): usize {
+  const code = nameCode(entry);
+  return entry + ENTRY_HEADER + select<u32>(4, code, code == NAME_IS_TEXT);
+}
+
+@inline
+function valueEnd(entry: usize): usize {
+  const code = valueCode(entry);
+  return valueStart(entry) + select<u32>(4, code, code == VALUE_IS_TEXT);
+}
+
+@inline
+function textSpan(stored: usize): Span {
+  return blobSpan(blobData(stored), blobLength(stored));
+}
+
+@inline
+export function entryName(entry: usize): Span {
+  const code = nameCode(entry);
+  return code == NAME_IS_TEXT ? textSpan(load<u32>(entry + ENTRY_HEADER)) : span(entry + ENTRY_HEADER, code);
+}
+
+@inline
+export function entryValue(entry: usize): Span {
+  const code = valueCode(entry);
+  return code == VALUE_IS_TEXT ? textSpan(load<u32>(valueStart(entry))) : span(valueStart(entry), code);
+}
+
+@inline
+export function entryExpires(entry: usize): bool {
+  return (<u32>load<u8>(entry) & HAS_EXPIRY) != 0;
+}
+
+@inline
+export function entryExpiry(entry: usize): i64 {
+  return entryExpires(entry) ? load<i64>(valueEnd(entry)) : NEVER;
+}
+
+@inline
+export function entrySize(entry: usize): u32 {
+  return <u32>(valueEnd(entry) - entry) + (<u32>entryExpires(entry) << 3);
+}
+
+/** `entrySize` for an entry without texts. */
+@inline
+export function plainEntrySize(entry: usize): u32 {
+  return ENTRY_HEADER + nameCode(entry) + valueCode(entry) + (<u32>entryExpires(entry) << 3);
+}
+
+/** Compares the name of an entry without texts. */
+@inline
+export function hasPlainName(entry: usize, data: usize, length: u32): bool {
+  return nameCode(entry) == length && equalBytes(entry + ENTRY_HEADER, data, length);
+}
+
+@inline
+export function entryHasTexts(entry: usize): bool {
+  return nameCode(entry) == NAME_IS_TEXT || valueCode(entry) == VALUE_IS_TEXT;
+}
+
+/** An entry has up to two texts: 0 is its name, 1 its value. */
+export const TEXTS_PER_ENTRY: u32 = 2;
+
+/** Where the address of a text is stored; 0 if that part is no text. */
+@inline
+export function textField(entry: usize, part: u32): usize {
+  if (part == 0) return nameCode(entry) == NAME_IS_TEXT ? entry + ENTRY_HEADER : 0;
+  return valueCode(entry) == VALUE_IS_TEXT ? valueStart(entry) : 0;
+}
+
+export function shareTexts(entry: usize, leaf: usize): void {
+  for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
+    const field = textField(entry, part);
+    if (field != 0) shareText(load<u32>(field), leaf);
+  }
+}
+
+export function dropTexts(entry: usize, leaf: usize): void {
+  for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
+    const field = textField(entry, part);
+    if (field != 0) dropText(load<u32>(field), leaf);
+  }
+}
+
+/** Memory used by the entry's texts. */
+export function bytesOfTexts(entry: usize): u32 {
+  let bytes: u32 = 0;
+  for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
+    const field = textField(entry, part);
+    if (field != 0) bytes += sizeOf(load<u32>(field));
+  }
+  return bytes;
+}
+
+/** Writes an entry at `entry`. The caller owns a reference to its texts. Returns false if out of memory. */
+export function writeEntry(entry: usize, name: Span, value: Span, expiry: i64): bool {
+  store<u16>(entry, min(spanLength(name), NAME_IS_TEXT) | (expiry == NEVER ? 0 : HAS_EXPIRY));
+  if (!writePart(entry + ENTRY_HEADER, name, NAME_IS_TEXT)) return false;
+  if (!writePart(valueStart(entry), value, VALUE_IS_TEXT)) {
+    dropTexts(entry, 0);
+    return false;
+  }
+  store<u8>(entry, min(spanLength(value), VALUE_IS_TEXT), 1);
+  if (expiry != NEVER) store<i64>(valueEnd(entry), expiry);
+  return true;
+}
+
+@inline
+function writePart(to: usize, bytes: Span, textFrom: u32): bool {
+  if (spanLength(bytes) < textFrom) {
+    copyBytes(to, spanData(bytes), spanLength(bytes));
+    return true;
+  }
+  const stored = newText(bytes);
+  store<u32>(to, <u32>stored);
+  return stored != 0;
+}

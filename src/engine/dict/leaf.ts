@@ -1,0 +1,145 @@
+/**
+ * A leaf of a trie has all entries with one hash prefix.
+ *
+ *   header | index: u32 hash, u16 offset of the entry ... →   free   ← ... entries
+ *
+ * The index is sorted by hash, then by name (`compareSpans`). A removed entry leaves a hole until the leaf is copied.
+ * `Node.size` has the offset of the lowest entry in its low half, and the bytes of live entries in its high half.
+ */
+import { copyBytes, moveBytes } from "../base/bytes";
+import { compareSpans, equalSpans, Span } from "../base/span";
+import { allocateNode, Node, NODE_LEAF, nodeAt } from "../memory/node";
+import { blockSize, freeBlock } from "../memory/slab";
+import { dropTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, shareTexts } from "./entry";
+
+/** The header of leaves and branches. */
+@unmanaged
+export class TrieNode extends Node {
+  /** No element below expires before this time. Removing an element does not raise it. */
+  earliest: i64;
+}
+
+export const TRIE_NODE_HEADER: u32 = 24;
+export const INDEX_ENTRY: u32 = 6;
+/** Leaves come in multiples of this size, so that they occupy few size classes. */
+const LEAF_STEP: u32 = 64;
+
+@inline
+export function trieNodeAt(address: usize): TrieNode {
+  return changetype<TrieNode>(address);
+}
+
+@inline
+export function leafCount(leaf: usize): u32 {
+  return nodeAt(leaf).count;
+}
+
+@inline
+function indexAt(leaf: usize, i: u32): usize {
+  return leaf + TRIE_NODE_HEADER + i * INDEX_ENTRY;
+}
+
+@inline
+export function leafHash(leaf: usize, i: u32): u32 {
+  return load<u32>(indexAt(leaf, i));
+}
+
+@inline
+export function leafEntry(leaf: usize, i: u32): usize {
+  return leaf + <usize>load<u16>(indexAt(leaf, i), 4);
+}
+
+/** Bytes of the index and the live entries. */
+@inline
+export function leafContent(leaf: usize): u32 {
+  return leafCount(leaf) * INDEX_ENTRY + (nodeAt(leaf).size >> 16);
+}
+
+@inline
+export function leafSpace(leaf: usize): u32 {
+  return (nodeAt(leaf).size & 0xffff) - TRIE_NODE_HEADER - leafCount(leaf) * INDEX_ENTRY;
+}
+
+/** An empty leaf with space for `content` bytes, or 0. */
+export function newLeaf(content: u32, depth: u32): usize {
+  const leaf = allocateNode((TRIE_NODE_HEADER + content + LEAF_STEP - 1) & ~(LEAF_STEP - 1), NODE_LEAF, depth);
+  if (leaf == 0) return 0;
+  nodeAt(leaf).size = blockSize(leaf);
+  trieNodeAt(leaf).earliest = NEVER;
+  return leaf;
+}
+
+/** Position of the first entry whose hash is at least `nameHash`. Hashes are uniform, so it starts by interpolation. */
+@inline
+export function lowerBound(leaf: usize, nameHash: u32): u32 {
+  const entries = leafCount(leaf);
+  let i = <u32>((<u64>(nameHash << <u32>nodeAt(leaf).depth) * entries) >> 32);
+  while (i < entries && leafHash(leaf, i) < nameHash) i++;
+  while (i != 0 && leafHash(leaf, i - 1) >= nameHash) i--;
+  return i;
+}
+
+/** The position of a name; if it is absent, the complement of the position where it belongs. */
+export function searchLeaf(leaf: usize, nameHash: u32, name: Span): i32 {
+  let i = lowerBound(leaf, nameHash);
+  for (; i < leafCount(leaf) && leafHash(leaf, i) == nameHash; i++) {
+    const other = entryName(leafEntry(leaf, i));
+    if (equalSpans(other, name)) return i;
+    if (compareSpans(other, name) > 0) break;
+  }
+  return ~i;
+}
+
+/** Copies an entry to `to` in the leaf, and shares its texts. */
+@inline
+function placeEntry(leaf: usize, to: usize, entry: usize, size: u32): void {
+  const node = trieNodeAt(leaf);
+  copyBytes(to, entry, size);
+  if (entryExpires(entry)) node.earliest = min(node.earliest, entryExpiry(entry));
+  if (entryHasTexts(entry)) {
+    node.hasTexts = true;
+    shareTexts(entry, leaf);
+  }
+}
+
+/** Inserts a copy of an entry at position `i`. The leaf must have the space. */
+export function insertInLeaf(leaf: usize, i: u32, nameHash: u32, entry: usize): void {
+  const node = nodeAt(leaf);
+  const size = entrySize(entry);
+  assert(leafSpace(leaf) >= size + INDEX_ENTRY);
+  if (i != leafCount(leaf)) moveBytes(indexAt(leaf, i + 1), indexAt(leaf, i), (leafCount(leaf) - i) * INDEX_ENTRY);
+  node.count++;
+  node.size += (size << 16) - size;
+  store<u32>(indexAt(leaf, i), nameHash);
+  store<u16>(indexAt(leaf, i), node.size, 4);
+  placeEntry(leaf, leaf + (node.size & 0xffff), entry, size);
+}
+
+/** Overwrites entry `i` with one of the same name and size. */
+export function overwriteInLeaf(leaf: usize, i: u32, entry: usize): void {
+  const old = leafEntry(leaf, i);
+  if (entryHasTexts(old)) dropTexts(old, leaf);
+  placeEntry(leaf, old, entry, entrySize(entry));
+}
+
+export function removeFromLeaf(leaf: usize, i: u32): void {
+  const node = nodeAt(leaf);
+  const entry = leafEntry(leaf, i);
+  const size = entrySize(entry);
+  if (entryHasTexts(entry)) dropTexts(entry, leaf);
+  node.size -= size << 16;
+  if (entry == leaf + (node.size & 0xffff)) node.size += size;
+  node.count--;
+  moveBytes(indexAt(leaf, i), indexAt(leaf, i + 1), (leafCount(leaf) - i) * INDEX_ENTRY);
+}
+
+/** Appends the entries `first` to `end` of another leaf. */
+export function appendToLeaf(leaf: usize, from: usize, first: u32, end: u32): void {
+  for (let i = first; i < end; i++) insertInLeaf(leaf, leafCount(leaf), leafHash(from, i), leafEntry(from, i));
+}
+
+/** Frees a leaf without references. */
+export function freeLeaf(leaf: usize): void {
+  if (nodeAt(leaf).hasTexts) for (let i: u32 = 0; i < leafCount(leaf); i++) dropTexts(leafEntry(leaf, i), leaf);
+  freeBlock(leaf);
+}

@@ -1,0 +1,109 @@
+/**
+ * The large form of a dict: a trie over the 32-bit hashes of its names, with leaves (leaf.ts) under branches
+ * (branch.ts). A write copies the shared nodes on its path (reshape.ts), so other versions do not see it. The order of
+ * the elements depends only on their names.
+ */
+import { Span } from "../base/span";
+import { TYPE_SET } from "../keyspace/item";
+import { addToGarbage, nodeAt, releaseNode } from "../memory/node";
+import { addToCount, BRANCH_BITS, branchSlot, childAt, isBranch } from "./branch";
+import { bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER } from "./entry";
+import { ABSENT, ADDED, EXISTED, NOT_ALLOCATED, REMOVED, Trie } from "./header";
+import {
+  freeLeaf, INDEX_ENTRY, insertInLeaf, leafContent, leafCount, leafEntry, leafSpace, overwriteInLeaf, removeFromLeaf,
+  searchLeaf, trieNodeAt,
+} from "./leaf";
+import { LEAF_CONTENT_MAX, LEAF_COUNT_MAX, NO_PATH, renewLeaf, splitLeaf, tidyLeaf, unsharePath } from "./reshape";
+
+const HASH_BITS: u8 = 32;
+
+@inline
+export function leafFor(trie: Trie, nameHash: u32): usize {
+  let node = trie.root;
+  for (; isBranch(node); nameHash <<= BRANCH_BITS) node = childAt(node, nameHash >> (32 - BRANCH_BITS));
+  return node;
+}
+
+export function findInTrie(trie: Trie, nameHash: u32, name: Span): usize {
+  const leaf = leafFor(trie, nameHash);
+  const i = searchLeaf(leaf, nameHash, name);
+  return i < 0 ? 0 : leafEntry(leaf, i);
+}
+
+/** Adds a copy of an entry that is not stored in this trie, or replaces the entry of that name. */
+export function putInTrie(trie: Trie, nameHash: u32, entry: usize): i32 {
+  let leaf = leafFor(trie, nameHash);
+  const i = searchLeaf(leaf, nameHash, entryName(entry));
+  const isNew = i < 0;
+  if (!isNew && trie.type == TYPE_SET) return EXISTED;
+  const parent = unsharePath(trie, nameHash);
+  if (parent == NO_PATH) return NOT_ALLOCATED;
+
+  const size = entrySize(entry);
+  const more = isNew ? INDEX_ENTRY + size : entrySize(leafEntry(leaf, i)) == size ? 0 : size;
+  const isFull = leafSpace(leaf) < more;
+  if (isFull && (leafContent(leaf) + more > LEAF_CONTENT_MAX || leafCount(leaf) >= LEAF_COUNT_MAX)) {
+    if (nodeAt(leaf).depth < HASH_BITS) {
+      return splitLeaf(trie, parent, nameHash, leaf) ? putInTrie(trie, nameHash, entry) : NOT_ALLOCATED;
+    }
+    // All names have one hash. The hash is keyed, so in practice there are never this many.
+    if (leafCount(leaf) >= LEAF_COUNT_MAX / 2) return NOT_ALLOCATED;
+  }
+  if (isFull || nodeAt(leaf).references != 1) {
+    leaf = renewLeaf(trie, parent, nameHash, leaf, more);
+    if (leaf == 0) return NOT_ALLOCATED;
+  }
+
+  if (!isNew) account(trie, leafEntry(leaf, i), -1);
+  account(trie, entry, 1);
+  if (more == 0) {
+    overwriteInLeaf(leaf, i, entry);
+  } else {
+    if (!isNew) removeFromLeaf(leaf, i);
+    insertInLeaf(leaf, isNew ? ~i : i, nameHash, entry);
+  }
+  if (isNew || entryExpires(entry)) updatePath(trie, nameHash, <i32>isNew, entryExpiry(entry));
+  return isNew ? ADDED : EXISTED;
+}
+
+export function removeFromTrie(trie: Trie, nameHash: u32, name: Span): i32 {
+  let leaf = leafFor(trie, nameHash);
+  const i = searchLeaf(leaf, nameHash, name);
+  if (i < 0) return ABSENT;
+  const parent = unsharePath(trie, nameHash);
+  if (parent == NO_PATH) return NOT_ALLOCATED;
+  if (nodeAt(leaf).references != 1) {
+    leaf = renewLeaf(trie, parent, nameHash, leaf, 0);
+    if (leaf == 0) return NOT_ALLOCATED;
+  }
+  account(trie, leafEntry(leaf, i), -1);
+  removeFromLeaf(leaf, i);
+  updatePath(trie, nameHash, -1, NEVER);
+  tidyLeaf(trie, parent, nameHash, leaf);
+  return REMOVED;
+}
+
+/** Adds an entry to the header's totals (`sign` 1) or subtracts it (-1). */
+@inline
+function account(trie: Trie, entry: usize, sign: i32): void {
+  trie.count += sign;
+  if (entryExpires(entry)) trie.expiring += sign;
+  if (entryHasTexts(entry)) trie.bytes += sign * bytesOfTexts(entry);
+}
+
+function updatePath(trie: Trie, nameHash: u32, change: i32, expiry: i64): void {
+  for (let node = trie.root; isBranch(node); ) {
+    const slot = branchSlot(node, nameHash);
+    addToCount(node, slot, change);
+    if (expiry < trieNodeAt(node).earliest) trieNodeAt(node).earliest = expiry;
+    node = childAt(node, slot);
+  }
+}
+
+/** Releases the trie's root in constant time. */
+export function releaseTrie(trie: Trie): void {
+  const node = trie.root;
+  if (!releaseNode(node, changetype<usize>(trie))) return;
+  if (isBranch(node) || nodeAt(node).hasTexts) addToGarbage(node);
+  else freeLeaf(node);
+}

@@ -1,0 +1,30 @@
+/** For tests: checks the values of a shard. Compiled out of builds without assertions. */
+import { checkDict } from "../dict/check";
+import { dictSize } from "../dict/header";
+import { inlineLength } from "../keyspace/item";
+import { HEAP } from "../layout/memory";
+import { KIND_SLAB } from "../layout/page";
+import { freshOf } from "../memory/blocks";
+import { addressOf, entryOf, kindOf, pageOf } from "../memory/pages";
+import { NODES, sizeClass, SLAB_PAGES, WORK } from "../memory/slab";
+import { state } from "../state";
+import { dictOf, isDict } from "./value";
+
+/** Asserts the invariants of every value in a slab. Returns the number of nodes in use, garbage included. */
+export function checkValues(): u32 {
+  if (ASC_NO_ASSERT) return 0;
+  let nodes: u32 = 0;
+  for (let page = pageOf(HEAP); page < state().topPage; page++) {
+    if (kindOf(page) != KIND_SLAB) continue;
+    const word = load<u32>(entryOf(page));
+    const c = (word >> 4) & 255;
+    if (c >= NODES) nodes += word >> 16;
+    for (let item = addressOf(page); c < WORK && item < <usize>freshOf(page); item += sizeClass(c).size) {
+      if (!isDict(item)) continue;
+      assert(dictOf(item).count != 0 && inlineLength(item) == dictSize(dictOf(item)));
+      checkDict(dictOf(item));
+    }
+    page += SLAB_PAGES - 1;
+  }
+  return nodes;
+}

@@ -1,0 +1,27 @@
+/** The encodings that OBJECT ENCODING reports: those that Redis would use. */
+import { readSigned } from "../base/decimal";
+import { INTSET, LISTPACK, LISTPACK_EX } from "../dict/header";
+import {
+  ENCODING_EMBSTR, ENCODING_HASHTABLE, ENCODING_INT, ENCODING_INTSET, ENCODING_LISTPACK, ENCODING_LISTPACK_EX,
+  ENCODING_RAW,
+} from "../generated/texts";
+import { flagsOf, RAW } from "../keyspace/item";
+import { stringData, stringLength } from "../type/string/value";
+import { dictOf, isDict } from "./value";
+
+/** Longest string that Redis embeds in its object. */
+const EMBSTR_MAX: u32 = 44;
+
+/** Returns the id of a reply text. */
+export function encodingOf(item: usize): u32 {
+  if (isDict(item)) {
+    const encoding = dictOf(item).encoding;
+    if (encoding == INTSET) return ENCODING_INTSET;
+    if (encoding == LISTPACK) return ENCODING_LISTPACK;
+    return encoding == LISTPACK_EX ? ENCODING_LISTPACK_EX : ENCODING_HASHTABLE;
+  }
+  if ((flagsOf(item) & RAW) != 0) return ENCODING_RAW;
+  const length = stringLength(item);
+  if (readSigned(stringData(item), length)) return ENCODING_INT;
+  return length <= EMBSTR_MAX ? ENCODING_EMBSTR : ENCODING_RAW;
+}

@@ -1,0 +1,118 @@
+/**
+ * Replies from the dict of a key. A long reply is written by a job from a pinned version, so it holds no key and shows
+ * the elements as they were when the command began.
+ */
+import { Span, spanData, spanLength } from "../base/span";
+import { argSpan, frame, nextArg } from "../command/context";
+import { wrongType } from "../command/errors";
+import { readKey } from "../command/key";
+import { advance, cursorEntry, END, seek } from "../dict/cursor";
+import { findEntry } from "../dict/dict";
+import { Dict } from "../dict/header";
+import { formatDraft, freeDict, pinDict } from "../dict/version";
+import { cancelStartedJob, startSteps, SteppedJob } from "../job/job";
+import { BLOB_HEADER } from "../keyspace/blob";
+import { typeOf } from "../keyspace/item";
+import { SCRATCH_EMPTY } from "../layout/memory";
+import { COPY_MAX, failReply, hasSlack } from "../wire/reply";
+import { array, bulk, bulkOfBlob } from "../wire/resp";
+import { dictOf } from "./value";
+
+/** A step of a reply ends at this cost: the bytes written, plus a fixed cost for each element. */
+export const REPLY_BUDGET: i32 = 128 * 1024;
+const ELEMENT_COST: i32 = 96;
+const LOOKUP_COST: i32 = 384;
+
+/** The dict of the frame's first key; an empty one if the key is missing. Null after a WRONGTYPE reply. */
+export function readDict(type: u32): Dict | null {
+  const item = readKey();
+  if (item == 0) return formatDraft(SCRATCH_EMPTY, type);
+  if (typeOf(item) == type) return dictOf(item);
+  wrongType();
+  return null;
+}
+
+/** Replies with an entry's name or value. Returns its cost. */
+@inline
+export function replySpan(bytes: Span): u32 {
+  const length = spanLength(bytes);
+  if (length > COPY_MAX) bulkOfBlob(spanData(bytes) - BLOB_HEADER, 0, length);
+  else bulk(spanData(bytes), length);
+  return min(length, COPY_MAX);
+}
+
+/** Writes the header of a reply with that many elements. */
+type Header = (elements: u32) => void;
+/** Replies for an entry, or for 0 if a named element is missing. Returns the cost. */
+type Reply = (entry: usize) => u32;
+
+@unmanaged
+class ReplyJob extends SteppedJob {
+  dict: Dict;
+  header: usize;
+  reply: usize;
+  elements: u32;
+  done: u32;
+  /** Offset of the next name in the frame; 0 to reply with all elements. */
+  argOffset: u32;
+}
+
+/** Replies with every element. */
+export function replyAll(dict: Dict, header: Header, reply: Reply): void {
+  if (<u64>dict.count * ELEMENT_COST + dict.bytes > <u64>REPLY_BUDGET) {
+    startReply(dict, header, reply, dict.count, 0);
+    return;
+  }
+  header(dict.count);
+  for (let rank: u32 = 0, cursor = seek(dict, 0); cursor != END; cursor = advance(dict, cursor, ++rank)) {
+    reply(cursorEntry(cursor));
+  }
+}
+
+/** Replies with an array: one element for each of the `names` arguments from `first` on. */
+export function replyNamed(dict: Dict, first: usize, names: u32, reply: Reply): void {
+  array(names);
+  let budget = <i64>REPLY_BUDGET - <i64>names * LOOKUP_COST;
+  let left = names;
+  for (let arg = first; left != 0 && budget > 0; left--, arg = nextArg(arg)) {
+    budget -= reply(findEntry(dict, argSpan(arg)));
+  }
+  // Starting a job discards what has been written.
+  if (left != 0) startReply(dict, array, reply, names, <u32>(first - frame));
+}
+
+function startReply(dict: Dict, header: Header, reply: Reply, elements: u32, argOffset: u32): void {
+  const pinned = pinDict(dict);
+  const job = startSteps<ReplyJob>(stepReply, (done: ReplyJob): void => freeDict(done.dict));
+  if (job == null || pinned == null) {
+    cancelStartedJob();
+    freeDict(pinned);
+    failReply();
+    return;
+  }
+  job.pinsReads = true;
+  job.dict = changetype<Dict>(pinned);
+  job.header = changetype<usize>(header);
+  job.reply = changetype<usize>(reply);
+  job.elements = elements;
+  job.argOffset = argOffset;
+}
+
+function stepReply(job: ReplyJob): bool {
+  const reply = changetype<Reply>(job.reply);
+  if (job.steps == 1) changetype<Header>(job.header)(job.elements);
+  let cursor = job.argOffset == 0 ? seek(job.dict, job.done) : END;
+  // Stay within the reply area: more memory might not be available, and part of the reply has been sent.
+  for (let budget = REPLY_BUDGET; job.done < job.elements && budget > 0 && hasSlack(); ) {
+    job.done++;
+    if (job.argOffset == 0) {
+      budget -= ELEMENT_COST + reply(cursorEntry(cursor));
+      cursor = advance(job.dict, cursor, job.done);
+    } else {
+      const arg = frame + job.argOffset;
+      budget -= LOOKUP_COST + reply(findEntry(job.dict, argSpan(arg)));
+      job.argOffset = <u32>(nextArg(arg) - frame);
+    }
+  }
+  return job.done == job.elements;
+}

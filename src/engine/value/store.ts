@@ -1,0 +1,79 @@
+/** Stores a draft (dict/version.ts) under a key, in one step. */
+import { Span, spanData, spanLength } from "../base/span";
+import { clock, database, logicalDatabase, root, selectDatabase } from "../command/context";
+import { Dict, dictSize } from "../dict/header";
+import { cloneDict, newDraft } from "../dict/version";
+import { makeSpace } from "../eviction/reclaim";
+import { SteppedJob } from "../job/job";
+import { rootOf } from "../keyspace/databases";
+import { formatItem, HAS_EXPIRY_FIELDS, overhead, valueField } from "../keyspace/item";
+import { find, lastSlot, removeItem } from "../keyspace/keys";
+import { linkItem, NO_EXPIRY } from "../keyspace/link";
+import { allocateItemWithReserve } from "../memory/heap";
+import { SLAB_SIZE } from "../memory/slab";
+import { logicalOf } from "../notify";
+import { state } from "../state";
+import { freeNodes } from "./nodes";
+import { dictChanged } from "./value";
+
+/** Garbage blocks freed per element written, so that garbage cannot pile up while a shard is never idle. */
+const FREED_PER_ELEMENT: u32 = 4;
+
+/**
+ * Call before writing up to ELEMENTS_AT_ONCE elements. Their blocks are not known in advance, so it asks for one slab;
+ * the reserve covers the rest. Like `makeSpace`, it may evict or move any item. Returns false if memory is full.
+ */
+@inline
+export function makeSpaceForElements(elements: u32): bool {
+  if (state().garbageNodes != 0) freeNodes(elements * FREED_PER_ELEMENT);
+  return makeSpace(SLAB_SIZE);
+}
+
+/**
+ * Sets a key to a version of `dict`, which the caller still has to release. An empty dict removes the key. `old` is
+ * the result of the last lookup. Returns false if out of memory; the key is then unchanged.
+ */
+export function storeDict(old: usize, key: Span, keyHash: u64, dict: Dict, expiry: i64): bool {
+  if (dict.count == 0) {
+    if (old != 0) removeItem(root, lastSlot(), keyHash, old);
+    return true;
+  }
+  const expires = expiry != NO_EXPIRY;
+  const item = allocateItemWithReserve(overhead(spanLength(key), expires) + dictSize(dict));
+  if (item == 0) return false;
+  formatItem(item, <u32>dict.type | (expires ? HAS_EXPIRY_FIELDS : 0), database, spanData(key), spanLength(key), clock);
+  cloneDict(valueField(item), dict);
+  dictChanged(item);
+  return linkItem(root, old, item, keyHash, expiry);
+}
+
+/**
+ * A job that builds a draft while it holds the key. Holds do not stop FLUSHDB and SWAPDB. The job takes effect as of its
+ * start, so they apply to its result.
+ */
+@unmanaged
+export class DraftJob extends SteppedJob {
+  draft: Dict | null;
+  /** The physical database, and its `flushes` at the start. */
+  database: u32;
+  flushes: u32;
+}
+
+/** Call when the job starts. Returns false if out of memory. */
+export function beginDraft(job: DraftJob, type: u32, from: Dict | null): bool {
+  job.database = database;
+  job.flushes = root.flushes;
+  job.draft = newDraft(type, from);
+  return job.draft != null;
+}
+
+/** Stores the job's draft under a key. Returns false if out of memory. */
+export function storeDraft(job: DraftJob, key: Span, keyHash: u64, expiry: i64): bool {
+  if (rootOf(job.database).flushes != job.flushes) return true;
+  const selected = logicalDatabase;
+  selectDatabase(logicalOf(job.database));
+  const old = find(root, spanData(key), spanLength(key), keyHash);
+  const isStored = storeDict(old, key, keyHash, changetype<Dict>(job.draft), expiry);
+  selectDatabase(selected);
+  return isStored;
+}
