@@ -1,17 +1,13 @@
 /** Encodes the command table in the engine's memory layout (engine/layout/command.ts). */
 
 import {
-  COMMAND_ACCESS_FIRST,
-  COMMAND_ACCESS_REST,
   COMMAND_ANYWHERE,
   COMMAND_ARITY,
   COMMAND_CURSOR,
   COMMAND_DENY_OOM,
   COMMAND_ENTRY,
-  COMMAND_FIRST,
   COMMAND_FLAGS,
   COMMAND_ID,
-  COMMAND_LAST,
   COMMAND_LOCAL,
   COMMAND_NAME,
   COMMAND_NAME_LENGTH,
@@ -24,11 +20,10 @@ import {
   COMMAND_SPLIT_ARRAY,
   COMMAND_SPLIT_OK,
   COMMAND_SPLIT_SUM,
-  COMMAND_STEP,
   COMMAND_WRITE,
 } from '../engine/layout/command.js';
 import { asciiBytes } from './ascii.js';
-import { type KeyRange, keyAccess } from './key-spec.js';
+import { encodeKeys } from './encode-keys.js';
 import { levelOfCommand } from './levels.js';
 import type { Split } from './spec.js';
 import { COMMANDS, type Command, commandId } from './table.js';
@@ -66,19 +61,13 @@ function encode(command: Command): EncodedCommand {
   const bytes = new Uint8Array(COMMAND_ENTRY);
   const view = new DataView(bytes.buffer);
   const name = encodeName(command);
-  const { first, last, step } = engineRange(command);
   const part = command.spec.part;
   bytes.set(name, COMMAND_NAME);
   view.setUint16(COMMAND_ID, command.id, true);
   view.setInt16(COMMAND_ARITY, engineArity(command), true);
   view.setUint16(COMMAND_FLAGS, flagsOf(command), true);
-  view.setInt8(COMMAND_FIRST, first);
-  view.setInt8(COMMAND_LAST, last);
-  view.setInt8(COMMAND_STEP, step);
   view.setUint8(COMMAND_NAME_LENGTH, name.length);
-  const [access = 0, accessRest = access] = command.keys.map(({ uses }) => keyAccess(uses));
-  view.setUint8(COMMAND_ACCESS_FIRST, access);
-  view.setUint8(COMMAND_ACCESS_REST, accessRest);
+  encodeKeys(command, bytes);
   view.setUint16(COMMAND_PART, part === undefined ? 0 : commandId(part), true);
   return { id: command.id, bytes };
 }
@@ -90,16 +79,10 @@ function encodeName(command: Command): Uint8Array {
   return bytes;
 }
 
-/** The frame of a subcommand lacks the container's name: it has one word less, and its keys are one place earlier. */
+/** The frame of a subcommand lacks the container's name: it has one word less. */
 function engineArity({ container, arity }: Command): number {
   if (container === undefined) return arity;
   return arity < 0 ? arity + 1 : arity - 1;
-}
-
-function engineRange({ container, keyRange }: Command): KeyRange {
-  if (container === undefined || keyRange.first === 0) return keyRange;
-  const { first, last, step } = keyRange;
-  return { first: first - 1, last: last < 0 ? last : last - 1, step };
 }
 
 function flagsOf({ id, name, flags, place, spec }: Command): number {

@@ -1,6 +1,6 @@
 /**
- * Key specifications, as in COMMAND INFO: where a request's keys are and how they are accessed. Only fixed positions
- * are supported: a first key, a last key and a step.
+ * Key specifications, as in COMMAND INFO: where a request's keys are and how they are accessed. A command has at most
+ * two: a leading key at a fixed position, and a run of keys. find-keys.ts applies them to a request.
  */
 import { ACCESS_READ, ACCESS_WRITE } from '../engine/layout/rights.js';
 
@@ -10,7 +10,7 @@ import { ACCESS_READ, ACCESS_WRITE } from '../engine/layout/rights.js';
  */
 export type KeyAccess = 'RO' | 'RW' | 'OW' | 'RM' | 'not_key';
 
-/** Access to the key's data. `variable_flags`: it depends on the other arguments (command-keys.ts). */
+/** Access to the key's data. `variable_flags`: it depends on the other arguments (find-keys.ts). */
 export type KeyUse = 'access' | 'update' | 'insert' | 'delete' | 'variable_flags';
 
 /** All key flags, in Redis's order. */
@@ -37,14 +37,30 @@ export function keyAccess(uses: readonly KeyUse[]): number {
 export interface KeySpec {
   readonly access: KeyAccess;
   readonly uses: readonly KeyUse[];
-  /** Position of the first key; the request's name has position 0. */
+  /** Position of the first key, of `numkeys`, or where the search for the keyword starts. The name has position 0. */
   readonly first: number;
   /** Offset of the last key from the first. If negative, its position from the end (-1 is the last word). */
   readonly last: number;
   readonly step: number;
   /** The word at `first` is the number of keys, which follow it. */
   readonly counted?: true;
+  /** The keys follow a keyword. If it is repeated after them, the last one counts. */
+  readonly keyword?: Keyword;
+  /** With a negative `last`: only the first 1/limit of the remaining words are keys (2 in XREAD). */
+  readonly limit?: number;
   readonly notes?: string;
+}
+
+/** Words are in lower case, and consist of letters. */
+export interface Keyword {
+  readonly word: string;
+  /** The options whose operands could spell the keyword, each with its number of operands: `by` and `get` in SORT. */
+  readonly options: readonly (readonly [word: string, operands: number])[];
+}
+
+/** Whether the keys' positions depend on the content of the arguments. */
+export function isMovable({ counted, keyword }: KeySpec): boolean {
+  return counted === true || keyword !== undefined;
 }
 
 /** The first argument is a key. */
@@ -73,18 +89,17 @@ export function keysWithValues(access: KeyAccess, ...uses: KeyUse[]): readonly [
 }
 
 /** The legacy (first, last, step) description of a command's keys, which predates key specifications. */
-export interface KeyRange {
+interface KeyRange {
   readonly first: number;
   /** Negative: counted from the end of the request. */
   readonly last: number;
   readonly step: number;
 }
 
-/** Merges specifications, which must be adjacent, into one range. All zero if there are no keys. */
+/** Merges the fixed specifications, which must be adjacent, into one range. All zero if there are none. */
 export function keyRange(specs: readonly KeySpec[]): KeyRange {
-  const [spec, ...rest] = specs;
+  const [spec, ...rest] = specs.filter((one) => !isMovable(one));
   if (spec === undefined) return { first: 0, last: 0, step: 0 };
-  if (spec.counted) return { first: spec.first + 1, last: -1, step: 1 };
   let last = lastPosition(spec);
   for (const next of rest) {
     if (last !== next.first - 1 || spec.step !== 1 || next.step !== 1)

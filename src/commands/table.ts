@@ -22,7 +22,7 @@ import { PUBSUB } from './definitions/pubsub.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
 import { STRINGS } from './definitions/strings.js';
-import { type KeyRange, type KeySpec, keyAt, keyRange } from './key-spec.js';
+import { type KeySpec, keyAt } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
 import type { Category, CommandFlag, CommandSpec, Group, InternalSpec, Place, SubcommandSpec } from './spec.js';
 
@@ -37,7 +37,6 @@ export interface Command {
   /** Explicit and implied ACL categories, in Redis's order. */
   readonly categories: readonly Category[];
   readonly keys: readonly KeySpec[];
-  readonly keyRange: KeyRange;
   readonly place: Place;
   /** Clients cannot send it. */
   readonly internal: boolean;
@@ -180,7 +179,6 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
     flags,
     categories: categoriesOf(flags, spec.categories),
     keys,
-    keyRange: keyRange(keys),
     place: spec.place ?? 'acceptor',
     internal: internal !== undefined,
     needs: internal?.needs,

@@ -1,7 +1,9 @@
 /** The complete ACL check of a request. The engine has a fast check for a subset of the rules (rights.ts). */
+
 import { latin1 } from '../../commands/ascii.js';
+import type { Word } from '../../commands/find-keys.js';
+import { eachKey, type FoundKey } from '../../commands/find-keys.js';
 import { keyAccess } from '../../commands/key-spec.js';
-import { type KeyAmong, keysAmong, type Word } from '../../commands/replies/command-keys.js';
 import type { Command } from '../../commands/table.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';
@@ -38,7 +40,7 @@ const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly patter
 class Request {
   readonly command: Command;
   readonly args: readonly Word[];
-  #keys: readonly KeyAmong[] | undefined;
+  #keys: readonly FoundKey[] | undefined;
 
   constructor(command: Command, args: readonly Word[]) {
     this.command = command;
@@ -51,9 +53,9 @@ class Request {
   }
 
   /** Excludes shard channels, which the command table lists in key positions. */
-  get keys(): readonly KeyAmong[] {
+  get keys(): readonly FoundKey[] {
     const { command, args } = this;
-    this.#keys ??= keysAmong(command, [...command.name.split('|', command.container === undefined ? 1 : 2), ...args]);
+    this.#keys ??= [...eachKey(command, args)];
     return this.#keys.filter(({ spec }) => spec.access !== 'not_key');
   }
 

@@ -16,9 +16,9 @@ import type { User } from './user.js';
 /** Commands that some selector allows for any keys. Commands with channels never reach the engine. */
 function freeCommands(user: User): CommandSet {
   const free = new CommandSet();
-  for (const { id, keyRange, internal, needs } of COMMANDS) {
+  for (const { id, keys, internal, needs } of COMMANDS) {
     const isOurs = internal && needs === undefined;
-    const allows = ({ commands, allKeys }: Selector) => commands.has(id) && (allKeys || keyRange.first === 0);
+    const allows = ({ commands, allKeys }: Selector) => commands.has(id) && (allKeys || keys.length === 0);
     if (isOurs || user.selectors.some(allows)) free.add(id);
   }
   return free;

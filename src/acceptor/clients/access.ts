@@ -2,7 +2,7 @@
  * Authentication and authorization: binds connections to users, gives the engine their permissions, and records denials
  * in ACL LOG. A connection without a user belongs to the server or the embedding program and is unrestricted.
  */
-import type { Word } from '../../commands/replies/command-keys.js';
+import type { Word } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';

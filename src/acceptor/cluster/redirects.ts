@@ -2,8 +2,10 @@
  * Decides which clients are redirected to the leader (MOVED) instead of being served by this node. It sets
  * CONN_REDIRECTED, and only while another node leads. The framer tests that flag with others at no extra cost.
  */
+
 import { endpointOf } from '../../cluster/endpoint.js';
 import { slotOf } from '../../cluster/slots.js';
+import { firstKey } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import type { LiveConfig } from '../../config/index.js';
 import { CONN_REDIRECTED } from '../../engine/layout/connection.js';
@@ -71,9 +73,8 @@ export class Redirects {
     const { records, cluster, config } = this.#options;
     const { connection } = client;
     if ((records.flags(connection) & CONN_REDIRECTED) === 0) return undefined;
-    const { first } = command.keyRange;
-    if (first === 0 || (connection.readsStale && !command.flags.has('write'))) return undefined;
-    const key = request.args[first - (command.container === undefined ? 1 : 2)];
+    if (command.keys.length === 0 || (connection.readsStale && !command.flags.has('write'))) return undefined;
+    const key = firstKey(command, request.args);
     const master = cluster.masterElsewhere(connection.socket);
     if (key === undefined || master === undefined) return undefined;
     const endpoint = endpointOf(master, config.current.clusterPreferredEndpointType);

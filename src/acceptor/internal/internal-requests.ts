@@ -1,4 +1,5 @@
 /** Requests that the acceptor itself sends to a shard. Each returns a promise of the reply. */
+import { firstKey } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { COMMANDS, commandId } from '../../commands/table.js';
 import {
@@ -314,9 +315,7 @@ export class InternalRequests {
   }
 
   #hashOfFirstKey(id: number, args: readonly Uint8Array[]): bigint {
-    const { keyRange, container } = COMMANDS[id - 1] as Command;
-    if (keyRange.first === 0) return 0n;
-    const key = args[keyRange.first - (container === undefined ? 1 : 2)];
+    const key = firstKey(COMMANDS[id - 1] as Command, args);
     return key === undefined ? 0n : this.#hashOf(key);
   }
 

@@ -2,7 +2,7 @@
 
 import { matchesGlob } from '../../base/glob.js';
 import { Failure, SetOf, Status, type Value } from '../../message/value.js';
-import { KEY_FLAGS, type KeyAccess, type KeySpec, type KeyUse } from '../key-spec.js';
+import { KEY_FLAGS, type KeyAccess, type KeySpec, type KeyUse, keyRange } from '../key-spec.js';
 import { COMMAND_FLAGS } from '../spec.js';
 import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../table.js';
 
@@ -10,7 +10,7 @@ const SYNTAX_ERROR = new Failure('ERR syntax error');
 
 /** One command: name, arity, flags, first key, last key, step, categories, tips, key specifications, subcommands. */
 export function commandInfo(command: Command): Value {
-  const { first, last, step } = command.keyRange;
+  const { first, last, step } = keyRange(command.keys);
   return [
     command.name,
     command.arity,
@@ -68,26 +68,21 @@ export function keyFlags(access: KeyAccess, uses: readonly KeyUse[]): SetOf {
   return statuses(KEY_FLAGS.filter((flag) => flag === access || uses.some((use) => use === flag)));
 }
 
-function keySpec({ access, uses, first, last, step, notes }: KeySpec): Value {
+function keySpec({ access, uses, first, last, step, counted, keyword, limit = 0, notes }: KeySpec): Value {
   const spec = new Map<Value, Value>();
   if (notes !== undefined) spec.set('notes', notes);
   spec.set('flags', keyFlags(access, uses));
-  spec.set('begin_search', typed('index', [['index', first]]));
-  spec.set(
-    'find_keys',
-    typed('range', [
-      ['lastkey', last],
-      ['keystep', step],
-      ['limit', 0],
-    ]),
-  );
+  const begin = keyword && typed('keyword', { keyword: keyword.word.toUpperCase(), startfrom: first });
+  spec.set('begin_search', begin ?? typed('index', { index: first }));
+  const find = counted && typed('keynum', { keynumidx: 0, firstkey: 1, keystep: step });
+  spec.set('find_keys', find ?? typed('range', { lastkey: last, keystep: step, limit }));
   return spec;
 }
 
-function typed(type: string, spec: readonly (readonly [string, number])[]): Value {
+function typed(type: string, spec: Readonly<Record<string, Value>>): Value {
   return new Map<Value, Value>([
     ['type', type],
-    ['spec', new Map<Value, Value>(spec)],
+    ['spec', new Map<Value, Value>(Object.entries(spec))],
   ]);
 }
 

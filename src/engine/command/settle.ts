@@ -2,13 +2,13 @@
  * Keeps many-key jobs (each-key.ts) atomic. Before a command runs, each job that logically precedes it processes the
  * keys that they have in common.
  */
-import { isEachKey } from "../job/filter";
+import { keysToHold } from "../job/filter";
 import { JOB_EACH_KEY } from "../job/job";
-import { CANCELLED, EachKeyJob, KEYS_AT_ONCE, READY } from "../job/many-keys";
+import { CANCELLED, EachKeyJob, READY } from "../job/many-keys";
 import { batchOf, entryOfBatch, Suspended } from "../job/suspended";
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from "../layout/batch";
 import { state } from "../state";
-import { firstKeyOf, frameKeyCount, hashOfKey, nextKeyOf } from "../wire/keys";
+import { isKeyWritten, keyArgument, keyHash, nextKey } from "../wire/keys";
 import { ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argData, argLength, firstArg, nextArg } from "./context";
@@ -19,20 +19,17 @@ import { isWrite } from "./logged";
 /** Makes all earlier jobs process the frame's keys. Returns false if out of memory: the frame must then wait. */
 export function settle(frame: usize): bool {
   const s = state();
-  const writes = isWrite(frame);
-  const keys = frameKeyCount(frame);
   let done = true;
   // A frame that becomes such a job itself needs no settling: it runs after the earlier jobs.
-  const hasMany = keys > KEYS_AT_ONCE && isEachKey(frame);
-  let key = firstKeyOf(frame);
-  for (let i: u32 = 0; !hasMany && i < keys && done; i++, key = nextKeyOf(frame, key)) {
-    const keyHash = hashOfKey(frame, key, i);
+  for (let key = keysToHold(frame); key != 0 && done; key = nextKey(frame, key)) {
+    const name = keyArgument(key);
+    const nameHash = keyHash(frame, key);
     for (let address: usize = s.firstEachKeyJob; address != 0 && done; address = changetype<EachKeyJob>(address).next) {
       const job = changetype<EachKeyJob>(address);
       // Reads do not conflict, but a reading job must see the key before a later job writes it.
-      if (!writes && !isWriteFrom(job)) break;
+      if (!isKeyWritten(frame, key) && !isWriteFrom(job)) break;
       s.changing = 1;
-      done = settleKey(job, argData(key), argLength(key), keyHash);
+      done = settleKey(job, argData(name), argLength(name), nameHash);
       s.changing = 0;
     }
   }

@@ -3,13 +3,10 @@
  * `hotEvery` adapts to give about a thousand samples per second. That bounds the cost, and light traffic is counted
  * exactly.
  */
-import { argData, argLength, isExternal, nextArg, now } from "../command/context";
-import { hashOf } from "../index/hash";
-import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
-import { COMMAND_FIRST, COMMAND_FLAGS, COMMAND_STEP, COMMAND_WRITE } from "../layout/command";
+import { isExternal, now } from "../command/context";
+import { FRAME_SIZE } from "../layout/batch";
 import { state } from "../state";
-import { commandEntry } from "../wire/commands";
-import { keyCount } from "../wire/keys";
+import { firstKey, isKeyWritten, keyArgument, keyHash, nextKey } from "../wire/keys";
 import { countAccess, decay } from "./table";
 
 /** The sampling rate halves at this many samples in a period, and doubles below a quarter of it. */
@@ -62,18 +59,11 @@ function draw(): u32 {
 }
 
 function countKeys(frame: usize): void {
-  const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
-  const argc = load<u32>(frame, FRAME_ARGC);
-  const first: u32 = load<u8>(entry, COMMAND_FIRST);
-  if (first == 0 || argc < first) return;
   const weight = <f64>state().hotEvery;
-  const writes = (load<u16>(entry, COMMAND_FLAGS) & COMMAND_WRITE) != 0;
-  let key: usize = frame + FRAME_HEADER;
-  for (let i: u32 = 1; i < first; i++) key = nextArg(key);
-  const step: u32 = load<u8>(entry, COMMAND_STEP);
-  for (let left = min(keyCount(entry, argc + 1 - first), KEYS_MAX); left != 0; left--) {
+  let left = KEYS_MAX;
+  for (let key = firstKey(frame); key != 0 && left != 0; key = nextKey(frame, key), left--) {
+    const name = keyArgument(key);
     // The frame has run, so an external key may already be freed.
-    if (!isExternal(key)) countAccess(key, hashOf(argData(key), argLength(key)), weight, writes);
-    if (left != 1) for (let i: u32 = 0; i < step; i++) key = nextArg(key);
+    if (!isExternal(name)) countAccess(name, keyHash(frame, key), weight, isKeyWritten(frame, key));
   }
 }

@@ -2,28 +2,18 @@
 import { equalBytes } from "../base/bytes";
 import { argData, argLength } from "../command/context";
 import { state } from "../state";
-import { firstKeyOf, frameKeyCount, hashOfKey, nextKeyOf } from "../wire/keys";
-import { Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
+import { keyArgument, keyHash, nextKey } from "../wire/keys";
 import { flagBusy } from "./key-table";
-import { Suspended } from "./suspended";
-
-/** Whether a suspended batch has a job that needs exclusive access to the keys of its first frame. */
-function holds(entry: Suspended): bool {
-  if (entry.job == 0) return false;
-  const kind = changetype<Job>(entry.job).kind;
-  return kind != JOB_LOAD && kind != JOB_EACH_KEY;
-}
+import { keysHeldBy, Suspended } from "./suspended";
 
 /** Flags the keys that other jobs are working on, in the key table of the request `frame`. */
 export function flagBusyKeys(keyTable: usize, frame: usize): void {
   for (let address: usize = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
-    if (!holds(entry)) continue;
-    const keys = frameKeyCount(entry.frame);
-    let key = firstKeyOf(entry.frame);
-    for (let i: u32 = 0; i < keys; i++, key = nextKeyOf(entry.frame, key)) {
-      const keyHash = hashOfKey(entry.frame, key, i);
-      flagBusy(keyTable, frame, argData(key), argLength(key), keyHash);
+    if (entry.job == 0) continue;
+    for (let key = keysHeldBy(entry); key != 0; key = nextKey(entry.frame, key)) {
+      const name = keyArgument(key);
+      flagBusy(keyTable, frame, argData(name), argLength(name), keyHash(entry.frame, key));
     }
   }
 }
@@ -32,13 +22,11 @@ export function flagBusyKeys(keyTable: usize, frame: usize): void {
 export function isKeyBusy(argument: usize, hash: u64): bool {
   for (let address: usize = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
-    if (!holds(entry)) continue;
-    const keys = frameKeyCount(entry.frame);
-    let key = firstKeyOf(entry.frame);
-    for (let i: u32 = 0; i < keys; i++, key = nextKeyOf(entry.frame, key)) {
-      const keyHash = hashOfKey(entry.frame, key, i);
-      if (keyHash == hash && argLength(key) == argLength(argument)
-        && equalBytes(argData(key), argData(argument), argLength(key))) return true;
+    if (entry.job == 0) continue;
+    for (let key = keysHeldBy(entry); key != 0; key = nextKey(entry.frame, key)) {
+      const name = keyArgument(key);
+      if (keyHash(entry.frame, key) == hash && argLength(name) == argLength(argument)
+        && equalBytes(argData(name), argData(argument), argLength(name))) return true;
     }
   }
   return false;

@@ -2,17 +2,13 @@
  * A counting filter of the keys and connections that suspended batches hold. A false positive only makes a command wait
  * needlessly. When work finishes, the filter is rebuilt in arrival order, so waiters resume first come, first served.
  */
-import { argData, argLength, nextArg } from "../command/context";
-import { hashOf } from "../index/hash";
-import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/batch";
-import {
-  COMMAND_FIRST, COMMAND_FLAGS, COMMAND_LAST, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_STEP,
-} from "../layout/command";
+import { FRAME_COMMAND } from "../layout/batch";
+import { COMMAND_FLAGS, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM } from "../layout/command";
 import { LOCKS, LOCKS_SIZE } from "../layout/memory";
 import { allocateWork } from "../memory/heap";
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
-import { keyCount } from "../wire/keys";
+import { firstKey, KeyCursor, keyHash, keysLeft, nextKey } from "../wire/keys";
 import { KEYS_AT_ONCE } from "./many-keys";
 
 /** From this many keys on, a frame's counter indexes are cached instead of rehashed at each rebuild. */
@@ -65,22 +61,26 @@ export function isConnectionHeld(connection: u32): bool {
   return has(slotOf(ofConnection(connection)));
 }
 
-const HOLD: u32 = 0;
-const ASK: u32 = 1;
-const LIST: u32 = 2;
-const RELEASE: u32 = 3;
+/** The keys that a frame waits for, and holds while it waits. None if it will become a many-key job. */
+export function keysToHold(frame: usize): KeyCursor {
+  const keys = firstKey(frame);
+  return keysLeft(keys) > KEYS_AT_ONCE && isEachKey(frame) ? 0 : keys;
+}
 
-export function holdKeys(frame: usize): void {
-  eachKey(frame, HOLD, 0);
+export function holdKeys(frame: usize, keys: KeyCursor): void {
+  for (let key = keys; key != 0; key = nextKey(frame, key)) add(slotOf(keyHash(frame, key)));
 }
 
 export function releaseKeys(frame: usize): void {
-  eachKey(frame, RELEASE, 0);
+  for (let key = keysToHold(frame); key != 0; key = nextKey(frame, key)) remove(slotOf(keyHash(frame, key)));
 }
 
 /** Whether one of the frame's keys is held. */
 export function isHeld(frame: usize): bool {
-  return eachKey(frame, ASK, 0);
+  for (let key = keysToHold(frame); key != 0; key = nextKey(frame, key)) {
+    if (has(slotOf(keyHash(frame, key)))) return true;
+  }
+  return false;
 }
 
 /**
@@ -88,14 +88,13 @@ export function isHeld(frame: usize): bool {
  * no list is needed or memory is full.
  */
 export function listKeys(frame: usize): usize {
-  const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
-  if (load<u8>(entry, COMMAND_FIRST) == 0) return 0;
-  const keys = keysOf(frame, entry);
-  if (keys < LISTED_MIN || (keys > KEYS_AT_ONCE && isEachKey(frame))) return 0;
+  let key = keysToHold(frame);
+  const keys = keysLeft(key);
+  if (keys < LISTED_MIN) return 0;
   const list = allocateWork(4 + (keys << 1));
   if (list == 0) return 0;
   store<u32>(list, keys);
-  eachKey(frame, LIST, list + 4);
+  for (let at = list + 4; key != 0; key = nextKey(frame, key), at += 2) store<u16>(at, slotOf(keyHash(frame, key)));
   return list;
 }
 
@@ -115,42 +114,9 @@ export function isListedHeld(list: usize): bool {
   return false;
 }
 
-@inline
-function keysOf(frame: usize, entry: usize): u32 {
-  return keyCount(entry, load<u32>(frame, FRAME_ARGC) + 1 - load<u8>(entry, COMMAND_FIRST));
-}
-
 /** Whether command/each-key.ts runs this frame. With many keys, it neither holds keys nor waits for them. */
 @inline
 export function isEachKey(frame: usize): bool {
   const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
   return (<u32>load<u16>(entry, COMMAND_FLAGS) & (COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY)) != 0;
-}
-
-function eachKey(frame: usize, what: u32, list: usize): bool {
-  const entry = commandEntry(load<u16>(frame, FRAME_COMMAND));
-  const first: u32 = load<u8>(entry, COMMAND_FIRST);
-  if (first == 0) return false;
-  let slot = slotOf(load<u64>(frame, FRAME_HASH));
-  let left: u32 = load<u8>(entry, COMMAND_LAST) == first ? 1 : keysOf(frame, entry);
-  if (left > KEYS_AT_ONCE && isEachKey(frame)) return false;
-  const step: u32 = load<u8>(entry, COMMAND_STEP);
-  let key = frame + FRAME_HEADER;
-  for (let i: u32 = 1; i < first; i++) key = nextArg(key);
-  while (true) {
-    if (what == HOLD) {
-      add(slot);
-    } else if (what == RELEASE) {
-      remove(slot);
-    } else if (what == LIST) {
-      store<u16>(list, <u16>slot);
-      list += 2;
-    } else if (has(slot)) {
-      return true;
-    }
-    if (left <= 1) return false;
-    left--;
-    for (let j: u32 = 0; j < step; j++) key = nextArg(key);
-    slot = slotOf(hashOf(argData(key), argLength(key)));
-  }
 }

@@ -12,8 +12,6 @@ export const SLICE: u32 = 512 * 1024;
 export const JOB_EACH_KEY: u32 = 1;
 export const JOB_KEYS: u32 = 2;
 export const JOB_EDIT: u32 = 4;
-export const JOB_COUNT_BITS: u32 = 5;
-export const JOB_FIND_BIT: u32 = 6;
 export const JOB_COMBINE_BITS: u32 = 7;
 export const JOB_LCS: u32 = 8;
 /** Holds keys until the acceptor releases them. */

@@ -20,7 +20,7 @@ import { clearFilter } from "./filter";
 import { freeJob, Job, JOB_EACH_KEY, JOB_HOLD, JOB_LOAD } from "./job";
 import { canStep, EachKeyJob } from "./many-keys";
 import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
-import { batchOf, hold, isAnyHeld, mustWait, removeEntry, Suspended } from "./suspended";
+import { batchOf, hasPinnedReads, hold, isAnyHeld, mustWait, removeEntry, Suspended } from "./suspended";
 
 /**
  * Runs one round, writing records between `area` and `areaEnd`. Returns the bytes written. Afterwards `state().rescan`
@@ -40,6 +40,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
   while (address != 0) {
     const entry = changetype<Suspended>(address);
     const frame = entry.frame;
+    const hadPinnedReads = hasPinnedReads(entry);
     const hasSpace = record + AREA_MIN <= areaEnd;
     if (!hasSpace && isRescan) s.rescan = 1;
     if (hasSpace && (isRescan ? canResume(entry) : isRunning(entry, false))) {
@@ -55,7 +56,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
     }
     if (isRescan) {
       hold(entry);
-    } else if (entry.frame != frame) {
+    } else if (entry.frame != frame || hasPinnedReads(entry) != hadPinnedReads) {
       hold(entry);
       s.rescan = 1;
     }

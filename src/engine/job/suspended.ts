@@ -11,8 +11,10 @@ import { STAT_JOBS } from "../layout/stats";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
+import { KeyCursor, writtenKeys } from "../wire/keys";
 import {
-  holdConnection, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, listKeys, releaseKeys, releaseListed,
+  holdConnection, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, keysToHold, listKeys, releaseKeys,
+  releaseListed,
 } from "./filter";
 import { freeJob, isHold, Job, JOB_LOAD } from "./job";
 import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
@@ -133,19 +135,35 @@ export function forgetSuspended(batch: usize): void {
   }
 }
 
-/** Marks the connection and the keys of the first frame as held. */
+@inline
+export function hasPinnedReads(entry: Suspended): bool {
+  return entry.job != 0 && changetype<Job>(entry.job).pinsReads;
+}
+
+/** The keys of the entry's first frame that other commands must wait for. */
+export function keysHeldBy(entry: Suspended): KeyCursor {
+  // A frame that is still loading cannot be read and has not touched its keys. Many-key jobs hold no keys.
+  if (entry.job != 0 && (changetype<Job>(entry.job).kind == JOB_LOAD || isEachKeyJob(entry.job))) return 0;
+  return hasPinnedReads(entry) ? writtenKeys(entry.frame) : keysToHold(entry.frame);
+}
+
+/** Enters the entry's connection and keys in the filter. */
 export function hold(entry: Suspended): void {
   const connection = load<u32>(batchOf(entry), BATCH_CONNECTION);
   if (connection != NO_CONNECTION) holdConnection(connection);
-  // A frame that is still loading cannot be read and has not touched its keys. Many-key jobs hold no keys.
-  if (entry.job != 0 && (changetype<Job>(entry.job).kind == JOB_LOAD || isEachKeyJob(entry.job))) return;
+  const keys = keysHeldBy(entry);
+  if (keys == 0) return;
+  if (hasPinnedReads(entry)) {
+    holdKeys(entry.frame, keys);
+    return;
+  }
   if (entry.listed != entry.frame) {
     forgetList(entry);
     entry.list = <u32>listKeys(entry.frame);
     entry.listed = entry.frame;
   }
   if (entry.list != 0) holdListed(entry.list);
-  else holdKeys(entry.frame);
+  else holdKeys(entry.frame, keys);
 }
 
 /** Ends a `_hold` without rebuilding the filter. Requests a rescan only if a batch may be waiting. */

@@ -2,9 +2,16 @@
  * Layout of a command table entry. The host fills the table from src/commands.
  *
  *   24 bytes name, every byte or-ed with 0x20, padded with 0
- *   u16 id | i16 arity, Redis's way | u16 flags | i8 first key | i8 last key | i8 step | u8 length of the name
+ *   u16 id | i16 arity, Redis's way | u16 flags | i8 first | i8 last | i8 step | u8 length of the name
  *   u16 id of the command that runs for each key when the request is split
- *   u8 access to the first key | u8 access to the other keys (ACCESS_..., layout/rights.ts)
+ *   u8 access to the leading key | u8 access to the run (ACCESS_..., layout/rights.ts)
+ *   u8 KEYS_... | u8 position of the leading key, or 0 | u8 WRITTEN_... | u8 limit | 6 spare
+ *   words: the keyword, then the options that its search skips
+ *
+ *   word   u8 length, 0 if unused | u8 operands | 10 letters, lower case
+ *
+ * A command's keys are an optional leading key and a run of keys. `first`, `last`, `step` and `limit` describe the run,
+ * as in commands/key-spec.ts.
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -18,10 +25,31 @@ export const COMMAND_LAST: u32 = 31;
 export const COMMAND_STEP: u32 = 32;
 export const COMMAND_NAME_LENGTH: u32 = 33;
 export const COMMAND_PART: u32 = 34;
-export const COMMAND_ACCESS_FIRST: u32 = 36;
-export const COMMAND_ACCESS_REST: u32 = 37;
-export const COMMAND_ENTRY: u32 = 40;
+export const COMMAND_ACCESS_LEADING: u32 = 36;
+export const COMMAND_ACCESS_RUN: u32 = 37;
+export const COMMAND_KEYS: u32 = 38;
+export const COMMAND_LEADING: u32 = 39;
+export const COMMAND_WRITTEN: u32 = 40;
+export const COMMAND_LIMIT: u32 = 41;
+export const COMMAND_WORDS: u32 = 48;
+export const COMMAND_ENTRY: u32 = 96;
 export const COMMAND_MAX: u32 = 512;
+
+export const KEYWORD_OPERANDS: u32 = 1;
+export const KEYWORD_LETTERS: u32 = 2;
+export const KEYWORD_SIZE: u32 = 12;
+
+export const KEYS_NONE: u32 = 0;
+/** The first argument is the only key. */
+export const KEYS_ONE: u32 = 1;
+/** The run begins at a fixed position, after its number of keys, or after a keyword. */
+export const KEYS_FIXED: u32 = 2;
+export const KEYS_COUNTED: u32 = 3;
+export const KEYS_AFTER_KEYWORD: u32 = 4;
+
+/** Bits for the keys that the command may change. */
+export const WRITTEN_LEADING: u32 = 1;
+export const WRITTEN_RUN: u32 = 2;
 
 /** Handled by the acceptor, not by a shard. */
 export const COMMAND_LOCAL: u32 = 1;

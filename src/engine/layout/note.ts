@@ -25,7 +25,7 @@ export const CLASS_HASH: u32 = 128;
 /** s */
 export const CLASS_SET: u32 = 256;
 /** A: every class of event that changes a key. */
-export const CLASS_CHANGES: u32 = CLASS_GENERIC | CLASS_STRING | CLASS_HASH | CLASS_SET | CLASS_EXPIRED | CLASS_EVICTED;
+export const CLASS_CHANGES: u32 = CLASS_GENERIC + CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_EXPIRED + CLASS_EVICTED;
 
 export const NOTE_DEL: u32 = 0x101;
 export const NOTE_EXPIRE: u32 = 0x102;

@@ -8,9 +8,9 @@
  */
 import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
-import { COMMAND_STEP } from "../layout/command";
 import { allocateWork, free } from "../memory/heap";
 import { commandEntry } from "./commands";
+import { argumentsPerKey } from "./key-run";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { framer } from "./staging";
 
@@ -60,7 +60,7 @@ export function beginDivision(frame: usize): usize {
   memory.fill(division, 0, size);
   const d = changetype<Division>(division);
   d.frame = <u32>frame;
-  d.step = load<u8>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_STEP);
+  d.step = argumentsPerKey(commandEntry(load<u16>(frame, FRAME_COMMAND)));
   d.keyShards = <u32>allocateWork(load<u32>(frame, FRAME_ARGC) / d.step);
   if (d.keyShards == 0) {
     free(division);

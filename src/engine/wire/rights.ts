@@ -3,42 +3,46 @@
  * all rules, may refuse it.
  */
 import { matchesGlob } from "../base/glob";
-import { argData, argLength, isExternal, nextArg } from "../command/context";
-import { COMMAND_ACCESS_FIRST, COMMAND_ACCESS_REST, COMMAND_STEP } from "../layout/command";
+import { argData, argLength, isExternal } from "../command/context";
 import { CONN_RIGHTS } from "../layout/connection";
 import {
   PATTERN_HEADER, PATTERN_LENGTH, RIGHTS_FREE, RIGHTS_HEADER, SELECTOR_COMMANDS, SELECTOR_HEADER, SELECTOR_PATTERNS,
 } from "../layout/rights";
+import { commandEntry } from "./commands";
+import { accessToKey, keyArgument, KeyCursor, nextKey } from "./keys";
 
 @inline
 function hasCommand(bits: usize, id: u32): bool {
   return ((load<u32>(bits + ((id >> 5) << 2)) >> (id & 31)) & 1) != 0;
 }
 
-/** `key` is the first of the request's `keys` keys; `keys` may be 0. */
-export function mayRun(connection: usize, id: u32, entry: usize, key: usize, keys: u32): bool {
+@inline
+export function mayRunOnAnyKeys(connection: usize, id: u32): bool {
+  const rights: usize = load<u32>(connection, CONN_RIGHTS);
+  return rights != 0 && hasCommand(rights + RIGHTS_FREE, id);
+}
+
+/** Whether one selector allows both the command and all of the frame's `keys`, of which there may be none. */
+export function mayRun(connection: usize, id: u32, frame: usize, keys: KeyCursor): bool {
+  if (mayRunOnAnyKeys(connection, id)) return true;
   const rights: usize = load<u32>(connection, CONN_RIGHTS);
   if (rights == 0) return false;
-  if (hasCommand(rights + RIGHTS_FREE, id)) return true;
-  if (keys == 0) return false;
   let selector = rights + RIGHTS_HEADER;
   for (let left = load<u32>(rights); left != 0; left--) {
-    if (hasCommand(selector + SELECTOR_COMMANDS, id) && mayUseKeys(selector, entry, key, keys)) return true;
+    if (hasCommand(selector + SELECTOR_COMMANDS, id) && mayUseKeys(selector, id, frame, keys)) return true;
     selector += load<u32>(selector);
   }
   return false;
 }
 
-function mayUseKeys(selector: usize, entry: usize, key: usize, keys: u32): bool {
-  const step: u32 = load<u8>(entry, COMMAND_STEP);
-  let access: u32 = load<u8>(entry, COMMAND_ACCESS_FIRST);
-  while (true) {
+function mayUseKeys(selector: usize, id: u32, frame: usize, keys: KeyCursor): bool {
+  for (let key = keys; key != 0; key = nextKey(frame, key)) {
+    const name = keyArgument(key);
     // An external key is stored in chunks and cannot be matched here.
-    if (isExternal(key) || !mayUseKey(selector, argData(key), argLength(key), access)) return false;
-    if (--keys == 0) return true;
-    for (let i: u32 = 0; i < step; i++) key = nextArg(key);
-    access = load<u8>(entry, COMMAND_ACCESS_REST);
+    if (isExternal(name)) return false;
+    if (!mayUseKey(selector, argData(name), argLength(name), accessToKey(commandEntry(id), key))) return false;
   }
+  return true;
 }
 
 function mayUseKey(selector: usize, key: usize, length: u32, access: u32): bool {

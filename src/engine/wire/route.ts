@@ -4,11 +4,11 @@
  * connection's last channel and can be batched (publish.ts).
  */
 import { parsedInteger, readCursor } from "../base/decimal";
-import { argData, argLength, isExternal, nextArg } from "../command/context";
+import { argData, argLength, isExternal } from "../command/context";
 import { FRAME_EXTERNALS, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN } from "../layout/batch";
 import {
-  COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_CURSOR, COMMAND_FIRST, COMMAND_FLAGS, COMMAND_LAST, COMMAND_LOCAL,
-  COMMAND_NO_AUTH, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_STEP, COMMAND_WRITE,
+  COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_CURSOR, COMMAND_FLAGS, COMMAND_LOCAL, COMMAND_NO_AUTH, COMMAND_SLOW,
+  COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_WRITE,
 } from "../layout/command";
 import {
   CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED,
@@ -17,13 +17,14 @@ import {
 } from "../layout/connection";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
-import { keyCount } from "./keys";
+import { hasCompleteGroups } from "./key-run";
+import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
 import { gatherMessage } from "./publish";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
-import { mayRun } from "./rights";
+import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
-import { FRAME_MAX, Framer, framer, stage } from "./staging";
+import { FRAME_MAX, framer, Framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
@@ -57,19 +58,19 @@ export function routeRequest(connection: usize): u32 {
   const size = sealFrame(id, argc - 1);
   const fits = fitsBatch(connection, size);
   if (fits && isInHeap()) takeOutOfHeap(connection, size);
-  const first: u32 = load<u8>(entry, COMMAND_FIRST);
+  const keys = firstKeyBy(entry, frameAt);
   let shard: u32 = 0;
-  if (first != 0) {
-    const key = argument(first);
+  if (keys != 0) {
+    const key = keyArgument(keys);
     store<u64>(frameAt, hashOfArgument(key), FRAME_HASH);
     if (f.shards > 1) {
       // The acceptor divides this many keys in slices (divide.ts).
       if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, id, LOCAL_SPREAD);
       shard = shardOfArgument(f, key);
-      if (load<i8>(entry, COMMAND_LAST) != <i32>first && isSpread(f, entry, key, argc - first, shard)) {
+      if (keysLeft(keys) > 1 && isSpread(f, keys, shard)) {
         // A request too large for a batch may have so many keys that splitting it here would stall other clients.
         if (!fits || (flags & SPLITTABLE) == 0) return localSealed(connection, id, LOCAL_SPREAD);
-        splitRequest(f, id, entry, flags, key, keyCount(entry, argc - first));
+        splitRequest(f, id, entry, flags, key, keysLeft(keys));
         return FRAMED_ALL;
       }
     }
@@ -78,7 +79,7 @@ export function routeRequest(connection: usize): u32 {
     return localSealed(connection, id, LOCAL_SPREAD);
   } else if (f.shards > 1) {
     if ((flags & COMMAND_CURSOR) != 0) shard = shardOfCursor(f, frameAt + FRAME_HEADER);
-    else if ((flags & COMMAND_ANYWHERE) == 0) return localSealed(connection, id, LOCAL_SPREAD);
+    else if ((flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) return localSealed(connection, id, LOCAL_SPREAD);
     else shard = f.lastShard;
   }
   if (!fits) return remote(connection, shard);
@@ -96,39 +97,20 @@ function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32
   if ((state & CONN_AUTHENTICATED) == 0 && (flags & COMMAND_NO_AUTH) == 0) return LOCAL_NO_AUTH;
   if ((flags & COMMAND_LOCAL) != 0) return LOCAL_COMMAND;
   if ((state & CONN_SUBSCRIBED) != 0) return LOCAL_SUBSCRIBED;
-  const first: u32 = load<u8>(entry, COMMAND_FIRST);
+  sealFrame(id, argc - 1);
+  const keys = firstKeyBy(entry, frameAt);
   if ((state & CONN_RESTRICTED) != 0) {
-    const keys: u32 = first == 0 ? 0 : keyCount(entry, argc - first);
-    // Without keys, `mayRun` allows only commands that need no pattern.
-    const matched: u32 = keys > MATCHED_MAX && (flags & SPLITTABLE) != 0 ? 0 : keys;
-    if (!mayRun(connection, id, entry, argument(first), matched)) return LOCAL_REFUSED;
+    const isTooLong = keysLeft(keys) > MATCHED_MAX && (flags & SPLITTABLE) != 0;
+    if (!(isTooLong ? mayRunOnAnyKeys(connection, id) : mayRun(connection, id, frameAt, keys))) return LOCAL_REFUSED;
   }
-  if ((state & CONN_REDIRECTED) == 0 || first == 0) return LOCAL_COMMAND;
+  if ((state & CONN_REDIRECTED) == 0 || keys == 0) return LOCAL_COMMAND;
   return (flags & COMMAND_WRITE) != 0 || (state & CONN_READS_HERE) == 0 ? LOCAL_REDIRECTED : LOCAL_COMMAND;
 }
 
-/** The request's argument at a position that counts from 1. */
-@inline
-function argument(position: u32): usize {
-  let arg = frameAt + FRAME_HEADER;
-  for (let i: u32 = 1; i < position; i++) arg = nextArg(arg);
-  return arg;
-}
-
-/** Whether every key has all its arguments, such as a value in MSET and MSETNX. */
-@inline
-function hasCompleteGroups(entry: usize, argc: u32): bool {
-  const step: u32 = load<u8>(entry, COMMAND_STEP);
-  return step < 2 || (argc - <u32>load<u8>(entry, COMMAND_FIRST)) % step == 0;
-}
-
-/** Whether one of the keys after the first belongs to another shard. `args` counts the arguments from `key` on. */
-function isSpread(f: Framer, entry: usize, key: usize, args: u32, shard: u32): bool {
-  const step: u32 = load<u8>(entry, COMMAND_STEP);
-  const keys = keyCount(entry, args);
-  for (let i: u32 = 1; i < keys; i++) {
-    for (let j: u32 = 0; j < step; j++) key = nextArg(key);
-    if (shardOfArgument(f, key) != shard) return true;
+/** Whether one of the keys after `first` belongs to another shard. */
+function isSpread(f: Framer, first: KeyCursor, shard: u32): bool {
+  for (let key = nextKey(frameAt, first); key != 0; key = nextKey(frameAt, key)) {
+    if (shardOfArgument(f, keyArgument(key)) != shard) return true;
   }
   return false;
 }

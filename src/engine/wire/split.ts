@@ -10,15 +10,16 @@ import {
   FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN, FRAME_SIZE, JOIN_NONE, JOIN_OK,
   JOIN_SUM,
 } from "../layout/batch";
-import { COMMAND_PART, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_SUM, COMMAND_STEP } from "../layout/command";
+import { COMMAND_PART, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_SUM } from "../layout/command";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
 import { countMany } from "../stats";
+import { argumentsPerKey } from "./key-run";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { FRAME_MAX, Framer, stage } from "./staging";
 
 /** Stages the parts of a request for command `id`, whose first key is the argument `key`. */
 export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: usize, keys: u32): void {
-  const step: u32 = load<u8>(entry, COMMAND_STEP);
+  const step = argumentsPerKey(entry);
   const part: u32 = load<u16>(entry, COMMAND_PART);
   const asArray = (flags & COMMAND_SPLIT_ARRAY) != 0;
   const join: u32 = asArray ? JOIN_NONE : (flags & COMMAND_SPLIT_SUM) != 0 ? JOIN_SUM : JOIN_OK;

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { encodeTable } from '../../../src/commands/encode.js';
 import { COMMANDS, type Command, commandId } from '../../../src/commands/table.js';
 import {
-  COMMAND_ACCESS_FIRST,
-  COMMAND_ACCESS_REST,
+  COMMAND_ACCESS_LEADING,
+  COMMAND_ACCESS_RUN,
   COMMAND_ANYWHERE,
   COMMAND_CURSOR,
   COMMAND_DENY_OOM,
@@ -19,6 +19,7 @@ import {
   COMMAND_SPLIT_OK,
   COMMAND_SPLIT_SUM,
   COMMAND_WRITE,
+  KEYS_ONE,
 } from '../../../src/engine/layout/command.js';
 import { ACCESS_READ, ACCESS_WRITE } from '../../../src/engine/layout/rights.js';
 
@@ -58,18 +59,18 @@ describe('encodeTable', () => {
   it('writes an entry byte by byte', () => {
     expect([...bytesOf('get')]).toEqual([
       ...[0x67, 0x65, 0x74, ...new Array<number>(21).fill(0)],
-      ...[commandId('get'), 0, 2, 0, 0, COMMAND_NOT_LOADING >> 8, 1, 1, 1, 3, 0, 0],
-      ...[ACCESS_READ, ACCESS_READ, 0, 0],
+      ...[commandId('get'), 0, 2, 0, 0, COMMAND_NOT_LOADING >> 8, 1, 0, 1, 3, 0, 0],
+      ...[0, ACCESS_READ, KEYS_ONE, 0, 0, 1, ...new Array<number>(54).fill(0)],
     ]);
   });
 
   it('encodes key access', () => {
-    const access = (name: string) => [...bytesOf(name).subarray(COMMAND_ACCESS_FIRST, COMMAND_ACCESS_REST + 1)];
+    const access = (name: string) => [...bytesOf(name).subarray(COMMAND_ACCESS_LEADING, COMMAND_ACCESS_RUN + 1)];
     expect(access('copy')).toEqual([ACCESS_READ, ACCESS_WRITE]);
     expect(access('rename')).toEqual([ACCESS_READ | ACCESS_WRITE, ACCESS_WRITE]);
     expect(access('exists')).toEqual([0, 0]);
-    expect(access('mc|store')).toEqual([ACCESS_WRITE, ACCESS_WRITE]);
-    expect(access('mc|delta')).toEqual([ACCESS_READ | ACCESS_WRITE, ACCESS_READ | ACCESS_WRITE]);
+    expect(access('mc|store')).toEqual([0, ACCESS_WRITE]);
+    expect(access('mc|delta')).toEqual([0, ACCESS_READ | ACCESS_WRITE]);
   });
 
   it('encodes arity, flags and key positions', () => {
@@ -77,11 +78,11 @@ describe('encodeTable', () => {
       id: commandId('set'),
       arity: -3,
       flags: COMMAND_WRITE | COMMAND_DENY_OOM | COMMAND_NOT_LOADING,
-      keys: [1, 1, 1],
+      keys: [1, 0, 1],
       length: 3,
       part: 0,
     });
-    expect(fields('bitop').keys).toEqual([2, -1, 1]);
+    expect(fields('bitop').keys).toEqual([3, -1, 1]);
     expect(fields('mset').keys).toEqual([1, -1, 2]);
     expect(fields('ping').flags).toBe(COMMAND_ANYWHERE | COMMAND_NOT_LOADING);
     expect(fields('echo').flags).toBe(COMMAND_ANYWHERE);
@@ -110,11 +111,11 @@ describe('encodeTable', () => {
   });
 
   it('moves the keys of a subcommand to where they are in its frame', () => {
-    expect(fields('object|encoding')).toMatchObject({ arity: 2, keys: [1, 1, 1] });
-    expect(fields('memory|usage')).toMatchObject({ arity: -2, keys: [1, 1, 1] });
-    expect(fields('mget|part')).toMatchObject({ arity: 2, keys: [1, 1, 1] });
+    expect(fields('object|encoding')).toMatchObject({ arity: 2, keys: [1, 0, 1] });
+    expect(fields('memory|usage')).toMatchObject({ arity: -2, keys: [1, 0, 1] });
+    expect(fields('mget|part')).toMatchObject({ arity: 2, keys: [1, 0, 1] });
     expect(fields('_hold')).toMatchObject({ arity: -4, keys: [3, -1, 1] });
-    expect(fields('bitop|values')).toMatchObject({ keys: [2, 2, 1], flags: COMMAND_WRITE | COMMAND_NOT_LOADING });
+    expect(fields('bitop|values')).toMatchObject({ keys: [2, 0, 1], flags: COMMAND_WRITE | COMMAND_NOT_LOADING });
     expect(fields('array|header')).toMatchObject({ arity: 2, keys: [0, 0, 0] });
   });
 

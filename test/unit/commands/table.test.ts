@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { countWords } from '../../../src/commands/arguments.js';
 import type { KeySpec } from '../../../src/commands/key-spec.js';
+import { keyRange } from '../../../src/commands/key-spec.js';
 import { NUMBERED } from '../../../src/commands/numbers.js';
 import { argumentsOf } from '../../../src/commands/replies/command-docs.js';
 import {
@@ -143,10 +144,10 @@ describe('derived fields', () => {
   });
 
   it('merges several key specifications into one range', () => {
-    expect(commandByName('bitop')?.keyRange).toEqual({ first: 2, last: -1, step: 1 });
-    expect(commandByName('copy')?.keyRange).toEqual({ first: 1, last: 2, step: 1 });
-    expect(commandByName('lcs')?.keyRange).toEqual({ first: 1, last: 2, step: 1 });
-    expect(commandByName('mset')?.keyRange).toEqual({ first: 1, last: -1, step: 2 });
-    expect(commandByName('ping')?.keyRange).toEqual({ first: 0, last: 0, step: 0 });
+    expect(keyRange(commandByName('bitop')?.keys ?? [])).toEqual({ first: 2, last: -1, step: 1 });
+    expect(keyRange(commandByName('copy')?.keys ?? [])).toEqual({ first: 1, last: 2, step: 1 });
+    expect(keyRange(commandByName('lcs')?.keys ?? [])).toEqual({ first: 1, last: 2, step: 1 });
+    expect(keyRange(commandByName('mset')?.keys ?? [])).toEqual({ first: 1, last: -1, step: 2 });
+    expect(keyRange(commandByName('ping')?.keys ?? [])).toEqual({ first: 0, last: 0, step: 0 });
   });
 });

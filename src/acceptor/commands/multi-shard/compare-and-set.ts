@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Word } from '../../../commands/replies/command-keys.js';
+import type { Word } from '../../../commands/find-keys.js';
 import { type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';

@@ -1,4 +1,5 @@
 /** Finds the keys in a command's arguments and groups them by shard. */
+import { eachKey } from '../../../commands/find-keys.js';
 import type { Command } from '../../../commands/table.js';
 import type { InternalRequests } from '../../internal/internal-requests.js';
 
@@ -10,17 +11,7 @@ export interface LocatedKey {
 }
 
 export function keysOf(internal: InternalRequests, command: Command, args: readonly Uint8Array[]): LocatedKey[] {
-  const { first, last, step } = command.keyRange;
-  if (first === 0) return [];
-  // `keyRange` positions include the command name and any subcommand name; `args` does not.
-  const offset = command.container === undefined ? 1 : 2;
-  const end = last < 0 ? args.length + last : last - offset;
-  const found: LocatedKey[] = [];
-  for (let place = first - offset; place <= end && place < args.length; place += step) {
-    const key = args[place] as Uint8Array;
-    found.push({ place, key, shard: internal.shardOf(key) });
-  }
-  return found;
+  return Array.from(eachKey(command, args), ({ place, key }) => ({ place, key, shard: internal.shardOf(key) }));
 }
 
 /** One shard's keys, each followed by its own arguments (such as the value in MSET). */
@@ -33,7 +24,7 @@ export interface Group {
 
 /** `keys` must be the command's keys in request order. */
 export function groupByShard(command: Command, args: readonly Uint8Array[], keys: readonly LocatedKey[]): Group[] {
-  const { step } = command.keyRange;
+  const step = command.keys[0]?.step ?? 1;
   const groups = new Map<number, Group>();
   for (const [i, { place, shard }] of keys.entries()) {
     let group = groups.get(shard);

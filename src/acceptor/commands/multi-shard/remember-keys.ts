@@ -4,12 +4,12 @@
  * after its reply.
  */
 
+import { eachKey } from '../../../commands/find-keys.js';
 import { CONN_TRACKED } from '../../../engine/layout/connection.js';
 import type { CommandContext } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { nameOf } from '../../tracking/tracking.js';
-import { keysOf } from './keys-of.js';
 
 /** Whether the command's keys must be recorded for this client. */
 export function tracksReads(
@@ -24,5 +24,5 @@ export function tracksReads(
 export function rememberKeys(context: CommandContext<RequestParts & TrackingParts>): void {
   if (!tracksReads(context)) return;
   const { server, client, command, args } = context;
-  for (const { key } of keysOf(server.internal, command, args)) server.tracking.remember(client, nameOf(key));
+  for (const { key } of eachKey(command, args)) server.tracking.remember(client, nameOf(key));
 }

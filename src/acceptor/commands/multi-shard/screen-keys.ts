@@ -53,8 +53,9 @@ export function screenKeys(request: LargeRequest, isAllowed: boolean): Steps<Fai
  */
 function* check(request: LargeRequest, user: User): Steps<Failure | undefined> {
   const { server, connection, command } = request;
-  const access = keyAccess((command.keys[0] as KeySpec).uses);
-  const values = new Array<string>(command.keyRange.step - 1).fill('');
+  const { uses, step } = command.keys[0] as KeySpec;
+  const access = keyAccess(uses);
+  const values = new Array<string>(step - 1).fill('');
   while (!connection.closed) {
     const [root] = user.selectors;
     const allowing = new Set(user.selectors);
@@ -72,10 +73,11 @@ function* check(request: LargeRequest, user: User): Steps<Failure | undefined> {
 
 /** Passes each key as a latin1 string. */
 function* eachKey({ server, command, frame }: LargeRequest, visit: (key: string) => void): Steps<void> {
+  const { step } = command.keys[0] as KeySpec;
   const args = new FrameArguments(server.acceptor.engine.bytes, frame);
   for (let keys = 1; args.left !== 0; keys++) {
     visit(nameOf(args.peek()));
-    for (let i = 0; i < command.keyRange.step; i++) args.skip();
+    for (let i = 0; i < step; i++) args.skip();
     if (keys % KEYS_PER_STEP === 0) yield;
   }
 }

@@ -3,15 +3,18 @@
  */
 import { argc, firstArg, nextArg } from "../../command/context";
 import { outOfMemory, syntaxError, wrongType } from "../../command/errors";
-import { findKey, readKey } from "../../command/key";
-import { Job, JOB_COUNT_BITS, SLICE, startJob } from "../../job/job";
+import { readKey } from "../../command/key";
+import { BlobJob, startBlobJob } from "../../job/blob-job";
+import { SLICE } from "../../job/job";
+import { blobData } from "../../keyspace/blob";
+import { blobOfItem } from "../../keyspace/item";
 import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
 import { isString, stringData, stringLength } from "../string/value";
 import { BitRange, clampRange, readRange } from "./range";
 
 @unmanaged
-export class BitcountJob extends Job {
+class BitcountJob extends BlobJob {
   nextBit: i64;
   lastBit: i64;
   /** Set bits before `nextBit`. */
@@ -44,7 +47,7 @@ export function bitcount(): void {
     integer(countBits(stringData(item), range.first, range.last));
     return;
   }
-  const job = startJob<BitcountJob>(JOB_COUNT_BITS);
+  const job = startBlobJob<BitcountJob>(blobOfItem(item), stepBitcount);
   if (job == null) {
     outOfMemory();
     return;
@@ -54,16 +57,12 @@ export function bitcount(): void {
 }
 
 /** One step of the job; true when it was the last. */
-export function stepBitcount(job: BitcountJob): bool {
-  const item = findKey();
-  if (item != 0) {
-    const to = min<i64>(job.lastBit, (job.nextBit | 7) + (<i64>SLICE << 3));
-    job.total += countBits(stringData(item), job.nextBit, to);
-    job.nextBit = to + 1;
-    if (to < job.lastBit) return false;
-  }
-  // A key that expired between steps counts as missing, as if the command had arrived later.
-  integer(item == 0 ? 0 : job.total);
+function stepBitcount(job: BitcountJob): bool {
+  const to = min<i64>(job.lastBit, (job.nextBit | 7) + (<i64>SLICE << 3));
+  job.total += countBits(blobData(job.blob), job.nextBit, to);
+  job.nextBit = to + 1;
+  if (to < job.lastBit) return false;
+  integer(job.total);
   return true;
 }
 

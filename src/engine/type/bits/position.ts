@@ -4,16 +4,19 @@
 import { lastInteger, readInteger } from "../../command/arguments";
 import { argc, firstArg, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
-import { findKey, readKey } from "../../command/key";
+import { readKey } from "../../command/key";
 import { BITPOS_BIT } from "../../generated/texts";
-import { Job, JOB_FIND_BIT, SLICE, startJob } from "../../job/job";
+import { BlobJob, startBlobJob } from "../../job/blob-job";
+import { SLICE } from "../../job/job";
+import { blobData } from "../../keyspace/blob";
+import { blobOfItem } from "../../keyspace/item";
 import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
 import { isString, stringData, stringLength } from "../string/value";
 import { BitRange, clampRange, readRange } from "./range";
 
 @unmanaged
-export class BitposJob extends Job {
+class BitposJob extends BlobJob {
   nextBit: i64;
   lastBit: i64;
   /** The bit value to find. */
@@ -48,7 +51,7 @@ export function bitpos(): void {
     integer(result(findBit(stringData(item), range.first, range.last, bit), bit, open, range.first, range.last));
     return;
   }
-  const job = startJob<BitposJob>(JOB_FIND_BIT);
+  const job = startBlobJob<BitposJob>(blobOfItem(item), stepBitpos);
   if (job == null) {
     outOfMemory();
     return;
@@ -65,14 +68,9 @@ function result(found: i64, bit: u32, open: bool, from: i64, to: i64): i64 {
 }
 
 /** One step of the job; true when it was the last. */
-export function stepBitpos(job: BitposJob): bool {
-  const item = findKey();
-  if (item == 0) {
-    integer(job.bit != 0 ? -1 : 0);
-    return true;
-  }
+function stepBitpos(job: BitposJob): bool {
   const to = min<i64>(job.lastBit, (job.nextBit | 7) + (<i64>SLICE << 3));
-  const found = findBit(stringData(item), job.nextBit, to, job.bit);
+  const found = findBit(blobData(job.blob), job.nextBit, to, job.bit);
   if (found < 0 && to < job.lastBit) {
     job.nextBit = to + 1;
     return false;

@@ -8,6 +8,7 @@ import { findKey, keyBytes, keyData } from "../../command/key";
 import { reweigh } from "../../eviction/queues";
 import { makeSpace } from "../../eviction/reclaim";
 import { APPEND } from "../../generated/commands";
+import { isBeingRead } from "../../job/blob-job";
 import { Job, JOB_EDIT, SLICE, startJob } from "../../job/job";
 import {
   BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, isShared, setBlobLength,
@@ -23,14 +24,14 @@ import { allocateRun, extend, sizeOf } from "../../memory/heap";
 import { preserve } from "../../snapshot/copy-on-write";
 import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
-import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
 import { makeSpaceForString } from "./space";
+import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
 
 const LARGE: u32 = 4 * 1024 * 1024;
 
 @unmanaged
 export class EditJob extends Job {
-  /** Blob for the new value. */
+  /** Blob for the new value; 0 if the job only waits for readers. */
   blob: u32;
   /** Bytes of `blob` copied or zeroed so far. */
   bytesDone: u32;
@@ -172,7 +173,19 @@ function holder(item: usize): u32 {
   return <u32>((flagsOf(item) & SEPARATE) != 0 ? blobOfItem(item) : item);
 }
 
+/**
+ * Reruns the command when no job reads the value any more. Copying it would take longer than they do, and might not
+ * fit. The key is held meanwhile, so no new readers start.
+ */
+function waitForReaders(item: usize): usize {
+  const job = startJob<EditJob>(JOB_EDIT);
+  if (job == null) outOfMemory();
+  else job.oldHolder = holder(item);
+  return 0;
+}
+
 function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
+  if (isBeingRead(holder(item), hash)) return waitForReaders(item);
   const old: u32 = item == 0 ? 0 : stringLength(item);
   if (length < old) length = old;
   let blob: usize = 0;
@@ -216,6 +229,7 @@ export const EDIT_RERUN: u32 = 2;
 
 /** Runs one step of the job. Returns EDIT_... */
 export function stepEdit(job: EditJob): u32 {
+  if (job.blob == 0) return isBeingRead(job.oldHolder, hash) ? EDIT_UNFINISHED : EDIT_RERUN;
   const item = findKey();
   if (holder(item) != job.oldHolder) {
     // The key expired or was evicted between steps: restart.

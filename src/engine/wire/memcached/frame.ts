@@ -4,12 +4,13 @@ import { MC_AUTH, MC_BINARY_LOCAL, MC_LOCAL, MC_TEXT } from "../../generated/com
 import { hashOf } from "../../index/hash";
 import { shardAmong } from "../../index/placement";
 import { FRAME_HASH, FRAME_HEADER, FRAME_INDEX } from "../../layout/batch";
-import { COMMAND_FIRST, COMMAND_FLAGS } from "../../layout/command";
+import { COMMAND_FLAGS } from "../../layout/command";
 import {
   CONN_ARGC, CONN_COMMAND, CONN_FLAGS, CONN_RESTRICTED, FRAMED_ALL, LOCAL_COMMAND, LOCAL_PAUSED, LOCAL_REFUSED,
 } from "../../layout/connection";
 import { MC_MODE, MC_TEXT_OPTIONS } from "../../layout/memcached";
 import { commandEntry } from "../commands";
+import { firstKeyBy, takesKeys } from "../keys";
 import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
@@ -58,7 +59,7 @@ export function routeMemcached(connection: usize): u32 {
   const fits = fitsBatch(connection, size);
   if (fits && isInHeap()) takeOutOfHeap(connection, size);
   let shard: u32 = 0;
-  if (load<u8>(entry, COMMAND_FIRST) != 0) {
+  if (takesKeys(entry)) {
     const key = frameAt + FRAME_HEADER;
     const hash = hashOf(key + 4, argLength(key));
     store<u64>(frameAt, hash, FRAME_HASH);
@@ -74,7 +75,7 @@ export function routeMemcached(connection: usize): u32 {
 
 /** Whether a restricted user may send the frame that has been built. The key is its first argument. */
 export function maySend(connection: usize, id: u32, entry: usize): bool {
-  return mayRun(connection, id, entry, frameAt + FRAME_HEADER, load<u8>(entry, COMMAND_FIRST) == 0 ? 0 : 1);
+  return mayRun(connection, id, frameAt, firstKeyBy(entry, frameAt));
 }
 
 /** Answers with a constant text. */
