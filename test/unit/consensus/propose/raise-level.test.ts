@@ -1,0 +1,56 @@
+/** When a leader that supports level 3 proposes a feature level. Node b votes, and c is a learner. */
+import { expect, it } from 'vitest';
+import { SteadyClock } from '../../../../src/base/steady-clock.js';
+import type { Applier } from '../../../../src/consensus/apply/applier.js';
+import { Proposer } from '../../../../src/consensus/propose/proposer.js';
+import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
+import type { RaftNode } from '../../../../src/raft/node.js';
+
+function leader(maxLevels: Readonly<Record<string, number>>) {
+  const proposed: unknown[] = [];
+  const membership = { voters: ['a', 'b'], outgoing: [], learners: ['c'] };
+  const status = { term: 1, isMembershipCommitted: true, membership };
+  const propose = ([data]: Uint8Array[]) => proposed.push(data?.[ENTRY_HEADER]);
+  const proposer = new Proposer(
+    { id: 'a', idleTickMs: 1000, maxLevel: 3 },
+    {
+      raft: { role: 'leader', commit: 0, hasCommittedInTerm: true, status, propose } as unknown as RaftNode,
+      applier: { level: 1, index: 0, timeMs: 0 } as Applier,
+      clock: new SteadyClock({ monotonic: () => 0, system: () => 0, publish: () => {} }),
+      genesis: (level) => new Uint8Array(ENTRY_HEADER + 1).fill(level),
+      transport: { maxLevelOf: (id) => maxLevels[id] },
+      wake: () => {},
+    },
+  );
+  return { proposer, proposed, status };
+}
+
+it.each([
+  ['newer members', { b: 4, c: 4 }, [3], 3],
+  ['a member in between', { b: 2, c: 3 }, [2], 2],
+  ['an old learner', { b: 3, c: 1 }, [], 1],
+  ['an unreachable member', { b: 3 }, [], 3],
+])('chooses the level of a running and of a new cluster with %s', (_, maxLevels, raised, first) => {
+  const running = leader(maxLevels);
+  running.proposer.raiseLevel();
+  const founded = leader(maxLevels);
+  founded.proposer.tick(false);
+  expect([running.proposed, founded.proposed]).toEqual([raised, [first]]);
+});
+
+it('proposes a level once, and again if its entry may have been lost', () => {
+  const { proposer, proposed, status } = leader({ b: 2, c: 2 });
+  proposer.raiseLevel();
+  expect([proposer.raiseLevel(), proposed, proposer.neededLevel]).toEqual([true, [2], 2]);
+  status.term++;
+  proposer.raiseLevel();
+  proposer.restart();
+  proposer.raiseLevel();
+  expect(proposed).toEqual([2, 2, 2]);
+});
+
+it('waits for a membership change to be committed', () => {
+  const { proposer, proposed, status } = leader({ b: 2, c: 2 });
+  status.isMembershipCommitted = false;
+  expect([proposer.raiseLevel(), proposed]).toEqual([false, []]);
+});
