@@ -17,6 +17,7 @@ const Node = z.object({
   role: z.enum(['leader', 'follower', 'learner']),
   isSelf: z.boolean(),
   isConnected: z.boolean(),
+  maxFeatureLevel: z.number().nullable().openapi({ description: 'Its highest feature level, if it is connected.' }),
   match: z.number().nullable().openapi({ description: 'Its last replicated log index; leader only.' }),
   lag: z.number().nullable().openapi({ description: 'Log entries that it lacks; leader only.' }),
   isNominee: z.boolean().openapi({ description: 'A learner to be promoted once it has caught up.' }),
@@ -36,6 +37,7 @@ const ClusterDocument = z
     leader: z.string().openapi({ description: 'Empty when there is none.' }),
     missing: z.string().openapi({ description: 'What is needed to elect a leader; empty if there is one.' }),
     isReady: z.boolean().openapi({ description: 'The node has recovered and knows the leader.' }),
+    featureLevel: z.number(),
     commit: z.number(),
     applied: z.number(),
     log: z.object({
