@@ -22,7 +22,16 @@ const COLUMNS = ['acceptor', 'shard', 'whole command'] as const;
 /** The commands that prepare the connection, by setup. */
 const PREPARE: Readonly<Record<string, readonly string[]>> = {
   tracking: ['HELLO 3', 'CLIENT TRACKING ON'],
-  restricted: ['ACL SETUSER bench on nopass +@all ~other:* ~key:*', 'AUTH bench any'],
+  restricted: ['ACL SETUSER bench on nopass +@all ~other:* ~key:* &key:*', 'AUTH bench any'],
+};
+
+/** Commands of the acceptor that take the keys as names. */
+const OF_ACCEPTOR: Readonly<Record<string, string>> = {
+  GETKEYS: 'COMMAND GETKEYS DEL',
+  DRYRUN: 'ACL DRYRUN default DEL',
+  DELUSER: 'ACL DELUSER',
+  NUMSUB: 'PUBSUB NUMSUB',
+  INFO: 'INFO',
 };
 
 /** Sends a request and a PING, and skips everything up to the PONG. Parsing long replies would dominate the run. */
@@ -65,7 +74,16 @@ function roundOf({ keys: count, commands }: Options): (readonly [string, Buffer]
   const pairs = keys.flatMap((key) => [key, valueText(VALUE_BYTES)]);
   const reads = ['MGET', 'EXISTS'].filter((name) => commands.includes(name));
   const names = ['MSET', ...reads, 'DEL', ...(commands.includes('MSETNX') ? ['MSETNX', 'UNLINK'] : [])];
-  return names.map((name) => [name, Buffer.from(encodeRequest([name, ...(name.startsWith('MSET') ? pairs : keys)]))]);
+  names.push(...Object.keys(OF_ACCEPTOR).filter((name) => commands.includes(name)));
+  const encode = (name: string): Buffer =>
+    Buffer.from(
+      encodeRequest([...(OF_ACCEPTOR[name] ?? name).split(' '), ...(name.startsWith('MSET') ? pairs : keys)]),
+    );
+  const round = names.map((name): [string, Buffer] => [name, encode(name)]);
+  // Sent together, because a subscriber's PING has another reply.
+  if (commands.includes('SUBSCRIBE'))
+    round.push(['SUBSCRIBE', Buffer.concat([encode('SUBSCRIBE'), encode('UNSUBSCRIBE')])]);
+  return round;
 }
 
 /** Returns each command's least result over the rounds, for each of COLUMNS. */

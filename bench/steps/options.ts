@@ -12,7 +12,11 @@ export const COMMAND_LINE = commandLine(
     keys: { kind: 'whole', help: 'keys per command', default: 100_000, smoke: 5000 },
     rounds: { kind: 'whole', help: 'repetitions, of which the least result counts', default: 5, smoke: 1 },
     only: { kind: 'names', help: 'setups', of: ['plain', 'tracking', 'restricted', 'log'] },
-    commands: { kind: 'names', help: 'commands', of: ['MSET', 'MGET', 'EXISTS', 'DEL', 'MSETNX'] },
+    commands: {
+      kind: 'names',
+      help: 'commands',
+      of: ['MSET', 'MGET', 'EXISTS', 'DEL', 'MSETNX', 'GETKEYS', 'DRYRUN', 'DELUSER', 'NUMSUB', 'INFO', 'SUBSCRIBE'],
+    },
     shards: { kind: 'names', help: 'shard counts', of: ['1', '4'] },
   },
 );

@@ -82,12 +82,17 @@ function withActualFlags(command: Command, spec: KeySpec, args: readonly Word[])
   return { ...spec, access, uses };
 }
 
+/** A longer SET is not searched for GET, but assumed to have it. */
+const SET_ARGS_MAX = 64;
+
 type Flags = readonly [KeyAccess, ...KeyUse[]];
 
 /** Commands whose key flags depend on their arguments. */
 const VARIABLE: Readonly<Record<string, (args: readonly Word[]) => Flags>> = {
   set: (args) =>
-    args.some((word, i) => i >= 2 && isWord(word, 'get')) ? ['RW', 'access', 'update'] : ['OW', 'update'],
+    args.length > SET_ARGS_MAX || args.some((word, i) => i >= 2 && isWord(word, 'get'))
+      ? ['RW', 'access', 'update']
+      : ['OW', 'update'],
   bitfield: (args) => (onlyReads(args) ? ['RO', 'access'] : ['RW', 'access', 'update']),
 };
 

@@ -64,11 +64,16 @@ export class FrameArguments {
     this.left = this.#view.getUint32(frame + FRAME_ARGC, true);
   }
 
-  /** The current argument, valid as long as the frame. */
-  peek(): Uint8Array {
-    const word = this.#view.getUint32(this.#at, true);
+  /** The current argument's address. */
+  get at(): number {
+    return this.#at;
+  }
+
+  /** The current argument, or the one at an earlier address. Valid as long as the frame. */
+  peek(at: number = this.#at): Uint8Array {
+    const word = this.#view.getUint32(at, true);
     const length = word & ARG_LENGTH;
-    const start = this.#at + 4;
+    const start = at + 4;
     if ((word & ARG_EXTERNAL) === 0) return this.#bytes.subarray(start, start + length);
     return readChunks(this.#bytes, this.#view, this.#view.getUint32(start, true), length);
   }

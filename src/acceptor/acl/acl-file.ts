@@ -48,7 +48,7 @@ function* applyLine(
   at: string,
   defaults: RuleDefaults,
 ): Steps<readonly string[]> {
-  const rules = mergeSelectors(words);
+  const rules = yield* mergeSelectors(words);
   if (typeof rules === 'string') return [`${at}: Unmatched parenthesis in selector definition.`];
   const unknown: string[] = [];
   let first: string | undefined;

@@ -2,9 +2,10 @@
 
 import { latin1 } from '../../commands/ascii.js';
 import type { Word } from '../../commands/find-keys.js';
-import { eachKey, type FoundKey } from '../../commands/find-keys.js';
+import { eachKey } from '../../commands/find-keys.js';
 import { keyAccess } from '../../commands/key-spec.js';
 import type { Command } from '../../commands/table.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';
 
@@ -15,12 +16,6 @@ export interface Refusal {
   readonly reason: (typeof REASONS)[number] | 'auth';
   /** Name of the command, key or channel, as a latin1 string. */
   readonly object: string;
-}
-
-/** A key or channel argument and its position. */
-interface Named {
-  readonly name: string;
-  readonly place: number;
 }
 
 interface Found extends Refusal {
@@ -36,47 +31,32 @@ const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly patter
   psubscribe: { all: true, patterns: true },
 };
 
-/** Extracts the parts of a request that ACL rules apply to. */
-class Request {
-  readonly command: Command;
-  readonly args: readonly Word[];
-  #keys: readonly FoundKey[] | undefined;
-
-  constructor(command: Command, args: readonly Word[]) {
-    this.command = command;
-    this.args = args;
-  }
-
-  get firstArgument(): string | undefined {
-    const [first] = this.args;
-    return first === undefined ? undefined : latin1(first);
-  }
-
-  /** Excludes shard channels, which the command table lists in key positions. */
-  get keys(): readonly FoundKey[] {
-    const { command, args } = this;
-    this.#keys ??= [...eachKey(command, args)];
-    return this.#keys.filter(({ spec }) => spec.access !== 'not_key');
-  }
-
-  get channels(): readonly Named[] {
-    const rule = CHANNELS[this.command.name];
-    if (rule === undefined) return [];
-    const named = rule.all ? this.args : this.args.slice(0, 1);
-    return named.map((arg, place) => ({ name: latin1(arg), place }));
-  }
-
-  get hasPatterns(): boolean {
-    return CHANNELS[this.command.name]?.patterns ?? false;
-  }
-}
+const NAMES_PER_STEP = 32;
 
 /** Returns why the user may not run the command, or undefined if it is allowed. `args` excludes the command name. */
 export function refusalOf(user: User, command: Command, args: readonly Word[]): Refusal | undefined {
-  const request = new Request(command, args);
+  return atOnce(refusalInSteps(user, command, args));
+}
+
+/** `refusalOf` for any number of arguments. The result holds for the rules at the last step. */
+export function* refusalInSteps(user: User, command: Command, args: readonly Word[]): Steps<Refusal | undefined> {
+  for (;;) {
+    const { selectors } = user;
+    const [root] = selectors;
+    const refusal = yield* refusalByAll(selectors, command, args);
+    // A change of rules replaces all selectors.
+    if (user.selectors[0] === root) return refusal;
+  }
+}
+
+function* refusalByAll(
+  selectors: readonly Selector[],
+  command: Command,
+  args: readonly Word[],
+): Steps<Refusal | undefined> {
   let worst: Found = { reason: 'command', object: command.needs ?? command.name, place: 0 };
-  for (const selector of user.selectors) {
-    const found = refusalBy(selector, request);
+  for (const selector of selectors) {
+    const found = yield* refusalBy(selector, command, args);
     if (found === undefined) return undefined;
     const [weight, known] = [weightOf(found), weightOf(worst)];
     if (weight > known || (weight === known && found.place > worst.place)) worst = found;
@@ -88,21 +68,30 @@ function weightOf({ reason }: Refusal): number {
   return REASONS.indexOf(reason as (typeof REASONS)[number]);
 }
 
-function refusalBy(selector: Selector, request: Request): Found | undefined {
-  const { command } = request;
-  if (!command.flags.has('no_auth') && !selector.allowsCommand(command, request.firstArgument)) {
+function* refusalBy(selector: Selector, command: Command, args: readonly Word[]): Steps<Found | undefined> {
+  const first = args[0];
+  if (!command.flags.has('no_auth') && !selector.allowsCommand(command, first === undefined ? first : latin1(first))) {
     return { reason: 'command', object: command.needs ?? command.name, place: 0 };
   }
-  if (!selector.allKeys) {
-    for (const { key, place, spec } of request.keys) {
-      const name = latin1(key);
-      if (!selector.allowsKey(name, keyAccess(spec.uses))) return { reason: 'key', object: name, place };
-    }
+  const rule = CHANNELS[command.name];
+  if (rule === undefined) return selector.allKeys ? undefined : yield* refusedKey(selector, command, args);
+  const channels = rule.all ? args.length : 1;
+  for (let place = 0; !selector.allChannels && place < channels; place++) {
+    const name = latin1(args[place] as Word);
+    if (!selector.allowsChannel(name, rule.patterns)) return { reason: 'channel', object: name, place };
+    if ((place + 1) % NAMES_PER_STEP === 0) yield;
   }
-  if (!selector.allChannels) {
-    for (const { name, place } of request.channels) {
-      if (!selector.allowsChannel(name, request.hasPatterns)) return { reason: 'channel', object: name, place };
-    }
+  return undefined;
+}
+
+function* refusedKey(selector: Selector, command: Command, args: readonly Word[]): Steps<Found | undefined> {
+  let checked = 0;
+  for (const { key, place, spec } of eachKey(command, args)) {
+    // The command table lists shard channels in key positions.
+    if (spec.access === 'not_key') break;
+    const name = latin1(key);
+    if (!selector.allowsKey(name, keyAccess(spec.uses))) return { reason: 'key', object: name, place };
+    if (++checked % NAMES_PER_STEP === 0) yield;
   }
   return undefined;
 }

@@ -4,11 +4,16 @@ import { type Problem, SYNTAX } from './problems.js';
 import { Selector } from './selector.js';
 import type { RuleDefaults, User } from './user.js';
 
+/** Rules to apply between yields. */
+const RULES_PER_STEP = 32;
+
 /** Joins the words from `(` to `)` into one selector rule. Returns an error message for an unclosed parenthesis. */
-export function mergeSelectors(words: readonly string[]): readonly string[] | string {
+export function* mergeSelectors(words: readonly string[]): Steps<readonly string[] | string> {
   const merged: string[] = [];
   let open: { readonly first: string; text: string } | undefined;
+  let read = 0;
   for (const word of words) {
+    if (++read % RULES_PER_STEP === 0) yield;
     if (open !== undefined) open.text += ` ${word}`;
     else if (word.startsWith('(') && !word.endsWith(')')) open = { first: word, text: word };
     else merged.push(word);
@@ -20,12 +25,9 @@ export function mergeSelectors(words: readonly string[]): readonly string[] | st
   return open === undefined ? merged : `Unmatched parenthesis in acl selector starting at '${open.first}'.`;
 }
 
-/** Rules to apply between yields. */
-const RULES_PER_STEP = 32;
-
 /** Applies rules in order. Stops at the first invalid rule and returns its error message. */
 export function* applyRules(user: User, words: readonly string[], defaults: RuleDefaults): Steps<Problem> {
-  const rules = mergeSelectors(words);
+  const rules = yield* mergeSelectors(words);
   if (typeof rules === 'string') return rules;
   for (const [i, rule] of rules.entries()) {
     const problem = yield* applyRule(user, rule, defaults);

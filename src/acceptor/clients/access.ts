@@ -2,12 +2,13 @@
  * Authentication and authorization: binds connections to users, gives the engine their permissions, and records denials
  * in ACL LOG. A connection without a user belongs to the server or the embedding program and is unrestricted.
  */
+
 import type { Word } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
 import type { AclLog } from '../acl/acl-log.js';
-import { type Refusal, refusalOf, refusalText } from '../acl/check.js';
+import { type Refusal, refusalInSteps, refusalOf, refusalText } from '../acl/check.js';
 import { textOf } from '../acl/latin1.js';
 import { encodeRights } from '../acl/rights.js';
 import type { User } from '../acl/user.js';
@@ -150,7 +151,19 @@ export class Access {
   refusalTo(user: User, command: Command, args: readonly Word[], client: () => string): Failure | undefined {
     if (user.isUnrestricted) return undefined;
     const refusal = refusalOf(user, command, args);
-    if (refusal === undefined) return undefined;
+    return refusal === undefined ? undefined : this.#refuse(user, command, refusal, client);
+  }
+
+  /** Like `refusal`, for any number of arguments. The caller must drop the request if the connection has closed. */
+  *refusalInSteps(connection: Connection, command: Command, args: readonly Word[]): Steps<Failure | undefined> {
+    const { user } = connection;
+    if (user === undefined) return undefined;
+    const refusal = yield* refusalInSteps(user, command, args);
+    if (refusal === undefined || connection.closed) return undefined;
+    return this.#refuse(user, command, refusal, () => this.#describe(connection));
+  }
+
+  #refuse(user: User, command: Command, refusal: Refusal, client: () => string): Failure {
     const off = this.users.disabledName(command);
     if (off !== undefined) return new Failure(`ERR unknown command '${off}': it is off (rename-command)`);
     this.#note(user, refusal, client());

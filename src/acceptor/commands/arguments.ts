@@ -62,3 +62,11 @@ export function* knownNames(words: readonly string[], find: (name: string) => un
   }
   return [...names];
 }
+
+/** Far more words than any command needs for options that are pointless to repeat. */
+const OPTION_WORDS_MAX = 2048;
+
+/** Throws if there are too many words to read in one step. */
+export function limitOptions(words: readonly string[]): void {
+  if (words.length > OPTION_WORDS_MAX) throw new Failure('ERR too many options');
+}

@@ -1,25 +1,30 @@
-/** Decodes a request with very many arguments in slices, before router.ts routes it like any other. */
+/**
+ * Presents a request with very many arguments as arrays, so that router.ts routes it like any other. The arrays are
+ * views of the frame, valid until the request is answered. Their elements are copies.
+ */
+import { lazyArray } from '../../base/lazy-array.js';
 import { textOfBytes } from '../../config/index.js';
 import { FrameArguments } from '../../message/frames.js';
 import type { CommandContext } from '../handler.js';
 import type { Steps } from '../scheduling/slices.js';
 
-const ARGS_PER_STEP = 32;
+const ARGS_PER_STEP = 512;
 
-/** Copies the arguments of the frame at address `frame`, as bytes and as text. */
+/** The arguments of the frame at address `frame`, as bytes and as text. */
 export function* decodeArguments(memory: Uint8Array, frame: number): Steps<Pick<CommandContext, 'args' | 'words'>> {
+  const view = yield* indexArguments(memory, frame);
+  return { args: view((bytes) => Buffer.from(bytes)), words: view(textOfBytes) };
+}
+
+/** Makes an array that decodes an argument whenever it is read. */
+type View = <T>(decode: (bytes: Uint8Array) => T) => readonly T[];
+
+export function* indexArguments(memory: Uint8Array, frame: number): Steps<View> {
   const cursor = new FrameArguments(memory, frame);
-  // Allocated whole, because growing a long array copies it.
-  const args = new Array<Uint8Array>(cursor.left);
-  yield;
-  const words = new Array<string>(cursor.left);
-  for (let i = 0; i < args.length; i++) {
+  const addresses = new Uint32Array(cursor.left);
+  for (let i = 0; i < addresses.length; i++, cursor.skip()) {
     if (i % ARGS_PER_STEP === 0) yield;
-    // Small Buffers share a pool, so there is no ArrayBuffer per argument to collect.
-    const arg = Buffer.from(cursor.peek());
-    args[i] = arg;
-    words[i] = textOfBytes(arg);
-    cursor.skip();
+    addresses[i] = cursor.at;
   }
-  return { args, words };
+  return (decode) => lazyArray((i) => decode(cursor.peek(addresses[i])), 0, addresses.length);
 }

@@ -7,6 +7,7 @@ import { matchesGlob } from '../../base/glob.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
+import { mayListen } from '../acl/check.js';
 import type { Client } from '../clients/client.js';
 import { type Answer, type CommandContext, type Handler, type Handlers, NO_REPLY } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
@@ -81,11 +82,17 @@ function subscribing(kind: TopicKind): Handler<Parts> {
   return inSlices<Parts>(function* (context) {
     const { server, client, connection, command, args } = context;
     const subscriber = subscriberOf(context);
+    const { user } = connection;
     for (const arg of args) {
       yield;
       // A subscription added after the client has closed would leak.
       if (connection.closed) break;
       const name = nameOf(arg);
+      // The rules may change between slices. A subscriber who loses a channel is disconnected.
+      if (user !== undefined && !user.isUnrestricted && !mayListen(user, name, kind === 'pattern')) {
+        connection.endAfterReply();
+        break;
+      }
       server.pubsub.subscribe(subscriber, kind, name);
       subscriber.confirm(command.name, name, countOf(subscriber, kind));
     }
@@ -99,14 +106,14 @@ function unsubscribing(kind: TopicKind): Handler<Parts> {
   return inSlices<Parts>(function* (context) {
     const { server, client, command, args } = context;
     const subscriber = subscriberOf(context);
-    const names = args.length === 0 ? [...subscriber.subscriptions[kind].keys()] : args;
-    for (const given of names) {
+    const own = subscriber.subscriptions[kind];
+    if (args.length === 0 && own.size === 0) subscriber.confirm(command.name, null, countOf(subscriber, kind));
+    for (const given of args.length === 0 ? own.keys() : args) {
       const name = typeof given === 'string' ? given : nameOf(given);
       server.pubsub.unsubscribe(subscriber, kind, name);
       subscriber.confirm(command.name, name, countOf(subscriber, kind));
       yield;
     }
-    if (names.length === 0) subscriber.confirm(command.name, null, countOf(subscriber, kind));
     updateSubscriber(server, client);
     return NO_REPLY;
   });
@@ -125,8 +132,8 @@ function spublish({ server, args: [channel, payload] }: CommandContext<Parts>): 
 function listing(kind: TopicKind): Handler<Parts> {
   return inSlices<Parts>(function* (context) {
     const { server, command, args } = context;
-    const [pattern, ...more] = args;
-    if (more.length !== 0) return wrongArguments('pubsub', command.name.slice('pubsub|'.length));
+    const [pattern] = args;
+    if (args.length > 1) return wrongArguments('pubsub', command.name.slice('pubsub|'.length));
     const wanted = pattern === undefined ? undefined : nameOf(pattern);
     const found = new LongArray(context);
     // Topics added or removed between slices may or may not be listed.

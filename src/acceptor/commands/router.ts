@@ -157,10 +157,9 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     if (reason === LOCAL_ARITY || reason === LOCAL_NO_AUTH) this.#server.stats.noteRejected(command);
     if (reason === LOCAL_ARITY) return wrongArity(command);
     if (reason === LOCAL_NO_AUTH) return new Failure('NOAUTH Authentication required.');
-    const { frame } = request;
     const server = this.#server;
     const isAllowed = reason === LOCAL_SPREAD;
-    const screening = frame === undefined ? undefined : screenKeys({ server, connection, command, frame }, isAllowed);
+    const screening = screenKeys({ server, connection, command, request }, isAllowed);
     if (screening === undefined) return this.#route(connection, command, request, isAllowed);
     return Promise.resolve(server.slices.run(screening)).then((refusal) => {
       if (connection.closed) return NO_REPLY;

@@ -1,58 +1,68 @@
 /** Maps keys to the ids of clients that may have cached them. Ids of closed clients stay until the key is removed. */
+import { randomInt } from 'node:crypto';
+import { type Entry, NameTable } from '../../base/name-table.js';
 import type { Name } from '../pubsub/delivery.js';
 
-/** Most keys have one reader, whose id is stored without a Set. */
-type Readers = number | Set<number>;
-
-/** A Map finds its first key by skipping all deleted ones, so the oldest keys are fetched this many at a time. */
-const OLDEST_BATCH = 1024;
-
 export class TrackingTable {
-  readonly #readers = new Map<Name, Readers>();
-  /** The first few keys of `#readers`, or none. */
-  readonly #oldest = new Set<Name>();
+  /** Each key's first reader. Most keys have no other. */
+  readonly #keys = new NameTable(randomInt(2 ** 30));
+  /** Several readers of a key form a circular list: this maps a key's entry and a reader to the next reader. */
+  readonly #links = new NameTable(randomInt(2 ** 30));
   /** Number of (key, client) pairs. */
   items = 0;
 
   get size(): number {
-    return this.#readers.size;
+    return this.#keys.size;
   }
 
   add(key: Name, client: number): void {
-    const readers = this.#readers.get(key);
-    if (readers === client) return;
-    if (readers === undefined) {
-      this.#readers.set(key, client);
-    } else if (typeof readers === 'number') {
-      this.#readers.set(key, new Set([readers, client]));
-    } else {
-      if (readers.has(client)) return;
-      readers.add(client);
-    }
+    const entry = this.#keys.find(key);
+    if (entry === 0) this.#keys.add(key, client);
+    else if (!this.#addReader(entry, client)) return;
     this.items++;
+  }
+
+  /** Inserts the client after the first reader. Returns false if it is a reader already. */
+  #addReader(entry: Entry, client: number): boolean {
+    const links = this.#links;
+    const first = this.#keys.value(entry);
+    if (first === client || links.find(pairOf(entry, client)) !== 0) return false;
+    const link = links.find(pairOf(entry, first));
+    links.add(pairOf(entry, client), link === 0 ? first : links.value(link));
+    if (link === 0) links.add(pairOf(entry, first), client);
+    else links.setValue(link, client);
+    return true;
   }
 
   /** Removes a key and returns its readers. */
   take(key: Name): readonly number[] {
-    const readers = this.#readers.get(key);
-    if (readers === undefined) return [];
-    this.#readers.delete(key);
-    this.#oldest.delete(key);
-    const all = typeof readers === 'number' ? [readers] : [...readers];
-    this.items -= all.length;
-    return all;
+    const entry = this.#keys.find(key);
+    if (entry === 0) return [];
+    const readers: number[] = [];
+    let reader = this.#keys.value(entry);
+    do {
+      readers.push(reader);
+      const link = this.#links.find(pairOf(entry, reader));
+      if (link === 0) break;
+      reader = this.#links.value(link);
+      this.#links.remove(link);
+    } while (reader !== readers[0]);
+    this.#keys.remove(entry);
+    this.items -= readers.length;
+    return readers;
   }
 
   oldest(): Name | undefined {
-    if (this.#oldest.size === 0) {
-      for (const key of this.#readers.keys()) if (this.#oldest.add(key).size === OLDEST_BATCH) break;
-    }
-    return this.#oldest.values().next().value;
+    return this.size === 0 ? undefined : this.#keys.name(this.#keys.oldest);
   }
 
   clear(): void {
-    this.#readers.clear();
-    this.#oldest.clear();
+    this.#keys.clear();
+    this.#links.clear();
     this.items = 0;
   }
+}
+
+function pairOf(entry: Entry, client: number): string {
+  return String.fromCharCode(entry & 255, (entry >> 8) & 255, (entry >> 16) & 255, entry >> 24) + client;
 }

@@ -15,6 +15,7 @@ import { wholeOf } from '../connection/slab.js';
 import type { NoteReader } from '../key-events/key-notes.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { Posts } from '../pubsub/posts.js';
+import type { Steps } from '../scheduling/slices.js';
 import type { Keys } from './messages.js';
 import { brokenRedirectText, invalidationText } from './messages.js';
 import { Prefixes } from './prefixes.js';
@@ -33,8 +34,9 @@ export interface TrackingOptions {
   readonly onClasses: () => void;
 }
 
-/** A Map holds at most 2^24 entries. */
+/** About 1 GB. */
 const KEYS_MAX = 16_000_000;
+const KEYS_PER_STEP = 64;
 
 export class Tracking implements NoteReader {
   readonly #options: TrackingOptions;
@@ -101,13 +103,19 @@ export class Tracking implements NoteReader {
   /** Records that a client has read a key or is about to. */
   remember(client: Client, key: Name): void {
     this.#table.add(key, client.id);
-    this.trim();
+    this.#evictOne();
   }
 
-  /** Evicts the oldest keys beyond the limit, invalidating them as if they had changed. */
-  trim(): void {
-    const most = Math.min(this.#options.maxKeys() || KEYS_MAX, KEYS_MAX);
-    while (this.#table.size > most) this.#invalidate(this.#table.oldest() as Name, undefined);
+  /** Evicts keys down to a lowered limit. */
+  *trim(): Steps<void> {
+    for (let keys = 1; this.#evictOne(); keys++) if (keys % KEYS_PER_STEP === 0) yield;
+  }
+
+  /** If the table is over its limit, invalidates the oldest key as if it had changed, and returns true. */
+  #evictOne(): boolean {
+    if (this.#table.size <= Math.min(this.#options.maxKeys() || KEYS_MAX, KEYS_MAX)) return false;
+    this.#invalidate(this.#table.oldest() as Name, undefined);
+    return true;
   }
 
   #changed(key: Name, by: Client | undefined): void {

@@ -9,13 +9,14 @@ import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { Posts } from '../../acceptor/pubsub/posts.js';
 import { Publisher } from '../../acceptor/pubsub/publisher.js';
 import { PubSubRegistry } from '../../acceptor/pubsub/registry.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { Tracking } from '../../acceptor/tracking/tracking.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 
 /** `updateShards` is called when the shards must report other classes of key events. */
 export function makeMessageParts(
-  { config, acceptor, dispatcher, clients }: Environment & RequestParts & ClientParts,
+  { config, acceptor, dispatcher, clients, slices }: Environment & SchedulingParts & RequestParts & ClientParts,
   updateShards: () => void,
 ): PubSubParts & TrackingParts {
   const posts = new Posts((connection) => clients.checkPubSubLimit(connection));
@@ -31,7 +32,7 @@ export function makeMessageParts(
     maxKeys: () => config.current.trackingTableMaxKeys,
     onClasses: () => keyNotes.update(),
   });
-  config.on('tracking-table-max-keys', () => queueMicrotask(() => tracking.trim()));
+  config.on('tracking-table-max-keys', () => queueMicrotask(() => void slices.run(tracking.trim())));
   const keyNotes = new KeyNotes([notifications, tracking], () => {
     dispatcher.awaited.listen('key notes', keyNotes.classes !== 0);
     updateShards();

@@ -6,13 +6,14 @@ import { CATEGORIES } from '../../../commands/spec.js';
 import { type Command, commandByName, PUBLIC_COMMANDS, subcommandByName } from '../../../commands/table.js';
 import { Failure, OK, SetOf, type Value } from '../../../message/value.js';
 import { lineOf } from '../../acl/acl-file.js';
-import { refusalOf, refusalText } from '../../acl/check.js';
+import { refusalInSteps, refusalText } from '../../acl/check.js';
 import type { Selector } from '../../acl/selector.js';
 import type { User } from '../../acl/user.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Answer, CommandContext, Handler, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { Steps } from '../../scheduling/slices.js';
 import { integerOf, wrongArguments } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf } from '../long-reply.js';
@@ -88,7 +89,7 @@ function commandOf(words: readonly Uint8Array[]): { readonly command: Command; r
   return subcommand === undefined ? undefined : { command: subcommand, names: 2 };
 }
 
-function dryrun({ server, args, words }: CommandContext<Parts>): Answer {
+function* dryrun({ server, args, words }: CommandContext<Parts>): Steps<Answer> {
   const [name] = args;
   const request = args.slice(1);
   const user = server.access.users.get(latin1(name as Uint8Array));
@@ -100,7 +101,7 @@ function dryrun({ server, args, words }: CommandContext<Parts>): Answer {
   if (arity > 0 ? request.length !== arity : request.length < -arity) {
     return new Failure(`ERR wrong number of arguments for '${command.name}' command`);
   }
-  const refusal = refusalOf(user, command, request.slice(names));
+  const refusal = yield* refusalInSteps(user, command, request.slice(names));
   return refusal === undefined ? OK : bytesOf(refusalText(user, refusal, true));
 }
 
@@ -111,7 +112,7 @@ function listing(textOf: (user: User) => string): Handler<Parts> {
 
 export const ACL_INSPECT_HANDLERS: Handlers<Parts> = {
   'acl|cat': cat,
-  'acl|dryrun': dryrun,
+  'acl|dryrun': inSlices(dryrun),
   'acl|genpass': genpass,
   'acl|getuser': getuser,
   'acl|list': listing(lineOf),

@@ -1,5 +1,6 @@
 /** ACL SETUSER and DELUSER. */
 
+import { lazyArray } from '../../../base/lazy-array.js';
 import { latin1 } from '../../../commands/ascii.js';
 import { Failure, OK } from '../../../message/value.js';
 import { textOf } from '../../acl/latin1.js';
@@ -15,23 +16,14 @@ import { serialized } from './serialized.js';
 
 type Parts = RequestParts & SchedulingParts & ClientParts;
 
-/** Arguments to convert between yields. */
-const ARGS_PER_STEP = 256;
-
-/** Converts arguments to latin1 strings, yielding because there may be very many. */
-function* textsOf(args: readonly Uint8Array[]): Steps<readonly string[]> {
-  const texts: string[] = [];
-  for (const arg of args) {
-    texts.push(latin1(arg));
-    if (texts.length % ARGS_PER_STEP === 0) yield;
-  }
-  return texts;
+function textsOf(args: readonly Uint8Array[]): readonly string[] {
+  return lazyArray((i) => latin1(args[i] as Uint8Array), 0, args.length);
 }
 
 /** All rules take effect, or none. */
 function* setuser(context: CommandContext<Parts>): Steps<Answer> {
   const { access } = context.server;
-  const texts = yield* textsOf(context.args);
+  const texts = textsOf(context.args);
   const draft = yield* access.users.draft(texts[0] ?? '', texts.slice(1));
   if (typeof draft === 'string') return new Failure(`ERR ${textOf(draft)}`);
   const user = access.users.put(draft);
@@ -42,8 +34,11 @@ function* setuser(context: CommandContext<Parts>): Steps<Answer> {
 
 function* deluser(context: CommandContext<Parts>): Steps<Answer> {
   const { access } = context.server;
-  const names = yield* textsOf(context.args);
-  if (names.includes(DEFAULT_USER)) return new Failure("ERR The 'default' user cannot be removed");
+  const names = textsOf(context.args);
+  for (const name of names) {
+    if (name === DEFAULT_USER) return new Failure("ERR The 'default' user cannot be removed");
+    yield;
+  }
   const gone = new Set<User>();
   for (const name of names) {
     const user = access.users.delete(name);

@@ -16,7 +16,7 @@ import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { TrackingParts } from '../../tracking/parts.js';
-import { integerOf, readInteger } from '../arguments.js';
+import { integerOf, limitOptions, readInteger } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { endSubscriptions, updateSubscriber } from '../pubsub.js';
 import { endTracking } from './tracking.js';
@@ -71,6 +71,7 @@ interface HelloOptions {
 }
 
 function readHello({ words, args }: CommandContext<Parts>): HelloOptions | Failure {
+  limitOptions(words);
   const options: HelloOptions = {};
   for (let i = 1; i < words.length; i++) {
     const word = words[i]?.toLowerCase();

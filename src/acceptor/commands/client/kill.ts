@@ -10,7 +10,7 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
-import { choice, integerOf, SYNTAX_ERROR } from '../arguments.js';
+import { choice, integerOf, limitOptions, SYNTAX_ERROR } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { endClients } from './end-client.js';
 import { clientType, typeOf } from './list.js';
@@ -51,6 +51,7 @@ const FILTERS: Readonly<Record<string, (word: string, context: CommandContext<Pa
 
 function readFilters(context: CommandContext<Parts>): readonly Filter[] {
   const { words } = context;
+  limitOptions(words);
   const filters: Filter[] = [];
   let choosesSelf = false;
   for (let i = 0; i < words.length; i += 2) {

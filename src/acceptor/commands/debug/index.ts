@@ -21,7 +21,8 @@ function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const { server, client, words, args } = context;
   const allowed = server.config.current.enableDebugCommand;
   if (allowed !== 'yes' && !(allowed === 'local' && client.isLocal)) return NOT_ALLOWED;
-  const [word = '', ...rest] = words;
+  const [word = ''] = words;
+  const rest = words.slice(1);
   const name = word.toLowerCase();
   if (name === 'help' && rest.length === 0) return help();
   const subcommand = SUBCOMMANDS.get(name);

@@ -10,7 +10,7 @@ import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { StatsParts } from '../../stats/parts.js';
-import { SYNTAX_ERROR } from '../arguments.js';
+import { limitOptions, SYNTAX_ERROR } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 
 type Parts = Environment & SchedulingParts & ClientParts & StatsParts & PersistenceParts;
@@ -36,6 +36,7 @@ function shown(text: string): string | Uint8Array {
 }
 
 function set({ server, client, words }: CommandContext<Parts>): Answer | Promise<Answer> {
+  limitOptions(words);
   if (words.length % 2 !== 0) return SYNTAX_ERROR;
   const pairs: [string, string][] = [];
   for (let i = 0; i < words.length; i += 2) pairs.push([words[i] as string, words[i + 1] as string]);

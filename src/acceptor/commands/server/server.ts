@@ -5,7 +5,7 @@ import { Failure, OK } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { Lifecycle } from '../../lifecycle.js';
-import { SYNTAX_ERROR } from '../arguments.js';
+import { limitOptions, SYNTAX_ERROR } from '../arguments.js';
 
 type Parts = Environment & Lifecycle;
 
@@ -28,6 +28,7 @@ const SHUTDOWN_OPTIONS = new Set(['save', 'nosave', 'now', 'force', 'abort']);
  * saving.
  */
 async function shutdown({ server, words }: CommandContext<Parts>): Promise<Answer> {
+  limitOptions(words);
   const options = new Set(words.map((word) => word.toLowerCase()));
   for (const option of options) if (!SHUTDOWN_OPTIONS.has(option)) return SYNTAX_ERROR;
   const aborts = options.has('abort');

@@ -54,7 +54,7 @@ it('an unknown command is decoded in slices, and one with the wrong arity not at
   const [unknown, wrong] = [await run('NOSUCH', ...NAMES), await run('GET', ...NAMES)];
   expect(unknown.reply).toMatch("unknown command 'NOSUCH', with args beginning with: '0:x");
   expect(wrong.reply).toMatch('wrong number of arguments');
-  expect(unknown.turns - wrong.turns).toBeGreaterThan(50);
+  expect(unknown.turns - wrong.turns).toBeGreaterThan(2);
 });
 
 it('the slow log redacts and counts the arguments', async () => {

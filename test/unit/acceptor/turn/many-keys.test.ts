@@ -143,3 +143,25 @@ describe('while key patterns are being matched', () => {
     expect(stack.engine.exports.usedBytes() - usedBytes).toBeLessThan(10_000);
   });
 });
+
+describe('a restricted SUBSCRIBE with many channels', () => {
+  it('is checked in slices, before any subscription', async () => {
+    const stack = new Stack();
+    const client = stack.connectAs('user', 'on +@all &key:*');
+    const match = vi.spyOn(Selector.prototype, 'allowsChannel');
+    const most = await mostAtOnce(stack, client, ['SUBSCRIBE', ...keys, 'other'], () => match.mock.calls.length);
+    expect(most).toBeLessThan(1000);
+    expect(client.takeBytes().toString()).toBe('-NOPERM No permissions to access a channel\r\n');
+    expect(await stack.line('PUBSUB CHANNELS')).toBe('*0\r\n');
+  });
+
+  it('does not get a channel that is revoked while it runs', async () => {
+    const stack = new Stack();
+    const client = stack.connectAs('user', 'on +@all &key:* &other');
+    client.send(request('SUBSCRIBE', ...keys.slice(0, 2000), 'other'));
+    while (client.socket.bytesWritten === 0) await untilImmediate();
+    await stack.line('ACL SETUSER user resetchannels &key:*');
+    expect(await stack.line('PUBLISH other x')).toBe(':0\r\n');
+    expect(client.socket.isEnded).toBe(true);
+  });
+});
