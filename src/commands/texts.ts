@@ -39,7 +39,6 @@ export const TEXTS = {
   /** Field names in the reply to LCS IDX. */
   LCS_WORD_MATCHES: '$7\r\nmatches\r\n',
   LCS_WORD_LEN: '$3\r\nlen\r\n',
-  WRONG_ARITY_HSET: WRONG_ARITY('hset'),
   WRONG_ARITY_PING: WRONG_ARITY('ping'),
 
   // Expiration; the command's name is part of the error.
@@ -55,6 +54,13 @@ export const TEXTS = {
   EXPIRE_GT_AND_LT: '-ERR GT and LT options at the same time are not compatible\r\n',
   /** A prefix: the option and CR LF follow. */
   UNSUPPORTED_OPTION: '-ERR Unsupported option ',
+
+  // Hashes.
+  WRONG_ARITY_HSET: WRONG_ARITY('hset'),
+  WRONG_ARITY_HMSET: WRONG_ARITY('hmset'),
+  FIELD_NOT_AN_INTEGER: '-ERR hash value is not an integer\r\n',
+  FIELD_NOT_A_FLOAT: '-ERR hash value is not a float\r\n',
+  VALUE_NOT_FINITE: '-ERR value is NaN or Infinity\r\n',
 
   // Bits.
   BIT_OFFSET: '-ERR bit offset is not an integer or out of range\r\n',

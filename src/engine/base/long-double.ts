@@ -32,6 +32,10 @@ export function zero(): void {
   infinite = false;
 }
 
+export function isInfinite(): bool {
+  return infinite;
+}
+
 /** Keeps the current number for `addKept`. */
 export function keep(): void {
   keptNegative = negative;

@@ -65,6 +65,7 @@ export function newBranch(leaf: usize): usize {
   const branch = allocateNode(BRANCH_SIZE, NODE_BRANCH, nodeAt(leaf).depth);
   if (branch == 0) return 0;
   trieNodeAt(branch).earliest = trieNodeAt(leaf).earliest;
+  trieNodeAt(branch).latest = trieNodeAt(leaf).latest;
   memory.fill(branch + COUNTS, 0, BRANCH_SLOTS * 4);
   for (let i: u32 = 0; i < leafCount(leaf); i++) addToCount(branch, branchSlot(branch, leafHash(leaf, i)), 1);
   return branch;

@@ -3,7 +3,7 @@ import { nodeAt } from "../memory/node";
 import { blockSize } from "../memory/slab";
 import { BRANCH_BITS, BRANCH_SLOTS, childAt, countAt, isBranch, slotsOfChild } from "./branch";
 import {
-  bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, textField, TEXTS_PER_ENTRY,
+  bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, textField, TEXTS_PER_ENTRY,
 } from "./entry";
 import { asTrie, Dict, hashOfName, isTrie } from "./header";
 import { INDEX_ENTRY, leafContent, leafCount, leafEntry, leafHash, searchLeaf, trieNodeAt } from "./leaf";
@@ -20,7 +20,7 @@ export function checkDict(dict: Dict): void {
   let elements: u32 = 0;
   if (isTrie(dict)) {
     assert(nodeAt(asTrie(dict).root).depth == 0);
-    elements = checkNode(asTrie(dict).root, changetype<usize>(dict), 0, i64.MIN_VALUE);
+    elements = checkNode(asTrie(dict).root, changetype<usize>(dict), 0);
   } else {
     for (; bytesSeen < dict.bytes; elements++) {
       const entry = packedStart(dict) + bytesSeen;
@@ -38,35 +38,42 @@ function checkReference(address: usize, referrer: usize): void {
   assert(node.references > 1 || node.parent == 0 || node.parent == referrer);
 }
 
-/** Returns the number of elements below. `earliest` is the highest bound that an ancestor states. */
-function checkNode(node: usize, referrer: usize, prefix: u32, earliest: i64): u32 {
+/** Returns the number of elements below. */
+function checkNode(node: usize, referrer: usize, prefix: u32): u32 {
   checkReference(node, referrer);
   bytesSeen += blockSize(node);
-  earliest = max(earliest, trieNodeAt(node).earliest);
-  if (!isBranch(node)) return checkLeaf(node, prefix, earliest);
+  if (!isBranch(node)) return checkLeaf(node, prefix);
   let total: u32 = 0;
+  let earliest = NEVER;
+  let latest: i64 = 0;
   for (let slot: u32 = 0; slot < BRANCH_SLOTS; ) {
     const child = childAt(node, slot);
     const bits = slot << (32 - BRANCH_BITS - <u32>nodeAt(node).depth);
-    let below = checkNode(child, node, prefix | bits, earliest);
+    let below = checkNode(child, node, prefix | bits);
     total += below;
+    earliest = min(earliest, trieNodeAt(child).earliest);
+    latest = max(latest, trieNodeAt(child).latest);
     for (const end = slot + slotsOfChild(node, child); slot < end; slot++) {
       assert(childAt(node, slot) == child);
       below -= countAt(node, slot);
     }
     assert(below == 0);
   }
+  assert(earliest == trieNodeAt(node).earliest && latest == trieNodeAt(node).latest);
   return total;
 }
 
-function checkLeaf(leaf: usize, prefix: u32, earliest: i64): u32 {
+function checkLeaf(leaf: usize, prefix: u32): u32 {
   let content: u32 = 0;
+  let earliest = NEVER;
+  let latest: i64 = 0;
   for (let i: u32 = 0; i < leafCount(leaf); i++) {
     const entry = leafEntry(leaf, i);
     const nameHash = hashOfName(entryName(entry));
     assert(clz(nameHash ^ prefix) >= <u32>nodeAt(leaf).depth);
     assert(searchLeaf(leaf, nameHash, entryName(entry)) == <i32>i && (i == 0 || leafHash(leaf, i - 1) <= nameHash));
-    assert(entryExpiry(entry) >= earliest);
+    earliest = min(earliest, entryExpiry(entry));
+    if (entryExpires(entry)) latest = max(latest, entryExpiry(entry));
     for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
       const field = textField(entry, part);
       if (field != 0 && isTextNode(load<u32>(field))) checkReference(nodeOfText(load<u32>(field)), leaf);
@@ -76,5 +83,6 @@ function checkLeaf(leaf: usize, prefix: u32, earliest: i64): u32 {
     expiringSeen += <u32>entryExpires(entry);
   }
   assert(content == leafContent(leaf));
+  assert(earliest == trieNodeAt(leaf).earliest && latest == trieNodeAt(leaf).latest);
   return leafCount(leaf);
 }

@@ -15,11 +15,12 @@ import { dropTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySi
 /** The header of leaves and branches. */
 @unmanaged
 export class TrieNode extends Node {
-  /** No element below expires before this time. Removing an element does not raise it. */
+  /** The first and last expiry among the elements below that have one; NEVER and 0 if none has. */
   earliest: i64;
+  latest: i64;
 }
 
-export const TRIE_NODE_HEADER: u32 = 24;
+export const TRIE_NODE_HEADER: u32 = 32;
 export const INDEX_ENTRY: u32 = 6;
 /** Leaves come in multiples of this size, so that they occupy few size classes. */
 const LEAF_STEP: u32 = 64;
@@ -27,6 +28,12 @@ const LEAF_STEP: u32 = 64;
 @inline
 export function trieNodeAt(address: usize): TrieNode {
   return changetype<TrieNode>(address);
+}
+
+@inline
+export function widenBounds(node: TrieNode, expiry: i64): void {
+  node.earliest = min(node.earliest, expiry);
+  node.latest = max(node.latest, expiry);
 }
 
 @inline
@@ -66,6 +73,7 @@ export function newLeaf(content: u32, depth: u32): usize {
   if (leaf == 0) return 0;
   nodeAt(leaf).size = blockSize(leaf);
   trieNodeAt(leaf).earliest = NEVER;
+  trieNodeAt(leaf).latest = 0;
   return leaf;
 }
 
@@ -95,7 +103,7 @@ export function searchLeaf(leaf: usize, nameHash: u32, name: Span): i32 {
 function placeEntry(leaf: usize, to: usize, entry: usize, size: u32): void {
   const node = trieNodeAt(leaf);
   copyBytes(to, entry, size);
-  if (entryExpires(entry)) node.earliest = min(node.earliest, entryExpiry(entry));
+  if (entryExpires(entry)) widenBounds(node, entryExpiry(entry));
   if (entryHasTexts(entry)) {
     node.hasTexts = true;
     shareTexts(entry, leaf);

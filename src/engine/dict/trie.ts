@@ -6,12 +6,13 @@
 import { Span } from "../base/span";
 import { TYPE_SET } from "../keyspace/item";
 import { addToGarbage, nodeAt, releaseNode } from "../memory/node";
+import { isBound, narrowBounds } from "./bounds";
 import { addToCount, BRANCH_BITS, branchSlot, childAt, isBranch } from "./branch";
 import { bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER } from "./entry";
 import { ABSENT, ADDED, EXISTED, NOT_ALLOCATED, REMOVED, Trie } from "./header";
 import {
-  freeLeaf, INDEX_ENTRY, insertInLeaf, leafContent, leafCount, leafEntry, leafSpace, overwriteInLeaf, removeFromLeaf,
-  searchLeaf, trieNodeAt,
+  freeLeaf, INDEX_ENTRY, insertInLeaf, leafContent, leafCount, leafEntry, leafHash, leafSpace, overwriteInLeaf,
+  removeFromLeaf, searchLeaf, trieNodeAt, widenBounds,
 } from "./leaf";
 import { LEAF_CONTENT_MAX, LEAF_COUNT_MAX, NO_PATH, renewLeaf, splitLeaf, tidyLeaf, unsharePath } from "./reshape";
 
@@ -54,6 +55,7 @@ export function putInTrie(trie: Trie, nameHash: u32, entry: usize): i32 {
     if (leaf == 0) return NOT_ALLOCATED;
   }
 
+  const oldExpiry = isNew ? NEVER : entryExpiry(leafEntry(leaf, i));
   if (!isNew) account(trie, leafEntry(leaf, i), -1);
   account(trie, entry, 1);
   if (more == 0) {
@@ -63,6 +65,7 @@ export function putInTrie(trie: Trie, nameHash: u32, entry: usize): i32 {
     insertInLeaf(leaf, isNew ? ~i : i, nameHash, entry);
   }
   if (isNew || entryExpires(entry)) updatePath(trie, nameHash, <i32>isNew, entryExpiry(entry));
+  if (isBound(leaf, oldExpiry)) narrowBounds(leaf);
   return isNew ? ADDED : EXISTED;
 }
 
@@ -76,11 +79,33 @@ export function removeFromTrie(trie: Trie, nameHash: u32, name: Span): i32 {
     leaf = renewLeaf(trie, parent, nameHash, leaf, 0);
     if (leaf == 0) return NOT_ALLOCATED;
   }
-  account(trie, leafEntry(leaf, i), -1);
-  removeFromLeaf(leaf, i);
-  updatePath(trie, nameHash, -1, NEVER);
+  const expiry = entryExpiry(leafEntry(leaf, i));
+  removeAt(trie, leaf, i);
+  if (isBound(leaf, expiry)) narrowBounds(leaf);
   tidyLeaf(trie, parent, nameHash, leaf);
   return REMOVED;
+}
+
+/** Removes the entries of a leaf that have expired at `time`. Returns false if shared nodes could not be copied. */
+export function purgeLeaf(trie: Trie, leaf: usize, time: i64): bool {
+  const nameHash = leafHash(leaf, 0);
+  const parent = unsharePath(trie, nameHash);
+  if (parent == NO_PATH) return false;
+  if (nodeAt(leaf).references != 1) leaf = renewLeaf(trie, parent, nameHash, leaf, 0);
+  if (leaf == 0) return false;
+  for (let i = <i32>leafCount(leaf) - 1; i >= 0; i--) {
+    if (entryExpiry(leafEntry(leaf, i)) <= time) removeAt(trie, leaf, i);
+  }
+  narrowBounds(leaf);
+  tidyLeaf(trie, parent, nameHash, leaf);
+  return true;
+}
+
+@inline
+function removeAt(trie: Trie, leaf: usize, i: u32): void {
+  account(trie, leafEntry(leaf, i), -1);
+  updatePath(trie, leafHash(leaf, i), -1, NEVER);
+  removeFromLeaf(leaf, i);
 }
 
 /** Adds an entry to the header's totals (`sign` 1) or subtracts it (-1). */
@@ -95,7 +120,7 @@ function updatePath(trie: Trie, nameHash: u32, change: i32, expiry: i64): void {
   for (let node = trie.root; isBranch(node); ) {
     const slot = branchSlot(node, nameHash);
     addToCount(node, slot, change);
-    if (expiry < trieNodeAt(node).earliest) trieNodeAt(node).earliest = expiry;
+    if (expiry != NEVER) widenBounds(trieNodeAt(node), expiry);
     node = childAt(node, slot);
   }
 }

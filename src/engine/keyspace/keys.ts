@@ -8,7 +8,7 @@ import { NOTE_EXPIRED, NOTE_MISS } from "../layout/note";
 import { STAT_DIRTY, STAT_EXPIRED, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
-import { count } from "../stats";
+import { count, countMany } from "../stats";
 import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";
 import {
@@ -136,6 +136,13 @@ export function countChange(): void {
 export function noteChange(event: u32): void {
   countChange();
   noteKey(event);
+}
+
+/** `noteChange` for any number of changed elements: one note, or none for 0. */
+@inline
+export function noteChanges(event: u32, changes: u32): void {
+  countMany(STAT_DIRTY, changes);
+  if (changes != 0) noteKey(event);
 }
 
 /** `noteChange` for the argument `key`. */

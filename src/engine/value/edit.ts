@@ -4,9 +4,10 @@
  * open at a time, and `makeSpace` must not run meanwhile.
  */
 import { Span } from "../base/span";
-import { argData, argLength, argSpan, noTouch, root } from "../command/context";
+import { argData, argLength, argSpan, noTouch, now, root } from "../command/context";
 import { outOfMemory, wrongType } from "../command/errors";
 import { putInDict, removeFromDict } from "../dict/dict";
+import { findLiveEntry } from "../dict/expiry";
 import { ADDED, Dict, isTrie, OVER_CAPACITY, PACKED_MAX, REMOVED } from "../dict/header";
 import { packedStart } from "../dict/packed";
 import { cloneDict, formatDraft, releaseDict } from "../dict/version";
@@ -82,6 +83,11 @@ export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32,
 export function editDraft(draft: Dict): void {
   edited = draft;
   hasEditFailed = false;
+}
+
+/** The live entry of that name, or 0. */
+export function findElement(name: Span): usize {
+  return findLiveEntry(edited, name, now);
 }
 
 /** Adds or replaces an element; `expiry` may be NEVER. Returns whether the name is new. */

@@ -1,18 +1,26 @@
 /** Calls the handler of a hash command. */
 import { command } from "../../command/context";
-import { hget, hgetall, hlen, hmget } from "./read";
-import { hdel, hset } from "./write";
+import { hincrby, hincrbyfloat } from "./counter";
+import { hexists, hget, hgetall, hkeys, hlen, hmget, hstrlen, hvals } from "./read";
+import { hdel, hset, hsetnx } from "./write";
 import * as C from "../../generated/commands";
 
 /** Returns false if the current command is not one. */
 export function dispatchHash(): bool {
   switch (command) {
-    case C.HSET: hset(); break;
+    case C.HSET: case C.HMSET: hset(); break;
     case C.HDEL: hdel(); break;
     case C.HGET: hget(); break;
     case C.HMGET: hmget(); break;
     case C.HLEN: hlen(); break;
     case C.HGETALL: hgetall(); break;
+    case C.HKEYS: hkeys(); break;
+    case C.HVALS: hvals(); break;
+    case C.HEXISTS: hexists(); break;
+    case C.HSTRLEN: hstrlen(); break;
+    case C.HSETNX: hsetnx(); break;
+    case C.HINCRBY: hincrby(); break;
+    case C.HINCRBYFLOAT: hincrbyfloat(); break;
     default: return false;
   }
   return true;

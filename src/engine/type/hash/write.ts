@@ -1,17 +1,18 @@
-/** HSET, HDEL. */
-import { argc, argSpan, firstArg, nextArg } from "../../command/context";
+/** HSET, HMSET, HSETNX, HDEL. */
+import { argc, argSpan, command, firstArg, hash, nextArg } from "../../command/context";
 import { error } from "../../command/errors";
 import { NEVER } from "../../dict/entry";
-import { WRONG_ARITY_HSET } from "../../generated/texts";
+import { HMSET } from "../../generated/commands";
+import { WRONG_ARITY_HMSET, WRONG_ARITY_HSET } from "../../generated/texts";
 import { TYPE_HASH } from "../../keyspace/item";
-import { noteChange } from "../../keyspace/keys";
+import { noteChanges } from "../../keyspace/keys";
 import { NOTE_HDEL, NOTE_HSET } from "../../layout/note";
-import { putElement, removeElement } from "../../value/edit";
+import { closeWrite, findElement, openForWrite, putElement, removeElement, WRITE_FAILED } from "../../value/edit";
 import { writeElements } from "../../value/elements";
-import { integer } from "../../wire/resp";
+import { integer, ok } from "../../wire/resp";
 
 export function hset(): void {
-  if ((argc & 1) == 0) error(WRONG_ARITY_HSET);
+  if ((argc & 1) == 0) error(command == HMSET ? WRONG_ARITY_HMSET : WRONG_ARITY_HSET);
   else writeElements(TYPE_HASH, true, nextArg(firstArg), argc >> 1, 2, setField, finishSet);
 }
 
@@ -20,7 +21,17 @@ function setField(arg: usize): u32 {
 }
 
 function finishSet(added: u32): void {
-  noteChange(NOTE_HSET);
+  noteChanges(NOTE_HSET, argc >> 1);
+  if (command == HMSET) ok();
+  else integer(added);
+}
+
+export function hsetnx(): void {
+  if (!openForWrite(firstArg, hash, TYPE_HASH, 1, true)) return;
+  const field = nextArg(firstArg);
+  const added = findElement(argSpan(field)) == 0 ? setField(field) : 0;
+  if (closeWrite() == WRITE_FAILED) return;
+  noteChanges(NOTE_HSET, added);
   integer(added);
 }
 
@@ -33,6 +44,6 @@ function deleteField(arg: usize): u32 {
 }
 
 function finishDelete(removed: u32): void {
-  if (removed != 0) noteChange(NOTE_HDEL);
+  noteChanges(NOTE_HDEL, removed);
   integer(removed);
 }
