@@ -1,4 +1,5 @@
 /** A shard's idle-time housekeeping, in steps of tens of microseconds. */
+import { givePages, reviewBudget } from "./eviction/budget";
 import { adoptSome, pickVictim } from "./eviction/policy";
 import { overTarget } from "./eviction/reclaim";
 import { freeGarbage } from "./keyspace/flush";
@@ -21,7 +22,8 @@ export function housekeep(): bool {
   state().changing = 1;
   // Keep flushed databases during a snapshot: freeing their items would force copies.
   const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome()
-    || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS));
+    || givePages() || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS));
+  reviewBudget();
   state().changing = 0;
   return busy;
 }

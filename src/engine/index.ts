@@ -28,6 +28,8 @@ export { runJobs } from "./job/resume";
 export { expireDue } from "./expiry/expire";
 export { housekeep } from "./background";
 export { checkValues } from "./value/check";
+export { victimIdleSeconds } from "./eviction/victim-age";
+export { residentPages, touchPages } from "./memory/resident";
 export { queueError } from "./eviction/check";
 export { releasePieces, walk } from "./snapshot/walk";
 export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loadSource } from "./job/load";
@@ -81,6 +83,8 @@ export function initShard(
   s.shards = shards;
   s.randomState = (key0 ^ rotl<u64>(key1, 32) ^ (<u64>shard << 17)) | 1;
   s.activeExpire = 1;
+  s.nowMs = <i64>nowMs;
+  s.victimsUsedAt = nowMs / 1000;
   s.hotNext = 1;
   s.hotEvery = 1;
   s.hotRandom = <u32>key0 | 1;
@@ -324,8 +328,8 @@ export function usedPages(): u32 {
   return state().usedPages;
 }
 
-/** Pages that have ever been in use: what the heap makes resident. */
-export function touchedPages(): u32 {
+/** Size of the heap, including its free runs. */
+export function heapPages(): u32 {
   return state().topPage - (HEAP >> PAGE_SHIFT);
 }
 

@@ -13,13 +13,25 @@ export class State {
   /** Extra pages beyond the limit, for work in progress (replies, suspended requests). */
   reservePages: u32;
   usedPages: u32;
-  /** Soft limit, above which housekeeping evicts and compacts. */
+  /** The budget of all shards. Housekeeping evicts and compacts while this shard alone exceeds it. */
   targetPages: u32;
   /** First page that was never handed out. */
   topPage: u32;
   /** Bytes handed out to live blocks. */
   usedBytes: u64;
   peakBytes: u64;
+
+  /** eviction/budget.ts: whether pages come from a shared budget, and what has changed since the last report. */
+  sharesBudget: bool;
+  mustReport: bool;
+  reportedVolatile: bool;
+  /** Compaction has failed since the budget was last met: the remaining nodes cannot be moved. */
+  hasFixedNodes: bool;
+  /** Index pages made for keys that a snapshot announced but that are not here. They are not charged to the budget. */
+  presizedPages: u32;
+  reportedBytes: u64;
+  /** eviction/victim-age.ts: seconds since 1970. */
+  victimsUsedAt: f64;
 
   /** Key of the keyed hash (index/hash.ts). */
   hashKey0: u64;

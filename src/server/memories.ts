@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { READ_BYTES } from '../acceptor/turn/acceptor.js';
 import type { Config, LiveConfig } from '../config/index.js';
+import { BudgetAccount } from '../ring/budget.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
 
@@ -56,15 +57,16 @@ export function makeMemories(
   } catch {
     throw new Error(`too little address space for ${count} shards: each reserves 4 GiB`);
   }
-  const [acceptor, ...shards] = all.slice(0, -1).map((memory) => new Engine(module, memory)) as [Engine, ...Engine[]];
+  const acceptor = new Engine(module, all[0] as WebAssembly.Memory);
+  const shards = all.slice(1, -1).map((memory, i) => new Engine(module, memory, new BudgetAccount(acceptor.memory, i)));
   if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, bytes / PAGE, ...key) === 0) {
     throw new Error(`too little memory for ${clientCapacity(config.current)} clients`);
   }
   acceptor.writeTables();
+  applyToAcceptor(config, acceptor);
   for (const [i, shard] of shards.entries()) {
     initShard(shard, i, config, key, now);
     shard.writeTables();
   }
-  applyToAcceptor(config, acceptor);
   return { all, acceptor, shards };
 }

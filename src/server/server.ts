@@ -13,6 +13,7 @@ import { Listeners } from '../acceptor/sockets/listeners.js';
 import { hasLog, type LiveConfig } from '../config/index.js';
 import type { HttpService } from '../http/index.js';
 import type { Logger } from '../logger/index.js';
+import { watchBudget } from '../ring/budget.js';
 import { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import type { Engine } from '../wasm/engine.js';
@@ -21,6 +22,7 @@ import { limitClients } from './client-limits.js';
 import { ServerClock } from './clock.js';
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
+import { watchFullShards } from './full-shards.js';
 import { hashKey, makeMemories } from './memories.js';
 import { initShard } from './shard-settings.js';
 import { Shutdown } from './shutdown.js';
@@ -60,6 +62,8 @@ export class Server {
   readonly listeners: Listeners;
   #http: HttpService | undefined;
   readonly #logSwitch: LogSwitch;
+  readonly #reviewFullShards: () => void;
+  readonly #unwatchBudget: () => void;
   readonly #spareMemory: SpareMemory;
   readonly #snapshots: Snapshots;
   readonly #storedData: StoredData;
@@ -203,6 +207,7 @@ export class Server {
       void durability.replication.recovered().then(() => gate.set({ isLoading: false }));
     }
     this.#spareMemory = new SpareMemory({
+      module,
       server: this.parts,
       pool: this.#pool,
       memories: memories.all,
@@ -221,6 +226,8 @@ export class Server {
         this.#http?.stopAccepting();
       },
     });
+    this.#reviewFullShards = watchFullShards(parts);
+    this.#unwatchBudget = watchBudget(engine.memory, (shard) => ports[shard]?.wake());
     this.#reviews = setInterval(() => this.#review(), REVIEW_MS);
   }
 
@@ -286,6 +293,7 @@ export class Server {
     this.parts.replication()?.evictor.review();
     this.#snapshots.saves.review();
     this.#spareMemory.review();
+    this.#reviewFullShards();
   }
 
   /** Runs in slices, because there may be very many clients. */
@@ -351,6 +359,7 @@ export class Server {
       return problem;
     }
     clearInterval(this.#reviews);
+    this.#unwatchBudget();
     await this.#pool.stop();
     await this.#snapshots.close();
     return problem;

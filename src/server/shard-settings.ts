@@ -2,8 +2,9 @@
 
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
 import { commandId } from '../commands/table.js';
-import { type Config, hasLog, type LiveConfig, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardShare } from '../config/index.js';
+import { type Config, hasLog, type LiveConfig, memoryBudget, SHARD_MIN_BYTES } from '../config/index.js';
 import { ARG_LENGTH } from '../engine/layout/batch.js';
+import { LIMIT_SHARED, SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import {
   POLICY_FIFO,
   POLICY_NONE,
@@ -12,12 +13,13 @@ import {
   POLICY_VOLATILE_RANDOM,
   POLICY_VOLATILE_TTL,
 } from '../engine/layout/policy.js';
+import { setBudget } from '../ring/budget.js';
 import type { Engine, HashKey } from '../wasm/engine.js';
 import { encodingLimits, watchEncodings } from './encoding-settings.js';
 
 const PAGE = 4096;
 const U32_MAX = 2 ** 32 - 1;
-/** Work in progress (replies, suspended requests, the index) may exceed the limit by 1/RESERVE_SHARE of it. */
+/** Work in progress (replies, suspended requests, the index) may exceed the limit by 1/RESERVE_SHARE of a share. */
 const RESERVE_SHARE = 64;
 /** Bounds of that reserve, in pages. */
 const RESERVE_MIN = 256;
@@ -41,13 +43,15 @@ interface Limits {
 }
 
 /**
- * A shard's share of maxmemory and its reserve, in pages. With a log the engine does not enforce the share: page usage
- * differs between replicas, and a write must fit on all of them. acceptor/replicated/evictor.ts enforces it.
+ * A shard's limit, the budget of all shards, and a shard's reserve, in pages. With a log the engine does not enforce
+ * the budget: page usage differs between replicas, and a write must fit on all of them. acceptor/replicated/evictor.ts
+ * enforces it.
  */
 function limits(config: Config): Limits {
-  const target = Math.floor(shardShare(config) / PAGE);
-  const pages = hasLog(config) ? SHARD_MAX_BYTES / PAGE : target;
-  return { pages, target, reserve: Math.min(RESERVE_MAX, Math.max(RESERVE_MIN, Math.floor(pages / RESERVE_SHARE))) };
+  const target = Math.floor(memoryBudget(config) / PAGE);
+  if (hasLog(config)) return { pages: SHARD_MAX_PAGES, target, reserve: RESERVE_MAX };
+  const reserve = Math.min(RESERVE_MAX, Math.max(RESERVE_MIN, Math.floor(target / config.shards / RESERVE_SHARE)));
+  return { pages: config.shards === 1 ? target : LIMIT_SHARED, target, reserve };
 }
 
 /** Initializes a memory as an empty shard. `notify` is a mask of event classes (engine/layout/note.ts). */
@@ -60,9 +64,9 @@ export function initShard(
   notify = 0,
 ): void {
   const { current } = config;
-  const { pages, reserve } = limits(current);
+  const { reserve } = limits(current);
   // `maxmemory` may be less than initialization needs, so it is applied afterwards.
-  const most = Math.max(pages, SHARD_MIN_BYTES / PAGE);
+  const most = SHARD_MIN_BYTES / PAGE;
   engine.exports.initShard(shard, current.shards, current.databases, most, reserve, now, ...key);
   engine.exports.setEncodings(...encodingLimits(current));
   engine.exports.configure(...settingsOf(current, notify));
@@ -80,7 +84,8 @@ function longestArgument({ protoMaxBulkLen }: Config): number {
   return Math.min(protoMaxBulkLen, ARG_LENGTH);
 }
 
-export function applyToAcceptor({ current }: LiveConfig, { exports }: Engine): void {
+export function applyToAcceptor({ current }: LiveConfig, { exports, memory }: Engine): void {
+  setBudget(memory, Math.floor(current.maxmemory / PAGE), current.shards);
   const held = Math.min(current.clientQueryBufferLimit, U32_MAX);
   exports.setFramerLimits(longestArgument(current), current.protoMaxArgs, held);
   exports.setMemcachedItemMax(current.memcachedItemSizeMax);

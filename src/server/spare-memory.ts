@@ -23,7 +23,7 @@ import type { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { copyBytes } from '../wasm/copy.js';
-import { reserveMemory } from '../wasm/engine.js';
+import { Engine, reserveMemory } from '../wasm/engine.js';
 import type { ServerClock } from './clock.js';
 
 /** A move must free at least this much. */
@@ -32,6 +32,11 @@ const MIN_FREED_PAGES = (64 * 1024 ** 2) / PAGE;
 const FREE_PART = 0.75;
 /** A shard that uses more is moved only on request (`purge`), because its clients would wait too long. */
 const AUTO_MAX_PAGES = (16 * 1024 ** 2) / PAGE;
+/**
+ * Pages that one shard gives to another are resident in both. When the shards exceed `maxmemory` by this fraction,
+ * those with this fraction free are moved at once, however large they are.
+ */
+const EXCESS_PART = 0.25;
 /** Delay before collecting garbage again if an old memory survives. Doubles each time. */
 const COLLECT_RETRY_MS = 500;
 /** Memory must be spare for this long, so that a cache that is flushed and refilled repeatedly keeps it. */
@@ -43,8 +48,9 @@ const SLICE_BYTES = 256 * 1024;
 export interface SpareMemoryOptions {
   readonly server: Pick<
     Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts,
-    'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'
+    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'
   >;
+  readonly module: WebAssembly.Module;
   readonly pool: ShardPool;
   /** The server's shared list (`Memories.all`). The shards' entries are replaced in place. */
   readonly memories: WebAssembly.Memory[];
@@ -60,6 +66,8 @@ export class SpareMemory {
   #oldMemories: WeakRef<WebAssembly.Memory>[] = [];
   #collectAt = 0;
   #pauseMs = 0;
+  /** No urgent move starts before this time, because the last one failed. */
+  #retryAt = 0;
   /** When a move first became worthwhile. Undefined if none is. */
   #spareSince: number | undefined;
 
@@ -70,8 +78,9 @@ export class SpareMemory {
   /** Call periodically. */
   review(): void {
     const { ports, elapsed } = this.#options.server;
-    for (const port of ports) port.notePages();
     if (this.#oldMemories.length !== 0 && elapsed() >= this.#collectAt) this.#collectOld();
+    const isUrgent = elapsed() >= this.#retryAt && ports.some((port) => this.#causesExcess(port));
+    if (isUrgent && this.#isPossible) void this.#begin(0);
     if (ports.some((port) => isWorthMoving(port, AUTO_MAX_PAGES))) this.#spareSince ??= elapsed();
     else this.#spareSince = undefined;
     if (this.#spareSince === undefined || elapsed() - this.#spareSince < MIN_SPARE_MS || !this.#isPossible) return;
@@ -99,6 +108,17 @@ export class SpareMemory {
     return this.#holds === 0 && !isBusy;
   }
 
+  #causesExcess(port: ShardPort): boolean {
+    const { ports, config } = this.#options.server;
+    if (ports.length === 1 || port.residentPages - usedPages(port) <= port.residentPages * EXCESS_PART) return false;
+    const resident = ports.reduce((total, { residentPages }) => total + residentPages, 0);
+    const used = ports.reduce((total, one) => total + usedPages(one), 0);
+    const needed = Math.max(used, config.current.maxmemory / PAGE);
+    if (resident - needed < Math.max(MIN_FREED_PAGES, needed * EXCESS_PART)) return false;
+    // A nearly empty shard would otherwise be moved again and again for a few pages.
+    return port.residentPages - usedPages(port) >= MIN_FREED_PAGES / ports.length;
+  }
+
   #begin(most: number): Promise<void> {
     this.#underWay = this.#options.snapshots
       .exclusively(() => this.#reclaim(most))
@@ -114,10 +134,13 @@ export class SpareMemory {
     const before = resident();
     let shards = 0;
     try {
-      for (const port of server.ports) if (isWorthMoving(port, most) && (await this.#move(port))) shards++;
+      for (const port of server.ports) {
+        if ((isWorthMoving(port, most) || this.#causesExcess(port)) && (await this.#move(port))) shards++;
+      }
     } catch (error) {
       // There is no address space for another memory.
       if (!(error instanceof RangeError)) throw error;
+      this.#retryAt = server.elapsed() + MIN_SPARE_MS;
       server.log.verbose('no memory could be given back', { error: error.message });
     }
     if (shards === 0) return;
@@ -148,8 +171,8 @@ export class SpareMemory {
     }
     port.ownership.seize();
     const from = engine.bytes;
-    const to = new Uint8Array(memory.buffer);
-    const top = HEAP / PAGE + (engine.exports.touchedPages() >>> 0);
+    const { bytes: to, exports: moved } = new Engine(this.#options.module, memory);
+    const top = HEAP / PAGE + (engine.exports.heapPages() >>> 0);
     const copy = async (start: number, end: number) => {
       for (let at = start; at < end; at += SLICE_BYTES) {
         if (performance.now() >= until) {
@@ -165,7 +188,10 @@ export class SpareMemory {
       const word = engine.unsigned[(PAGES + page * PAGE_ENTRY) >> 2] as number;
       const kind = word & KIND_MASK;
       const pages = kind === KIND_FREE || kind === KIND_RUN ? word >>> NUMBER_SHIFT : 1;
-      if (kind !== KIND_FREE) await copy(page * PAGE, (page + pages) * PAGE);
+      if (kind !== KIND_FREE) {
+        moved.touchPages(page, pages);
+        await copy(page * PAGE, (page + pages) * PAGE);
+      }
       page += pages;
     }
     port.publish();
@@ -187,8 +213,12 @@ function copyRing(ring: RingMemory, to: Uint8Array, from: Uint8Array): void {
   if (!isEmpty(ring)) copyBytes(to, ring.data, from, ring.data, ring.capacity);
 }
 
+function usedPages({ engine }: ShardPort): number {
+  return engine.exports.usedPages() >>> 0;
+}
+
 function isWorthMoving(port: ShardPort, most: number): boolean {
-  const used = port.engine.exports.usedPages() >>> 0;
+  const used = usedPages(port);
   const resident = port.residentPages;
   return used <= most && resident - used >= Math.max(MIN_FREED_PAGES, resident * FREE_PART);
 }

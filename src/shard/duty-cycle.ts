@@ -130,11 +130,16 @@ export class DutyCycle {
     while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#keyNotes.length !== 0) {
       this.#heartbeat.add(1);
       const worked = this.doWork();
-      const pause = worked ? PAUSE_MS : this.#walker.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
       if (this.#isReplyRingFull) this.#waitForSpace();
-      else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(pause);
+      else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(this.#pauseMs(worked));
     }
     this.#release();
+  }
+
+  /** Call after `rest`: a request for pages that came before it has not rung the doorbell. */
+  #pauseMs(worked: boolean): number {
+    if (worked || this.#engine.account?.isAsked === true) return PAUSE_MS;
+    return this.#walker.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
   }
 
   /** Runs one round, blocking only while the shard is borrowed. Returns false if there was no work. */
@@ -147,9 +152,8 @@ export class DutyCycle {
     if (this.#isBusy()) worked = this.#workSlices() || worked;
     if (this.#walker.isBusy) worked = this.#workOnSnapshot() || worked;
     const now = this.#clock.elapsed();
-    if (this.#dueLeft || now >= this.#nextTick) {
-      worked = this.#tick(now) || worked;
-    }
+    const owesPages = this.#engine.account?.isAsked === true;
+    if (this.#dueLeft || now >= this.#nextTick || owesPages) worked = this.#tick(now) || worked || owesPages;
     return worked;
   }
 

@@ -1,4 +1,5 @@
 /** Entry point of a shard's thread: a Piscina task that runs duty-cycle.ts until it is told to stop. */
+import { BudgetAccount } from '../ring/budget.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { Engine } from '../wasm/engine.js';
 import { serverClock } from './clock.js';
@@ -16,5 +17,6 @@ export interface ShardTask {
 export default function runShard({ shard, module, memories, hasMoved }: ShardTask): void {
   if (hasMoved) collectGarbage();
   const memory = memories[shard + 1] as WebAssembly.Memory;
-  new DutyCycle(new Engine(module, memory), memories, serverClock(memory)).run();
+  const account = new BudgetAccount(memories[0] as WebAssembly.Memory, shard);
+  new DutyCycle(new Engine(module, memory, account), memories, serverClock(memory)).run();
 }

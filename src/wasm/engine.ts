@@ -7,13 +7,15 @@
 import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, TEXTS } from '../engine/layout/memory.js';
+import type { BudgetAccount } from '../ring/budget.js';
+import { type BudgetExports, budgetImports } from './budget.js';
 import type { ShardLinks } from './lending.js';
 
 /**
  * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
  * returned as 0 or 1. Times are milliseconds since 1970.
  */
-export interface EngineExports {
+export interface EngineExports extends BudgetExports {
   // Shard and acceptor memories.
   /** Address of a command's table entry, for the host to fill in. */
   commandEntry(id: number): number;
@@ -159,8 +161,8 @@ export interface EngineExports {
   usedBytes(): number;
   /** Heap pages in use. */
   usedPages(): number;
-  /** Heap pages that have ever been used, and are therefore resident. */
-  touchedPages(): number;
+  /** Size of the heap, including its free runs. */
+  heapPages(): number;
   /** Number of keys in a logical database. */
   keysIn(database: number): number;
   /** Number of keys with an expiry in a logical database. */
@@ -347,6 +349,7 @@ let tables: { readonly commands: readonly EncodedCommand[]; readonly texts: Uint
 
 export class Engine {
   readonly #module: WebAssembly.Module;
+  readonly account: BudgetAccount | undefined;
   // `use` replaces these together when a shard moves to a new memory.
   memory!: WebAssembly.Memory;
   exports!: EngineExports;
@@ -358,8 +361,9 @@ export class Engine {
   /** Set while the shard is lent. */
   links: ShardLinks | undefined;
 
-  constructor(module: WebAssembly.Module, memory: WebAssembly.Memory) {
+  constructor(module: WebAssembly.Module, memory: WebAssembly.Memory, account?: BudgetAccount) {
     this.#module = module;
+    this.account = account;
     this.use(memory);
   }
 
@@ -372,7 +376,7 @@ export class Engine {
       (this.links as ShardLinks).callShard(shard, task, a, b, c);
     const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>
       (this.links as ShardLinks).copyFrom(this.bytes, to, shard, from, bytes);
-    const env = { memory, abort: failAssertion, note, callShard, copyFrom };
+    const env = { memory, abort: failAssertion, note, callShard, copyFrom, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
     // A memory has its full size from the beginning, so these never go stale.

@@ -42,7 +42,7 @@ async function infoOf(client: RawClient, section: string, name: string): Promise
 }
 
 /**
- * Stops eviction, which can continue below the total limit while one shard is over its share. After the policy change
+ * Stops eviction, which can continue below the limit while a round is in progress. After the policy change
  * no new round starts. DBSIZE is answered after the shards' pending victim lists, which are proposed at once, and the
  * DEL is committed after those proposals.
  */

@@ -3,12 +3,15 @@
  * same writes, so the engine neither evicts nor refuses. Instead each node checks its shards' memory use, plus its
  * writes in flight, before it proposes more:
  *
- *   over a shard's share    the leader asks the shard for victims and proposes their eviction
+ *   over the limit          the leader asks shards for victims and proposes their eviction
  *   far over it, or over
  *   with nothing to evict   commands that need memory are refused, as in Redis (scheduling/gate.ts)
+ *
+ * There are two limits: the budget of all shards together, and each shard's capacity.
  */
+import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
 import { commandId } from '../../commands/table.js';
-import { type LiveConfig, shardShare } from '../../config/index.js';
+import { type LiveConfig, memoryBudget, shardCapacity } from '../../config/index.js';
 import type { InternalRequests } from '../internal/internal-requests.js';
 import { parseReply } from '../internal/parse-reply.js';
 import type { Gate } from '../scheduling/gate.js';
@@ -20,9 +23,9 @@ const EVICT = commandId('_evict');
 
 /** Maximum victims per shard and round: a few hundred microseconds of work. */
 const VICTIMS_MAX = 2048;
-/** A round frees an extra 1/SPARE of the share, so that not every write triggers one. */
+/** A round frees an extra 1/SPARE of the limit, so that not every write triggers one. */
 const SPARE = 64;
-/** While keys can be evicted, use may exceed the share by 1/SLACK of it or by SLACK_MIN, whichever is more. */
+/** While keys can be evicted, use may exceed a limit by 1/SLACK of it or by SLACK_MIN per shard, whichever is more. */
 const SLACK = 4;
 const SLACK_MIN = 8 * 1024 ** 2;
 
@@ -75,7 +78,7 @@ export class Evictor {
     if (failures === 0) return;
     this.#options.fatal(
       'a command of the log has failed for want of memory: this node no longer has what others have. A shard of it ' +
-        'is full, whatever maxmemory says',
+        'is full, whatever maxmemory says: the keys of one hash tag must fit in one shard',
     );
   }
 
@@ -83,25 +86,53 @@ export class Evictor {
   check(): void {
     if (this.#isStopped) return;
     const { config, ports, lane, gate, leads } = this.#options;
-    const share = shardShare(config.current);
+    const budget = memoryBudget(config.current);
+    const capacity = shardCapacity(config.current);
     const evicts = config.current.maxmemoryPolicy !== 'noeviction';
-    const slack = Math.max(share / SLACK, SLACK_MIN);
-    const inFlight = lane.unanswered / ports.length;
+    let total = 0;
     let isFull = false;
-    for (const { shard, engine } of ports) {
-      // Snapshot buffers do not count as data.
-      const used = engine.exports.usedBytes() - (engine.exports.snapshotBytes() >>> 0);
-      const limit = evicts && !this.#exhausted.has(shard) ? share + slack : share;
-      isFull ||= used + inFlight > limit;
-      if (evicts && used > share && leads()) this.#start(shard, used - share + share / SPARE);
+    for (const port of ports) {
+      const used = dataBytes(port);
+      total += used;
+      const slack = evicts && !this.#exhausted.has(port.shard) ? capacity / SLACK : 0;
+      // All writes in flight may be for this shard.
+      isFull ||= used + lane.unanswered > capacity + slack;
+      if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
     }
+    const canEvict = evicts && this.#exhausted.size < ports.length;
+    isFull ||= total + lane.unanswered > budget + (canEvict ? Math.max(budget / SLACK, SLACK_MIN * ports.length) : 0);
+    if (canEvict && total > budget && leads()) this.#spread(total - budget + budget / SPARE);
     if (isFull !== gate.isFull) gate.set({ isFull });
   }
 
-  #start(shard: number, bytes: number): void {
+  /** Divides the eviction of `bytes` among the shards of the highest ranks. */
+  #spread(bytes: number): void {
+    const donors = this.#donors();
+    const ranks = donors.reduce((sum, port) => sum + this.#rank(port), 0);
+    for (const port of donors) {
+      // Evicting lowers a shard's rank. Beyond this amount it may be the turn of others.
+      const most = dataBytes(port) / RANK_TOLERANCE;
+      this.#start(port, Math.min(most, (bytes * this.#rank(port)) / Math.max(1, ranks)));
+    }
+  }
+
+  #donors(): ShardPort[] {
+    const able = this.#options.ports.filter(({ shard }) => !this.#exhausted.has(shard));
+    const top = Math.max(...able.map((port) => this.#rank(port)));
+    return able.filter((port) => this.#rank(port) * RANK_TOLERANCE >= top);
+  }
+
+  #rank(port: ShardPort): number {
+    const { config, ports } = this.#options;
+    const evenShare = memoryBudget(config.current) / ports.length;
+    return evictionRank(dataBytes(port), evenShare, port.engine.exports.victimIdleSeconds());
+  }
+
+  #start(port: ShardPort, bytes: number): void {
+    const { shard } = port;
     if (this.#busy.has(shard) || this.#exhausted.has(shard)) return;
     this.#busy.add(shard);
-    void this.#round(shard, Math.ceil(bytes)).then((wasAny) => {
+    void this.#round(port, Math.ceil(bytes)).then((wasAny) => {
       this.#busy.delete(shard);
       if (!wasAny) this.#exhausted.add(shard);
       this.check();
@@ -109,11 +140,16 @@ export class Evictor {
   }
 
   /** Evicts up to `bytes` from a shard. Returns false if there were no victims or the proposal failed. */
-  async #round(shard: number, bytes: number): Promise<boolean> {
+  async #round(port: ShardPort, bytes: number): Promise<boolean> {
+    const { shard } = port;
     const { config, internal, lane } = this.#options;
     const asked = [Buffer.from(String(bytes)), Buffer.from(String(VICTIMS_MAX))];
     const reply = parseReply((await internal.call(shard, VICTIMS, asked)).payload);
+    // The shard has freed garbage instead.
+    if (reply === 0) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
+    // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
+    if (dataBytes(port) <= shardCapacity(config.current) && !this.#donors().includes(port)) return true;
     const byDatabase = new Map<number, Buffer[]>();
     for (let i = 0; i < reply.length; i += 2) {
       const database = Number(reply[i]);
@@ -133,4 +169,9 @@ export class Evictor {
     // An error means that the log refused. Any integer is success: with 0, the keys were already gone.
     return results.every(({ payload }) => payload[0] === 0x3a);
   }
+}
+
+/** Snapshot buffers do not count as data. */
+function dataBytes({ engine: { exports } }: ShardPort): number {
+  return exports.usedBytes() - (exports.snapshotBytes() >>> 0);
 }

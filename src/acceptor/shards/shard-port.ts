@@ -57,8 +57,6 @@ export class ShardPort implements ShardView {
   /** Receives the shard's key notes, in order. */
   onKeyNotes: ((notes: readonly KeyNote[]) => void) | undefined;
   readonly #noteTaker: NoteTaker;
-  /** Peak pages in use since the last `moveTo`. Undefined if the shard has never moved. */
-  #peakPages: number | undefined;
   /** Batches that did not fit in the ring, in order. */
   #backlog: Uint8Array[] = [];
   /** How often the shard has been emptied after a crash. */
@@ -100,20 +98,11 @@ export class ShardPort implements ShardView {
   moveTo(memory: WebAssembly.Memory): void {
     this.engine.use(memory);
     this.#createViews();
-    this.#peakPages = 0;
-    this.notePages();
-  }
-
-  /** Samples the page count for its peak. Call it often. */
-  notePages(): void {
-    if (this.#peakPages === undefined) return;
-    this.#peakPages = Math.max(this.#peakPages, this.engine.exports.usedPages() >>> 0);
   }
 
   /** Data pages that are resident. The operating system does not reclaim them by itself. */
   get residentPages(): number {
-    this.notePages();
-    return this.#peakPages ?? this.engine.exports.touchedPages() >>> 0;
+    return this.engine.exports.residentPages() >>> 0;
   }
 
   get hasBacklog(): boolean {

@@ -1,4 +1,6 @@
 /** Memory limits of a shard, and the defaults of `shards` and `maxmemory` that follow from them. */
+import { SHARD_MAX_PAGES } from '../../engine/layout/budget.js';
+import { PAGE } from '../../engine/layout/memory.js';
 import type { Machine } from './machine.js';
 
 /** The option values that other defaults depend on. 0: not resolved yet. */
@@ -18,14 +20,8 @@ const MIB = 1024 ** 2;
 /** The smallest useful shard: its index and each page class need a few pages. */
 export const SHARD_MIN_BYTES = 4 * MIB;
 
-/** What a Wasm32 memory can address. */
-const ADDRESSABLE_BYTES = 4096 * MIB;
-
-/** Rings, tables and the page map of one shard's memory (23 MiB), rounded up generously. */
-const SHARD_OVERHEAD_BYTES = 64 * MIB;
-
 /** The most that one shard can hold. */
-export const SHARD_MAX_BYTES = ADDRESSABLE_BYTES - SHARD_OVERHEAD_BYTES;
+export const SHARD_MAX_BYTES = SHARD_MAX_PAGES * PAGE;
 
 /** Default `maxmemory`: half of the machine's memory, clamped to what the shards can hold. */
 export function automaticMaxmemory(machine: Machine, shards: number): number {
@@ -37,7 +33,7 @@ export function automaticMaxmemory(machine: Machine, shards: number): number {
 const SHARD_COST_BYTES = 12 * MIB;
 const PROCESS_COST_BYTES = 96 * MIB;
 
-/** Minimum memory per shard when the shard count is automatic. A value must fit in one shard. */
+/** Minimum memory per shard when the shard count is automatic. */
 const SHARD_AUTO_MIN_BYTES = 32 * MIB;
 
 /** Default `shards`. Leaves one core to the acceptor. `maxmemory` is 0 if it is unset too. */
@@ -65,8 +61,12 @@ export function hasLog({ appendonly, clusterEnabled }: LogModes): boolean {
  */
 const LOG_SHARE = 0.75;
 
-/** One shard's share of `maxmemory`, in bytes. */
-export function shardShare(config: Sizes & LogModes): number {
-  const share = Math.floor(config.maxmemory / config.shards);
-  return hasLog(config) ? Math.min(share, LOG_SHARE * SHARD_MAX_BYTES) : share;
+/** The bytes that one shard may hold, however high `maxmemory` is. */
+export function shardCapacity(config: LogModes): number {
+  return hasLog(config) ? LOG_SHARE * SHARD_MAX_BYTES : SHARD_MAX_BYTES;
+}
+
+/** The bytes that all shards together may hold. */
+export function memoryBudget(config: Sizes & LogModes): number {
+  return Math.min(config.maxmemory, config.shards * shardCapacity(config));
 }

@@ -1,4 +1,5 @@
 /** Engine settings. A direct call sets them at startup; later the `_config` command does, in request order. */
+import { setLimit } from "../eviction/budget";
 import { setPolicy } from "../eviction/policy";
 import { state } from "../state";
 import { ok } from "../wire/resp";
@@ -10,9 +11,9 @@ export function configure(
 ): void {
   const s = state();
   s.targetPages = target + s.snapshotPages;
-  s.limitPages = pages + s.snapshotPages;
   s.reservePages = reserve;
   setPolicy(policy);
+  setLimit(pages);
   s.frequencyNamed = byFrequency;
   s.protoMaxBulk = protoMaxBulk;
   s.notify = notify;

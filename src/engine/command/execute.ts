@@ -2,6 +2,7 @@
  * The inner loop of a shard. Runs each frame of each batch through dispatch.ts, and writes one reply record per batch
  * (layout/reply.ts) into an area that the caller provides.
  */
+import { reviewBudget } from "../eviction/budget";
 import { sampleFrames } from "../hot/sample";
 import { AHEAD, prefetchBatches, prefetchFrames } from "../index/prefetch";
 import { isHeld } from "../job/filter";
@@ -99,6 +100,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   }
   s.consumed = <u32>batch;
   s.currentBatch = 0;
+  reviewBudget();
   return <u32>(record - area);
 }
 

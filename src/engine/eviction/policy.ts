@@ -11,12 +11,19 @@ import {
 } from "../layout/policy";
 import { DATABASE_COUNT, state } from "../state";
 import { adopt, beginEra, clearQueues, nextVictim } from "./queues";
+import { noteVictim } from "./victim-age";
 
 /** Random probes for a volatile item before falling back to the timer wheel. */
 const PROBES: u32 = 64;
 
 /** The item to evict, or 0 if the policy finds none. */
 export function pickVictim(): usize {
+  const item = pickByPolicy();
+  if (item != 0) noteVictim(item);
+  return item;
+}
+
+function pickByPolicy(): usize {
   const policy = state().policy;
   if (policy == POLICY_FIFO || policy == POLICY_VOLATILE_FIFO) {
     let item = nextVictim();

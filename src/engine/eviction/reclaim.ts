@@ -13,7 +13,10 @@ import { noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
 import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
+import { reportBudget } from "./budget";
 import { pickVictim } from "./policy";
+import { adopt } from "./queues";
+import { isLargeVictim } from "./victim-age";
 
 /** Victims between two attempts to empty a slab. */
 const COMPACT_EVERY: u32 = 64;
@@ -43,6 +46,11 @@ function reclaim(size: u32): bool {
     } else {
       const victim = state().policy == POLICY_NONE ? 0 : pickVictim();
       if (victim == 0) break;
+      if (state().sharesBudget && isLargeVictim(victim) && canAllocate(size)) {
+        // Requeuing may itself take a page.
+        adopt(victim);
+        if (canAllocate(size)) return true;
+      }
       noteItem(NOTE_EVICTED, victim);
       removeByAddress(victim);
       count(STAT_EVICTED);
@@ -50,7 +58,10 @@ function reclaim(size: u32): bool {
     if (canAllocate(size) || freeNodesFor(size)) return true;
     if (++victims % COMPACT_EVERY == 0 && compactOne() && canAllocate(size)) return true;
   }
-  return releaseIdle() && canAllocate(size) || compactFor(size);
+  // Once the ledger knows that nothing is left to evict here, other shards may pay.
+  if (state().sharesBudget) reportBudget();
+  releaseIdle();
+  return canAllocate(size) || compactFor(size);
 }
 
 /** Freed nodes are scattered over many slabs, so it takes compaction to gain a page. */

@@ -27,7 +27,7 @@ const GARBAGE_BLOCKS: i32 = 2048;
 
 /**
  * `_victims bytes most`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database and
- * key. The keys are not removed, but requeued at the tail.
+ * key. The keys are not removed, but requeued at the tail. Replies 0 while there is garbage to free first.
  */
 export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -35,7 +35,11 @@ export function victimsCommand(): void {
   if (!readInteger(nextArg(firstArg))) return;
   // Earlier victims still count as used memory until their nodes are freed.
   freeNodes(GARBAGE_BLOCKS);
-  const most = state().garbageNodes != 0 ? 0 : <u32>min<i64>(lastInteger(), LIST_MAX);
+  if (state().garbageNodes != 0) {
+    integer(0);
+    return;
+  }
+  const most = <u32>min<i64>(lastInteger(), LIST_MAX);
   const listed = state().policy == POLICY_VOLATILE_TTL ? listSoonest(SCRATCH_LIST, most) : listPicked(wanted, most);
   let bytes: i64 = 0;
   let taken: u32 = 0;

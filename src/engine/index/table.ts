@@ -14,6 +14,7 @@
 import { equalBytes } from "../base/bytes";
 import { keyLength, keyOf } from "../keyspace/item";
 import { PAGE, SCRATCH } from "../layout/memory";
+import { evenPages } from "../memory/grant";
 import { allocateRun, free } from "../memory/heap";
 import { state } from "../state";
 import { matches, slotAt, stashed, usedSlots } from "./bucket";
@@ -182,7 +183,7 @@ export function reserve(root: Root, keys: u32): void {
   while (<u64>RESERVED_KEYS << depth < keys) depth++;
   const count: u32 = 1 << depth;
   const s = state();
-  if (root.directory != 0 || count > s.limitPages / RESERVED_SHARE) return;
+  if (root.directory != 0 || count > evenPages() / RESERVED_SHARE) return;
   const directory = allocateRun(max<u32>(count << 2, PAGE), s.reservePages);
   if (directory == 0) return;
   for (let i: u32 = 0; i < count; i++) {
@@ -198,6 +199,12 @@ export function reserve(root: Root, keys: u32): void {
   root.depth = depth;
   root.deepest = count;
   root.segments = count;
+  s.presizedPages += count;
+}
+
+/** About how many pages the table has beyond what its keys need. */
+export function unfilledSegments(root: Root): u32 {
+  return root.segments - min(root.segments, root.keys / RESERVED_KEYS);
 }
 
 /** Frees the directory and segments, but not the items. */

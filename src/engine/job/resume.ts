@@ -9,6 +9,7 @@ import {
   AREA_FULL, closeGathered, closeRecord, dropExternals, dropRecord, ENDED, framesLeft, HOLDING, openRecord, runFrames,
   stopCause, stopFrame,
 } from "../command/execute";
+import { reviewBudget } from "../eviction/budget";
 import {
   BATCH_CONNECTION, BATCH_FLAGS, BATCH_FORCE, BATCH_GATHER, BATCH_SILENT, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE,
 } from "../layout/batch";
@@ -69,6 +70,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
     clearFilter();
     s.rescan = 0;
   }
+  reviewBudget();
   return <u32>(record - area);
 }
 

@@ -19,6 +19,7 @@
  *            DIRECT_IN  batches that the acceptor executes itself while it borrows the shard
  *            DIRECT_OUT their replies
  *            PAGES      one 16-byte entry for every 4 KiB page of the memory
+ *            TOUCHED    one bit for every page: whether it is resident
  *            HEAP       everything else, to the end of the memory
  */
 export const KIB: u32 = 1024;
@@ -95,5 +96,9 @@ export const PAGE_ENTRY: u32 = 16;
 export const PAGES: u32 = DIRECT_OUT + DIRECT_OUT_SIZE;
 export const PAGES_SIZE: u32 = 16 * MIB;
 
+/** The bitmap of resident pages, and their count in a page of its own. */
+export const TOUCHED: u32 = PAGES + PAGES_SIZE;
+export const TOUCHED_COUNT: u32 = TOUCHED + 128 * KIB;
+
 /** Start of the heap. The fixed areas before it do not count towards the memory limit. */
-export const HEAP: u32 = PAGES + PAGES_SIZE;
+export const HEAP: u32 = TOUCHED_COUNT + PAGE;

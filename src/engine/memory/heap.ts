@@ -2,6 +2,7 @@
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
 import { ITEM_RUN } from "./blocks";
+import { mostPages } from "./grant";
 import {
   allocatePages, entryOf, extendPages, freePages, hasPages, KIND_MASK, KIND_RUN, kindOf, numberOf, pageOf,
 } from "./pages";
@@ -85,7 +86,7 @@ export function extend(block: usize, size: u32): bool {
 
 /** Whether a block of this size would fit into an empty heap. */
 export function canEverAllocate(size: u32): bool {
-  return pagesFor(size) <= state().limitPages;
+  return pagesFor(size) <= mostPages();
 }
 
 /** Whether an item of this size can be allocated now. */

@@ -9,11 +9,14 @@
  *     RUN        first page of a run in use   number = pages   words 1-3 belong to the user of the run
  *     SLAB       any page of a slab           see memory/slab.ts
  *
- * The limit is hard: no page beyond it is allocated, and pages never allocated are never touched.
+ * The limit is hard: no page beyond it is allocated, and pages never allocated are never touched. A shard that
+ * shares a budget first tries to have its limit raised (grant.ts).
  */
 import { HEAP, MEMORY_PAGES, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
+import { isGranted, mostPages } from "./grant";
+import { touchPages } from "./resident";
 
 export { KIND_MASK, KIND_RUN, KIND_SLAB };
 
@@ -57,25 +60,40 @@ export function initPages(limitPages: u32, reservePages: u32): void {
   s.reservePages = reservePages;
 }
 
-/** Pages that the limit still allows, for data. */
+/** Whether the limit and the reserve together allow `count` more pages. */
 @inline
-export function spare(): i32 {
+export function fitsWithReserve(count: u32): bool {
   const s = state();
-  return <i32>s.limitPages - <i32>s.usedPages;
+  return s.usedPages + count <= s.reservePages || isGranted(s.usedPages + count - s.reservePages, 1);
+}
+
+/** Whether `count` more pages may be in use. */
+@inline
+function mayUse(count: u32, extra: u32): bool {
+  const pages = state().usedPages + count;
+  return isGranted(pages, count) || pages <= state().limitPages + extra;
+}
+
+/** Whether the heap may grow by `count` pages. Its free runs count too, because they are resident. */
+function mayGrow(count: u32, extra: u32): bool {
+  const top = state().topPage + count;
+  if (top > LAST_PAGE) return false;
+  // A shard that has given pages to others has a heap far larger than its limit. Work in progress must not fail there.
+  return extra != 0 ? top - FIRST_PAGE <= mostPages() + extra : isGranted(top - FIRST_PAGE, count);
 }
 
 /** Allocates `count` contiguous pages, within the limit plus `extra` pages. Returns 0 on failure. */
 export function allocatePages(count: u32, extra: u32): usize {
   const s = state();
-  const limit = s.limitPages + extra;
-  if (s.usedPages + count > limit) return 0;
+  if (!mayUse(count, extra)) return 0;
   let page = takeFree(count);
   if (page == 0) {
     page = s.topPage;
-    if (page - FIRST_PAGE + count > limit || page + count > LAST_PAGE) return 0;
+    if (!mayGrow(count, extra)) return 0;
     s.topPage = page + count;
   }
   s.usedPages += count;
+  touchPages(page, count);
   store<u32>(entryOf(page), KIND_RUN | (count << 4));
   return addressOf(page);
 }
@@ -113,10 +131,10 @@ export function extendPages(address: usize, count: u32): bool {
   const old = numberOf(page);
   const more = count - old;
   const s = state();
-  if (s.usedPages + more > s.limitPages + s.reservePages) return false;
+  if (!mayUse(more, s.reservePages)) return false;
   const next = page + old;
   if (next == s.topPage) {
-    if (next - FIRST_PAGE + more > s.limitPages + s.reservePages || next + more > LAST_PAGE) return false;
+    if (!mayGrow(more, s.reservePages)) return false;
     s.topPage += more;
   } else {
     if (kindOf(next) != KIND_FREE) return false;
@@ -126,16 +144,14 @@ export function extendPages(address: usize, count: u32): bool {
     if (have > more) link(next + more, have - more);
   }
   s.usedPages += more;
+  touchPages(next, more);
   store<u32>(entryOf(page), KIND_RUN | (count << 4));
   return true;
 }
 
 /** Whether `count` contiguous pages can be allocated within the limit. */
 export function hasPages(count: u32): bool {
-  const s = state();
-  if (s.usedPages + count > s.limitPages) return false;
-  const top = s.topPage + count;
-  return (top - FIRST_PAGE <= s.limitPages && top <= LAST_PAGE) || findFree(count) != 0;
+  return mayUse(count, 0) && (findFree(count) != 0 || mayGrow(count, 0));
 }
 
 function takeFree(count: u32): u32 {

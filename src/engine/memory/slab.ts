@@ -180,6 +180,8 @@ export function blockSize(block: usize): u32 {
 }
 
 function newSlab(c: u32, extra: u32): u32 {
+  // A job allocates its item some steps after `makeSpace`. By then the space may have gone to another shard.
+  if (state().sharesBudget) extra = max(extra, state().reservePages / 2);
   const start = allocatePages(SLAB_PAGES, extra);
   if (start == 0) return 0;
   const page = pageOf(start);

@@ -18,9 +18,8 @@ import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { moveItem } from "../keyspace/move";
 import { SCRATCH_DRAFT } from "../layout/memory";
 import { sizeOf } from "../memory/heap";
-import { spare } from "../memory/pages";
+import { fitsWithReserve } from "../memory/pages";
 import { preserve } from "../snapshot/copy-on-write";
-import { state } from "../state";
 import { failReply } from "../wire/reply";
 import { makeSpaceForElements, storeDict } from "./store";
 import { dictChanged, dictOf, outsideBytes } from "./value";
@@ -67,7 +66,7 @@ export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32,
   if (!noTouch) touch(item);
   const dict = dictOf(item);
   // If memory may run out halfway, change a draft: a failure then leaves the key as it was.
-  if (elements > 1 && spare() + <i32>state().reservePages < <i32>(SLABS_WORST + elements)) {
+  if (elements > 1 && !fitsWithReserve(SLABS_WORST + elements)) {
     editDraft(cloneDict(SCRATCH_DRAFT, dict));
     return true;
   }

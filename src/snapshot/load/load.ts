@@ -140,5 +140,6 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
 
 function reasonOf(payload: Buffer): string {
   const text = payload.toString('latin1', 1).trim();
-  return text.startsWith('OOM') ? "there is not enough memory for it: see 'maxmemory'" : text;
+  if (!text.startsWith('OOM')) return text;
+  return "there is not enough memory for it: see 'maxmemory' (the keys of one hash tag must also fit in 4032mb)";
 }

@@ -1,0 +1,15 @@
+/** Constants of the memory budget that the shards share (ring/budget.ts). Compiled by `tsc` and by `asc`. */
+
+/** The most that one shard holds, 4032 MiB. The rest of its 4 GiB is for the fixed areas and the reserve. */
+export const SHARD_MAX_PAGES: u32 = 4032 * 256;
+/** In place of a shard's page limit: it draws its pages from the budget. */
+export const LIMIT_SHARED: u32 = 0x7fffffff;
+
+/** Answers to a shard's report. The shards are within the budget. */
+export const BUDGET_MET: u32 = 0;
+/** They are over it, and this shard must free pages. */
+export const BUDGET_GIVE: u32 = 1;
+/** They are over it, and other shards are freeing pages. */
+export const BUDGET_WAIT: u32 = 2;
+/** They are over it, and no shard can free a page. */
+export const BUDGET_STUCK: u32 = 3;

@@ -1,0 +1,45 @@
+/**
+ * Draws pages from the budget that the shards share (ring/budget.ts). `limitPages` is then what this shard has been
+ * granted, plus its uncharged pages. Within a call of the engine it is never lowered for the budget, so space that
+ * `makeSpace` has found stays available. Afterwards eviction/budget.ts returns what is unused.
+ */
+import { SHARD_MAX_PAGES } from "../layout/budget";
+import { state } from "../state";
+
+@external("env", "claimPages")
+declare function claimPages(pages: u32, count: u32, usedAt: u32, now: u32): bool;
+
+/** Whether the limit is at least `pages`, or could be raised to that for a run of `count`. */
+@inline
+export function isGranted(pages: u32, count: u32): bool {
+  return pages <= state().limitPages || (state().sharesBudget && raiseLimit(pages, count));
+}
+
+function raiseLimit(pages: u32, count: u32): bool {
+  const s = state();
+  if (pages > mostPages() + s.presizedPages) return false;
+  if (!claimPages(charged(pages), count, <u32>s.victimsUsedAt, nowSeconds())) return false;
+  s.limitPages = pages;
+  s.mustReport = true;
+  return true;
+}
+
+/** The part of `pages` that counts against the budget. */
+export function charged(pages: u32): u32 {
+  return pages - min(pages, state().snapshotPages + state().presizedPages);
+}
+
+/** The highest limit that this shard can get. */
+export function mostPages(): u32 {
+  const s = state();
+  return s.sharesBudget ? min(s.targetPages, SHARD_MAX_PAGES + s.snapshotPages) : s.limitPages;
+}
+
+/** This shard's part of `maxmemory` if the data is spread evenly. */
+export function evenPages(): u32 {
+  return state().targetPages / state().shards;
+}
+
+export function nowSeconds(): u32 {
+  return <u32>(state().nowMs / 1000);
+}

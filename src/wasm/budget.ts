@@ -1,0 +1,26 @@
+/** The engine's exports and imports for the memory budget (ring/budget.ts). */
+import type { BudgetAccount } from '../ring/budget.js';
+
+export interface BudgetExports {
+  /** Heap pages that were ever allocated in this memory. */
+  residentPages(): number;
+  /** Counts pages that the host has filled as resident. */
+  touchPages(page: number, count: number): void;
+  /** Average time since the shard's recent victims were last used. */
+  victimIdleSeconds(): number;
+}
+
+interface BudgetImports {
+  readonly claimPages: BudgetAccount['claim'];
+  readonly reportPages: BudgetAccount['report'];
+}
+
+/** Only an engine that is configured with LIMIT_SHARED calls these, and needs an account. */
+export function budgetImports(account: BudgetAccount | undefined): BudgetImports {
+  if (account === undefined) return { claimPages: noAccount, reportPages: noAccount };
+  return { claimPages: account.claim.bind(account), reportPages: account.report.bind(account) };
+}
+
+function noAccount(): never {
+  throw new Error('this engine has no account in the memory budget');
+}
