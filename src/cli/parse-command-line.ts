@@ -16,8 +16,8 @@ import {
   resolveConfig,
   resolveOptionPath,
   textOfBytes,
+  thisMachine,
 } from '../config/index.js';
-import { machineWithData } from '../server/durability/stored-shards.js';
 import { COMMANDS } from './command-arguments.js';
 import { type GivenOption, splitServeArguments } from './serve-arguments.js';
 import { suggestCommand, suggestFlag } from './suggestions.js';
@@ -43,7 +43,7 @@ export function parseCommandLine(
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>> = exactEnvironment(process.env),
   readFile: ReadFile = readTextFile,
-  machine: Machine = machineWithData(),
+  machine: Machine = thisMachine(),
 ): CommandLine {
   try {
     const request = requestOf(args);

@@ -1,5 +1,10 @@
-/** Redis Cluster hash slots. Every node here has all slots; they exist only because cluster clients route by them. */
-export const SLOTS = 16384;
+/**
+ * Redis Cluster hash slots. Every node has all slots. Cluster clients route by them, and they choose a key's shard, as
+ * in engine/index/placement.ts.
+ */
+import { BIN_SLOTS, SLOTS } from '../engine/layout/placement.js';
+
+export { SLOTS };
 
 /** CRC-16/XMODEM: polynomial 0x1021, initial value 0, no reflection. */
 const TABLE = Uint16Array.from({ length: 256 }, (_, byte) => {
@@ -22,4 +27,8 @@ export function slotOf(key: Uint8Array): number {
   const open = key.indexOf(OPEN);
   const close = open < 0 ? -1 : key.indexOf(CLOSE, open + 1);
   return crc16(close > open + 1 ? key.subarray(open + 1, close) : key) % SLOTS;
+}
+
+export function shardOfSlot(slot: number, shards: number): number {
+  return Math.floor(slot / BIN_SLOTS) % shards;
 }

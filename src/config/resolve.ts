@@ -3,7 +3,7 @@
 import { checkConstraints } from './check.js';
 import { ConfigError } from './error.js';
 import { type Machine, thisMachine } from './machine/machine.js';
-import { hasLog, type Sizes } from './machine/shard-memory.js';
+import type { Sizes } from './machine/shard-memory.js';
 import { defaultOf } from './options/option.js';
 import { savePointsWithFile } from './options/snapshots.js';
 import {
@@ -44,14 +44,12 @@ export function resolveConfig(
     const value = valueGiven(option, assignments, defaults[propertyOf(name)] ?? initial);
     return value === option.auto ? initial : value;
   };
-  const settleAll = (sizes: Sizes) =>
-    Object.fromEntries(OPTION_LIST.map(({ name }) => [propertyOf(name), settle(name, sizes)])) as Config;
   // The default of each of these two depends on the other's explicit value.
   const maxmemory = settle('maxmemory', { shards: 0, maxmemory: 0 }) as number;
   const shards = settle('shards', { shards: 0, maxmemory }) as number;
-  let values = settleAll({ shards, maxmemory });
-  const kept = isGiven('shards') || !hasLog(values) ? shards : (machine.keptShards?.(values) ?? shards);
-  if (kept !== shards) values = { ...settleAll({ shards: kept, maxmemory }), shards: kept };
+  const values = Object.fromEntries(
+    OPTION_LIST.map(({ name }) => [propertyOf(name), settle(name, { shards, maxmemory })]),
+  ) as Config;
   const config = hasFile && !isGiven('save') ? { ...values, save: savePointsWithFile(values.clusterEnabled) } : values;
   const warnings = checkConstraints(config, assignments, machine);
   return { config, warnings: [...warnings, ...notesOn(config, assignments), ...warningsFor(assignments)] };

@@ -13,9 +13,8 @@ import type { Message } from '../raft/message.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
-import { Applier } from './apply/applier.js';
+import { Applier, type ApplierOptions } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
-import type { ShardCommits } from './apply/shard-commits.js';
 import { Compaction } from './compaction/compaction.js';
 import type { SnapshotSettings } from './compaction/parts.js';
 import type { Checksum } from './compaction/receiver.js';
@@ -55,13 +54,12 @@ export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
   readonly snapshots: SnapshotSettings;
 }
 
-export interface DriverParts {
+export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'> {
   readonly raft: RaftNode;
   readonly log: DiskLog;
   readonly snapshotDisk: Disk;
   readonly checksum: () => Checksum;
   readonly lane: LaneMemory;
-  readonly shards: readonly ShardCommits[];
   readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;
   /** The monotonic clock in milliseconds. The lane measures leases by the same clock. */
@@ -124,7 +122,8 @@ export class Driver {
       nextRequest,
     });
     this.applier = new Applier({
-      shards,
+      ...parts,
+      knownGenesis: () => this.compaction.jobs.genesis,
       origins: this.origins,
       isOwn: ({ origin, boot }) => origin === settings.id && boot === this.#own.boot,
       ownApplied: ({ sequence }) => this.#own.applied(sequence, parts.monotonic()),

@@ -15,6 +15,7 @@ import { DOORBELL } from '../ring/shard-rings.js';
 import { SharedClock } from '../ring/shared-clock.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { Engine } from '../wasm/engine.js';
+import { Rerouter } from './apply/rerouter.js';
 import { ShardCommits } from './apply/shard-commits.js';
 import { Duties } from './cluster/duties.js';
 import { Crc64 } from './compaction/crc64.js';
@@ -40,7 +41,7 @@ import { ALONE, type Transport } from './transport.js';
 /** Sync interval of `everysec`. */
 const SYNC_MS = 1000;
 const STATUS_MS = 200;
-/** Capacity of this thread's memory for large batches that shards fetch. */
+/** Capacity of this thread's memory for large batches that shards fetch, and for rerouting. */
 const LARGE_BATCH_BYTES = 3 * 1024 ** 3;
 const PAGE = 4096;
 
@@ -85,6 +86,7 @@ class ConsensusThread implements ThreadControl {
     const own = memories.length - 1;
     const allocator = new Engine(module, memories[own] as WebAssembly.Memory);
     allocator.exports.initRooms(LARGE_BATCH_BYTES / PAGE);
+    allocator.writeTables();
     const acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
     const runner = settings.acceptorRuns ? acceptorBell : undefined;
     this.#shards = memories.slice(1, own).map((memory, i) => new ShardCommits(i, memory, allocator, own, runner));
@@ -102,6 +104,8 @@ class ConsensusThread implements ThreadControl {
     this.#driver = new Driver(
       {
         id: settings.id,
+        shards: settings.shards,
+        databases: settings.databases,
         tickMs: settings.tickMs,
         leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
         writeTimeoutMs: settings.writeTimeoutMs,
@@ -120,6 +124,7 @@ class ConsensusThread implements ThreadControl {
         checksum: () => new Crc64(),
         lane: this.#lane,
         shards: this.#shards,
+        rerouter: new Rerouter(allocator, this.#shards),
         transport: this.#transport,
         post,
         monotonic: monotonicMs,

@@ -3,10 +3,17 @@
  * prints nothing by default.
  */
 import { InProcessClient } from '../acceptor/in-process/client.js';
-import { ANY, type Config, type ConfigOptions, configOf, LiveConfig, resolveOutputPath } from '../config/index.js';
+import {
+  ANY,
+  type Config,
+  type ConfigOptions,
+  configOf,
+  LiveConfig,
+  resolveOutputPath,
+  thisMachine,
+} from '../config/index.js';
 import { Logger, type LogLevel } from '../logger/index.js';
 import { describePersistence } from '../server/durability/stored-data.js';
-import { machineWithData } from '../server/durability/stored-shards.js';
 import { type Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { KeepAlive } from './keep-alive.js';
@@ -66,7 +73,7 @@ const DEFAULTS = {
 /** Starts a server. Rejects if it cannot listen, or with a `ConfigError` for invalid options. */
 export async function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
   const { onLog, onEnd, ...given } = options;
-  const { config } = configOf(given, machineWithData(), DEFAULTS);
+  const { config } = configOf(given, thisMachine(), DEFAULTS);
   const isLogged = onLog !== undefined || given.loglevel !== undefined || given.logfile !== undefined;
   const log = new Logger({
     level: isLogged ? config.loglevel : 'nothing',

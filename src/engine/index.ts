@@ -23,6 +23,7 @@ export { hashOf } from "./index/hash";
 export { setEncodings } from "./command/encodings";
 export { configure } from "./command/configure";
 export { logFailures, logMs, setReplicated, suspendedLogged } from "./command/logged";
+export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";
 export { expireDue } from "./expiry/expire";
@@ -44,6 +45,9 @@ export {
   beginDivision, endDivision, fillShares, locateKeys, makeShares, shareFrame, turnsEnd, turnsOf,
 } from "./wire/divide";
 export { shardOfKey } from "./wire/sharding";
+
+// The consensus thread's memory.
+export { addSource, newRerouter, reroute, stoppedBatch, takeParcels } from "./wire/reroute";
 
 // The RDB codec's memory.
 export { initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys } from "./snapshot/rdb/state";

@@ -6,6 +6,7 @@ import { argData, argLength, connection, database, firstArg, isQuiet } from "./c
 import { physicalOf, rootOf, USE_LIVE } from "./keyspace/databases";
 import { databaseOf, keyLength, keyOf } from "./keyspace/item";
 import { NOTE_CLASS_SHIFT } from "./layout/note";
+import { DATABASES_MAX } from "./layout/placement";
 import { state } from "./state";
 
 /** The host's callback. The key's bytes are valid only during the call. */
@@ -46,6 +47,6 @@ function emitItemNote(event: u32, item: usize): void {
 
 export function logicalOf(physical: u32): u32 {
   let logical: u32 = 0;
-  while (logical + 1 < state().databases && physicalOf(logical) != physical) logical++;
+  while (logical + 1 < DATABASES_MAX && physicalOf(logical) != physical) logical++;
   return logical;
 }

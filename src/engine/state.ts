@@ -42,7 +42,10 @@ export class State {
   /** This shard's number and how many there are. */
   shard: u32;
   shards: u32;
+  /** The `databases` option. Commands ask `databaseLimit` (command/logged.ts). */
   databases: u32;
+  /** 1 if keys are counted by slot (index/slot-counts.ts). */
+  countsSlots: u32;
 
   /** 1 while a command that changes data is half done: a thread that dies then leaves a shard that can't be trusted. */
   changing: u32;
@@ -141,6 +144,8 @@ export class State {
   /** Milliseconds by which `logMs` is ahead of the wall clock. */
   logAhead: f32;
   logVersion: u64;
+  /** The `databases` option of the node that wrote the entry. */
+  logDatabases: u32;
   /** Suspended log batches, and log commands that ran out of memory. */
   suspendedLogged: u32;
   logFailures: u32;

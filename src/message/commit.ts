@@ -5,6 +5,7 @@
 import {
   BATCH_AHEAD,
   BATCH_CONNECTION,
+  BATCH_DATABASE,
   BATCH_FLAGS,
   BATCH_HEADER,
   BATCH_LOGGED,
@@ -30,16 +31,26 @@ export interface Mark {
   /** The entry's time, and how far it is ahead of the leader's wall clock. */
   readonly timeMs: number;
   readonly aheadMs: number;
+  /** The number of databases of the entry's writer. */
+  readonly databases: number;
+  /** The low bits of the version, for a local change that its writer ran as a frame: see positionOf(). */
+  readonly position?: number;
+}
+
+/** A frame's position in its entry, from its batch's place and its own index. */
+export function positionOf(place: number, frameIndex: number): number {
+  return place * (VERSION_SHIFT / PLACES_MAX) + frameIndex;
 }
 
 /** Writes a mark at byte offset `at`. */
-export function writeMark(view: DataView, at: number, { index, timeMs, aheadMs }: Mark): void {
+export function writeMark(view: DataView, at: number, { index, timeMs, aheadMs, databases, position = 0 }: Mark): void {
   for (let word = 0; word < MARK_SIZE; word += 4) view.setUint32(at + word, 0, true);
   view.setUint32(at + BATCH_SIZE, MARK_SIZE, true);
   view.setUint8(at + BATCH_FLAGS, BATCH_LOGGED | BATCH_SILENT);
+  view.setUint8(at + BATCH_DATABASE, databases);
   view.setFloat32(at + BATCH_AHEAD, aheadMs, true);
   view.setBigInt64(at + BATCH_TIME, BigInt(Math.floor(timeMs)), true);
-  view.setBigUint64(at + BATCH_VERSION, BigInt(index) * BigInt(VERSION_SHIFT), true);
+  view.setBigUint64(at + BATCH_VERSION, BigInt(index) * BigInt(VERSION_SHIFT) + BigInt(position), true);
 }
 
 /**

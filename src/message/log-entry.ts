@@ -6,7 +6,8 @@
  *             f32 milliseconds by which the time is ahead of the wall clock; 0 in entries from earlier versions
  *             f64 time in Unix milliseconds, from the leader's clock; never decreases along the log
  *             f64 sequence: counts the origin's proposals since its boot, from 1
- *             u64 boot: increases each time the origin starts
+ *             u48 boot: increases each time the origin starts
+ *             u8 shards | u8 databases of the origin; 0 from releases that placed keys by ranges of the keyed hash
  *             40 bytes id of the origin (the proposing node), padded with 0
  *             payload
  *
@@ -43,6 +44,8 @@ const ENTRY_AHEAD = 4;
 const ENTRY_TIME = 8;
 const ENTRY_SEQUENCE = 16;
 const ENTRY_BOOT = 24;
+const ENTRY_SHARDS = 30;
+const ENTRY_DATABASES = 31;
 const ENTRY_ORIGIN = 32;
 const ORIGIN_MAX = 40;
 export const ENTRY_HEADER = ENTRY_ORIGIN + ORIGIN_MAX;
@@ -51,7 +54,13 @@ export const SECTION_SHARD = 0;
 export const SECTION_BYTES = 4;
 export const SECTION_HEADER = 8;
 
-export interface EntryHead {
+/** The options of an entry's origin that its batches depend on. Those of the node that applies it may differ. */
+export interface Placement {
+  readonly shards: number;
+  readonly databases: number;
+}
+
+export interface EntryHead extends Placement {
   readonly kind: number;
   readonly format: number;
   readonly timeMs: number;
@@ -66,8 +75,11 @@ function viewOf(data: Uint8Array): DataView {
   return new DataView(data.buffer, data.byteOffset, data.byteLength);
 }
 
+/** An entry without an origin needs no placement. */
+type NewHead = Omit<EntryHead, 'aheadMs' | 'format' | keyof Placement> & Partial<Placement>;
+
 /** Writes the header at the start of `data`. The leader sets the time later, with stampEntry(). */
-export function writeEntryHead(data: Uint8Array, head: Omit<EntryHead, 'aheadMs' | 'format'>): void {
+export function writeEntryHead(data: Uint8Array, head: NewHead): void {
   const view = viewOf(data);
   data.fill(0, 0, ENTRY_HEADER);
   view.setUint8(ENTRY_KIND, head.kind);
@@ -76,6 +88,8 @@ export function writeEntryHead(data: Uint8Array, head: Omit<EntryHead, 'aheadMs'
   view.setFloat64(ENTRY_TIME, head.timeMs, true);
   view.setFloat64(ENTRY_SEQUENCE, head.sequence, true);
   view.setBigUint64(ENTRY_BOOT, head.boot, true);
+  view.setUint8(ENTRY_SHARDS, head.shards ?? 0);
+  view.setUint8(ENTRY_DATABASES, head.databases ?? 0);
   for (let i = 0; i < head.origin.length; i++) data[ENTRY_ORIGIN + i] = head.origin.charCodeAt(i);
 }
 
@@ -88,7 +102,9 @@ export function readEntryHead(data: Uint8Array): EntryHead {
     timeMs: view.getFloat64(ENTRY_TIME, true),
     aheadMs: view.getFloat32(ENTRY_AHEAD, true),
     sequence: view.getFloat64(ENTRY_SEQUENCE, true),
-    boot: view.getBigUint64(ENTRY_BOOT, true),
+    boot: BigInt.asUintN(48, view.getBigUint64(ENTRY_BOOT, true)),
+    shards: view.getUint8(ENTRY_SHARDS),
+    databases: view.getUint8(ENTRY_DATABASES),
     origin: String.fromCharCode(...data.subarray(ENTRY_ORIGIN, ENTRY_ORIGIN + length)),
   };
 }

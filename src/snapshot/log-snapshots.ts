@@ -12,6 +12,7 @@ import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../acceptor/tracking/parts.js';
 import { commandId } from '../commands/table.js';
 import { BATCH_FLAGS, BATCH_LOGGED } from '../engine/layout/batch.js';
+import { DATABASES_MAX } from '../engine/layout/placement.js';
 import {
   type CutMade,
   type FirstSnapshotWanted,
@@ -132,6 +133,9 @@ export class LogSnapshots {
       }
     }
     assertBegun(await Promise.all(replies));
+    // Such a snapshot would lack writes, and so must not replace them in the log.
+    if (server.ports.some(({ engine }) => engine.exports.logFailures() !== 0))
+      throw new Error('a shard had no room for a write of the log');
     return { [STATE_FIELD]: state };
   }
 
@@ -170,7 +174,8 @@ export class LogSnapshots {
     while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(POLL_MS);
     // Adopt the cluster's hash key before any key is inserted.
     if (server.replication()?.begin(genesis) === false) throw new UnsupportedSnapshot();
-    const snapshot = await snapshots.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond });
+    // Later entries may empty the databases that this server lacks (server/durability/data-fit.ts).
+    const snapshot = await snapshots.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond }, DATABASES_MAX);
     if (grade !== 'any' && snapshot.duplicates !== 0)
       throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);
     warnOfDuplicates(server.log, snapshot);

@@ -29,6 +29,7 @@ import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../acceptor/stats/parts.js';
 import { commandId } from '../commands/table.js';
 import { snapshotMemory } from '../config/index.js';
+import { DATABASES_MAX } from '../engine/layout/placement.js';
 import type { Logger } from '../logger/index.js';
 import { readSharedState, STATE_FIELD } from '../message/shared-state.js';
 import { VERSION } from '../version.js';
@@ -74,7 +75,7 @@ export class Snapshots {
       thread: new SnapshotThread(),
       module,
       engines: ports.map(({ engine }) => engine),
-      databases: config.current.databases,
+      databases: DATABASES_MAX,
       call: (shard, command, args) => internal.call(shard, command, args),
       memoryLimit: () => snapshotMemory(config.current.snapshotMemory, counters.usedBytes),
     };
@@ -154,10 +155,15 @@ export class Snapshots {
 
   /**
    * Loads a file into the shards, which must be empty. On failure, empties them again and rejects with a LoadError.
-   * Clients must see no data until this settles.
+   * Clients must see no data until this settles. The file may use the first `databases` databases.
    */
-  load(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadedSnapshot> {
-    return this.loads.track((onProgress) => loadSnapshot(this.#loadParts(), { ...options, onProgress }));
+  load(
+    options: Omit<LoadOptions, 'onProgress'>,
+    databases = this.#server.config.current.databases,
+  ): Promise<LoadedSnapshot> {
+    return this.loads.track((onProgress) =>
+      loadSnapshot({ ...this.#loadParts(), databases }, { ...options, onProgress }),
+    );
   }
 
   /** Empties the shards, bypassing the log. */

@@ -24,8 +24,15 @@ describe.each(readdirSync(ARCHIVES))('%s', (archive) => {
     return () => rmSync(folder, { recursive: true, force: true });
   });
 
-  it.each(['log', 'entries'])('%s', async (kind) => {
-    const server = await servers.start({ dir: join(folder, kind), appendonly: 'yes', shards: 4 });
+  it.each([
+    ['log', 4],
+    ['log', 3],
+    ['entries', 4],
+    ['entries', 1],
+  ])('%s with %i shards', async (kind, shards) => {
+    const dir = join(folder, `${kind}-${shards}`);
+    cpSync(join(folder, kind), dir, { recursive: true });
+    const server = await servers.start({ dir, appendonly: 'yes', shards });
     expect(await contentsOf(server.port)).toBe(expected);
   });
 

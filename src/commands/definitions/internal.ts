@@ -40,6 +40,8 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** For HOTKEYS, the most requested keys. For BIGKEYS, one scan step that returns items above a given size. */
   { name: '_hot', arity: 1 },
   { name: '_biggest', arity: 4 },
+  /** CLUSTER COUNTKEYSINSLOT, and a step of GETKEYSINSLOT. */
+  { name: '_slot', arity: 4 },
   /** A step of memcached's `lru_crawler metadump`. */
   { name: '_metadump', arity: 3 },
 

@@ -2,13 +2,6 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { groupLimits } from './control-groups.js';
 
-/** The options that locate the Raft log and its snapshots. */
-interface LogLocation {
-  readonly dir: string;
-  readonly appenddirname: string;
-  readonly snapshotDirname: string;
-}
-
 /** The host properties that defaults depend on. Tests supply their own. */
 export interface Machine {
   /** Threads that can run at the same time. */
@@ -17,8 +10,6 @@ export interface Machine {
   readonly memoryBytes: number;
   /** The working directory. */
   readonly directory: string;
-  /** The shard count of the Raft log already on disk, or undefined if there is none. */
-  keptShards?(location: LogLocation): number | undefined;
 }
 
 /** This machine, reduced to the process's cgroup limits. */

@@ -1,23 +1,21 @@
 /** Options for shards and request dispatch. */
 
+import { DATABASES_MAX, SHARDS_MAX } from '../../engine/layout/placement.js';
 import { automaticShards } from '../machine/shard-memory.js';
 import { clamped, INT_MAX, integer } from '../types/number.js';
 import { oneOf, text } from '../types/text.js';
 import { effective } from './option.js';
 
-const MAX_SHARDS = 64;
-const MAX_DATABASES = 64;
-
 export const SHARDING = {
-  shards: effective(integer(1, MAX_SHARDS), {
-    default: (machine, { maxmemory }): number => automaticShards(machine, MAX_SHARDS, maxmemory),
-    defaultText: 'cores - 1, fewer with little memory; with a log, the count it was written with',
+  shards: effective(integer(1, SHARDS_MAX), {
+    default: (machine, { maxmemory }): number => automaticShards(machine, SHARDS_MAX, maxmemory),
+    defaultText: 'cores - 1, fewer with little memory',
     summary: 'worker threads, each of which owns a part of the keys',
     unit: 'n',
   }),
-  databases: effective(clamped(1, MAX_DATABASES, integer(1, INT_MAX)), {
+  databases: effective(clamped(1, DATABASES_MAX, integer(1, INT_MAX)), {
     default: 16,
-    summary: `databases that SELECT can choose from, at most ${MAX_DATABASES}`,
+    summary: `databases that SELECT can choose from, at most ${DATABASES_MAX}`,
     unit: 'n',
   }),
   dispatch: effective(oneOf('auto', 'direct', 'ring'), {

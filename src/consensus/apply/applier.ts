@@ -1,6 +1,7 @@
 /**
  * Applies committed entries in order. Batches go to the shards' commit rings (next: shard-commits.ts), and local
  * changes go to the acceptor. The applier does not wait for the shards unless too much is queued for one of them.
+ * Batches that were written for other shards go through rerouter.ts first.
  */
 
 import type { Mark } from '../../message/commit.js';
@@ -21,6 +22,7 @@ import {
 import type { Entry } from '../../raft/entry.js';
 import { ENTRY_COMMANDS } from '../../raft/entry.js';
 import type { Origins } from './origins.js';
+import type { Rerouter, Rerouting } from './rerouter.js';
 import type { ShardCommits } from './shard-commits.js';
 
 /**
@@ -31,7 +33,12 @@ const WAITING_MAX = 16 * 1024 * 1024;
 
 export interface ApplierOptions {
   readonly shards: readonly ShardCommits[];
+  readonly rerouter: Pick<Rerouter, 'route'>;
   readonly origins: Origins;
+  /** The log's genesis, from its entry or a snapshot. Known before any entry with an origin is applied. */
+  readonly knownGenesis: () => Genesis | undefined;
+  /** Asks for another step() as soon as other work has had a turn. */
+  readonly wake: () => void;
   /** Whether an entry was proposed by this run of this node. */
   readonly isOwn: (head: EntryHead) => boolean;
   /** Called when one of this node's entries takes effect. Returns whether its clients are still waiting. */
@@ -52,6 +59,10 @@ export class Applier {
   /** Index of the entry that is waiting for the main thread and blocks all later ones; 0 if none. */
   #localIndex = 0;
   #isLocalBegun = false;
+  /** The rest of the entry after `index`, if that is partly dispatched. It is finished even while the applier is held. */
+  #rerouting: Rerouting | undefined;
+  /** The number of databases of the latest entry's origin. */
+  #databases = 0;
   /** A local client or the acceptor is waiting for an entry of the current step. */
   #isAwaited = false;
   /** Set on an idle follower: other nodes' writes wake the shards only once per tick. */
@@ -83,9 +94,13 @@ export class Applier {
     return this.#isHeld;
   }
 
-  /** The shards have finished their batches and no local change is in progress. */
+  get #isBetweenEntries(): boolean {
+    return this.#localIndex === 0 && this.#rerouting === undefined;
+  }
+
+  /** The shards have finished their batches and no entry is in progress. */
   get isQuiet(): boolean {
-    return this.#localIndex === 0 && this.#options.shards.every((shard) => shard.isDone);
+    return this.#isBetweenEntries && this.#options.shards.every((shard) => shard.isDone);
   }
 
   /** Resumes after the shards have loaded the state as of `index`. Entries up to it are skipped. */
@@ -95,9 +110,9 @@ export class Applier {
     this.timeMs = Math.max(this.timeMs, timeMs);
   }
 
-  /** Queues one batch per shard after the entries dispatched so far. Returns false if held or in a local change. */
+  /** Queues one batch per shard after the entries dispatched so far. Returns false if held or within an entry. */
   cut(batches: readonly Uint8Array[]): boolean {
-    if (this.#localIndex !== 0 || this.#isHeld) return false;
+    if (!this.#isBetweenEntries || this.#isHeld) return false;
     for (const [i, shard] of this.#options.shards.entries()) {
       const batch = batches[i] as Uint8Array;
       shard.mark(this.#mark(this.index));
@@ -116,7 +131,7 @@ export class Applier {
 
   /** Some committed entries have not reached the commit rings yet. */
   get isBehind(): boolean {
-    return this.#isHeld || this.isWaiting || this.#localIndex !== 0;
+    return this.#isHeld || this.isWaiting || !this.#isBetweenEntries;
   }
 
   add(entries: readonly Entry[]): void {
@@ -126,6 +141,7 @@ export class Applier {
   /** Dispatches as many entries as possible. */
   step(): void {
     const before = this.index;
+    if (this.#rerouting !== undefined && this.#localIndex === 0) this.#reroute(this.#rerouting);
     while (this.#head < this.#queue.length && this.#mayContinue()) {
       this.#apply(this.#queue[this.#head++] as Entry);
     }
@@ -140,7 +156,7 @@ export class Applier {
   }
 
   #mayContinue(): boolean {
-    return this.#localIndex === 0 && !this.#isHeld && this.budget > 0 && !this.#areShardsFull();
+    return this.#isBetweenEntries && !this.#isHeld && this.budget > 0 && !this.#areShardsFull();
   }
 
   #areShardsFull(): boolean {
@@ -171,6 +187,7 @@ export class Applier {
     }
     if (head.kind === LOG_LEVEL && (data[ENTRY_HEADER] as number) > this.level) {
       this.level = data[ENTRY_HEADER] as number;
+      this.#markAll(index);
       this.#waitFor({ type: 'level', index, level: this.level });
       return;
     }
@@ -180,26 +197,43 @@ export class Applier {
       if (head.kind === LOG_COMPARE) this.#options.compare(data);
       return;
     }
-    if (!this.#options.origins.accept(head)) {
-      this.index = index;
-      return;
-    }
+    if (this.#options.origins.accept(head)) this.#applyWrites(entry, head);
+    else this.index = index;
+  }
+
+  #applyWrites({ index, data }: Entry, head: EntryHead): void {
     const isOwn = this.#options.isOwn(head) && this.#options.ownApplied(head);
     this.#isAwaited ||= isOwn;
+    const { shards, rerouter, knownGenesis } = this.#options;
+    const genesis = knownGenesis() as Genesis;
+    this.#databases = head.databases || genesis.databases;
     if (head.kind === LOG_LOCAL) {
+      this.#markAll(index);
       // Copy, because postMessage would clone the whole underlying buffer, which holds much more of the log.
       this.#waitFor({ type: 'local', index, data: data.slice(), isOwn });
+      return;
+    }
+    if (head.kind === LOG_BATCHES && shards.length > 1 && head.shards !== shards.length) {
+      this.#reroute(rerouter.route(data, this.#mark(index), genesis.hashKey));
       return;
     }
     if (head.kind === LOG_BATCHES) this.#dispatch(index, data, isOwn);
     this.index = index;
   }
 
+  /** Goes on with the next entry until it ends, needs a local change or has used up a slice. */
+  #reroute(rerouting: Rerouting): void {
+    const { done, value: change } = rerouting.next();
+    this.#rerouting = done ? undefined : rerouting;
+    if (done) this.index++;
+    else if (change === undefined) this.#options.wake();
+    else this.#waitFor({ type: 'local', index: this.index + 1, data: change, isOwn: false });
+  }
+
   #local: LocalNext | LevelNext | undefined;
 
   /** Blocks later entries until the main thread has applied this one. */
   #waitFor(next: LocalNext | LevelNext): void {
-    this.#markAll(next.index);
     this.#isAwaited = true;
     this.#localIndex = next.index;
     this.#isLocalBegun = false;
@@ -207,8 +241,10 @@ export class Applier {
   }
 
   #dispatch(index: number, data: Uint8Array, isOwn: boolean): void {
+    const { shards } = this.#options;
     for (const { shard, start, end } of readSections(data)) {
-      const commits = this.#options.shards[shard];
+      // A single shard has all keys, however the origin placed them.
+      const commits = shards[shards.length === 1 ? 0 : shard];
       if (commits === undefined) throw new Error(`entry ${index} of the log is for shard ${shard}, which is not there`);
       commits.mark(this.#mark(index));
       commits.push(data, start, end, !isOwn);
@@ -220,7 +256,7 @@ export class Applier {
   }
 
   #mark(index: number): Mark {
-    return { index, timeMs: this.timeMs, aheadMs: this.aheadMs };
+    return { index, timeMs: this.timeMs, aheadMs: this.aheadMs, databases: this.#databases };
   }
 
   /** Only waits for the backlogs to drain. The acceptor waits for the shards itself, as it may have to run them. */
@@ -230,13 +266,15 @@ export class Applier {
     this.#options.local(this.#local as LocalNext | LevelNext);
   }
 
-  /** The main thread has applied the entry at `index`. */
+  /** The main thread has applied the entry at `index`, or a local change within it. */
   localDone(index: number): void {
     if (index !== this.#localIndex || !this.#isLocalBegun) return;
     this.#localIndex = 0;
     this.#local = undefined;
-    this.index = index;
-    this.#options.applied(index);
+    if (this.#rerouting === undefined) {
+      this.index = index;
+      this.#options.applied(index);
+    }
     this.step();
   }
 }

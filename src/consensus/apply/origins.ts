@@ -18,7 +18,7 @@ export class Origins {
   }
 
   /** Returns whether the entry is its origin's next one, and records it if so. */
-  accept({ origin, boot, sequence }: EntryHead): boolean {
+  accept({ origin, boot, sequence }: Pick<EntryHead, 'origin' | 'boot' | 'sequence'>): boolean {
     const last = this.#last.get(origin);
     const isNewBoot = last === undefined || boot > last.boot;
     if (isNewBoot ? sequence !== 1 : boot !== last.boot || sequence !== last.sequence + 1) return false;

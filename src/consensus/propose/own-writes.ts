@@ -3,7 +3,7 @@
  * waiting clients. Next: proposer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
 import type { FromConsensus } from '../../message/consensus.js';
-import { ENTRY_KIND, writeEntryHead } from '../../message/log-entry.js';
+import { ENTRY_KIND, type Placement, writeEntryHead } from '../../message/log-entry.js';
 import type { NodeId } from '../../raft/entry.js';
 import { Pending, type PendingEntry } from './pending.js';
 
@@ -12,7 +12,7 @@ const PASS_BYTES = 4 * 1024 * 1024;
 /** Forwarded entries are resent after this long without progress. */
 const PASS_AGAIN_MS = 2000;
 
-export interface OwnWritesSettings {
+export interface OwnWritesSettings extends Placement {
   readonly id: NodeId;
 }
 
@@ -57,8 +57,8 @@ export class OwnWrites {
     if (entry.isSent) entry.data = entry.data.slice();
     const { sequence, data } = entry;
     const kind = data[ENTRY_KIND] as number;
-    const { id: origin } = this.#settings;
-    writeEntryHead(data, { kind, timeMs: 0, sequence, boot: this.boot, origin });
+    const { id: origin, shards, databases } = this.#settings;
+    writeEntryHead(data, { kind, timeMs: 0, sequence, boot: this.boot, origin, shards, databases });
   }
 
   /** An entry of this run has been applied; returns whether its clients still wait for the answer. */

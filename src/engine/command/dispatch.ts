@@ -41,7 +41,7 @@ import { hotCommand } from "./hot";
 import { dbsize, flushall, flushdb, randomkey, swapdb } from "./keyspace";
 import { debugObject, memoryUsage, objectEncoding, objectFreq, objectIdletime, objectRefcount } from "./object";
 import { copy, move, rename } from "./rename";
-import { biggest, keys, metadump, scan } from "./scan";
+import { biggest, keys, metadump, scan, scanSlot } from "./scan";
 import { goCommand } from "./settle";
 import { beginSnapshotCommand, endSnapshotCommand } from "./snapshot";
 import { typeCommand } from "./type";
@@ -130,6 +130,7 @@ export function dispatch(): void {
     case C.ACTIVE_EXPIRE: activeExpireCommand(); break;
     case C.HOT: hotCommand(); break;
     case C.BIGGEST: biggest(); break;
+    case C.SLOT: scanSlot(); break;
     case C.METADUMP: metadump(); break;
     case C.VICTIMS: victimsCommand(); break;
     case C.EVICT: evictCommand(); break;

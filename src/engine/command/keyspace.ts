@@ -5,13 +5,14 @@ import { DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE 
 import { swap } from "../keyspace/databases";
 import { flush } from "../keyspace/flush";
 import { expiryOf, flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
+import { DATABASES_MAX } from "../layout/placement";
 import { STAT_DIRTY } from "../layout/stats";
-import { state } from "../state";
 import { countMany } from "../stats";
 import { bulk, integer, nil, ok } from "../wire/resp";
 import { isInteger, lastInteger } from "./arguments";
 import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
 import { error, syntaxError } from "./errors";
+import { databaseLimit } from "./logged";
 
 /** RANDOMKEY skips at most this many expired keys. */
 const EXPIRED_TRIES: u32 = 100;
@@ -29,7 +30,7 @@ export function flushdb(): void {
 
 export function flushall(): void {
   if (!readFlushMode()) return;
-  for (let i: u32 = 0; i < state().databases; i++) countMany(STAT_DIRTY, flush(i));
+  for (let i: u32 = 0; i < DATABASES_MAX; i++) countMany(STAT_DIRTY, flush(i));
   selectDatabase(logicalDatabase);
   ok();
 }
@@ -54,7 +55,7 @@ export function swapdb(): void {
     return;
   }
   const b = <u64>lastInteger();
-  if (a >= state().databases || b >= state().databases) {
+  if (a >= databaseLimit() || b >= databaseLimit()) {
     error(DATABASE_OUT_OF_RANGE);
     return;
   }

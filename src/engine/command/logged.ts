@@ -7,11 +7,13 @@
  * On a replicated shard all other batches are read-only: they treat an expired key as missing but do not remove it.
  */
 import {
-  BATCH_AHEAD, BATCH_FLAGS, BATCH_FRAMES, BATCH_LOGGED, BATCH_PLACE, BATCH_TIME, BATCH_VERSION, FRAME_COMMAND,
+  BATCH_AHEAD, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_LOGGED, BATCH_PLACE, BATCH_TIME, BATCH_VERSION,
+  FRAME_COMMAND,
 } from "../layout/batch";
 import { COMMAND_FLAGS, COMMAND_WRITE } from "../layout/command";
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
+import { frameVersion } from "./context";
 
 const PLACE_SHIFT: u64 = 16;
 
@@ -22,6 +24,7 @@ export function enterLogged(batch: usize): bool {
     s.logMs = load<i64>(batch, BATCH_TIME);
     s.logAhead = load<f32>(batch, BATCH_AHEAD);
     s.logVersion = load<u64>(batch, BATCH_VERSION);
+    s.logDatabases = load<u8>(batch, BATCH_DATABASE);
     return true;
   }
   store<i64>(batch, s.logMs, BATCH_TIME);
@@ -39,6 +42,14 @@ export function isLogged(batch: usize): bool {
 @inline
 export function isWrite(frame: usize): bool {
   return (<u32>load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS) & COMMAND_WRITE) != 0;
+}
+
+/**
+ * How many databases a write may name. In the log it is the writer's number, so that a command which failed there fails
+ * on every node and in every replay.
+ */
+export function databaseLimit(): u32 {
+  return frameVersion() != 0 ? state().logDatabases : state().databases;
 }
 
 /** While on, only batches from the log may change data. */

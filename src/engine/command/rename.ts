@@ -16,12 +16,12 @@ import {
 } from "../layout/note";
 import { noteArgument, noteBytes, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
-import { state } from "../state";
 import { boolean, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, command, database, firstArg, hash, logicalDatabase, nextArg, root } from "./context";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { findKey } from "./key";
+import { databaseLimit } from "./logged";
 
 /**
  * Copies the current key's value to `target`. Returns 1 on success, 0 if the source is missing, -1 after an
@@ -94,7 +94,7 @@ export function copy(): void {
       arg = nextArg(arg);
       i++;
       if (!readInteger(arg)) return;
-      if (<u64>lastInteger() >= state().databases) {
+      if (<u64>lastInteger() >= databaseLimit()) {
         error(DATABASE_OUT_OF_RANGE);
         return;
       }
@@ -124,7 +124,7 @@ export function copy(): void {
 export function move(): void {
   const databaseArg = nextArg(firstArg);
   if (!readInteger(databaseArg)) return;
-  if (<u64>lastInteger() >= state().databases) {
+  if (<u64>lastInteger() >= databaseLimit()) {
     error(DATABASE_OUT_OF_RANGE);
     return;
   }

@@ -13,8 +13,10 @@ import { COUNT, MATCH, TYPE, wordOf } from "../base/words";
 import { INVALID_CURSOR } from "../generated/texts";
 import { slotAt, stashed, usedSlots } from "../index/bucket";
 import { hashOf } from "../index/hash";
+import { hashSlotOf } from "../index/placement";
 import { touchItems } from "../index/prefetch";
 import { bucketAt, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/segment";
+import { keysInSlot } from "../index/slot-counts";
 import { entryOfPrefix, highOf, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { Job, JOB_KEYS, startJob } from "../job/job";
 import { expiryOf, flagsOf, keyLength, keyOf, TYPE_MASK, VOLATILE } from "../keyspace/item";
@@ -80,6 +82,26 @@ export function biggest(): void {
     replyKey(item);
     integer(bytesOfItem(item));
   }
+}
+
+/**
+ * `_slot cursor count slot`: replies with the next cursor, the number of keys in the slot, and those of them that are
+ * among the next `count` keys of the shard.
+ */
+export function scanSlot(): void {
+  const next = walkAll(0);
+  readInteger(nextArg(nextArg(firstArg)));
+  const slot = <u32>lastInteger();
+  let found: u32 = 0;
+  for (let i: u32 = 0; i < listed; i++) {
+    const item = load<u32>(SCRATCH_LIST + (i << 2));
+    if (hashSlotOf(keyOf(item), keyLength(item)) == slot) store<u32>(SCRATCH_LIST + (found++ << 2), item);
+  }
+  array(3);
+  bulkInteger(<i64>next);
+  integer(keysInSlot(root.slotCounts, slot));
+  array(found);
+  for (let i: u32 = 0; i < found; i++) replyKey(load<u32>(SCRATCH_LIST + (i << 2)));
 }
 
 /** `_metadump cursor count`: replies with the next cursor, then one line of memcached metadata per item. */

@@ -3,7 +3,7 @@
  * craft collisions.
  *
  * How the 64 bits are used:
- *   high word   shard (range), bucket in a segment (low 16 bits), fingerprint (bits 16-23)
+ *   high word   bucket in a segment (low 16 bits), fingerprint (bits 16-23)
  *   low word    prefix that selects the segment in the directory
  */
 import { state } from "../state";

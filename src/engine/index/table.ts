@@ -23,6 +23,7 @@ import {
   bucketAt, clearSlot, dropSegment, emptySegment, fingerprintOf, HOME_BUCKETS, homeIndex, itemCount, newSegment,
   putInSegment, SEGMENT_BUCKETS, slotOfItem,
 } from "./segment";
+import { countInSlot, newSlotCounts } from "./slot-counts";
 
 const DEPTH_MASK: u32 = 31;
 /** At this depth a full segment refuses the key. Only crafted collisions get this far. */
@@ -43,7 +44,8 @@ export class Root {
   flushes: u32;
   /** See keyspace/databases.ts. */
   use: u32;
-  spare: u32;
+  /** See slot-counts.ts; 0 if slots are not counted. */
+  slotCounts: u32;
 }
 
 @inline
@@ -142,6 +144,7 @@ export function insert(root: Root, item: usize, hash: u64): usize {
     const slot = putInSegment(segmentOf(entry), highOf(hash), item);
     if (slot != 0) {
       root.keys++;
+      if (root.slotCounts != 0) countInSlot(root.slotCounts, item, 1);
       return slot;
     }
     if (!split(root, entry, <u32>hash)) return 0;
@@ -150,13 +153,22 @@ export function insert(root: Root, item: usize, hash: u64): usize {
 
 /** Removes a key. The caller frees the item. */
 export function remove(root: Root, slot: usize, hash: u64): void {
+  if (root.slotCounts != 0) countInSlot(root.slotCounts, load<u32>(slot), -1);
   clearSlot(slot, highOf(hash));
   root.keys--;
   const entry = entryFor(root, <u32>hash);
   if (localDepth(entry) != 0 && itemCount(segmentOf(entry)) < MERGE_BELOW) merge(root, entry, <u32>hash);
 }
 
+/** Returns false if out of memory. */
+function prepareSlotCounts(root: Root): bool {
+  if (state().countsSlots == 0) return true;
+  if (root.slotCounts == 0) root.slotCounts = <u32>newSlotCounts();
+  return root.slotCounts != 0;
+}
+
 function create(root: Root): bool {
+  if (!prepareSlotCounts(root)) return false;
   const directory = allocateRun(PAGE, state().reservePages);
   if (directory == 0) return false;
   const segment = newSegment();
@@ -183,7 +195,7 @@ export function reserve(root: Root, keys: u32): void {
   while (<u64>RESERVED_KEYS << depth < keys) depth++;
   const count: u32 = 1 << depth;
   const s = state();
-  if (root.directory != 0 || count > evenPages() / RESERVED_SHARE) return;
+  if (root.directory != 0 || count > evenPages() / RESERVED_SHARE || !prepareSlotCounts(root)) return;
   const directory = allocateRun(max<u32>(count << 2, PAGE), s.reservePages);
   if (directory == 0) return;
   for (let i: u32 = 0; i < count; i++) {
@@ -218,6 +230,8 @@ export function dropTable(root: Root): void {
     i += 1 << (root.depth - localDepth(entry));
   }
   free(root.directory);
+  if (root.slotCounts != 0) free(root.slotCounts);
+  root.slotCounts = 0;
   root.directory = 0;
   root.depth = 0;
   root.keys = 0;

@@ -7,6 +7,7 @@
  *   root.use   USE_FREE | USE_LIVE | USE_GARBAGE
  */
 import { Root } from "../index/table";
+import { DATABASES_MAX } from "../layout/placement";
 import { DATABASE_COUNT, DATABASE_ENTRY, DATABASE_MAP, DATABASES, state } from "../state";
 import { databaseOf } from "./item";
 
@@ -32,7 +33,7 @@ export function databaseRoot(item: usize): Root {
 export function initDatabases(count: u32): void {
   state().databases = count;
   memory.fill(DATABASES, 0, DATABASE_COUNT * DATABASE_ENTRY);
-  for (let i: u32 = 0; i < count; i++) {
+  for (let i: u32 = 0; i < DATABASES_MAX; i++) {
     store<u8>(DATABASE_MAP + i, i);
     rootOf(i).use = USE_LIVE;
   }

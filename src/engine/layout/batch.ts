@@ -48,7 +48,7 @@ export const BATCH_TRACK: u32 = 32;
 export const BATCH_TOGETHER: u32 = 64;
 /**
  * The batch is from the log: every replica runs it, at the entry's time. A batch without frames is a mark, which sets
- * the time and version for the batches after it.
+ * the time and version for the batches after it. Its BATCH_DATABASE is the number of databases of the entry's writer.
  */
 export const BATCH_LOGGED: u32 = 128;
 

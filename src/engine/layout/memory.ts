@@ -13,6 +13,7 @@
  *            LOCKS      counting filter of the keys that unfinished jobs hold
  *            SCRATCH    working space of one call; nothing in it outlives the call
  *            RDB        tables of Redis's file format, and the state of its codec (rdb/)
+ *            SLOT_CRC   tables for the slot of a key, built on first use (index/placement.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -71,7 +72,10 @@ export const RDB_SEEN_SIZE: u32 = 32 * KIB;
 export const RDB_STATE: u32 = RDB_SEEN + RDB_SEEN_SIZE;
 export const RDB_STATE_SIZE: u32 = 16 * KIB;
 
-export const REQUESTS: u32 = RDB_STATE + RDB_STATE_SIZE;
+export const SLOT_CRC: u32 = RDB_STATE + RDB_STATE_SIZE;
+const SLOT_CRC_SIZE: u32 = 4 * KIB;
+
+export const REQUESTS: u32 = SLOT_CRC + SLOT_CRC_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

@@ -15,6 +15,7 @@ import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK, markOf, RAW,
   SEPARATE, TYPE_MASK, valueField, VOLATILE,
 } from "../keyspace/item";
+import { DATABASES_MAX } from "../layout/placement";
 import {
   SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED,
   SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE,
@@ -36,7 +37,7 @@ export function cut(snapshotNumber: u32, chunkLimit: u32, now: i64): bool {
   const s = state();
   if (s.snapshotPhase != IDLE || s.snapshotNumber != 0) return false;
   memory.fill(SNAPSHOT_MAP, <u8>UNMAPPED, DATABASE_COUNT);
-  for (let logical: u32 = 0; logical < s.databases; logical++) store<u8>(SNAPSHOT_MAP + physicalOf(logical), logical);
+  for (let i: u32 = 0; i < DATABASES_MAX; i++) store<u8>(SNAPSHOT_MAP + physicalOf(i), i);
   s.snapshotNumber = snapshotNumber;
   s.snapshotMs = now;
   s.snapshotEnd = 0;

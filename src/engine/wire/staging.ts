@@ -14,6 +14,7 @@ import {
   CONN_DATABASE, CONN_EXCHANGE, CONN_FLAGS, CONN_NO_TOUCH_FLAG, CONN_PROTOCOL, CONN_TRACKED,
 } from "../layout/connection";
 import { DIRECT_SIZE } from "../layout/memory";
+import { SHARDS_MAX } from "../layout/placement";
 import { allocateRun } from "../memory/heap";
 import { FRAMER } from "../state";
 
@@ -21,7 +22,6 @@ import { FRAMER } from "../state";
 export const FRAME_MAX: u32 = 32768;
 /** Maximum total size of a frame after it is split by key. */
 const SPLIT_MAX: u32 = 8 * FRAME_MAX;
-const SHARDS_MAX: u32 = 64;
 /** Limit on replies per exchange, for fairness to other connections. */
 const INDEX_MAX: u32 = 2000;
 

@@ -22,13 +22,14 @@ import type { Config } from '../../config/index.js';
 import { parsePeers } from '../../config/peers.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
-import type { Genesis, LogLine, ToConsensus } from '../../message/consensus.js';
+import type { LogLine, ToConsensus } from '../../message/consensus.js';
 import { LaneMemory, reserveLane } from '../../ring/lane-memory.js';
 import { LogSnapshots } from '../../snapshot/log-snapshots.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { Engine } from '../../wasm/engine.js';
 import { problemWithLogLevel, useLevel } from '../feature-level.js';
 import { announcedAddress } from './announced-address.js';
+import { misfitOf } from './data-fit.js';
 import { fsyncOf } from './stored-data.js';
 
 type Parts = Environment &
@@ -98,11 +99,6 @@ export class Durability {
       // A spread would evaluate the lazy `args` and `words`.
       handler: (change) => localChange(Object.assign(change, { server })),
       genesis: (genesis) => {
-        const problem = problemWith(genesis, current);
-        if (problem !== undefined) {
-          fatal(problem);
-          return false;
-        }
         for (const { exports } of engines) exports.setHashKey(...genesis.hashKey);
         return true;
       },
@@ -119,10 +115,18 @@ export class Durability {
     this.#isListening = new Promise((resolve) => {
       listening = resolve;
     });
+    const shards = server.ports.map(({ engine }) => engine);
+    if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
+    let isStarting = options.successor === undefined;
     this.#consensus = new Consensus(
       { settings: settingsOf(current, { ...options, hasSaved: snapshots.hasSaved }), module, memories, lane },
       {
         message: (message) => {
+          if (message.type === 'recovered' && isStarting) {
+            const misfit = misfitOf(shards, current.databases);
+            if (misfit !== undefined) return fatal(misfit);
+            isStarting = false;
+          }
           if (message.type === 'listening') listening();
           else if (!logSnapshots.take(message)) this.replication.take(message);
         },
@@ -257,10 +261,4 @@ function nodeTlsOf(config: Config): ConsensusSettings['tls'] {
 /** This node's peer address, or '' if it has none. */
 function ownAddress({ peers, nodeId }: Config): string {
   return parsePeers(peers).find(({ id }) => id === nodeId)?.address ?? '';
-}
-
-function problemWith({ shards, databases }: Genesis, config: Config): string | undefined {
-  if (shards !== config.shards) return `the data has been kept by ${shards} shards: start with --shards ${shards}`;
-  if (databases !== config.databases) return `the data has ${databases} databases: start with --databases ${databases}`;
-  return undefined;
 }

@@ -2,6 +2,7 @@
  * A further pass over a file with duplicate keys. The shards have kept whichever record came last, so the winning
  * records (../rdb/duplicates.ts) are sent again. The result depends only on the file, so all nodes get the same data.
  */
+import { shardOfSlot, slotOf } from '../../cluster/slots.js';
 import { CODEC_REQUESTS as COPY } from '../../engine/layout/codec.js';
 import {
   SNAPSHOT_CAS,
@@ -25,18 +26,17 @@ type Send = (shard: number, record: Range, value: Range | undefined) => Promise<
 
 /** `records` is the number of records in the file. */
 export async function resolveDuplicates(engine: Engine, task: LoadTask, records: number, send: Send): Promise<void> {
-  const { path, now, hashKey, shards } = task;
+  const { path, now, shards } = task;
   const winners = findDuplicates(engine, path, now, records).winners();
-  const { bytes, unsigned, exports } = engine;
+  const { bytes, unsigned } = engine;
   let number = 0;
   let next = 0;
   for (const [{ from, end, value }] of fileRecords(engine, path, now)) {
-    exports.setHashKey(...hashKey);
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
       if (winners[next] !== number++) continue;
       next++;
       const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
-      const shard = Number(((hashAt(engine, at) >> 32n) * BigInt(shards)) >> 32n);
+      const shard = shardOfSlot(slotOf(keyAt(engine, at)), shards);
       // Send a copy, because the main thread builds a frame in the bytes around the record.
       bytes.copyWithin(COPY, at, at + size);
       await send(shard, { from: COPY, end: COPY + size }, value);
@@ -71,7 +71,12 @@ function isExtended({ bytes }: Engine, record: number): boolean {
   return ((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;
 }
 
-function hashAt(engine: Engine, record: number): bigint {
+function keyAt(engine: Engine, record: number): Uint8Array {
   const key = record + SNAPSHOT_HEADER + (isExtended(engine, record) ? SNAPSHOT_EXTENSION : 0);
-  return BigInt.asUintN(64, engine.exports.hashOf(key, engine.unsigned[(record + SNAPSHOT_KEY_BYTES) >>> 2] as number));
+  return engine.bytes.subarray(key, key + (engine.unsigned[(record + SNAPSHOT_KEY_BYTES) >>> 2] as number));
+}
+
+function hashAt(engine: Engine, record: number): bigint {
+  const { byteOffset, byteLength } = keyAt(engine, record);
+  return BigInt.asUintN(64, engine.exports.hashOf(byteOffset, byteLength));
 }

@@ -1,54 +1,92 @@
-/** A server restarts with the shard count recorded in its log, on any machine. */
+/** A server starts on its log with any number of shards, and any number of databases that has room for the keys. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CreateServerOptions, createServer } from 'ringshard';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { steadyPort } from '../../support/cluster/steady-port.js';
+import { stateOf, USED_DATABASES, writeMixed } from '../../support/mixed-writes.js';
+import { Random } from '../../support/random.js';
+import { request } from '../../support/raw-client.js';
+import type { Options, ServerProcess } from '../../support/server-process.js';
+import { useServers } from '../../support/servers.js';
 
-const dir = mkdtempSync(join(tmpdir(), 'ringshard-shards-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const SEED = Number(process.env.SEED ?? 1);
+const OUT_OF_RANGE = '-ERR DB index is out of range';
+const servers = useServers();
 
-const LOG = {
-  dir,
-  appendonly: true,
-  appenddirname: 'log',
-  snapshotDirname: 'images',
-  logSegmentSize: '1mb',
-  logKeepSize: 0,
-} satisfies CreateServerOptions;
-const PATIENT = { timeout: 20_000 };
-const isSnapshot = (name: string) => /^\d+-\d+\.rdb$/.test(name);
-
-/** The value of `a`, and how many shards there are. */
-async function readState(options: CreateServerOptions) {
-  const server = await createServer(options);
-  const client = server.client();
-  const found = [await client.get('a'), await client.call('CONFIG', 'GET', 'shards')];
-  await server.close();
-  return found;
+/** Returns a function that kills the server, if any, and starts one on the same directory. */
+function restarter() {
+  const dir = mkdtempSync(join(tmpdir(), 'ringshard-shards-'));
+  servers.later(() => rmSync(dir, { recursive: true }));
+  let server: ServerProcess | undefined;
+  return async (options: Options) => {
+    await server?.kill();
+    const memcached = await steadyPort();
+    const common = {
+      dir,
+      'snapshot-dirname': 'images',
+      appendonly: 'yes',
+      'enable-debug-command': 'yes',
+      'memcached-port': memcached,
+    };
+    server = await servers.start({ ...common, ...options });
+    const client = await servers.open(server);
+    const compact = async () => {
+      await client.call('BGREWRITEAOF');
+      await expect.poll(() => readdirSync(join(dir, 'images')).some((name) => /^\d+-\d+\.rdb$/.test(name))).toBe(true);
+    };
+    return { client, compact, ports: { client: server.port, memcached } };
+  };
 }
 
-it('takes the shard count from the log and refuses a different one', async () => {
-  const server = await createServer({ ...LOG, shards: 3 });
-  const client = server.client();
-  await client.set('a', 'b');
-  await server.close();
-  expect(await readState(LOG)).toEqual(['b', new Map([['shards', '3']])]);
-  await expect(createServer({ ...LOG, shards: 2 })).rejects.toThrow('start with --shards 3');
+it(`keeps values, expiry times and CAS ids through changes of both (SEED=${SEED})`, async () => {
+  const random = new Random(SEED);
+  const restart = restarter();
+  let before: unknown;
+  for (const [i, shards] of [1, 4, 2, 1, 7, 3].entries()) {
+    const dispatch = ['auto', 'ring', 'direct'][i % 3] as string;
+    const { ports, compact } = await restart({ shards, dispatch, databases: random.between(USED_DATABASES, 64) });
+    if (before !== undefined) expect(await stateOf(ports), `${shards} shards`).toEqual(before);
+    if (shards === 7) await compact();
+    await writeMixed(ports, random);
+    before = await stateOf(ports);
+  }
 });
 
-it('keeps the shard count after log compaction', async () => {
-  const server = await createServer(LOG);
-  const client = server.client();
-  const files = () => readdirSync(join(dir, LOG.appenddirname));
-  const [first] = files();
-  // The server retains two snapshots and the log since the older one.
-  for (let i = 0; i < 2; i++) {
-    for (let j = 0; j < 3; j++) await client.set('long', 'x'.repeat(900_000));
-    await client.call('BGREWRITEAOF');
-    await expect.poll(() => readdirSync(join(dir, LOG.snapshotDirname)).filter(isSnapshot).length, PATIENT).toBe(i + 1);
-  }
-  await expect.poll(files, PATIENT).not.toContain(first);
-  await server.close();
-  expect(await readState(LOG)).toEqual(['b', new Map([['shards', '3']])]);
+it('evicts the same keys in a replay', async () => {
+  const restart = restarter();
+  const { client, ports } = await restart({ shards: 1, 'maxmemory-policy': 'allkeys-lru' });
+  client.send(Buffer.concat(Array.from({ length: 1000 }, (_, i) => request('SET', i, 'v'.repeat(6000)))));
+  await client.replies(1000);
+  await client.call('CONFIG', 'SET', 'maxmemory', '4mb');
+  await expect.poll(() => client.call('DBSIZE')).toBeLessThan(1000);
+  await client.call('CONFIG', 'SET', 'maxmemory', '100mb');
+  // These pass an eviction round that is still under way.
+  for (let i = 0; i < 2; i++) await client.call('INCR', 'last');
+  const before = await stateOf(ports);
+  expect(await stateOf((await restart({ shards: 3 })).ports)).toEqual(before);
+});
+
+it('refuses too few databases, and does not redo what failed for lack of them', async () => {
+  const restart = restarter();
+  let { client, compact } = await restart({ shards: 2 });
+  await client.call('MSET', 'a', 1, 'b', 2);
+  await client.call('MOVE', 'a', 9);
+  await compact();
+  await expect(restart({ databases: 9 })).rejects.toThrow('keys in database 9: start with --databases 10 or more');
+
+  ({ client } = await restart({ shards: 3, databases: 10 }));
+  const targets = ['{b}1', '{b}2', '{b}3', '{b}'];
+  for (const target of targets) expect(await client.call('COPY', 'b', target, 'DB', 9)).toBe(1);
+  await client.call('SWAPDB', 9, 1);
+
+  ({ client } = await restart({ shards: 2, databases: 2 }));
+  const keyspace = await client.call('INFO', 'keyspace');
+  expect(keyspace).toMatch(/db0:keys=1,.*db1:keys=5,/s);
+  for (const target of targets) expect(await client.call('COPY', 'b', target, 'DB', 5)).toBe(OUT_OF_RANGE);
+  expect(await client.call('MOVE', 'b', 5)).toBe(OUT_OF_RANGE);
+  expect(await client.call('SWAPDB', 1, 5)).toBe(OUT_OF_RANGE);
+
+  ({ client } = await restart({ shards: 5 }));
+  expect(await client.call('INFO', 'keyspace')).toBe(keyspace);
 });

@@ -54,9 +54,10 @@ describe('createServer', () => {
     try {
       const first = await createServer({ dir, appendonly: true, shards: 2 });
       await first.client().set('a', 'kept');
+      await first.client().call('COPY', 'a', 'a', 'DB', '3');
       await first.close();
       const onEnd = vi.fn();
-      await expect(createServer({ dir, appendonly: true, shards: 3, onEnd })).rejects.toThrow(/start with --shards 2/);
+      await expect(createServer({ dir, appendonly: true, databases: 3, onEnd })).rejects.toThrow(/--databases 4/);
       expect(onEnd).not.toHaveBeenCalled();
       const again = await start({ dir, appendonly: true, shards: 2 });
       expect(await again.client().get('a')).toBe('kept');

@@ -73,6 +73,11 @@ export class ClusterNode {
     this.#args = argumentsOf(all);
   }
 
+  /** Overrides some options for later starts. */
+  override(options: Options): void {
+    this.#args = [...this.#args, ...argumentsOf(options)];
+  }
+
   /** Starts the process without waiting for it to be ready. */
   start(): void {
     if (this.isRunning) throw new Error(`node ${this.id} is running`);

@@ -178,6 +178,8 @@ export class DriverGroup {
     const driver = new Driver(
       {
         id: node.id,
+        shards: 0,
+        databases: 1,
         tickMs: TICK_MS,
         leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
         writeTimeoutMs: 5000,
@@ -204,6 +206,7 @@ export class DriverGroup {
         checksum: () => new Crc64(),
         lane: node.lane,
         shards: [],
+        rerouter: { *route() {} },
         transport,
         post: (message) => main.take(message) || this.#take(node, message),
         monotonic: () => this.#now,

@@ -31,7 +31,7 @@ it('does not starve requests under a continuous stream of commits', () => {
   clock.onRead = () => {
     const at = clock.marks < MARKS_MAX ? commits.claim(MARK_SIZE) : -1;
     if (at < 0) return;
-    writeMark(view, at, { index: ++clock.marks, timeMs: clock.now(), aheadMs: 0 });
+    writeMark(view, at, { index: ++clock.marks, timeMs: clock.now(), aheadMs: 0, databases: 16 });
     commits.commit(MARK_SIZE);
     commits.publish();
   };

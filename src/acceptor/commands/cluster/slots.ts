@@ -1,9 +1,9 @@
 /**
- * CLUSTER KEYSLOT, COUNTKEYSINSLOT and GETKEYSINSLOT. Keys are not indexed by slot, so the last two scan all of
- * database 0, about a thousand keys at a time.
+ * CLUSTER KEYSLOT, COUNTKEYSINSLOT and GETKEYSINSLOT. A slot's shard counts its keys, but has no list of them, so
+ * GETKEYSINSLOT scans that shard's database 0 until it has enough.
  */
 
-import { SLOTS, slotOf } from '../../../cluster/slots.js';
+import { SLOTS, shardOfSlot, slotOf } from '../../../cluster/slots.js';
 import { commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -16,20 +16,18 @@ import { inCluster } from './helpers.js';
 
 type Parts = RequestParts & ClusterParts;
 
-const SCAN = commandId('scan');
-const COUNT = [Buffer.from('COUNT'), Buffer.from('1000')];
+const SLOT = commandId('_slot');
+/** Keys that one step examines. */
+const STEP_KEYS = 1000;
 
-/** Scans database 0. Concurrent writes may cause a key to be yielded twice. */
-async function* allKeys({ internal }: RequestParts): AsyncGenerator<Buffer> {
-  let cursor = '0';
-  do {
-    const { payload } = await internal.call(shardOfCursor(BigInt(cursor)), SCAN, [Buffer.from(cursor), ...COUNT]);
-    const reply = parseReply(payload);
-    if (reply instanceof Error) throw new Failure(reply.message);
-    const [next, keys] = reply as [Buffer, Buffer[]];
-    cursor = next.toString('latin1');
-    yield* keys;
-  } while (cursor !== '0');
+type Step = [next: Buffer, total: number, keys: Buffer[]];
+
+/** Examines `count` keys of the shard that the cursor names. A shard's number is also its first cursor. */
+async function scanSlot({ internal }: Parts, slot: number, cursor: bigint, count: number): Promise<Step> {
+  const args = [cursor, count, slot].map((word) => Buffer.from(String(word)));
+  const reply = parseReply((await internal.call(shardOfCursor(cursor), SLOT, args)).payload);
+  if (reply instanceof Error) throw new Failure(reply.message);
+  return reply as Step;
 }
 
 function slotNumber(word: string | undefined, error: string): number {
@@ -40,9 +38,8 @@ function slotNumber(word: string | undefined, error: string): number {
 
 async function countKeysInSlot({ server, words }: CommandContext<Parts>): Promise<Answer> {
   const slot = slotNumber(words[0], 'ERR Invalid slot');
-  let count = 0;
-  for await (const key of allKeys(server)) if (slotOf(key) === slot) count++;
-  return count;
+  const [, total] = await scanSlot(server, slot, BigInt(shardOfSlot(slot, server.ports.length)), 0);
+  return total;
 }
 
 async function getKeysInSlot({ server, words }: CommandContext<Parts>): Promise<Answer> {
@@ -50,11 +47,16 @@ async function getKeysInSlot({ server, words }: CommandContext<Parts>): Promise<
   const slot = slotNumber(words[0], invalid);
   const most = integerOf(words[1]);
   if (most < 0) return new Failure(invalid);
+  const shard = shardOfSlot(slot, server.ports.length);
+  // Concurrent writes may make a scan return a key twice.
   const found = new Map<string, Buffer>();
-  for await (const key of allKeys(server)) {
-    if (found.size >= most) break;
-    if (slotOf(key) === slot) found.set(key.toString('latin1'), key);
-  }
+  let cursor = BigInt(shard);
+  do {
+    const [next, total, keys] = await scanSlot(server, slot, cursor, STEP_KEYS);
+    for (const key of keys) if (found.size < most) found.set(key.toString('latin1'), key);
+    if (found.size === most || total === 0) break;
+    cursor = BigInt(next.toString('latin1'));
+  } while (cursor !== 0n && shardOfCursor(cursor) === shard);
   return [...found.values()];
 }
 

@@ -83,7 +83,7 @@ it('fails each read when no read index is available', async () => {
 });
 
 it('counts a refused request once, as rejected, however many shards it spans', async () => {
-  strict.send(Buffer.concat([request('MGET', 'a', 'b', 'c'), request('EXISTS', 'a', 'b', 'c', 'd')]));
+  strict.send(Buffer.concat([request('MGET', 'a', ...stack.keyOfEach()), request('EXISTS', 'a', 'b', 'c', 'd')]));
   stack.step();
   const before = stack.stats.ownCalls;
   parked.refuse(2, 'CLUSTERDOWN nobody leads');

@@ -9,6 +9,9 @@ function applier(made: number[]): Applier {
   return new Applier({
     shards: [],
     origins: new Origins(),
+    rerouter: { *route() {} },
+    knownGenesis: () => ({ clusterId: '', hashKey: [1n, 2n], shards: 1, databases: 16, level: 1 }),
+    wake: () => {},
     isOwn: () => false,
     ownApplied: () => false,
     local: ({ index }) => made.push(index),

@@ -40,16 +40,27 @@ let shards: FakeShard[];
 let applier: Applier;
 let applied: number[];
 let locals: number[];
+let rerouted: Mark[];
 let hashKeys: string[];
 
 beforeEach(() => {
   shards = [new FakeShard(), new FakeShard()];
   applied = [];
   locals = [];
+  rerouted = [];
   hashKeys = [];
   applier = new Applier({
     shards: shards as unknown as ShardCommits[],
     origins: new Origins(),
+    rerouter: {
+      *route(_, mark) {
+        rerouted.push(mark);
+        yield;
+        yield new Uint8Array(0);
+      },
+    },
+    knownGenesis: () => ({ clusterId: '', hashKey: [1n, 2n], shards: 2, databases: 7, level: 1 }),
+    wake: () => {},
     isOwn: ({ origin }) => origin === 'a',
     ownApplied: () => true,
     local: ({ index }) => locals.push(index),
@@ -62,7 +73,7 @@ beforeEach(() => {
 /** An entry of a node, with a section for each of these shards. */
 function entryOf(index: number, kind: number, origin: string, sequence = 0, sections: readonly number[] = []): Entry {
   const data = new Uint8Array(ENTRY_HEADER + sections.length * (SECTION_HEADER + BYTES));
-  writeEntryHead(data, { kind, timeMs: 1000 + index, sequence, boot: 1n, origin });
+  writeEntryHead(data, { kind, timeMs: 1000 + index, sequence, boot: 1n, origin, shards: 2, databases: 16 });
   const view = new DataView(data.buffer);
   for (const [i, shard] of sections.entries()) {
     const at = ENTRY_HEADER + i * (SECTION_HEADER + BYTES);
@@ -87,6 +98,22 @@ describe('an applier', () => {
       ['mark 1 at 1001', '16 bytes', 'mark 2 at 1002', '16 bytes, silent', 'ring'],
     ]);
     expect(applied).toEqual([2]);
+  });
+
+  it.each([
+    ['another shard count', { shards: 3, databases: 4 }, 4],
+    ['an earlier release', {}, 7],
+  ])('finishes rerouting an entry of %s before a cut, a restore or the next entry', (_, placement, databases) => {
+    const entry = entryOf(1, LOG_BATCHES, 'b', 1, [0]);
+    writeEntryHead(entry.data, { kind: LOG_BATCHES, timeMs: 1, sequence: 1, boot: 1n, origin: 'b', ...placement });
+    run(entry, entryOf(2, LOG_TICK, ''));
+    expect(rerouted).toMatchObject([{ index: 1, databases }]);
+    expect([applier.cut([]), applier.isQuiet, applier.isBehind, applied]).toEqual([false, false, true, []]);
+    applier.hold();
+    applier.step();
+    expect([locals, applied]).toEqual([[1], []]);
+    applier.localDone(1);
+    expect([applier.isQuiet, applied]).toEqual([true, [1]]);
   });
 
   it('skips duplicate and out-of-order entries', () => {

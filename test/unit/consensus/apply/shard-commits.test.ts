@@ -62,7 +62,7 @@ describe('committed batches for a shard', () => {
     commits.push(batch, 0, batch.byteLength, false);
     commits.hold();
     commits.push(batch, 0, batch.byteLength, false);
-    commits.mark({ index: 1, timeMs: 1, aheadMs: 0 });
+    commits.mark({ index: 1, timeMs: 1, aheadMs: 0, databases: 16 });
     commits.publish();
     expect(take().sizes).toEqual([batch.byteLength]);
     expect([commits.hasBacklog, commits.isDone]).toEqual([true, false]);
@@ -78,7 +78,7 @@ describe('committed batches for a shard', () => {
 
   it('become visible on publish, and are done once the shard confirms', () => {
     const batch = batchOf(10);
-    commits.mark({ index: 1, timeMs: 1000, aheadMs: 0 });
+    commits.mark({ index: 1, timeMs: 1000, aheadMs: 0, databases: 16 });
     commits.push(batch, 0, batch.byteLength, false);
     expect(take().sizes).toEqual([]);
     commits.publish();
@@ -105,7 +105,7 @@ describe('committed batches for a shard', () => {
       sizes.push(batch.byteLength);
       commits.push(batch, 0, batch.byteLength, false);
     }
-    commits.mark({ index: 2, timeMs: 1000, aheadMs: 0 });
+    commits.mark({ index: 2, timeMs: 1000, aheadMs: 0, databases: 16 });
     sizes.push(MARK_SIZE);
     expect(commits.waitingBytes).toBeGreaterThan(500_000);
     const seen: number[] = [];
@@ -132,7 +132,7 @@ describe('committed batches for a shard', () => {
 
   it('wake the shard if they are awaited or large', () => {
     bell.announce();
-    commits.mark({ index: 1, timeMs: 1000, aheadMs: 0 });
+    commits.mark({ index: 1, timeMs: 1000, aheadMs: 0, databases: 16 });
     commits.publish(false);
     expect(take().sizes).toEqual([MARK_SIZE]);
     expect(bell.ring()).toBe(true);

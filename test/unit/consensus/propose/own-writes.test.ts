@@ -9,7 +9,7 @@ class Node {
   readonly errors: string[] = [];
   takes = true;
   readonly writes = new OwnWrites(
-    { id: 'a' },
+    { id: 'a', shards: 1, databases: 16 },
     {
       post: (message: FromConsensus) => {
         if (message.type === 'refused') this.errors.push(message.error);

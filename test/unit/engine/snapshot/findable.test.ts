@@ -1,5 +1,6 @@
 /** A snapshot detects keys that lookups miss because they were indexed under another hash key. */
 import { beforeEach, expect, it } from 'vitest';
+import { commandId } from '../../../../src/commands/table.js';
 import type { HashKey } from '../../../../src/wasm/engine.js';
 import { nameIn, SnapshotReader } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';
@@ -67,12 +68,9 @@ it('saves a duplicated key once, with the value that GET returns', async () => {
 });
 
 it('detects keys stored in the wrong shard', async () => {
-  await stack.askAll(...names.slice(0, 100).map((name) => ['SET', name, 'x']));
-  const [first] = stack.shards;
-  const before = first?.exports.keysIn(0) ?? 0;
-  const { hashKey } = stack.engine;
-  first?.exports.setHashKey(...OTHER_KEY);
+  const key = Buffer.from(stack.keyOfEach()[1] as string);
+  void stack.internal.call(0, commandId('set'), [key, key]);
+  await stack.settle();
   await takeSnapshot();
-  expect(first?.exports.snapshotUnfound()).toBeGreaterThan(before / 4);
-  first?.exports.setHashKey(...hashKey);
+  expect(unfound()).toBe(1);
 });

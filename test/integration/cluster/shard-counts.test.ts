@@ -1,0 +1,71 @@
+/** Nodes with different numbers of shards and databases hold the same data. */
+import { expect, it } from 'vitest';
+import type { ClusterDocument } from '../../../src/acceptor/cluster/document.js';
+import { slotOf } from '../../../src/cluster/slots.js';
+import { Cluster } from '../../support/cluster/cluster.js';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { ask } from '../../support/cluster/retry.js';
+import { stateOf, USED_DATABASES, writeMixed } from '../../support/mixed-writes.js';
+import { Random } from '../../support/random.js';
+import { useServers } from '../../support/servers.js';
+
+const SEED = Number(process.env.SEED ?? 1);
+const servers = useServers();
+
+async function statusOf(node: ClusterNode): Promise<ClusterDocument> {
+  return JSON.parse(String(await ask(node, 'RAFT', 'STATUS'))) as ClusterDocument;
+}
+
+async function expectSlotsCounted(node: ClusterNode): Promise<void> {
+  const keys = (await ask(node, 'KEYS', '*')) as string[];
+  const client = await node.open();
+  servers.later(() => client.close());
+  for (const slot of ['tag0', 'tag1', 'tag2', 'tag3', ...keys.slice(0, 20)].map((key) => slotOf(Buffer.from(key)))) {
+    const expected = keys.filter((key) => slotOf(Buffer.from(key)) === slot).sort();
+    expect(await client.call('CLUSTER', 'COUNTKEYSINSLOT', slot)).toBe(expected.length);
+    expect(((await client.call('CLUSTER', 'GETKEYSINSLOT', slot, 100)) as string[]).sort()).toEqual(expected);
+  }
+}
+
+it(`nodes of 1, 2 and 5 shards agree, also after a snapshot transfer (SEED=${SEED})`, async () => {
+  const random = new Random(SEED);
+  const options = {
+    'log-keep-size': 0,
+    'cluster-compare-interval': 1,
+    'cluster-write-timeout': 60_000,
+    'enable-debug-command': 'yes',
+  };
+  const cluster = await Cluster.make(3, options, false);
+  servers.later(() => cluster.end());
+  const { nodes } = cluster;
+  for (const [i, shards] of [1, 2, 5].entries()) nodes[i]?.override({ shards, databases: USED_DATABASES + i });
+  const writeAndCompare = async () => {
+    await cluster.heal();
+    await cluster.settle();
+    await Promise.all(nodes.map(({ ports }) => writeMixed(ports, new Random(random.word()))));
+    const [first, ...others] = await Promise.all(nodes.map(({ ports }) => stateOf(ports)));
+    expect(others).toEqual([first, first]);
+    for (const node of nodes) await expectSlotsCounted(node);
+  };
+  await writeAndCompare();
+
+  const leader = await cluster.leader();
+  const [away] = cluster.others(leader.id) as [ClusterNode];
+  await away.kill();
+  const { last } = (await statusOf(leader)).log;
+  while ((await statusOf(leader)).log.first <= last + 1) {
+    await ask(leader, 'SET', 'filler', 'x'.repeat(1_000_000));
+    await ask(leader, 'RAFT', 'SNAPSHOT');
+  }
+  away.override({ shards: 3 });
+  await writeAndCompare();
+
+  // The other two store this key, although their clients cannot select its database.
+  expect(await ask(cluster.node('c'), 'SET', 'hidden', 1)).toBe('OK');
+  expect(await ask(cluster.node('c'), 'MOVE', 'hidden', USED_DATABASES + 1)).toBe(1);
+  const written = (await statusOf(leader)).log.last;
+  for (const node of nodes) {
+    await expect.poll(async () => (await statusOf(node)).snapshots.agreedIndex).toBeGreaterThanOrEqual(written);
+    expect((await statusOf(node)).snapshots.mismatch).toBe('');
+  }
+});

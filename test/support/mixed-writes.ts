@@ -1,0 +1,86 @@
+/** Random writes whose keys share a shard at some shard counts and not at others, and the state that they leave. */
+import { expect } from 'vitest';
+import type { Random } from './random.js';
+import { plain, RawClient, request, type Word } from './raw-client.js';
+import { TextClient } from './text-client.js';
+
+export interface Ports {
+  readonly client: number;
+  readonly memcached: number;
+}
+
+/** The writes use this many databases. */
+export const USED_DATABASES = 3;
+const KEYS = Array.from({ length: 60 }, (_, i) => (i % 3 === 0 ? `{tag${i % 4}}${i}` : `key:${i * 7}`));
+
+function randomWrite(random: Random): Word[] {
+  const key = () => random.pick(KEYS);
+  const value = () => random.below(1000);
+  const database = () => random.below(USED_DATABASES);
+  return random.pick<() => Word[]>([
+    () => ['SET', key(), value(), 'EX', 10_000 + value()],
+    () => ['APPEND', key(), value()],
+    () => ['INCR', key()],
+    () => ['MGET', key(), key()],
+    () => ['MSET', key(), value(), key(), value(), key(), value()],
+    () => ['MSETNX', key(), value(), key(), value()],
+    () => [random.pick(['DEL', 'UNLINK']), key(), key()],
+    () => [random.pick(['RENAME', 'RENAMENX']), key(), key()],
+    () => ['COPY', key(), key(), 'DB', database(), 'REPLACE'],
+    // Keeps a trace of a value that later writes replace.
+    () => ['COPY', key(), `trace:${random.word()}`],
+    () => ['BITOP', 'XOR', key(), key(), key()],
+    () => ['MOVE', key(), database()],
+    () => (random.chance(0.2) ? ['SWAPDB', database(), database()] : ['PERSIST', key()]),
+  ])();
+}
+
+/** Requests that exceed a batch, a parcel and a commit ring's limit. */
+function largeWrites(id: number): Word[][] {
+  const many = Array.from({ length: 1500 }, (_, i) => `many:${i}:${'k'.repeat(20)}`);
+  const longKey = `${'k'.repeat(40_000)}{${id}}`;
+  return [
+    ['MSET', ...many.flatMap((key) => [key, id])],
+    ['DEL', ...many.slice(50)],
+    ['SET', longKey, 'v'.repeat(1_100_000)],
+    ['RENAME', longKey, `large:${id}`],
+  ];
+}
+
+async function pipeline(port: number, requests: readonly Word[][]): Promise<unknown[]> {
+  const client = await RawClient.open(port);
+  try {
+    client.send(Buffer.concat(requests.map((words) => request(...words))));
+    const replies = (await client.replies(requests.length)).map(plain);
+    const isUnexpected = (reply: unknown) =>
+      /^-(?!\d|ERR no such|ERR value is|ERR source and)[A-Z]{3}/.test(String(reply));
+    expect(replies.filter(isUnexpected)).toEqual([]);
+    return replies;
+  } finally {
+    client.close();
+  }
+}
+
+async function askMemcached(port: number, requests: readonly string[]): Promise<string> {
+  const client = await TextClient.open(port);
+  return client.ask(requests.join(''), requests.length).finally(() => client.close());
+}
+
+/** Writes from several connections at once. */
+export async function writeMixed(ports: Ports, random: Random): Promise<void> {
+  const writes = (database: number) => [
+    ['SELECT', database],
+    ...Array.from({ length: 120 }, () => randomWrite(random)),
+  ];
+  await pipeline(ports.client, [['SELECT', USED_DATABASES - 1], ['FLUSHDB']]);
+  await Promise.all([...[0, 0, 1].map(writes), largeWrites(random.word())].map((all) => pipeline(ports.client, all)));
+  const stores = Array.from({ length: 20 }, (_, i) => `set ${random.pick(KEYS)} ${i} 0 1\r\n7\r\n`);
+  await askMemcached(ports.memcached, stores);
+  await pipeline(ports.client, writes(0).slice(0, 20));
+}
+
+/** A digest of all data, and the expiry times, flags and CAS ids of database 0. Needs the DEBUG command. */
+export async function stateOf(ports: Ports): Promise<unknown[]> {
+  const replies = await pipeline(ports.client, [...KEYS.map((key) => ['PEXPIRETIME', key]), ['DEBUG', 'DIGEST']]);
+  return [...replies, await askMemcached(ports.memcached, [`gets ${KEYS.join(' ')}\r\n`])];
+}
