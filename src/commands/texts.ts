@@ -72,6 +72,16 @@ export const TEXTS = {
   BITFIELD_OVERFLOW: '-ERR Invalid OVERFLOW type specified\r\n',
   BITFIELD_RO: '-ERR BITFIELD_RO only supports the GET subcommand\r\n',
 
+  // Sets, and scans and samples of elements.
+  NUMKEYS_NOT_POSITIVE: '-ERR numkeys should be greater than 0\r\n',
+  NUMKEYS_TOO_LARGE: "-ERR Number of keys can't be greater than number of args\r\n",
+  LIMIT_NEGATIVE: "-ERR LIMIT can't be negative\r\n",
+  OUT_OF_RANGE: '-ERR value is out of range\r\n',
+  NOT_POSITIVE: '-ERR value is out of range, must be positive\r\n',
+  NOT_NEGATABLE: '-ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807\r\n',
+  SAMPLE_TOO_LARGE: '-ERR value is out of range, the reply would exceed 16777216 elements or 512 MB\r\n',
+  NOVALUES_WITHOUT_HASH: '-ERR NOVALUES option can only be used in HSCAN\r\n',
+
   // Keys and databases.
   INVALID_CURSOR: '-ERR invalid cursor\r\n',
   INVALID_FIRST_DATABASE: '-ERR invalid first DB index\r\n',

@@ -1,6 +1,6 @@
 /** The encoding that Redis would use for a dict, by its thresholds. It never changes back to a smaller one. */
 import { readSigned } from "../base/decimal";
-import { spanData, spanLength } from "../base/span";
+import { Span, spanData, spanLength } from "../base/span";
 import { TYPE_HASH } from "../keyspace/item";
 import { state } from "../state";
 import { entryExpires, entryName, entryValue } from "./entry";
@@ -21,4 +21,13 @@ export function encodingWith(dict: Dict, entry: usize, elements: u32): u8 {
     if (elements > 1) return HASHTABLE;
   }
   return elements > s.setListpackEntries || spanLength(name) > s.setListpackValue ? HASHTABLE : LISTPACK;
+}
+
+/** Before SADD, Redis chooses the encoding by the number of arguments, even if few of them are new. */
+export function expectMembers(set: Dict, first: Span, members: u32): void {
+  const s = state();
+  if (set.count == 0 && (members > s.setIntsetEntries || !readSigned(spanData(first), spanLength(first)))) {
+    set.encoding = LISTPACK;
+  }
+  if (members > (set.encoding == INTSET ? s.setIntsetEntries : s.setListpackEntries)) set.encoding = HASHTABLE;
 }

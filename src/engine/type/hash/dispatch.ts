@@ -1,5 +1,8 @@
 /** Calls the handler of a hash command. */
 import { command } from "../../command/context";
+import { TYPE_HASH } from "../../keyspace/item";
+import { randomElements } from "../../value/sample";
+import { scanElements } from "../../value/scan";
 import { hincrby, hincrbyfloat } from "./counter";
 import { hexists, hget, hgetall, hkeys, hlen, hmget, hstrlen, hvals } from "./read";
 import { hdel, hset, hsetnx } from "./write";
@@ -21,6 +24,8 @@ export function dispatchHash(): bool {
     case C.HSETNX: hsetnx(); break;
     case C.HINCRBY: hincrby(); break;
     case C.HINCRBYFLOAT: hincrbyfloat(); break;
+    case C.HRANDFIELD: randomElements(TYPE_HASH); break;
+    case C.HSCAN: scanElements(TYPE_HASH); break;
     default: return false;
   }
   return true;

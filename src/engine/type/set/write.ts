@@ -1,12 +1,13 @@
 /** SADD, SREM. */
 import { EMPTY_SPAN } from "../../base/span";
 import { argc, argSpan, command, firstArg, nextArg } from "../../command/context";
+import { expectMembers } from "../../dict/encoding";
 import { NEVER } from "../../dict/entry";
 import { SADD } from "../../generated/commands";
 import { TYPE_SET } from "../../keyspace/item";
-import { noteChange } from "../../keyspace/keys";
+import { noteChanges } from "../../keyspace/keys";
 import { NOTE_SADD, NOTE_SREM } from "../../layout/note";
-import { putElement, removeElement } from "../../value/edit";
+import { edited, putElement, removeElement } from "../../value/edit";
 import { writeElements } from "../../value/elements";
 import { integer } from "../../wire/resp";
 
@@ -19,6 +20,7 @@ export function srem(): void {
 }
 
 function addMember(arg: usize): u32 {
+  if (argc > 2 && arg == nextArg(firstArg)) expectMembers(edited, argSpan(arg), argc - 1);
   return <u32>putElement(argSpan(arg), EMPTY_SPAN, NEVER);
 }
 
@@ -27,6 +29,6 @@ function removeMember(arg: usize): u32 {
 }
 
 function finish(changed: u32): void {
-  if (changed != 0) noteChange(command == SADD ? NOTE_SADD : NOTE_SREM);
+  noteChanges(command == SADD ? NOTE_SADD : NOTE_SREM, changed);
   integer(changed);
 }

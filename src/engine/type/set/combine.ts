@@ -1,0 +1,178 @@
+/**
+ * Computes an intersection, union or difference of sources (source.ts) in steps, in one of two ways:
+ *
+ *   probing    walks a source and looks each member up in the others. It needs no memory, so a read evicts nothing. A
+ *              reply takes two passes, because it begins with its length.
+ *   drafting   adds to and removes from a draft. Its time does not grow with the number of sources.
+ */
+import { Span } from "../../base/span";
+import { putEntry, removeFromDict } from "../../dict/dict";
+import { entryName } from "../../dict/entry";
+import { freeDict } from "../../dict/version";
+import { mayReply } from "../../job/at-once";
+import { replySpan } from "../../value/read";
+import { DraftJob } from "../../value/store";
+import { setHeader } from "../../wire/resp";
+import {
+  currentMember, rewindSource, searchCost, shareSource, skipMember, Source, sourceHas, spend, stepBudget,
+} from "./source";
+
+export const INTERSECTION: u8 = 0;
+export const UNION: u8 = 1;
+export const DIFFERENCE: u8 = 2;
+
+/** What a command does with the result. */
+export const TO_REPLY: u8 = 0;
+export const TO_COUNT: u8 = 1;
+export const TO_STORE: u8 = 2;
+
+/** A reply with up to this many members is collected in a draft, which saves the second pass and sorts integers. */
+const COLLECTED_MAX: u32 = 128;
+/** Probing is used up to this many lookups per member of all sources. Redis's STORE commands switch at 2 as well. */
+const STORE_PROBES_MAX: u64 = 2;
+const READ_PROBES_MAX: u64 = 8;
+const MEMBER_COST: i32 = 32;
+/** Changing a draft costs as much as this many searches in it. */
+const SEARCHES_PER_CHANGE: i32 = 3;
+
+@unmanaged
+export class Combination extends DraftJob {
+  /** Total size of the sources. */
+  members: u64;
+  /** Members of the result so far. A pass ends at `limit`. */
+  found: u32;
+  limit: u32;
+  /** The list of sources, and its length. */
+  first: Source | null;
+  last: Source | null;
+  sources: u32;
+  /** The source being walked, null at the end of a pass, and the next one to search for its current member. */
+  walked: Source | null;
+  probed: Source | null;
+  operation: u8;
+  target: u8;
+  isDrafting: bool;
+  /** The pass writes the members as a reply. */
+  isListing: bool;
+}
+
+/** An intersection begins with its smallest set. A union begins with its largest, unless a client may see the order. */
+export function addSource(job: Combination, source: Source): void {
+  const first = job.first;
+  job.sources++;
+  job.members += source.count;
+  if (first == null) {
+    job.first = source;
+    job.last = source;
+  } else if (job.operation == INTERSECTION ? source.count < first.count
+    : job.operation == UNION && source.count > max(first.count, COLLECTED_MAX)) {
+    source.next = first;
+    job.first = source;
+  } else {
+    changetype<Source>(job.last).next = source;
+    job.last = source;
+  }
+}
+
+/** Begins the first pass. The job has a source and an empty draft. */
+export function beginCombining(job: Combination): void {
+  const first = changetype<Source>(job.first);
+  job.isDrafting = prefersDraft(job, first.count);
+  if (!job.isDrafting && job.target == TO_COUNT) dropDraft(job);
+  const draft = job.draft;
+  const takesFirstWhole = job.isDrafting || job.operation == UNION || job.sources == 1;
+  const skipsFirst = takesFirstWhole && (draft == null || shareSource(draft, first));
+  job.found = skipsFirst ? first.count : 0;
+  walk(job, skipsFirst ? first.next : first);
+}
+
+function prefersDraft(job: Combination, inFirst: u64): bool {
+  if (job.operation == INTERSECTION) return false;
+  if (job.operation == UNION && job.target == TO_STORE) return true;
+  const probes = (job.operation == UNION ? (job.members - inFirst) / 2 : inFirst) * job.sources;
+  return probes > job.members * (job.target == TO_STORE ? STORE_PROBES_MAX : READ_PROBES_MAX);
+}
+
+/** Begins the second pass of a reply. */
+export function beginListing(job: Combination): void {
+  setHeader(job.found);
+  job.isListing = true;
+  job.limit = job.found;
+  job.found = 0;
+  walk(job, job.first);
+}
+
+export function dropDraft(job: Combination): void {
+  freeDict(job.draft);
+  job.draft = null;
+}
+
+function walk(job: Combination, source: Source | null): void {
+  job.walked = source;
+  if (source != null) rewindSource(source);
+  resetProbe(job);
+}
+
+@inline
+function resetProbe(job: Combination): void {
+  job.probed = job.operation == UNION ? job.first : changetype<Source>(job.first).next;
+}
+
+/** Continues the pass until the step's budget is spent. Returns false if out of memory. */
+export function combineSome(job: Combination): bool {
+  const subtracts = job.isDrafting && job.operation == DIFFERENCE;
+  for (let source = job.walked; source != null && stepBudget > 0 && mayReply(job); source = job.walked) {
+    spend(MEMBER_COST);
+    if (subtracts ? job.found == 0 && source != job.first : job.found >= job.limit) {
+      walk(job, null);
+    } else if (source.rank == source.count) {
+      walk(job, job.isDrafting || job.operation == UNION ? source.next : null);
+    } else {
+      const entry = currentMember(source);
+      const verdict = job.isDrafting ? KEEP : probe(job, entryName(entry));
+      if (verdict == UNDECIDED) break;
+      if (verdict == KEEP && !take(job, entry, subtracts && source != job.first)) return false;
+      skipMember(source);
+      resetProbe(job);
+    }
+  }
+  return true;
+}
+
+// Results of `probe`.
+const DROP: u32 = 0;
+const KEEP: u32 = 1;
+const UNDECIDED: u32 = 2;
+
+/** A union keeps what no earlier source has, a difference what no later one has, an intersection what all have. */
+@inline
+function probe(job: Combination, name: Span): u32 {
+  for (let other = job.probed; other != null && other != job.walked; other = job.probed) {
+    if (stepBudget <= 0) return UNDECIDED;
+    if (sourceHas(other, name) != (job.operation == INTERSECTION)) return DROP;
+    job.probed = other.next;
+  }
+  return KEEP;
+}
+
+/** Adds a member to the result, or removes it. Returns false if out of memory. */
+function take(job: Combination, entry: usize, removes: bool): bool {
+  if (job.found >= COLLECTED_MAX && !needsDraft(job)) dropDraft(job);
+  const name = entryName(entry);
+  const draft = job.draft;
+  if (draft == null) {
+    if (job.isListing) spend(MEMBER_COST + replySpan(name));
+    job.found++;
+    return true;
+  }
+  spend(SEARCHES_PER_CHANGE * searchCost(draft, name));
+  const result = removes ? removeFromDict(draft, name) : putEntry(draft, entry);
+  job.found = draft.count;
+  return result >= 0;
+}
+
+/** Whether the draft may grow without bound. */
+@inline
+export function needsDraft(job: Combination): bool {
+  return job.isDrafting || job.target == TO_STORE;
+}

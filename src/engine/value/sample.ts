@@ -1,0 +1,120 @@
+/** SRANDMEMBER and HRANDFIELD. Every element is equally likely. */
+import { random64 } from "../base/random";
+import { drawn, scaleBelow, shuffled } from "../base/shuffle";
+import { isInteger, lastInteger } from "../command/arguments";
+import { argc, argData, argLength, firstArg, nextArg, protocol } from "../command/context";
+import { error, outOfMemory, syntaxError } from "../command/errors";
+import { cursorEntry, seek } from "../dict/cursor";
+import { entryName, entryValue } from "../dict/entry";
+import { Dict } from "../dict/header";
+import { entryOfRank, indexAsStored } from "../dict/order";
+import { freeDict, pinDict } from "../dict/version";
+import { NOT_AN_INTEGER, NOT_NEGATABLE, OUT_OF_RANGE, SAMPLE_TOO_LARGE } from "../generated/texts";
+import { mayReply, tryAtOnce } from "../job/at-once";
+import { cancelStartedJob, startSteps, SteppedJob } from "../job/job";
+import { TYPE_HASH, TYPE_SET } from "../keyspace/item";
+import { PROTOCOL_RESP3 } from "../layout/batch";
+import { COPY_MAX } from "../wire/reply";
+import { array, nil } from "../wire/resp";
+import { readDict, REPLY_BUDGET, replySpan } from "./read";
+
+/** Cost of choosing an element and finding it by rank, in the unit of REPLY_BUDGET. */
+export const PICK_COST: i32 = 384;
+/**
+ * Limits for a negative count, whose reply the data does not bound: its elements, and its expected bytes. The acceptor
+ * may have to buffer all of it.
+ */
+const REPEATED_MAX: u64 = 1 << 24;
+const REPEATED_BYTES_MAX: u64 = 512 << 20;
+
+@unmanaged
+class SampleJob extends SteppedJob {
+  dict: Dict | null;
+  seed: u64;
+  picks: u32;
+  done: u32;
+  repeats: bool;
+  withValues: bool;
+}
+
+/** Rank number `i` of `picks` different ones below `size`. All elements come in their order, as in Redis. */
+@inline
+export function distinctRank(seed: u64, size: u32, picks: u32, i: u32): u32 {
+  return picks == size ? i : shuffled(seed, size, i);
+}
+
+export function randomElements(type: u32): void {
+  if (argc > 1 && !checkArguments(type)) return;
+  const wanted = lastInteger();
+  const dict = readDict(type);
+  if (dict == null) return;
+  if (argc > 1) replySample(dict, wanted);
+  else if (dict.count == 0) nil();
+  else replySpan(entryName(cursorEntry(seek(dict, scaleBelow(random64(), dict.count)))));
+}
+
+/** Leaves the count in `lastInteger`. Returns false after an error reply. */
+function checkArguments(type: u32): bool {
+  const arg = nextArg(firstArg);
+  if (type == TYPE_SET && argc > 2) syntaxError();
+  else if (!isInteger(arg)) error(NOT_AN_INTEGER);
+  else if (lastInteger() == i64.MIN_VALUE) error(NOT_NEGATABLE);
+  else if (argc > 3 || (argc == 3 && !isWithValues(nextArg(arg)))) syntaxError();
+  else if (argc == 3 && abs(lastInteger()) > i64.MAX_VALUE / 2) error(OUT_OF_RANGE);
+  else return true;
+  return false;
+}
+
+/** The word is too long for `wordOf`: "withvalu", "es". */
+function isWithValues(arg: usize): bool {
+  return argLength(arg) == 10 && (load<u64>(argData(arg)) | 0x2020202020202020) == 0x756c617668746977
+    && (load<u16>(argData(arg), 8) | 0x2020) == 0x7365;
+}
+
+function replySample(dict: Dict, wanted: i64): void {
+  if (dict.count == 0 || wanted == 0) {
+    array(0);
+    return;
+  }
+  const picks = <u64>(wanted < 0 ? -wanted : min<i64>(wanted, dict.count));
+  const withValues = argc == 3;
+  // Without values, a hash's size says little about its names.
+  const bytesEach = min(dict.bytes / dict.count, dict.type == TYPE_HASH && !withValues ? COPY_MAX : u32.MAX_VALUE);
+  if (picks > dict.count && (picks > REPEATED_MAX || picks * bytesEach > REPEATED_BYTES_MAX)) {
+    error(SAMPLE_TOO_LARGE);
+    return;
+  }
+  const job = startSteps<SampleJob>(stepSample, (done: SampleJob): void => freeDict(done.dict));
+  if (job != null) job.dict = pinDict(dict);
+  if (job == null || job.dict == null) {
+    cancelStartedJob();
+    outOfMemory();
+    return;
+  }
+  job.pinsReads = true;
+  job.seed = random64();
+  job.picks = <u32>picks;
+  job.repeats = wanted < 0;
+  job.withValues = withValues;
+  if (picks * PICK_COST <= <u64>REPLY_BUDGET) tryAtOnce(job);
+}
+
+function stepSample(job: SampleJob): bool {
+  const dict = changetype<Dict>(job.dict);
+  const isNested = job.withValues && protocol == PROTOCOL_RESP3;
+  // An unfinished attempt at once is repeated with the same choices. New ones would favour short elements.
+  if (job.steps <= 1) {
+    job.done = 0;
+    array(job.withValues && !isNested ? job.picks * 2 : job.picks);
+  }
+  indexAsStored(dict);
+  for (let budget = REPLY_BUDGET; job.done < job.picks && budget > 0 && mayReply(job); job.done++) {
+    const rank = job.repeats ? drawn(job.seed, dict.count, job.done)
+      : distinctRank(job.seed, dict.count, job.picks, job.done);
+    const entry = entryOfRank(dict, rank);
+    if (isNested) array(2);
+    budget -= PICK_COST + replySpan(entryName(entry));
+    if (job.withValues) budget -= replySpan(entryValue(entry));
+  }
+  return job.done == job.picks;
+}
