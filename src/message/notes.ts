@@ -60,12 +60,14 @@ export function writeNotes(bytes: Uint8Array, to: number, notes: readonly KeyNot
 const TOO_LONG = 0xffffffff;
 
 /** Reads a record's payload; the keys are copies. */
-export function readNotes(payload: Uint8Array): KeyNote[] {
+export function readNotes(borrowed: Uint8Array): KeyNote[] {
+  // One copy for all keys: an ArrayBuffer for each would lengthen the garbage collector's pauses.
+  const payload = new Uint8Array(borrowed);
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   const notes: KeyNote[] = [];
   for (let at = 0; at < payload.byteLength; ) {
     const bytes = view.getUint32(at + 8, true);
-    const key = bytes === TOO_LONG ? undefined : payload.slice(at + NOTE_HEADER, at + NOTE_HEADER + bytes);
+    const key = bytes === TOO_LONG ? undefined : payload.subarray(at + NOTE_HEADER, at + NOTE_HEADER + bytes);
     const note: KeyNote = {
       event: view.getUint32(at, true),
       connection: view.getUint32(at + 4, true),
