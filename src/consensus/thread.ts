@@ -31,7 +31,7 @@ export class Consensus {
   }
 
   post(message: ToConsensus): void {
-    this.#worker.postMessage(message);
+    this.#worker.postMessage(message, message.type === 'large' ? [message.data.buffer as ArrayBuffer] : []);
   }
 
   /** Stops the thread from keeping the process alive. */

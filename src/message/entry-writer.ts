@@ -38,8 +38,14 @@ export class EntryWriter {
   /** Adds the batch at byte offset `start` of `from`. Batches for the same shard must be added consecutively. */
   add(shard: number, from: Uint8Array, start: number, size: number): void {
     if (shard !== this.#shard) this.#begin(shard);
+    this.#bytes.set(from.subarray(start, start + size), this.length);
+    this.addInPlace(shard, size);
+  }
+
+  /** Adds a batch that is already where add() would put it. The first one is at `bound(0, 1)`. */
+  addInPlace(shard: number, size: number): void {
+    if (shard !== this.#shard) this.#begin(shard);
     const at = this.length;
-    this.#bytes.set(from.subarray(start, start + size), at);
     this.#bytes[at + BATCH_FLAGS] = (this.#bytes[at + BATCH_FLAGS] as number) | BATCH_LOGGED;
     this.#view.setUint16(at + BATCH_PLACE, this.#place++, true);
     this.length = at + size;

@@ -140,14 +140,6 @@ export function writeBatch(
   return bytes;
 }
 
-/** Copies the frame at `at`, whose arguments must be inline, into a new batch. The caller writes the header. */
-export function batchOfFrame(bytes: Uint8Array, at: number): Uint8Array {
-  const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(at + FRAME_SIZE, true);
-  const batch = new Uint8Array(BATCH_HEADER + size);
-  batch.set(bytes.subarray(at, at + size), BATCH_HEADER);
-  return batch;
-}
-
 /** Space that `wrapBatch` needs before the argument. */
 export const WRAP_BYTES: number = BATCH_HEADER + FRAME_HEADER + 4;
 

@@ -45,11 +45,20 @@ export function writeLocalChange({ number, database, protocol, command, args }: 
 
 /** Like writeLocalChange, for arguments that are already stored inline in a frame. */
 export function writeFramedChange(change: Omit<LocalChange, 'args'>, { count, bytes }: FramedArguments): Uint8Array {
-  const head = writeLocalChange({ ...change, args: [] });
-  const end = endOfName(head);
-  const data = new Uint8Array(FRAME + ((end - FRAME + bytes.byteLength + 7) & ~7));
-  data.set(head.subarray(0, end));
-  data.set(bytes, end);
+  const at = argumentsOffset(change.command);
+  const data = new Uint8Array((at + bytes.byteLength + 7) & ~7);
+  data.set(bytes, at);
+  return completeChange(data, change, count);
+}
+
+/** Where a command's arguments start in its entry. */
+export function argumentsOffset(command: string): number {
+  return FRAME + FRAME_HEADER + 4 + ((command.length + 3) & ~3);
+}
+
+/** Fills in what precedes the `count` arguments that `data` has at argumentsOffset(). Returns `data`. */
+export function completeChange(data: Uint8Array, change: Omit<LocalChange, 'args'>, count: number): Uint8Array {
+  data.set(writeLocalChange({ ...change, args: [] }).subarray(0, argumentsOffset(change.command)));
   const view = new DataView(data.buffer, FRAME);
   view.setUint32(FRAME_SIZE, data.byteLength - FRAME, true);
   view.setUint32(FRAME_ARGC, count + 1, true);

@@ -10,21 +10,25 @@ import { textOfBytes } from '../../config/index.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import type { LocalNext } from '../../message/consensus.js';
 import {
+  argumentsOffset,
+  completeChange,
   type FramedArguments,
   framedArguments,
+  type LocalChange,
   readLocalChange,
-  writeFramedChange,
   writeLocalChange,
 } from '../../message/local-change.js';
 import { Failure } from '../../message/value.js';
-import { copyBytes } from '../../wasm/copy.js';
 import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
 import type { Answer, CommandContext } from '../handler.js';
 import { InProcessConnection } from '../in-process/connection.js';
 import type { RequestParts } from '../internal/parts.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
+import type { Steps } from '../scheduling/slices.js';
 import { CATCH_UP_POLL_MS } from '../shards/committed.js';
+import { copyArguments, copyInSteps } from './frame-copy.js';
 
 /** The database, reply protocol and client of a change. */
 export interface ChangeOptions {
@@ -39,7 +43,7 @@ interface Pending {
 }
 
 export interface LocalChangesOptions {
-  readonly server: RequestParts & ClientParts;
+  readonly server: RequestParts & SchedulingParts & ClientParts;
   /** Runs the change's command. */
   readonly handler: (change: Omit<CommandContext, 'server'>) => Answer | Promise<Answer>;
   /** Proposes an entry's data. */
@@ -61,16 +65,25 @@ export class LocalChanges {
     this.#options = options;
   }
 
-  /** Proposes a command. Resolves to its reply once it has been applied. */
-  propose(command: Command, args: readonly Uint8Array[] | FramedArguments, options: ChangeOptions): Promise<Answer> {
+  /** Proposes a command, given its arguments or the address of its frame. Resolves to its reply. */
+  async propose(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
     const number = this.#next++ >>> 0;
     const { database, protocol, client } = options;
     const change = { number, database, protocol, command: command.name };
-    const data = 'bytes' in args ? writeFramedChange(change, args) : writeLocalChange({ ...change, args });
+    const data =
+      typeof args === 'number'
+        ? await this.#options.server.slices.run(this.#entryOf(change, args))
+        : writeLocalChange({ ...change, args });
     return new Promise((resolve) => {
       this.#pending.set(number, { client, resolve });
       this.#options.propose(data);
     });
+  }
+
+  *#entryOf(change: Omit<LocalChange, 'args'>, frame: number): Steps<Uint8Array> {
+    const { engine } = this.#options.server.acceptor;
+    const data = yield* copyArguments(engine, frame, argumentsOffset(change.command));
+    return completeChange(data, change, engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number);
   }
 
   /** Fails a change that was rejected or whose outcome is unknown. */
@@ -93,9 +106,10 @@ export class LocalChanges {
     const pending = isOwn ? this.#take(number) : undefined;
     const command = COMMANDS.find((one) => one.name === name);
     if (command === undefined) throw new Error(`the log has a command '${name}', which this version does not know`);
+    const frame =
+      command.spec.split === undefined ? 0 : await server.slices.run(this.#writeFrame(command, framedArguments(data)));
     const { connection, client } = this.#prepareConnection(database, protocol);
     let words: readonly string[] | undefined;
-    const frame = command.spec.split === undefined ? 0 : this.#writeFrame(command, framedArguments(data));
     const context = {
       connection,
       client: pending?.client ?? client,
@@ -122,7 +136,7 @@ export class LocalChanges {
   }
 
   /** Writes a multi-key request to engine memory, to be divided by shard. Returns 0 if memory is exhausted. */
-  #writeFrame(command: Command, { count, bytes }: FramedArguments): number {
+  *#writeFrame(command: Command, { count, bytes }: FramedArguments): Steps<number> {
     const { engine } = this.#options.server.acceptor;
     const size = (FRAME_HEADER + bytes.byteLength + 7) & ~7;
     const frame = engine.exports.takeRoom(size) >>> 0;
@@ -131,7 +145,7 @@ export class LocalChanges {
     engine.unsigned[(frame + FRAME_SIZE) >> 2] = size;
     engine.unsigned[(frame + FRAME_COMMAND) >> 2] = command.id;
     engine.unsigned[(frame + FRAME_ARGC) >> 2] = count;
-    copyBytes(engine.bytes, frame + FRAME_HEADER, bytes, 0, bytes.byteLength);
+    yield* copyInSteps(engine.bytes, frame + FRAME_HEADER, bytes, 0, bytes.byteLength);
     return frame;
   }
 

@@ -9,18 +9,22 @@
  * Next: proposals.ts. Reads without a lease go to staged-reads.ts.
  */
 
+import { BATCH_HEADER, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE, JOIN_NONE } from '../../engine/layout/batch.js';
 import type { Refused, ToConsensus } from '../../message/consensus.js';
 import { EntryWriter } from '../../message/entry-writer.js';
+import { writeBatchHeader } from '../../message/frames.js';
 import { ENTRY_KIND, LOG_BATCHES, readSections } from '../../message/log-entry.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { DeferredBatch, Exchange } from '../connection/exchange.js';
+import type { Slices, Steps } from '../scheduling/slices.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
-import type { LogRoute } from '../turn/log-route.js';
+import type { LargeWrite, LogRoute } from '../turn/log-route.js';
 import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from './batches.js';
+import { copyArguments } from './frame-copy.js';
 import { ParkedReads } from './parked-reads.js';
 import { Proposals } from './proposals.js';
 import { StagedReads } from './staged-reads.js';
@@ -30,6 +34,7 @@ export interface LogLaneOptions {
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
   readonly lane: LaneMemory;
+  readonly slices: Slices;
   /** Sends the consensus thread a message. */
   readonly post: (message: ToConsensus) => void;
   readonly connection: (id: number) => Connection | undefined;
@@ -166,10 +171,36 @@ export class LogLane implements LogRoute {
     this.proposals.publish();
   }
 
-  /** Proposes a batch that is too large for staging. Its connection must have no other request in flight. */
-  proposeLarge(shard: number, batch: Uint8Array): void {
-    this.unanswered += batch.byteLength;
-    this.proposeOwn(shard, batch);
+  /**
+   * Proposes a frame that is too large for staging, and frees it. Its connection must have no other request in flight,
+   * and is held while the frame is copied.
+   */
+  proposeLarge(connection: Connection, write: LargeWrite): void {
+    const copying = this.#options.slices.run(this.#proposeInSteps(write));
+    if (!(copying instanceof Promise)) return;
+    connection.hold();
+    void copying.then(() => connection.release());
+  }
+
+  *#proposeInSteps({ shard, frame, header, exchange }: LargeWrite): Steps<void> {
+    const { engine } = this.#options;
+    const batchAt = EntryWriter.bound(0, 1);
+    const frameAt = batchAt + BATCH_HEADER;
+    const data = yield* copyArguments(engine, frame, frameAt + FRAME_HEADER, (bytes) => {
+      exchange.logBytes = bytes;
+      this.unanswered += bytes;
+    });
+    data.set(engine.bytes.subarray(frame, frame + FRAME_HEADER), frameAt);
+    engine.exports.releaseRequest(frame);
+    const view = new DataView(data.buffer, frameAt);
+    view.setUint32(FRAME_SIZE, view.byteLength, true);
+    view.setUint32(FRAME_JOIN, JOIN_NONE, true);
+    writeBatchHeader(new DataView(data.buffer, batchAt), header, data.byteLength - batchAt);
+    new EntryWriter(data).addInPlace(shard, data.byteLength - batchAt);
+    this.batches++;
+    this.entries++;
+    this.proposals.sendEntry(data);
+    this.proposals.publish();
   }
 
   /** Proposes the batch of an internal request. */

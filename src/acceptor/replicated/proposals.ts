@@ -20,8 +20,10 @@ import { Doorbell } from '../../ring/doorbell.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import { RingProducer, recordSize } from '../../ring/ring.js';
 
-/** Larger entries are sent by postMessage, with a placeholder in the ring. */
+/** Larger entries are built outside the ring. */
 const IN_RING_MAX = 2 * 1024 * 1024;
+/** An entry built outside is copied to the ring up to this size. Else it is posted, with a placeholder in the ring. */
+const COPIED_MAX = 256 * 1024;
 
 interface Waiting {
   readonly kind: number;
@@ -70,15 +72,15 @@ export class Proposals {
     if (!writer.isEmpty) this.#commit(room, PROPOSAL_ENTRY, writer.length, 0);
   }
 
-  /** Sends an entry. Its header is filled in later. */
+  /** Sends an entry, and takes over its buffer. Its header is filled in later. */
   sendEntry(data: Uint8Array): void {
-    if (data.byteLength <= IN_RING_MAX) {
+    if (data.byteLength <= COPIED_MAX) {
       this.#send({ kind: PROPOSAL_ENTRY, number: 0, data });
       return;
     }
     const number = this.#nextLarge++;
     this.#post({ type: 'large', number, data });
-    this.#send({ kind: PROPOSAL_LARGE, number, data: data.subarray(0, 0) });
+    this.#send({ kind: PROPOSAL_LARGE, number, data: new Uint8Array(0) });
   }
 
   /** Requests a read index for all reads up to this sequence number. */

@@ -5,7 +5,6 @@
 
 import { setTimeout as after } from 'node:timers/promises';
 import type { Command } from '../../commands/table.js';
-import { FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import type {
   AdminAction,
   AdminOutcome,
@@ -17,8 +16,6 @@ import type {
   ToConsensus,
   WaitResult,
 } from '../../message/consensus.js';
-import { isWhole } from '../../message/frames.js';
-import type { FramedArguments } from '../../message/local-change.js';
 import { ENTRY_KIND, LOG_LOCAL } from '../../message/log-entry.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { ClientParts } from '../clients/parts.js';
@@ -44,8 +41,8 @@ export interface ReplicationOptions {
   readonly post: (message: ToConsensus) => void;
   /** Runs local changes. */
   readonly handler: LocalChangesOptions['handler'];
-  /** Adopts the cluster's genesis. Returns false if this node cannot, in which case the server stops. */
-  readonly genesis: (genesis: Genesis) => boolean;
+  /** Adopts the cluster's genesis. */
+  readonly genesis: (genesis: Genesis) => void;
   /** Adopts a feature level. Returns false if this node cannot, in which case the server stops. */
   readonly level: (level: number) => boolean;
   readonly log: (line: LogLine) => void;
@@ -82,6 +79,7 @@ export class Replication {
       engine: acceptor.engine,
       ports: server.ports,
       lane,
+      slices: server.slices,
       post,
       connection: (id) => acceptor.connections[id],
       fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
@@ -151,24 +149,15 @@ export class Replication {
   change(context: CommandContext): Promise<Answer> {
     const { records } = this.#options.server.acceptor;
     const { command, client, connection, frame } = context;
-    const { bytes, unsigned } = this.#options.server.acceptor.engine;
-    const size = frame === undefined ? 0 : (unsigned[(frame + FRAME_SIZE) >> 2] as number);
-    const args =
-      frame === undefined || !isWhole(bytes, frame)
-        ? context.args
-        : {
-            count: unsigned[(frame + FRAME_ARGC) >> 2] as number,
-            bytes: bytes.subarray(frame + FRAME_HEADER, frame + size),
-          };
-    return this.run(command, args, {
+    return this.run(command, frame ?? context.args, {
       client,
       database: records.database(connection),
       protocol: records.protocol(connection),
     });
   }
 
-  /** Like `change`, without a command context. */
-  run(command: Command, args: readonly Uint8Array[] | FramedArguments, options: ChangeOptions): Promise<Answer> {
+  /** Like `change`, without a command context. `args` may be the address of a frame. */
+  run(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
     return this.#changes.propose(command, args, options);
   }
 
@@ -235,7 +224,9 @@ export class Replication {
   /** Adopts the cluster's genesis. Returns false if this node cannot. */
   begin(genesis: Genesis): boolean {
     this.clusterId = genesis.clusterId;
-    return this.#options.level(genesis.level) && this.#options.genesis(genesis);
+    if (!this.#options.level(genesis.level)) return false;
+    this.#options.genesis(genesis);
+    return true;
   }
 
   /** Raises the feature level once the shards have run all earlier entries at the old one. */

@@ -4,17 +4,9 @@
  */
 
 import { commandById } from '../../commands/table.js';
-import { BATCH_TRACK, FRAME_COMMAND, FRAME_HASH, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { BATCH_TRACK, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CONN_TRACKED } from '../../engine/layout/connection.js';
-import {
-  type BatchHeader,
-  batchOfFrame,
-  isWhole,
-  readFrame,
-  writeBatch,
-  writeBatchHeader,
-  writeRemoteBatch,
-} from '../../message/frames.js';
+import { writeRemoteBatch } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
@@ -22,9 +14,6 @@ import { Exchange } from '../connection/exchange.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { Dispatcher } from './dispatcher.js';
 import type { LogRoute } from './log-route.js';
-
-/** Used until the real header is written. */
-const PLACEHOLDER_HEADER: BatchHeader = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: 0 };
 
 export class LargeRequests {
   readonly #engine: Engine;
@@ -86,25 +75,13 @@ export class LargeRequests {
   }
 
   #propose(log: LogRoute, connection: Connection, frame: number, shard: number, muted: boolean): void {
-    const { exports, bytes } = this.#engine;
-    const batch = isWhole(bytes, frame) ? batchOfFrame(bytes, frame) : this.#gather(frame);
-    exports.releaseRequest(frame);
+    connection.waitingFrame = frame;
     connection.whenIdle(() => {
+      connection.waitingFrame = 0;
       const exchange = this.#open(connection, shard, muted, true);
-      const header = this.#headerOf(connection, exchange, 0);
-      writeBatchHeader(new DataView(batch.buffer), header, batch.byteLength);
-      exchange.logBytes = batch.byteLength;
-      log.proposeLarge(shard, batch);
+      log.proposeLarge(connection, { shard, frame, exchange, header: this.#headerOf(connection, exchange, 0) });
       this.#dispatcher.awaited.arm();
     });
-  }
-
-  /** Builds a contiguous batch from a frame whose long arguments are stored outside it. */
-  #gather(frame: number): Uint8Array {
-    const { bytes } = this.#engine;
-    const { command, args } = readFrame(bytes, frame);
-    const hash = new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(frame + FRAME_HASH, true);
-    return writeBatch(PLACEHOLDER_HEADER, command, args, hash);
   }
 
   /** Opens an exchange of a single request. */

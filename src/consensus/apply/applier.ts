@@ -209,8 +209,8 @@ export class Applier {
     this.#databases = head.databases || genesis.databases;
     if (head.kind === LOG_LOCAL) {
       this.#markAll(index);
-      // Copy, because postMessage would clone the whole underlying buffer, which holds much more of the log.
-      this.#waitFor({ type: 'local', index, data: data.slice(), isOwn });
+      // Copy, because the buffer is transferred to the main thread.
+      this.#waitFor({ type: 'local', index, data: new Uint8Array(data), isOwn });
       return;
     }
     if (head.kind === LOG_BATCHES && shards.length > 1 && head.shards !== shards.length) {

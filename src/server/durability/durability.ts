@@ -100,7 +100,6 @@ export class Durability {
       handler: (change) => localChange(Object.assign(change, { server })),
       genesis: (genesis) => {
         for (const { exports } of engines) exports.setHashKey(...genesis.hashKey);
-        return true;
       },
       level: (level) => {
         const problem = problemWithLogLevel(level, current);
