@@ -2,6 +2,7 @@
 import { givePages, reviewBudget } from "./eviction/budget";
 import { adoptSome, pickVictim } from "./eviction/policy";
 import { overTarget } from "./eviction/reclaim";
+import { expireFields } from "./expiry/fields";
 import { freeGarbage } from "./keyspace/flush";
 import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
@@ -30,6 +31,7 @@ export function housekeep(): bool {
 
 /** Evicts and compacts towards the memory target. A replicated shard only compacts; it evicts through the log. */
 function shrink(): bool {
+  if (expireFields()) return true;
   let victims: u32 = 0;
   while (victims < VICTIMS_PER_STEP && overTarget() && state().garbageNodes == 0) {
     const victim = state().policy == 0 || state().replicated != 0 ? 0 : pickVictim();

@@ -3,7 +3,7 @@
  * memory's role. Requests enter at wire/resp-framer.ts on the acceptor, and at command/execute.ts on a shard.
  */
 import { initEncodings } from "./command/encodings";
-import { initWheel } from "./expiry/wheel";
+import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
@@ -26,6 +26,7 @@ export { logFailures, logMs, setReplicated, suspendedLogged } from "./command/lo
 export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";
+export { expiringHashesIn } from "./expiry/field-timer";
 export { expireDue } from "./expiry/expire";
 export { housekeep } from "./background";
 export { checkValues } from "./value/check";
@@ -80,7 +81,7 @@ export function initShard(
   initMemory(limitPages, reservePages, key0, key1);
   initDatabases(databases);
   initEncodings();
-  initWheel(<i64>nowMs);
+  initWheels(<i64>nowMs);
   const s = state();
   s.lastCas = lastCas;
   s.shard = shard;

@@ -72,15 +72,6 @@ export class State {
   adoptPrefix: u32;
   adopting: u32;
 
-  /** expiry/wheel.ts: first unprocessed tick, item count, the list being cascaded, and the levels still to cascade. */
-  wheelTick: i64;
-  wheelCount: u32;
-  wheelCascading: u32;
-  wheelLevels: u32;
-  /** Slots left to redistribute after a clock jump, and consecutive polls with the time earlier than the wheel. */
-  wheelStale: u32;
-  wheelEarly: u32;
-
   /** keyspace/flush.ts: the flushed database being freed and the progress in it; totals for all flushed databases. */
   sweptDatabase: u32;
   sweptPrefix: u32;
@@ -216,13 +207,15 @@ export const DATABASE_ENTRY: u32 = 40;
 export const DATABASE_COUNT: u32 = 256;
 export const DATABASE_MAP: u32 = DATABASES + DATABASE_ENTRY * DATABASE_COUNT;
 
-/** Timer wheel: 4 levels of 256 list heads. */
-export const WHEEL: u32 = DATABASE_MAP + DATABASE_COUNT;
+/** Two timer wheels, each a header and 4 levels of 256 list heads. */
+export const WHEELS: u32 = DATABASE_MAP + DATABASE_COUNT;
 export const WHEEL_SLOTS: u32 = 256;
 export const WHEEL_LEVELS: u32 = 4;
+export const WHEEL_HEADER: u32 = 32;
+export const WHEEL_SIZE: u32 = WHEEL_HEADER + WHEEL_SLOTS * WHEEL_LEVELS * 4;
 
 /** Queues of the eviction policy: small and main, 32 bytes each. */
-export const QUEUES: u32 = WHEEL + WHEEL_SLOTS * WHEEL_LEVELS * 4;
+export const QUEUES: u32 = WHEELS + 2 * WHEEL_SIZE;
 
 /** The framer's fields, in the acceptor's memory (wire/staging.ts). */
 export const FRAMER: u32 = QUEUES + 64;

@@ -168,6 +168,7 @@ export interface EngineExports extends BudgetExports, PlacementExports {
   keysIn(database: number): number;
   /** Number of keys with an expiry in a logical database. */
   volatileKeysIn(database: number): number;
+  expiringHashesIn(database: number): number;
   /** Number of flushed keys that have yet to be freed. */
   garbageKeys(): number;
 

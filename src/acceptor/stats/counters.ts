@@ -8,6 +8,7 @@ import {
   STAT_DIRTY,
   STAT_EVICTED,
   STAT_EXPIRED,
+  STAT_EXPIRED_FIELDS,
   STAT_HITS,
   STAT_JOBS,
   STAT_LAZY_FREED,
@@ -31,6 +32,7 @@ const SHARD_COUNTERS = {
   hits: STAT_HITS,
   misses: STAT_MISSES,
   expired: STAT_EXPIRED,
+  expiredFields: STAT_EXPIRED_FIELDS,
   evicted: STAT_EVICTED,
   /** Requests that ran in slices. */
   jobs: STAT_JOBS,

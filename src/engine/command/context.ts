@@ -61,6 +61,10 @@ export function enterBatch(batchDatabase: u32, batchProtocol: u32, batchNoTouch:
   ahead = aheadMs;
 }
 
+export function setNow(time: i64): void {
+  now = time;
+}
+
 /** Converts a client's wall-clock time to the engine's clock. */
 export function toEngineTime(ms: i64): i64 {
   return ms > i64.MAX_VALUE - ahead ? ms : ms + ahead;

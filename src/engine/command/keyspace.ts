@@ -4,10 +4,11 @@ import { randomItemOf } from "../eviction/policy";
 import { DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE } from "../generated/texts";
 import { swap } from "../keyspace/databases";
 import { flush } from "../keyspace/flush";
-import { expiryOf, flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
+import { keyLength, keyOf } from "../keyspace/item";
 import { DATABASES_MAX } from "../layout/placement";
 import { STAT_DIRTY } from "../layout/stats";
 import { countMany } from "../stats";
+import { hasExpired } from "../value/value";
 import { bulk, integer, nil, ok } from "../wire/resp";
 import { isInteger, lastInteger } from "./arguments";
 import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
@@ -68,7 +69,7 @@ export function randomkey(): void {
   for (let i: u32 = 0; i < EXPIRED_TRIES; i++) {
     const item = randomItemOf(database);
     if (item == 0) break;
-    if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) <= now) continue;
+    if (hasExpired(item, now)) continue;
     bulk(keyOf(item), keyLength(item));
     return;
   }

@@ -2,6 +2,7 @@
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
 import { makeSpace } from "../eviction/reclaim";
+import { hasFieldTimer } from "../expiry/field-timer";
 import { COPY, RENAME } from "../generated/commands";
 import { DATABASE_OUT_OF_RANGE, NO_SUCH_KEY, SAME_OBJECT } from "../generated/texts";
 import { hashOf } from "../index/hash";
@@ -150,6 +151,10 @@ export function move(): void {
   if ((flagsOf(item) & VOLATILE) != 0) {
     root.volatileKeys--;
     targetRoot.volatileKeys++;
+  }
+  if (hasFieldTimer(item)) {
+    root.expiringHashes--;
+    targetRoot.expiringHashes++;
   }
   noteBytes(NOTE_NEW, target, argData(firstArg), argLength(firstArg));
   noteChange(NOTE_MOVE_FROM);

@@ -19,10 +19,11 @@ import { bucketAt, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/seg
 import { keysInSlot } from "../index/slot-counts";
 import { entryOfPrefix, highOf, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { Job, JOB_KEYS, startJob } from "../job/job";
-import { expiryOf, flagsOf, keyLength, keyOf, TYPE_MASK, VOLATILE } from "../keyspace/item";
+import { flagsOf, keyLength, keyOf, TYPE_MASK } from "../keyspace/item";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { state } from "../state";
 import { dumpItem } from "../type/memcached/dump";
+import { hasExpired } from "../value/value";
 import { numberLine } from "../wire/memcached/reply";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
@@ -211,7 +212,7 @@ function listSlots(bucket: usize, homeOnly: u32): void {
 function isWanted(item: usize): bool {
   const flags = flagsOf(item);
   if (wantedType != 0 && (flags & TYPE_MASK) != wantedType) return false;
-  if ((flags & VOLATILE) != 0 && expiryOf(item) <= now) return false;
+  if (hasExpired(item, now)) return false;
   if (moreThan != 0 && bytesOfItem(item) <= moreThan) return false;
   return pattern == 0 || matchesGlob(pattern, patternBytes, keyOf(item), keyLength(item));
 }

@@ -138,6 +138,14 @@ export function writeEntry(entry: usize, name: Span, value: Span, expiry: i64): 
   return true;
 }
 
+/** Copies an entry with another expiry. The caller owns a reference to its texts. */
+export function copyEntry(to: usize, entry: usize, expiry: i64): void {
+  copyBytes(to, entry, <u32>(valueEnd(entry) - entry));
+  store<u8>(to, nameCode(entry) | (expiry == NEVER ? 0 : HAS_EXPIRY));
+  if (expiry != NEVER) store<i64>(valueEnd(to), expiry);
+  shareTexts(to, 0);
+}
+
 @inline
 function writePart(to: usize, bytes: Span, textFrom: u32): bool {
   if (spanLength(bytes) < textFrom) {

@@ -4,6 +4,8 @@
  *   packed   Dict | entries (packed.ts)
  *   trie     Trie, which refers to shared nodes (trie.ts)
  *
+ * If elements expire, space for a timer follows (expiry/field-timer.ts).
+ *
  * The form depends on a node's settings and on the dict's history, so no write may depend on it: replicas may differ.
  */
 import { Span, spanData, spanLength } from "../base/span";
@@ -46,6 +48,7 @@ export class Trie extends Dict {
 
 /** Most bytes of entries in a packed dict. With its header it fits an item's inline value and a slab block. */
 export const PACKED_MAX: u32 = 16000;
+export const TIMER_SIZE: u32 = 20;
 
 @inline
 export function isTrie(dict: Dict): bool {
@@ -60,7 +63,12 @@ export function asTrie(dict: Dict): Trie {
 /** Bytes that the dict takes in its item or block. */
 @inline
 export function dictSize(dict: Dict): u32 {
-  return isTrie(dict) ? <u32>offsetof<Trie>() : <u32>offsetof<Dict>() + dict.bytes;
+  return (isTrie(dict) ? <u32>offsetof<Trie>() : <u32>offsetof<Dict>() + dict.bytes) + timerSize(dict);
+}
+
+@inline
+export function timerSize(dict: Dict): u32 {
+  return dict.expiring == 0 ? 0 : TIMER_SIZE;
 }
 
 /** The hash by which a trie orders a name. It is the same on all shards and replicas. */

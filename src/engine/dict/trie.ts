@@ -6,6 +6,7 @@
 import { Span } from "../base/span";
 import { TYPE_SET } from "../keyspace/item";
 import { addToGarbage, nodeAt, releaseNode } from "../memory/node";
+import { state } from "../state";
 import { isBound, narrowBounds } from "./bounds";
 import { addToCount, BRANCH_BITS, branchSlot, childAt, isBranch } from "./branch";
 import { bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER } from "./entry";
@@ -89,6 +90,8 @@ export function removeFromTrie(trie: Trie, nameHash: u32, name: Span): i32 {
 /** Removes the entries of a leaf that have expired at `time`. Returns false if shared nodes could not be copied. */
 export function purgeLeaf(trie: Trie, leaf: usize, time: i64): bool {
   const nameHash = leafHash(leaf, 0);
+  // Copies can wait, so they must not use up the reserve.
+  if (state().usedPages > state().limitPages && isPathShared(trie, nameHash)) return false;
   const parent = unsharePath(trie, nameHash);
   if (parent == NO_PATH) return false;
   if (nodeAt(leaf).references != 1) leaf = renewLeaf(trie, parent, nameHash, leaf, 0);
@@ -99,6 +102,12 @@ export function purgeLeaf(trie: Trie, leaf: usize, time: i64): bool {
   narrowBounds(leaf);
   tidyLeaf(trie, parent, nameHash, leaf);
   return true;
+}
+
+function isPathShared(trie: Trie, nameHash: u32): bool {
+  let node = trie.root;
+  while (nodeAt(node).references == 1 && isBranch(node)) node = childAt(node, branchSlot(node, nameHash));
+  return nodeAt(node).references != 1;
 }
 
 @inline

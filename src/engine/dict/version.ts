@@ -6,7 +6,7 @@ import { moveBytes } from "../base/bytes";
 import { TYPE_SET } from "../keyspace/item";
 import { allocateWork, free } from "../memory/heap";
 import { nodeAt } from "../memory/node";
-import { asTrie, Dict, dictSize, INTSET, isTrie, LISTPACK, PACKED_MAX } from "./header";
+import { asTrie, Dict, dictSize, INTSET, isTrie, LISTPACK, PACKED_MAX, timerSize } from "./header";
 import { releaseTrie } from "./trie";
 
 /** Writes an empty draft at `to`. */
@@ -21,7 +21,7 @@ export function formatDraft(to: usize, type: u32): Dict {
 
 /** Writes another version of a dict at `to`. It is a draft if there is space for PACKED_MAX bytes of entries. */
 export function cloneDict(to: usize, dict: Dict): Dict {
-  moveBytes(to, changetype<usize>(dict), dictSize(dict));
+  moveBytes(to, changetype<usize>(dict), dictSize(dict) - timerSize(dict));
   const clone = changetype<Dict>(to);
   if (isTrie(clone)) nodeAt(asTrie(clone).root).references++;
   else clone.capacity = <u16>PACKED_MAX;

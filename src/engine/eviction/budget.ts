@@ -2,6 +2,8 @@
  * A shard's duties to the budget that it shares (ring/budget.ts): it returns unused pages, reports what more it could
  * free, and frees that when others have overdrawn. memory/grant.ts draws the pages.
  */
+import { expireFields } from "../expiry/fields";
+import { keyWheel } from "../expiry/wheel";
 import { unfilledSegments } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { freeGarbage } from "../keyspace/flush";
@@ -51,7 +53,7 @@ export function reviewBudget(): void {
   const hasFreed = s.usedPages + KEPT_PAGES < s.limitPages || s.usedBytes + KEPT_PAGES * PAGE < s.reportedBytes;
   const isOver = s.usedPages > s.limitPages;
   const hasGarbage = (s.garbageKeys | s.garbageNodes) != 0;
-  const hasOtherVictims = (s.wheelCount != 0) != s.reportedVolatile;
+  const hasOtherVictims = (keyWheel().count != 0) != s.reportedVolatile;
   if (s.mustReport || hasFreed || isOver || hasGarbage || hasOtherVictims) settleBudget(SLAB_PAGES);
 }
 
@@ -80,7 +82,7 @@ export function reportBudget(): u32 {
   let keys: u32 = 0;
   for (let i: u32 = 0; i < s.databases; i++) keys += rootOf(physicalOf(i)).keys;
   const evictsAny = s.policy == POLICY_FIFO || s.policy == POLICY_RANDOM;
-  const hasVictims = s.policy != POLICY_NONE && (evictsAny ? keys : s.wheelCount) != 0;
+  const hasVictims = s.policy != POLICY_NONE && (evictsAny ? keys : keyWheel().count) != 0;
   const held = charged(max(s.limitPages, s.usedPages));
   let loose = compactablePages(ITEMS) + (s.hasNodes && !s.hasFixedNodes ? compactablePages(NODES) : 0);
   if (hasVictims && loose < held / GAP_SHARE) loose = 0;
@@ -89,7 +91,7 @@ export function reportBudget(): u32 {
   // The size of garbage nodes is unknown. This much bridges the time until they are freed.
   if (s.garbageNodes != 0) loose += s.reservePages;
   s.reportedBytes = s.usedBytes;
-  s.reportedVolatile = s.wheelCount != 0;
+  s.reportedVolatile = keyWheel().count != 0;
   return reportPages(held, min(loose, held), hasVictims, <u32>s.victimsUsedAt, nowSeconds());
 }
 
@@ -116,7 +118,7 @@ export function givePages(): bool {
   // Empty slabs are not reported as loose, and an idle shard would keep them for ever.
   releaseIdle();
   if (settleBudget() != BUDGET_GIVE) return false;
-  if (freeGarbage() || compactOne()) return true;
+  if (freeGarbage() || compactOne() || expireFields()) return true;
   s.hasFixedNodes = true;
   // It may have been asked only for its loose pages.
   return settleBudget() == BUDGET_GIVE && evictSome();

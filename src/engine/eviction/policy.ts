@@ -1,6 +1,6 @@
 /** Picks victims by the eviction policy (layout/policy.ts), and switches between policies. */
 import { random32 } from "../base/random";
-import { anyVolatile, soonest } from "../expiry/wheel";
+import { anyVolatile, keyWheel, soonest } from "../expiry/wheel";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, segmentOf } from "../index/table";
@@ -111,7 +111,7 @@ function randomItem(): usize {
 }
 
 function randomVolatile(): usize {
-  if (state().wheelCount == 0) return 0;
+  if (keyWheel().count == 0) return 0;
   for (let i: u32 = 0; i < PROBES; i++) {
     const item = randomItem();
     if (item != 0 && (flagsOf(item) & VOLATILE) != 0) return item;

@@ -1,6 +1,7 @@
-/** Reclaims memory for data: first garbage, then expired keys, then the eviction policy's victims. */
+/** Reclaims memory for data: first garbage, then expired fields and keys, then the eviction policy's victims. */
 import { firstOf } from "../base/pair";
-import { nextDue } from "../expiry/wheel";
+import { expireFields } from "../expiry/fields";
+import { fieldWheel, keyWheel, nextDue } from "../expiry/wheel";
 import { freeGarbage } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
@@ -22,6 +23,8 @@ import { isLargeVictim } from "./victim-age";
 const COMPACT_EVERY: u32 = 64;
 /** A command that would need more evictions than this is refused. */
 const VICTIMS_MAX: u32 = 1 << 20;
+/** Most rounds of freeing expired fields for one command: scattered fields may never yield a page. */
+const FIELD_ROUNDS_MAX: u32 = 32;
 
 /** Ensures that a block of `size` bytes can be allocated. Returns false if not enough can be reclaimed. */
 @inline
@@ -33,12 +36,13 @@ function reclaim(size: u32): bool {
   if (!canEverAllocate(size)) return false;
   if (freeNodesFor(size)) return true;
   while (freeGarbage()) if (canAllocate(size) || freeNodesFor(size)) return true;
+  if (expireFieldsFor(size)) return true;
   // A replicated shard evicts only through the log (victims.ts).
   if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);
   let victims: u32 = 0;
   const now = state().nowMs;
   while (victims < VICTIMS_MAX) {
-    const due = state().activeExpire != 0 ? <usize>firstOf(nextDue(now, 64)) : 0;
+    const due = state().activeExpire != 0 ? <usize>firstOf(nextDue(keyWheel(), now, 64)) : 0;
     if (due != 0) {
       noteItem(NOTE_EXPIRED, due);
       removeByAddress(due);
@@ -62,6 +66,16 @@ function reclaim(size: u32): bool {
   if (state().sharesBudget) reportBudget();
   releaseIdle();
   return canAllocate(size) || compactFor(size);
+}
+
+function expireFieldsFor(size: u32): bool {
+  for (let round: u32 = 0, isDue = fieldWheel().count != 0; isDue && round < FIELD_ROUNDS_MAX; round++) {
+    const usedBefore = state().usedBytes;
+    isDue = expireFields();
+    if (canAllocate(size) || freeNodesFor(size)) return true;
+    if (state().usedBytes < usedBefore && compactFor(size)) return true;
+  }
+  return false;
 }
 
 /** Freed nodes are scattered over many slabs, so it takes compaction to gain a page. */

@@ -4,6 +4,7 @@
  */
 import { lastInteger, readInteger } from "../command/arguments";
 import { argc, argData, argLength, firstArg, nextArg, root } from "../command/context";
+import { expireFields } from "../expiry/fields";
 import { listSoonest } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
@@ -27,15 +28,16 @@ const GARBAGE_BLOCKS: i32 = 2048;
 
 /**
  * `_victims bytes most`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database and
- * key. The keys are not removed, but requeued at the tail. Replies 0 while there is garbage to free first.
+ * key. The keys are not removed, but requeued at the tail. Replies 0 while garbage or expired fields can be freed.
  */
 export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
   const wanted = lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
+  const areFieldsDue = expireFields();
   // Earlier victims still count as used memory until their nodes are freed.
   freeNodes(GARBAGE_BLOCKS);
-  if (state().garbageNodes != 0) {
+  if (areFieldsDue || state().garbageNodes != 0) {
     integer(0);
     return;
   }

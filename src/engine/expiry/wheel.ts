@@ -1,5 +1,6 @@
 /**
- * The timer wheel of keys that expire (Varghese and Lauck, 1987, scheme 7: hierarchical).
+ * Timer wheels (Varghese and Lauck, 1987, scheme 7: hierarchical). One has the keys that expire. The other has the
+ * hashes with expiring fields, whose timers (field-timer.ts) are laid out like items.
  *
  *   level 0   256 slots of 1 tick (64 ms)          16 s
  *   level 1   256 slots of 256 ticks               70 min
@@ -12,11 +13,12 @@
  * The caller bounds the work per call. When time reaches a slot of a higher level, its list is detached and cascaded
  * item by item. Expired keys are returned one at a time. After a clock jump, all lists are redistributed.
  */
-import { Pair, pair } from "../base/pair";
+import { pair, Pair } from "../base/pair";
 import { expiryOf, HEADER, setWheelNext, setWheelPrevious, wheelNext, wheelPrevious } from "../keyspace/item";
-import { State, state, WHEEL, WHEEL_LEVELS, WHEEL_SLOTS } from "../state";
+import { WHEEL_HEADER, WHEEL_LEVELS, WHEEL_SIZE, WHEEL_SLOTS, WHEELS } from "../state";
 
 const TICK_SHIFT: i64 = 6;
+export const TICK_MS: i64 = 1 << TICK_SHIFT;
 const SLOT_BITS: i64 = 8;
 const SLOT_MASK: i64 = 255;
 const HORIZON: i64 = (1 << 32) - 1;
@@ -28,9 +30,33 @@ const JUMP: i64 = 1 << 20;
  */
 const EARLY_POLLS: u32 = 50;
 
+/** The list heads follow, at WHEEL_HEADER. */
+@unmanaged
+class Wheel {
+  /** The first unprocessed tick. */
+  tick: i64;
+  count: u32;
+  /** The list being cascaded, and a bit for each level still to cascade. */
+  cascading: u32;
+  levels: u32;
+  /** Slots left to redistribute after a clock jump, and consecutive polls with the time earlier than the wheel. */
+  stale: u32;
+  early: u32;
+}
+
 @inline
-function slot(level: u32, index: u32): usize {
-  return WHEEL + ((level * WHEEL_SLOTS + index) << 2);
+export function keyWheel(): Wheel {
+  return changetype<Wheel>(WHEELS);
+}
+
+@inline
+export function fieldWheel(): Wheel {
+  return changetype<Wheel>(WHEELS + WHEEL_SIZE);
+}
+
+@inline
+function slot(wheel: Wheel, level: u32, index: u32): usize {
+  return changetype<usize>(wheel) + WHEEL_HEADER + ((level * WHEEL_SLOTS + index) << 2);
 }
 
 /** Address of the item's `next` word, which its successor points back to. */
@@ -39,26 +65,20 @@ function nextWord(item: usize): usize {
   return item + HEADER + 12;
 }
 
-export function initWheel(now: i64): void {
-  const s = state();
-  s.wheelTick = now >> TICK_SHIFT;
-  s.wheelCount = 0;
-  s.wheelCascading = 0;
-  s.wheelLevels = 0;
-  s.wheelStale = 0;
-  s.wheelEarly = 0;
-  memory.fill(WHEEL, 0, WHEEL_SLOTS * WHEEL_LEVELS * 4);
+export function initWheels(now: i64): void {
+  memory.fill(WHEELS, 0, 2 * WHEEL_SIZE);
+  keyWheel().tick = now >> TICK_SHIFT;
+  fieldWheel().tick = now >> TICK_SHIFT;
 }
 
 /** Schedules an item whose expiry is set and which is in no list. */
-export function schedule(item: usize): void {
-  const s = state();
-  s.wheelCount++;
-  enter(s, item);
+export function schedule(wheel: Wheel, item: usize): void {
+  wheel.count++;
+  enter(wheel, item);
 }
 
-function enter(s: State, item: usize): void {
-  const now = s.wheelTick;
+function enter(wheel: Wheel, item: usize): void {
+  const now = wheel.tick;
   let tick = expiryOf(item) >> TICK_SHIFT;
   if (tick < now) tick = now;
   let distance = tick - now;
@@ -72,7 +92,7 @@ function enter(s: State, item: usize): void {
     tick >>= SLOT_BITS;
     level++;
   }
-  link(slot(level, <u32>(tick & SLOT_MASK)), item);
+  link(slot(wheel, level, <u32>(tick & SLOT_MASK)), item);
 }
 
 function link(head: usize, item: usize): void {
@@ -90,8 +110,8 @@ function unlink(item: usize): void {
   if (next != 0) setWheelPrevious(next, before);
 }
 
-export function unschedule(item: usize): void {
-  state().wheelCount--;
+export function unschedule(wheel: Wheel, item: usize): void {
+  wheel.count--;
   unlink(item);
 }
 
@@ -103,73 +123,71 @@ export function relink(item: usize): void {
 }
 
 /** Resets the wheel if the clock has jumped, for example after a correction. Call once per poll. */
-export function followJump(now: i64): void {
-  const s = state();
-  const distance = (now >> TICK_SHIFT) - s.wheelTick;
-  s.wheelEarly = distance < 0 ? s.wheelEarly + 1 : 0;
-  if (distance <= JUMP && s.wheelEarly < EARLY_POLLS) return;
-  s.wheelEarly = 0;
+export function followJump(wheel: Wheel, now: i64): void {
+  const distance = (now >> TICK_SHIFT) - wheel.tick;
+  wheel.early = distance < 0 ? wheel.early + 1 : 0;
+  if (distance <= JUMP && wheel.early < EARLY_POLLS) return;
+  wheel.early = 0;
   // One tick early, so that overdue items are found at once.
-  s.wheelTick += distance - 1;
-  s.wheelLevels = 0;
-  s.wheelStale = WHEEL_SLOTS * WHEEL_LEVELS;
+  wheel.tick += distance - 1;
+  wheel.levels = 0;
+  wheel.stale = WHEEL_SLOTS * WHEEL_LEVELS;
 }
 
 /**
  * Advances the wheel towards `now`, in at most `budget` steps. Returns (an expired item, the remaining budget). The
  * caller removes the item and calls again. The item is 0 if none is due or the budget is spent.
  */
-export function nextDue(now: i64, budget: i32): Pair {
-  const s = state();
+export function nextDue(wheel: Wheel, now: i64, budget: i32): Pair {
   const today = now >> TICK_SHIFT;
   while (true) {
     if (budget <= 0) break;
-    if (s.wheelCascading != 0) {
-      const item = s.wheelCascading;
+    if (wheel.cascading != 0) {
+      const item = wheel.cascading;
       unlink(item);
-      enter(s, item);
+      enter(wheel, item);
       budget--;
       continue;
     }
-    if (s.wheelStale != 0) {
-      detach(s, WHEEL + (--s.wheelStale << 2));
+    if (wheel.stale != 0) {
+      detach(wheel, slot(wheel, 0, --wheel.stale));
       budget--;
       continue;
     }
-    if (s.wheelLevels != 0) {
-      const level = 31 - clz<u32>(s.wheelLevels);
-      s.wheelLevels &= ~(1 << level);
-      detach(s, slot(level, <u32>((s.wheelTick >> (SLOT_BITS * <i64>level)) & SLOT_MASK)));
+    if (wheel.levels != 0) {
+      const level = 31 - clz<u32>(wheel.levels);
+      wheel.levels &= ~(1 << level);
+      detach(wheel, slot(wheel, level, <u32>((wheel.tick >> (SLOT_BITS * <i64>level)) & SLOT_MASK)));
       continue;
     }
-    if (s.wheelTick >= today) break;
-    if (s.wheelCount == 0) {
-      s.wheelTick = today;
+    if (wheel.tick >= today) break;
+    if (wheel.count == 0) {
+      wheel.tick = today;
       break;
     }
-    const due = load<u32>(slot(0, <u32>(s.wheelTick & SLOT_MASK)));
+    const due = load<u32>(slot(wheel, 0, <u32>(wheel.tick & SLOT_MASK)));
     if (due != 0) return pair(due, budget - 1);
-    advance(s);
+    advance(wheel);
     budget--;
   }
   return pair(0, budget);
 }
 
 /** Detaches the list at `head` for cascading. */
-function detach(s: State, head: usize): void {
+function detach(wheel: Wheel, head: usize): void {
   const first = load<u32>(head);
   if (first == 0) return;
   store<u32>(head, 0);
-  s.wheelCascading = first;
-  setWheelPrevious(first, offsetof<State>("wheelCascading") + changetype<usize>(s));
+  wheel.cascading = first;
+  setWheelPrevious(first, offsetof<Wheel>("cascading") + changetype<usize>(wheel));
 }
 
-function advance(s: State): void {
-  const tick = ++s.wheelTick;
+function advance(wheel: Wheel): void {
+  const tick = ++wheel.tick;
   let level: u32 = 1;
   let rest = tick;
   while (level < WHEEL_LEVELS && (rest & SLOT_MASK) == 0) {
-    s.wheelLevels |= 1 << level;
+    wheel.levels |= 1 << level;
     rest >>= SLOT_BITS;
     level++;
   }
@@ -177,13 +195,13 @@ function advance(s: State): void {
 
 /** The item due first, or one of the first: for `volatile-ttl`. 0 when nothing expires. */
 export function soonest(): usize {
-  const s = state();
-  if (s.wheelCount == 0) return 0;
-  if (s.wheelCascading != 0) return nearest(s.wheelCascading);
+  const wheel = keyWheel();
+  if (wheel.count == 0) return 0;
+  if (wheel.cascading != 0) return nearest(wheel.cascading);
   for (let level: u32 = 0; level < WHEEL_LEVELS; level++) {
-    const from = <u32>((s.wheelTick >> (SLOT_BITS * <i64>level)) & SLOT_MASK);
+    const from = <u32>((wheel.tick >> (SLOT_BITS * <i64>level)) & SLOT_MASK);
     for (let i: u32 = 0; i < WHEEL_SLOTS; i++) {
-      const first = load<u32>(slot(level, (from + i) & (WHEEL_SLOTS - 1)));
+      const first = load<u32>(slot(wheel, level, (from + i) & (WHEEL_SLOTS - 1)));
       if (first != 0) return nearest(first);
     }
   }
@@ -203,12 +221,12 @@ function nearest(first: usize): usize {
 
 /** Writes the addresses of up to `most` items to `list`: those due first, roughly in order. Returns how many. */
 export function listSoonest(list: usize, most: u32): u32 {
-  const s = state();
-  let listed = listFrom(s.wheelCascading, list, 0, most);
+  const wheel = keyWheel();
+  let listed = listFrom(wheel.cascading, list, 0, most);
   for (let level: u32 = 0; level < WHEEL_LEVELS; level++) {
-    const from = <u32>((s.wheelTick >> (SLOT_BITS * <i64>level)) & SLOT_MASK);
+    const from = <u32>((wheel.tick >> (SLOT_BITS * <i64>level)) & SLOT_MASK);
     for (let i: u32 = 0; i < WHEEL_SLOTS && listed < most; i++) {
-      listed = listFrom(load<u32>(slot(level, (from + i) & (WHEEL_SLOTS - 1))), list, listed, most);
+      listed = listFrom(load<u32>(slot(wheel, level, (from + i) & (WHEEL_SLOTS - 1))), list, listed, most);
     }
   }
   return listed;
@@ -221,10 +239,11 @@ function listFrom(item: usize, list: usize, listed: u32, most: u32): u32 {
 
 /** Any volatile item, searching from a random slot. */
 export function anyVolatile(random: u32): usize {
+  const wheel = keyWheel();
   const slots: u32 = WHEEL_SLOTS * WHEEL_LEVELS;
   for (let i: u32 = 0; i < slots; i++) {
-    const first = load<u32>(WHEEL + (((random + i) & (slots - 1)) << 2));
+    const first = load<u32>(slot(wheel, 0, (random + i) & (slots - 1)));
     if (first != 0) return first;
   }
-  return state().wheelCascading;
+  return wheel.cascading;
 }

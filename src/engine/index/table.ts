@@ -37,6 +37,8 @@ export class Root {
   depth: u32;
   keys: u32;
   volatileKeys: u32;
+  /** Hashes with fields that expire. */
+  expiringHashes: u32;
   /** Segments whose local depth is the directory's. */
   deepest: u32;
   segments: u32;

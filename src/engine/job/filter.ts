@@ -75,6 +75,10 @@ export function releaseKeys(frame: usize): void {
   for (let key = keysToHold(frame); key != 0; key = nextKey(frame, key)) remove(slotOf(keyHash(frame, key)));
 }
 
+export function isKeyHeld(hash: u64): bool {
+  return has(slotOf(hash));
+}
+
 /** Whether one of the frame's keys is held. */
 export function isHeld(frame: usize): bool {
   for (let key = keysToHold(frame); key != 0; key = nextKey(frame, key)) {

@@ -3,6 +3,7 @@
  * holds its keys, so no other command changes them between steps. A job stores offsets into the frame, not addresses,
  * because suspending a batch copies the frame.
  */
+import { frameVersion, now, setNow } from "../command/context";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 
@@ -37,6 +38,8 @@ export class Job {
   since: i64;
   /** It has pinned the values that it reads, so it holds only the keys that its command writes. */
   pinsReads: bool;
+  /** See `keepTime`. */
+  keepsTime: bool;
 }
 
 @unmanaged
@@ -70,8 +73,18 @@ export function startSteps<T extends SteppedJob>(step: (job: T) => bool, release
   return job;
 }
 
+/** Makes all steps run with the present `now`, as those of a batch from the log do anyway. */
+export function keepTime(job: SteppedJob): void {
+  job.keepsTime = frameVersion() == 0;
+  if (job.keepsTime) job.since = now;
+}
+
 export function runStep(job: SteppedJob): bool {
-  return changetype<(job: SteppedJob) => bool>(job.stepFunction)(job);
+  const batchTime = now;
+  if (job.keepsTime) setNow(job.since);
+  const isDone = changetype<(job: SteppedJob) => bool>(job.stepFunction)(job);
+  setNow(batchTime);
+  return isDone;
 }
 
 export function freeJob(address: usize): void {

@@ -1,6 +1,6 @@
 /** Frees an item that has been removed from its index. */
 import { dequeueIfQueued } from "../eviction/queues";
-import { unschedule } from "../expiry/wheel";
+import { keyWheel, unschedule } from "../expiry/wheel";
 import { Root } from "../index/table";
 import { free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
@@ -10,7 +10,7 @@ import { flagsOf, VOLATILE } from "./item";
 export function disposeItem(root: Root, item: usize): void {
   preserve(item);
   if ((flagsOf(item) & VOLATILE) != 0) {
-    unschedule(item);
+    unschedule(keyWheel(), item);
     root.volatileKeys--;
   }
   dequeueIfQueued(item);

@@ -4,6 +4,7 @@
  *   word 0   bits 0-2    type; 0 = the block is free
  *            bit  3      HAS_EXTENSION: fields of other protocols (keyspace/extension.ts)
  *            bit  4      RAW: edited in place, so it never counts as a short or an integer string
+ *                        for a hash, FIELD_TIMER: it has expiring fields (expiry/field-timer.ts)
  *            bit  5      ERA: of its queue entry; entries of another era are stale (eviction/queues.ts)
  *            bit  6      HAS_EXPIRY_FIELDS
  *            bit  7      VOLATILE: it expires (implies HAS_EXPIRY_FIELDS)
@@ -39,6 +40,7 @@ export const TYPE_STREAM: u32 = 6;
 
 export const HAS_EXTENSION: u32 = 1 << 3;
 export const RAW: u32 = 1 << 4;
+export const FIELD_TIMER: u32 = RAW;
 export const ERA: u32 = 1 << 5;
 export const HAS_EXPIRY_FIELDS: u32 = 1 << 6;
 export const VOLATILE: u32 = 1 << 7;

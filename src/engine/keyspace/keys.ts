@@ -1,14 +1,15 @@
 /** Finding, adding and removing keys: the layer between the commands and index, heap, wheel and eviction queues. */
 import { clock, database, isFrozen, noTouch, now } from "../command/context";
 import { noteNewItem, notePersisted } from "../eviction/queues";
-import { schedule, unschedule } from "../expiry/wheel";
+import { keyWheel, schedule, unschedule } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
 import { findSlot, remove, Root, slotOf } from "../index/table";
-import { NOTE_EXPIRED, NOTE_MISS } from "../layout/note";
-import { STAT_DIRTY, STAT_EXPIRED, STAT_HITS, STAT_MISSES } from "../layout/stats";
+import { NOTE_DEL, NOTE_EXPIRED, NOTE_HEXPIRED, NOTE_MISS } from "../layout/note";
+import { STAT_DIRTY, STAT_EXPIRED, STAT_EXPIRED_FIELDS, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
 import { count, countMany } from "../stats";
+import { dictOf, hasExpired } from "../value/value";
 import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";
 import {
@@ -36,16 +37,27 @@ export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize
   slot = findSlot(root, key, keyBytes, keyHash);
   if (slot == 0) return 0;
   const item: usize = load<u32>(slot);
-  if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) <= now) {
+  if (hasExpired(item, now)) {
     if (!isFrozen) {
-      noteItem(NOTE_EXPIRED, item);
+      noteExpired(item, now);
       removeItem(root, slot, keyHash, item);
-      count(STAT_EXPIRED);
     }
     slot = 0;
     return 0;
   }
   return item;
+}
+
+/** Counts and notes an item for which `hasExpired` holds. */
+export function noteExpired(item: usize, time: i64): void {
+  if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) <= time) {
+    noteItem(NOTE_EXPIRED, item);
+    count(STAT_EXPIRED);
+  } else {
+    noteItem(NOTE_HEXPIRED, item);
+    noteItem(NOTE_DEL, item);
+    countMany(STAT_EXPIRED_FIELDS, dictOf(item).count);
+  }
 }
 
 /** The item of a key, whether or not it has expired. */
@@ -106,11 +118,11 @@ export function setExpiry(root: Root, item: usize, hash: u64, at: i64): void {
 /** Sets the expiry of an item being inserted. The caller notifies the eviction policy. */
 export function initExpiry(root: Root, item: usize, at: i64): void {
   const flags = flagsOf(item);
-  if ((flags & VOLATILE) != 0) unschedule(item);
+  if ((flags & VOLATILE) != 0) unschedule(keyWheel(), item);
   else root.volatileKeys++;
   setExpiryField(item, at);
   setFlags(item, flags | VOLATILE);
-  schedule(item);
+  schedule(keyWheel(), item);
 }
 
 /** Removes a key's expiry. Returns false if it had none. */
@@ -118,7 +130,7 @@ export function clearExpiry(root: Root, item: usize): bool {
   const flags = flagsOf(item);
   if ((flags & VOLATILE) == 0) return false;
   preserve(item);
-  unschedule(item);
+  unschedule(keyWheel(), item);
   root.volatileKeys--;
   setFlags(item, flags & ~VOLATILE);
   notePersisted(item);

@@ -45,6 +45,8 @@ export const STAT_MC_CAS_BADVAL: u32 = 200;
 export const STAT_MC_META: u32 = 208;
 export const STAT_MC_TOO_LARGE: u32 = 216;
 export const STAT_MC_NO_MEMORY: u32 = 224;
+/** Hash fields that have expired. */
+export const STAT_EXPIRED_FIELDS: u32 = 232;
 
 export const STAT_ERRORS_BY_TEXT: u32 = 256;
 export const STAT_TEXTS_MAX: u32 = 200;

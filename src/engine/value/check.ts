@@ -1,7 +1,8 @@
 /** For tests: checks the values of a shard. Compiled out of builds without assertions. */
 import { checkDict } from "../dict/check";
 import { dictSize } from "../dict/header";
-import { inlineLength } from "../keyspace/item";
+import { hasFieldTimer } from "../expiry/field-timer";
+import { inlineLength, itemBytes } from "../keyspace/item";
 import { HEAP } from "../layout/memory";
 import { KIND_SLAB } from "../layout/page";
 import { freshOf } from "../memory/blocks";
@@ -22,6 +23,7 @@ export function checkValues(): u32 {
     for (let item = addressOf(page); c < WORK && item < <usize>freshOf(page); item += sizeClass(c).size) {
       if (!isDict(item)) continue;
       assert(dictOf(item).count != 0 && inlineLength(item) == dictSize(dictOf(item)));
+      assert(itemBytes(item) <= sizeClass(c).size && hasFieldTimer(item) == (dictOf(item).expiring != 0));
       checkDict(dictOf(item));
     }
     page += SLAB_PAGES - 1;

@@ -1,25 +1,30 @@
 /**
  * The one way to change the dict of a key: `openForWrite`, then `putElement` and `removeElement`, then `closeWrite`.
  * It takes care of eviction, snapshots, the item's size and weight, and of creating and removing the key. One key is
- * open at a time, and `makeSpace` must not run meanwhile.
+ * open at a time, and `makeSpace` must not run meanwhile. Expired elements count as missing.
  */
 import { Span } from "../base/span";
 import { argData, argLength, argSpan, noTouch, now, root } from "../command/context";
 import { outOfMemory, wrongType } from "../command/errors";
-import { putInDict, removeFromDict } from "../dict/dict";
-import { findLiveEntry } from "../dict/expiry";
-import { ADDED, Dict, isTrie, OVER_CAPACITY, PACKED_MAX, REMOVED } from "../dict/header";
+import { findEntry, putEntry, removeFromDict } from "../dict/dict";
+import { copyEntry, dropTexts, entryExpires, entryHasTexts, writeEntry } from "../dict/entry";
+import { findLiveEntry, hasLiveEntry, isLiveEntry } from "../dict/expiry";
+import { ADDED, Dict, isTrie, OVER_CAPACITY, PACKED_MAX, REMOVED, timerSize } from "../dict/header";
 import { packedStart } from "../dict/packed";
 import { cloneDict, formatDraft, releaseDict } from "../dict/version";
 import { reweigh } from "../eviction/queues";
+import { stopFieldTimer } from "../expiry/field-timer";
+import { purgeOnAccess } from "../expiry/fields";
 import { itemBytes, typeOf } from "../keyspace/item";
 import { find, lastSlot, removeItem, setLastSlot, touch } from "../keyspace/keys";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { moveItem } from "../keyspace/move";
-import { SCRATCH_DRAFT } from "../layout/memory";
+import { SCRATCH_DRAFT, SCRATCH_ENTRY } from "../layout/memory";
+import { STAT_EXPIRED_FIELDS } from "../layout/stats";
 import { sizeOf } from "../memory/heap";
 import { fitsWithReserve } from "../memory/pages";
 import { preserve } from "../snapshot/copy-on-write";
+import { count, countMany } from "../stats";
 import { failReply } from "../wire/reply";
 import { makeSpaceForElements, storeDict } from "./store";
 import { dictChanged, dictOf, outsideBytes } from "./value";
@@ -38,6 +43,8 @@ let openHash: u64 = 0;
 let openItem: usize = 0;
 let openSlot: usize = 0;
 let bytesBefore: u32 = 0;
+/** `edited` is the item's own dict. */
+let isInPlace: bool = false;
 /** A change ran out of memory. */
 export let hasEditFailed: bool = false;
 
@@ -64,6 +71,7 @@ export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32,
     return false;
   }
   if (!noTouch) touch(item);
+  purgeOnAccess(item);
   const dict = dictOf(item);
   // If memory may run out halfway, change a draft: a failure then leaves the key as it was.
   if (elements > 1 && !fitsWithReserve(SLABS_WORST + elements)) {
@@ -72,8 +80,11 @@ export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32,
   }
   preserve(item);
   bytesBefore = outsideBytes(item);
-  if (!isTrie(dict)) dict.capacity = <u16>min(<u32>(item + sizeOf(item) - packedStart(dict)), PACKED_MAX);
+  stopFieldTimer(item);
+  const space = <u32>(item + sizeOf(item) - packedStart(dict)) - timerSize(dict);
+  if (!isTrie(dict)) dict.capacity = <u16>min(space, PACKED_MAX);
   editDraft(dict);
+  isInPlace = true;
   return true;
 }
 
@@ -81,6 +92,7 @@ export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32,
 @inline
 export function editDraft(draft: Dict): void {
   edited = draft;
+  isInPlace = false;
   hasEditFailed = false;
 }
 
@@ -91,21 +103,63 @@ export function findElement(name: Span): usize {
 
 /** Adds or replaces an element; `expiry` may be NEVER. Returns whether the name is new. */
 export function putElement(name: Span, value: Span, expiry: i64): bool {
-  let result = putInDict(edited, name, value, expiry);
+  const wasExpired = dropsExpired(name);
+  if (writeEntry(SCRATCH_ENTRY, name, value, expiry)) return putScratchEntry() || wasExpired;
+  hasEditFailed = true;
+  return false;
+}
+
+/** Changes the expiry of a result of `findElement`. A long name or value is not copied. */
+export function setElementExpiry(entry: usize, expiry: i64): void {
+  copyEntry(SCRATCH_ENTRY, entry, expiry);
+  putScratchEntry();
+}
+
+/** Releases the entry's texts. Returns whether it was added. */
+function putScratchEntry(): bool {
+  const needsTimer = entryExpires(SCRATCH_ENTRY) && isInPlace && edited.expiring == 0;
+  let result = needsTimer ? OVER_CAPACITY : putEntry(edited, SCRATCH_ENTRY);
   if (result == OVER_CAPACITY) {
-    dictChanged(openItem);
+    endInPlace();
     edited = cloneDict(SCRATCH_DRAFT, edited);
-    result = putInDict(edited, name, value, expiry);
+    result = putEntry(edited, SCRATCH_ENTRY);
   }
+  if (entryHasTexts(SCRATCH_ENTRY)) dropTexts(SCRATCH_ENTRY, 0);
   if (result < 0) hasEditFailed = true;
   return result == ADDED;
 }
 
+@inline
+function endInPlace(): void {
+  isInPlace = false;
+  dictChanged(openItem);
+  reweigh(openItem, bytesBefore, outsideBytes(openItem));
+}
+
+/** Call before replacing or removing an element. Returns whether it has expired, and counts it if so. */
+@inline
+function dropsExpired(name: Span): bool {
+  const entry = edited.expiring == 0 ? 0 : findEntry(edited, name);
+  if (entry == 0 || isLiveEntry(entry, now)) return false;
+  count(STAT_EXPIRED_FIELDS);
+  return true;
+}
+
 /** Returns whether the element existed. */
 export function removeElement(name: Span): bool {
+  const wasExpired = dropsExpired(name);
   const result = removeFromDict(edited, name);
   if (result < 0) hasEditFailed = true;
-  return result == REMOVED;
+  return result == REMOVED && !wasExpired;
+}
+
+/** Empties `edited` if only expired elements are left, as a replica that has purged them would. */
+@inline
+export function clearIfExpired(): void {
+  if (edited.expiring == 0 || hasLiveEntry(edited, now)) return;
+  countMany(STAT_EXPIRED_FIELDS, edited.count);
+  releaseDict(edited);
+  formatDraft(changetype<usize>(edited), edited.type);
 }
 
 /** Results of `closeWrite`. */
@@ -117,15 +171,15 @@ export const WRITE_EMPTIED: u32 = 2;
 /** Ends the write. With WRITE_FAILED, the command's reply becomes an out-of-memory error. */
 export function closeWrite(): u32 {
   const item = openItem;
+  clearIfExpired();
   const isEmptied = item != 0 && edited.count == 0;
-  if (changetype<usize>(edited) == SCRATCH_DRAFT) {
+  if (!isInPlace) {
     setLastSlot(openSlot);
     const expiry = item == 0 ? NO_EXPIRY : expiryOrNone(item);
     hasEditFailed = hasEditFailed || !storeDict(item, openKey, openHash, edited, expiry);
     releaseDict(edited);
   } else {
-    dictChanged(item);
-    reweigh(item, bytesBefore, outsideBytes(item));
+    endInPlace();
     if (isEmptied) removeItem(root, openSlot, openHash, item);
     else if (itemBytes(item) * 2 < sizeOf(item)) moveItem(item, openSlot, itemBytes(item));
   }

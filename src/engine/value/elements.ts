@@ -2,21 +2,23 @@
  * Writes that name any number of elements of their first key, such as HSET and SREM. With many elements they run as a
  * job that holds the key and changes a draft, so they take effect at one moment or not at all.
  */
-import { argSpan, firstArg, frame, hash, nextArg } from "../command/context";
+import { argSpan, firstArg, frame, hash, nextArg, noTouch } from "../command/context";
 import { outOfMemory, wrongType } from "../command/errors";
 import { findKey } from "../command/key";
 import { Dict } from "../dict/header";
 import { freeDict } from "../dict/version";
-import { cancelStartedJob, startSteps } from "../job/job";
+import { purgeOnAccess } from "../expiry/fields";
+import { cancelStartedJob, keepTime, startSteps } from "../job/job";
 import { typeOf } from "../keyspace/item";
-import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
+import { touch } from "../keyspace/keys";
+import { expiryOrNone } from "../keyspace/link";
 import { FRAME_SIZE } from "../layout/batch";
 import { NOTE_DEL } from "../layout/note";
 import { noteKey } from "../notify";
 import { failReply } from "../wire/reply";
 import {
-  BYTES_AT_ONCE, closeWrite, editDraft, edited, ELEMENTS_AT_ONCE, hasEditFailed, openForWrite, WRITE_EMPTIED,
-  WRITE_FAILED,
+  BYTES_AT_ONCE, clearIfExpired, closeWrite, editDraft, edited, ELEMENTS_AT_ONCE, hasEditFailed, openForWrite,
+  WRITE_DONE, WRITE_EMPTIED, WRITE_FAILED,
 } from "./edit";
 import { beginDraft, DraftJob, makeSpaceForElements, storeDraft } from "./store";
 import { dictOf } from "./value";
@@ -26,8 +28,36 @@ type Apply = (arg: usize) => u32;
 /** Emits the command's note and writes its reply. */
 type Finish = (sum: u32) => void;
 
+/** A job whose draft begins as the dict of the frame's first key, and replaces it. */
 @unmanaged
-class ElementsJob extends DraftJob {
+export class RewriteJob extends DraftJob {
+  keyExpiry: i64;
+  existed: bool;
+}
+
+/** `item` is the key's item, or 0. Returns false if out of memory. */
+export function beginRewrite(job: RewriteJob, type: u32, item: usize): bool {
+  keepTime(job);
+  if (item == 0) return beginDraft(job, type, null);
+  if (!noTouch) touch(item);
+  purgeOnAccess(item);
+  job.existed = true;
+  job.keyExpiry = expiryOrNone(item);
+  return beginDraft(job, type, dictOf(item));
+}
+
+/** Stores the draft, which must be `edited`. Returns what `closeWrite` would. */
+export function endRewrite(job: RewriteJob): u32 {
+  clearIfExpired();
+  if (storeDraft(job, argSpan(firstArg), hash, job.keyExpiry)) {
+    return job.existed && edited.count == 0 ? WRITE_EMPTIED : WRITE_DONE;
+  }
+  failReply();
+  return WRITE_FAILED;
+}
+
+@unmanaged
+class ElementsJob extends RewriteJob {
   apply: usize;
   finish: usize;
   /** Offset of the next element in the frame, the elements from there on, and the arguments of each. */
@@ -36,8 +66,6 @@ class ElementsJob extends DraftJob {
   stride: u32;
   sum: u32;
   grows: bool;
-  existed: bool;
-  keyExpiry: i64;
 }
 
 /** Applies `apply` to `elements` elements of `stride` arguments each, from `arg` on. See `openForWrite` for `grows`. */
@@ -48,9 +76,7 @@ export function writeElements(
     if (!openForWrite(firstArg, hash, type, elements, grows)) return;
     let sum: u32 = 0;
     for (; elements != 0 && !hasEditFailed; elements--, arg = nextElement(arg, stride)) sum += apply(arg);
-    const outcome = closeWrite();
-    if (outcome != WRITE_FAILED) finish(sum);
-    if (outcome == WRITE_EMPTIED) noteKey(NOTE_DEL);
+    conclude(closeWrite(), finish, sum);
     return;
   }
   const item = findKey();
@@ -59,7 +85,7 @@ export function writeElements(
     return;
   }
   const job = startSteps<ElementsJob>(stepElements, (done: ElementsJob): void => freeDict(done.draft));
-  if (job == null || !beginDraft(job, type, item == 0 ? null : dictOf(item))) {
+  if (job == null || !beginRewrite(job, type, item)) {
     cancelStartedJob();
     outOfMemory();
     return;
@@ -70,8 +96,12 @@ export function writeElements(
   job.left = elements;
   job.stride = stride;
   job.grows = grows;
-  job.existed = item != 0;
-  job.keyExpiry = item == 0 ? NO_EXPIRY : expiryOrNone(item);
+}
+
+@inline
+function conclude(outcome: u32, finish: Finish, sum: u32): void {
+  if (outcome != WRITE_FAILED) finish(sum);
+  if (outcome == WRITE_EMPTIED) noteKey(NOTE_DEL);
 }
 
 @inline
@@ -80,13 +110,12 @@ function nextElement(arg: usize, stride: u32): usize {
 }
 
 function stepElements(job: ElementsJob): bool {
-  if (!applySome(job) || (job.left == 0 && !storeDraft(job, argSpan(firstArg), hash, job.keyExpiry))) {
+  if (!applySome(job)) {
     failReply();
     return true;
   }
   if (job.left != 0) return false;
-  changetype<Finish>(job.finish)(job.sum);
-  if (job.existed && edited.count == 0) noteKey(NOTE_DEL);
+  conclude(endRewrite(job), changetype<Finish>(job.finish), job.sum);
   return true;
 }
 

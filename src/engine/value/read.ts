@@ -1,21 +1,22 @@
 /**
  * Replies from the dict of a key. A long reply is written by a job from a pinned version, so it holds no key and shows
- * the elements as they were when the command began.
+ * the elements as they were when the command began. Elements that had expired by then are left out.
  */
 import { Span, spanData, spanLength } from "../base/span";
-import { argSpan, frame, nextArg } from "../command/context";
+import { argSpan, frame, nextArg, now } from "../command/context";
 import { wrongType } from "../command/errors";
 import { readKey } from "../command/key";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
-import { findEntry } from "../dict/dict";
+import { findLiveEntry, isLiveEntry } from "../dict/expiry";
 import { Dict } from "../dict/header";
-import { formatDraft, freeDict, pinDict } from "../dict/version";
-import { cancelStartedJob, startSteps, SteppedJob } from "../job/job";
+import { formatDraft } from "../dict/version";
+import { purgeOnAccess } from "../expiry/fields";
 import { BLOB_HEADER } from "../keyspace/blob";
 import { typeOf } from "../keyspace/item";
 import { SCRATCH_EMPTY } from "../layout/memory";
-import { COPY_MAX, failReply, hasSlack } from "../wire/reply";
+import { COPY_MAX, hasSlack } from "../wire/reply";
 import { array, bulk, bulkOfBlob } from "../wire/resp";
+import { PinJob, startPinJob } from "./pin-job";
 import { dictOf } from "./value";
 
 /** A step of a reply ends at this cost: the bytes written, plus a fixed cost for each element. */
@@ -27,6 +28,7 @@ const LOOKUP_COST: i32 = 384;
 export function readDict(type: u32): Dict | null {
   const item = readKey();
   if (item == 0) return formatDraft(SCRATCH_EMPTY, type);
+  purgeOnAccess(item);
   if (typeOf(item) == type) return dictOf(item);
   wrongType();
   return null;
@@ -47,25 +49,26 @@ type Header = (elements: u32) => void;
 type Reply = (entry: usize) => u32;
 
 @unmanaged
-class ReplyJob extends SteppedJob {
-  dict: Dict;
+class ReplyJob extends PinJob {
   header: usize;
   reply: usize;
+  /** Elements to visit, and those among them that have expired. */
   elements: u32;
+  expired: u32;
   done: u32;
   /** Offset of the next name in the frame; 0 to reply with all elements. */
   argOffset: u32;
 }
 
-/** Replies with every element. */
-export function replyAll(dict: Dict, header: Header, reply: Reply): void {
+/** Replies with every live element. For a hash, `expired` comes from `withExpiredCount`. */
+export function replyAll(dict: Dict, header: Header, reply: Reply, expired: u32 = 0): void {
   if (<u64>dict.count * ELEMENT_COST + dict.bytes > <u64>REPLY_BUDGET) {
-    startReply(dict, header, reply, dict.count, 0);
+    startReply(dict, header, reply, dict.count, expired, 0);
     return;
   }
-  header(dict.count);
+  header(dict.count - expired);
   for (let rank: u32 = 0, cursor = seek(dict, 0); cursor != END; cursor = advance(dict, cursor, ++rank)) {
-    reply(cursorEntry(cursor));
+    if (isLiveEntry(cursorEntry(cursor), now)) reply(cursorEntry(cursor));
   }
 }
 
@@ -75,42 +78,36 @@ export function replyNamed(dict: Dict, first: usize, names: u32, reply: Reply): 
   let budget = <i64>REPLY_BUDGET - <i64>names * LOOKUP_COST;
   let left = names;
   for (let arg = first; left != 0 && budget > 0; left--, arg = nextArg(arg)) {
-    budget -= reply(findEntry(dict, argSpan(arg)));
+    budget -= reply(findLiveEntry(dict, argSpan(arg), now));
   }
   // Starting a job discards what has been written.
-  if (left != 0) startReply(dict, array, reply, names, <u32>(first - frame));
+  if (left != 0) startReply(dict, array, reply, names, 0, <u32>(first - frame));
 }
 
-function startReply(dict: Dict, header: Header, reply: Reply, elements: u32, argOffset: u32): void {
-  const pinned = pinDict(dict);
-  const job = startSteps<ReplyJob>(stepReply, (done: ReplyJob): void => freeDict(done.dict));
-  if (job == null || pinned == null) {
-    cancelStartedJob();
-    freeDict(pinned);
-    failReply();
-    return;
-  }
-  job.pinsReads = true;
-  job.dict = changetype<Dict>(pinned);
+function startReply(dict: Dict, header: Header, reply: Reply, elements: u32, expired: u32, argOffset: u32): void {
+  const job = startPinJob<ReplyJob>(dict, stepReply);
+  if (job == null) return;
   job.header = changetype<usize>(header);
   job.reply = changetype<usize>(reply);
   job.elements = elements;
+  job.expired = expired;
   job.argOffset = argOffset;
 }
 
 function stepReply(job: ReplyJob): bool {
   const reply = changetype<Reply>(job.reply);
-  if (job.steps == 1) changetype<Header>(job.header)(job.elements);
+  if (job.steps == 1) changetype<Header>(job.header)(job.elements - job.expired);
   let cursor = job.argOffset == 0 ? seek(job.dict, job.done) : END;
   // Stay within the reply area: more memory might not be available, and part of the reply has been sent.
   for (let budget = REPLY_BUDGET; job.done < job.elements && budget > 0 && hasSlack(); ) {
     job.done++;
     if (job.argOffset == 0) {
-      budget -= ELEMENT_COST + reply(cursorEntry(cursor));
+      const entry = cursorEntry(cursor);
+      budget -= ELEMENT_COST + (isLiveEntry(entry, now) ? reply(entry) : 0);
       cursor = advance(job.dict, cursor, job.done);
     } else {
       const arg = frame + job.argOffset;
-      budget -= LOOKUP_COST + reply(findEntry(job.dict, argSpan(arg)));
+      budget -= LOOKUP_COST + reply(findLiveEntry(job.dict, argSpan(arg), now));
       job.argOffset = <u32>(nextArg(arg) - frame);
     }
   }

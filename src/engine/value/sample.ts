@@ -1,21 +1,24 @@
-/** SRANDMEMBER and HRANDFIELD. Every element is equally likely. */
+/** SRANDMEMBER and HRANDFIELD. Every live element is equally likely: a draw that hits an expired one is skipped. */
 import { random64 } from "../base/random";
 import { drawn, scaleBelow, shuffled } from "../base/shuffle";
 import { isInteger, lastInteger } from "../command/arguments";
-import { argc, argData, argLength, firstArg, nextArg, protocol } from "../command/context";
+import { argc, argData, argLength, firstArg, nextArg, now, protocol } from "../command/context";
 import { error, outOfMemory, syntaxError } from "../command/errors";
-import { cursorEntry, seek } from "../dict/cursor";
+import { advance, cursorEntry, seek } from "../dict/cursor";
 import { entryName, entryValue } from "../dict/entry";
+import { isLiveEntry } from "../dict/expiry";
 import { Dict } from "../dict/header";
 import { entryOfRank, indexAsStored } from "../dict/order";
 import { freeDict, pinDict } from "../dict/version";
 import { NOT_AN_INTEGER, NOT_NEGATABLE, OUT_OF_RANGE, SAMPLE_TOO_LARGE } from "../generated/texts";
 import { mayReply, tryAtOnce } from "../job/at-once";
-import { cancelStartedJob, startSteps, SteppedJob } from "../job/job";
+import { cancelStartedJob, keepTime, startSteps, SteppedJob } from "../job/job";
 import { TYPE_HASH, TYPE_SET } from "../keyspace/item";
 import { PROTOCOL_RESP3 } from "../layout/batch";
+import { allocateWork, free } from "../memory/heap";
 import { COPY_MAX } from "../wire/reply";
 import { array, nil } from "../wire/resp";
+import { ENTRIES_PER_STEP, withExpiredCount } from "./expired-count";
 import { readDict, REPLY_BUDGET, replySpan } from "./read";
 
 /** Cost of choosing an element and finding it by rank, in the unit of REPLY_BUDGET. */
@@ -26,6 +29,8 @@ export const PICK_COST: i32 = 384;
  */
 const REPEATED_MAX: u64 = 1 << 24;
 const REPEATED_BYTES_MAX: u64 = 512 << 20;
+/** If fewer than one element in this many is live, the draws are from a list of the live ones. */
+const SPARSE: u32 = 8;
 
 @unmanaged
 class SampleJob extends SteppedJob {
@@ -33,6 +38,11 @@ class SampleJob extends SteppedJob {
   seed: u64;
   picks: u32;
   done: u32;
+  draws: u32;
+  /** A block with the ranks of the live elements, or 0; its length; and the elements examined for it. */
+  liveRanks: usize;
+  listed: u32;
+  examined: u32;
   repeats: bool;
   withValues: bool;
 }
@@ -45,15 +55,20 @@ export function distinctRank(seed: u64, size: u32, picks: u32, i: u32): u32 {
 
 export function randomElements(type: u32): void {
   if (argc > 1 && !checkArguments(type)) return;
-  const wanted = lastInteger();
   const dict = readDict(type);
   if (dict == null) return;
-  if (argc > 1) replySample(dict, wanted);
-  else if (dict.count == 0) nil();
-  else replySpan(entryName(cursorEntry(seek(dict, scaleBelow(random64(), dict.count)))));
+  if (argc > 1) {
+    withExpiredCount(dict, replySample);
+  } else if (dict.count == 0) {
+    nil();
+  } else {
+    const entry = cursorEntry(seek(dict, scaleBelow(random64(), dict.count)));
+    if (isLiveEntry(entry, now)) replySpan(entryName(entry));
+    else withExpiredCount(dict, replySample);
+  }
 }
 
-/** Leaves the count in `lastInteger`. Returns false after an error reply. */
+/** Returns false after an error reply. */
 function checkArguments(type: u32): bool {
   const arg = nextArg(firstArg);
   if (type == TYPE_SET && argc > 2) syntaxError();
@@ -71,12 +86,14 @@ function isWithValues(arg: usize): bool {
     && (load<u16>(argData(arg), 8) | 0x2020) == 0x7365;
 }
 
-function replySample(dict: Dict, wanted: i64): void {
+function replySample(dict: Dict, expired: u32): void {
+  const wanted: i64 = argc > 1 && isInteger(nextArg(firstArg)) ? lastInteger() : 1;
+  const live = dict.count - expired;
   if (dict.count == 0 || wanted == 0) {
     array(0);
     return;
   }
-  const picks = <u64>(wanted < 0 ? -wanted : min<i64>(wanted, dict.count));
+  const picks = <u64>(wanted < 0 ? -wanted : min<i64>(wanted, live));
   const withValues = argc == 3;
   // Without values, a hash's size says little about its names.
   const bytesEach = min(dict.bytes / dict.count, dict.type == TYPE_HASH && !withValues ? COPY_MAX : u32.MAX_VALUE);
@@ -84,13 +101,16 @@ function replySample(dict: Dict, wanted: i64): void {
     error(SAMPLE_TOO_LARGE);
     return;
   }
-  const job = startSteps<SampleJob>(stepSample, (done: SampleJob): void => freeDict(done.dict));
+  const isSparse = live < dict.count / SPARSE;
+  const job = startSteps<SampleJob>(stepSample, releaseSample);
   if (job != null) job.dict = pinDict(dict);
-  if (job == null || job.dict == null) {
+  if (job != null && isSparse) job.liveRanks = allocateWork(live << 2);
+  if (job == null || job.dict == null || (isSparse && job.liveRanks == 0)) {
     cancelStartedJob();
     outOfMemory();
     return;
   }
+  keepTime(job);
   job.pinsReads = true;
   job.seed = random64();
   job.picks = <u32>picks;
@@ -99,21 +119,41 @@ function replySample(dict: Dict, wanted: i64): void {
   if (picks * PICK_COST <= <u64>REPLY_BUDGET) tryAtOnce(job);
 }
 
+function releaseSample(job: SampleJob): void {
+  freeDict(job.dict);
+  if (job.liveRanks != 0) free(job.liveRanks);
+}
+
+/** Continues the list of live elements. Returns true when it is complete. */
+function listLive(job: SampleJob, dict: Dict): bool {
+  const end = min(dict.count, job.examined + ENTRIES_PER_STEP);
+  for (let cursor = seek(dict, job.examined); job.examined < end; cursor = advance(dict, cursor, ++job.examined)) {
+    if (isLiveEntry(cursorEntry(cursor), now)) store<u32>(job.liveRanks + (job.listed++ << 2), job.examined);
+  }
+  return end == dict.count;
+}
+
+function drawEntry(job: SampleJob, dict: Dict): usize {
+  const size = job.liveRanks == 0 ? dict.count : job.listed;
+  const i = job.repeats ? drawn(job.seed, size, job.draws) : distinctRank(job.seed, size, job.picks, job.draws);
+  job.draws++;
+  return entryOfRank(dict, job.liveRanks == 0 ? i : load<u32>(job.liveRanks + (i << 2)));
+}
+
 function stepSample(job: SampleJob): bool {
   const dict = changetype<Dict>(job.dict);
+  if (job.liveRanks != 0 && !listLive(job, dict)) return false;
   const isNested = job.withValues && protocol == PROTOCOL_RESP3;
   // An unfinished attempt at once is repeated with the same choices. New ones would favour short elements.
-  if (job.steps <= 1) {
-    job.done = 0;
-    array(job.withValues && !isNested ? job.picks * 2 : job.picks);
-  }
+  if (job.steps == 1) job.draws = job.done = 0;
+  if (job.draws == 0 && argc > 1) array(job.withValues && !isNested ? job.picks * 2 : job.picks);
   indexAsStored(dict);
-  for (let budget = REPLY_BUDGET; job.done < job.picks && budget > 0 && mayReply(job); job.done++) {
-    const rank = job.repeats ? drawn(job.seed, dict.count, job.done)
-      : distinctRank(job.seed, dict.count, job.picks, job.done);
-    const entry = entryOfRank(dict, rank);
+  for (let budget = REPLY_BUDGET; job.done < job.picks && budget > 0 && mayReply(job); budget -= PICK_COST) {
+    const entry = drawEntry(job, dict);
+    if (!isLiveEntry(entry, now)) continue;
+    job.done++;
     if (isNested) array(2);
-    budget -= PICK_COST + replySpan(entryName(entry));
+    budget -= replySpan(entryName(entry));
     if (job.withValues) budget -= replySpan(entryValue(entry));
   }
   return job.done == job.picks;

@@ -2,11 +2,14 @@
  * What the keyspace does with a value of any type. An item's inline value can be copied byte by byte. It may refer to
  * more memory: a string to its blob, a hash or set to the nodes of its trie.
  */
+import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict, releaseDict } from "../dict/version";
+import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import {
-  blobOfItem, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_HASH, TYPE_SET, TYPE_STRING, typeOf, valueField,
+  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_HASH, TYPE_SET, TYPE_STRING,
+  typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { nodeAt } from "../memory/node";
@@ -51,16 +54,38 @@ export function shareValue(to: usize, from: usize): void {
 @inline
 export function dropValue(item: usize): void {
   if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
-  else if (typeOf(item) != TYPE_STRING) releaseDict(dictOf(item));
+  else if (typeOf(item) != TYPE_STRING) dropDict(item);
+}
+
+function dropDict(item: usize): void {
+  stopFieldTimer(item);
+  releaseDict(dictOf(item));
 }
 
 /** Call after copying an item to another block. */
 export function valueMoved(item: usize): void {
-  if (isDict(item) && isTrie(dictOf(item))) nodeAt(asTrie(dictOf(item)).root).parent = valueField(item);
+  if (isDict(item)) adoptRoot(item);
+  if (hasFieldTimer(item)) fieldTimerMoved(item);
 }
 
-/** Call after an item's dict has been written or changed. */
+/** Call after writing the dict of a new item, or changing one whose timer was stopped. */
 export function dictChanged(item: usize): void {
-  setInlineLength(item, dictSize(dictOf(item)));
-  valueMoved(item);
+  const dict = dictOf(item);
+  setInlineLength(item, dictSize(dict));
+  adoptRoot(item);
+  if (dict.expiring != 0) startFieldTimer(item, earliestExpiry(dict));
+}
+
+@inline
+function adoptRoot(item: usize): void {
+  if (isTrie(dictOf(item))) nodeAt(asTrie(dictOf(item)).root).parent = valueField(item);
+}
+
+/** Whether the key counts as missing at `time`: it has expired, or all its fields have. */
+@inline
+export function hasExpired(item: usize, time: i64): bool {
+  const flags = flagsOf(item);
+  if ((flags & (VOLATILE | FIELD_TIMER)) == 0) return false;
+  if ((flags & VOLATILE) != 0 && expiryOf(item) <= time) return true;
+  return hasFieldTimer(item) && !hasLiveEntry(dictOf(item), time);
 }

@@ -9,11 +9,15 @@ function fields({ config, ports }: Environment & RequestParts): Fields {
   for (let database = 0; database < config.current.databases; database++) {
     let keys = 0;
     let expires = 0;
+    let hashes = 0;
     for (const { exports } of ports.map(({ engine }) => engine)) {
       keys += exports.keysIn(database) >>> 0;
       expires += exports.volatileKeysIn(database) >>> 0;
+      hashes += exports.expiringHashesIn(database) >>> 0;
     }
-    if (keys > 0) found[`db${database}`] = `keys=${keys},expires=${expires},avg_ttl=0`;
+    // Omitted when 0, for programs that expect the three fields of Redis 7.2.
+    const subexpiry = hashes === 0 ? '' : `,subexpiry=${hashes}`;
+    if (keys > 0) found[`db${database}`] = `keys=${keys},expires=${expires},avg_ttl=0${subexpiry}`;
   }
   return found;
 }

@@ -25,6 +25,7 @@ function fields({ counters, sampler, stats, pubsub, tracking }: PubSubParts & Tr
     sync_full: 0,
     sync_partial_ok: 0,
     sync_partial_err: 0,
+    expired_subkeys: totals.expiredFields,
     expired_keys: totals.expired,
     expired_stale_perc: '0.00',
     expired_time_cap_reached_count: 0,

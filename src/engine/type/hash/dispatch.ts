@@ -4,7 +4,8 @@ import { TYPE_HASH } from "../../keyspace/item";
 import { randomElements } from "../../value/sample";
 import { scanElements } from "../../value/scan";
 import { hincrby, hincrbyfloat } from "./counter";
-import { hexists, hget, hgetall, hkeys, hlen, hmget, hstrlen, hvals } from "./read";
+import { writeFields } from "./fields";
+import { hexists, hget, hmget, hstrlen, httl, readAllFields } from "./read";
 import { hdel, hset, hsetnx } from "./write";
 import * as C from "../../generated/commands";
 
@@ -15,10 +16,10 @@ export function dispatchHash(): bool {
     case C.HDEL: hdel(); break;
     case C.HGET: hget(); break;
     case C.HMGET: hmget(); break;
-    case C.HLEN: hlen(); break;
-    case C.HGETALL: hgetall(); break;
-    case C.HKEYS: hkeys(); break;
-    case C.HVALS: hvals(); break;
+    case C.HLEN: case C.HGETALL: case C.HKEYS: case C.HVALS: readAllFields(); break;
+    case C.HTTL: case C.HPTTL: case C.HEXPIRETIME: case C.HPEXPIRETIME: httl(); break;
+    case C.HEXPIRE: case C.HPEXPIRE: case C.HEXPIREAT: case C.HPEXPIREAT:
+    case C.HPERSIST: case C.HGETEX: case C.HSETEX: case C.HGETDEL: writeFields(); break;
     case C.HEXISTS: hexists(); break;
     case C.HSTRLEN: hstrlen(); break;
     case C.HSETNX: hsetnx(); break;

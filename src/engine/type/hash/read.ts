@@ -1,14 +1,18 @@
-/** HGET, HMGET, HEXISTS, HSTRLEN, HLEN, HGETALL, HKEYS, HVALS. */
+/** HGET, HMGET, HEXISTS, HSTRLEN, HLEN, HGETALL, HKEYS, HVALS, and the HTTL family. */
 import { spanLength } from "../../base/span";
-import { argc, argSpan, firstArg, nextArg, now } from "../../command/context";
-import { entryName, entryValue } from "../../dict/entry";
+import { ahead, argc, argSpan, command, firstArg, nextArg, now } from "../../command/context";
+import { entryExpires, entryExpiry, entryName, entryValue } from "../../dict/entry";
 import { findLiveEntry } from "../../dict/expiry";
 import { Dict } from "../../dict/header";
+import { HEXPIRETIME, HKEYS, HLEN, HPTTL, HTTL, HVALS } from "../../generated/commands";
 import { TYPE_HASH } from "../../keyspace/item";
+import { withExpiredCount } from "../../value/expired-count";
 import { readDict, replyAll, replyNamed, replySpan } from "../../value/read";
 import { array, integer, map, nil } from "../../wire/resp";
+import { parsePlainFields } from "./parse";
+import { FIELD_MISSING, FIELD_PERSISTENT } from "./request";
 
-function replyValue(entry: usize): u32 {
+export function replyValue(entry: usize): u32 {
   if (entry != 0) return replySpan(entryValue(entry));
   nil();
   return 0;
@@ -41,22 +45,33 @@ export function hstrlen(): void {
   integer(entry == 0 ? 0 : spanLength(entryValue(entry)));
 }
 
-export function hlen(): void {
+/** HLEN, HGETALL, HKEYS, HVALS. */
+export function readAllFields(): void {
   const dict = readDict(TYPE_HASH);
-  if (dict != null) integer(dict.count);
+  if (dict != null) withExpiredCount(dict, replyAllFields);
 }
 
-export function hgetall(): void {
-  const dict = readDict(TYPE_HASH);
-  if (dict != null) replyAll(dict, map, (entry: usize): u32 => replySpan(entryName(entry)) + replyValue(entry));
+function replyAllFields(dict: Dict, expired: u32): void {
+  if (command == HLEN) integer(dict.count - expired);
+  else if (command == HKEYS) replyAll(dict, array, (entry: usize): u32 => replySpan(entryName(entry)), expired);
+  else if (command == HVALS) replyAll(dict, array, replyValue, expired);
+  else replyAll(dict, map, (entry: usize): u32 => replySpan(entryName(entry)) + replyValue(entry), expired);
 }
 
-export function hkeys(): void {
+/** HTTL, HPTTL, HEXPIRETIME, HPEXPIRETIME. */
+export function httl(): void {
   const dict = readDict(TYPE_HASH);
-  if (dict != null) replyAll(dict, array, (entry: usize): u32 => replySpan(entryName(entry)));
+  if (dict == null) return;
+  const first = parsePlainFields();
+  if (first != 0) replyNamed(dict, first, argc - 3, replyExpiry);
 }
 
-export function hvals(): void {
-  const dict = readDict(TYPE_HASH);
-  if (dict != null) replyAll(dict, array, replyValue);
+function replyExpiry(entry: usize): u32 {
+  if (entry == 0 || !entryExpires(entry)) {
+    integer(entry == 0 ? FIELD_MISSING : FIELD_PERSISTENT);
+  } else {
+    const ms = entryExpiry(entry) - (command == HTTL || command == HPTTL ? now : ahead);
+    integer(command == HTTL || command == HEXPIRETIME ? (ms + 999) / 1000 : ms);
+  }
+  return 0;
 }
