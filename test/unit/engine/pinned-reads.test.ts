@@ -7,21 +7,23 @@ import { Stack } from '../../support/stack.js';
 /** A string of 40 MiB, which fits into the memory limit only once. */
 const LAST_BIT = 40 * 1024 ** 2 * 8 - 1;
 
+/** Sends a command from a new client and runs a few steps. Returns a function that takes its replies. */
+function begin(stack: Stack, line: string): () => string {
+  const client = stack.connect();
+  client.send(request(...line.split(' ')));
+  for (let i = 0; i < 3; i++) stack.step();
+  return () => String(client.takeBytes());
+}
+
 describe.each([
   ['BITCOUNT big', ':1\r\n'],
   ['BITPOS big 1', `:${LAST_BIT}\r\n`],
 ])('during %s', (read, result) => {
-  /** Starts the read and then another client's command, and runs a few steps. */
+  /** Starts the read and then another client's command. */
   async function overlap(line: string) {
     const stack = new Stack({ dispatch: 'ring', maxmemory: '64mb', clock: new FakeClock(undefined, 0.13) });
     await stack.line(`SETBIT big ${LAST_BIT} 1`);
-    const send = (text: string) => {
-      const client = stack.connect();
-      client.send(request(...text.split(' ')));
-      for (let i = 0; i < 3; i++) stack.step();
-      return () => String(client.takeBytes());
-    };
-    return { stack, reader: send(read), other: send(line) };
+    return { stack, reader: begin(stack, read), other: begin(stack, line) };
   }
 
   it.each([
@@ -46,4 +48,13 @@ describe.each([
     await stack.settle();
     expect([reader(), other()]).toEqual([result, reply]);
   });
+});
+
+it('SUNIONSTORE holds its destination but not its sources', async () => {
+  const stack = new Stack({ dispatch: 'ring', clock: new FakeClock(undefined, 0.13) });
+  for (const key of ['a', 'b']) await stack.ask('SADD', key, ...Array.from({ length: 20_000 }, (_, i) => key + i));
+  const clients = ['SUNIONSTORE both a b', 'SCARD both', 'DEL b'].map((line) => begin(stack, line));
+  expect(clients.map((take) => take())).toEqual(['', '', ':1\r\n']);
+  await stack.settle();
+  expect(clients.map((take) => take())).toEqual([':40000\r\n', ':40000\r\n', '']);
 });

@@ -87,3 +87,7 @@ it('frees the request of a client that disconnects during decoding', async () =>
   await expect.poll(() => usedBytes()).toBe(before);
   expect(await stack.line('PUBSUB CHANNELS')).toBe('*0\r\n');
 });
+
+it.each(['HELLO 2', 'CLIENT KILL', 'CONFIG SET', 'SHUTDOWN'])('%s refuses thousands of options', async (command) => {
+  expect((await run(...command.split(' '), ...NAMES, ...NAMES)).reply).toBe('-ERR too many options\r\n');
+});
