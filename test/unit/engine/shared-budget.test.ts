@@ -1,6 +1,7 @@
 /** Four shards share `maxmemory`, however unevenly the keys are spread. */
 import { expect, it } from 'vitest';
 import { PAGE } from '../../../src/engine/layout/memory.js';
+import { FakeClock } from '../../support/fake-clock.js';
 import type { Arg } from '../../support/resp.js';
 import { SnapshotReader } from '../../support/snapshot-reader.js';
 import { Stack, type StackOptions } from '../../support/stack.js';
@@ -143,12 +144,12 @@ it("a snapshot's copies are not charged to the budget", async () => {
   expectFull(stack);
 });
 
-it('a job can store its result in a full cache', async () => {
-  const stack = start('allkeys-lru');
-  await fill(stack, keysOf(stack, [0, 1, 2, 3], 1.1));
-  // Keys of different lengths need new slabs.
-  const keys = Array.from({ length: 100 }, (_, i) => 'j'.repeat(8 * i + 1));
-  expect(await each(stack, keys, (key) => ['SETRANGE', key, 300_000, 'x'])).toEqual([':300001\r\n']);
+it('a job stores its result although another shard has spent the budget meanwhile', async () => {
+  // A fast clock makes slices short, so the job takes many rounds.
+  const stack = new Stack({ shards: 4, dispatch: 'ring', maxmemory: LIMIT, clock: new FakeClock(undefined, 0.2) });
+  const others = keysOf(stack, [1], 0.1).map((key) => ['SET', key, VALUE]);
+  const replies = await stack.askAll(['SETRANGE', stack.keyOfEach()[0] as string, 15.5 * MIB, 'x'], ...others);
+  expect([...new Set(replies)]).toEqual([`:${15.5 * MIB + 1}\r\n`, OK, OOM]);
 });
 
 it('CONFIG SET changes the budget of all shards', async () => {
