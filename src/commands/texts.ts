@@ -121,6 +121,7 @@ export const TEXTS = {
   INVALID_IDLETIME: '-ERR Invalid IDLETIME value, must be >= 0\r\n',
   INVALID_FREQ: '-ERR Invalid FREQ value, must be >= 0 and <= 255\r\n',
   WRONG_PAYLOAD: '-ERR DUMP payload version or checksum are wrong\r\n',
+  DUPLICATE_ELEMENT: '-ERR it is damaged: a hash or set has an element twice\r\n',
   BAD_PAYLOAD: '-ERR Bad data format\r\n',
   NO_LISTS: NO_TYPE('a list'),
   NO_SETS: NO_TYPE('a set'),

@@ -33,6 +33,7 @@ export { checkValues } from "./value/check";
 export { victimIdleSeconds } from "./eviction/victim-age";
 export { residentPages, touchPages } from "./memory/resident";
 export { queueError } from "./eviction/check";
+export { snapshotBytes } from "./snapshot/allowance";
 export { releasePieces, walk } from "./snapshot/walk";
 export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loadSource } from "./job/load";
 
@@ -51,14 +52,19 @@ export { shardOfKey } from "./wire/sharding";
 export { addSource, newRerouter, reroute, stoppedBatch, takeParcels } from "./wire/reroute";
 
 // The RDB codec's memory.
-export { initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys } from "./snapshot/rdb/state";
 export {
-  addToCrc, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodeRecords, encodeWith, setDatabaseSize,
+  initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys, codecVersion,
+} from "./snapshot/rdb/state";
+export {
+  addToCrc, amendCrc, countPart, countValue, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodePart,
+  encodeRecords, encodeWith, setDatabaseSize, writeValueHead,
 } from "./snapshot/rdb/encode";
+export { beginRecordValue, encodeNodes } from "./snapshot/rdb/encode-nodes";
+export { roomEnd, setRoom } from "./snapshot/rdb/record-buffer";
 export { keysSet, requestCount, writeRequests } from "./snapshot/rdb/request";
 export {
   beginDecode, decode, expiredKeys, foundFirst, foundFirstBytes, foundSecond, foundSecondBytes, foundShard,
-  missingBytes, passedValues, roomEnd, setRoom,
+  missingBytes, passedValues,
 } from "./snapshot/rdb/decode";
 
 function initMemory(limitPages: u32, reservePages: u32, key0: u64, key1: u64): void {
@@ -287,9 +293,9 @@ export function currentFrame(): u32 {
 }
 
 // The snapshot that is being taken (snapshot/).
-/** Whether a snapshot is open, or an aborted one still needs cleaning up. */
+/** Whether a snapshot is open, or the last one still needs cleaning up. */
 export function hasSnapshot(): bool {
-  return (state().snapshotNumber | state().snapshotPhase) != 0;
+  return (state().snapshotNumber | state().snapshotPhase | state().keptNodePages) != 0;
 }
 
 export function snapshotNumber(): u32 {
@@ -315,11 +321,7 @@ export function firstPiece(): u32 {
   return state().firstChunk;
 }
 
-/** Extra memory that the snapshot uses now. `snapshotPeak` is the maximum for the latest snapshot. */
-export function snapshotBytes(): u32 {
-  return state().chunkBytes + state().keptBytes;
-}
-
+/** The most extra memory that the latest snapshot has used. */
 export function snapshotPeak(): u32 {
   return state().chunkPeak;
 }

@@ -177,10 +177,22 @@ export class State {
   chunkBytes: u32;
   chunkPeak: u32;
   keptBytes: u32;
-  /** Bytes of blobs that chunks refer to. They are part of the writer's backlog. */
-  referredBytes: u32;
+  /** Bytes of blobs and nodes that chunks refer to. They are part of the writer's backlog. */
+  referredBytes: u64;
   /** Pages by which the memory limits are raised for the snapshot. */
   snapshotPages: u32;
+  /** `chunkLimit` does not apply while fewer pages than this are in use. */
+  snapshotCeiling: u32;
+  /** snapshot/allowance.ts: bytes of the tries that chunks refer to, and the growth of node bytes that no item owns. */
+  pinnedBytes: i64;
+  unownedBytes: i64;
+  /** The part of `pinnedBytes` that has been released, but may still be garbage. */
+  releasedBytes: i64;
+  /** Bytes of the largest of those tries so far, and the part of `snapshotPages` that is for nodes. */
+  largestPinned: u32;
+  keptNodePages: u32;
+  /** snapshot/fill.ts: the draft of the key whose parts are arriving, or 0. */
+  loadedDraft: usize;
 }
 
 @inline

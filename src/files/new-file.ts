@@ -47,9 +47,12 @@ export class NewFile {
     this.#fd = openSync(temporary, 'w', 0o644);
   }
 
-  write(bytes: Uint8Array): void {
+  /** Appends, or overwrites at `position`. */
+  write(bytes: Uint8Array, position?: number): void {
     const fd = this.#fd as number;
-    for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at);
+    for (let at = 0; at < bytes.length; ) {
+      at += writeSync(fd, bytes, at, bytes.length - at, position === undefined ? null : position + at);
+    }
     this.#unsynced += bytes.length;
     if (this.#unsynced < SYNC_BYTES) return;
     fdatasyncSync(fd);

@@ -27,6 +27,7 @@ import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../acceptor/stats/parts.js';
+import { supportedLevel } from '../commands/levels.js';
 import { commandId } from '../commands/table.js';
 import { snapshotMemory } from '../config/index.js';
 import { DATABASES_MAX } from '../engine/layout/placement.js';
@@ -78,6 +79,8 @@ export class Snapshots {
       databases: DATABASES_MAX,
       call: (shard, command, args) => internal.call(shard, command, args),
       memoryLimit: () => snapshotMemory(config.current.snapshotMemory, counters.usedBytes),
+      freeMemory: () =>
+        config.current.snapshotMemory === 0 ? Math.max(0, config.current.maxmemory - counters.usedBytes) : 0,
     };
     this.loads = new Loads(now);
     this.saves = new Saves({
@@ -174,7 +177,8 @@ export class Snapshots {
   #loadParts(): LoadParts {
     const { module, engines, databases } = this.#parts;
     const { hashKey } = engines[0] as Engine;
-    return { module, shards: engines.length, databases, hashKey, internal: this.#server.internal };
+    const level = supportedLevel(this.#server.config.current);
+    return { module, shards: engines.length, databases, level, hashKey, internal: this.#server.internal };
   }
 
   /** Path of the saved file. */

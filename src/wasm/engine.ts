@@ -9,6 +9,7 @@ import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, TEXTS } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
 import { type BudgetExports, budgetImports } from './budget.js';
+import type { CodecExports } from './codec-exports.js';
 import type { ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
 
@@ -16,7 +17,7 @@ import type { PlacementExports } from './placement.js';
  * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
  * returned as 0 or 1. Times are milliseconds since 1970.
  */
-export interface EngineExports extends BudgetExports, PlacementExports {
+export interface EngineExports extends BudgetExports, CodecExports, PlacementExports {
   // Shard and acceptor memories.
   /** Address of a command's table entry, for the host to fill in. */
   commandEntry(id: number): number;
@@ -270,72 +271,6 @@ export interface EngineExports extends BudgetExports, PlacementExports {
   turnsEnd(division: number): number;
   /** Frees the division. */
   endDivision(division: number): void;
-
-  // RDB codec, in a memory of its own (snapshot/rdb/).
-  /** Resets the codec for a new file. */
-  initCodec(): void;
-  /** Input address at which the last call stopped. */
-  codecConsumed(): number;
-  /** CRC-64 of the file so far. */
-  codecCrc(): bigint;
-  /** Digest of the data so far. */
-  codecDigest(): bigint;
-  /** Number of keys so far. */
-  codecKeys(): number;
-  /** Adds a range of bytes to the CRC. */
-  addToCrc(at: number, length: number): void;
-
-  // RDB encoding. The functions that write to `to` return the end of their output.
-  /** Sets the milliseconds to subtract from expiry times. */
-  setCodecAhead(ms: number): void;
-  /** Sets the size hint to write for a database. */
-  setDatabaseSize(database: number, keys: number, volatile: number): void;
-  /** Encodes an aux field. */
-  encodeAux(name: number, nameBytes: number, value: number, valueBytes: number, to: number): number;
-  /** Encodes records up to `end` or to one with a separate value. The output is at most twice the input's size. */
-  encodeRecords(from: number, end: number, to: number): number;
-  /** Encodes one record whose value the host has copied to `value`. */
-  encodeWith(record: number, value: number, to: number): number;
-  /** Encodes a record up to its value, which the host then writes uncompressed. */
-  encodeLong(record: number, to: number): number;
-  /** Like `encodeRecords`, but only updates the digest. */
-  digestRecords(from: number, end: number): void;
-  /** Starts the digest of a record whose value follows in chunks. */
-  digestLong(record: number): void;
-  /** Adds a chunk of that value. All but the last must be a multiple of 8 bytes. */
-  digestPiece(at: number, length: number, isLast: number): void;
-  /** Converts records to requests, skipping keys expired at `now`. `value`: a lone record's separate value, or 0. */
-  writeRequests(from: number, end: number, to: number, now: number, value: number): number;
-  /** Number of requests that `writeRequests` wrote, including SELECTs. */
-  requestCount(): number;
-  /** Number of keys that those requests set. */
-  keysSet(): number;
-
-  // RDB decoding.
-  /** Starts decoding, after `initCodec`. Keys expired at `now` are skipped; 0 keeps all keys. */
-  beginDecode(shards: number, databases: number, now: number, isValkey: boolean): void;
-  /** Decodes a range of input. Returns why it stopped (DECODE_...). */
-  decode(from: number, end: number): number;
-  /** Sets the output buffer for a shard's records. */
-  setRoom(shard: number, from: number, end: number): void;
-  /** End of the records in a shard's buffer. */
-  roomEnd(shard: number): number;
-  /** Number of skipped values of an RDB type. */
-  passedValues(type: number): number;
-  /** Number of keys skipped as expired. */
-  expiredKeys(): number;
-  /** After DECODE_MORE: the minimum number of further input bytes needed. */
-  missingBytes(): number;
-  /** By DECODE_... result: the name's address (AUX), record (LONG), database (SIZE, DATABASE) or type (UNKNOWN). */
-  foundFirst(): number;
-  /** Size of the name (AUX) or the record (LONG, FULL). */
-  foundFirstBytes(): number;
-  /** The value's address (AUX, LONG) or the number of keys (SIZE). */
-  foundSecond(): number;
-  /** Size of the value (AUX, LONG). */
-  foundSecondBytes(): number;
-  /** The record's shard (LONG, FULL). */
-  foundShard(): number;
 }
 
 /** The two 64-bit halves of the hash function's secret key. */

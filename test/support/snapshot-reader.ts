@@ -1,4 +1,5 @@
 /** Takes a snapshot of a Stack and reads it chunk by chunk, in place of the snapshot thread. */
+
 import { commandId } from '../../src/commands/table.js';
 import {
   SNAPSHOT_BLOB,
@@ -13,16 +14,19 @@ import {
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_MARKS,
   SNAPSHOT_SIZE,
+  SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../src/engine/layout/snapshot.js';
 import { SnapshotReceiver } from '../../src/ring/snapshot-queue.js';
 import type { SnapshotKey } from '../../src/snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../src/wasm/engine.js';
+import { codecEngine, decodeFile, encodeWith } from './snapshot.js';
 import type { Stack } from './stack.js';
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
 const END_SNAPSHOT = commandId('_end-snapshot');
 const BLOB_HEADER = 8;
+const TYPE_STRING = 1;
 
 /** Keys of a snapshot by database and name. */
 export type SnapshotKeys = ReadonlyMap<string, SnapshotKey>;
@@ -32,6 +36,7 @@ export function nameIn(database: number, key: Uint8Array): string {
 }
 
 let lastSnapshot = 0;
+let codec: Engine | undefined;
 
 export class SnapshotReader {
   readonly #stack: Stack;
@@ -40,12 +45,12 @@ export class SnapshotReader {
   readonly #keys = new Map<string, SnapshotKey>();
 
   /** Makes the cut after all requests sent so far and before any later ones. */
-  constructor(stack: Stack, limit: number) {
+  constructor(stack: Stack, limit: number, free = 0) {
     const snapshot = ++lastSnapshot;
     this.#stack = stack;
     this.#receivers = stack.shards.map(({ memory }) => new SnapshotReceiver(memory, snapshot));
     this.#ended = stack.shards.map(() => 0);
-    const args = [snapshot, limit].map((n) => Buffer.from(String(n)));
+    const args = [snapshot, limit, free].map((n) => Buffer.from(String(n)));
     for (const { shard } of stack.ports) {
       void stack.internal.call(shard, BEGIN_SNAPSHOT, args).then(({ payload }) => {
         if (payload[0] === 0x2d) throw new Error(payload.toString());
@@ -70,12 +75,32 @@ export class SnapshotReader {
       this.#ended[shard] = receiver.ended;
       return false;
     }
-    const { buffer } = (this.#stack.shards[shard] as Engine).memory;
-    for (let at = chunk.from; at < chunk.end; ) at += this.#take(new DataView(buffer, at), buffer);
+    const engine = this.#stack.shards[shard] as Engine;
+    const { buffer } = engine.memory;
+    for (let at = chunk.from; at < chunk.end; ) {
+      const record = new DataView(buffer, at);
+      const end = at + record.getUint32(SNAPSHOT_SIZE, true);
+      if (record.getUint8(SNAPSHOT_TYPE) === TYPE_STRING) this.#takeString(record, buffer);
+      else this.#takeElements(engine, at, end);
+      at = end;
+    }
     return true;
   }
 
-  #take(record: DataView, buffer: ArrayBufferLike): number {
+  /** Only the codec can read a hash or set, so it takes the way through a file. */
+  #takeElements(engine: Engine, from: number, end: number): void {
+    codec ??= codecEngine();
+    const { file } = encodeWith(codec, {}, (encoder) => encoder.add(engine, from, end));
+    for (const key of decodeFile(codec, file, { databases: 256 }).keys) this.#add(key);
+  }
+
+  #add(key: SnapshotKey): void {
+    const name = nameIn(key.database, key.key);
+    if (this.#keys.has(name)) throw new Error(`${name.slice(0, 100)} is in the snapshot twice`);
+    this.#keys.set(name, key);
+  }
+
+  #takeString(record: DataView, buffer: ArrayBufferLike): void {
     const flags = record.getUint8(SNAPSHOT_FLAGS);
     const database = record.getUint8(SNAPSHOT_DATABASE);
     const isExtended = (flags & SNAPSHOT_EXTENDED) !== 0;
@@ -88,9 +113,7 @@ export class SnapshotReader {
     const valueAt = isBlob
       ? record.getUint32(keyAt + keyBytes, true) + BLOB_HEADER
       : record.byteOffset + keyAt + keyBytes;
-    const name = nameIn(database, key);
-    if (this.#keys.has(name)) throw new Error(`${name.slice(0, 100)} is in the snapshot twice`);
-    this.#keys.set(name, {
+    this.#add({
       database,
       key,
       value: copy(valueAt, valueBytes),
@@ -105,7 +128,6 @@ export class SnapshotReader {
           }
         : {}),
     });
-    return record.getUint32(SNAPSHOT_SIZE, true);
   }
 
   /** Reads all remaining chunks. */

@@ -1,9 +1,10 @@
 /** Helpers that generate, encode and decode snapshot records and RDB files. */
+
 import { CODEC_OUTPUT } from '../../src/engine/layout/codec.js';
 import { SNAPSHOT_BLOB, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from '../../src/engine/layout/snapshot.js';
 import { Decoder } from '../../src/snapshot/rdb/decoder.js';
 import { Encoder } from '../../src/snapshot/rdb/encoder.js';
-import { readRecords, type SnapshotKey, writeRecordHead } from '../../src/snapshot/rdb/snapshot-key.js';
+import { readRecords, type SnapshotKey, writeRecordHead, writeRecords } from '../../src/snapshot/rdb/snapshot-key.js';
 import { Engine, reserveMemory } from '../../src/wasm/engine.js';
 import { compileEngine } from './engine.js';
 import type { Random } from './random.js';
@@ -46,11 +47,25 @@ export function encodeFile(
   keys: readonly SnapshotKey[],
   aux: Readonly<Record<string, string | Uint8Array>> = {},
 ): { file: Buffer; digest: string } {
+  return encodeWith(engine, aux, (encoder) => {
+    const { memory, end } = writeSnapshot(keys.filter(({ type }) => type === undefined));
+    encoder.add(memory, 0, end);
+    for (const key of keys) if (key.type !== undefined) encoder.addParts([writeRecords([key])]);
+  });
+}
+
+/** The RDB file of what `add` gives to the encoder. */
+export function encodeWith(
+  engine: Engine,
+  aux: Readonly<Record<string, string | Uint8Array>>,
+  add: (encoder: Encoder) => void,
+): { file: Buffer; digest: string } {
   const chunks: Buffer[] = [];
-  const encoder = new Encoder(engine, (chunk) => chunks.push(Buffer.from(chunk)));
+  const encoder = new Encoder(engine, (chunk, position) => {
+    chunks[position === 0 ? 0 : chunks.length] = Buffer.from(chunk);
+  });
   encoder.begin(aux);
-  const { memory, end } = writeSnapshot(keys);
-  encoder.add(memory, 0, end);
+  add(encoder);
   encoder.end();
   return { file: Buffer.concat(chunks), digest: encoder.digest };
 }
@@ -95,7 +110,7 @@ export interface DecodedFile {
   readonly decoder: Decoder;
 }
 
-/** Decodes an RDB file, reading at most `chunkBytes` at a time. */
+/** Decodes an RDB file, reading at most `chunkBytes` at a time. Joins the parts of each key. */
 export function decodeFile(
   engine: Engine,
   file: Uint8Array,
@@ -112,12 +127,22 @@ export function decodeFile(
   decoder.begin();
   const memory = Buffer.from(engine.bytes.buffer);
   const keys: SnapshotKey[] = [];
+  const parts = Array.from({ length: shards }, (): Buffer[] => []);
+  const add = (shard: number, records: Iterable<SnapshotKey>) => {
+    const values = parts[shard] as Buffer[];
+    for (const { isNotFirst = false, isNotLast, ...key } of records) {
+      if (isNotFirst !== (values.length !== 0) && key.type !== undefined) throw new Error('parts are out of order');
+      if (key.type === undefined) keys.push(key);
+      else if (isNotLast) values.push(key.value);
+      else keys.push({ ...key, value: Buffer.concat([...values.splice(0), key.value]) });
+    }
+  };
   const bufferOf = (shard: number) => BUFFERS + shard * BUFFER_BYTES;
   const starts = Array.from({ length: shards }, (_, shard) => bufferOf(shard));
   const take = (shard: number, bytes: number) => {
-    keys.push(...readRecords(memory, starts[shard] as number, decoder.bufferEnd(shard)));
+    add(shard, readRecords(memory, starts[shard] as number, decoder.bufferEnd(shard)));
     const isLarge = bytes > BUFFER_BYTES;
-    starts[shard] = isLarge ? LARGE_BUFFER : bufferOf(shard);
+    starts[shard] = isLarge ? LARGE_BUFFER + shard * 2 ** 22 : bufferOf(shard);
     decoder.setBuffer(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, BUFFER_BYTES));
   };
   for (let shard = 0; shard < shards; shard++) take(shard, 0);
@@ -127,7 +152,7 @@ export function decodeFile(
       take(step.shard, step.bytes);
     } else {
       const value = Buffer.from(memory.subarray(step.value, step.value + step.valueBytes));
-      keys.push(...readRecords(memory, step.record, step.record + step.recordBytes, value));
+      add(step.shard, readRecords(memory, step.record, step.record + step.recordBytes, value));
     }
   }
   for (let shard = 0; shard < shards; shard++) take(shard, 0);

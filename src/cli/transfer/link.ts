@@ -107,6 +107,14 @@ export class Link {
     await this.waitForCapacity(0);
   }
 
+  /** Pipelines requests and resolves to their replies, errors included. */
+  async callAll(requests: readonly (readonly Word[])[]): Promise<Reply[]> {
+    const replies: Reply[] = [];
+    for (const words of requests) this.send(words, (reply) => replies.push(reply));
+    await this.answered();
+    return replies;
+  }
+
   /** Sends a request and waits for its reply. An error rejects. */
   async call(...words: Word[]): Promise<Reply> {
     let answer: Reply = null;

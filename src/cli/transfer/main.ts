@@ -72,7 +72,7 @@ function importCommand(environment: Environment, progress: Progress, report: Rep
     .description('Copy the keys of an RDB file or of another server into a running server.')
     .argument('<source>', 'a dump.rdb, or redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('[target]', 'the destination server; defaults to --url')
-    .option('--skip-unknown', 'skip unsupported types, such as lists and hashes, instead of failing')
+    .option('--skip-unknown', 'skip unsupported types, such as lists and streams, instead of failing')
     .action((from: string, to: string | undefined, { url, password, skipUnknown, ...tls }: Options) =>
       report(async () => {
         const target = addressOf(to ?? url, password);
@@ -96,16 +96,17 @@ function importCommand(environment: Environment, progress: Progress, report: Rep
     );
 }
 
-function exportCommand(_environment: Environment, progress: Progress, report: Report): Command {
+function exportCommand(environment: Environment, progress: Progress, report: Report): Command {
   return addTlsOptions(new Command('ringshard export'))
     .description('Write the keys of a running server to an RDB file that Redis and ringshard can load.')
     .argument('<url>', 'redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('<file>', 'the file, such as dump.rdb')
+    .option('--password <password>', 'the password, instead of the one in the URL or RINGSHARD_PASSWORD')
     .option('--skip-unknown', 'skip unsupported types instead of failing')
-    .action((url: string, path: string, { skipUnknown, ...tls }: Options) =>
+    .action((url: string, path: string, { password, skipUnknown, ...tls }: Options) =>
       report(async () => {
-        const origin = addressOf(url);
-        return withSource(origin, dialerOf(tls, origin.isSecure), async (source) => {
+        const origin = addressOf(url, password ?? (addressOf(url).password || environment.RINGSHARD_PASSWORD));
+        return withServer(origin, dialerOf(tls, origin.isSecure), async (source) => {
           const others = describeCounts(await source.countUnsupported());
           if (others !== '' && skipUnknown !== true) {
             throw new Error(`${url} has ${others}, which can't be exported; --skip-unknown exports the rest`);
@@ -129,7 +130,14 @@ async function withSource(
   dialer: Dialer,
   use: (source: Source) => Promise<string>,
 ): Promise<string> {
-  if (typeof from === 'string') return use(new FileSource(from));
+  return typeof from === 'string' ? use(new FileSource(from)) : withServer(from, dialer, use);
+}
+
+async function withServer(
+  from: Address,
+  dialer: Dialer,
+  use: (source: ServerSource) => Promise<string>,
+): Promise<string> {
   const link = await Link.open(from, dialer);
   try {
     return await use(new ServerSource(link));

@@ -1,11 +1,22 @@
 /** Reads keys from a running server with SCAN. Other clients may change them meanwhile. */
-import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+
+import type { Reply } from '../../acceptor/in-process/reply-parser.js';
+import { CODEC_INPUT } from '../../engine/layout/codec.js';
+import { type SnapshotKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
+import { Engine, reserveMemory } from '../../wasm/engine.js';
+import { compileEngine } from '../../wasm/load.js';
 import type { Link } from './link.js';
-import type { Entry, Source } from './source.js';
+import { expiryOf, GONE, type KeyHead, orNull, ServerElements } from './server-elements.js';
+import type { Source } from './source.js';
+import { type Requests, requestsOf } from './source.js';
 
 /** SCAN's COUNT. */
 const COUNT = 512;
-const GONE = -2;
+/** Hashes and sets whose first pages are fetched together. */
+const PAGES_AT_ONCE = 64;
+/** The maximum total size of the values in a batch, because the codec's memory is limited. */
+const BATCH_BYTES = 64 * 1024 * 1024;
+const SUPPORTED: ReadonlySet<string> = new Set(['none', 'string', 'hash', 'set']);
 
 export class ServerSource implements Source {
   readonly #link: Link;
@@ -41,11 +52,8 @@ export class ServerSource implements Source {
   }
 
   /** Runs each command on each key, pipelined, and returns the replies in order. */
-  async #ask(keys: readonly Buffer[], ...commands: readonly string[]): Promise<readonly Reply[]> {
-    const replies: Reply[] = [];
-    for (const key of keys) for (const command of commands) this.#link.send([command, key], (r) => replies.push(r));
-    await this.#link.answered();
-    return replies;
+  #ask(keys: readonly Buffer[], ...commands: readonly string[]): Promise<readonly Reply[]> {
+    return this.#link.callAll(keys.flatMap((key) => commands.map((command) => [command, key])));
   }
 
   async countUnsupported(): Promise<Readonly<Record<string, number>>> {
@@ -53,22 +61,63 @@ export class ServerSource implements Source {
     for await (const [, keys] of this.#scan()) {
       for (const reply of await this.#ask(keys, 'TYPE')) {
         const type = String(reply);
-        if (type !== 'string' && type !== 'none') counts[type] = (counts[type] ?? 0) + 1;
+        if (!SUPPORTED.has(type)) counts[type] = (counts[type] ?? 0) + 1;
       }
     }
     return counts;
   }
 
-  async *read(): AsyncGenerator<readonly Entry[]> {
-    for await (const [database, keys] of this.#scan()) {
-      const replies = await this.#ask(keys, 'GET', 'PTTL');
-      this.#read += keys.length;
-      yield keys.flatMap((key, i) => {
-        const value = replies[2 * i];
-        const ttl = replies[2 * i + 1] as number;
-        if (value instanceof ReplyError && value.code !== 'WRONGTYPE') throw value;
-        return !Buffer.isBuffer(value) || ttl === GONE ? [] : [{ database, key, value, ttl: ttl < 0 ? 0 : ttl || 1 }];
-      });
+  async *requests(): AsyncGenerator<Requests> {
+    const engine = new Engine(compileEngine(), reserveMemory());
+    for await (const keys of this.read()) {
+      const records = writeRecords(keys);
+      engine.bytes.set(records, CODEC_INPUT);
+      yield requestsOf(engine, { from: CODEC_INPUT, end: CODEC_INPUT + records.length });
     }
   }
+
+  /** Yields strings and the parts of hashes and sets, in batches. SCAN may return a key twice. */
+  async *read(isWanted = (_database: number, _key: Buffer) => true): AsyncGenerator<readonly SnapshotKey[]> {
+    const elements = new ServerElements(this.#link);
+    for await (const [database, keys] of this.#scan()) {
+      const wanted = keys.filter((key) => isWanted(database, key));
+      const { strings, others } = await this.#look(database, wanted);
+      this.#read += keys.length;
+      yield* batchesOf(strings);
+      for (let i = 0; i < others.length; i += PAGES_AT_ONCE) {
+        for await (const parts of elements.read(others.slice(i, i + PAGES_AT_ONCE))) yield* batchesOf(parts);
+      }
+    }
+  }
+
+  /** Reads the strings among the keys, and finds the hashes and sets. */
+  async #look(database: number, keys: readonly Buffer[]): Promise<{ strings: SnapshotKey[]; others: KeyHead[] }> {
+    const replies = await this.#ask(keys, 'TYPE', 'GET', 'PTTL');
+    const strings: SnapshotKey[] = [];
+    const others: KeyHead[] = [];
+    for (const [i, key] of keys.entries()) {
+      const type = String(replies[3 * i]);
+      const value = orNull(replies[3 * i + 1]);
+      const ttl = orNull(replies[3 * i + 2]) as number;
+      if (ttl === GONE) continue;
+      if (Buffer.isBuffer(value)) strings.push({ database, key, value, expiry: expiryOf(ttl) });
+      else if (type === 'hash' || type === 'set') others.push({ database, key, type, expiry: expiryOf(ttl) });
+    }
+    return { strings, others };
+  }
+}
+
+function* batchesOf(keys: readonly SnapshotKey[]): Generator<readonly SnapshotKey[]> {
+  let batch: SnapshotKey[] = [];
+  let bytes = 0;
+  for (const key of keys) {
+    if (batch.length !== 0 && bytes + key.value.length > BATCH_BYTES) {
+      yield batch;
+      batch = [];
+      bytes = 0;
+    }
+    batch.push(key);
+    bytes += key.value.length;
+  }
+  if (batch.length !== 0) yield batch;
 }

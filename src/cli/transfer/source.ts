@@ -1,12 +1,9 @@
 /** A source of keys: an RDB file or a running server. */
-import type { SnapshotKey } from '../../snapshot/rdb/snapshot-key.js';
+import { CODEC_REQUESTS } from '../../engine/layout/codec.js';
+import type { FileRecords } from '../../snapshot/rdb/file-records.js';
+import type { Engine } from '../../wasm/engine.js';
 
-/** A key with its remaining TTL in milliseconds; 0 means no expiry. */
-export interface Entry extends Omit<SnapshotKey, 'expiry'> {
-  readonly ttl: number;
-}
-
-/** Encoded requests, their number, and the number of keys that they set. */
+/** Encoded requests, their number, and the number of keys that they complete. */
 export interface Requests {
   readonly bytes: Uint8Array;
   readonly count: number;
@@ -14,12 +11,16 @@ export interface Requests {
 }
 
 export interface Source {
-  /** Counts the keys of unsupported (non-string) types, by type name. Scans the whole source. */
+  /** Counts the keys of unsupported types, by type name. Scans the whole source. */
   countUnsupported(): Promise<Readonly<Record<string, number>>>;
-  /** Yields all string keys, in batches. */
-  read(): AsyncGenerator<readonly Entry[]>;
-  /** Optional fast path: the same keys as ready-made requests. */
-  requests?(): Generator<Requests>;
+  /** Yields the requests that create all other keys. */
+  requests(): Iterable<Requests> | AsyncIterable<Requests>;
   /** The fraction read so far, from 0 to 1; undefined if unknown. */
   readonly share: number | undefined;
+}
+
+/** Converts records in a codec's memory. */
+export function requestsOf({ exports, bytes }: Engine, { from, end, value }: FileRecords): Requests {
+  const requestsEnd = exports.writeRequests(from, end, CODEC_REQUESTS, Date.now(), value?.from ?? 0) >>> 0;
+  return { bytes: bytes.slice(CODEC_REQUESTS, requestsEnd), count: exports.requestCount(), keys: exports.keysSet() };
 }

@@ -46,7 +46,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_metadump', arity: 3 },
 
   /** Begin and end a shard's part of a snapshot (engine/snapshot). Beginning takes its number and memory budget. */
-  { name: '_begin-snapshot', arity: 3, write: true },
+  { name: '_begin-snapshot', arity: -3, write: true },
   { name: '_end-snapshot', arity: 1 },
   /** Returns whether a multi-key write is partly applied. */
   { name: '_half-made', arity: 1 },

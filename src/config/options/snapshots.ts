@@ -23,11 +23,11 @@ export const SNAPSHOTS = {
   }),
   'rdb-unknown-types': effective(oneOf('refuse', 'skip'), {
     default: 'refuse',
-    summary: 'how to treat an RDB file with unsupported types such as lists and hashes: `skip` loads the rest',
+    summary: 'how to treat an RDB file with unsupported types such as lists and streams: `skip` loads the rest',
   }),
   'snapshot-memory': effective(memory(0), {
     default: 0,
-    defaultText: '0: a twentieth of the data, at least 32mb',
+    defaultText: '0: what is free below maxmemory, at least 32mb and a twentieth of the data',
     summary: 'memory for the old values of keys changed during a save; above it, the save restarts',
     live: true,
   }),

@@ -2,22 +2,25 @@
 import { SNAPSHOT_UNFINISHED } from "../generated/texts";
 import { cut, endSnapshot } from "../snapshot/copy-on-write";
 import { ok } from "../wire/resp";
-import { lastInteger, readInteger } from "./arguments";
-import { firstArg, nextArg, now } from "./context";
+import { isInteger, lastInteger, readInteger } from "./arguments";
+import { argc, firstArg, nextArg, now } from "./context";
 import { error } from "./errors";
 
 /** More than a shard's memory ever has to spare. */
 const BYTES_MAX: i64 = 0x80000000;
 
 /**
- * `_begin-snapshot number bytes`: makes the cut and starts writing records to chunks, which may use up to `bytes`. All
- * shards must receive it at the same point in their request order. `number` must not be 0.
+ * `_begin-snapshot number bytes [free]`: makes the cut and starts writing records to chunks. The snapshot may use
+ * `bytes`, and more as long as the shard has grown by less than `free` bytes. All shards must receive it at the same
+ * point in their request order. `number` must not be 0.
  */
 export function beginSnapshotCommand(): void {
   if (!readInteger(firstArg)) return;
   const snapshotNumber = <u32>lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
-  if (cut(snapshotNumber, <u32>min(lastInteger(), BYTES_MAX), now)) ok();
+  const bytes = <u32>min(lastInteger(), BYTES_MAX);
+  const freeBytes = argc > 2 && isInteger(nextArg(nextArg(firstArg))) ? <u32>min(lastInteger(), BYTES_MAX) : 0;
+  if (cut(snapshotNumber, bytes, freeBytes, now)) ok();
   else error(SNAPSHOT_UNFINISHED);
 }
 

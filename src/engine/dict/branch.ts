@@ -6,8 +6,9 @@
  * As in extendible hashing, a leaf with a shorter prefix occupies a run of 2, 4 or 8 slots. The run is one reference.
  */
 import { copyBytes } from "../base/bytes";
-import { addToGarbage, allocateNode, Node, NODE_BRANCH, nodeAt, releaseNode, shareNode } from "../memory/node";
-import { freeBlock } from "../memory/slab";
+import {
+  addToGarbage, allocateNode, freeNode, Node, NODE_BRANCH, nodeAt, releaseNode, shareNode,
+} from "../memory/node";
 import { leafCount, leafHash, TRIE_NODE_HEADER, trieNodeAt } from "./leaf";
 
 export const BRANCH_BITS: u32 = 4;
@@ -88,5 +89,5 @@ export function freeBranch(branch: usize): void {
     const child = childAt(branch, slot);
     if (beginsChild(branch, slot) && releaseNode(child, branch)) addToGarbage(child);
   }
-  freeBlock(branch);
+  freeNode(branch);
 }

@@ -8,8 +8,8 @@
  */
 import { copyBytes, moveBytes } from "../base/bytes";
 import { compareSpans, equalSpans, Span } from "../base/span";
-import { allocateNode, Node, NODE_LEAF, nodeAt } from "../memory/node";
-import { blockSize, freeBlock } from "../memory/slab";
+import { allocateNode, freeNode, Node, NODE_LEAF, nodeAt } from "../memory/node";
+import { blockSize } from "../memory/slab";
 import { dropTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, shareTexts } from "./entry";
 
 /** The header of leaves and branches. */
@@ -149,5 +149,5 @@ export function appendToLeaf(leaf: usize, from: usize, first: u32, end: u32): vo
 /** Frees a leaf without references. */
 export function freeLeaf(leaf: usize): void {
   if (nodeAt(leaf).hasTexts) for (let i: u32 = 0; i < leafCount(leaf); i++) dropTexts(leafEntry(leaf, i), leaf);
-  freeBlock(leaf);
+  freeNode(leaf);
 }

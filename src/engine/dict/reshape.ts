@@ -2,8 +2,8 @@
  * Changes to a trie's shape that keep its elements: copying, splitting and merging nodes. Each happens whole or, when
  * out of memory, not at all. `nameHash` selects the place. `parent` is the unshared branch above it, or 0 at the root.
  */
-import { nodeAt, releaseNode } from "../memory/node";
-import { blockSize, freeBlock } from "../memory/slab";
+import { freeNode, nodeAt, releaseNode } from "../memory/node";
+import { blockSize } from "../memory/slab";
 import {
   BRANCH_BITS, BRANCH_SLOTS, branchSlot, childAt, copyBranch, isBranch, newBranch, setChild, slotsOfChild,
 } from "./branch";
@@ -122,7 +122,7 @@ function mergeWithBuddy(trie: Trie, parent: usize, nameHash: u32, leaf: usize): 
     // The only child replaces its branch.
     const above = nodeAt(parent).depth == 0 ? 0 : nodeAt(parent).parent;
     trie.bytes -= blockSize(parent);
-    freeBlock(parent);
+    freeNode(parent);
     parent = above;
   }
   attach(trie, parent, nameHash, merged);

@@ -4,10 +4,11 @@
  */
 import { moveBytes } from "../base/bytes";
 import { isBlobSpan, Span, spanData, spanLength } from "../base/span";
-import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
-import { allocateRun } from "../memory/heap";
-import { allocateNode, NODE_TEXT, releaseNode, shareNode } from "../memory/node";
-import { freeBlock, SLAB_BLOCK_MAX } from "../memory/slab";
+import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, isShared, shareBlob } from "../keyspace/blob";
+import { allocateRun, sizeOf } from "../memory/heap";
+import { allocateNode, freeNode, NODE_TEXT, releaseNode, shareNode } from "../memory/node";
+import { SLAB_BLOCK_MAX } from "../memory/slab";
+import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
 
 const NODE_PREFIX: u32 = 8;
@@ -39,10 +40,12 @@ export function newText(bytes: Span): usize {
   } else if (isBlobSpan(bytes)) {
     stored = spanData(bytes) - BLOB_HEADER;
     shareBlob(stored);
+    countUnowned(sizeOf(stored));
     return stored;
   } else {
     stored = allocateRun(BLOB_HEADER + length, state().reservePages);
     if (stored == 0) return 0;
+    countUnowned(sizeOf(stored));
   }
   formatBlob(stored, length);
   moveBytes(blobData(stored), spanData(bytes), length);
@@ -55,6 +58,10 @@ export function shareText(stored: usize, leaf: usize): void {
 }
 
 export function dropText(stored: usize, leaf: usize): void {
-  if (!isTextNode(stored)) dropBlob(stored);
-  else if (releaseNode(nodeOfText(stored), leaf)) freeBlock(nodeOfText(stored));
+  if (isTextNode(stored)) {
+    if (releaseNode(nodeOfText(stored), leaf)) freeNode(nodeOfText(stored));
+    return;
+  }
+  if (!isShared(stored)) countUnowned(-<i64>sizeOf(stored));
+  dropBlob(stored);
 }

@@ -6,10 +6,11 @@
 import { hashOf } from "../index/hash";
 import {
   COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK, TAG_SHIFT,
-  VOLATILE,
+  TYPE_STRING, typeOf, VOLATILE,
 } from "../keyspace/item";
 import { POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
+import { countUnowned } from "../snapshot/allowance";
 import { QUEUES, state } from "../state";
 import { weightOfItem } from "../value/value";
 import { clearFifo, Fifo, pop, push } from "./fifo";
@@ -101,6 +102,7 @@ export function notePersisted(item: usize): void {
 
 /** Call when the memory that a value uses outside its item has changed. */
 export function reweigh(item: usize, before: u32, after: u32): void {
+  if (typeOf(item) != TYPE_STRING) countUnowned(<i64>before - <i64>after);
   const flags = flagsOf(item);
   if (isQueued(flags)) queueOf(flags).bytes += <u64>after - <u64>before;
 }

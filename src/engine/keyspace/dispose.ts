@@ -3,9 +3,10 @@ import { dequeueIfQueued } from "../eviction/queues";
 import { keyWheel, unschedule } from "../expiry/wheel";
 import { Root } from "../index/table";
 import { free } from "../memory/heap";
+import { countUnowned } from "../snapshot/allowance";
 import { preserve } from "../snapshot/copy-on-write";
-import { dropValue } from "../value/value";
-import { flagsOf, VOLATILE } from "./item";
+import { dropValue, outsideBytes } from "../value/value";
+import { flagsOf, TYPE_STRING, typeOf, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
   preserve(item);
@@ -14,6 +15,7 @@ export function disposeItem(root: Root, item: usize): void {
     root.volatileKeys--;
   }
   dequeueIfQueued(item);
+  if (typeOf(item) != TYPE_STRING) countUnowned(outsideBytes(item));
   dropValue(item);
   free(item);
 }

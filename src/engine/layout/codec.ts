@@ -9,10 +9,10 @@
 export const CODEC_INPUT: u32 = 0x04000000;
 /** A value stored outside its record, or decompressed from a file. */
 export const CODEC_VALUE: u32 = 0x44000000;
-/** A key that was written as a number or compressed. */
-export const CODEC_KEY: u32 = 0x70000000;
+/** A key that was written as a number or compressed, or whose elements are being decoded. */
+export const CODEC_KEY: u32 = 0x64000000;
 /** Output: a chunk of a file, or snapshot records. */
-export const CODEC_OUTPUT: u32 = 0x80000000;
+export const CODEC_OUTPUT: u32 = 0x84000000;
 /** RESP requests generated from records. */
 export const CODEC_REQUESTS: u32 = 0xc0000000;
 

@@ -6,8 +6,12 @@
 
 /** The latest fully known version, that of Redis 7.2 and Valkey 8. Later versions only add types. */
 export const RDB_VERSION_KNOWN: u32 = 11;
-/** The version written. String encoding has not changed since, and Redis 5 and later can all read it. */
+/** The version written, which Redis 5 and later can all read. */
 export const RDB_VERSION_WRITTEN: u32 = 9;
+/** The version written if a hash field expires: that of Redis 7.4. */
+export const RDB_VERSION_FIELD_EXPIRY: u32 = 12;
+/** Valkey numbers its own versions from here. */
+export const RDB_VERSION_VALKEY: u32 = 80;
 
 /** Redis 8.10 and later: the fields that several hashes have in common. */
 export const RDB_HASH_TEMPLATE: u32 = 242;
@@ -31,6 +35,19 @@ export const RDB_ENTERPRISE_LRU: u32 = 107;
 export const RDB_ENTERPRISE_SLOT: u32 = 121;
 
 export const RDB_STRING: u32 = 0;
+export const RDB_SET: u32 = 2;
+export const RDB_HASH: u32 = 4;
+export const RDB_HASH_ZIPMAP: u32 = 9;
+export const RDB_SET_INTSET: u32 = 11;
+export const RDB_HASH_ZIPLIST: u32 = 13;
+export const RDB_HASH_LISTPACK: u32 = 16;
+export const RDB_SET_LISTPACK: u32 = 20;
+/** Hashes whose fields expire. RC: from the release candidates of Redis 7.4. */
+export const RDB_HASH_EXPIRING_RC: u32 = 22;
+export const RDB_HASH_LISTPACK_EXPIRING_RC: u32 = 23;
+export const RDB_HASH_EXPIRING: u32 = 24;
+export const RDB_HASH_LISTPACK_EXPIRING: u32 = 25;
+export const RDB_HASH_EXPIRING_VALKEY: u32 = 22;
 
 /** First byte of a length. Its top two bits select the width, or a specially encoded string. */
 export const RDB_LENGTH_14: u32 = 0x40;

@@ -9,6 +9,14 @@
  *
  * Little endian. Records are contiguous and 8-byte aligned; the padding after a value is undefined.
  *
+ * The value of a hash or set has one form for saving and one for loading:
+ *
+ *   from a shard   i64 time of the cut | a version of its dict (dict/header.ts)
+ *   to a shard     elements: u32 length of the name | u32 length of the value | i64 expiry, 0: none | name | value
+ *
+ * The elements may be spread over several records, the key's *parts*, with no other record between them. A part with
+ * SNAPSHOT_BLOB has one element, whose value is handed over separately. Only the last part may be empty.
+ *
  * A shard hands records over in a linked list of chunks:
  *
  *   u32 next chunk, written before it is handed over | u32 bytes of records | 24 bytes for the engine | records
@@ -38,6 +46,19 @@ export const SNAPSHOT_EXTENDED: u32 = 1;
 export const SNAPSHOT_BLOB: u32 = 2;
 /** The item's RAW: edited in place, so it never counts as a short or an integer string. */
 export const SNAPSHOT_RAW: u32 = 4;
+/** The value refers to nodes in the shard's memory, which are pinned until the record's chunk is released. */
+export const SNAPSHOT_NODES: u32 = 8;
+/** The record is not the key's first part; not its last part. */
+export const SNAPSHOT_NOT_FIRST: u32 = 16;
+export const SNAPSHOT_NOT_LAST: u32 = 32;
+
+/** Offset of the dict in a value from a shard. */
+export const SNAPSHOT_DICT: u32 = 8;
+
+export const ELEMENT_NAME_BYTES: u32 = 0;
+export const ELEMENT_VALUE_BYTES: u32 = 4;
+export const ELEMENT_EXPIRY: u32 = 8;
+export const ELEMENT_HEADER: u32 = 16;
 
 export const SNAPSHOT_CHUNK_NEXT: u32 = 0;
 export const SNAPSHOT_CHUNK_BYTES: u32 = 4;

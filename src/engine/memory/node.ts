@@ -2,8 +2,9 @@
  * A node is a reference-counted block of the NODES heap: a part of a large value. Versions of a value share nodes. A
  * node may change only if it and all its ancestors have one reference; otherwise the writer copies it.
  */
+import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
-import { allocateBlock, classOf, NODES } from "./slab";
+import { allocateBlock, blockSize, classOf, freeBlock, NODES, sizeClass } from "./slab";
 
 /** Values of `Node.kind`. 0 marks a free block. */
 export const NODE_TEXT: u8 = 1;
@@ -38,10 +39,16 @@ export function allocateNode(bytes: u32, kind: u8, depth: u32): usize {
   const address = allocateBlock(NODES + classOf(bytes), state().reservePages);
   if (address == 0) return 0;
   state().hasNodes = true;
+  countUnowned(sizeClass(NODES + classOf(bytes)).size);
   store<u64>(address, <u32>kind | (depth << 8));
   nodeAt(address).size = 0;
   nodeAt(address).references = 1;
   return address;
+}
+
+export function freeNode(node: usize): void {
+  countUnowned(-<i64>blockSize(node));
+  freeBlock(node);
 }
 
 @inline

@@ -1,18 +1,20 @@
 /**
- * The queue of chunks in which snapshot records wait for the writer (layout/snapshot.ts). Chunks have their own limit.
- * The shard's limits are raised by their size, so they never cause evictions or refusals.
+ * The queue of chunks in which snapshot records wait for the writer (layout/snapshot.ts). They count as snapshot memory
+ * (allowance.ts).
  */
+import { releaseDict } from "../dict/version";
 import { BLOB_HEADER, blobLength, dropBlob, shareBlob } from "../keyspace/blob";
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
-import {
-  SNAPSHOT_CHUNK_HEADER, SNAPSHOT_BLOB, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER,
-  SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE,
-} from "../layout/snapshot";
+import { SNAPSHOT_BLOB, SNAPSHOT_CHUNK_HEADER, SNAPSHOT_NODES, SNAPSHOT_SIZE } from "../layout/snapshot";
 import { allocateRun, free, sizeOf } from "../memory/heap";
 import { state } from "../state";
+import { isAllowed, raiseLimits, updatePeak } from "./allowance";
+import { hasFlag, recordDict, recordValue } from "./rdb/record";
 
 /** Size of a chunk, including its header. A larger record gets its own chunk. */
 const CHUNK_SIZE: u32 = 64 * 1024;
+/** Tries are released chunk by chunk, so a chunk is closed once it refers to this many bytes. */
+const REFERRED_MAX: u32 = 4 * 1024 * 1024;
 
 @unmanaged
 class Chunk {
@@ -21,8 +23,8 @@ class Chunk {
   used: u32;
   /** Bytes available for records. */
   capacity: u32;
-  /** Bytes of blobs that its records refer to, and of those that may be alive only for the snapshot. */
-  referred: u32;
+  /** Bytes of blobs and nodes that its records refer to, and of blobs that may be alive only for the snapshot. */
+  referred: u64;
   kept: u32;
   /** The chunk's size until it has been read, then 0. */
   unread: u32;
@@ -52,7 +54,7 @@ export function claimRecord(size: u32, waits: bool): usize {
 
 function openChunk(size: u32, waits: bool): usize {
   const s = state();
-  if (!waits && s.chunkBytes != 0 && s.chunkBytes + size > s.chunkLimit) return 0;
+  if (!waits && s.chunkBytes != 0 && !isAllowed(s.chunkBytes + size)) return 0;
   const pages = (size + PAGE - 1) >> PAGE_SHIFT;
   raiseLimits(pages);
   const address = allocateRun(size, s.reservePages);
@@ -68,16 +70,9 @@ function openChunk(size: u32, waits: bool): usize {
   chunk.kept = 0;
   chunk.unread = pages << PAGE_SHIFT;
   s.chunkBytes += chunk.unread;
-  s.chunkPeak = max(s.chunkPeak, s.chunkBytes + s.keptBytes);
+  updatePeak();
   s.openChunk = <u32>address;
   return address;
-}
-
-function raiseLimits(pages: i32): void {
-  const s = state();
-  s.snapshotPages += pages;
-  s.limitPages += pages;
-  s.targetPages += pages;
 }
 
 /** Queues the open chunk for the writer. */
@@ -94,7 +89,7 @@ export function closeChunk(): void {
 /** Whether the snapshot may keep a blob that its item is releasing. One blob of any size is always allowed. */
 export function canKeep(blob: usize): bool {
   const s = state();
-  return s.keptBytes == 0 || s.keptBytes + sizeOf(blob) <= s.chunkLimit;
+  return s.keptBytes == 0 || isAllowed(s.keptBytes + sizeOf(blob));
 }
 
 /**
@@ -107,7 +102,7 @@ export function referTo(blob: usize, keeps: bool): void {
   if (keeps) {
     const bytes = sizeOf(blob);
     s.keptBytes += bytes;
-    s.chunkPeak = max(s.chunkPeak, s.chunkBytes + s.keptBytes);
+    updatePeak();
     chunk.kept += bytes;
     raiseLimits(bytes >> PAGE_SHIFT);
   }
@@ -115,6 +110,17 @@ export function referTo(blob: usize, keeps: bool): void {
   chunk.referred += length;
   s.referredBytes += length;
   shareBlob(blob);
+}
+
+/** Accounts for the trie that the record just written has pinned. */
+export function referToNodes(bytes: u32): void {
+  const s = state();
+  const chunk = chunkAt(s.openChunk);
+  chunk.referred += bytes;
+  s.referredBytes += bytes;
+  s.pinnedBytes += bytes;
+  s.largestPinned = max(s.largestPinned, bytes);
+  if (chunk.referred >= REFERRED_MAX) closeChunk();
 }
 
 /** Releases the first `count` chunks, which have been read. The last stays allocated for its link to the next. */
@@ -141,14 +147,14 @@ function freeFirst(): void {
   free(address);
 }
 
-/** Releases the blobs of a chunk that has been read or discarded. */
+/** Releases the blobs and nodes of a chunk that has been read or discarded. */
 function releaseContents(address: usize): void {
   const s = state();
   const chunk = chunkAt(address);
   s.chunkBytes -= chunk.unread;
   chunk.unread = 0;
   if (chunk.referred == 0) return;
-  dropBlobs(address + SNAPSHOT_CHUNK_HEADER, address + SNAPSHOT_CHUNK_HEADER + chunk.used);
+  releaseValues(address + SNAPSHOT_CHUNK_HEADER, address + SNAPSHOT_CHUNK_HEADER + chunk.used);
   s.referredBytes -= chunk.referred;
   s.keptBytes -= chunk.kept;
   raiseLimits(-(chunk.kept >> PAGE_SHIFT));
@@ -156,17 +162,13 @@ function releaseContents(address: usize): void {
   chunk.kept = 0;
 }
 
-function dropBlobs(record: usize, end: usize): void {
+function releaseValues(record: usize, end: usize): void {
   while (record < end) {
-    const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
-    if ((flags & SNAPSHOT_BLOB) != 0) dropBlob(load<u32>(blobField(record, flags)));
+    if (hasFlag(record, SNAPSHOT_BLOB)) dropBlob(load<u32>(recordValue(record)));
+    if (hasFlag(record, SNAPSHOT_NODES)) {
+      state().releasedBytes += recordDict(record).bytes;
+      releaseDict(recordDict(record));
+    }
     record += load<u32>(record, SNAPSHOT_SIZE);
   }
-}
-
-/** Address of a record's blob pointer. */
-@inline
-function blobField(record: usize, flags: u32): usize {
-  const extension = (flags & SNAPSHOT_EXTENDED) != 0 ? SNAPSHOT_EXTENSION : 0;
-  return record + SNAPSHOT_HEADER + extension + load<u32>(record, SNAPSHOT_KEY_BYTES);
 }

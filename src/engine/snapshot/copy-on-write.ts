@@ -8,6 +8,8 @@
  * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
 import { copyBytes } from "../base/bytes";
+import { dictSize, isTrie } from "../dict/header";
+import { cloneDict } from "../dict/version";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
 import { casOf, clientFlagsOf, FETCHED, marksOf } from "../keyspace/extension";
@@ -15,14 +17,17 @@ import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK, markOf, RAW,
   SEPARATE, TYPE_MASK, valueField, VOLATILE,
 } from "../keyspace/item";
+import { PAGE } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED,
-  SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE,
-  SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_DICT, SNAPSHOT_EXPIRY,
+  SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS,
+  SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import { DATABASE_COUNT, SNAPSHOT_MAP, state } from "../state";
-import { canKeep, claimRecord, freeAllChunks, referTo } from "./chunks";
+import { dictOf, isDict } from "../value/value";
+import { canKeep, claimRecord, freeAllChunks, referTo, referToNodes } from "./chunks";
+import { addFlag } from "./rdb/record";
 
 /** Values of `state().snapshotPhase`: no work; writing records; only flipping marks, after an abort. */
 export const IDLE: u32 = 0;
@@ -33,7 +38,7 @@ export const MARKING: u32 = 2;
 const UNMAPPED: u32 = 255;
 
 /** Begins a snapshot of the current data. Returns false if the previous one is still open or being cleaned up. */
-export function cut(snapshotNumber: u32, chunkLimit: u32, now: i64): bool {
+export function cut(snapshotNumber: u32, chunkLimit: u32, freeBytes: u32, now: i64): bool {
   const s = state();
   if (s.snapshotPhase != IDLE || s.snapshotNumber != 0) return false;
   memory.fill(SNAPSHOT_MAP, <u8>UNMAPPED, DATABASE_COUNT);
@@ -51,6 +56,11 @@ export function cut(snapshotNumber: u32, chunkLimit: u32, now: i64): bool {
   s.freedChunks = 0;
   s.chunkLimit = chunkLimit;
   s.chunkPeak = 0;
+  s.snapshotCeiling = freeBytes == 0 ? 0 : s.usedPages + freeBytes / PAGE;
+  s.pinnedBytes = 0;
+  s.releasedBytes = 0;
+  s.unownedBytes = 0;
+  s.largestPinned = 0;
   return true;
 }
 
@@ -84,7 +94,7 @@ export function saveItem(item: usize, changes: bool): void {
 }
 
 /** The chunks stay until `endSnapshot`, because another thread may be reading them. */
-function abortSnapshot(): void {
+export function abortSnapshot(): void {
   const s = state();
   s.snapshotPhase = MARKING;
   s.snapshotEnd = SNAPSHOT_TOO_LARGE;
@@ -97,7 +107,7 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   const isExtended = (flags & HAS_EXTENSION) != 0;
   const blob: usize = isSeparate ? blobOfItem(item) : 0;
   if (isSeparate && changes && !canKeep(blob)) return false;
-  const stored: u32 = isSeparate ? 4 : inlineLength(item);
+  const stored: u32 = isSeparate ? 4 : isDict(item) ? SNAPSHOT_DICT + dictSize(dictOf(item)) : inlineLength(item);
   const size = (SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0) + keyBytes + stored + 7) & ~7;
   const record = claimRecord(size, !changes);
   if (record == 0) return false;
@@ -122,6 +132,12 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   if (isSeparate) {
     store<u32>(at, <u32>blob);
     referTo(blob, changes);
+  } else if (isDict(item)) {
+    store<i64>(at, state().snapshotMs);
+    if (isTrie(cloneDict(at + SNAPSHOT_DICT, dictOf(item)))) {
+      addFlag(record, SNAPSHOT_NODES);
+      referToNodes(dictOf(item).bytes);
+    }
   } else {
     copyBytes(at, valueField(item), stored);
   }

@@ -2,13 +2,17 @@
  * `_load` turns snapshot records into items. It takes records with inline values, or one record and its value. It
  * replaces existing keys, replies with how many it replaced, and emits no notes.
  */
+import { DUPLICATE_ELEMENT } from "../generated/texts";
 import { copyBytes } from "../base/bytes";
+import { span } from "../base/span";
 import { lastInteger, readInteger } from "../command/arguments";
 import {
-  adoptBlob, argc, argData, argLength, clock, database, firstArg, isExternal, nextArg, root, selectDatabase,
+  adoptBlob, argc, argData, argLength, argSpan, clock, database, firstArg, isExternal, nextArg, root, selectDatabase,
   suppressNotes,
 } from "../command/context";
-import { outOfMemory } from "../command/errors";
+import { error, outOfMemory } from "../command/errors";
+import { ADDED, Dict, dictSize, EXISTED, NOT_ALLOCATED } from "../dict/header";
+import { freeDict, newDraft } from "../dict/version";
 import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
@@ -17,43 +21,87 @@ import { physicalOf, rootOf } from "../keyspace/databases";
 import { noteCas, setExtension } from "../keyspace/extension";
 import {
   EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
-  setInlineLength, TYPE_MASK, valueField,
+  setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
 } from "../keyspace/item";
 import { findEvenIfExpired } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
 import {
   SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
-  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
-  SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST,
+  SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import { allocateItem, allocateRun } from "../memory/heap";
+import { state } from "../state";
+import { addToDraft } from "../value/build";
+import { storeDict } from "../value/store";
 import { integer, ok } from "../wire/resp";
+import {
+  elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
+} from "./rdb/record";
 
 /** Keys that the current command has replaced. */
 let replaced: u32 = 0;
 
-/** `_load records` or `_load record value`. */
+/** `_load records` or `_load record value`. With no records, it discards an unfinished key. */
 export function loadCommand(): void {
   suppressNotes();
   replaced = 0;
   const records = argData(firstArg);
-  if (argc == 2) {
-    const value = nextArg(firstArg);
-    const isLoaded = isExternal(value)
-      ? loadRecord(records, 0, adoptBlob(value))
-      : loadRecord(records, argData(value), 0);
-    if (isLoaded) integer(replaced);
-    else outOfMemory();
-    return;
-  }
   const end = records + argLength(firstArg);
+  const value: usize = argc == 2 ? nextArg(firstArg) : 0;
+  if (records == end) discardParts();
   for (let record = records; record < end; record += load<u32>(record, SNAPSHOT_SIZE)) {
-    if (!loadRecord(record, 0, 0)) {
-      outOfMemory();
-      return;
-    }
+    if (!(recordType(record) == TYPE_STRING ? loadString(record, value) : loadPart(record, value))) return;
   }
   integer(replaced);
+}
+
+/** `value` is the argument with the separate value, or 0. Returns false after an error reply. */
+function loadString(record: usize, value: usize): bool {
+  const isLoaded = value != 0 && isExternal(value)
+    ? loadRecord(record, 0, adoptBlob(value))
+    : loadRecord(record, value == 0 ? 0 : argData(value), 0);
+  if (!isLoaded) outOfMemory();
+  return isLoaded;
+}
+
+/** Like `loadString`. The parts collect in a draft, so that half a key is never evicted or expired. */
+function loadPart(record: usize, value: usize): bool {
+  const s = state();
+  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) {
+    discardParts();
+    s.loadedDraft = changetype<usize>(newDraft(recordType(record), null));
+  }
+  const draft = changetype<Dict>(s.loadedDraft);
+  let result = s.loadedDraft == 0 ? NOT_ALLOCATED : ADDED;
+  const end = partEnd(record);
+  for (let element = recordValue(record); element < end && result == ADDED; element = elementAfter(record, element)) {
+    const bytes = value == 0 ? elementValue(element) : argSpan(value);
+    result = addToDraft(draft, elementName(element), bytes, elementExpiry(element));
+  }
+  if (result == ADDED && hasFlag(record, SNAPSHOT_NOT_LAST)) return true;
+  const isStored = result == ADDED && storeParts(record, draft);
+  discardParts();
+  if (result == EXISTED) error(DUPLICATE_ELEMENT);
+  else if (!isStored) outOfMemory();
+  return isStored;
+}
+
+function storeParts(record: usize, draft: Dict): bool {
+  const key = recordKey(record);
+  const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
+  const hash = hashOf(key, keyBytes);
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
+  selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
+  if (!makeSpace(overhead(keyBytes, expiry != 0) + dictSize(draft))) return false;
+  const old = findEvenIfExpired(root, key, keyBytes, hash);
+  if (old != 0) replaced++;
+  return storeDict(old, span(key, keyBytes), hash, draft, expiry);
+}
+
+function discardParts(): void {
+  freeDict(changetype<Dict | null>(state().loadedDraft));
+  state().loadedDraft = 0;
 }
 
 /** `_reserve database keys`: presizes a database's index. */

@@ -9,10 +9,13 @@ import { entryOfPrefix, localDepth, nextPrefix, segmentOf } from "../index/table
 import { rootOf } from "../keyspace/databases";
 import { flipMark, markOf } from "../keyspace/item";
 import { SNAPSHOT_COMPLETE } from "../layout/snapshot";
+import { compactNodes } from "../memory/compact";
 import { DATABASE_COUNT, state } from "../state";
-import { IDLE, saveItem, SAVING } from "./copy-on-write";
-import { FOUND, HIDDEN, lookUp } from "./findable";
+import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
+import { hasOutgrown, setKeptNodePages } from "./allowance";
 import { closeChunk, releaseChunks } from "./chunks";
+import { abortSnapshot, IDLE, saveItem, SAVING } from "./copy-on-write";
+import { FOUND, HIDDEN, lookUp } from "./findable";
 
 /** A step ends after this many buckets or record bytes. */
 const STEP_BUCKETS: u32 = 16;
@@ -23,15 +26,21 @@ const AHEAD: u32 = 4 * 1024 * 1024;
 /** Runs one step. Returns false if the walk is finished or the backlog is too large. */
 export function walk(): bool {
   const s = state();
-  if (s.snapshotPhase == IDLE) return false;
-  if (s.snapshotPhase == SAVING && s.chunkBytes + s.referredBytes > min<u32>(AHEAD, s.chunkLimit >> 1)) {
+  const hasFreed = s.keptNodePages != 0 && freeKeptNodes();
+  if (s.garbageNodes == 0) {
+    s.pinnedBytes -= s.releasedBytes;
+    s.releasedBytes = 0;
+  }
+  if (s.snapshotPhase == SAVING && hasOutgrown()) abortSnapshot();
+  if (s.snapshotPhase == IDLE) return hasFreed;
+  if (s.snapshotPhase == SAVING && backlog() > min<u32>(AHEAD, s.chunkLimit >> 1)) {
     // The last chunk read stays allocated. If no other is queued, the writer is waiting for the open one.
     if (s.chunks - s.freedChunks <= 1) closeChunk();
-    return false;
+    return hasFreed;
   }
   s.changing = 1;
-  const before = s.chunkBytes;
-  for (let i: u32 = 0; i < STEP_BUCKETS && s.chunkBytes - before < STEP_BYTES; i++) {
+  const before = backlog();
+  for (let i: u32 = 0; i < STEP_BUCKETS && backlog() - before < STEP_BYTES; i++) {
     if (!walkBucket()) {
       finish();
       break;
@@ -39,6 +48,26 @@ export function walk(): bool {
   }
   s.changing = 0;
   return true;
+}
+
+@inline
+function backlog(): u64 {
+  return state().referredBytes + state().chunkBytes;
+}
+
+/**
+ * One step of freeing the nodes that the snapshot has released. After its end, the limits go down as pages become free,
+ * so that no write has to make up for all of them at once. Returns whether there was work.
+ */
+function freeKeptNodes(): bool {
+  const s = state();
+  const hasEnded = s.snapshotNumber == 0;
+  const before = s.usedPages;
+  s.changing = 1;
+  const hasWorked = freeNodes(BLOCKS_PER_STEP) || (hasEnded && compactNodes(0));
+  if (hasEnded) setKeptNodePages(hasWorked ? s.keptNodePages - min(s.keptNodePages, before - s.usedPages) : 0);
+  s.changing = 0;
+  return hasWorked;
 }
 
 /** Releases the snapshot's first `count` chunks, which the host has read. */

@@ -12,9 +12,10 @@ import { linkItem, NO_EXPIRY } from "../keyspace/link";
 import { allocateItemWithReserve } from "../memory/heap";
 import { SLAB_SIZE } from "../memory/slab";
 import { logicalOf } from "../notify";
+import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
 import { freeNodes } from "./nodes";
-import { dictChanged } from "./value";
+import { dictChanged, outsideBytes } from "./value";
 
 /** Garbage blocks freed per element written, so that garbage cannot pile up while a shard is never idle. */
 const FREED_PER_ELEMENT: u32 = 4;
@@ -44,6 +45,7 @@ export function storeDict(old: usize, key: Span, keyHash: u64, dict: Dict, expir
   formatItem(item, <u32>dict.type | (expires ? HAS_EXPIRY_FIELDS : 0), database, spanData(key), spanLength(key), clock);
   cloneDict(valueField(item), dict);
   dictChanged(item);
+  countUnowned(-<i64>outsideBytes(item));
   return linkItem(root, old, item, keyHash, expiry);
 }
 

@@ -6,6 +6,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
+import { NEWEST_LEVEL } from '../../commands/levels.js';
 import { commandId } from '../../commands/table.js';
 import { type HashKey, reserveMemory } from '../../wasm/engine.js';
 import type { SnapshotFile } from '../file.js';
@@ -31,6 +32,8 @@ export interface LoadParts {
   readonly module: WebAssembly.Module;
   readonly shards: number;
   readonly databases: number;
+  /** Types above this feature level count as unsupported. */
+  readonly level: number;
   readonly hashKey: HashKey;
   /** Runs commands on a shard (acceptor/internal/internal-requests.ts). */
   readonly internal: Internal;
@@ -38,7 +41,7 @@ export interface LoadParts {
 
 export interface LoadOptions {
   readonly path: string;
-  /** Whether values of unsupported types (lists, hashes and so on) fail the load or are skipped. */
+  /** Whether values of unsupported types (lists, streams and so on) fail the load or are skipped. */
   readonly unknownTypes: 'refuse' | 'skip';
   /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
   readonly now: number;
@@ -77,11 +80,14 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
     const { bytes, keys: records, duplicates, digest, aux, skipped, expired } = await runLoader(parts, options);
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
-      throw new Error(`it has ${kinds}, of types that are not here yet; --rdb-unknown-types skip loads the rest`);
+      const why = parts.level < NEWEST_LEVEL ? `that max-feature-level ${parts.level} lacks` : 'that are not here yet';
+      throw new Error(`it has ${kinds}, of types ${why}; --rdb-unknown-types skip loads the rest`);
     }
     const keys = records - duplicates;
     return { path, bytes, keys, duplicates, digest, aux, skipped, expired, ms: performance.now() - began };
   } catch (error) {
+    // A `_load` without records discards an unfinished key.
+    for (let shard = 0; shard < parts.shards; shard++) void parts.internal.call(shard, LOAD, [new Uint8Array(0)]);
     await emptyShards(parts);
     throw new LoadError(path, (error as Error).message);
   }
@@ -93,10 +99,10 @@ export async function emptyShards({ shards, internal }: LoadParts): Promise<void
 }
 
 function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
-  const { module, shards, databases, hashKey, internal } = parts;
+  const { module, shards, databases, level, hashKey, internal } = parts;
   const { path, now, bytesPerSecond = 0, onProgress = () => {}, signal } = options;
   const memory = reserveMemory();
-  const task: LoadTask = { module, memory, path, shards, databases, hashKey, now, bytesPerSecond };
+  const task: LoadTask = { module, memory, path, shards, databases, level, hashKey, now, bytesPerSecond };
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task });
   const bytes = new Uint8Array(memory.buffer);
   const bytesIn = ({ from, end }: Range) => bytes.subarray(from, end);
@@ -140,6 +146,6 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
 
 function reasonOf(payload: Buffer): string {
   const text = payload.toString('latin1', 1).trim();
-  if (!text.startsWith('OOM')) return text;
+  if (!text.startsWith('OOM')) return text.replace(/^ERR /, '');
   return "there is not enough memory for it: see 'maxmemory' (the keys of one hash tag must also fit in 4032mb)";
 }

@@ -8,6 +8,8 @@ export interface LoadTask {
   readonly path: string;
   readonly shards: number;
   readonly databases: number;
+  /** Types above this feature level count as unsupported. */
+  readonly level: number;
   readonly hashKey: HashKey;
   /** Keys expired at this time are skipped. 0 keeps all keys. */
   readonly now: number;

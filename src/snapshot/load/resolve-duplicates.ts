@@ -2,6 +2,7 @@
  * A further pass over a file with duplicate keys. The shards have kept whichever record came last, so the winning
  * records (../rdb/duplicates.ts) are sent again. The result depends only on the file, so all nodes get the same data.
  */
+
 import { shardOfSlot, slotOf } from '../../cluster/slots.js';
 import { CODEC_REQUESTS as COPY } from '../../engine/layout/codec.js';
 import {
@@ -12,6 +13,7 @@ import {
   SNAPSHOT_FLAGS,
   SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_NOT_FIRST,
   SNAPSHOT_SIZE,
 } from '../../engine/layout/snapshot.js';
 import { readSharedState, STATE_FIELD } from '../../message/shared-state.js';
@@ -24,17 +26,21 @@ import type { LoadTask, Range } from './messages.js';
 /** Sends a record to a shard and resolves once it is stored. */
 type Send = (shard: number, record: Range, value: Range | undefined) => Promise<void>;
 
-/** `records` is the number of records in the file. */
+/** `records` is the number of keys in the file, duplicates included. */
 export async function resolveDuplicates(engine: Engine, task: LoadTask, records: number, send: Send): Promise<void> {
   const { path, now, shards } = task;
   const winners = findDuplicates(engine, path, now, records).winners();
   const { bytes, unsigned } = engine;
   let number = 0;
   let next = 0;
+  let wins = false;
   for (const [{ from, end, value }] of fileRecords(engine, path, now)) {
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
-      if (winners[next] !== number++) continue;
-      next++;
+      if (beginsKey(engine, at)) {
+        wins = winners[next] === number++;
+        if (wins) next++;
+      }
+      if (!wins) continue;
       const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
       const shard = shardOfSlot(slotOf(keyAt(engine, at)), shards);
       // Send a copy, because the main thread builds a frame in the bytes around the record.
@@ -51,6 +57,7 @@ function findDuplicates(engine: Engine, path: string, now: number, records: numb
   for (const [{ from, end }, decoder] of fileRecords(engine, path, now)) {
     duplicates ??= duplicatesOf(decoder, records, (key) => exports.setHashKey(...key));
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
+      if (!beginsKey(engine, at)) continue;
       const cas = isExtended(engine, at) ? view.getBigUint64(at + SNAPSHOT_CAS, true) : 0n;
       duplicates.add(hashAt(engine, at), bytes[at + SNAPSHOT_DATABASE] as number, cas);
     }
@@ -65,6 +72,10 @@ function duplicatesOf(decoder: Decoder, records: number, setKey: (key: readonly 
   const { hashKey, shards } = readSharedState(Buffer.from(state).toString()).genesis;
   setKey(hashKey);
   return new Duplicates(records, shards);
+}
+
+function beginsKey({ bytes }: Engine, record: number): boolean {
+  return ((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NOT_FIRST) === 0;
 }
 
 function isExtended({ bytes }: Engine, record: number): boolean {

@@ -27,7 +27,7 @@ const post = (message: FromLoader) => port.postMessage(message);
 /** A pool of record buffers in the codec's memory. A buffer is reused once its shard has stored the records. */
 class BufferPool {
   readonly #free: number[];
-  /** The single buffer for a record whose key is too long for a normal one. */
+  /** The single buffer for a record whose key or element name is too long for a normal one. */
   readonly #large: number;
   /** Maps the address of unacknowledged records to whether their buffer then returns to the pool. */
   readonly #inFlight = new Map<number, boolean>();
@@ -51,10 +51,9 @@ class BufferPool {
   }
 
   async take(bytes: number): Promise<Range> {
-    if (bytes > BUFFER_BYTES) {
-      while (this.#inFlight.has(this.#large)) await this.#nextAck();
-      return { from: this.#large, end: this.#large + bytes };
-    }
+    // Later records could overtake a large one, and the parts of a key must stay in order.
+    while (this.#inFlight.has(this.#large)) await this.#nextAck();
+    if (bytes > BUFFER_BYTES) return { from: this.#large, end: this.#large + bytes };
     while (this.#free.length === 0) await this.#nextAck();
     const from = this.#free.pop() as number;
     return { from, end: from + BUFFER_BYTES };
@@ -116,6 +115,7 @@ async function load(task: LoadTask): Promise<void> {
   const totalBytes = fstatSync(fd).size;
   const read = (into: Uint8Array) => readSync(fd, into);
   const engine = new Engine(module, memory);
+  engine.exports.setLevel(task.level);
   const decoder = new Decoder(engine, read, { shards, databases, hashKey, now });
   decoder.begin();
   const buffers = new BufferPool(shards + SPARE_BUFFERS);

@@ -2,22 +2,24 @@
  * A streaming encoder from snapshot records (engine/layout/snapshot.ts) to an RDB file. It keeps neither input nor
  * output. Without an output callback it only computes the digest.
  */
+
 import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../engine/layout/codec.js';
+import { RDB_OUTPUT, RDB_WRITER } from '../../engine/layout/memory.js';
 import { RDB_EOF, RDB_VERSION_WRITTEN } from '../../engine/layout/rdb.js';
 import {
-  SNAPSHOT_BLOB,
   SNAPSHOT_EXTENDED,
   SNAPSHOT_EXTENSION,
   SNAPSHOT_FLAGS,
   SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_NODES,
   SNAPSHOT_SIZE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../engine/layout/snapshot.js';
 import type { Engine } from '../../wasm/engine.js';
 
-/** Receives a chunk of the file, which is valid only during the call. */
-export type WriteChunk = (chunk: Uint8Array) => void;
+/** Receives a chunk of the file, which is valid only during the call. With `position`, it replaces earlier bytes. */
+export type WriteChunk = (chunk: Uint8Array, position?: number) => void;
 
 /** A database's number of keys and of keys with an expiry, so that readers can reserve capacity. */
 export interface DatabaseSize {
@@ -33,11 +35,22 @@ const LONG_BYTES = 1024 ** 2;
 /** Offset of a blob's data (engine/keyspace/blob.ts). */
 const BLOB_HEADER = 8;
 const CHECKSUM_BYTES = 8;
+/** Output is collected up to this size, to save system calls. */
+const FLUSH_BYTES = 64 * 1024;
+
+/** The memory that holds records and their blobs. Records with nodes need an engine over it. */
+export type RecordSource = Engine | Uint8Array;
+
+function signatureOf(version: number): Buffer {
+  return Buffer.from(`REDIS${String(version).padStart(4, '0')}`);
+}
 
 export class Encoder {
   readonly #engine: Engine;
   readonly #write: WriteChunk | undefined;
   #bytes = 0;
+  /** End of the collected output. It is flushed before a public method returns. */
+  #out = OUTPUT;
 
   /** `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed. */
   constructor(engine: Engine, write?: WriteChunk) {
@@ -66,7 +79,7 @@ export class Encoder {
     exports.setCodecAhead(ahead);
     for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
     if (this.#write === undefined) return;
-    const signature = Buffer.from(`REDIS${String(RDB_VERSION_WRITTEN).padStart(4, '0')}`);
+    const signature = signatureOf(RDB_VERSION_WRITTEN);
     bytes.set(signature, OUTPUT);
     exports.addToCrc(OUTPUT, signature.length);
     this.#emit(OUTPUT, OUTPUT + signature.length);
@@ -80,25 +93,69 @@ export class Encoder {
     this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
   }
 
-  /** Encodes the records between two offsets of `source`, a shard's memory, which also holds their blobs. */
-  add(source: Uint8Array, from: number, end: number): void {
-    const { exports, bytes } = this.#engine;
-    bytes.set(source.subarray(from, end), INPUT);
+  /** Encodes the records between two offsets of `source`, a shard's memory. */
+  add(source: RecordSource, from: number, end: number): void {
+    const { exports, bytes, unsigned } = this.#engine;
+    const memory = source instanceof Uint8Array ? source : source.bytes;
+    bytes.set(memory.subarray(from, end), INPUT);
     const inputEnd = INPUT + end - from;
-    let at = INPUT;
-    while (at < inputEnd) {
+    for (let at = INPUT; at < inputEnd; at += unsigned[(at + SNAPSHOT_SIZE) >> 2] as number) {
       if (this.#write === undefined) exports.digestRecords(at, inputEnd);
-      else this.#emit(OUTPUT, exports.encodeRecords(at, inputEnd, OUTPUT) >>> 0);
+      else this.#out = exports.encodeRecords(at, inputEnd, this.#out) >>> 0;
       at = exports.codecConsumed() >>> 0;
-      if (at < inputEnd) at += this.#addSeparate(source, at);
+      if (at >= inputEnd) break;
+      if (((bytes[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NODES) === 0) this.#addBlob(memory, at);
+      else this.#addNodes(source as Engine, from + at - INPUT, at);
+    }
+    this.#flush();
+  }
+
+  /** Encodes a hash or set from all its parts, a record each. */
+  addParts(parts: readonly Uint8Array[]): void {
+    const { exports, bytes } = this.#engine;
+    for (const part of parts) {
+      bytes.set(part, INPUT);
+      exports.countPart(INPUT);
+    }
+    for (const part of parts) {
+      bytes.set(part, INPUT);
+      this.#emit(OUTPUT, exports.encodePart(INPUT, OUTPUT) >>> 0);
     }
   }
 
-  /** Encodes a record whose value is in a blob. Returns the record's size. */
-  #addSeparate(source: Uint8Array, record: number): number {
+  /** Encodes the record at `original` in the shard's memory, whose copy is at `record`. */
+  #addNodes(shard: Engine, original: number, record: number): void {
+    const { exports, bytes } = this.#engine;
+    const writes = this.#write !== undefined;
+    if (shard.exports.beginRecordValue(original, writes) === 0) return;
+    const writer = shard.bytes.subarray(RDB_WRITER, RDB_OUTPUT);
+    bytes.set(writer, RDB_WRITER);
+    if (writes) this.#collect(exports.writeValueHead(record, this.#out) >>> 0);
+    for (let end = shard.exports.encodeNodes(); end !== 0; end = shard.exports.encodeNodes()) {
+      if (!writes) continue;
+      bytes.set(shard.bytes.subarray(RDB_OUTPUT, end), this.#out);
+      this.#collect(this.#out + end - RDB_OUTPUT);
+    }
+    bytes.set(writer, RDB_WRITER);
+    exports.countValue(record);
+  }
+
+  /** Adds the bytes up to `end` to the collected output and to the checksum. */
+  #collect(end: number): void {
+    this.#engine.exports.addToCrc(this.#out, end - this.#out);
+    this.#out = end;
+    if (end - OUTPUT >= FLUSH_BYTES) this.#flush();
+  }
+
+  #flush(): void {
+    this.#emit(OUTPUT, this.#out);
+    this.#out = OUTPUT;
+  }
+
+  #addBlob(source: Uint8Array, record: number): void {
     const { exports, bytes, unsigned } = this.#engine;
+    this.#flush();
     const flags = bytes[record + SNAPSHOT_FLAGS] as number;
-    if ((flags & SNAPSHOT_BLOB) === 0) throw new Error('the codec stopped at a record that is complete');
     const extension = (flags & SNAPSHOT_EXTENDED) === 0 ? 0 : SNAPSHOT_EXTENSION;
     const keyEnd = record + SNAPSHOT_HEADER + extension + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
     const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
@@ -109,7 +166,6 @@ export class Encoder {
     } else {
       this.#addLong(record, source.subarray(value, value + length));
     }
-    return unsigned[(record + SNAPSHOT_SIZE) >> 2] as number;
   }
 
   #addLong(record: number, value: Uint8Array): void {
@@ -131,10 +187,21 @@ export class Encoder {
   end(): void {
     if (this.#write === undefined) return;
     const { exports, bytes } = this.#engine;
+    if (exports.codecVersion() !== RDB_VERSION_WRITTEN) this.#raiseVersion(exports.codecVersion());
     bytes[OUTPUT] = RDB_EOF;
     exports.addToCrc(OUTPUT, 1);
     new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);
     this.#emit(OUTPUT, OUTPUT + 1 + CHECKSUM_BYTES);
+  }
+
+  /** Rewrites the signature: which version the keys need is known only after the last. */
+  #raiseVersion(version: number): void {
+    const { exports, bytes } = this.#engine;
+    const signature = signatureOf(version);
+    const difference = signatureOf(RDB_VERSION_WRITTEN).map((byte, i) => byte ^ (signature[i] as number));
+    bytes.set(difference, OUTPUT);
+    exports.amendCrc(OUTPUT, signature.length, this.#bytes - signature.length);
+    this.#write?.(signature, 0);
   }
 
   #emit(from: number, end: number): void {

@@ -10,6 +10,8 @@ import {
   SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_MARKS,
+  SNAPSHOT_NOT_FIRST,
+  SNAPSHOT_NOT_LAST,
   SNAPSHOT_SIZE,
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
@@ -18,17 +20,24 @@ import {
 export interface SnapshotKey {
   readonly database: number;
   readonly key: Buffer;
+  /** Undefined for a string. */
+  readonly type?: 'hash' | 'set';
+  /** A string, or elements (elements.ts). */
   readonly value: Buffer;
+  /** Other parts of the key precede this one; follow it. */
+  readonly isNotFirst?: boolean;
+  readonly isNotLast?: boolean;
   /** Milliseconds since 1970; 0: it does not expire. */
   readonly expiry: number;
   /** The item's memcached metadata. */
   readonly extension?: { readonly cas: bigint; readonly flags: number; readonly marks: number };
 }
 
-const STRING = 1;
+/** Item types (engine/keyspace/item.ts). */
+const TYPES = { string: 1, set: 3, hash: 5 } as const;
 
 /** Size of a record with an inline value. */
-export function recordSize({ key, value, extension }: SnapshotKey): number {
+function recordSize({ key, value, extension }: SnapshotKey): number {
   return (SNAPSHOT_HEADER + (extension === undefined ? 0 : SNAPSHOT_EXTENSION) + key.length + value.length + 7) & ~7;
 }
 
@@ -36,14 +45,15 @@ export function recordSize({ key, value, extension }: SnapshotKey): number {
 export function writeRecordHead(
   memory: Buffer,
   at: number,
-  { database, key, value, expiry, extension }: SnapshotKey,
+  { database, key, type, value, expiry, extension, isNotFirst, isNotLast }: SnapshotKey,
   size: number,
   flags = 0,
 ): number {
   memory.writeUInt32LE(size, at + SNAPSHOT_SIZE);
-  memory[at + SNAPSHOT_TYPE] = STRING;
+  memory[at + SNAPSHOT_TYPE] = TYPES[type ?? 'string'];
   memory[at + SNAPSHOT_DATABASE] = database;
-  memory.writeUInt16LE(flags | (extension === undefined ? 0 : SNAPSHOT_EXTENDED), at + SNAPSHOT_FLAGS);
+  const place = (isNotFirst ? SNAPSHOT_NOT_FIRST : 0) | (isNotLast ? SNAPSHOT_NOT_LAST : 0);
+  memory.writeUInt16LE(flags | place | (extension === undefined ? 0 : SNAPSHOT_EXTENDED), at + SNAPSHOT_FLAGS);
   memory.writeUInt32LE(key.length, at + SNAPSHOT_KEY_BYTES);
   memory.writeUInt32LE(value.length, at + SNAPSHOT_VALUE_BYTES);
   memory.writeBigInt64LE(BigInt(expiry), at + SNAPSHOT_EXPIRY);
@@ -58,10 +68,24 @@ export function writeRecordHead(
   return to + key.length;
 }
 
+/** Consecutive records with inline values. */
+export function writeRecords(keys: readonly SnapshotKey[]): Buffer {
+  const records = Buffer.alloc(keys.reduce((sum, key) => sum + recordSize(key), 0));
+  let at = 0;
+  for (const key of keys) {
+    const size = recordSize(key);
+    key.value.copy(records, writeRecordHead(records, at, key, size));
+    at += size;
+  }
+  return records;
+}
+
 /** Yields copies of the records between two offsets. Pass `value` for a single record with a separate value. */
 export function* readRecords(memory: Buffer, from: number, end: number, value?: Buffer): Generator<SnapshotKey> {
   for (let at = from; at < end; at += memory.readUInt32LE(at + SNAPSHOT_SIZE)) {
-    const isExtended = ((memory[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;
+    const flags = memory[at + SNAPSHOT_FLAGS] as number;
+    const type = memory[at + SNAPSHOT_TYPE];
+    const isExtended = (flags & SNAPSHOT_EXTENDED) !== 0;
     const key = at + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
     const keyEnd = key + memory.readUInt32LE(at + SNAPSHOT_KEY_BYTES);
     const extension = () => ({
@@ -69,10 +93,17 @@ export function* readRecords(memory: Buffer, from: number, end: number, value?: 
       flags: memory.readUInt32LE(at + SNAPSHOT_CLIENT_FLAGS),
       marks: memory.readUInt32LE(at + SNAPSHOT_MARKS),
     });
+    const inline = memory.subarray(keyEnd, keyEnd + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES));
+    const part = (): Partial<SnapshotKey> => ({
+      type: type === TYPES.hash ? 'hash' : 'set',
+      isNotFirst: (flags & SNAPSHOT_NOT_FIRST) !== 0,
+      isNotLast: (flags & SNAPSHOT_NOT_LAST) !== 0,
+    });
     yield {
       database: memory[at + SNAPSHOT_DATABASE] as number,
       key: Buffer.from(memory.subarray(key, keyEnd)),
-      value: value ?? Buffer.from(memory.subarray(keyEnd, keyEnd + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES))),
+      value: value === undefined ? Buffer.from(inline) : type === TYPES.string ? value : Buffer.concat([inline, value]),
+      ...(type === TYPES.string ? {} : part()),
       expiry: Number(memory.readBigInt64LE(at + SNAPSHOT_EXPIRY)),
       ...(isExtended ? { extension: extension() } : {}),
     };

@@ -1,4 +1,4 @@
-/** Names of the RDB types that ringshard does not support, by type number. */
+/** Names of the RDB types that may be skipped, by type number. Feature level 1 skips all hashes and sets. */
 import { RDB_FUNCTION2, RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
 
 const NAMES: Readonly<Record<number, string>> = {
@@ -28,10 +28,10 @@ const NAMES: Readonly<Record<number, string>> = {
   26: 'stream',
   27: 'stream',
   28: 'array',
-  30: 'hash',
-  32: 'hash',
-  34: 'set',
-  35: 'set',
+  30: 'templated hash',
+  32: 'templated hash',
+  34: 'expiring-member set',
+  35: 'expiring-member set',
   [RDB_FUNCTION2]: 'function library',
   [RDB_MODULE_AUX]: 'module field',
   [RDB_SLOT_IMPORT]: 'unfinished slot migration',

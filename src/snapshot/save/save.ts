@@ -24,6 +24,8 @@ export interface SaveParts {
   readonly call: (shard: number, command: number, args: readonly Uint8Array[]) => Promise<unknown>;
   /** Bytes that old values waiting to be written may occupy, across all shards. */
   readonly memoryLimit: () => number;
+  /** Unused bytes below `maxmemory` that they may occupy instead. */
+  readonly freeMemory: () => number;
 }
 
 export interface SaveOptions {
@@ -66,9 +68,8 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
     if (signal?.aborted === true) stop();
     await Promise.race([ready, done]);
     while (engines.some(({ exports }) => exports.hasSnapshot() !== 0)) await Promise.race([after(POLL_MS), done]);
-    const more = await cut(
-      [snapshot, Math.floor(parts.memoryLimit() / engines.length)].map((n) => Buffer.from(String(n))),
-    );
+    const shares = [parts.memoryLimit(), parts.freeMemory()].map((bytes) => Math.floor(bytes / engines.length));
+    const more = await cut([snapshot, ...shares].map((n) => Buffer.from(String(n))));
     thread.begin({ ...aux, ...more });
     const { bytes, keys, digest } = await done;
     const unfound = sum(engines, ({ exports }) => exports.snapshotUnfound() >>> 0);

@@ -1,26 +1,28 @@
 /** Collects snapshot chunks from all shards as they arrive. Runs on the snapshot thread. */
+
 import { SNAPSHOT_COMPLETE, SNAPSHOT_TOO_LARGE } from '../../engine/layout/snapshot.js';
 import { SnapshotReceiver } from '../../ring/snapshot-queue.js';
+import type { Engine } from '../../wasm/engine.js';
 import { SnapshotError } from '../file.js';
 
 interface Part {
   readonly shard: number;
-  readonly bytes: Uint8Array;
+  readonly engine: Engine;
   readonly receiver: SnapshotReceiver;
 }
 
 /** Consumes the records between two offsets of `source`. Long values are stored elsewhere in `source`. */
-export type TakeRecords = (source: Uint8Array, from: number, end: number) => void;
+export type TakeRecords = (source: Engine, from: number, end: number) => void;
 
 export class ShardChunks {
   #open: readonly Part[];
 
-  /** `memories` are the shards'. */
-  constructor(memories: readonly WebAssembly.Memory[], snapshot: number) {
-    this.#open = memories.map((memory, shard) => ({
+  /** `engines` are this thread's, over the shards' memories. */
+  constructor(engines: readonly Engine[], snapshot: number) {
+    this.#open = engines.map((engine, shard) => ({
       shard,
-      bytes: new Uint8Array(memory.buffer),
-      receiver: new SnapshotReceiver(memory, snapshot),
+      engine,
+      receiver: new SnapshotReceiver(engine.memory, snapshot),
     }));
   }
 
@@ -37,7 +39,13 @@ export class ShardChunks {
       const chunk = part.receiver.next();
       if (chunk !== undefined) {
         any = true;
-        records(part.bytes, chunk.from, chunk.end);
+        try {
+          records(part.engine, chunk.from, chunk.end);
+        } catch (error) {
+          // Reading the nodes of a shard that was emptied meanwhile may trap. Report the cause.
+          hasEnded(part);
+          throw error;
+        }
       }
       ended = hasEnded(part) || ended;
     }

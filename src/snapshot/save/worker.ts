@@ -37,10 +37,11 @@ function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTas
   const file = names && new NewFile(names.path, names);
   try {
     file?.removeLeftovers();
-    const encoder = new Encoder(codec, file && ((chunk) => file.write(chunk)));
+    const encoder = new Encoder(codec, file && ((chunk, position) => file.write(chunk, position)));
+    const shards = memories.map((memory) => new Engine(module, memory));
     post({ type: 'ready' });
     encoder.begin(waitForCut(), sizes, ahead);
-    collect(new ShardChunks(memories, snapshot), encoder);
+    collect(new ShardChunks(shards, snapshot), encoder);
     encoder.end();
     file?.finish();
     post({ type: 'done', keys: encoder.keys, bytes: encoder.bytes, digest: encoder.digest });

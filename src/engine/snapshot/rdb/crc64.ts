@@ -39,3 +39,24 @@ export function crc64(crc: u64, at: usize, length: u32): u64 {
   }
   return crc;
 }
+
+/** The polynomial 1, in reflected form. */
+const ONE: u64 = <u64>1 << 63;
+
+function multiply(a: u64, b: u64): u64 {
+  let product: u64 = 0;
+  for (; a != 0; a <<= 1) {
+    if ((a & ONE) != 0) product ^= b;
+    b = (b >> 1) ^ ((b & 1) != 0 ? POLYNOMIAL : 0);
+  }
+  return product;
+}
+
+/** Extends `crc` over `zeros` zero bytes, in logarithmic time. */
+export function crc64OfZeros(crc: u64, zeros: u64): u64 {
+  for (let power = ONE >> 8; zeros != 0; zeros >>= 1) {
+    if ((zeros & 1) != 0) crc = multiply(crc, power);
+    power = multiply(power, power);
+  }
+  return crc;
+}

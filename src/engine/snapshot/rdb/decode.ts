@@ -7,33 +7,30 @@ import { copyBytes } from "../../base/bytes";
 import { shardAmong } from "../../index/placement";
 import { TYPE_STRING } from "../../keyspace/item";
 import {
-  CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_LONG,
-  DECODE_MORE, DECODE_SIZE, DECODE_UNKNOWN,
+  CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_MORE,
+  DECODE_SIZE, DECODE_UNKNOWN,
 } from "../../layout/codec";
 import {
   RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FREQ, RDB_FUNCTION2,
   RDB_HASH_TEMPLATE, RDB_IDLE, RDB_KEY_META, RDB_MODULE_AUX, RDB_RESIZEDB, RDB_SELECTDB, RDB_SLOT_IMPORT, RDB_SLOT_INFO,
   RDB_STRING,
 } from "../../layout/rdb";
-import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
-  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
-  SNAPSHOT_VALUE_BYTES,
-} from "../../layout/snapshot";
+import { SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from "../../layout/snapshot";
+import { hasLevel, levelOfRdbType } from "../../level";
+import { beginElements, decodeElements } from "./decode-elements";
 import { mixBytes } from "./digest";
 import {
   inputIsCorrupt, inputIsShort, inputShortfall, lastStringData, lastStringLength, openChunk, readByte, readBytes,
   readPlainLength, readPosition, readString,
 } from "./read";
 import { countRecord, EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST, hashHead } from "./record";
+import { beginRecord, dropIfExpired, forgetAttributes, handOver, LONG_VALUE, recordBuffer } from "./record-buffer";
 import {
   beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT,
   TEMPLATE_LAYOUT,
 } from "./skip";
-import { codec, RECORD_BUFFERS, SKIPPED } from "./state";
-
-/** Values of this length or more are handed over separately, which bounds the record buffers. */
-const LONG_VALUE: u32 = 32 * 1024;
+import { codec, SKIPPED } from "./state";
+import { typeOfRdbType } from "./value-reader";
 
 /** Starts decoding; call after `initCodec`. With `now` 0, expired keys are kept. */
 export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: bool): void {
@@ -43,17 +40,6 @@ export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: boo
   c.databases = databases;
   c.now = <i64>now;
   c.database = 0;
-}
-
-/** Sets a shard's record buffer. */
-export function setRoom(shard: u32, from: u32, end: u32): void {
-  store<u32>(RECORD_BUFFERS + (shard << 3), from);
-  store<u32>(RECORD_BUFFERS + (shard << 3), end, 4);
-}
-
-/** End of the records that have been written for a shard. */
-export function roomEnd(shard: u32): u32 {
-  return load<u32>(RECORD_BUFFERS + (shard << 3));
 }
 
 /** Number of skipped values of an RDB type (0 to 255). */
@@ -102,7 +88,7 @@ export function decode(from: usize, end: usize): u32 {
     c.consumed = <u32>readPosition();
     if (c.step != 0 && !skip(end)) return inputIsCorrupt() ? DECODE_DAMAGED : DECODE_MORE;
     c.consumed = <u32>readPosition();
-    const reason = decodePart();
+    const reason = c.isInValue ? decodeElements() : decodeOpcode();
     if (inputIsShort()) return DECODE_MORE;
     if (inputIsCorrupt()) return DECODE_DAMAGED;
     if (reason == DECODE_FULL || reason == DECODE_UNKNOWN) return reason;
@@ -114,7 +100,7 @@ export function decode(from: usize, end: usize): u32 {
 }
 
 /** Decodes an opcode and its operands. Here DECODE_MORE means continue. */
-function decodePart(): u32 {
+function decodeOpcode(): u32 {
   const c = codec();
   const type = readByte();
   if (inputIsShort()) return DECODE_MORE;
@@ -172,32 +158,31 @@ function countAndSkip(type: u32, layout: string): void {
 /** Decodes opcodes specific to Redis or to Valkey. */
 function decodeSpecial(type: u32): u32 {
   if (codec().isValkey != 0) {
-    if (type != RDB_SLOT_IMPORT) return decodeUnknown(type);
+    if (type != RDB_SLOT_IMPORT) return decodeOther(type);
     countAndSkip(type, SLOT_IMPORT_LAYOUT);
   } else if (type == RDB_KEY_META) beginSkip(KEY_META_LAYOUT);
   else if (type == RDB_HASH_TEMPLATE) beginSkip(TEMPLATE_LAYOUT);
-  else return decodeUnknown(type);
+  else return decodeOther(type);
   return DECODE_MORE;
 }
 
-/** Skips a key of an unsupported type. */
-function decodeUnknown(type: u32): u32 {
+/** Begins a key that is no string. It is skipped if its type is unsupported or above the feature level. */
+function decodeOther(type: u32): u32 {
   const layout = layoutOf(type);
   if (layout.length == 0) {
     codec().first = type;
     return DECODE_UNKNOWN;
   }
   if (!readString(CODEC_KEY)) return DECODE_MORE;
-  countAndSkip(type, layout);
-  forgetAttributes();
+  if (typeOfRdbType(type, codec().isValkey != 0) == 0 || !hasLevel(levelOfRdbType(type))) {
+    countAndSkip(type, layout);
+    forgetAttributes();
+  } else if (dropIfExpired()) {
+    beginSkip(layout);
+  } else {
+    beginElements(type, lastStringData(), lastStringLength());
+  }
   return DECODE_MORE;
-}
-
-@inline
-function forgetAttributes(): void {
-  const c = codec();
-  c.expiry = 0;
-  c.isExtended = 0;
 }
 
 function decodeAux(): u32 {
@@ -229,51 +214,22 @@ function decodeString(): u32 {
   const keyBytes = lastStringLength();
   if (!readString(CODEC_VALUE)) return DECODE_MORE;
   const c = codec();
-  if (c.now != 0 && c.expiry != 0 && c.expiry < c.now) {
-    c.expired++;
-    forgetAttributes();
-    return DECODE_MORE;
-  }
+  if (dropIfExpired()) return DECODE_MORE;
   const isLong = lastStringLength() >= LONG_VALUE;
   const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
   const size = (base + (isLong ? 4 : lastStringLength()) + 7) & ~7;
   const shard = shardAmong(key, keyBytes, c.shards);
-  const buffer = RECORD_BUFFERS + (shard << 3);
-  const record: usize = load<u32>(buffer);
+  const buffer = recordBuffer(shard);
+  const record = buffer.at;
   c.shard = shard;
   c.firstBytes = size;
-  if (record + size > load<u32>(buffer, 4)) return DECODE_FULL;
-  writeRecord(record, size, key, keyBytes, lastStringLength());
+  if (record + size > buffer.end) return DECODE_FULL;
+  beginRecord(record, TYPE_STRING, size, key, keyBytes, lastStringLength());
   const hash = mixBytes(hashHead(record), lastStringData(), lastStringLength());
   countRecord(hash);
   forgetAttributes();
-  if (!isLong) {
-    copyBytes(record + base, lastStringData(), lastStringLength());
-    store<u32>(buffer, <u32>record + size);
-    return DECODE_MORE;
-  }
-  // The record is handed over separately, and the next one overwrites it.
-  store<u8>(record, load<u8>(record, SNAPSHOT_FLAGS) | SNAPSHOT_BLOB, SNAPSHOT_FLAGS);
-  c.first = <u32>record;
-  c.second = <u32>lastStringData();
-  c.secondBytes = lastStringLength();
-  return DECODE_LONG;
-}
-
-function writeRecord(record: usize, size: u32, key: usize, keyBytes: u32, valueBytes: u32): void {
-  const c = codec();
-  store<u32>(record, size, SNAPSHOT_SIZE);
-  store<u32>(record, TYPE_STRING | (c.database << 8)
-    | (c.isExtended != 0 ? SNAPSHOT_EXTENDED << 16 : 0), SNAPSHOT_TYPE);
-  store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
-  store<u32>(record, valueBytes, SNAPSHOT_VALUE_BYTES);
-  store<i64>(record, c.expiry, SNAPSHOT_EXPIRY);
-  let to = record + SNAPSHOT_HEADER;
-  if (c.isExtended != 0) {
-    store<u64>(record, c.cas, SNAPSHOT_CAS);
-    store<u32>(record, c.clientFlags, SNAPSHOT_CLIENT_FLAGS);
-    store<u32>(record, c.marks, SNAPSHOT_MARKS);
-    to += SNAPSHOT_EXTENSION;
-  }
-  copyBytes(to, key, keyBytes);
+  if (isLong) return handOver(record, lastStringData(), lastStringLength());
+  copyBytes(record + base, lastStringData(), lastStringLength());
+  buffer.at += size;
+  return DECODE_MORE;
 }

@@ -18,7 +18,13 @@ export function mixBytes(hash: u64, at: usize, length: u32): u64 {
   return left == 0 ? hash : mixWord(hash, load<u64>(at) & ((<u64>1 << (left << 3)) - 1));
 }
 
-/** Finalises a key's hash before it is added to the sum. */
+/** Starts the hash of an element; its name and value follow. The hash of a dict is the sum over its elements. */
+@inline
+export function beginElementHash(nameBytes: u32, valueBytes: u32, expiry: i64): u64 {
+  return mixWord(mixWord(nameBytes, <u64>valueBytes << 32), expiry);
+}
+
+/** Finalises a hash before it is added to the sum. */
 @inline
 export function endHash(hash: u64): u64 {
   return mixWord(hash, hash >> 29);

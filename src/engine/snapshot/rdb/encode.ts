@@ -1,18 +1,28 @@
 /**
  * Encodes snapshot records as an RDB file. The host supplies records in chunks and takes the output. It supplies blob
- * values (SNAPSHOT_BLOB) separately, the longest of them in chunks.
+ * values (SNAPSHOT_BLOB) separately, the longest of them in chunks, and has nodes encoded in place (encode-nodes.ts).
  *
  * RDB has no place for memcached's fields. They go into an AUX field before the key, which other readers skip.
  */
+import { spanData, spanLength } from "../../base/span";
+import { formatDraft } from "../../dict/version";
+import { TYPE_HASH, TYPE_SET, TYPE_STRING } from "../../keyspace/item";
+import { CODEC_OUTPUT } from "../../layout/codec";
+import { SCRATCH_EMPTY } from "../../layout/memory";
 import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING } from "../../layout/rdb";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
-  SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION, SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_NODES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
-import { crc64 } from "./crc64";
-import { mixBytes } from "./digest";
+import { crc64, crc64OfZeros } from "./crc64";
 import {
-  countRecord, EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST, hashHead, isExtended, recordKey,
+  beginWriter, isWritten, writeDictHead, writeElementExpiry, writeSome, writtenType, writtenVersion,
+} from "./dict-writer";
+import { mixBytes, mixWord } from "./digest";
+import { beginRecordValue, recordWriter } from "./encode-nodes";
+import {
+  countRecord, elementAfter, elementExpiry, elementName, elementValue, EXTENSION_NAME, EXTENSION_NAME_BYTES,
+  EXTENSION_NAME_LAST, hasFlag, hashElement, hashHead, isExtended, partEnd, recordKey, recordType, recordValue,
 } from "./record";
 import { codec, SIZES } from "./state";
 import { writeLength, writeString } from "./write";
@@ -27,6 +37,11 @@ export function setDatabaseSize(database: u32, keys: u32, volatile: u32): void {
 export function addToCrc(at: usize, length: u32): void {
   const c = codec();
   c.crc = crc64(c.crc, at, length);
+}
+
+/** Corrects the checksum after bytes of the file were changed. `at` has old XOR new; `later` bytes follow them. */
+export function amendCrc(at: usize, length: u32, later: f64): void {
+  codec().crc ^= crc64OfZeros(crc64(0, at, length), <u64>later);
 }
 
 export function encodeAux(name: usize, nameBytes: u32, value: usize, valueBytes: u32, to: usize): usize {
@@ -60,7 +75,7 @@ function writeExtension(to: usize, record: usize): usize {
 
 /** Writes all that comes before the value. */
 @inline
-function writeHead(to: usize, record: usize): usize {
+function writeHead(to: usize, record: usize, rdbType: u32 = RDB_STRING): usize {
   const database: u32 = load<u8>(record, SNAPSHOT_DATABASE);
   if (database != codec().database) to = selectDatabase(to, database);
   if (isExtended(record)) to = writeExtension(to, record);
@@ -70,22 +85,25 @@ function writeHead(to: usize, record: usize): usize {
     store<i64>(to, expiry - codec().ahead, 1);
     to += 9;
   }
-  store<u8>(to, RDB_STRING);
+  store<u8>(to, rdbType);
   return writeString(to + 1, recordKey(record), load<u32>(record, SNAPSHOT_KEY_BYTES));
 }
 
 /**
- * Encodes records up to `end` or the first with a blob value (see `codecConsumed`). The output is at most twice the
+ * Encodes records up to `end` or the first with a blob or nodes (see `codecConsumed`). The output is at most twice the
  * size of the input. Returns its end.
  */
 export function encodeRecords(from: usize, end: usize, to: usize): usize {
   const start = to;
-  while (from < end && (load<u8>(from, SNAPSHOT_FLAGS) & SNAPSHOT_BLOB) == 0) {
-    const value = recordKey(from) + load<u32>(from, SNAPSHOT_KEY_BYTES);
+  for (; from < end && !hasFlag(from, SNAPSHOT_BLOB | SNAPSHOT_NODES); from += load<u32>(from, SNAPSHOT_SIZE)) {
+    if (recordType(from) != TYPE_STRING) {
+      to = writePacked(to, from, true);
+      continue;
+    }
+    const value = recordValue(from);
     const valueBytes = load<u32>(from, SNAPSHOT_VALUE_BYTES);
     to = writeString(writeHead(to, from), value, valueBytes);
     countRecord(mixBytes(hashHead(from), value, valueBytes));
-    from += load<u32>(from, SNAPSHOT_SIZE);
   }
   codec().consumed = <u32>from;
   addToCrc(start, <u32>(to - start));
@@ -94,12 +112,58 @@ export function encodeRecords(from: usize, end: usize, to: usize): usize {
 
 /** Like `encodeRecords`, but computes only the digest. */
 export function digestRecords(from: usize, end: usize): void {
-  while (from < end && (load<u8>(from, SNAPSHOT_FLAGS) & SNAPSHOT_BLOB) == 0) {
-    const value = recordKey(from) + load<u32>(from, SNAPSHOT_KEY_BYTES);
-    countRecord(mixBytes(hashHead(from), value, load<u32>(from, SNAPSHOT_VALUE_BYTES)));
-    from += load<u32>(from, SNAPSHOT_SIZE);
+  for (; from < end && !hasFlag(from, SNAPSHOT_BLOB | SNAPSHOT_NODES); from += load<u32>(from, SNAPSHOT_SIZE)) {
+    if (recordType(from) != TYPE_STRING) writePacked(CODEC_OUTPUT, from, false);
+    else countRecord(mixBytes(hashHead(from), recordValue(from), load<u32>(from, SNAPSHOT_VALUE_BYTES)));
   }
   codec().consumed = <u32>from;
+}
+
+function writePacked(to: usize, record: usize, compresses: bool): usize {
+  if (!beginRecordValue(record, compresses)) return to;
+  to = writeValueHead(record, to);
+  while (!isWritten(recordWriter())) to = writeSome(recordWriter(), to);
+  countValue(record);
+  return to;
+}
+
+/** Writes a record up to the first element of `recordWriter`. The caller updates the checksum. */
+export function writeValueHead(record: usize, to: usize): usize {
+  const c = codec();
+  const writer = recordWriter();
+  c.version = max(c.version, writtenVersion(writer));
+  return writeDictHead(writer, writeHead(to, record, writtenType(writer, recordType(record))), c.ahead);
+}
+
+/** Counts the record whose elements `recordWriter` has written. */
+export function countValue(record: usize): void {
+  countRecord(mixWord(hashHead(record), recordWriter().sum));
+}
+
+/** For a key that comes in parts: call with each part, before `encodePart`. */
+export function countPart(record: usize): void {
+  const writer = recordWriter();
+  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) beginWriter(writer, formatDraft(SCRATCH_EMPTY, TYPE_SET), 0, true);
+  for (let element = recordValue(record); element < partEnd(record); element = elementAfter(record, element)) {
+    writer.live++;
+    writer.earliest = min(writer.earliest, elementExpiry(element));
+  }
+}
+
+export function encodePart(record: usize, to: usize): usize {
+  const start = to;
+  const writer = recordWriter();
+  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) to = writeValueHead(record, to);
+  for (let element = recordValue(record); element < partEnd(record); element = elementAfter(record, element)) {
+    const name = elementName(element);
+    const value = elementValue(element);
+    to = writeString(writeElementExpiry(writer, to, elementExpiry(element)), spanData(name), spanLength(name));
+    if (recordType(record) == TYPE_HASH) to = writeString(to, spanData(value), spanLength(value));
+    writer.sum += hashElement(element, spanData(value));
+  }
+  if (!hasFlag(record, SNAPSHOT_NOT_LAST)) countValue(record);
+  addToCrc(start, <u32>(to - start));
+  return to;
 }
 
 /** Encodes one record whose value the host has copied to `value`. */

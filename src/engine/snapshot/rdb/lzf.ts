@@ -5,6 +5,7 @@
  *   LLLooooo oooooooo               L + 2 bytes again from o + 1 bytes back      L is 1 to 6
  *   111ooooo LLLLLLLL oooooooo      L + 9 bytes again from o + 1 bytes back
  */
+import { pair, Pair } from "../../base/pair";
 import { RDB_SEEN } from "../../layout/memory";
 
 const SEEN_BITS: u32 = 13;
@@ -92,29 +93,35 @@ export function compress(from: usize, length: u32, to: usize, capacity: u32): u3
 
 /** Whether the bytes decompress to exactly `length` bytes; if so, they are at `to`. */
 export function decompress(from: usize, bytes: u32, to: usize, length: u32): bool {
-  const fromEnd = from + bytes;
-  const start = to;
   const end = to + length;
-  while (from < fromEnd) {
+  return decompressUntil(from, from + bytes, to, to, end, end) == pair(<u32>from + bytes, <u32>end);
+}
+
+/**
+ * Continues the output between `start` and `end` at `to`, until it has reached `stop` or the input ends. Returns the
+ * new (from, to), or 0 if the input is corrupt.
+ */
+export function decompressUntil(from: usize, fromEnd: usize, start: usize, to: usize, stop: usize, end: usize): Pair {
+  while (from < fromEnd && to < stop) {
     const control: u32 = load<u8>(from++);
     if (control < LITERALS_MAX) {
       const count = control + 1;
-      if (from + count > fromEnd || to + count > end) return false;
+      if (from + count > fromEnd || to + count > end) return 0;
       memory.copy(to, from, count);
       from += count;
       to += count;
       continue;
     }
     let count = control >> 5;
-    if (from + 1 + <u32>(count == 7) > fromEnd) return false;
+    if (from + 1 + <u32>(count == 7) > fromEnd) return 0;
     if (count == 7) count += load<u8>(from++);
     count += 2;
     const distance = (((control & 31) << 8) | load<u8>(from++)) + 1;
-    if (distance > <u32>(to - start) || to + count > end) return false;
+    if (distance > <u32>(to - start) || to + count > end) return 0;
     repeat(to, distance, count);
     to += count;
   }
-  return to == end;
+  return pair(<u32>from, <u32>to);
 }
 
 /** Copies a back-reference, which may overlap its destination. */

@@ -2,10 +2,12 @@
  * Reads RDB lengths and strings from a chunk that may end at any byte. A read past the end returns a meaningless value
  * and sets `inputIsShort`.
  */
+import { moveBytes } from "../../base/bytes";
 import { writeSigned } from "../../base/decimal";
 import { CODEC_STRING_MAX } from "../../layout/codec";
 import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LENGTH_64, RDB_LZF } from "../../layout/rdb";
 import { decompress } from "./lzf";
+import { digitsOf, setStored, StoredString } from "./stored-string";
 
 // The reader's state is in globals: every read updates it, and callers check for errors once, after several reads.
 let at: usize = 0;
@@ -31,7 +33,7 @@ export function flagCorrupt(): void {
 
 @inline
 export function hasBytes(count: u32): bool {
-  if (at + count <= chunkEnd) return true;
+  if (count <= <u32>(chunkEnd - at)) return true;
   isShort = true;
   missing = count - <u32>(chunkEnd - at);
   return false;
@@ -129,6 +131,29 @@ export function readBody(buffer: usize): bool {
   return !isDamaged;
 }
 
+/** Reads a string without decompressing it. Returns false if the chunk is short or corrupt. */
+export function readStored(stored: StoredString): bool {
+  if (!readHead()) return false;
+  if (special == RDB_LZF) data = readBytes(packed);
+  else readBody(digitsOf(stored));
+  setStored(stored, data, length);
+  if (special == RDB_LZF) stored.compressed = packed;
+  return !isShort;
+}
+
+/** Copies or decompresses a string. */
+export function unpack(stored: StoredString, to: usize): void {
+  if (stored.compressed == 0) moveBytes(to, stored.data, stored.length);
+  else if (!decompress(stored.data, stored.compressed, to, stored.length)) isDamaged = true;
+}
+
+/** The address of a string's plain bytes: where it is, or `buffer` if it is compressed. */
+export function plainData(stored: StoredString, buffer: usize): usize {
+  if (stored.compressed == 0) return stored.data;
+  unpack(stored, buffer);
+  return buffer;
+}
+
 function readInteger(buffer: usize): bool {
   const bytes: u32 = 1 << (special - RDB_INT8);
   const from = readBytes(bytes);
@@ -168,6 +193,11 @@ export function inputIsShort(): bool {
 @inline
 export function inputIsCorrupt(): bool {
   return isDamaged;
+}
+
+@inline
+export function isStopped(): bool {
+  return isShort || isDamaged;
 }
 
 /** The minimum number of bytes that a short chunk lacks. */

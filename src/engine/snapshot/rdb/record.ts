@@ -1,9 +1,14 @@
 /** Records of a snapshot (engine/layout/snapshot.ts), as the codec sees them. */
+import { span, Span, spanData, spanLength } from "../../base/span";
+import { NEVER } from "../../dict/entry";
+import { Dict } from "../../dict/header";
+import { TYPE_STRING } from "../../keyspace/item";
 import {
-  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
+  ELEMENT_EXPIRY, ELEMENT_HEADER, ELEMENT_NAME_BYTES, ELEMENT_VALUE_BYTES, SNAPSHOT_BLOB, SNAPSHOT_CAS,
+  SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_DICT, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
   SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
-import { endHash, mixBytes, mixWord } from "./digest";
+import { beginElementHash, endHash, mixBytes, mixWord } from "./digest";
 import { codec } from "./state";
 
 /** Name of the AUX field for an item's extension: "memcached". */
@@ -13,7 +18,7 @@ export const EXTENSION_NAME_BYTES: u32 = 9;
 
 @inline
 export function isExtended(record: usize): bool {
-  return (load<u8>(record, SNAPSHOT_FLAGS) & SNAPSHOT_EXTENDED) != 0;
+  return hasFlag(record, SNAPSHOT_EXTENDED);
 }
 
 @inline
@@ -21,10 +26,65 @@ export function recordKey(record: usize): usize {
   return record + SNAPSHOT_HEADER + (isExtended(record) ? SNAPSHOT_EXTENSION : 0);
 }
 
+@inline
+export function hasFlag(record: usize, flag: u32): bool {
+  return (<u32>load<u8>(record, SNAPSHOT_FLAGS) & flag) != 0;
+}
+
+export function addFlag(record: usize, flag: u32): void {
+  store<u8>(record, <u32>load<u8>(record, SNAPSHOT_FLAGS) | flag, SNAPSHOT_FLAGS);
+}
+
+@inline
+export function recordType(record: usize): u32 {
+  return load<u8>(record, SNAPSHOT_TYPE);
+}
+
+@inline
+export function recordValue(record: usize): usize {
+  return recordKey(record) + load<u32>(record, SNAPSHOT_KEY_BYTES);
+}
+
+/** The dict in a record from a shard. */
+export function recordDict(record: usize): Dict {
+  return changetype<Dict>(recordValue(record) + SNAPSHOT_DICT);
+}
+
+/** End of a part's elements, which start at `recordValue`. */
+export function partEnd(record: usize): usize {
+  return recordValue(record) + load<u32>(record, SNAPSHOT_VALUE_BYTES);
+}
+
+@inline
+export function elementName(element: usize): Span {
+  return span(element + ELEMENT_HEADER, load<u32>(element, ELEMENT_NAME_BYTES));
+}
+
+@inline
+export function elementValue(element: usize): Span {
+  const data = element + ELEMENT_HEADER + load<u32>(element, ELEMENT_NAME_BYTES);
+  return span(data, load<u32>(element, ELEMENT_VALUE_BYTES));
+}
+
+@inline
+export function elementExpiry(element: usize): i64 {
+  const expiry = load<i64>(element, ELEMENT_EXPIRY);
+  return expiry == 0 ? NEVER : expiry;
+}
+
+/** The next element of a part, or `partEnd`. */
+@inline
+export function elementAfter(record: usize, element: usize): usize {
+  const value = elementValue(element);
+  return spanData(value) + (hasFlag(record, SNAPSHOT_BLOB) ? 0 : spanLength(value));
+}
+
 /** Hashes everything in a record except the value, for the digest. */
 export function hashHead(record: usize): u64 {
   const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
-  let hash = mixWord(keyBytes, <u64>load<u32>(record, SNAPSHOT_VALUE_BYTES) << 32);
+  // The size of any other value depends on its form.
+  const valueBytes = recordType(record) == TYPE_STRING ? load<u32>(record, SNAPSHOT_VALUE_BYTES) : 0;
+  let hash = mixWord(keyBytes, <u64>valueBytes << 32);
   hash = mixWord(hash, <u64>load<u8>(record, SNAPSHOT_DATABASE) | (<u64>load<u8>(record, SNAPSHOT_TYPE) << 8));
   hash = mixWord(hash, load<u64>(record, SNAPSHOT_EXPIRY));
   if (isExtended(record)) {
@@ -32,6 +92,14 @@ export function hashHead(record: usize): u64 {
     hash = mixWord(hash, load<u64>(record, SNAPSHOT_CLIENT_FLAGS));
   }
   return mixBytes(hash, recordKey(record), keyBytes);
+}
+
+/** The hash of a part's element whose value is at `value`. */
+export function hashElement(element: usize, value: usize): u64 {
+  const nameBytes = load<u32>(element, ELEMENT_NAME_BYTES);
+  const valueBytes = load<u32>(element, ELEMENT_VALUE_BYTES);
+  const head = beginElementHash(nameBytes, valueBytes, elementExpiry(element));
+  return endHash(mixBytes(mixBytes(head, element + ELEMENT_HEADER, nameBytes), value, valueBytes));
 }
 
 /** Counts a key whose hash is complete. */

@@ -1,10 +1,16 @@
-/** Converts snapshot records to RESP requests (SET key value [PX milliseconds]), for import into a running server. */
+/** Converts snapshot records to RESP requests, for import into a running server. Expiry times become TTLs. */
 import { copyBytes } from "../../base/bytes";
 import { digitCount, writeUnsigned } from "../../base/decimal";
+import { Span, spanData, spanLength } from "../../base/span";
+import { NEVER } from "../../dict/entry";
+import { TYPE_HASH, TYPE_STRING } from "../../keyspace/item";
 import {
-  SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_KEY_BYTES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_SIZE,
+  SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
-import { recordKey } from "./record";
+import {
+  elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
+} from "./record";
 import { codec } from "./state";
 
 const CRLF: u16 = 0x0a0d;
@@ -27,17 +33,57 @@ function writeNumber(to: usize, n: u64): usize {
   return writeCrlf(writeUnsigned(writeCrlf(writeUnsigned(to + 1, digitCount(n))), n));
 }
 
-/** Writes the line `*count`. */
-function writeBegin(to: usize, count: u32): usize {
-  store<u8>(to, 0x2a);
-  return writeCrlf(writeUnsigned(to + 1, count));
+function writeSpan(to: usize, bytes: Span): usize {
+  return writeBulk(to, spanData(bytes), spanLength(bytes));
 }
 
-function writeSelect(to: usize, database: u32): usize {
-  to = writeBegin(to, 2);
-  store<u64>(to, 0x454c45530a0d3624); // $6\r\nSELE
-  store<u32>(to, 0x0a0d5443, 8); // CT\r\n
-  return writeNumber(to + 12, database);
+function writeWord(to: usize, word: string): usize {
+  store<u8>(to, 0x24);
+  to = writeCrlf(writeUnsigned(to + 1, word.length));
+  for (let i = 0; i < word.length; i++) store<u8>(to++, word.charCodeAt(i));
+  return writeCrlf(to);
+}
+
+/** Begins a request with `args` arguments. */
+function writeCommand(to: usize, name: string, args: u32): usize {
+  codec().requests++;
+  store<u8>(to, 0x2a);
+  return writeWord(writeCrlf(writeUnsigned(to + 1, 1 + args)), name);
+}
+
+/** Begins a request with the record's key and `more` further arguments. */
+function writeKeyCommand(to: usize, name: string, record: usize, more: u32): usize {
+  return writeBulk(writeCommand(to, name, 1 + more), recordKey(record), load<u32>(record, SNAPSHOT_KEY_BYTES));
+}
+
+function writeSet(to: usize, record: usize, now: i64, value: usize): usize {
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
+  to = writeKeyCommand(to, "SET", record, expiry == 0 ? 1 : 3);
+  to = writeBulk(to, value == 0 ? recordValue(record) : value, load<u32>(record, SNAPSHOT_VALUE_BYTES));
+  return expiry == 0 ? to : writeNumber(writeWord(to, "PX"), expiry - now);
+}
+
+/** A TTL of 0 deletes what has expired since it was read. */
+function writePart(to: usize, record: usize, now: i64, value: usize): usize {
+  const isHash = recordType(record) == TYPE_HASH;
+  const first = recordValue(record);
+  const end = partEnd(record);
+  let args: u32 = 0;
+  for (let element = first; element < end; element = elementAfter(record, element)) args += isHash ? 2 : 1;
+  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) to = writeKeyCommand(to, "DEL", record, 0);
+  if (args != 0) to = writeKeyCommand(to, isHash ? "HSET" : "SADD", record, args);
+  for (let element = first; element < end; element = elementAfter(record, element)) {
+    const inline = elementValue(element);
+    to = writeSpan(to, elementName(element));
+    if (isHash) to = writeBulk(to, value == 0 ? spanData(inline) : value, spanLength(inline));
+  }
+  for (let element = first; element < end; element = elementAfter(record, element)) {
+    if (elementExpiry(element) == NEVER) continue;
+    to = writeNumber(writeKeyCommand(to, "HPEXPIRE", record, 4), max<i64>(elementExpiry(element) - now, 0));
+    to = writeSpan(writeNumber(writeWord(to, "FIELDS"), 1), elementName(element));
+  }
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
+  return expiry == 0 ? to : writeNumber(writeKeyCommand(to, "PEXPIRE", record, 1), max<i64>(expiry - now, 0));
 }
 
 /**
@@ -51,24 +97,14 @@ export function writeRequests(from: usize, end: usize, to: usize, now: f64, valu
   c.keysSet = 0;
   for (; from < end; from += load<u32>(from, SNAPSHOT_SIZE)) {
     const expiry = load<i64>(from, SNAPSHOT_EXPIRY);
-    if (expiry != 0 && expiry <= <i64>now) continue;
+    if (expiry != 0 && expiry <= <i64>now && !hasFlag(from, SNAPSHOT_NOT_FIRST | SNAPSHOT_NOT_LAST)) continue;
     const database: u32 = load<u8>(from, SNAPSHOT_DATABASE);
     if (c.selected != database + 1) {
-      to = writeSelect(to, database);
+      to = writeNumber(writeCommand(to, "SELECT", 1), database);
       c.selected = database + 1;
-      c.requests++;
     }
-    const keyBytes = load<u32>(from, SNAPSHOT_KEY_BYTES);
-    to = writeBegin(to, expiry == 0 ? 3 : 5);
-    store<u64>(to, 0x5445530a0d3324); // $3\r\nSET
-    to = writeBulk(writeCrlf(to + 7), recordKey(from), keyBytes);
-    to = writeBulk(to, value == 0 ? recordKey(from) + keyBytes : value, load<u32>(from, SNAPSHOT_VALUE_BYTES));
-    if (expiry != 0) {
-      store<u64>(to, 0x0a0d58500a0d3224); // $2\r\nPX\r\n
-      to = writeNumber(to + 8, expiry - <i64>now);
-    }
-    c.requests++;
-    c.keysSet++;
+    to = recordType(from) == TYPE_STRING ? writeSet(to, from, <i64>now, value) : writePart(to, from, <i64>now, value);
+    if (!hasFlag(from, SNAPSHOT_NOT_LAST)) c.keysSet++;
   }
   return to;
 }

@@ -1,5 +1,5 @@
 /**
- * Skips values of unsupported types. A string of letters describes each type's layout, and is interpreted with a stack
+ * Skips unsupported and expired values. A string of letters describes each type's layout, and is run with a stack
  * of loops. A chunk may end between any two letters; the next chunk resumes there.
  *
  *   S string   L length   D number as text   4, B, I: fixed bytes (4, 8, 16)   M a module's value, up to its end
@@ -11,7 +11,7 @@
  * Since their fork, Redis and Valkey have assigned the same numbers to different types.
  */
 import {
-  flagCorrupt, inputIsCorrupt, inputIsShort, openChunk, readByte, readBytes, readPlainLength, readPosition, skipString,
+  flagCorrupt, isStopped, openChunk, readByte, readBytes, readPlainLength, readPosition, skipString,
 } from "./read";
 import { codec, LOOPS, TEMPLATES, TEMPLATES_MAX } from "./state";
 
@@ -50,7 +50,7 @@ export function layoutOf(type: u32): string {
   }
 }
 /** The highest type number on which Redis and Valkey agree. */
-const LAST_COMMON: u32 = 21;
+export const LAST_COMMON: u32 = 21;
 
 function layoutOfRedis(type: u32): string {
   switch (type) {
@@ -92,11 +92,6 @@ export function beginSkip(layout: string): void {
   c.lastStep = c.step + (layout.length << 1);
   c.loops = 0;
   c.bytesToSkip = 0;
-}
-
-@inline
-function isStopped(): bool {
-  return inputIsShort() || inputIsCorrupt();
 }
 
 /** Continues skipping. Returns true when done. The unread input starts at `codecConsumed`. */

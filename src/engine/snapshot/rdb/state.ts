@@ -1,5 +1,6 @@
 /** The codec's state between calls. The codec has its own memory, used by one instance for one file at a time. */
 import { RDB_STATE, RDB_STATE_SIZE } from "../../layout/memory";
+import { RDB_VERSION_WRITTEN } from "../../layout/rdb";
 
 @unmanaged
 export class Codec {
@@ -15,6 +16,8 @@ export class Codec {
   consumed: u32;
   /** Milliseconds subtracted from expiry times when encoding. */
   ahead: i64;
+  /** The RDB version that the keys encoded so far need. */
+  version: u32;
 
   /** Attributes of the file's next key. */
   expiry: i64;
@@ -22,6 +25,13 @@ export class Codec {
   clientFlags: u32;
   marks: u32;
   isExtended: u32;
+
+  /** decode-elements.ts: the length of the key at CODEC_KEY, whose elements are being decoded if `isInValue`. */
+  keyBytes: u32;
+  isInValue: bool;
+  /** A part of it has been written; an element has been read but not written. */
+  hasParts: bool;
+  hasElement: bool;
 
   /** skip.ts: position and end in the layout string, open loops, and bytes left to skip. */
   step: u32;
@@ -61,15 +71,17 @@ export const SIZES_BYTES: u32 = 256 * 8;
 
 /** The open loops of a layout. */
 export const LOOPS: u32 = SIZES + SIZES_BYTES;
-/** Each shard's record buffer: u32 write position | u32 end. */
+/** Each shard's RecordBuffer (record-buffer.ts). */
 export const RECORD_BUFFERS: u32 = LOOPS + 256;
-export const RECORD_BUFFERS_BYTES: u32 = 256 * 8;
+export const RECORD_BUFFERS_BYTES: u32 = 64 * 12;
 /** Number of skipped values, by type. */
 export const SKIPPED: u32 = RECORD_BUFFERS + RECORD_BUFFERS_BYTES;
 export const SKIPPED_BYTES: u32 = 256 * 4;
 /** How many fields each hash template has, by its number; writers take the lowest free one. */
 export const TEMPLATES: u32 = SKIPPED + SKIPPED_BYTES;
 export const TEMPLATES_MAX: u32 = 2048;
+/** The ValueReader of the current key. */
+export const VALUE_READER: u32 = TEMPLATES + TEMPLATES_MAX * 4;
 
 @inline
 export function codec(): Codec {
@@ -85,6 +97,11 @@ export function setCodecAhead(ms: f64): void {
 export function initCodec(): void {
   memory.fill(RDB_STATE, 0, RDB_STATE_SIZE);
   codec().database = NO_DATABASE;
+  codec().version = RDB_VERSION_WRITTEN;
+}
+
+export function codecVersion(): u32 {
+  return codec().version;
 }
 
 export function codecCrc(): u64 {

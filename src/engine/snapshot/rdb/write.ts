@@ -1,7 +1,7 @@
 /** Lengths and strings, as Redis writes them to files and into DUMP's answers. */
 import { copyBytes } from "../../base/bytes";
 import { parsedInteger, readSigned } from "../../base/decimal";
-import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LZF } from "../../layout/rdb";
+import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LENGTH_64, RDB_LZF } from "../../layout/rdb";
 import { compress } from "./lzf";
 
 /** Longest text of a number of 32 bits. */
@@ -26,6 +26,13 @@ export function writeLength(to: usize, length: u32): usize {
   store<u8>(to, RDB_LENGTH_32);
   store<u32>(to, bswap<u32>(length), 1);
   return to + 5;
+}
+
+export function writeLongLength(to: usize, length: u64): usize {
+  if (length <= u32.MAX_VALUE) return writeLength(to, <u32>length);
+  store<u8>(to, RDB_LENGTH_64);
+  store<u64>(to, bswap<u64>(length), 1);
+  return to + 9;
 }
 
 /** Writes the integer encoding if the text is a canonical 32-bit integer. Otherwise returns 0. */

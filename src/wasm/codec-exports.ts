@@ -1,0 +1,84 @@
+/** The engine's exports for the RDB codec. See `EngineExports` for the conventions. */
+
+export interface CodecExports {
+  // RDB codec, in a memory of its own (snapshot/rdb/).
+  /** Resets the codec for a new file. */
+  initCodec(): void;
+  /** Input address at which the last call stopped. */
+  codecConsumed(): number;
+  /** CRC-64 of the file so far. */
+  codecCrc(): bigint;
+  /** Digest of the data so far. */
+  codecDigest(): bigint;
+  /** Number of keys so far. */
+  codecKeys(): number;
+  /** Adds a range of bytes to the CRC. */
+  addToCrc(at: number, length: number): void;
+
+  // RDB encoding. The functions that write to `to` return the end of their output.
+  /** Sets the milliseconds to subtract from expiry times. */
+  setCodecAhead(ms: number): void;
+  /** Sets the size hint to write for a database. */
+  setDatabaseSize(database: number, keys: number, volatile: number): void;
+  /** The RDB version that the keys so far need. */
+  codecVersion(): number;
+  /** Corrects the CRC after bytes of the file were changed. `at` has old XOR new; `later` bytes follow them. */
+  amendCrc(at: number, length: number, later: number): void;
+  /** Encodes an aux field. */
+  encodeAux(name: number, nameBytes: number, value: number, valueBytes: number, to: number): number;
+  /** Encodes records up to `end` or to one with a separate value. The output is at most twice the input's size. */
+  encodeRecords(from: number, end: number, to: number): number;
+  /** Encodes one record whose value the host has copied to `value`. */
+  encodeWith(record: number, value: number, to: number): number;
+  /** Encodes a record up to its value, which the host then writes uncompressed. */
+  encodeLong(record: number, to: number): number;
+  /** In a shard's memory: prepares RDB_WRITER for a record with nodes. Returns false if the key is to be omitted. */
+  beginRecordValue(record: number, compresses: boolean): number;
+  /** In a shard's memory: encodes more elements at RDB_OUTPUT. Returns 0 if there are no more. */
+  encodeNodes(): number;
+  /** Encodes that record up to its elements, given a copy of RDB_WRITER. Does not update the CRC. */
+  writeValueHead(record: number, to: number): number;
+  /** Adds that record to the digest, given a copy of RDB_WRITER after the last element. */
+  countValue(record: number): void;
+  /** Call with every part of a key, then `encodePart` with each. */
+  countPart(record: number): void;
+  encodePart(record: number, to: number): number;
+  /** Like `encodeRecords`, but only updates the digest. */
+  digestRecords(from: number, end: number): void;
+  /** Starts the digest of a record whose value follows in chunks. */
+  digestLong(record: number): void;
+  /** Adds a chunk of that value. All but the last must be a multiple of 8 bytes. */
+  digestPiece(at: number, length: number, isLast: number): void;
+  /** Converts records to requests, skipping keys expired at `now`. `value`: a lone record's separate value, or 0. */
+  writeRequests(from: number, end: number, to: number, now: number, value: number): number;
+  /** Number of requests that `writeRequests` wrote, including SELECTs. */
+  requestCount(): number;
+  /** Number of keys that those requests set. */
+  keysSet(): number;
+
+  // RDB decoding.
+  /** Starts decoding, after `initCodec`. Keys expired at `now` are skipped; 0 keeps all keys. */
+  beginDecode(shards: number, databases: number, now: number, isValkey: boolean): void;
+  /** Decodes a range of input. Returns why it stopped (DECODE_...). */
+  decode(from: number, end: number): number;
+  /** Sets the output buffer for a shard's records. */
+  setRoom(shard: number, from: number, end: number): void;
+  /** End of the records in a shard's buffer. */
+  roomEnd(shard: number): number;
+  /** Number of skipped values of an RDB type. */
+  passedValues(type: number): number;
+  /** Number of keys skipped as expired. */
+  expiredKeys(): number;
+  /** After DECODE_MORE: the minimum number of further input bytes needed. */
+  missingBytes(): number;
+  /** By DECODE_... result: the name's address (AUX), record (LONG), database (SIZE, DATABASE) or type (UNKNOWN). */
+  foundFirst(): number;
+  /** Size of the name (AUX) or the record (LONG, FULL). */
+  foundFirstBytes(): number;
+  /** The value's address (AUX, LONG) or the number of keys (SIZE). */
+  foundSecond(): number;
+  /** Size of the value (AUX, LONG). */
+  foundSecondBytes(): number;
+  /** The record's shard (LONG, FULL). */
+  foundShard(): number;
+}
