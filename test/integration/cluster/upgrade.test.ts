@@ -54,6 +54,12 @@ it('a cluster is upgraded node by node under load, and then refuses old nodes', 
   await restart(b);
   await waitFor(async () => (await ask(a, 'RAFT', 'TRANSFER', 'a')) === 'OK', TIMEOUT_MS);
   for (const node of nodes) expect(await ask(node, 'HSET', 'h', 'early', 'v')).toMatch(REFUSED);
+  const overHttp = await fetch(`http://127.0.0.1:${a.ports.http}/v1/commands`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(['SMOVE', 'from', 'to', 'member']),
+  });
+  expect(await overHttp.json()).toMatchObject({ error: { code: 'FEATURELEVEL' } });
   const status = async () => statusText(JSON.parse(String(await ask(a, 'RAFT', 'STATUS'))));
   await waitFor(async () => (await status()).includes('feature level 1, a higher one waits for: c\n'));
   await restart(c);

@@ -186,7 +186,7 @@ export class DriverGroup {
         stalenessMs: STALENESS_MS,
         maxPendingBytes: 1 << 20,
         idleTickMs: 1000,
-        maxLevel: 1,
+        maxLevel: this.#ids.length > 1 ? 2 : 1,
         snapshots: {
           id: node.id,
           minBytes: this.#options.snapshotBytes ?? 0,
@@ -294,6 +294,8 @@ export class DriverGroup {
         return this.#ids.length - 1;
       },
       isConnected: () => true,
+      // The level rises in the middle of a run, among its faults.
+      maxLevelOf: () => (this.#isUpgraded ? 2 : 1),
       close: () => {},
     };
   }
@@ -345,6 +347,8 @@ export class DriverGroup {
       if (node.hasGenesis) throw new Error(`${node.id}: the log begins twice`);
       node.hasGenesis = true;
       this.#localDone(node, message.index);
+    } else if (message.type === 'level') {
+      this.#localDone(node, message.index);
     } else if (message.type === 'recovered') {
       node.hasRecovered = true;
     } else if (message.type === 'fatal') {
@@ -385,6 +389,10 @@ export class DriverGroup {
     }
     this.#compare();
     this.#checkAge();
+  }
+
+  get #isUpgraded(): boolean {
+    return this.#ids.length > 1 && this.proposals.length > 100;
   }
 
   #node(id: string): Node {
@@ -503,6 +511,7 @@ export class DriverGroup {
     for (const { driver } of this.#nodes)
       this.seen.agreed = Math.max(this.seen.agreed, driver?.compaction.status().agreedIndex ?? 0);
     for (const node of this.#nodes) {
+      if (this.#isUpgraded && node.driver?.applier.level !== 2) throw new Error(`${node.id} has missed the new level`);
       if (node.made.length !== first.made.length) throw new Error(`${node.id} has come to ${node.made.length}`);
     }
     for (const [number, { by, outcome }] of this.proposals.entries()) {
