@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { PAGE } from '../../../src/engine/layout/memory.js';
 import { FakeClock } from '../../support/fake-clock.js';
-import type { Arg } from '../../support/resp.js';
+import { type Arg, request } from '../../support/resp.js';
 import { SnapshotReader } from '../../support/snapshot-reader.js';
 import { Stack, type StackOptions } from '../../support/stack.js';
 
@@ -147,9 +147,21 @@ it("a snapshot's copies are not charged to the budget", async () => {
 it('a job stores its result although another shard has spent the budget meanwhile', async () => {
   // A fast clock makes slices short, so the job takes many rounds.
   const stack = new Stack({ shards: 4, dispatch: 'ring', maxmemory: LIMIT, clock: new FakeClock(undefined, 0.2) });
-  const others = keysOf(stack, [1], 0.1).map((key) => ['SET', key, VALUE]);
-  const replies = await stack.askAll(['SETRANGE', stack.keyOfEach()[0] as string, 15.5 * MIB, 'x'], ...others);
-  expect([...new Set(replies)]).toEqual([`:${15.5 * MIB + 1}\r\n`, OK, OOM]);
+  const [slow, other] = [stack.connect(), stack.connect()];
+  slow.send(request('SETRANGE', stack.keyOfEach()[0] as string, 15.5 * MIB, 'x'));
+  stack.step();
+  stack.clock.advance(1000);
+  stack.step();
+  expect(stack.shards[0]?.exports.suspendedBatches()).toBe(1);
+  for (const key of keysOf(stack, [1], 0.05)) {
+    other.send(request('SET', key, VALUE));
+    other.flush();
+    stack.dispatcher.turn();
+    stack.stepShard(1);
+  }
+  await stack.settle();
+  expect(other.takeReplies().map(String)).toContain(OOM);
+  expect(slow.takeReplies().map(String)).toEqual([`:${15.5 * MIB + 1}\r\n`]);
 });
 
 it('CONFIG SET changes the budget of all shards', async () => {
