@@ -38,6 +38,8 @@ export interface Command {
   readonly categories: readonly Category[];
   readonly keys: readonly KeySpec[];
   readonly place: Place;
+  /** It may have several keys and cannot be split by key, so it runs on lent shards if they differ. */
+  readonly isLent: boolean;
   /** Clients cannot send it. */
   readonly internal: boolean;
   /** The name of its constant in the engine's source, when the engine runs it. */
@@ -180,6 +182,7 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
     categories: categoriesOf(flags, spec.categories),
     keys,
     place: spec.place ?? 'acceptor',
+    isLent: spec.place === 'shard' && internal === undefined && spec.split === undefined && mayHaveSeveral(keys),
     internal: internal !== undefined,
     needs: internal?.needs,
     constant: isOnShard(spec) ? (internal?.constant ?? constantOf(spec.name)) : undefined,
@@ -192,4 +195,13 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
 /** `mget|part` becomes MGET_PART, `_hold` HOLD. */
 function constantOf(name: string): string {
   return name.replace(/^_/, '').replace(/[|-]/g, '_').toUpperCase();
+}
+
+function mayHaveSeveral(keys: readonly KeySpec[]): boolean {
+  return keys.length > 1 || keys.some(({ last, counted }) => last !== 0 || counted);
+}
+
+/** Whether the acceptor passes the command to its shards as a frame, without decoding the arguments. */
+export function runsAsFrame(command: Command | undefined): boolean {
+  return command !== undefined && (command.isLent || command.spec.split !== undefined);
 }

@@ -7,6 +7,7 @@ import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
+import { setCurrentPart } from "./lend/remote";
 import { allocateWork, free } from "./memory/heap";
 import { initPages } from "./memory/pages";
 import { initSlabs } from "./memory/slab";
@@ -37,7 +38,13 @@ export { snapshotBytes } from "./snapshot/allowance";
 export { releasePieces, walk } from "./snapshot/walk";
 export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loadSource } from "./job/load";
 
+// A lent shard's memory.
+export { holdPart, nextUnanswered, queuePart, reviewParts } from "./lend/holds";
+export { loadPart, openPart } from "./lend/load";
+export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/run";
+
 // The acceptor's memory.
+export { listShards } from "./lend/shards";
 export { frameResp } from "./wire/resp-framer";
 export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";
@@ -88,6 +95,8 @@ export function initShard(
   initDatabases(databases);
   initEncodings();
   initWheels(<i64>nowMs);
+  // A failure may have interrupted a command on lent shards.
+  setCurrentPart(0);
   const s = state();
   s.lastCas = lastCas;
   s.shard = shard;

@@ -94,6 +94,10 @@ export class State {
   suspendedCount: u32;
   /** Entries in the filter at LOCKS; 0 lets every command skip the look-up. */
   heldKeys: u32;
+  /** job/filter.ts: how many of those are connections, whether every key is held, and the job that holds the shard. */
+  heldConnections: u32;
+  holdsEveryKey: bool;
+  exclusiveJob: usize;
   startedJob: u32;
   /** Work has finished or been suspended, so waiting batches must be checked again. */
   rescan: u32;

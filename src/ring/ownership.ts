@@ -2,7 +2,7 @@
  * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
  * it works. The acceptor borrows it for a batch while the shard is idle.
  */
-import { OWNER, OWNER_ACCEPTOR, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
+import { OWNER, OWNER_ACCEPTOR, OWNER_LENT, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
 
 /** Longest sleep of the shard's thread before it checks again whether the borrower has finished. */
 const RECHECK_MS = 5;
@@ -34,6 +34,15 @@ export class Ownership {
   tryBorrow(): boolean {
     if (Atomics.load(this.#words, this.#wanted) !== 0) return false;
     return Atomics.compareExchange(this.#words, this.#owner, OWNER_NONE, OWNER_ACCEPTOR) === OWNER_NONE;
+  }
+
+  /** Passes the memory from its present owner to a command over several shards. */
+  lend(): void {
+    Atomics.store(this.#words, this.#owner, OWNER_LENT);
+  }
+
+  get isLent(): boolean {
+    return this.holder() === OWNER_LENT;
   }
 
   release(): void {

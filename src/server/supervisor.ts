@@ -70,12 +70,13 @@ export class Supervisor {
       return;
     }
     log.warning('a shard has failed in the hands of the acceptor', { shard, error: error.message });
+    const failed = changing ? [...port.unanswered(), ...lost] : lost;
     if (changing) {
       this.#empty(port);
       this.#forgetBlobs(port);
     }
     const message = changing ? emptiedError(shard) : lostError(shard);
-    for (const { connection, exchange } of lost) this.#failExchange(shard, message, connection, exchange);
+    for (const { connection, exchange } of failed) this.#failExchange(shard, message, connection, exchange);
     if (!this.#tooMany(shard)) this.restarts++;
   }
 

@@ -6,18 +6,20 @@
  * A batch from the log starts only when all earlier ones have finished, or replicas could diverge. A request runs after
  * the batches that were in the commit ring when it was picked up.
  */
+
 import {
+  BATCH_EXCHANGE,
   BATCH_FLAGS,
   BATCH_FORCE,
   BATCH_LOGGED,
   BATCH_REMOTE,
   BATCH_SIZE,
-  FRAME_SIZE,
 } from '../engine/layout/batch.js';
 import { ORDER_NONE, ORDER_STOP, ORDER_THROW, ORDER_TRAP } from '../engine/layout/control.js';
 import { CONTROL, ENDED_FRAME } from '../engine/layout/memory.js';
-import { fitNotes, type KeyNote, writeNotes } from '../message/notes.js';
-import { SLOW_FRAME_MAX, type SlowNote, slowRecordSize, writeSlowRecord } from '../message/slow.js';
+import { REPLY_HEADER } from '../engine/layout/reply.js';
+import { isLoanRequest } from '../message/loan-request.js';
+import { beginNoteRecord } from '../message/note-record.js';
 import { Doorbell } from '../ring/doorbell.js';
 import { Ownership } from '../ring/ownership.js';
 import { RingConsumer, RingProducer } from '../ring/ring.js';
@@ -36,8 +38,8 @@ import {
 import { ShardWalker } from '../snapshot/save/shard-walker.js';
 import type { Engine } from '../wasm/engine.js';
 import { Meter } from '../wasm/meter.js';
-import { NoteTaker } from '../wasm/note-taker.js';
 import { Loader } from './loader.js';
+import { NoteSender } from './note-sender.js';
 
 /** Reply area per engine call: enough to fill a socket buffer, but only a small part of the ring. */
 const AREA_MIN = 64 * 1024;
@@ -57,8 +59,8 @@ const EXPIRE_STEPS = 256;
 const TICK_MS = 100;
 /** Longest sleep while snapshot chunks wait to be written. The snapshot thread also rings the doorbell. */
 const SNAPSHOT_PAUSE_MS = 1;
-/** Maximum size of a record of key notes. The longest key fits in it. */
-const NOTES_MAX = 128 * 1024;
+/** Longest sleep while the shard is lent. The acceptor rings at its return if requests wait. */
+const LENT_PAUSE_MS = 1;
 /** A slice of a job also ends at this many key notes, which the acceptor must handle in one go. */
 const NOTES_PER_SLICE = 256;
 
@@ -89,12 +91,11 @@ export class DutyCycle {
   readonly #rings;
   readonly #slowThreshold;
   readonly #meter: Meter;
-  readonly #slowNotes: SlowNote[] = [];
-  readonly #noteTaker: NoteTaker;
-  /** Notes on keys that have not been sent yet. */
-  #keyNotes: readonly KeyNote[] = [];
+  readonly #notes: NoteSender;
   #endedJobs: number;
   #owns = false;
+  /** Address of the loan request at which this round has stopped, or 0. */
+  #loanRequest = 0;
   #nextTick = 0;
   #dueLeft = false;
   /** The round came to an end because the reply ring was full. */
@@ -120,17 +121,18 @@ export class DutyCycle {
     this.#rings = ringCount(words);
     const threshold = slowThreshold(words);
     this.#slowThreshold = threshold;
-    this.#meter = new Meter(engine, () => threshold.get(), this.#noteSlow);
-    this.#noteTaker = new NoteTaker(engine);
+    this.#notes = new NoteSender(engine, this.#replies, () => clock.now());
+    this.#meter = new Meter(engine, () => threshold.get(), this.#notes.noteSlow);
     this.#endedJobs = engine.exports.endedJobs() >>> 0;
   }
 
   /** Loops until ORDER_STOP is set and all work is done. */
   run(): void {
-    while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#keyNotes.length !== 0) {
+    while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#notes.hasBacklog) {
       this.#heartbeat.add(1);
       const worked = this.doWork();
       if (this.#isReplyRingFull) this.#waitForSpace();
+      else if (!this.#owns) this.#sleepWhileLent();
       else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(this.#pauseMs(worked));
     }
     this.#release();
@@ -145,8 +147,9 @@ export class DutyCycle {
   /** Runs one round, blocking only while the shard is borrowed. Returns false if there was no work. */
   doWork(): boolean {
     this.#isReplyRingFull = false;
+    if (!this.#owns && this.#ownership.isLent) return false;
     this.#acquire();
-    if (this.#keyNotes.length !== 0) this.#publish();
+    if (this.#notes.hasBacklog) this.#publish();
     this.#injectFault();
     let worked = this.#drainBoth();
     if (this.#isBusy()) worked = this.#workSlices() || worked;
@@ -154,7 +157,30 @@ export class DutyCycle {
     const now = this.#clock.elapsed();
     const owesPages = this.#engine.account?.isAsked === true;
     if (this.#dueLeft || now >= this.#nextTick || owesPages) worked = this.#tick(now) || worked || owesPages;
+    if (this.#loanRequest !== 0) this.#lend();
     return worked;
+  }
+
+  /** Answers a loan request. This ends a round, so that frequent loans cannot starve the shard's own work. */
+  #lend(): void {
+    const { bytes, unsigned } = this.#engine;
+    const batch = this.#loanRequest;
+    this.#loanRequest = 0;
+    const record = this.#isReplyRingFull ? -1 : this.#replies.claim(REPLY_HEADER);
+    if (record < 0) return;
+    beginNoteRecord(bytes, record, REPLY_HEADER, unsigned[(batch + BATCH_EXCHANGE) >> 2] as number);
+    this.#replies.commit(REPLY_HEADER);
+    this.#requests.advance(unsigned[(batch + BATCH_SIZE) >> 2] as number);
+    this.#requests.release();
+    this.#owns = false;
+    this.#ownership.lend();
+    if (this.#replies.publish()) this.#ringAcceptor();
+  }
+
+  #sleepWhileLent(): void {
+    this.#bell.announce();
+    if (this.#ownership.isLent) this.#bell.wait(LENT_PAUSE_MS);
+    else this.#bell.cancel();
   }
 
   #acquire(): void {
@@ -163,6 +189,7 @@ export class DutyCycle {
     this.#owns = true;
     // The acceptor may have consumed part of the commit ring while it borrowed the shard.
     this.#commits.follow();
+    this.#loader.forgetLost();
   }
 
   #release(): void {
@@ -231,15 +258,21 @@ export class DutyCycle {
       this.#replies.commit(written);
       let at = exports.consumed() >>> 0;
       const waits = at < end && this.#waitsForLog(at);
-      if (at < end && !waits && exports.hasMore() === 0 && this.#isRemote(at) && this.#loader.begin(at)) {
-        at += this.#engine.unsigned[(at + BATCH_SIZE) >> 2] as number;
-      }
+      if (at < end && !waits && exports.hasMore() === 0 && this.#isRemote(at)) at += this.#takeRemote(at);
       ring.advance(at - start);
       this.#unfinished = exports.hasMore() === 0 ? undefined : ring;
       this.#publish();
-      if (waits || ring.isPast(head) || this.#clock.elapsed() >= until) break;
+      if (waits || this.#loanRequest !== 0 || ring.isPast(head) || this.#clock.elapsed() >= until) break;
     }
     return worked;
+  }
+
+  /** Starts fetching a remote batch, or notes a loan request. Returns the bytes of the ring that are consumed. */
+  #takeRemote(batch: number): number {
+    const { unsigned } = this.#engine;
+    if (isLoanRequest(unsigned, batch)) this.#loanRequest = batch;
+    else if (this.#loader.begin(batch)) return unsigned[(batch + BATCH_SIZE) >> 2] as number;
+    return 0;
   }
 
   /** Whether this batch is from the log and must wait for an earlier, suspended one. */
@@ -261,49 +294,14 @@ export class DutyCycle {
     this.#endedJobs = ended;
     const threshold = this.#slowThreshold.get();
     const micros = (exports.endedMs() >>> 0) * 1000;
-    if (threshold >= 0 && micros >= threshold) this.#noteSlow(ENDED_FRAME, exports.endedConnection() >>> 0, micros);
-  }
-
-  readonly #noteSlow = (frame: number, connection: number, micros: number): void => {
-    const size = this.#engine.unsigned[(frame + FRAME_SIZE) >> 2] as number;
-    const beginning = this.#engine.bytes.slice(frame, frame + Math.min(size, SLOW_FRAME_MAX));
-    this.#slowNotes.push({ at: this.#clock.now(), micros, connection, frame: beginning });
-  };
-
-  /** Notes that do not fit in the reply ring stay queued. */
-  #sendSlowNotes(): void {
-    while (this.#slowNotes.length !== 0) {
-      const note = this.#slowNotes[0] as SlowNote;
-      const size = slowRecordSize(note);
-      const to = this.#replies.claim(size);
-      if (to < 0) return;
-      writeSlowRecord(this.#engine.bytes, to, note);
-      this.#replies.commit(size);
-      this.#slowNotes.shift();
-    }
-  }
-
-  /** Key notes follow the replies of the commands that caused them. */
-  #sendKeyNotes(): void {
-    const fresh = this.#noteTaker.take();
-    if (fresh.length !== 0) this.#keyNotes = this.#keyNotes.length === 0 ? fresh : [...this.#keyNotes, ...fresh];
-    while (this.#keyNotes.length !== 0) {
-      const { count, size } = fitNotes(this.#keyNotes, NOTES_MAX);
-      const to = this.#replies.claim(size);
-      if (to < 0) {
-        // Keep ownership until these are sent, or a borrower's notes would overtake them.
-        this.#isReplyRingFull = true;
-        return;
-      }
-      writeNotes(this.#engine.bytes, to, this.#keyNotes.slice(0, count), size);
-      this.#replies.commit(size);
-      this.#keyNotes = this.#keyNotes.slice(count);
-    }
+    if (threshold >= 0 && micros >= threshold)
+      this.#notes.noteSlow(ENDED_FRAME, exports.endedConnection() >>> 0, micros);
   }
 
   #publish(): void {
-    if (this.#keyNotes.length !== 0 || !this.#noteTaker.isEmpty) this.#sendKeyNotes();
-    if (this.#slowNotes.length !== 0) this.#sendSlowNotes();
+    this.#notes.send();
+    // Keep ownership until all notes are sent, or a borrower's would overtake them.
+    if (this.#notes.hasBacklog) this.#isReplyRingFull = true;
     if (this.#replies.publish()) this.#ringAcceptor();
     this.#requests.release();
     this.#commits.release();
@@ -325,7 +323,7 @@ export class DutyCycle {
       }
       this.#replies.commit(exports.runJobs(area, area + this.#replies.claimed, this.#clock.now()));
       this.#noteEndedJob();
-    } while (this.#noteTaker.count < NOTES_PER_SLICE && this.#clock.elapsed() < until);
+    } while (this.#notes.count < NOTES_PER_SLICE && this.#clock.elapsed() < until);
     this.#publish();
     return worked;
   }
@@ -369,8 +367,7 @@ export class DutyCycle {
 
   /** Prepares to sleep: releases the memory and checks for work once more. Returns false if there is work. */
   rest(): boolean {
-    // While batches are suspended the acceptor must not run others before them.
-    if (!this.#isBusy()) this.#release();
+    this.#release();
     this.#bell.announce();
     if (!this.#hasMore() && this.#order.get() === ORDER_NONE) return true;
     this.#bell.cancel();

@@ -84,6 +84,11 @@ export class Loader {
     return this.#memories[number] as Uint8Array;
   }
 
+  /** Drops the loads if the shard was emptied while the acceptor had borrowed it. */
+  forgetLost(): void {
+    if (this.#loads.length !== 0 && this.#engine.exports.firstLoad() === 0) this.#loads.length = 0;
+  }
+
   /** Copies a slice; false when there is nothing to load. */
   step(): boolean {
     const load = this.#loads[0];

@@ -10,14 +10,14 @@ import { MEMORY_PAGES, TEXTS } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
-import type { ShardLinks } from './lending.js';
+import type { LendingExports, ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
 
 /**
  * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
  * returned as 0 or 1. Times are milliseconds since 1970.
  */
-export interface EngineExports extends BudgetExports, CodecExports, PlacementExports {
+export interface EngineExports extends LendingExports, BudgetExports, CodecExports, PlacementExports {
   // Shard and acceptor memories.
   /** Address of a command's table entry, for the host to fill in. */
   commandEntry(id: number): number;

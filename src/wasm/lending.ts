@@ -6,3 +6,39 @@ export interface ShardLinks {
   /** Copies into `memory`, which is the caller's. */
   copyFrom(memory: Uint8Array, to: number, shard: number, from: number, bytes: number): void;
 }
+
+/** A part is one shard's state of the command. */
+export interface LendingExports {
+  /** Acceptor: lists a frame's shards as bytes at SCRATCH_LIST, its home first. Returns their number. */
+  listShards(frame: number): number;
+  /** Allocates a part for a frame in the acceptor's memory. `flags` are BATCH_... Returns 0 if out of memory. */
+  openPart(
+    frame: number,
+    bytes: number,
+    isDivided: boolean,
+    connection: number,
+    flags: number,
+    database: number,
+    protocol: number,
+  ): number;
+  /** Copies a slice of the frame and its long arguments. Returns PART_... */
+  loadPart(part: number, nowMs: number): number;
+  /** Whether no earlier command needs the part's keys, so that it may start now. */
+  mayStartPart(part: number, nowMs: number): number;
+  /** Makes later commands on the part's keys wait. */
+  queuePart(part: number): void;
+  /** Updates `mayStartPart` for queued parts. Call it at the start of a loan. */
+  reviewParts(): void;
+  /** Home: runs the handler or a step of its job, and writes a reply record at DIRECT_OUT. */
+  runPart(part: number, nowMs: number): void;
+  /** Home: whether the job has pinned the values that it reads. */
+  pinsReads(part: number): number;
+  /** Holds the part's keys while the job runs. */
+  holdPart(part: number, pinsReads: boolean): void;
+  /** Runs a task for the home shard. */
+  serveCall(part: number, nowMs: number, task: number, a: number, b: number, c: number): number;
+  /** Frees the part and all that it owns, and releases its keys. */
+  closePart(part: number): void;
+  /** The unanswered suspended batch after `batch`, or the first after 0. Returns 0 at the end. */
+  nextUnanswered(batch: number): number;
+}

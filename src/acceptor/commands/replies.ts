@@ -1,7 +1,8 @@
 /** Helpers for handlers that send internal requests to shards on a client's behalf. */
 
 import { type CommandContext, Pieces } from '../handler.js';
-import type { CallOptions, InternalResult } from '../internal/internal-requests.js';
+import type { CallOptions } from '../internal/internal-requests.js';
+import type { InternalResult } from '../internal/internal-result.js';
 import type { RequestParts } from '../internal/parts.js';
 
 /** Converts a shard's result into a reply for the client. */

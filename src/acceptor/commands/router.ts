@@ -6,7 +6,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { requestText } from '../../commands/replies/command-docs.js';
-import { type Command, commandById, subcommandByName } from '../../commands/table.js';
+import { type Command, commandById, runsAsFrame, subcommandByName } from '../../commands/table.js';
 import { type Config, textOfBytes } from '../../config/index.js';
 import {
   CONN_SUBSCRIBED,
@@ -142,7 +142,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   /** Multi-key commands work on their frame. Any other request that comes as a frame is first decoded in slices. */
   #decodeAndAnswer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
     const { command, reason, frame } = request;
-    if (frame === undefined || reason === LOCAL_ARITY || commandById(command)?.spec.split !== undefined)
+    if (frame === undefined || reason === LOCAL_ARITY || runsAsFrame(commandById(command)))
       return this.#answer(connection, request);
     const { slices, acceptor, clients } = this.#server;
     return Promise.resolve(slices.run(decodeArguments(acceptor.engine.bytes, frame))).then((decoded) =>
@@ -234,16 +234,14 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   }
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
-  readonly #runMultiShard: Handler<Parts> = async (context) => {
+  readonly #runMultiShard: Handler<Parts> = (context) => {
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
     if (context.command.flags.has('write')) return replication.change(context);
-    try {
-      await replication.confirmed();
-    } catch (error) {
-      return new Failure((error as Error).message);
-    }
-    return this.#spread(context);
+    return replication.confirmed().then(
+      () => this.#spread(context),
+      (error: Error) => new Failure(error.message),
+    );
   };
 
   /** Runs a handler, and counts and times it. */

@@ -311,7 +311,7 @@ export function memcachedError(error: Buffer): Buffer {
 }
 
 /** Splits a payload at its references. The text is copied, because its memory will be reused. */
-function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
+export function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
   const pieces: (Buffer | Reference)[] = [];
   let at = start;
   for (const reference of references) {

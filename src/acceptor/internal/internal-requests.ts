@@ -1,4 +1,5 @@
 /** Requests that the acceptor itself sends to a shard. Each returns a promise of the reply. */
+
 import { firstKey } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { COMMANDS, commandId } from '../../commands/table.js';
@@ -18,6 +19,7 @@ import {
   writeFrame,
   writeRemoteBatch,
 } from '../../message/frames.js';
+import { writeLoanRequest } from '../../message/loan-request.js';
 import { KEY_NOTES } from '../../message/notes.js';
 import { SLOW_NOTES } from '../../message/slow.js';
 import { copyOf } from '../../wasm/copy.js';
@@ -25,52 +27,11 @@ import type { Engine } from '../../wasm/engine.js';
 import type { Part } from '../connection/exchange.js';
 import { BlockAllocator, LongText } from '../connection/long-text.js';
 import { INTERNAL } from '../shards/internal-connection.js';
-import { type PlacedReference, type Reference, releaseReferences, takeBytes } from '../shards/reference.js';
+import { type PlacedReference, releaseReferences } from '../shards/reference.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
 import type { InternalReply } from '../turn/reply-delivery.js';
-
-const MINUS = 0x2d;
-
-/** An encoded reply, with references to long values in the shard's memory. */
-export class InternalResult {
-  readonly references: readonly PlacedReference[];
-  /** Element count of an array that arrived in parts (its text has no header line). -1 for other replies. */
-  readonly count: number;
-  #chunks: readonly (Buffer | Reference)[];
-
-  constructor(chunks: readonly (Buffer | Reference)[], references: readonly PlacedReference[] = [], count = -1) {
-    this.#chunks = chunks;
-    this.references = references;
-    this.count = count;
-  }
-
-  get chunks(): readonly (Buffer | Reference)[] {
-    return this.#chunks;
-  }
-
-  /** The whole text as one buffer. */
-  get payload(): Buffer {
-    const [first] = this.#chunks;
-    if (this.#chunks.length === 1 && Buffer.isBuffer(first)) return first;
-    const payload = Buffer.concat(this.#chunks.map(takeBytes));
-    this.#chunks = [payload];
-    return payload;
-  }
-
-  /** The error message without `-` and CRLF, or undefined if the reply is not an error. */
-  get error(): string | undefined {
-    const [first] = this.#chunks;
-    if (!Buffer.isBuffer(first) || first[0] !== MINUS) return undefined;
-    return this.payload.toString('utf8', 1, this.payload.length - 2);
-  }
-
-  /** Releases a result that will not be read or sent. */
-  drop(): void {
-    releaseReferences(this.#chunks);
-    releaseReferences(this.references);
-  }
-}
+import { InternalResult } from './internal-result.js';
 
 export interface CallOptions {
   readonly database?: number;
@@ -268,6 +229,15 @@ export class InternalRequests {
     this.#dispatcher.awaited.count++;
     const result = this.#expect(exchange, shard, 0);
     propose(writeBatch(header, command, args, this.#hashOfFirstKey(command, args)));
+    return result;
+  }
+
+  /** Resolves when the shard has run all earlier requests and is lent, or has failed (lending/loans.ts). */
+  askForLoan(shard: number): Promise<InternalResult> {
+    const exchange = this.#nextExchange();
+    this.#dispatcher.awaited.count++;
+    const result = this.#expect(exchange, shard, 0);
+    this.#dispatcher.send(this.#ports[shard] as ShardPort, writeLoanRequest(exchange));
     return result;
   }
 

@@ -4,10 +4,12 @@ import type { ShardPort } from '../shards/shard-port.js';
 import type { Acceptor } from '../turn/acceptor.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
 import type { InternalRequests } from './internal-requests.js';
+import type { Lender } from './lending/lender.js';
 
 export interface RequestParts {
   readonly acceptor: Acceptor;
   readonly dispatcher: Dispatcher;
   readonly internal: InternalRequests;
+  readonly lender: Lender;
   readonly ports: readonly ShardPort[];
 }

@@ -69,11 +69,13 @@ export class Flusher {
   }
 
   async #emptyNow(): Promise<string | undefined> {
-    const { internal, ports, replication } = this.#server;
+    const { internal, lender, ports, replication } = this.#server;
     const log = replication();
     const options = { database: DATABASE, protocol: PROTOCOL_RESP2 };
     if (log !== undefined) return errorOf(await log.run(FLUSHDB, [], options));
-    const results = await Promise.all(ports.map(({ shard }) => internal.call(shard, FLUSHDB.id, [], options)));
+    const results = await lender.betweenWrites(() =>
+      Promise.all(ports.map(({ shard }) => internal.call(shard, FLUSHDB.id, [], options))),
+    );
     return errorOf(errorAmong(results));
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as after } from 'node:timers/promises';
-import { COMMANDS, type Command } from '../../commands/table.js';
+import { COMMANDS, type Command, runsAsFrame } from '../../commands/table.js';
 import { textOfBytes } from '../../config/index.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import type { LocalNext } from '../../message/consensus.js';
@@ -23,11 +23,13 @@ import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
 import type { Answer, CommandContext } from '../handler.js';
+import { Pieces } from '../handler.js';
 import { InProcessConnection } from '../in-process/connection.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
 import { CATCH_UP_POLL_MS } from '../shards/committed.js';
+import { releaseReferences } from '../shards/reference.js';
 import { copyArguments, copyInSteps } from './frame-copy.js';
 
 /** The database, reply protocol and client of a change. */
@@ -106,8 +108,7 @@ export class LocalChanges {
     const pending = isOwn ? this.#take(number) : undefined;
     const command = COMMANDS.find((one) => one.name === name);
     if (command === undefined) throw new Error(`the log has a command '${name}', which this version does not know`);
-    const frame =
-      command.spec.split === undefined ? 0 : await server.slices.run(this.#writeFrame(command, framedArguments(data)));
+    const frame = runsAsFrame(command) ? await server.slices.run(this.#writeFrame(command, framedArguments(data))) : 0;
     const { connection, client } = this.#prepareConnection(database, protocol);
     let words: readonly string[] | undefined;
     const context = {
@@ -132,10 +133,11 @@ export class LocalChanges {
     }
     if (frame !== 0) server.acceptor.engine.exports.giveRoom(frame);
     done(index);
-    pending?.resolve(answer);
+    if (pending !== undefined) pending.resolve(answer);
+    else if (answer instanceof Pieces) releaseReferences(answer.pieces);
   }
 
-  /** Writes a multi-key request to engine memory, to be divided by shard. Returns 0 if memory is exhausted. */
+  /** Writes a multi-key request to engine memory. Returns 0 if memory is exhausted. */
   *#writeFrame(command: Command, { count, bytes }: FramedArguments): Steps<number> {
     const { engine } = this.#options.server.acceptor;
     const size = (FRAME_HEADER + bytes.byteLength + 7) & ~7;

@@ -19,7 +19,7 @@ import type { Engine } from '../../wasm/engine.js';
 const LOADING = 'LOADING Redis is loading the dataset in memory';
 const LOG_FAILED =
   "MISCONF Errors writing to the AOF file: the log can't be written, and writes are refused until it can";
-const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
+export const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
 
 const MISCONF =
   "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may " +

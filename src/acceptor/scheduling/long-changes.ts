@@ -2,7 +2,7 @@
  * A barrier for multi-key changes that take several steps. A snapshot of all shards must start when none of them is
  * partly applied. Changes that arrive while a barrier is pending wait until it is lifted.
  *
- *   run by the acceptor   counted here (held.ts and spread.ts in commands/multi-shard)
+ *   run by the acceptor   counted here (commands/multi-shard)
  *   run by shards         MSET, DEL ..., split by the framer or run in slices. They are not counted, so the shards
  *                         are polled. While a barrier is pending, new ones are diverted to the acceptor.
  */
@@ -34,6 +34,13 @@ export class LongChanges {
     } finally {
       if (--this.#running === 0) callAll(this.#onIdle.splice(0));
     }
+  }
+
+  /** Like `make`, without a promise if the change can start and finish at once. */
+  makeNow<T>(change: () => T | Promise<T>): T | Promise<T> {
+    if (this.#barriers !== 0) return this.make(async () => change());
+    const result = change();
+    return result instanceof Promise ? this.make(() => result) : result;
   }
 
   /** Whether no change is running or waiting in the acceptor. */

@@ -164,6 +164,19 @@ export class ShardPort implements ShardView {
     if (!this.#noteTaker.isEmpty) this.onKeyNotes?.(this.#noteTaker.take());
   }
 
+  /** Like `passKeyNotes`, for a borrower that merges the notes of several shards. */
+  moveKeyNotes(to: KeyNote[]): void {
+    if (!this.#noteTaker.isEmpty) for (const note of this.#noteTaker.take()) to.push(note);
+  }
+
+  /** The suspended batches that still owe a reply. */
+  unanswered(): LostBatch[] {
+    const { nextUnanswered } = this.engine.exports;
+    const batches: LostBatch[] = [];
+    for (let at = nextUnanswered(0); at !== 0; at = nextUnanswered(at)) batches.push(this.senderOf(at >>> 0));
+    return batches;
+  }
+
   /** Returns a borrowed shard, and wakes its thread if work remains. */
   giveBack(): void {
     const { exports } = this.engine;

@@ -4,9 +4,10 @@
  *
  * Next: ../commands/router.ts, which passes PUBLISH to ../pubsub/quick-publish.ts.
  */
-import { commandById } from '../../commands/table.js';
-import { FRAME_ARGC, FRAME_COMMAND } from '../../engine/layout/batch.js';
-import { LOCAL_ARITY, LOCAL_COMMAND } from '../../engine/layout/connection.js';
+
+import { commandById, runsAsFrame } from '../../commands/table.js';
+import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { LOCAL_ARITY, LOCAL_COMMAND, LOCAL_SPREAD } from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
@@ -63,7 +64,7 @@ const ARGS_AT_ONCE = 1024;
 /** Whether the router takes the request as a frame, and reads its arguments in slices or not at all. */
 function isReadInSlices(id: number, argc: number, reason: number): boolean {
   const command = commandById(id);
-  if (command?.spec.split !== undefined) return true;
+  if (runsAsFrame(command)) return true;
   return argc > ARGS_AT_ONCE && (command === undefined || command.place === 'acceptor' || reason === LOCAL_ARITY);
 }
 
@@ -123,8 +124,19 @@ export class AcceptorRequests {
   #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
     const { bytes, halves, unsigned } = this.#engine;
     const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
+    const copy = !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isLent ? this.#copyToHeap(frame) : 0;
+    if (copy !== 0) return new FramedRequest(bytes, copy, command, reason);
     const staysThere = isInHeap && isReadInSlices(command, unsigned[(frame + FRAME_ARGC) >> 2] as number, reason);
     return staysThere ? new FramedRequest(bytes, frame, command, reason) : { ...readFrame(bytes, frame), reason };
+  }
+
+  /** The framer will reuse its buffer. Returns 0 if out of memory. */
+  #copyToHeap(frame: number): number {
+    const { bytes, exports, unsigned } = this.#engine;
+    const size = unsigned[(frame + FRAME_SIZE) >> 2] as number;
+    const copy = exports.takeRoom(size) >>> 0;
+    if (copy !== 0) bytes.copyWithin(copy, frame, frame + size);
+    return copy;
   }
 
   #run(connection: Connection, request: AcceptorRequest): void {

@@ -152,7 +152,7 @@ export class Dispatcher {
     let directHigh = 0;
     for (const port of this.ports) {
       const bytes = this.#bytesStaged(port);
-      if (bytes === 0 || this.#goesByRing(bytes) || !port.tryBorrow()) continue;
+      if (bytes === 0 || this.#goesByRing(bytes) || !port.tryBorrow(true)) continue;
       if (port.shard < 32) directLow |= 1 << port.shard;
       else directHigh |= 1 << (port.shard - 32);
     }

@@ -13,11 +13,11 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** The header of that array; the argument is its length. */
   { name: 'array|header', arity: 2, constant: 'HEADER_OF_ARRAY' },
 
-  /** Multi-shard LCS and BITOP, with the values in place of the source keys. */
-  { name: 'lcs|values', arity: -3 },
-  { name: 'bitop|values', arity: -4, keys: [2, 2], write: true },
+  /** Retired, and in no log. They only keep the later commands at their numbers. */
+  { name: 'lcs|values', arity: 1 },
+  { name: 'bitop|values', arity: 1 },
 
-  /** The steps of a multi-shard command: hold and read keys, write them, release them. */
+  /** The steps of a change that the acceptor decides: hold and read keys, write them, release them. */
   { name: '_hold', arity: -4, keys: [3, -1] },
   { name: '_put', arity: 4, keys: [1, 1], write: true },
   { name: '_release', arity: 2 },

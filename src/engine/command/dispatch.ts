@@ -69,15 +69,13 @@ export function dispatch(): void {
     case C.MSETNX: msetnx(); break;
     case C.DUMP: dump(); break;
     case C.RESTORE: restore(); break;
-    case C.LCS:
-    case C.LCS_VALUES: lcs(); break;
+    case C.LCS: lcs(); break;
 
     case C.SETBIT: setbit(); break;
     case C.GETBIT: getbit(); break;
     case C.BITCOUNT: bitcount(); break;
     case C.BITPOS: bitpos(); break;
-    case C.BITOP:
-    case C.BITOP_VALUES: bitop(); break;
+    case C.BITOP: bitop(); break;
     case C.BITFIELD:
     case C.BITFIELD_RO: bitfield(); break;
 

@@ -1,64 +1,23 @@
-/** RENAME, RENAMENX, COPY, MOVE within one shard. */
+/** RENAME, RENAMENX, COPY, MOVE. The first three continue in copy-key.ts. */
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
-import { makeSpace } from "../eviction/reclaim";
 import { hasFieldTimer } from "../expiry/field-timer";
-import { COPY, RENAME } from "../generated/commands";
+import { RENAME } from "../generated/commands";
 import { DATABASE_OUT_OF_RANGE, NO_SUCH_KEY, SAME_OBJECT } from "../generated/texts";
-import { hashOf } from "../index/hash";
-import { insert, remove, Root } from "../index/table";
-import { dropBlob } from "../keyspace/blob";
+import { insert, remove } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
-import { blobOfItem, flagsOf, SEPARATE, setDatabase, VOLATILE } from "../keyspace/item";
-import { countChange, find, lastSlot, noteChange, removeItem } from "../keyspace/keys";
-import { copyItem, copySize, expiryOrNone, linkItem } from "../keyspace/link";
-import {
-  NOTE_COPY_TO, NOTE_MISS, NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO,
-} from "../layout/note";
-import { noteArgument, noteBytes, noteKey, wanted } from "../notify";
+import { flagsOf, setDatabase, VOLATILE } from "../keyspace/item";
+import { find, lastSlot, noteChange } from "../keyspace/keys";
+import { NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW } from "../layout/note";
+import { noteBytes } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
 import { boolean, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, command, database, firstArg, hash, logicalDatabase, nextArg, root } from "./context";
+import { copyKey } from "./copy-key";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { findKey } from "./key";
 import { databaseLimit } from "./logged";
-
-/**
- * Copies the current key's value to `target`. Returns 1 on success, 0 if the source is missing, -1 after an
- * out-of-memory reply, and -2 if the target exists and `replace` is false.
- */
-function copyTo(target: usize, targetRoot: Root, targetDatabase: u32, replace: bool): i32 {
-  let item = findKey();
-  if (item == 0) {
-    if (command == COPY) noteKey(NOTE_MISS);
-    return 0;
-  }
-  // COPY is refused when memory is full. RENAME is not, because it frees as much as it allocates.
-  if (!makeSpace(copySize(item, argLength(target))) && command == COPY) {
-    outOfMemory();
-    return -1;
-  }
-  const targetHash = hashOf(argData(target), argLength(target));
-  // Making space may have evicted the key.
-  item = findKey();
-  if (item == 0) return 0;
-  if (!replace && find(targetRoot, argData(target), argLength(target), targetHash) != 0) return -2;
-  const fresh = copyItem(item, targetDatabase, argData(target), argLength(target));
-  if (fresh == 0) {
-    outOfMemory();
-    return -1;
-  }
-  const expiry = expiryOrNone(item);
-  const old = find(targetRoot, argData(target), argLength(target), targetHash);
-  if (!linkItem(targetRoot, old, fresh, targetHash, expiry)) {
-    // `linkItem` freed the copy, but not its reference to the blob.
-    if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
-    outOfMemory();
-    return -1;
-  }
-  return 1;
-}
 
 export function rename(): void {
   const target = nextArg(firstArg);
@@ -70,16 +29,7 @@ export function rename(): void {
     else boolean(false);
     return;
   }
-  const result = copyTo(target, root, database, command == RENAME);
-  if (result == 0) error(NO_SUCH_KEY);
-  if (result == -2) boolean(false);
-  if (result != 1) return;
-  const item = findKey();
-  if (item != 0) removeItem(root, lastSlot(), hash, item);
-  noteChange(NOTE_RENAME_FROM);
-  if (wanted(NOTE_RENAME_TO)) noteArgument(NOTE_RENAME_TO, target);
-  if (command == RENAME) ok();
-  else boolean(true);
+  copyKey(database, command == RENAME);
 }
 
 export function copy(): void {
@@ -112,14 +62,7 @@ export function copy(): void {
     error(SAME_OBJECT);
     return;
   }
-  const targetDatabase = physicalOf(targetLogical);
-  const result = copyTo(target, rootOf(targetDatabase), targetDatabase, replace);
-  if (result == -1) return;
-  if (result == 1) {
-    countChange();
-    noteBytes(NOTE_COPY_TO, targetDatabase, argData(target), argLength(target));
-  }
-  boolean(result == 1);
+  copyKey(physicalOf(targetLogical), replace);
 }
 
 export function move(): void {

@@ -2,7 +2,7 @@
  * Keeps many-key jobs (each-key.ts) atomic. Before a command runs, each job that logically precedes it processes the
  * keys that they have in common.
  */
-import { keysToHold } from "../job/filter";
+import { isWide, keysToHold } from "../job/filter";
 import { JOB_EACH_KEY } from "../job/job";
 import { CANCELLED, EachKeyJob, READY } from "../job/many-keys";
 import { batchOf, entryOfBatch, Suspended } from "../job/suspended";
@@ -16,10 +16,10 @@ import { begin, settleKey } from "./each-key";
 import { enterHeader } from "./enter";
 import { isWrite } from "./logged";
 
-/** Makes all earlier jobs process the frame's keys. Returns false if out of memory: the frame must then wait. */
+/** Makes all earlier jobs process the frame's keys. Returns false if the frame must wait for them instead. */
 export function settle(frame: usize): bool {
   const s = state();
-  let done = true;
+  let done = !isWide(frame);
   // A frame that becomes such a job itself needs no settling: it runs after the earlier jobs.
   for (let key = keysToHold(frame); key != 0 && done; key = nextKey(frame, key)) {
     const name = keyArgument(key);

@@ -5,6 +5,7 @@
  */
 import { isExternal, now } from "../command/context";
 import { FRAME_SIZE } from "../layout/batch";
+import { ownerOf, thisShard } from "../lend/remote";
 import { state } from "../state";
 import { firstKey, isKeyWritten, keyArgument, keyHash, nextKey } from "../wire/keys";
 import { countAccess, decay } from "./table";
@@ -64,6 +65,7 @@ function countKeys(frame: usize): void {
   for (let key = firstKey(frame); key != 0 && left != 0; key = nextKey(frame, key), left--) {
     const name = keyArgument(key);
     // The frame has run, so an external key may already be freed.
-    if (!isExternal(name)) countAccess(name, keyHash(frame, key), weight, isKeyWritten(frame, key));
+    if (isExternal(name) || ownerOf(name) != thisShard()) continue;
+    countAccess(name, keyHash(frame, key), weight, isKeyWritten(frame, key));
   }
 }

@@ -1,18 +1,24 @@
 /**
  * A counting filter of the keys and connections that suspended batches hold. A false positive only makes a command wait
  * needlessly. When work finishes, the filter is rebuilt in arrival order, so waiters resume first come, first served.
+ *
+ * A *wide* frame has too many keys to hash in one step, and they would fill the filter anyway. It stands for every key.
  */
-import { FRAME_COMMAND } from "../layout/batch";
-import { COMMAND_FLAGS, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM } from "../layout/command";
+import { HOLD } from "../generated/commands";
+import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
+import {
+  COMMAND_ANYWHERE, COMMAND_FLAGS, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM,
+} from "../layout/command";
 import { LOCKS, LOCKS_SIZE } from "../layout/memory";
 import { allocateWork } from "../memory/heap";
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
-import { firstKey, KeyCursor, keyHash, keysLeft, nextKey } from "../wire/keys";
+import { firstKey, frameKeyCount, KeyCursor, keyHash, keysLeft, nextKey } from "../wire/keys";
 import { KEYS_AT_ONCE } from "./many-keys";
 
 /** From this many keys on, a frame's counter indexes are cached instead of rehashed at each rebuild. */
 const LISTED_MIN: u32 = 8;
+const WIDE_MIN: u32 = 8192;
 const COUNTERS: u32 = LOCKS_SIZE / 2;
 
 /** Index of a hash's counter. */
@@ -28,7 +34,10 @@ function ofConnection(connection: u32): u64 {
 
 export function clearFilter(): void {
   memory.fill(LOCKS, 0, LOCKS_SIZE);
-  state().heldKeys = 0;
+  const s = state();
+  s.heldKeys = <u32>(s.exclusiveJob != 0);
+  s.heldConnections = 0;
+  s.holdsEveryKey = false;
 }
 
 @inline
@@ -55,16 +64,35 @@ function has(slot: u32): bool {
 
 export function holdConnection(connection: u32): void {
   add(slotOf(ofConnection(connection)));
+  state().heldConnections++;
 }
 
 export function isConnectionHeld(connection: u32): bool {
   return has(slotOf(ofConnection(connection)));
 }
 
-/** The keys that a frame waits for, and holds while it waits. None if it will become a many-key job. */
+/** The keys that a frame waits for, and holds while it waits. None if it is wide or will become a many-key job. */
 export function keysToHold(frame: usize): KeyCursor {
   const keys = firstKey(frame);
-  return keysLeft(keys) > KEYS_AT_ONCE && isEachKey(frame) ? 0 : keys;
+  return keysLeft(keys) > KEYS_AT_ONCE && (isEachKey(frame) || isWide(frame)) ? 0 : keys;
+}
+
+export function isWide(frame: usize): bool {
+  if (load<u32>(frame, FRAME_ARGC) < WIDE_MIN || load<u16>(frame, FRAME_COMMAND) == HOLD) return false;
+  return frameKeyCount(frame) >= WIDE_MIN && !isEachKey(frame);
+}
+
+export function holdEveryKey(): void {
+  state().holdsEveryKey = true;
+  state().heldKeys++;
+}
+
+/** Whether the frame must wait, whichever keys it has. */
+export function waitsForShard(frame: usize): bool {
+  const s = state();
+  const flags: u32 = load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS);
+  if (s.exclusiveJob != 0) return (flags & COMMAND_ANYWHERE) == 0;
+  return s.holdsEveryKey ? firstKey(frame) != 0 : s.heldKeys != s.heldConnections && isWide(frame);
 }
 
 export function holdKeys(frame: usize, keys: KeyCursor): void {
@@ -81,6 +109,7 @@ export function isKeyHeld(hash: u64): bool {
 
 /** Whether one of the frame's keys is held. */
 export function isHeld(frame: usize): bool {
+  if (waitsForShard(frame)) return true;
   for (let key = keysToHold(frame); key != 0; key = nextKey(frame, key)) {
     if (has(slotOf(keyHash(frame, key)))) return true;
   }

@@ -9,12 +9,15 @@ import { state } from "../state";
 
 /** Bytes that one step may process: a few hundred microseconds of work. */
 export const SLICE: u32 = 512 * 1024;
+/** The same for copying into new memory, whose pages may have to be faulted in. */
+export const COPY_SLICE: u32 = 128 * 1024;
 
 export const JOB_EACH_KEY: u32 = 1;
 export const JOB_KEYS: u32 = 2;
 export const JOB_EDIT: u32 = 4;
-export const JOB_COMBINE_BITS: u32 = 7;
-export const JOB_LCS: u32 = 8;
+/** A command on lent shards (lend/part.ts), before and after it has started. */
+export const JOB_WAITING_PART: u32 = 7;
+export const JOB_PART: u32 = 8;
 /** Holds keys until the acceptor releases them. */
 export const JOB_HOLD: u32 = 9;
 /** Waits until the shard's thread has copied the frame in (load.ts). */
@@ -40,6 +43,8 @@ export class Job {
   pinsReads: bool;
   /** See `keepTime`. */
   keepsTime: bool;
+  /** It changes keys one by one, so even commands without keys wait for it (filter.ts). */
+  holdsShard: bool;
 }
 
 @unmanaged
@@ -49,9 +54,21 @@ export class SteppedJob extends Job {
   releaseFunction: usize;
 }
 
+/** Whether the job only holds keys for the acceptor. */
 @inline
 export function isHold(job: usize): bool {
-  return changetype<Job>(job).kind == JOB_HOLD;
+  const kind = changetype<Job>(job).kind;
+  return kind == JOB_HOLD || kind == JOB_PART || kind == JOB_WAITING_PART;
+}
+
+@inline
+export function isWaitingPart(job: usize): bool {
+  return job != 0 && changetype<Job>(job).kind == JOB_WAITING_PART;
+}
+
+/** Call when a job stops holding the whole shard, if it did. */
+export function endExclusive(job: usize): void {
+  if (state().exclusiveJob == job) state().exclusiveJob = 0;
 }
 
 /** Turns the current command into a job whose own fields are 0. Returns null if out of memory. */
@@ -90,6 +107,7 @@ export function runStep(job: SteppedJob): bool {
 export function freeJob(address: usize): void {
   const job = changetype<SteppedJob>(address);
   if (job.kind == JOB_STEPS) changetype<(job: SteppedJob) => void>(job.releaseFunction)(job);
+  endExclusive(address);
   free(address);
 }
 

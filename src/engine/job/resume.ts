@@ -18,7 +18,7 @@ import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/re
 import { state } from "../state";
 import { AREA_MIN, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
 import { clearFilter } from "./filter";
-import { freeJob, Job, JOB_EACH_KEY, JOB_HOLD, JOB_LOAD } from "./job";
+import { freeJob, isHold, Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
 import { canStep, EachKeyJob } from "./many-keys";
 import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
 import { batchOf, hasPinnedReads, hold, isAnyHeld, mustWait, removeEntry, Suspended } from "./suspended";
@@ -79,7 +79,7 @@ function isRunning(entry: Suspended, isRescan: bool): bool {
   if (entry.job == 0) return false;
   const kind = changetype<Job>(entry.job).kind;
   if (kind == JOB_EACH_KEY) return canStep(changetype<EachKeyJob>(entry.job), isRescan);
-  return kind != JOB_HOLD && kind != JOB_LOAD;
+  return !isHold(entry.job) && kind != JOB_LOAD;
 }
 
 function canResume(entry: Suspended): bool {

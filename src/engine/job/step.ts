@@ -2,15 +2,10 @@
 import { dispatch } from "../command/dispatch";
 import { stepEachKey } from "../command/each-key";
 import { KeysJob, stepKeys } from "../command/scan";
-import { BitopJob, stepBitop } from "../type/bits/combine";
 import { DumpJob, stepDump } from "../type/string/dump";
 import { EDIT_RERUN, EDIT_UNFINISHED, EditJob, stepEdit } from "../type/string/edit";
-import { LcsJob, stepLcs } from "../type/string/lcs";
 import { RestoreJob, stepRestore } from "../type/string/restore";
-import {
-  Job, JOB_COMBINE_BITS, JOB_DUMP, JOB_EACH_KEY, JOB_EDIT, JOB_KEYS, JOB_LCS, JOB_RESTORE, JOB_STEPS, runStep,
-  SteppedJob,
-} from "./job";
+import { Job, JOB_DUMP, JOB_EACH_KEY, JOB_EDIT, JOB_KEYS, JOB_RESTORE, JOB_STEPS, runStep, SteppedJob } from "./job";
 import { EachKeyJob, READY } from "./many-keys";
 
 /** The step was the job's last. */
@@ -40,8 +35,6 @@ export function stepJob(job: Job): u32 {
       if (outcome == EDIT_RERUN) dispatch();
       return doneIf(outcome != EDIT_UNFINISHED);
     }
-    case JOB_COMBINE_BITS: return doneIf(stepBitop(changetype<BitopJob>(job)));
-    case JOB_LCS: return doneIf(stepLcs(changetype<LcsJob>(job)));
     case JOB_DUMP: return doneIf(stepDump(changetype<DumpJob>(job)));
     case JOB_RESTORE: return doneIf(stepRestore(changetype<RestoreJob>(job)));
     case JOB_STEPS: return doneIf(runStep(changetype<SteppedJob>(job)));

@@ -5,18 +5,18 @@
  *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
-import { isLogged } from "../command/logged";
+import { isLogged, isWrite } from "../command/logged";
 import { BATCH_CONNECTION, BATCH_HEADER, BATCH_SIZE } from "../layout/batch";
 import { STAT_JOBS } from "../layout/stats";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
-import { KeyCursor, writtenKeys } from "../wire/keys";
+import { firstKey, KeyCursor, writtenKeys } from "../wire/keys";
 import {
-  holdConnection, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, keysToHold, listKeys, releaseKeys,
-  releaseListed,
+  holdConnection, holdEveryKey, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, isWide, keysToHold,
+  listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
-import { freeJob, isHold, Job, JOB_LOAD } from "./job";
+import { endExclusive, freeJob, isHold, Job, JOB_LOAD, JOB_WAITING_PART } from "./job";
 import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
 
 @unmanaged
@@ -30,7 +30,7 @@ export class Suspended {
   list: u32;
 }
 
-const SUSPENDED_HEADER: u32 = 24;
+export const SUSPENDED_HEADER: u32 = 24;
 /** Batches that the acceptor sends for itself belong to no connection and don't wait for each other. */
 const NO_CONNECTION: u32 = 0;
 
@@ -76,7 +76,7 @@ function fillIn(block: usize, batch: usize, bytes: u32, job: u32): Suspended {
   entry.frames = 1;
   entry.listed = 0;
   entry.list = 0;
-  append(entry);
+  appendEntry(entry);
   return entry;
 }
 
@@ -89,7 +89,7 @@ export function suspendEmpty(batch: usize, bytes: u32, job: u32): Suspended | nu
   return entry;
 }
 
-function append(entry: Suspended): void {
+export function appendEntry(entry: Suspended): void {
   const s = state();
   const address = <u32>changetype<usize>(entry);
   if (s.suspendedTail == 0) s.suspendedHead = address;
@@ -101,8 +101,24 @@ function append(entry: Suspended): void {
   else if (!isHold(entry.job)) s.running = 1;
 }
 
+export function prependEntry(entry: Suspended): void {
+  const s = state();
+  entry.next = s.suspendedHead;
+  s.suspendedHead = changetype<u32>(entry);
+  if (s.suspendedTail == 0) s.suspendedTail = s.suspendedHead;
+  s.suspendedCount++;
+  if (isLogged(batchOf(entry))) s.suspendedLogged++;
+}
+
 /** Unlinks and frees an entry, and returns the next. `previous` is its predecessor, or 0. */
 export function removeEntry(entry: Suspended, previous: u32): u32 {
+  const next = entry.next;
+  unlinkEntry(entry, previous);
+  free(changetype<usize>(entry));
+  return next;
+}
+
+export function unlinkEntry(entry: Suspended, previous: u32): void {
   const s = state();
   const next = entry.next;
   if (previous == 0) s.suspendedHead = next;
@@ -111,8 +127,7 @@ export function removeEntry(entry: Suspended, previous: u32): u32 {
   s.suspendedCount--;
   if (isLogged(batchOf(entry))) s.suspendedLogged--;
   forgetList(entry);
-  free(changetype<usize>(entry));
-  return next;
+  entry.listed = 0;
 }
 
 /** Removes the entry of this batch, if it has one. */
@@ -151,6 +166,7 @@ export function keysHeldBy(entry: Suspended): KeyCursor {
 export function hold(entry: Suspended): void {
   const connection = load<u32>(batchOf(entry), BATCH_CONNECTION);
   if (connection != NO_CONNECTION) holdConnection(connection);
+  holdShard(entry, connection);
   const keys = keysHeldBy(entry);
   if (keys == 0) return;
   if (hasPinnedReads(entry)) {
@@ -164,6 +180,21 @@ export function hold(entry: Suspended): void {
   }
   if (entry.list != 0) holdListed(entry.list);
   else holdKeys(entry.frame, keys);
+}
+
+/** The holds that concern more than the frame's own keys. */
+function holdShard(entry: Suspended, connection: u32): void {
+  const job = changetype<Job>(entry.job);
+  if (entry.job == 0 || job.kind == JOB_WAITING_PART) {
+    // Other shards may have run this flush or snapshot cut, so no command may overtake it.
+    const isOnAllShards = connection == NO_CONNECTION && isWrite(entry.frame) && firstKey(entry.frame) == 0;
+    if (isOnAllShards || isWide(entry.frame)) holdEveryKey();
+  } else if (job.pinsReads) {
+    endExclusive(entry.job);
+  } else if (job.holdsShard || (job.kind != JOB_LOAD && isWide(entry.frame))) {
+    state().exclusiveJob = entry.job;
+    holdEveryKey();
+  }
 }
 
 /** Ends a `_hold` without rebuilding the filter. Requests a rescan only if a batch may be waiting. */
@@ -186,5 +217,6 @@ function forgetList(entry: Suspended): void {
 
 /** Whether one of its first frame's keys is held. */
 export function isAnyHeld(entry: Suspended): bool {
-  return entry.list != 0 && entry.listed == entry.frame ? isListedHeld(entry.list) : isHeld(entry.frame);
+  if (entry.list == 0 || entry.listed != entry.frame) return isHeld(entry.frame);
+  return waitsForShard(entry.frame) || isListedHeld(entry.list);
 }

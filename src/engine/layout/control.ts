@@ -53,6 +53,8 @@ export const LEDGER: u32 = 2048;
 export const OWNER_NONE: u32 = 0;
 export const OWNER_SHARD: u32 = 1;
 export const OWNER_ACCEPTOR: u32 = 2;
+/** The acceptor's, for longer than a turn. The shard's thread sleeps meanwhile, instead of waiting for this word. */
+export const OWNER_LENT: u32 = 3;
 
 export const ORDER_NONE: u32 = 0;
 /** Finish what is in the ring and return. */

@@ -100,7 +100,7 @@ function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32
   sealFrame(id, argc - 1);
   const keys = firstKeyBy(entry, frameAt);
   if ((state & CONN_RESTRICTED) != 0) {
-    const isTooLong = keysLeft(keys) > MATCHED_MAX && (flags & SPLITTABLE) != 0;
+    const isTooLong = keysLeft(keys) > MATCHED_MAX;
     if (!(isTooLong ? mayRunOnAnyKeys(connection, id) : mayRun(connection, id, frameAt, keys))) return LOCAL_REFUSED;
   }
   if ((state & CONN_REDIRECTED) == 0 || keys == 0) return LOCAL_COMMAND;

@@ -3,6 +3,7 @@
 import { GATHER_BUFFER_BYTES, Gatherer } from '../../acceptor/connection/gather.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { HASH_BUFFER_BYTES, InternalRequests } from '../../acceptor/internal/internal-requests.js';
+import { Lender } from '../../acceptor/internal/lending/lender.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
@@ -49,5 +50,5 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
   const internal = new InternalRequests(engine, dispatcher, allocate(HASH_BUFFER_BYTES));
   const outputPause = (): number => config.current.clientOutputPause;
   const acceptor: Acceptor = new Acceptor({ engine, dispatcher, commands, outputPause, onBroken });
-  return { acceptor, dispatcher, internal, ports };
+  return { acceptor, dispatcher, internal, lender: new Lender(engine, dispatcher, internal, now), ports };
 }

@@ -115,7 +115,6 @@ describe('encodeTable', () => {
     expect(fields('memory|usage')).toMatchObject({ arity: -2, keys: [1, 0, 1] });
     expect(fields('mget|part')).toMatchObject({ arity: 2, keys: [1, 0, 1] });
     expect(fields('_hold')).toMatchObject({ arity: -4, keys: [3, -1, 1] });
-    expect(fields('bitop|values')).toMatchObject({ keys: [2, 0, 1], flags: COMMAND_WRITE | COMMAND_NOT_LOADING });
     expect(fields('array|header')).toMatchObject({ arity: 2, keys: [0, 0, 0] });
   });
 

@@ -13,7 +13,7 @@ import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import type { InProcessClient } from '../../in-process/client.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
-import type { InternalResult } from '../../internal/internal-requests.js';
+import type { InternalResult } from '../../internal/internal-result.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Replication } from '../../replicated/replication.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';

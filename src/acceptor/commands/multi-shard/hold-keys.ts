@@ -2,7 +2,8 @@
 
 import { commandId } from '../../../commands/table.js';
 import type { Answer, CommandContext } from '../../handler.js';
-import type { InternalRequests, InternalResult } from '../../internal/internal-requests.js';
+import type { InternalRequests } from '../../internal/internal-requests.js';
+import type { InternalResult } from '../../internal/internal-result.js';
 import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';

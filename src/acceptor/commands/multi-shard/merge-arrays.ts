@@ -1,7 +1,8 @@
 /** Merges the per-shard replies of a divided MGET into one array. */
+
 import { copyBytes } from '../../../wasm/copy.js';
 import { Pieces } from '../../handler.js';
-import type { InternalResult } from '../../internal/internal-requests.js';
+import type { InternalResult } from '../../internal/internal-result.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { PlacedReference, Reference } from '../../shards/reference.js';
 

@@ -3,19 +3,20 @@
  * without awaiting in between are adjacent in every shard's queue, which makes the command atomic for other clients.
  */
 
+import { firstKey } from '../../../commands/find-keys.js';
 import { Failure } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../../handler.js';
-import { type InternalResult, NO_MEMORY } from '../../internal/internal-requests.js';
+import { NO_MEMORY } from '../../internal/internal-requests.js';
+import type { InternalResult } from '../../internal/internal-result.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { errorAmong, optionsOf, piecesOf } from '../replies.js';
 import { Division } from './division.js';
-import { bitop, copy, lcs, msetnx, rename } from './held.js';
-import { keysOf } from './keys-of.js';
+import { runLent } from './lent.js';
 import { mergeArrays } from './merge-arrays.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & PersistenceParts;
@@ -24,7 +25,9 @@ type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & Clus
 function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
   const { server, command, args } = context;
   const options = optionsOf(context);
-  return Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
+  const send = () =>
+    Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
+  return command.flags.has('write') ? server.lender.betweenWrites(send) : send();
 }
 
 /** Returns the reply common to all shards, or the first error. */
@@ -125,27 +128,20 @@ const SPREAD: Handlers<Parts> = {
   swapdb: allOk,
   keys,
   randomkey,
-  rename,
-  renamenx: rename,
-  copy,
-  msetnx,
-  bitop,
-  lcs,
 };
 
 /** Runs any engine command on the shards that it involves. */
-export const spread: Handler<Parts> = async (context) => {
+export const spread: Handler<Parts> = (context) => {
   const { server, command } = context;
+  if (command.isLent) return runLent(context);
   if (command.spec.split !== undefined) return byShard(context);
-  const { args } = context;
-  const found = keysOf(server.internal, command, args);
-  const shard = found[0]?.shard;
-  if (shard !== undefined && found.every((key) => key.shard === shard)) {
-    return piecesOf(await server.internal.call(shard, command.id, args, optionsOf(context)));
-  }
   const handler = SPREAD[command.name];
   if (handler !== undefined) return handler(context);
-  if (command.place === 'anywhere')
-    return piecesOf(await server.internal.call(0, command.id, args, optionsOf(context)));
-  return new Failure(`ERR ${command.name} can't be run on several shards`);
+  const { args } = context;
+  const key = firstKey(command, args);
+  if (key === undefined && command.place !== 'anywhere') {
+    return new Failure(`ERR ${command.name} can't be run on several shards`);
+  }
+  const shard = key === undefined ? 0 : server.internal.shardOf(key);
+  return server.internal.call(shard, command.id, args, optionsOf(context)).then(piecesOf);
 };

@@ -1,186 +1,204 @@
-/**
- * BITOP. The result is as long as the longest source; shorter ones are zero-padded. The sources are keys, or values
- * that the acceptor has fetched from other shards (the command `bitop|values`).
- */
-import { firstOf, Pair, pair, secondOf } from "../../base/pair";
+/** BITOP. The result is as long as the longest source; shorter ones are zero-padded. Sources may be on any shard. */
 import { AND, NOT, OR, wordOf, XOR } from "../../base/words";
-import { argc, argData, argLength, command, firstArg, hash, nextArg, root } from "../../command/context";
+import { argc, argData, argLength, database, firstArg, frame, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
-import { BITOP_VALUES } from "../../generated/commands";
 import { BITOP_NOT } from "../../generated/texts";
-import { Job, JOB_COMBINE_BITS, SLICE, startJob } from "../../job/job";
+import { cancelStartedJob, COPY_SLICE, startSteps, SteppedJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { INLINE_ITEM_MAX, overhead } from "../../keyspace/item";
+import { INLINE_ITEM_MAX, overhead, TYPE_STRING } from "../../keyspace/item";
 import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_SET } from "../../layout/note";
-import { allocateRun } from "../../memory/heap";
-import { failReply } from "../../wire/reply";
+import { copyFrom, thisShard } from "../../lend/remote";
+import { allocateRun, allocateWork } from "../../memory/heap";
+import { isOtherType, locate, Located } from "../../value/located";
 import { integer } from "../../wire/resp";
-import { NOT_A_STRING, readOperand } from "../string/operand";
-import { NO_EXPIRY, putBlob, putString } from "../string/value";
 import { makeSpaceForString, makeSpaceWithBlob } from "../string/space";
+import { NO_EXPIRY, putBlob, putString } from "../string/value";
 
-let operation: u64 = 0;
-/** The destination, and the first source. */
-let destination: usize = 0;
-let firstSource: usize = 0;
-let sources: u32 = 0;
+/** What looking up a source costs, in bytes of a slice. */
+const LOOKUP_COST: i32 = 1024;
+/** Bytes of another shard that are merged at a time, in SCRATCH_LIST. */
+const WINDOW: u32 = 32 * 1024;
 
+/** Two passes over the sources: the first measures them, the second merges each into the result. */
 @unmanaged
-export class BitopJob extends Job {
-  /** Blob for the result. */
-  result: u32;
-  bytesDone: u32;
+class BitopJob extends SteppedJob {
+  /** Total length of the sources that were measured and not yet merged. */
+  unmerged: i64;
+  /** Blob for the result; 0 during the first pass. */
+  result: usize;
   length: u32;
-  /** Fingerprint of the sources when the job started (see `measure`). */
-  fingerprint: u32;
+  /** The current source: its number, its offset in the frame, its length, and the result's bytes done. */
+  source: u32;
+  argOffset: u32;
+  sourceLength: u32;
+  bytesDone: u32;
+  /** The physical database, and its `flushes` at the start. */
+  database: u32;
+  flushes: u32;
 }
 
-function readArguments(): void {
-  operation = wordOf(firstArg);
-  destination = nextArg(firstArg);
-  firstSource = nextArg(destination);
-  sources = argc - 2;
+@inline
+function destination(): usize {
+  return nextArg(firstArg);
 }
 
 export function bitop(): void {
-  readArguments();
+  const operation = wordOf(firstArg);
   if (operation != AND && operation != OR && operation != XOR && operation != NOT) {
     syntaxError();
     return;
   }
-  if (operation == NOT && sources != 1) {
+  if (operation == NOT && argc != 3) {
     error(BITOP_NOT);
     return;
   }
-  const measured = measure();
-  if (measured == NOT_A_STRING) {
-    wrongType();
+  const job = startSteps<BitopJob>(stepBitop, releaseResult);
+  if (job == null) {
+    outOfMemory();
     return;
   }
-  const length = firstOf(measured);
-  if (length == 0) removeDestination();
-  else if (length < INLINE_ITEM_MAX / 2) combineShort(length);
-  else combineLong(length);
+  restart(job);
+  if (stepBitop(job)) cancelStartedJob();
 }
 
-/** Returns (length of the longest source, fingerprint of the sources' addresses and lengths), or NOT_A_STRING. */
-function measure(): Pair {
-  let longest: u32 = 0;
-  let fingerprint: u32 = 0;
-  let arg = firstSource;
-  for (let i: u32 = 0; i < sources; i++) {
-    const source = readOperand(arg, command == BITOP_VALUES);
-    if (source == NOT_A_STRING) return NOT_A_STRING;
-    const sourceLength = secondOf(source);
-    if (sourceLength != 0) fingerprint = rotl<u32>(fingerprint, 5) ^ firstOf(source) ^ sourceLength;
-    longest = max(longest, sourceLength);
-    arg = nextArg(arg);
+function releaseResult(job: BitopJob): void {
+  if (job.result != 0) dropBlob(job.result);
+  job.result = 0;
+}
+
+/** The keys are held, but a source may expire, be evicted or be flushed between steps. */
+function restart(job: BitopJob): void {
+  releaseResult(job);
+  job.unmerged = 0;
+  job.length = 0;
+  job.database = database;
+  job.flushes = root.flushes;
+  beginPass(job);
+}
+
+function beginPass(job: BitopJob): void {
+  job.source = 0;
+  job.argOffset = <u32>(nextArg(destination()) - frame);
+  job.bytesDone = 0;
+}
+
+function nextSource(job: BitopJob): void {
+  job.source++;
+  job.argOffset = <u32>(nextArg(frame + job.argOffset) - frame);
+  job.bytesDone = 0;
+}
+
+function stepBitop(job: BitopJob): bool {
+  if (job.database != database || job.flushes != root.flushes) restart(job);
+  for (let budget = <i32>(2 * COPY_SLICE); budget > 0; budget -= LOOKUP_COST) {
+    if (job.source == argc - 2) {
+      if (endPass(job)) return true;
+      continue;
+    }
+    const source = locate(frame + job.argOffset, job.result == 0);
+    if (isOtherType(source, TYPE_STRING)) {
+      wrongType();
+      return true;
+    }
+    if (job.result != 0) {
+      budget -= mergeSome(job, source);
+      continue;
+    }
+    job.length = max(job.length, source.length);
+    job.unmerged += source.length;
+    nextSource(job);
   }
-  return pair(longest, fingerprint);
+  return false;
 }
 
-function findDestination(): usize {
-  return find(root, argData(destination), argLength(destination), hash);
+/** Returns true if the command has been answered. */
+function endPass(job: BitopJob): bool {
+  if (job.length == 0) {
+    removeDestination();
+  } else if (job.result == 0) {
+    job.result = newResult(job.length);
+    beginPass(job);
+    if (job.result != 0) return false;
+    outOfMemory();
+  } else if (job.unmerged != 0) {
+    restart(job);
+    return false;
+  } else if (storeResult(job)) {
+    noteChangeOf(NOTE_SET, destination());
+    integer(job.length);
+  } else {
+    outOfMemory();
+  }
+  return true;
+}
+
+/** A short result is copied into its item; a long one keeps its blob. */
+@inline
+function isShort(length: u32): bool {
+  return length < INLINE_ITEM_MAX / 2;
+}
+
+function newResult(length: u32): usize {
+  let blob: usize = 0;
+  if (isShort(length)) blob = allocateWork(BLOB_HEADER + length);
+  else if (makeSpaceWithBlob(overhead(argLength(destination()), false), length)) {
+    blob = allocateRun(BLOB_HEADER + length, 0);
+  }
+  if (blob != 0) formatBlob(blob, length);
+  return blob;
+}
+
+function storeResult(job: BitopJob): bool {
+  const key = argData(destination());
+  const length = argLength(destination());
+  if (!makeSpaceForString(length, isShort(job.length) ? job.length : 4, false)) return false;
+  const old = find(root, key, length, hash);
+  if (isShort(job.length)) return putString(old, key, length, hash, blobData(job.result), job.length, NO_EXPIRY) != 0;
+  if (putBlob(old, key, length, hash, job.result, NO_EXPIRY) == 0) return false;
+  job.result = 0;
+  return true;
 }
 
 function removeDestination(): void {
-  const item = findDestination();
+  const item = find(root, argData(destination()), argLength(destination()), hash);
   if (item != 0) {
     removeItem(root, lastSlot(), hash, item);
-    noteChangeOf(NOTE_DEL, destination);
+    noteChangeOf(NOTE_DEL, destination());
   }
   integer(0);
 }
 
-function combineShort(length: u32): void {
-  combine(SCRATCH_LIST, 0, length);
-  if (!makeSpaceForString(argLength(destination), length, false)) {
-    outOfMemory();
-    return;
+/** Merges the next window of the current source. Returns its size. */
+function mergeSome(job: BitopJob, source: Located): u32 {
+  const offset = job.bytesDone;
+  if (offset == 0) job.sourceLength = source.length;
+  if (source.length != job.sourceLength || source.length > job.length) {
+    restart(job);
+    return 0;
   }
-  const key = argData(destination);
-  if (putString(findDestination(), key, argLength(destination), hash, SCRATCH_LIST, length, NO_EXPIRY) == 0) {
-    failReply();
-  }
-  else finish(length);
-}
-
-function combineLong(length: u32): void {
-  const hasSpace = makeSpaceWithBlob(overhead(argLength(destination), false), length);
-  const blob = hasSpace ? allocateRun(length + BLOB_HEADER, 0) : 0;
-  if (blob == 0) {
-    outOfMemory();
-    return;
-  }
-  formatBlob(blob, length);
-  const fingerprint = secondOf(measure());
-  if (<u64>length * sources <= SLICE) {
-    combine(blobData(blob), 0, length);
-    putResult(blob, length);
-    return;
-  }
-  const job = startJob<BitopJob>(JOB_COMBINE_BITS);
-  if (job == null) {
-    dropBlob(blob);
-    outOfMemory();
-    return;
-  }
-  job.result = <u32>blob;
-  job.length = length;
-  job.fingerprint = fingerprint;
-}
-
-function putResult(blob: usize, length: u32): void {
-  if (putBlob(findDestination(), argData(destination), argLength(destination), hash, blob, NO_EXPIRY) == 0) {
-    dropBlob(blob);
-    failReply();
+  const operation = wordOf(firstArg);
+  // Padding changes nothing in OR and XOR.
+  const end = job.source == 0 || operation == AND ? job.length : source.length;
+  const bytes = min(end - offset, WINDOW);
+  const have = source.length > offset ? min(source.length - offset, bytes) : 0;
+  const to = blobData(job.result) + offset;
+  const from = have == 0 ? 0 : source.data + offset;
+  if (job.source == 0) {
+    copyFrom(to, source.shard, from, have);
+    if (operation == NOT) invert(to, to, have);
+  } else if (source.shard == thisShard()) {
+    merge(operation, to, from, have);
   } else {
-    finish(length);
+    copyFrom(SCRATCH_LIST, source.shard, from, have);
+    merge(operation, to, SCRATCH_LIST, have);
   }
-}
-
-function finish(length: u32): void {
-  noteChangeOf(NOTE_SET, destination);
-  integer(length);
-}
-
-/** One step of the job; true when it was the last. */
-export function stepBitop(job: BitopJob): bool {
-  readArguments();
-  if (measure() != pair(job.length, job.fingerprint)) {
-    // A source expired or was evicted between steps: restart.
-    dropBlob(job.result);
-    bitop();
-    return true;
-  }
-  const bytes = min<u32>(job.length - job.bytesDone, max<u32>(SLICE / sources, 64));
-  combine(blobData(job.result) + job.bytesDone, job.bytesDone, bytes);
+  memory.fill(to + have, 0, bytes - have);
+  job.unmerged -= have;
   job.bytesDone += bytes;
-  if (job.bytesDone < job.length) return false;
-  putResult(job.result, job.length);
-  return true;
-}
-
-/** Writes the result's bytes from `offset` on. */
-function combine(to: usize, offset: u32, bytes: u32): void {
-  let arg = firstSource;
-  for (let i: u32 = 0; i < sources; i++) {
-    const source = readOperand(arg, command == BITOP_VALUES);
-    const sourceLength: u32 = source == NOT_A_STRING ? 0 : secondOf(source);
-    arg = nextArg(arg);
-    const have = sourceLength > offset ? min<u32>(sourceLength - offset, bytes) : 0;
-    const from = <usize>firstOf(source) + offset;
-    if (operation == NOT) invert(to, from, bytes);
-    else if (i == 0) {
-      memory.copy(to, from, have);
-      memory.fill(to + have, 0, bytes - have);
-    } else {
-      merge(to, from, have);
-      if (operation == AND) memory.fill(to + have, 0, bytes - have);
-    }
-  }
+  if (job.bytesDone == end) nextSource(job);
+  return bytes;
 }
 
 function invert(to: usize, from: usize, bytes: u32): void {
@@ -189,7 +207,7 @@ function invert(to: usize, from: usize, bytes: u32): void {
   for (; i < bytes; i++) store<u8>(to + i, ~load<u8>(from + i));
 }
 
-function merge(to: usize, from: usize, bytes: u32): void {
+function merge(operation: u64, to: usize, from: usize, bytes: u32): void {
   let i: u32 = 0;
   for (; i + 16 <= bytes; i += 16) {
     const a = v128.load(to + i);

@@ -3,25 +3,25 @@
  * space is one block: its state, a copy of both strings, and a table of (a + 1) x (b + 1) lengths. Filling the table
  * and walking back through it are done in steps.
  */
-import { firstOf, secondOf } from "../../base/pair";
 import { IDX, LEN, wordOf } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
-import { argc, argData, argLength, command, firstArg, nextArg } from "../../command/context";
+import { argc, argData, argLength, firstArg, nextArg } from "../../command/context";
 import { error, syntaxError } from "../../command/errors";
-import { LCS_VALUES } from "../../generated/commands";
 import {
   LCS_BOTH, LCS_MEMORY_LIMIT, LCS_NOT_STRINGS, LCS_OUT_OF_MEMORY, LCS_WORD_LEN, LCS_WORD_MATCHES,
 } from "../../generated/texts";
-import { Job, JOB_LCS, SLICE, startJob } from "../../job/job";
+import { SLICE, startSteps, SteppedJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
+import { TYPE_STRING } from "../../keyspace/item";
+import { copyFrom, ownerOf } from "../../lend/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
+import { isOtherType, locate } from "../../value/located";
 import { failReply } from "../../wire/reply";
 import { array, bulkOfBlob, integer, map, text } from "../../wire/resp";
-import { NOT_A_STRING, readOperand } from "./operand";
 
 /** Cells or moves of a step. */
-const STEP: u32 = SLICE / 4;
+const STEP: u32 = SLICE / 16;
 /** The parsed options. */
 let wantsIndexes: bool = false;
 let wantsLength: bool = false;
@@ -64,7 +64,7 @@ const COUNT: u32 = 1;
 const EMIT: u32 = 2;
 
 @unmanaged
-export class LcsJob extends Job {
+class LcsJob extends SteppedJob {
   /** Address of the workspace. */
   space: u32;
 }
@@ -114,16 +114,16 @@ function isLongWord(arg: usize, length: u32, head: u64, tail: u32): bool {
   return (load<u64>(data) | 0x2020202020202020) == head && (rest | lower) == tail;
 }
 
-/** Looks up both operands. Returns false if one is not a string. */
+/** Looks up both operands, each in the memory of its shard. Returns false if one is not a string. */
 function openStrings(): bool {
-  const aOperand = readOperand(firstArg, command == LCS_VALUES);
-  if (aOperand == NOT_A_STRING) return false;
-  a = firstOf(aOperand);
-  aLength = secondOf(aOperand);
-  const bOperand = readOperand(nextArg(firstArg), command == LCS_VALUES);
-  if (bOperand == NOT_A_STRING) return false;
-  b = firstOf(bOperand);
-  bLength = secondOf(bOperand);
+  let operand = locate(firstArg, true);
+  if (isOtherType(operand, TYPE_STRING)) return false;
+  a = operand.data;
+  aLength = operand.length;
+  operand = locate(nextArg(firstArg), true);
+  if (isOtherType(operand, TYPE_STRING)) return false;
+  b = operand.data;
+  bLength = operand.length;
   return true;
 }
 
@@ -141,8 +141,8 @@ function newSpace(tableBytes: u32): Space | null {
   const block = allocateWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
   if (block == 0) return null;
   memory.fill(block, 0, SPACE_HEADER);
-  memory.copy(block + SPACE_HEADER, a, aLength);
-  memory.copy(block + SPACE_HEADER + aLength, b, bLength);
+  copyFrom(block + SPACE_HEADER, ownerOf(firstArg), a, aLength);
+  copyFrom(block + SPACE_HEADER + aLength, ownerOf(nextArg(firstArg)), b, bLength);
   const space = changetype<Space>(block);
   space.aLength = aLength;
   space.bLength = bLength;
@@ -166,28 +166,27 @@ export function lcs(): void {
     error(LCS_OUT_OF_MEMORY);
     return;
   }
-  if (bytes <= SLICE) {
+  if (bytes <= STEP * 4) {
     while (!advance(space)) {}
     dropSpace(space);
     return;
   }
-  const job = startJob<LcsJob>(JOB_LCS);
+  const job = startSteps<LcsJob>(stepLcs, (ended: LcsJob): void => dropSpace(changetype<Space>(ended.space)));
   if (job == null) {
     dropSpace(space);
     error(LCS_OUT_OF_MEMORY);
     return;
   }
+  job.pinsReads = true;
   job.space = <u32>changetype<usize>(space);
 }
 
 /** One step of the job; true when it was the last. */
-export function stepLcs(job: LcsJob): bool {
+function stepLcs(job: LcsJob): bool {
   const space = changetype<Space>(job.space);
   enter(space);
   readOptions();
-  if (!advance(space)) return false;
-  dropSpace(space);
-  return true;
+  return advance(space);
 }
 
 function dropSpace(space: Space): void {

@@ -1,0 +1,150 @@
+/**
+ * Schedules commands on lent shards. A short command on idle shards runs at once. The others share loans, one at a time
+ * and each for a slice. Between two loans the shards serve their other clients.
+ *
+ * Next: loans.ts, then lent-command.ts.
+ */
+import type { KeyNote } from '../../../message/notes.js';
+import type { Engine } from '../../../wasm/engine.js';
+import type { ShardPort } from '../../shards/shard-port.js';
+import type { Dispatcher } from '../../turn/dispatcher.js';
+import type { InternalRequests } from '../internal-requests.js';
+import { LentCommand, type LentRequest, type Progress } from './lent-command.js';
+import { Loans } from './loans.js';
+
+/** No step starts after this much of a loan. */
+const SLICE_MS = 0.15;
+/** Interval of loans while all commands wait for held keys. */
+const RETRY_MS = 1;
+
+interface Task {
+  readonly command: LentCommand;
+  readonly resolve: (command: LentCommand) => void;
+}
+
+export class Lender {
+  readonly #engine: Engine;
+  readonly #dispatcher: Dispatcher;
+  readonly #loans: Loans;
+  readonly #now: () => number;
+  /** The key notes of the current loan, in order. */
+  readonly #notes: KeyNote[] = [];
+  /** A round-robin queue of unfinished commands. */
+  readonly #tasks: Task[] = [];
+  /** A loan is scheduled, requested or in use. */
+  #hasLoan = false;
+  #retry: NodeJS.Timeout | undefined;
+  /** Callers of `betweenWrites`. No write starts while there are any. */
+  readonly #barriers: (() => void)[] = [];
+
+  /** `engine` is the acceptor's. */
+  constructor(engine: Engine, dispatcher: Dispatcher, internal: InternalRequests, now: () => number) {
+    this.#engine = engine;
+    this.#dispatcher = dispatcher;
+    this.#loans = new Loans(internal, dispatcher.dispatch !== 'ring');
+    this.#now = now;
+  }
+
+  /** Returns the command when it has ended. */
+  run(request: LentRequest): LentCommand | Promise<LentCommand> {
+    const command = new LentCommand(this.#engine, this.#dispatcher.ports, request, this.#notes);
+    if (this.#loans.tryTake(command.ports)) {
+      const progress = this.#advance(command);
+      this.#endLoan(command.ports);
+      if (progress === 'ended') return command;
+    }
+    return new Promise((resolve) => {
+      this.#tasks.push({ command, resolve });
+      this.#schedule();
+    });
+  }
+
+  /**
+   * Calls `send` when no long write is under way. For FLUSHALL and SWAPDB, which ignore held keys: a value read before
+   * them must not be stored after them.
+   */
+  betweenWrites<T>(send: () => Promise<T>): Promise<T> {
+    if (this.#tasks.length === 0) return send();
+    return new Promise((resolve) => this.#barriers.push(() => resolve(send())));
+  }
+
+  readonly #schedule = (): void => {
+    if (this.#hasLoan) return;
+    this.#hasLoan = true;
+    clearTimeout(this.#retry);
+    setImmediate(this.#borrow);
+  };
+
+  /** A command that arrives later needs a later loan: its client may have seen a write that this one precedes. */
+  readonly #borrow = (): void => {
+    // Waiting requests go first, and a shard with undelivered replies is not idle.
+    this.#dispatcher.turn();
+    const count = this.#tasks.length;
+    const ports = this.#dispatcher.ports.filter((port) =>
+      this.#tasks.some(({ command }) => command.ports.includes(port)),
+    );
+    void this.#loans.take(ports, () => this.#useLoan(ports, count));
+  };
+
+  #useLoan(ports: readonly ShardPort[], count: number): void {
+    const tasks = this.#tasks;
+    for (const { engine } of ports) engine.exports.reviewParts();
+    let hasWorked = this.#runSlice(count);
+    this.#endLoan(ports);
+    if (this.#barriers.length !== 0 && !tasks.some(({ command }) => command.hasJob && command.request.writes)) {
+      for (const send of this.#barriers.splice(0)) send();
+      hasWorked = true;
+    }
+    this.#hasLoan = false;
+    if (tasks.length === 0) return;
+    if (hasWorked || tasks.length > count) this.#schedule();
+    else this.#retry = setTimeout(this.#schedule, RETRY_MS).unref();
+  }
+
+  /** Advances the first `count` commands as far as a slice allows. Returns false if all are blocked. */
+  #runSlice(count: number): boolean {
+    const tasks = this.#tasks;
+    const until = performance.now() + SLICE_MS;
+    let hasWorked = false;
+    let visited = 0;
+    while (visited < count && (!hasWorked || performance.now() < until)) {
+      const task = tasks[visited++] as Task;
+      let progress = this.#advance(task.command);
+      hasWorked ||= progress !== 'blocked';
+      while (progress === 'running' && performance.now() < until) progress = this.#advance(task.command);
+      if (progress === 'ended') task.resolve(task.command);
+      else tasks.push(task);
+    }
+    tasks.splice(0, visited);
+    return hasWorked;
+  }
+
+  #advance(command: LentCommand): Progress {
+    if (this.#barriers.length !== 0 && command.request.writes && !command.hasJob) return 'blocked';
+    for (const { engine } of command.ports) engine.links = command;
+    try {
+      return command.advance(this.#now());
+    } catch (error) {
+      return this.#recover(command, error as Error);
+    } finally {
+      for (const port of command.ports) {
+        port.engine.links = undefined;
+        port.moveKeyNotes(this.#notes);
+      }
+    }
+  }
+
+  /** After an engine failure, the supervisor empties the shards that were in the middle of a call. */
+  #recover(command: LentCommand, error: Error): Progress {
+    const broken = command.ports.filter(({ engine }) => engine.exports.isChanging() !== 0);
+    for (const port of broken) {
+      this.#dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
+    }
+    return command.fail(`ERR a shard failed while it ran this command: ${error.message}`);
+  }
+
+  #endLoan(ports: readonly ShardPort[]): void {
+    this.#loans.giveBack(ports);
+    if (this.#notes.length !== 0) ports[0]?.onKeyNotes?.(this.#notes.splice(0));
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * One command on lent shards. Each shard of its keys has a part, with a copy of the frame. The handler runs on the
+ * first, the home, and reaches the others through this object.
+ *
+ * Next: engine/lend/run.ts.
+ */
+
+import { FRAME_SIZE } from '../../../engine/layout/batch.js';
+import { ACCEPTOR, PART_LOADING, PART_NO_MEMORY } from '../../../engine/layout/lending.js';
+import { DIRECT_OUT } from '../../../engine/layout/memory.js';
+import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
+import type { BatchHeader } from '../../../message/frames.js';
+import type { KeyNote } from '../../../message/notes.js';
+import { copyBytes } from '../../../wasm/copy.js';
+import type { Engine } from '../../../wasm/engine.js';
+import type { ShardLinks } from '../../../wasm/lending.js';
+import { chunksOf } from '../../connection/connection.js';
+import { OOM } from '../../scheduling/gate.js';
+import { type Reference, releaseReferences } from '../../shards/reference.js';
+import { readReferences } from '../../shards/reply-records.js';
+import type { ShardPort } from '../../shards/shard-port.js';
+import type { FramedPart } from '../internal-requests.js';
+
+export interface LentRequest extends Omit<BatchHeader, 'exchange'> {
+  /** Each shard's frame, the home's first. The frames must stay allocated until the command has ended. */
+  readonly frames: readonly FramedPart[];
+  /** Each frame has only its own shard's keys. */
+  readonly isDivided: boolean;
+  readonly writes: boolean;
+}
+
+/** `blocked`: an earlier command still needs one of the keys. */
+export type Progress = 'ended' | 'running' | 'blocked';
+
+interface Part {
+  readonly port: ShardPort;
+  readonly frame: number;
+  /** In the shard's memory, valid while the port has this epoch; 0 until the part is opened. */
+  address: number;
+  epoch: number;
+}
+
+/** Below this many bytes, a loop is faster than `copyBytes`, which creates a view. */
+const MIN_BULK_COPY = 96;
+
+export class LentCommand implements ShardLinks {
+  readonly request: LentRequest;
+  readonly ports: ShardPort[] = [];
+  /** The encoded reply, unless there is an `error`. */
+  readonly reply: (Buffer | Reference)[] = [];
+  error: string | undefined;
+  /** The handler has run and left a job. */
+  hasJob = false;
+  readonly #acceptor: Engine;
+  readonly #notes: KeyNote[];
+  readonly #parts: Part[] = [];
+  readonly #byShard: (Part | undefined)[];
+  /** Number of parts that have their whole frame. */
+  #loaded = 0;
+  #nowMs = 0;
+
+  /** `notes` receives the key notes of calls between shards. */
+  constructor(acceptor: Engine, ports: readonly ShardPort[], request: LentRequest, notes: KeyNote[]) {
+    this.#notes = notes;
+    this.#acceptor = acceptor;
+    this.request = request;
+    this.#byShard = new Array(ports.length);
+    for (const { shard, frame } of request.frames) {
+      const part = { port: ports[shard] as ShardPort, frame, address: 0, epoch: 0 };
+      this.ports.push(part.port);
+      this.#parts.push(part);
+      this.#byShard[shard] = part;
+    }
+  }
+
+  /** Does one step. All its shards must be lent. */
+  advance(nowMs: number): Progress {
+    const parts = this.#parts;
+    this.#nowMs = nowMs;
+    for (const { port, address, epoch } of parts) {
+      if (address !== 0 && epoch !== port.epoch) return this.fail(`ERR shard ${port.shard} failed and was emptied`);
+    }
+    for (; this.#loaded < parts.length; this.#loaded++) {
+      const result = this.#load(parts[this.#loaded] as Part);
+      if (result === PART_NO_MEMORY) return this.fail(OOM);
+      if (result === PART_LOADING) return 'running';
+    }
+    if (this.hasJob || this.#mayStart()) return this.#run();
+    // Queued on all shards at one moment, so any two commands have the same order everywhere and cannot deadlock.
+    for (const { port, address } of parts) port.engine.exports.queuePart(address);
+    return 'blocked';
+  }
+
+  #load(part: Part): number {
+    const { port, frame } = part;
+    const { exports } = port.engine;
+    if (part.address === 0) {
+      const { isDivided, connection, flags, database, protocol } = this.request;
+      const bytes = this.#acceptor.unsigned[(frame + FRAME_SIZE) >> 2] as number;
+      part.epoch = port.epoch;
+      part.address = exports.openPart(frame, bytes, isDivided, connection, flags, database, protocol);
+    }
+    return part.address === 0 ? PART_NO_MEMORY : exports.loadPart(part.address, this.#nowMs);
+  }
+
+  #mayStart(): boolean {
+    for (const { port, address } of this.#parts) {
+      if (port.engine.exports.mayStartPart(address, this.#nowMs) === 0) return false;
+    }
+    return true;
+  }
+
+  #run(): Progress {
+    const home = this.#parts[0] as Part;
+    const { exports, bytes, halves, unsigned } = home.port.engine;
+    exports.runPart(home.address, this.#nowMs);
+    const start = DIRECT_OUT + REPLY_HEADER;
+    const end = start + (unsigned[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
+    const references = readReferences(home.port, DIRECT_OUT);
+    for (const chunk of chunksOf({ shard: home.port.shard, from: bytes, start, end, references }))
+      this.reply.push(chunk);
+    if (((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0) return this.#end();
+    this.hasJob = true;
+    const pinsReads = exports.pinsReads(home.address) !== 0;
+    for (const { port, address } of this.#parts) port.engine.exports.holdPart(address, pinsReads);
+    return 'running';
+  }
+
+  /** Ends the command with an error. All its shards must be lent. */
+  fail(error: string): Progress {
+    this.error = error;
+    releaseReferences(this.reply.splice(0));
+    return this.#end();
+  }
+
+  #end(): Progress {
+    for (const part of this.#parts) {
+      const { port, address, epoch } = part;
+      part.address = 0;
+      if (address !== 0 && epoch === port.epoch) port.engine.exports.closePart(address);
+    }
+    return 'ended';
+  }
+
+  /** A shard without a part answers 0. */
+  callShard(shard: number, task: number, a: number, b: number, c: number): number {
+    const part = this.#byShard[shard];
+    if (part === undefined || part.address === 0 || part.epoch !== part.port.epoch) return 0;
+    (this.ports[0] as ShardPort).moveKeyNotes(this.#notes);
+    const result = part.port.engine.exports.serveCall(part.address, this.#nowMs, task, a, b, c);
+    part.port.moveKeyNotes(this.#notes);
+    return result;
+  }
+
+  copyFrom(memory: Uint8Array, to: number, shard: number, from: number, bytes: number): void {
+    const source = (shard === ACCEPTOR ? this.#acceptor : (this.#byShard[shard] as Part).port.engine).bytes;
+    const at = to >>> 0;
+    const start = from >>> 0;
+    if (bytes < MIN_BULK_COPY) for (let i = 0; i < bytes; i++) memory[at + i] = source[start + i] as number;
+    else copyBytes(memory, at, source, start, bytes);
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * The common work of RENAME, RENAMENX and COPY, on the target's shard. Within a shard the value is shared in constant
+ * time. From another shard, a large one is transferred by a job, and stored in its last step.
+ */
+import { makeSpace } from "../eviction/reclaim";
+import { COPY, RENAME } from "../generated/commands";
+import { NO_SUCH_KEY } from "../generated/texts";
+import { hashOf } from "../index/hash";
+import { cancelStartedJob, startSteps } from "../job/job";
+import { dropBlob } from "../keyspace/blob";
+import { rootOf } from "../keyspace/databases";
+import { blobOfItem, flagsOf, overhead, SEPARATE } from "../keyspace/item";
+import { countChange, find, lastSlot, noteChange, removeItem } from "../keyspace/keys";
+import { copyItem, expiryOrNone, linkItem } from "../keyspace/link";
+import { NOTE_COPY_TO, NOTE_MISS, NOTE_RENAME_FROM, NOTE_RENAME_TO } from "../layout/note";
+import { onShardOf, thisShard } from "../lend/remote";
+import { noteBytes, noteKey } from "../notify";
+import { locate, Located } from "../value/located";
+import { beginTransfer, itemHere, needsTransfer, releaseTransfer, stepTransfer, TransferJob } from "../value/transfer";
+import { failed } from "../wire/reply";
+import { boolean, ok } from "../wire/resp";
+import { argData, argLength, command, firstArg, hash, nextArg, root } from "./context";
+import { error, outOfMemory } from "./errors";
+import { findKey } from "./key";
+
+@unmanaged
+class CopyJob extends TransferJob {
+  /** Physical. */
+  targetDatabase: u32;
+}
+
+/** Gives the second key the value of the first, and replies. */
+export function copyKey(targetDatabase: u32, replace: bool): void {
+  const target = nextArg(firstArg);
+  let source = locate(firstArg, false);
+  if (source.item == 0) {
+    replyMissing();
+    return;
+  }
+  const inlineBytes = (source.flags & SEPARATE) != 0 ? 4 : source.length;
+  // COPY is refused when memory is full. RENAME is not, because it frees as much as it allocates.
+  if (!makeSpace(overhead(argLength(target), source.expiry != 0) + inlineBytes) && command == COPY) {
+    outOfMemory();
+    return;
+  }
+  // Making space may have moved or evicted the source.
+  if (source.shard == thisShard()) source = locate(firstArg, false);
+  if (source.item == 0) {
+    replyMissing();
+  } else if (!replace && findTarget(targetDatabase, targetHash()) != 0) {
+    boolean(false);
+  } else if (needsTransfer(source)) {
+    startCopy(source, targetDatabase);
+  } else {
+    storeCopy(itemHere(source), targetDatabase);
+  }
+}
+
+function replyMissing(): void {
+  if (command != COPY) {
+    error(NO_SUCH_KEY);
+    return;
+  }
+  noteKey(NOTE_MISS);
+  boolean(false);
+}
+
+function targetHash(): u64 {
+  return hashOf(argData(nextArg(firstArg)), argLength(nextArg(firstArg)));
+}
+
+function findTarget(targetDatabase: u32, nameHash: u64): usize {
+  return find(rootOf(targetDatabase), argData(nextArg(firstArg)), argLength(nextArg(firstArg)), nameHash);
+}
+
+function startCopy(source: Located, targetDatabase: u32): void {
+  const job = startSteps<CopyJob>(stepCopy, (ended: CopyJob): void => releaseTransfer(ended));
+  if (job == null || !beginTransfer(job, source)) {
+    cancelStartedJob();
+    outOfMemory();
+    return;
+  }
+  job.targetDatabase = targetDatabase;
+  if (stepCopy(job)) cancelStartedJob();
+}
+
+function stepCopy(job: CopyJob): bool {
+  const item = stepTransfer(job);
+  if (item != 0) storeCopy(item, job.targetDatabase);
+  return item != 0 || failed;
+}
+
+function storeCopy(item: usize, targetDatabase: u32): void {
+  const target = nextArg(firstArg);
+  const nameHash = targetHash();
+  const fresh = copyItem(item, targetDatabase, argData(target), argLength(target));
+  const old = findTarget(targetDatabase, nameHash);
+  if (fresh == 0 || !linkItem(rootOf(targetDatabase), old, fresh, nameHash, expiryOrNone(item))) {
+    // `linkItem` freed the copy, but not its reference to the blob.
+    if (fresh != 0 && (flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
+    outOfMemory();
+    return;
+  }
+  if (command == COPY) countChange();
+  else onShardOf(firstArg, removeSource);
+  noteBytes(command == COPY ? NOTE_COPY_TO : NOTE_RENAME_TO, targetDatabase, argData(target), argLength(target));
+  if (command == RENAME) ok();
+  else boolean(true);
+}
+
+/** The source may have expired or been evicted during a transfer. */
+function removeSource(_: usize): i64 {
+  const item = findKey();
+  if (item != 0) removeItem(root, lastSlot(), hash, item);
+  noteChange(NOTE_RENAME_FROM);
+  return 0;
+}

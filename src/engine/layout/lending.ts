@@ -1,0 +1,16 @@
+/**
+ * Constants of commands on lent shards (engine/lend, acceptor/internal/lending).
+ *
+ * Compiled by `tsc` and by `asc`.
+ */
+
+/** Stands for the acceptor's memory where a shard's number is expected. */
+export const ACCEPTOR: u32 = 255;
+
+/** If its keys have values (MSETNX), a frame of more bytes is divided among its shards instead of copied to each. */
+export const UNDIVIDED_MAX: u32 = 8192;
+
+// Results of `loadPart`.
+export const PART_LOADED: u32 = 0;
+export const PART_LOADING: u32 = 1;
+export const PART_NO_MEMORY: u32 = 2;

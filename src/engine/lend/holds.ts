@@ -1,0 +1,82 @@
+/**
+ * A part that outlasts a loan joins the suspended batches, and so holds its keys as they do. The shard's thread never
+ * runs it.
+ */
+import { clearFilter } from "../job/filter";
+import { endExclusive, isHold, isWaitingPart, JOB_PART } from "../job/job";
+import {
+  appendEntry, batchOf, entryOfBatch, hold, isAnyHeld, prependEntry, Suspended, unlinkEntry,
+} from "../job/suspended";
+import { state } from "../state";
+import { entryOfPart, Part } from "./part";
+
+/** Waits in line. */
+export function queuePart(part: Part): void {
+  if (part.isListed) return;
+  part.isListed = true;
+  appendEntry(entryOfPart(part));
+  hold(entryOfPart(part));
+}
+
+/** Holds the keys of a command that has started. It goes first in line, because a batch ignores holds after its own. */
+export function holdPart(part: Part, pinsReads: bool): void {
+  if (part.kind == JOB_PART && part.pinsReads == pinsReads) return;
+  const entry = entryOfPart(part);
+  if (part.isListed) unlinkEntry(entry, entryBefore(entry));
+  part.isListed = true;
+  part.kind = JOB_PART;
+  part.pinsReads = pinsReads;
+  if (pinsReads) endExclusive(changetype<usize>(part));
+  prependEntry(entry);
+  noteReleased();
+}
+
+export function unlistPart(part: Part): void {
+  if (!part.isListed) return;
+  unlinkEntry(entryOfPart(part), entryBefore(entryOfPart(part)));
+  endExclusive(changetype<usize>(part));
+  noteReleased();
+}
+
+function noteReleased(): void {
+  if (rebuildFilter()) state().rescan = 1;
+}
+
+/** Finds out which waiting parts are next. */
+export function reviewParts(): void {
+  for (let address = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
+    if (!isWaitingPart(changetype<Suspended>(address).job)) continue;
+    rebuildFilter();
+    return;
+  }
+}
+
+/** Like a rescan (job/resume.ts) that resumes nothing. Returns whether there are batches for the shard's thread. */
+function rebuildFilter(): bool {
+  let hasBatches = false;
+  clearFilter();
+  for (let address = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
+    const entry = changetype<Suspended>(address);
+    if (isWaitingPart(entry.job)) changetype<Part>(entry.job).isNext = !isAnyHeld(entry);
+    else if (isUnanswered(entry)) hasBatches = true;
+    hold(entry);
+  }
+  return hasBatches;
+}
+
+function entryBefore(entry: Suspended): u32 {
+  let previous: u32 = 0;
+  for (let at = state().suspendedHead; at != changetype<u32>(entry); at = changetype<Suspended>(at).next) previous = at;
+  return previous;
+}
+
+function isUnanswered(entry: Suspended): bool {
+  return entry.job == 0 || !isHold(entry.job);
+}
+
+/** Iterates over the batches that would be lost if the shard were emptied. Starts and ends with 0. */
+export function nextUnanswered(batch: usize): usize {
+  let address = batch == 0 ? state().suspendedHead : entryOfBatch(batch).next;
+  while (address != 0 && !isUnanswered(changetype<Suspended>(address))) address = changetype<Suspended>(address).next;
+  return address == 0 ? 0 : batchOf(changetype<Suspended>(address));
+}

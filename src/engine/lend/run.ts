@@ -1,0 +1,107 @@
+/**
+ * Runs a command on lent shards, for acceptor/internal/lending/lent-command.ts. The home runs the ordinary handler and its job;
+ * the other shards serve its calls (remote.ts). The acceptor counts and times the command, and tracks its reads.
+ */
+import { enterFrame, frame } from "../command/context";
+import { dispatch } from "../command/dispatch";
+import { outOfMemory } from "../command/errors";
+import { closeRecord, openRecord } from "../command/execute";
+import { settle } from "../command/settle";
+import { reviewBudget } from "../eviction/budget";
+import { sampleFrames } from "../hot/sample";
+import { isHeld } from "../job/filter";
+import { freeJob, Job } from "../job/job";
+import { STEP_DONE, stepJob } from "../job/step";
+import { batchOf } from "../job/suspended";
+import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
+import { REPLY_LAST } from "../layout/reply";
+import { STAT_JOBS } from "../layout/stats";
+import { free } from "../memory/heap";
+import { state } from "../state";
+import { count } from "../stats";
+import { endSpill, failed, out, rewind } from "../wire/reply";
+import { unlistPart } from "./holds";
+import { dropLoaded } from "./load";
+import { entryOfPart, Part, releaseKept } from "./part";
+import { setCurrentPart, Task } from "./remote";
+
+function enterPart(part: Part, nowMs: i64): void {
+  const s = state();
+  const entry = entryOfPart(part);
+  s.nowMs = nowMs;
+  s.currentBatch = <u32>batchOf(entry);
+  s.changing = 1;
+  setCurrentPart(changetype<usize>(part));
+  openRecord(s.currentBatch, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
+  enterFrame(entry.frame);
+}
+
+function leavePart(): void {
+  setCurrentPart(0);
+  state().currentBatch = 0;
+  state().changing = 0;
+}
+
+export function mayStartPart(part: Part, nowMs: f64): bool {
+  const own = entryOfPart(part).frame;
+  if (part.isListed ? !part.isNext : state().heldKeys != 0 && isHeld(own)) return false;
+  if (state().firstEachKeyJob == 0) return true;
+  enterPart(part, <i64>nowMs);
+  const isSettled = settle(own);
+  leavePart();
+  return isSettled;
+}
+
+/** Runs the handler, or a step of its job. The record at DIRECT_OUT has REPLY_LAST if the command has ended. */
+export function runPart(part: Part, nowMs: f64): void {
+  const s = state();
+  enterPart(part, <i64>nowMs);
+  const start = out;
+  let isDone = true;
+  if (part.job == 0) {
+    dispatch();
+  } else {
+    changetype<Job>(part.job).steps++;
+    isDone = (stepJob(changetype<Job>(part.job)) & STEP_DONE) != 0;
+  }
+  if (s.startedJob != 0) {
+    rewind(start, 0);
+    if (part.job != 0) freeJob(part.job);
+    else count(STAT_JOBS);
+    part.job = s.startedJob;
+    s.startedJob = 0;
+    isDone = false;
+  } else if (failed) {
+    rewind(start, 0);
+    outOfMemory();
+    isDone = true;
+  }
+  endSpill();
+  closeRecord(s.currentBatch, DIRECT_OUT, 1, isDone ? REPLY_LAST : 0);
+  leavePart();
+}
+
+export function pinsReads(part: Part): bool {
+  return changetype<Job>(part.job).pinsReads;
+}
+
+export function serveCall(part: Part, nowMs: f64, task: usize, a: usize, b: usize, c: usize): f64 {
+  enterPart(part, <i64>nowMs);
+  const result = changetype<Task>(task)(a, b, c);
+  leavePart();
+  return <f64>result;
+}
+
+export function closePart(part: Part): void {
+  const s = state();
+  enterPart(part, s.nowMs);
+  if (s.hotNext > 1) s.hotNext--;
+  else if (part.copied == part.bytes && part.argsLeft == 0) sampleFrames(frame, 1);
+  if (part.job != 0) freeJob(part.job);
+  releaseKept(part);
+  unlistPart(part);
+  dropLoaded(part);
+  free(changetype<usize>(part));
+  leavePart();
+  reviewBudget();
+}

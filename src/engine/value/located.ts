@@ -1,0 +1,59 @@
+/** Looks up any key of a multi-key command, on whichever shard it is (lend/remote.ts). */
+import { argData, argLength, frame, root } from "../command/context";
+import { hashOf } from "../index/hash";
+import { blobData, blobLength } from "../keyspace/blob";
+import { blobOfItem, flagsOf, inlineLength, SEPARATE, TYPE_MASK, valueField } from "../keyspace/item";
+import { find, findToRead } from "../keyspace/keys";
+import { expiryOrNone } from "../keyspace/link";
+import { copyFrom, onShard, ownerOf, thisShard } from "../lend/remote";
+import { outStructure } from "../state";
+import { outsideBytes } from "./value";
+
+/** Its addresses are in the memory of `shard`, and valid until that shard changes or makes space. */
+@unmanaged
+export class Located {
+  expiry: i64;
+  shard: u32;
+  /** All further fields are 0 if the key is missing. */
+  item: usize;
+  flags: u32;
+  /** A string's bytes, or another type's inline value. */
+  data: usize;
+  length: u32;
+  /** The value has a blob or nodes. */
+  hasOutside: bool;
+}
+
+/** With `isRead`, counts a hit or miss and the access. The result is valid until the next call. */
+export function locate(key: usize, isRead: bool): Located {
+  const shard = ownerOf(key);
+  const located = outStructure<Located>();
+  const at = changetype<usize>(located);
+  onShard(shard, describeKey, key - frame, <usize>isRead);
+  if (shard != thisShard()) copyFrom(at, shard, at, <u32>offsetof<Located>());
+  return located;
+}
+
+function describeKey(offset: usize, isRead: usize, _: usize): i64 {
+  const name = argData(frame + offset);
+  const length = argLength(frame + offset);
+  const nameHash = hashOf(name, length);
+  const item = isRead ? findToRead(root, name, length, nameHash) : find(root, name, length, nameHash);
+  const located = outStructure<Located>();
+  memory.fill(changetype<usize>(located), 0, offsetof<Located>());
+  located.shard = thisShard();
+  if (item == 0) return 0;
+  const isSeparate = (flagsOf(item) & SEPARATE) != 0;
+  located.item = item;
+  located.flags = flagsOf(item);
+  located.expiry = expiryOrNone(item);
+  located.data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
+  located.length = isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item);
+  located.hasOutside = outsideBytes(item) != 0;
+  return 0;
+}
+
+/** Whether the key exists with another type. */
+export function isOtherType(located: Located, type: u32): bool {
+  return located.item != 0 && (located.flags & TYPE_MASK) != type;
+}
