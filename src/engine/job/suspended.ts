@@ -5,13 +5,13 @@
  *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
-import { isLogged, isWrite } from "../command/logged";
+import { isLogged } from "../command/logged";
 import { BATCH_CONNECTION, BATCH_HEADER, BATCH_SIZE } from "../layout/batch";
 import { STAT_JOBS } from "../layout/stats";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
-import { firstKey, KeyCursor, writtenKeys } from "../wire/keys";
+import { KeyCursor, writtenKeys } from "../wire/keys";
 import {
   holdConnection, holdEveryKey, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, isWide, keysToHold,
   listKeys, releaseKeys, releaseListed, waitsForShard,
@@ -166,7 +166,7 @@ export function keysHeldBy(entry: Suspended): KeyCursor {
 export function hold(entry: Suspended): void {
   const connection = load<u32>(batchOf(entry), BATCH_CONNECTION);
   if (connection != NO_CONNECTION) holdConnection(connection);
-  holdShard(entry, connection);
+  holdShard(entry);
   const keys = keysHeldBy(entry);
   if (keys == 0) return;
   if (hasPinnedReads(entry)) {
@@ -183,12 +183,10 @@ export function hold(entry: Suspended): void {
 }
 
 /** The holds that concern more than the frame's own keys. */
-function holdShard(entry: Suspended, connection: u32): void {
+function holdShard(entry: Suspended): void {
   const job = changetype<Job>(entry.job);
   if (entry.job == 0 || job.kind == JOB_WAITING_PART) {
-    // Other shards may have run this flush or snapshot cut, so no command may overtake it.
-    const isOnAllShards = connection == NO_CONNECTION && isWrite(entry.frame) && firstKey(entry.frame) == 0;
-    if (isOnAllShards || isWide(entry.frame)) holdEveryKey();
+    if (isWide(entry.frame)) holdEveryKey();
   } else if (job.pinsReads) {
     endExclusive(entry.job);
   } else if (job.holdsShard || (job.kind != JOB_LOAD && isWide(entry.frame))) {

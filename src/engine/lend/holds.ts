@@ -2,11 +2,12 @@
  * A part that outlasts a loan joins the suspended batches, and so holds its keys as they do. The shard's thread never
  * runs it.
  */
-import { clearFilter } from "../job/filter";
+import { clearFilter, holdEveryKey } from "../job/filter";
 import { endExclusive, isHold, isWaitingPart, JOB_PART } from "../job/job";
 import {
-  appendEntry, batchOf, entryOfBatch, hold, isAnyHeld, prependEntry, Suspended, unlinkEntry,
+  appendEntry, batchOf, entryOfBatch, hold, isAnyHeld, mustWait, prependEntry, Suspended, unlinkEntry,
 } from "../job/suspended";
+import { BATCH_CONNECTION } from "../layout/batch";
 import { state } from "../state";
 import { entryOfPart, Part } from "./part";
 
@@ -59,6 +60,11 @@ function rebuildFilter(): bool {
     const entry = changetype<Suspended>(address);
     if (isWaitingPart(entry.job)) changetype<Part>(entry.job).isNext = !isAnyHeld(entry);
     else if (isUnanswered(entry)) hasBatches = true;
+    if (entry.job == 0 && !mustWait(load<u32>(batchOf(entry), BATCH_CONNECTION)) && !isAnyHeld(entry)) {
+      // Nothing may overtake any of its frames: other shards may have run their share of an MSET or a flush.
+      holdEveryKey();
+      state().rescan = 1;
+    }
     hold(entry);
   }
   return hasBatches;

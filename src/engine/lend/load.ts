@@ -35,6 +35,7 @@ export function openPart(
   part.source = source;
   part.bytes = bytes;
   part.isDivided = isDivided;
+  part.holdsShard = isDivided;
   const entry = entryOfPart(part);
   entry.job = <u32>block;
   entry.frame = <u32>block + headers;
