@@ -6,6 +6,7 @@ import { makeSpace } from "../eviction/reclaim";
 import { COPY, RENAME } from "../generated/commands";
 import { NO_SUCH_KEY } from "../generated/texts";
 import { hashOf } from "../index/hash";
+import { tryAtOnce } from "../job/at-once";
 import { cancelStartedJob, startSteps } from "../job/job";
 import { dropBlob } from "../keyspace/blob";
 import { rootOf } from "../keyspace/databases";
@@ -81,7 +82,7 @@ function startCopy(source: Located, targetDatabase: u32): void {
     return;
   }
   job.targetDatabase = targetDatabase;
-  if (stepCopy(job)) cancelStartedJob();
+  tryAtOnce(job);
 }
 
 function stepCopy(job: CopyJob): bool {

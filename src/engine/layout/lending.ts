@@ -10,7 +10,7 @@ export const ACCEPTOR: u32 = 255;
 /** If its keys have values (MSETNX), a frame of more bytes is divided among its shards instead of copied to each. */
 export const UNDIVIDED_MAX: u32 = 8192;
 
-// Results of `loadPart`.
+/** Results of `loadPart`. */
 export const PART_LOADED: u32 = 0;
 export const PART_LOADING: u32 = 1;
 export const PART_NO_MEMORY: u32 = 2;

@@ -1,15 +1,18 @@
 /** Reads a dict on another shard (lend/remote.ts) without copying it whole. */
-import { copyBytes } from "../base/bytes";
-import { span } from "../base/span";
+import { copyBytes, equalBytes } from "../base/bytes";
+import { firstOf, pair, Pair, secondOf } from "../base/pair";
+import { span, Span, spanData, spanLength } from "../base/span";
+import { branchSlot, childAt, isBranch } from "../dict/branch";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
-import { entryHasTexts, entrySize, textField, TEXTS_PER_ENTRY } from "../dict/entry";
-import { Dict } from "../dict/header";
+import { entryHasTexts, entryName, entrySize, textField, TEXTS_PER_ENTRY } from "../dict/entry";
+import { Dict, hashOfName, Trie } from "../dict/header";
+import { leafCount, leafEntry, leafHash, lowerBound } from "../dict/leaf";
 import { dropText, newText, TEXT_NODE_MAX } from "../dict/text";
 import { freeDict, pinDict } from "../dict/version";
 import { makeSpace } from "../eviction/reclaim";
 import { COPY_SLICE } from "../job/job";
 import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../keyspace/blob";
-import { SCRATCH_LIST } from "../layout/memory";
+import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { keepUntilEnd } from "../lend/part";
 import { copyFrom, onShard } from "../lend/remote";
 import { allocateRun, allocateWork, free } from "../memory/heap";
@@ -19,6 +22,8 @@ import { state } from "../state";
 /** Bytes of entries that are fetched at a time. The last entry may exceed it by up to ENTRY_BYTES_MAX. */
 const BATCH_BYTES: u32 = 3072;
 const ENTRY_BYTES_MAX: u32 = 512;
+/** A task's result has no space for every length. A name this long is a text, whose header has its length. */
+const LONG_NAME: u32 = 0xffff;
 
 /** Pins a dict on its shard until the command ends. Returns the version's address there, or 0 if out of memory. */
 export function pinRemoteDict(shard: u32, dict: usize): usize {
@@ -29,6 +34,43 @@ function pinForCommand(dict: usize, _: usize, __: usize): i64 {
   const pinned = changetype<usize>(pinDict(changetype<Dict>(dict)));
   const isKept = pinned != 0 && keepUntilEnd(pinned, (block: usize): void => freeDict(changetype<Dict>(block)));
   return isKept ? <i64>pinned : 0;
+}
+
+/** Whether a pinned trie has the name. Bytes cross only if an entry has the same hash. */
+export function remoteTrieHas(shard: u32, trie: usize, name: Span): bool {
+  const nameHash = hashOfName(name);
+  for (let skipped: u32 = 0; ; skipped++) {
+    const found = <Pair>onShard(shard, nameWithHash, trie, nameHash, skipped);
+    if (found == 0) break;
+    let length = secondOf(found);
+    if (length == LONG_NAME) length = remoteTextLength(shard, firstOf(found) - BLOB_HEADER);
+    if (length == spanLength(name) && equalsRemote(name, shard, firstOf(found))) return true;
+  }
+  return false;
+}
+
+/** Returns (address, length up to LONG_NAME) of a name with this hash, after `skipped` others; or 0. */
+function nameWithHash(trie: usize, nameHash: usize, skipped: usize): i64 {
+  let node = changetype<Trie>(trie).root;
+  while (isBranch(node)) node = childAt(node, branchSlot(node, <u32>nameHash));
+  const i = lowerBound(node, <u32>nameHash) + <u32>skipped;
+  if (i >= leafCount(node) || leafHash(node, i) != <u32>nameHash) return 0;
+  const name = entryName(leafEntry(node, i));
+  return pair(<u32>spanData(name), min(spanLength(name), LONG_NAME));
+}
+
+function remoteTextLength(shard: u32, stored: usize): u32 {
+  copyFrom(SCRATCH_LIST, shard, stored, BLOB_HEADER);
+  return blobLength(SCRATCH_LIST);
+}
+
+function equalsRemote(name: Span, shard: u32, data: usize): bool {
+  for (let at: u32 = 0; at < spanLength(name); at += SCRATCH_LIST_SIZE) {
+    const bytes = min(spanLength(name) - at, SCRATCH_LIST_SIZE);
+    copyFrom(SCRATCH_LIST, shard, data + at, bytes);
+    if (!equalBytes(SCRATCH_LIST, spanData(name) + at, bytes)) return false;
+  }
+  return true;
 }
 
 /** A cursor over a pinned dict. A buffer of entries follows these fields. */
@@ -113,8 +155,7 @@ function listEntries(address: usize, from: usize, _: usize): i64 {
 
 function beginText(reader: DictReader, field: usize): bool {
   const remote: usize = load<u32>(field);
-  copyFrom(SCRATCH_LIST, reader.shard, remote, BLOB_HEADER);
-  const length = blobLength(SCRATCH_LIST);
+  const length = remoteTextLength(reader.shard, remote);
   let stored: usize;
   if (length <= TEXT_NODE_MAX) {
     copyFrom(SCRATCH_LIST, reader.shard, blobData(remote), length);

@@ -54,7 +54,8 @@ export function itemHere(value: Located): usize {
 
 function standIn(flags: u32, expiry: i64, shard: u32, data: usize, length: u32): usize {
   const item: usize = SCRATCH_LIST;
-  formatItem(item, (flags & (TYPE_MASK | RAW | SEPARATE | VOLATILE)) | HAS_EXPIRY_FIELDS, 0, 0, 0, 0);
+  const kept = TYPE_MASK | VOLATILE | ((flags & TYPE_MASK) == TYPE_STRING ? RAW | SEPARATE : 0);
+  formatItem(item, (flags & kept) | HAS_EXPIRY_FIELDS, 0, 0, 0, 0);
   setExpiryField(item, expiry);
   setInlineLength(item, length);
   copyFrom(valueField(item), shard, data, length);

@@ -60,7 +60,7 @@ function lend(context: Context, frames: readonly FramedPart[], isDivided: boolea
     frames,
     isDivided,
     writes: command.flags.has('write'),
-    connection: client.connection.id,
+    sender: client.connection,
     flags: (isLogged === true ? BATCH_LOGGED : 0) | (noTouch ? BATCH_NO_TOUCH : 0),
     database: records.database(connection),
     protocol: records.protocol(connection),

@@ -21,7 +21,8 @@ import { readReferences } from '../../shards/reply-records.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { FramedPart } from '../internal-requests.js';
 
-export interface LentRequest extends Omit<BatchHeader, 'exchange'> {
+export interface LentRequest extends Pick<BatchHeader, 'flags' | 'database' | 'protocol'> {
+  readonly sender: { readonly id: number; readonly closed: boolean };
   /** Each shard's frame, the home's first. The frames must stay allocated until the command has ended. */
   readonly frames: readonly FramedPart[];
   /** Each frame has only its own shard's keys. */
@@ -40,6 +41,7 @@ interface Part {
   epoch: number;
 }
 
+const MINUS = 0x2d;
 /** Below this many bytes, a loop is faster than `copyBytes`, which creates a view. */
 const MIN_BULK_COPY = 96;
 
@@ -77,6 +79,7 @@ export class LentCommand implements ShardLinks {
   advance(nowMs: number): Progress {
     const parts = this.#parts;
     this.#nowMs = nowMs;
+    if (this.request.sender.closed && !this.request.writes) return this.#end();
     for (const { port, address, epoch } of parts) {
       if (address !== 0 && epoch !== port.epoch) return this.fail(`ERR shard ${port.shard} failed and was emptied`);
     }
@@ -95,10 +98,10 @@ export class LentCommand implements ShardLinks {
     const { port, frame } = part;
     const { exports } = port.engine;
     if (part.address === 0) {
-      const { isDivided, connection, flags, database, protocol } = this.request;
+      const { isDivided, sender, flags, database, protocol } = this.request;
       const bytes = this.#acceptor.unsigned[(frame + FRAME_SIZE) >> 2] as number;
       part.epoch = port.epoch;
-      part.address = exports.openPart(frame, bytes, isDivided, connection, flags, database, protocol);
+      part.address = exports.openPart(frame, bytes, isDivided, sender.id, flags, database, protocol);
     }
     return part.address === 0 ? PART_NO_MEMORY : exports.loadPart(part.address, this.#nowMs);
   }
@@ -117,6 +120,8 @@ export class LentCommand implements ShardLinks {
     const start = DIRECT_OUT + REPLY_HEADER;
     const end = start + (unsigned[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
     const references = readReferences(home.port, DIRECT_OUT);
+    // The error of a job replaces the elements that it has written.
+    if (this.hasJob && end > start && bytes[start] === MINUS) releaseReferences(this.reply.splice(0));
     for (const chunk of chunksOf({ shard: home.port.shard, from: bytes, start, end, references }))
       this.reply.push(chunk);
     if (((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0) return this.#end();

@@ -3,7 +3,8 @@ import { AND, NOT, OR, wordOf, XOR } from "../../base/words";
 import { argc, argData, argLength, database, firstArg, frame, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
 import { BITOP_NOT } from "../../generated/texts";
-import { cancelStartedJob, COPY_SLICE, startSteps, SteppedJob } from "../../job/job";
+import { tryAtOnce } from "../../job/at-once";
+import { COPY_SLICE, startSteps, SteppedJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
 import { INLINE_ITEM_MAX, overhead, TYPE_STRING } from "../../keyspace/item";
 import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
@@ -60,7 +61,7 @@ export function bitop(): void {
     return;
   }
   restart(job);
-  if (stepBitop(job)) cancelStartedJob();
+  tryAtOnce(job);
 }
 
 function releaseResult(job: BitopJob): void {

@@ -11,10 +11,11 @@ import { entryName } from "../../dict/entry";
 import { freeDict } from "../../dict/version";
 import { mayReply } from "../../job/at-once";
 import { replySpan } from "../../value/read";
+import { FETCH_DONE, FETCH_MORE } from "../../value/remote-dict";
 import { DraftJob } from "../../value/store";
 import { setHeader } from "../../wire/resp";
 import {
-  currentMember, rewindSource, searchCost, shareSource, skipMember, Source, sourceHas, spend, stepBudget,
+  currentMember, fetchMember, rewindSource, searchCost, shareSource, skipMember, Source, sourceHas, spend, stepBudget,
 } from "./source";
 
 export const INTERSECTION: u8 = 0;
@@ -128,6 +129,8 @@ export function combineSome(job: Combination): bool {
     } else if (source.rank == source.count) {
       walk(job, job.isDrafting || job.operation == UNION ? source.next : null);
     } else {
+      const fetched = fetchMember(source);
+      if (fetched != FETCH_DONE) return fetched == FETCH_MORE;
       const entry = currentMember(source);
       const verdict = job.isDrafting ? KEEP : probe(job, entryName(entry));
       if (verdict == UNDECIDED) break;

@@ -1,17 +1,23 @@
-/** The sets that algebra.ts combines. Each is pinned, and read only through these functions. */
+/**
+ * The sets that algebra.ts combines. Each is pinned, and read only through these functions. A packed set is copied from
+ * whichever shard has it. A trie stays on its shard.
+ */
 import { Span, spanLength } from "../../base/span";
-import { argData, argLength, root } from "../../command/context";
+import { argLength } from "../../command/context";
 import { advance, Cursor, cursorEntry, seek } from "../../dict/cursor";
 import { convertToTrie, findEntry } from "../../dict/dict";
-import { Dict, dictSize, HASHTABLE, isTrie } from "../../dict/header";
+import { Dict, HASHTABLE, isTrie } from "../../dict/header";
 import { cloneDict, releaseDict } from "../../dict/version";
-import { hashOf } from "../../index/hash";
-import { TYPE_SET, typeOf } from "../../keyspace/item";
-import { findToRead } from "../../keyspace/keys";
+import { TYPE_SET } from "../../keyspace/item";
+import { copyFrom, thisShard } from "../../lend/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
+import { isOtherType, locate } from "../../value/located";
 import { REPLY_BUDGET } from "../../value/read";
-import { dictOf } from "../../value/value";
+import {
+  DictReader, FETCH_DONE, FETCH_FAILED, fetchEntry, freeReader, newReader, pinRemoteDict, remoteTrieHas, skipEntry,
+} from "../../value/remote-dict";
+import { needsTransfer } from "../../value/transfer";
 
 /** Costs, in the unit of REPLY_BUDGET: opening a source, a lookup in a trie, and passing one packed entry. */
 const OPEN_COST: i32 = 512;
@@ -25,7 +31,12 @@ export class Source {
   next: Source | null;
   /** Never 0. */
   count: u32;
+  /** Of a trie on another shard, only the header. */
   dict: Dict;
+  /** That trie's shard and address, or 0, and its cursor during a walk. */
+  shard: u32;
+  remote: usize;
+  reader: DictReader | null;
   lookups: u32;
   /** The current member. At the end, `rank` equals `count`. */
   cursor: Cursor;
@@ -57,24 +68,32 @@ export const SOURCE_NOT_ALLOCATED: usize = 2;
 
 export function openSource(key: usize): usize {
   spend(OPEN_COST + argLength(key));
-  const item = findToRead(root, argData(key), argLength(key), hashOf(argData(key), argLength(key)));
-  if (item == 0) return SOURCE_MISSING;
-  if (typeOf(item) != TYPE_SET) return SOURCE_WRONG_TYPE;
-  const dict = dictOf(item);
-  const block = allocateWork(<u32>offsetof<Source>() + dictSize(dict));
+  const value = locate(key, true);
+  if (value.item == 0) return SOURCE_MISSING;
+  if (isOtherType(value, TYPE_SET)) return SOURCE_WRONG_TYPE;
+  const isRemote = needsTransfer(value);
+  const remote = isRemote ? pinRemoteDict(value.shard, value.data) : 0;
+  const block = isRemote && remote == 0 ? 0 : allocateWork(<u32>offsetof<Source>() + value.length);
   if (block == 0) return SOURCE_NOT_ALLOCATED;
-  spend(dictSize(dict));
+  spend(value.length);
   const source = changetype<Source>(block);
+  const dict = block + offsetof<Source>();
+  if (value.shard == thisShard()) cloneDict(dict, changetype<Dict>(value.data));
+  else copyFrom(dict, value.shard, value.data, value.length);
   source.next = null;
-  source.count = dict.count;
-  source.dict = cloneDict(block + offsetof<Source>(), dict);
+  source.dict = changetype<Dict>(dict);
+  source.count = source.dict.count;
+  source.shard = value.shard;
+  source.remote = remote;
+  source.reader = null;
   source.lookups = 0;
   return block;
 }
 
 export function closeSource(source: Source): void {
   spend(TRIE_COST);
-  releaseDict(source.dict);
+  if (source.remote == 0) releaseDict(source.dict);
+  endWalk(source);
   free(changetype<usize>(source));
 }
 
@@ -86,29 +105,48 @@ export function sourceHas(source: Source, name: Span): bool {
     convertToTrie(dict);
   }
   spend(searchCost(dict, name));
-  return findEntry(dict, name) != 0;
+  if (source.remote == 0) return findEntry(dict, name) != 0;
+  spend(TRIE_COST);
+  return remoteTrieHas(source.shard, source.remote, name);
 }
 
 /** Begins a walk over the members. */
 export function rewindSource(source: Source): void {
   source.rank = 0;
-  source.cursor = seek(source.dict, 0);
+  endWalk(source);
+  if (source.remote == 0) source.cursor = seek(source.dict, 0);
+}
+
+function endWalk(source: Source): void {
+  freeReader(source.reader);
+  source.reader = null;
+}
+
+/** Must have returned FETCH_DONE before `currentMember`. FETCH_MORE ends the step. */
+@inline
+export function fetchMember(source: Source): u32 {
+  if (source.remote == 0) return FETCH_DONE;
+  if (source.reader == null) source.reader = newReader(source.shard, source.remote);
+  return source.reader == null ? FETCH_FAILED : fetchEntry(changetype<DictReader>(source.reader));
 }
 
 /** The current member's entry. It stays valid until `skipMember`, also between steps. */
 @inline
 export function currentMember(source: Source): usize {
-  return cursorEntry(source.cursor);
+  return source.remote == 0 ? cursorEntry(source.cursor) : changetype<DictReader>(source.reader).entry;
 }
 
 @inline
 export function skipMember(source: Source): void {
-  source.cursor = advance(source.dict, source.cursor, ++source.rank);
+  source.rank++;
+  if (source.remote == 0) source.cursor = advance(source.dict, source.cursor, source.rank);
+  else if (source.rank == source.count) endWalk(source);
+  else skipEntry(changetype<DictReader>(source.reader));
 }
 
 /** Gives an empty draft all members in constant time, if that gives the same encoding as adding them one by one. */
 export function shareSource(draft: Dict, source: Source): bool {
-  if (source.count <= max(state().setIntsetEntries, state().setListpackEntries)) return false;
+  if (source.remote != 0 || source.count <= max(state().setIntsetEntries, state().setListpackEntries)) return false;
   cloneDict(changetype<usize>(draft), source.dict).encoding = HASHTABLE;
   return true;
 }

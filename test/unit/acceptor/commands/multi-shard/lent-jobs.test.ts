@@ -1,5 +1,11 @@
 /** Long commands on lent shards, and what may happen in the middle of one. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
+import { Logger } from '../../../../../src/logger/index.js';
+import { initShard } from '../../../../../src/server/shard-settings.js';
+import { Supervisor } from '../../../../../src/server/supervisor.js';
+import { DutyCycle } from '../../../../../src/shard/duty-cycle.js';
+import type { Engine } from '../../../../../src/wasm/engine.js';
 import { type Arg, request } from '../../../../support/resp.js';
 import { Stack, type StackOptions } from '../../../../support/stack.js';
 import type { TestClient } from '../../../../support/test-client.js';
@@ -47,6 +53,26 @@ async function expectAllFreed(stack: Stack): Promise<void> {
     // An index without keys and the eviction queues remain.
     expect(exports.usedBytes()).toBeLessThan(100_000);
   }
+}
+
+function supervise(stack: Stack): Supervisor {
+  const supervisor = new Supervisor({
+    ...stack,
+    log: new Logger({ level: 'nothing', write: () => {} }),
+    connections: () => stack.acceptor.connections,
+    isReplica: () => false,
+    empty: (shard) =>
+      initShard(stack.shards[shard] as Engine, shard, stack.config, stack.engine.hashKey, stack.clock.now()),
+    start: (shard) => {
+      const engine = stack.shards[shard] as Engine;
+      (stack.cycles as DutyCycle[])[shard] = new DutyCycle(engine, [stack.engine.memory], stack.clock);
+    },
+    restartLimit: () => 1,
+    giveUp: (reason) => expect.fail(reason),
+    now: stack.clock.now,
+  });
+  stack.dispatcher.onDirectFailure = (port, failure) => supervisor.onDirectFailure(port, failure);
+  return supervisor;
 }
 
 // Each reading of the clock uses up a slice, so a loan has one step on any machine.
@@ -116,6 +142,39 @@ describe.each([
     await begin(stack, 'RENAME', a, b);
     stack.clock.advance(1000);
     expect(await stack.ask('EXISTS', a, b)).toBe(':0\r\n');
+    await expectAllFreed(stack);
+  });
+
+  it.each([0, 1])('it goes on if the thread of shard %i dies between commands', async (shard) => {
+    const { stack, a, b } = await setUp();
+    const client = await begin(stack, 'RENAME', a, b);
+    await new Promise(setImmediate);
+    supervise(stack).onFailure(shard, new Error('test'));
+    expect(await stack.ask(size, b)).toBe(`:${count}\r\n`);
+    expect(reply(client)).toBe('+OK\r\n');
+    await expectAllFreed(stack);
+  });
+
+  it.each([0, 1])('it fails and leaves nothing behind if shard %i is emptied', async (shard) => {
+    const { stack, a, b } = await setUp();
+    const client = await begin(stack, 'RENAME', a, b);
+    await new Promise(setImmediate);
+    expect(stack.shards[shard]?.exports.trap).toThrow();
+    supervise(stack).onFailure(shard, new Error('test'));
+    expect(await stack.askAll([size, a], [size, b])).toEqual([`:${shard === 0 ? 0 : count}\r\n`, ':0\r\n']);
+    expect(reply(client)).toBe(`-ERR shard ${shard} failed and was emptied\r\n`);
+    await expectAllFreed(stack);
+  });
+
+  it('a failure of its own empties only the home, and answers the clients that wait there', async () => {
+    const { stack, a, b } = await setUp();
+    supervise(stack);
+    const clients = [await begin(stack, 'RENAME', a, b), send(stack, size, b)];
+    const home = stack.shards[1] as Engine;
+    await stepUntil(stack, () => home.exports.suspendedBatches() === 2);
+    home.exports = { ...home.exports, runPart: home.exports.trap };
+    expect(await stack.ask(size, a)).toBe(`:${count}\r\n`);
+    for (const client of clients) expect(reply(client)).toMatch(/^-ERR .*shard .*failed.*\r\n$/);
     await expectAllFreed(stack);
   });
 

@@ -1,18 +1,19 @@
-/** Commands that hold keys on several shards. If the shards are idle, the acceptor runs them without their threads. */
+/** Short commands on lent shards. If the shards are idle, the acceptor runs them without their threads. */
+
 import { expect, it } from 'vitest';
 import { request } from '../../../../support/resp.js';
 import { Stack } from '../../../../support/stack.js';
+import { expectNoLeak, names } from '../../../../support/values.js';
 
 const SHARDS = 3;
 
 /** Returns the replies that arrive without running any shard thread. */
-async function askAcceptor(stack: Stack, ...requests: readonly (readonly string[])[]): Promise<string[]> {
+function askAcceptor(stack: Stack, ...requests: readonly (readonly string[])[]): string[] {
   const client = stack.connect();
   const replies: string[] = [];
   for (const words of requests) {
     client.send(request(...words));
     stack.dispatcher.turn();
-    await new Promise(setImmediate);
     replies.push(...client.takeReplies().map(String));
   }
   stack.disconnect(client);
@@ -23,7 +24,7 @@ it('commands complete within one turn and release their keys', async () => {
   const stack = new Stack({ shards: SHARDS, dispatch: 'direct' });
   const [a, b, c] = stack.keyOfEach() as [string, string, string];
   await stack.ask('SET', a, 'x');
-  const replies = await askAcceptor(
+  const replies = askAcceptor(
     stack,
     ['COPY', a, b],
     ['GET', b],
@@ -37,8 +38,8 @@ it('commands complete within one turn and release their keys', async () => {
   expect(stack.ports.map(({ rings }) => rings)).toEqual([0, 0, 0]);
 });
 
-it('commands on the same keys wait for each other', async () => {
-  const stack = new Stack({ shards: SHARDS, dispatch: 'direct' });
+it('commands on the same keys share a loan, in order', async () => {
+  const stack = new Stack({ shards: SHARDS, dispatch: 'ring' });
   const [a, b] = stack.keyOfEach() as [string, string];
   await stack.askAll(['SET', a, '1'], ['SET', b, '2']);
   const clients = Array.from({ length: 8 }, () => stack.connect());
@@ -50,4 +51,19 @@ it('commands on the same keys wait for each other', async () => {
   await stack.settle();
   for (const client of clients) expect(client.takeReplies().map(String)).toEqual([':1\r\n', '$1\r\n1\r\n']);
   expect(stack.shards.map(({ exports }) => exports.suspendedBatches())).toEqual([0, 0, 0]);
+});
+
+it('moves or finds a few members of large sets in one step', async () => {
+  const stack = new Stack({ shards: SHARDS });
+  const [a, b, c] = stack.keyOfEach() as [string, string, string];
+  await stack.askAll(['SADD', a, ...names('a', 10_000)], ['SADD', b, ...names('b', 10_000)], ['SADD', c, 'a1', 'a2']);
+  const replies = askAcceptor(
+    stack,
+    ['SMOVE', a, b, 'a1'],
+    ['SINTER', c, a],
+    ['SINTER', b, c],
+    ['SDIFFSTORE', a, c, b],
+  );
+  expect(replies).toEqual([':1\r\n', '*1\r\n$2\r\na2\r\n', '*1\r\n$2\r\na1\r\n', ':1\r\n']);
+  await expectNoLeak(stack);
 });
