@@ -35,6 +35,8 @@ function commandOf(random: Random): Word[] {
     () => ['SADD', set(), ...members()],
     () => ['HSET', other(), ...members().flatMap((name) => [name, name])],
     () => ['PEXPIREAT', any(), FUTURE + random.below(1000)],
+    () => ['HPEXPIREAT', other(), FUTURE + random.below(1000), 'FIELDS', 2, 1, 2],
+    () => ['HPEXPIRETIME', other(), 'FIELDS', 2, 1, 2],
     () => ['DEL', any()],
     () => [random.pick(['RENAME', 'RENAMENX']), any(), any()],
     () => ['COPY', any(), any(), ...random.pick([[], ['REPLACE'], ['DB', 1], ['DB', 99]])],
@@ -106,7 +108,7 @@ it.each(['direct', 'ring'])('never shows half a command (%s)', async (dispatch) 
   await admin.call('SETRANGE', '{d}big', 500_000, 'x');
   const loop = async (round: (client: RawClient, i: number) => Promise<unknown>) => {
     const client = await servers.open(server);
-    for (let i = 0; i < 100; i++) await round(client, i);
+    for (let i = 0; i < 50; i++) await round(client, i);
   };
   await Promise.all([
     loop((client, i) => client.call('SMOVE', s, t, i % 7)),

@@ -15,7 +15,9 @@ import {
 } from "../layout/batch";
 import { ENDED_FRAME, ENDED_FRAME_SIZE } from "../layout/memory";
 import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/reply";
+import { STAT_COMMANDS } from "../layout/stats";
 import { state } from "../state";
+import { count } from "../stats";
 import { AREA_MIN, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
 import { clearFilter } from "./filter";
 import { freeJob, isHold, Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
@@ -131,11 +133,12 @@ function resumeBatch(entry: Suspended, record: usize, areaEnd: usize): u32 {
   return closeRecord(batch, record, answered, (last ? REPLY_LAST : 0) | partFlag);
 }
 
-/** Records the start of the frame and the job's duration for the slow log. */
+/** Counts the command, and records the start of its frame and the job's duration for the slow log. */
 function noteEnded(entry: Suspended, job: Job): void {
   const s = state();
   s.endedJobs++;
   s.endedConnection = load<u32>(batchOf(entry), BATCH_CONNECTION);
+  if (s.endedConnection != 0) count(STAT_COMMANDS);
   s.endedMs = <u32>(s.nowMs - job.since);
   memory.copy(ENDED_FRAME, entry.frame, min<u32>(load<u32>(entry.frame, FRAME_SIZE), ENDED_FRAME_SIZE));
 }

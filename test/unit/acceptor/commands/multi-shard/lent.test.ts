@@ -53,6 +53,21 @@ it('commands on the same keys share a loan, in order', async () => {
   expect(stack.shards.map(({ exports }) => exports.suspendedBatches())).toEqual([0, 0, 0]);
 });
 
+it.each([3, 1000])('a hash of %i fields takes their expiry to its new shard', async (count) => {
+  const stack = new Stack({ shards: SHARDS });
+  const [a, b] = stack.keyOfEach() as [string, string];
+  const fields = names('f', count);
+  await stack.askAll(
+    ['HSET', a, ...fields.flatMap((name) => [name, 'v'])],
+    ['HPEXPIRE', a, 500, 'FIELDS', count, ...fields],
+  );
+  expect(await stack.askAll(['RENAME', a, b], ['HPTTL', b, 'FIELDS', 1, 'f2'])).toEqual(['+OK\r\n', '*1\r\n:500\r\n']);
+  stack.clock.advance(5000);
+  await stack.settle();
+  expect(await stack.line('DBSIZE')).toBe(':0\r\n');
+  await expectNoLeak(stack);
+});
+
 it('moves or finds a few members of large sets in one step', async () => {
   const stack = new Stack({ shards: SHARDS });
   const [a, b, c] = stack.keyOfEach() as [string, string, string];
