@@ -80,6 +80,12 @@ export function plainEntrySize(entry: usize): u32 {
   return ENTRY_HEADER + nameCode(entry) + valueCode(entry) + (<u32>entryExpires(entry) << 3);
 }
 
+/** The 8 bytes that end with the name of an entry without texts. */
+@inline
+export function plainNameTail(entry: usize): u64 {
+  return load<u64>(entry + ENTRY_HEADER + nameCode(entry) - 8);
+}
+
 /** Compares the name of an entry without texts. */
 @inline
 export function hasPlainName(entry: usize, data: usize, length: u32): bool {

@@ -146,6 +146,28 @@ export function appendToLeaf(leaf: usize, from: usize, first: u32, end: u32): vo
   for (let i = first; i < end; i++) insertInLeaf(leaf, leafCount(leaf), leafHash(from, i), leafEntry(from, i));
 }
 
+/** Gives an empty leaf all entries of another. Those of a growing leaf have no holes, and are copied as one block. */
+export function fillLeaf(leaf: usize, from: usize): void {
+  const old = trieNodeAt(from);
+  const lowest = old.size & 0xffff;
+  const bytes = old.size >> 16;
+  if (old.hasTexts || lowest + bytes != blockSize(from)) {
+    appendToLeaf(leaf, from, 0, leafCount(from));
+    return;
+  }
+  const node = trieNodeAt(leaf);
+  const to = node.size - bytes;
+  node.count = old.count;
+  node.size = to | (bytes << 16);
+  node.earliest = old.earliest;
+  node.latest = old.latest;
+  for (let i: u32 = 0; i < leafCount(from); i++) {
+    store<u32>(indexAt(leaf, i), leafHash(from, i));
+    store<u16>(indexAt(leaf, i), <u32>load<u16>(indexAt(from, i), 4) + to - lowest, 4);
+  }
+  moveBytes(leaf + to, from + lowest, bytes);
+}
+
 /** Frees a leaf without references. */
 export function freeLeaf(leaf: usize): void {
   if (nodeAt(leaf).hasTexts) for (let i: u32 = 0; i < leafCount(leaf); i++) dropTexts(leafEntry(leaf, i), leaf);

@@ -3,8 +3,8 @@
  * those of an intset in numeric order.
  */
 import { moveBytes } from "../base/bytes";
-import { compareSpans, Span, spanData, spanLength } from "../base/span";
-import { entryName, hasPlainName, plainEntrySize } from "./entry";
+import { Span, spanData, spanLength } from "../base/span";
+import { entryName, hasPlainName, plainEntrySize, plainNameTail } from "./entry";
 import { Dict } from "./header";
 
 const MINUS: u8 = 0x2d;
@@ -22,15 +22,18 @@ export function packedEnd(dict: Dict): usize {
 export function findPacked(dict: Dict, name: Span): usize {
   const data = spanData(name);
   const length = spanLength(name);
+  // Names mostly differ at their ends, so the last 8 bytes reject nearly all entries in one predictable branch.
+  const tail: u64 = length == 0 ? 0 : load<u64>(data + length - 8);
+  const mask = length >= 8 ? u64.MAX_VALUE : ~(u64.MAX_VALUE >> (length << 3));
   for (let entry = packedStart(dict), end = packedEnd(dict); entry < end; entry += plainEntrySize(entry)) {
-    if (hasPlainName(entry, data, length)) return entry;
+    if (((plainNameTail(entry) ^ tail) & mask) == 0 && hasPlainName(entry, data, length)) return entry;
   }
   return 0;
 }
 
-/** Where a new member of an intset belongs. */
-export function placeOfInteger(dict: Dict, name: Span): usize {
-  let entry = packedStart(dict);
+/** Where a new member of an intset belongs. The search begins at the entry `near`, unless that is too far on. */
+export function placeOfInteger(dict: Dict, name: Span, near: usize = 0): usize {
+  let entry = near != 0 && isLess(entryName(near), name) ? near : packedStart(dict);
   while (entry < packedEnd(dict) && isLess(entryName(entry), name)) entry += plainEntrySize(entry);
   return entry;
 }
@@ -40,7 +43,11 @@ export function placeOfInteger(dict: Dict, name: Span): usize {
 function isLess(a: Span, b: Span): bool {
   const isNegative = load<u8>(spanData(a)) == MINUS;
   if (isNegative != (load<u8>(spanData(b)) == MINUS)) return isNegative;
-  return (compareSpans(a, b) < 0) != isNegative;
+  if (spanLength(a) != spanLength(b)) return (spanLength(a) < spanLength(b)) != isNegative;
+  // They differ within their length, so the bytes after them do not matter.
+  let i: u32 = 0;
+  while (load<u64>(spanData(a) + i) == load<u64>(spanData(b) + i)) i += 8;
+  return (bswap(load<u64>(spanData(a) + i)) < bswap(load<u64>(spanData(b) + i))) != isNegative;
 }
 
 /** Changes the `before` bytes at `at` into `after` bytes, by moving the entries that follow. */

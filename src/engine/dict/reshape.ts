@@ -10,7 +10,7 @@ import {
 import { entrySize } from "./entry";
 import { Trie } from "./header";
 import {
-  appendToLeaf, freeLeaf, INDEX_ENTRY, leafContent, leafCount, leafEntry, leafHash, newLeaf, TRIE_NODE_HEADER,
+  appendToLeaf, fillLeaf, freeLeaf, INDEX_ENTRY, leafContent, leafCount, leafEntry, leafHash, newLeaf, TRIE_NODE_HEADER,
 } from "./leaf";
 
 /** A leaf that has to grow beyond this content or count splits. It bounds the cost of a copy. */
@@ -57,7 +57,7 @@ export function unsharePath(trie: Trie, nameHash: u32): usize {
 export function renewLeaf(trie: Trie, parent: usize, nameHash: u32, leaf: usize, more: u32): usize {
   const fresh = newLeaf(leafContent(leaf) + more, nodeAt(leaf).depth);
   if (fresh == 0) return 0;
-  appendToLeaf(fresh, leaf, 0, leafCount(leaf));
+  fillLeaf(fresh, leaf);
   attach(trie, parent, nameHash, fresh);
   detach(trie, parent, leaf);
   return fresh;
