@@ -8,8 +8,7 @@ import { MEMCACHED_TEXTS } from './memcached-texts.js';
 
 const INVALID_EXPIRE = (command: string): string => `-ERR invalid expire time in '${command}' command\r\n`;
 const WRONG_ARITY = (command: string): string => `-ERR wrong number of arguments for '${command}' command\r\n`;
-const NO_TYPE = (what: string): string =>
-  `-ERR the payload is ${what}: that type does not exist here yet, only strings can be restored\r\n`;
+const NO_TYPE = (what: string): string => `-ERR the payload is ${what}: that type does not exist here yet\r\n`;
 const SWITCHED =
   'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.\r\n';
 
@@ -124,9 +123,9 @@ export const TEXTS = {
   DUPLICATE_ELEMENT: '-ERR it is damaged: a hash or set has an element twice\r\n',
   BAD_PAYLOAD: '-ERR Bad data format\r\n',
   NO_LISTS: NO_TYPE('a list'),
-  NO_SETS: NO_TYPE('a set'),
+  NO_SETS: NO_TYPE('a set whose members expire'),
   NO_SORTED_SETS: NO_TYPE('a sorted set'),
-  NO_HASHES: NO_TYPE('a hash'),
+  NO_HASHES: NO_TYPE('a hash with a template or with nested hashes'),
   NEWER_TYPE: '-FEATURELEVEL the type of this value needs a higher feature level\r\n',
   NO_STREAMS: NO_TYPE('a stream'),
   NO_MODULES: NO_TYPE("a module's value"),

@@ -66,6 +66,8 @@ export class Snapshots {
   readonly #files = new SavedFiles();
   /** The server starts empty even if there is a saved file. */
   isFresh = false;
+  /** The shards have lost their data, so no snapshot may replace a file. */
+  isDataLost = false;
   /** Path of the saved file that was loaded at startup, if any. */
   loadedPath: string | undefined;
 
@@ -147,6 +149,7 @@ export class Snapshots {
   }
 
   async #take(options: SaveOptions): Promise<TakenSnapshot> {
+    if (this.isDataLost) throw new Error('the data is not loaded');
     const snapshot = await saveSnapshot(this.#parts, options);
     if (snapshot.unfound !== 0) {
       const message =

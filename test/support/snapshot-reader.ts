@@ -144,3 +144,11 @@ export class SnapshotReader {
     await this.#stack.settle();
   }
 }
+
+/** The keys of an idle Stack. */
+export async function snapshotOf(stack: Stack): Promise<SnapshotKey[]> {
+  const reader = new SnapshotReader(stack, 2 ** 25);
+  await reader.readAll();
+  await reader.end();
+  return [...reader.keys.values()];
+}

@@ -53,6 +53,8 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** Fills a shard with records of a snapshot (engine/snapshot/fill.ts). */
   { name: '_load', arity: -2 },
   { name: '_reserve', arity: 3 },
+  /** What DEBUG DIGEST hashes of a key (engine/serial/digest.ts). */
+  { name: '_digest', arity: 2, keys: [1, 1] },
 
   /**
    * HTTP If-Match through the log: key, expected value, new value (acceptor/commands/multi-shard/compare-and-set.ts).

@@ -23,13 +23,11 @@ export const JOB_HOLD: u32 = 9;
 /** Waits until the shard's thread has copied the frame in (load.ts). */
 export const JOB_LOAD: u32 = 10;
 
-export const JOB_DUMP: u32 = 11;
-export const JOB_RESTORE: u32 = 12;
 /** Brings its own functions (`startSteps`). */
 export const JOB_STEPS: u32 = 13;
 
 /** Bytes allocated for a job of any kind, so that all jobs share one slab size class. */
-const JOB_SIZE: u32 = 128;
+export const JOB_SIZE: u32 = 128;
 
 /** The fields that all jobs have. Each kind extends this class. */
 @unmanaged

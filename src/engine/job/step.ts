@@ -2,10 +2,8 @@
 import { dispatch } from "../command/dispatch";
 import { stepEachKey } from "../command/each-key";
 import { KeysJob, stepKeys } from "../command/scan";
-import { DumpJob, stepDump } from "../type/string/dump";
 import { EDIT_RERUN, EDIT_UNFINISHED, EditJob, stepEdit } from "../type/string/edit";
-import { RestoreJob, stepRestore } from "../type/string/restore";
-import { Job, JOB_DUMP, JOB_EACH_KEY, JOB_EDIT, JOB_KEYS, JOB_RESTORE, JOB_STEPS, runStep, SteppedJob } from "./job";
+import { Job, JOB_EACH_KEY, JOB_EDIT, JOB_KEYS, JOB_STEPS, runStep, SteppedJob } from "./job";
 import { EachKeyJob, READY } from "./many-keys";
 
 /** The step was the job's last. */
@@ -35,8 +33,6 @@ export function stepJob(job: Job): u32 {
       if (outcome == EDIT_RERUN) dispatch();
       return doneIf(outcome != EDIT_UNFINISHED);
     }
-    case JOB_DUMP: return doneIf(stepDump(changetype<DumpJob>(job)));
-    case JOB_RESTORE: return doneIf(stepRestore(changetype<RestoreJob>(job)));
     case JOB_STEPS: return doneIf(runStep(changetype<SteppedJob>(job)));
     case JOB_KEYS: {
       const keys = changetype<KeysJob>(job);

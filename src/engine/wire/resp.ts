@@ -100,6 +100,11 @@ export function bulk(data: usize, length: u32): void {
   moveOut(crlf(at + length));
 }
 
+/** Begins a bulk string whose bytes and CRLF the caller writes. */
+export function bulkHeader(length: u32): void {
+  header(0x24, length);
+}
+
 /** A part of a blob, by reference when it is long. */
 export function bulkOfBlob(blob: usize, offset: u32, length: u32): void {
   if (length <= COPY_MAX) {

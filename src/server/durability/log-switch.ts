@@ -3,6 +3,7 @@
  * no write is in progress, so every write is either in the log or in the log's first snapshot.
  */
 
+import { reloadData } from './reload.js';
 import { join } from 'node:path';
 import type { LogControl } from '../../acceptor/persistence.js';
 import { hasLog, refusal } from '../../config/index.js';
@@ -88,6 +89,15 @@ export class LogSwitch implements LogControl {
       (error: Error) => this.#written(error.message),
     );
     return written;
+  }
+
+  reload(): Promise<void> {
+    const reloaded = this.#exclusively(async () => {
+      if (this.#durability !== undefined) throw new Error('only the log may change the data: restart the server instead');
+      await reloadData(this.#options);
+    });
+    this.#last = reloaded.catch(() => {});
+    return reloaded;
   }
 
   async #exclusively(act: () => Promise<void>): Promise<void> {

@@ -37,11 +37,16 @@ export class RealServer {
   }
 }
 
-export async function redisServer(...options: readonly string[]): Promise<RealServer> {
+export function redisServer(...options: readonly string[]): Promise<RealServer> {
+  return respServer('redis-server', ...options);
+}
+
+/** `program` is a redis-server or valkey-server. */
+export async function respServer(program: string, ...options: readonly string[]): Promise<RealServer> {
   const port = await freePort();
   const folder = mkdtempSync(join(tmpdir(), 'load-redis-'));
   const usual = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--dir', folder];
-  return new RealServer('redis-server', port, [...usual, ...options], folder);
+  return new RealServer(program, port, [...usual, ...options], folder);
 }
 
 /** TCP and UDP on one port. */

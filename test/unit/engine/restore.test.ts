@@ -1,13 +1,7 @@
 /** RESTORE accepts DUMP payloads from any version of Redis and Valkey. */
+import { payload } from '../../support/dicts.js';
 import { expect, it } from 'vitest';
 import { Stack } from '../../support/stack.js';
-
-/** A payload: `body` (hexadecimal), the format version and a zero checksum. */
-function payload(body: string, version: number): Buffer {
-  const footer = Buffer.alloc(10);
-  footer.writeUInt16LE(version);
-  return Buffer.concat([Buffer.from(body.replaceAll(' ', ''), 'hex'), footer]);
-}
 
 it.each([
   ['Redis 7.4', '00 03556c6d', 12],
@@ -20,7 +14,7 @@ it.each([
 });
 
 it.each([
-  ['a hash whose fields expire', '18 0000000000000000 01 00 0161 0162', /^-ERR.* a hash/],
+  ['a hash with a template', '1d 00', /^-ERR.* a hash/],
   ['a set whose members expire', '23 0000000000000000 01 00 0161', /^-ERR.* a set/],
   ['a new stream', '1b 00', /^-ERR.* a stream/],
   ['half of what modules keep of a key', 'f3 02 6b6d6574 02 05 00', /^-ERR Bad data format/],

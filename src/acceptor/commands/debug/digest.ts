@@ -2,25 +2,35 @@
 
 import { createHash } from 'node:crypto';
 import { commandId } from '../../../commands/table.js';
-import { Failure, OK, Status } from '../../../message/value.js';
+import { Failure, Status } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { PlacedReference } from '../../shards/reference.js';
+import { takeBytes } from '../../shards/reference.js';
 import type { TrackingParts } from '../../tracking/parts.js';
-import { type HeldKey, toHold, withHeld } from '../multi-shard/hold-keys.js';
+import { optionsOf } from '../replies.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
 
 const KEYS = commandId('keys');
+const DIGEST = commandId('_digest');
 const DIGEST_BYTES = 20;
-/** Keys to hold and hash in one step. */
+/** Keys to fetch and hash in one step. */
 const KEYS_AT_ONCE = 64;
 
+/** A key as `_digest` describes it (engine/serial/digest.ts). `type` is 0 if it is missing. */
+interface Described {
+  readonly key: Uint8Array;
+  readonly type: number;
+  readonly expiry: number;
+  readonly value: Uint8Array;
+}
+
 /** Hashes a value's type, whether it expires, and its bytes. */
-export function valueDigest({ type, expiry, value }: Pick<HeldKey, 'type' | 'expiry' | 'value'>): Buffer {
+export function valueDigest({ type, expiry, value }: Described): Buffer {
   if (type === 0) return Buffer.alloc(DIGEST_BYTES);
   return createHash('sha1')
     .update(Buffer.from([type, expiry === 0 ? 0 : 1]))
@@ -29,12 +39,12 @@ export function valueDigest({ type, expiry, value }: Pick<HeldKey, 'type' | 'exp
 }
 
 /** Hashes a key with its value. Key digests are combined with XOR, so their order does not matter. */
-export function keyDigest(database: number, held: Pick<HeldKey, 'key' | 'type' | 'expiry' | 'value'>): Buffer {
-  if (held.type === 0) return Buffer.alloc(DIGEST_BYTES);
+export function keyDigest(database: number, found: Described): Buffer {
+  if (found.type === 0) return Buffer.alloc(DIGEST_BYTES);
   const head = Buffer.alloc(8);
   head.writeUInt32LE(database, 0);
-  head.writeUInt32LE(held.key.byteLength, 4);
-  return createHash('sha1').update(head).update(held.key).update(valueDigest(held)).digest();
+  head.writeUInt32LE(found.key.byteLength, 4);
+  return createHash('sha1').update(head).update(found.key).update(valueDigest(found)).digest();
 }
 
 /** Returns forty zeros for an empty server. Concurrent writes may or may not be included. */
@@ -42,47 +52,48 @@ export async function digest(context: CommandContext<Parts>): Promise<Answer> {
   const { databases } = context.server.config.current;
   const sum = Buffer.alloc(DIGEST_BYTES);
   for (let database = 0; database < databases; database++) {
-    const failure = await forEachKey(context, database, (held) => addDigest(sum, keyDigest(database, held)));
-    if (failure !== undefined) return failure;
+    for (const { shard, engine } of context.server.ports) {
+      if (engine.exports.keysIn(database) === 0) continue;
+      const keys = await keysOfShard(context, shard, database);
+      if (keys === undefined) return new Failure(`ERR shard ${shard} can't list its keys`);
+      for await (const found of describeAll(context, keys, database)) addDigest(sum, keyDigest(database, found));
+    }
   }
   return new Status(sum.toString('hex'));
 }
 
 export async function digestValue(context: CommandContext<Parts>, keys: readonly Uint8Array[]): Promise<Answer> {
-  const { internal } = context.server;
-  return withHeld(
-    context,
-    keys.map((key) => toHold(internal, key)),
-    true,
-    (held) => held.map((found) => new Status(valueDigest(found).toString('hex'))),
-  );
+  const digests: Status[] = [];
+  for await (const found of describeAll(context, keys, optionsOf(context).database)) {
+    digests.push(new Status(valueDigest(found).toString('hex')));
+  }
+  return digests;
 }
 
 function addDigest(sum: Buffer, digest: Buffer): void {
   for (let i = 0; i < DIGEST_BYTES; i++) sum[i] = (sum[i] as number) ^ (digest[i] as number);
 }
 
-/** Calls `visit` for every key in a database. Returns an error reply, or undefined on success. */
-async function forEachKey(
+async function* describeAll(
   context: CommandContext<Parts>,
+  keys: readonly Uint8Array[],
   database: number,
-  visit: (held: HeldKey) => void,
-): Promise<Answer | undefined> {
-  for (const { shard, engine } of context.server.ports) {
-    if (engine.exports.keysIn(database) === 0) continue;
-    const keys = await keysOfShard(context, shard, database);
-    if (keys === undefined) return new Failure(`ERR shard ${shard} can't list its keys`);
-    for (let at = 0; at < keys.length; at += KEYS_AT_ONCE) {
-      const some = keys.slice(at, at + KEYS_AT_ONCE).map((key) => ({ shard, key }));
-      const body = (held: readonly HeldKey[]) => {
-        for (const found of held) visit(found);
-        return OK;
-      };
-      const answer = await withHeld(context, some, true, body, database);
-      if (answer !== OK) return answer;
-    }
+): AsyncGenerator<Described> {
+  for (let at = 0; at < keys.length; at += KEYS_AT_ONCE) {
+    yield* await Promise.all(keys.slice(at, at + KEYS_AT_ONCE).map((key) => describe(context, key, database)));
   }
-  return undefined;
+}
+
+async function describe(
+  { server: { internal } }: CommandContext<Parts>,
+  key: Uint8Array,
+  database: number,
+): Promise<Described> {
+  const { payload, references } = await internal.call(internal.shardOf(key), DIGEST, [key], { database });
+  const reply = parseReply(payload, references);
+  if (reply instanceof Error) throw new Failure(reply.message);
+  const [type, expiry, value] = (reply ?? [0, 0, Buffer.alloc(0)]) as [number, number, Buffer];
+  return { key, type, expiry, value: takeBytes(references[0] ?? value) };
 }
 
 async function keysOfShard(

@@ -1,5 +1,6 @@
 /** DEBUG: exposes server internals for tests. `enable-debug-command` controls which clients may use it. */
 
+import type { PersistenceParts } from '../../persistence.js';
 import { Failure, OK, Status } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
@@ -10,7 +11,7 @@ import type { TrackingParts } from '../../tracking/parts.js';
 import { wrongArguments } from '../arguments.js';
 import { SUBCOMMANDS } from './subcommands.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts;
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & PersistenceParts;
 
 const NOT_ALLOWED = new Failure(
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local ' +

@@ -1,5 +1,6 @@
 /** The table of DEBUG subcommands. It covers those that Redis's test suite uses, where they apply here. */
 
+import type { PersistenceParts } from '../../persistence.js';
 import { commandId } from '../../../commands/table.js';
 import { Failure, OK } from '../../../message/value.js';
 import { sleepThread } from '../../../ring/sleep.js';
@@ -17,7 +18,7 @@ import { populate } from './populate.js';
 import { protocolReply } from './protocol.js';
 import { failShard } from './shard.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts;
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & PersistenceParts;
 
 /** Runs a subcommand. Returning undefined replies OK. */
 type Run = (
@@ -44,8 +45,10 @@ function entry(name: string, [minArgs, maxArgs]: readonly [number, number], usag
 /** A no-op, for subcommands that Redis's tests call but that have no meaning here. */
 const accept: Run = () => undefined;
 
-function cannotLoad(name: string): Run {
-  return () => new Failure(`ERR DEBUG ${name} is not supported: restart the server to load its stored data`);
+const NO_LOADAOF = new Failure('ERR DEBUG LOADAOF is not supported: restart the server to load its stored data');
+
+function reload({ server }: CommandContext<Parts>): Promise<Answer> {
+  return server.logControl().reload().then(() => OK, (error: Error) => new Failure(`ERR DEBUG RELOAD failed: ${error.message}`));
 }
 
 /** Deliberately blocks the acceptor's thread, so that no client is served. */
@@ -78,7 +81,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
       'ERR The value stored at the specified key is not represented using an hash table')),
   entry('listpack', [1, 1], '<key>', 'Always fails: no value is encoded as a listpack.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a listpack encoded object.')),
-  entry('loadaof', [0, 0], '', 'Not supported.', cannotLoad('LOADAOF')),
+  entry('loadaof', [0, 0], '', 'Not supported.', () => NO_LOADAOF),
   entry('log', [1, 1], '<message>', "Write a message to the server's log.",
     ({ server }, [message = '']) => { server.log.warning(`DEBUG LOG: ${message}`); return undefined; }),
   entry('object', [1, 2], '<key>', 'Show how the value at a key is stored.',
@@ -92,7 +95,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is encoded as a quicklist.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
   entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
-  entry('reload', [0, 3], '[option ...]', 'Not supported.', cannotLoad('RELOAD')),
+  entry('reload', [0, 0], '', 'Save the RDB file and load it again. Not with a log.', reload),
   entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Has no effect.', accept),
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
     (context, _, args) => sdslen(context, keyOf(args))),

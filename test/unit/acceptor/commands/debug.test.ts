@@ -78,6 +78,6 @@ describe('LOLWUT', () => {
   });
 });
 
-it.each(['RELOAD', 'LOADAOF'])('DEBUG %s says that it is not supported', async (name) => {
-  expect(await new Stack({ enableDebugCommand: 'yes' }).ask('DEBUG', name)).toMatch(`DEBUG ${name} is not supported`);
+it('DEBUG LOADAOF says that it is not supported', async () => {
+  expect(await new Stack({ enableDebugCommand: 'yes' }).ask('DEBUG', 'LOADAOF')).toMatch('LOADAOF is not supported');
 });

@@ -88,14 +88,13 @@ describe('the decoder', () => {
   it('skips and counts unsupported types', () => {
     for (const chunkBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { chunkBytes });
-      expect(keys).toHaveLength(10);
-      const expected = { list: 2, set: 3, 'sorted set': 2, hash: 2, stream: 1, 'function library': 1 };
+      expect(keys).toHaveLength(15);
+      const expected = { list: 2, 'sorted set': 2, stream: 1, 'function library': 1 };
       expect(decoder.skipped).toEqual(expected);
     }
   });
 
   it.each([
-    ['a set of Redis 7.2', 20, '03 616263', 'set'],
     // A node, length and ids, and a consumer group with one pending message.
     [
       'a stream of Redis 7.2',
@@ -123,16 +122,12 @@ describe('the decoder', () => {
   const PRODUCERS = '4064 4064 01 0170 02 0169 0101 016a 0102 03 04';
 
   it.each([
-    ['a hash of Redis 7.4 whose fields expire', 'REDIS0012', 24, `${TIME} 02 05 0161 0162 00 0163 c001`, 'hash'],
-    ['a listpack hash whose fields expire', 'REDIS0012', 25, `${TIME} 03616263`, 'hash'],
-    ['such a hash from a release candidate', 'REDIS0012', 22, '02 05 0161 0162 00 0163 0164', 'hash'],
     ['a stream of Redis 8.6', 'REDIS0013', 26, `${STREAM} ${PRODUCERS}`, 'stream'],
     ['a stream of Redis 8.8', 'REDIS0014', 27, `${STREAM} 01 ${ID} ${PRODUCERS}`, 'stream'],
     ['an array', 'REDIS0014', 28, `04 00 00 00 0161 01 01 ${TIME} 02 02 ${TIME} 4300 03 0162`, 'array'],
     ['an array that was added to', 'REDIS0014', 28, '01 01 05 00 00 0161', 'array'],
-    ['a hash with a template, in one string', 'REDIS0015', 30, '03616263', 'hash'],
-    ['a set whose members expire', 'REDIS0017', 35, `${TIME} 02 05 0161 00 0163`, 'set'],
-    ['a hash of Valkey 9 whose fields expire', 'VALKEY080', 22, `02 0161 0162 ${TIME} 0163 0164 ${TIME}`, 'hash'],
+    ['a hash with a template, in one string', 'REDIS0015', 30, '03616263', 'templated hash'],
+    ['a set whose members expire', 'REDIS0017', 35, `${TIME} 02 05 0161 00 0163`, 'expiring-member set'],
     ['a hash of hashes of Valkey', 'VALKEY081', 23, '02 0161 01 0162 0163 0164 02 0161 0162 0163 0164', 'hash'],
   ])('skips %s', (_, signature, type, value, name) => {
     for (const chunkBytes of [1, 1e9]) {
@@ -160,7 +155,7 @@ describe('the decoder', () => {
   it('gets the length of a hash from its template', () => {
     const hash = (template: string) => `f2 00 01 0161 f2 01 03 0161 0162 0163 20 0168 ${template} 0161 c001 0163`;
     const { keys, decoder } = decodeFile(engine, fileWithPrefix('REDIS0015', hash('01')));
-    expect(decoder.skipped).toEqual({ hash: 1 });
+    expect(decoder.skipped).toEqual({ 'templated hash': 1 });
     expect(texts(keys)).toEqual(['b=c']);
     expect(() => decodeFile(engine, fileWithPrefix('REDIS0015', hash('02')))).toThrow('damaged');
   });

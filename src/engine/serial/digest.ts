@@ -1,0 +1,47 @@
+/**
+ * `_digest key`, for DEBUG DIGEST. Replies nil, or the type, whether the key expires, and bytes that stand for the
+ * value: a string itself, or the hash of the elements.
+ */
+import { findKey } from "../command/key";
+import { tryAtOnce } from "../job/at-once";
+import { blobOfItem, flagsOf, SEPARATE, typeOf } from "../keyspace/item";
+import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
+import { SCRATCH_TEXT } from "../layout/memory";
+import { stringData, stringLength } from "../type/string/value";
+import { dictOf, isDict } from "../value/value";
+import { array, boolean, bulk, bulkOfBlob, integer, nil } from "../wire/resp";
+import { measureSome, startWriterJob, WriterJob, writerOf } from "./writer-job";
+
+export function digestCommand(): void {
+  const item = findKey();
+  if (item == 0) {
+    nil();
+    return;
+  }
+  const expires = expiryOrNone(item) != NO_EXPIRY;
+  if (!isDict(item)) {
+    beginDigest(typeOf(item), expires);
+    if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
+    else bulk(stringData(item), stringLength(item));
+    return;
+  }
+  const job = startWriterJob(dictOf(item), stepDigest);
+  if (job == null) return;
+  job.expires = expires;
+  writerOf(job).ignoresTimes = true;
+  tryAtOnce(job);
+}
+
+function stepDigest(job: WriterJob): bool {
+  if (!measureSome(job)) return false;
+  beginDigest(writerOf(job).dict.type, job.expires);
+  store<u64>(SCRATCH_TEXT, writerOf(job).sum);
+  bulk(SCRATCH_TEXT, 8);
+  return true;
+}
+
+function beginDigest(type: u32, expires: bool): void {
+  array(3);
+  integer(type);
+  boolean(expires);
+}

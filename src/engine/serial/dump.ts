@@ -1,0 +1,113 @@
+/**
+ * DUMP (payload.ts). A long value is sent uncompressed from a pinned version, so the payload needs no memory on the
+ * shard and holds no key.
+ */
+import { copyBytes } from "../base/bytes";
+import { ahead } from "../command/context";
+import { outOfMemory } from "../command/errors";
+import { readKey } from "../command/key";
+import { Dict } from "../dict/header";
+import { tryAtOnce } from "../job/at-once";
+import { BlobJob, startBlobJob } from "../job/blob-job";
+import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob } from "../keyspace/blob";
+import { blobOfItem } from "../keyspace/item";
+import { SCRATCH_TEXT } from "../layout/memory";
+import { RDB_STRING, RDB_STRING_HEAD, RDB_VERSION_WRITTEN } from "../layout/rdb";
+import { allocateWork } from "../memory/heap";
+import { crc64, crc64OfZeros } from "../snapshot/rdb/crc64";
+import {
+  isWritten, writeDictHead, WRITER_STEP_BYTES, writeSome, writtenType, writtenVersion,
+} from "../snapshot/rdb/dict-writer";
+import { writeLength, writeString } from "../snapshot/rdb/write";
+import { stringData, stringLength } from "../type/string/value";
+import { dictOf, isDict } from "../value/value";
+import { ensureSpace, moveOut, out, refer } from "../wire/reply";
+import { bulkHeader, bulkOfBlob, nil } from "../wire/resp";
+import { FOOTER, SUMMED_PER_STEP, writeFooter } from "./payload";
+import { measureSome, startWriterJob, WriterJob, writerOf } from "./writer-job";
+
+/** A longer string would take too long to compress. */
+const COMPRESSED_MAX: u32 = 64 * 1024;
+const CRLF: u16 = 0x0a0d;
+/** Where a value's head is put together, after the type byte. */
+const HEAD: u32 = SCRATCH_TEXT + 1;
+
+export function dump(): void {
+  const item = readKey();
+  if (item == 0) nil();
+  else if (isDict(item)) dumpDict(dictOf(item));
+  else if (stringLength(item) <= COMPRESSED_MAX) dumpShortString(stringData(item), stringLength(item));
+  else if (startBlobJob<StringDumpJob>(blobOfItem(item), stepString) == null) outOfMemory();
+}
+
+function dumpShortString(data: usize, length: u32): void {
+  const answer = allocateWork(BLOB_HEADER + 1 + RDB_STRING_HEAD + length + FOOTER);
+  if (answer == 0) {
+    outOfMemory();
+    return;
+  }
+  const start = blobData(answer);
+  store<u8>(start, RDB_STRING);
+  formatBlob(answer, <u32>(writeFooter(start, writeString(start + 1, data, length), RDB_VERSION_WRITTEN, 0) - start));
+  bulkOfBlob(answer, 0, blobLength(answer));
+  dropBlob(answer);
+}
+
+@unmanaged
+class StringDumpJob extends BlobJob {
+  /** Checksum of the string's first `summed` bytes. */
+  crc: u64;
+  summed: u32;
+}
+
+function stepString(job: StringDumpJob): bool {
+  const length = blobLength(job.blob);
+  const bytes = min(length - job.summed, SUMMED_PER_STEP);
+  job.crc = crc64(job.crc, blobData(job.blob) + job.summed, bytes);
+  job.summed += bytes;
+  if (job.summed < length) return false;
+  const headCrc = beginPayload(RDB_STRING, writeLength(HEAD, length), length);
+  refer(blobData(job.blob), length, job.blob);
+  endPayload(RDB_VERSION_WRITTEN, crc64OfZeros(headCrc, length) ^ job.crc);
+  return true;
+}
+
+function dumpDict(dict: Dict): void {
+  const job = startWriterJob(dict, stepDict);
+  if (job != null) tryAtOnce(job);
+}
+
+/** The reply begins with its length, so the elements are encoded twice. A step's output fits the reply area. */
+function stepDict(job: WriterJob): bool {
+  const writer = writerOf(job);
+  if (!job.isReplying) {
+    if (!measureSome(job)) return false;
+    job.isReplying = true;
+    job.crc = beginPayload(writtenType(writer, writer.dict.type), writeDictHead(writer, HEAD, ahead), job.bytes);
+    writer.rank = 0;
+  }
+  if (!ensureSpace(WRITER_STEP_BYTES)) return true;
+  const start = out;
+  moveOut(writeSome(writer, start));
+  job.crc = crc64(job.crc, start, <u32>(out - start));
+  if (!isWritten(writer)) return false;
+  endPayload(writtenVersion(writer), job.crc);
+  return true;
+}
+
+/** Replies with the type and the value's head, from HEAD to `headEnd`; `bytes` will follow. Returns their checksum. */
+function beginPayload(type: u32, headEnd: usize, bytes: u32): u64 {
+  const length = <u32>(headEnd - SCRATCH_TEXT);
+  store<u8>(SCRATCH_TEXT, type);
+  bulkHeader(length + bytes + FOOTER);
+  if (!ensureSpace(length)) return 0;
+  copyBytes(out, SCRATCH_TEXT, length);
+  moveOut(out + length);
+  return crc64(0, SCRATCH_TEXT, length);
+}
+
+function endPayload(version: u32, crc: u64): void {
+  if (!ensureSpace(FOOTER + 2)) return;
+  store<u16>(writeFooter(out, out, version, crc), CRLF);
+  moveOut(out + FOOTER + 2);
+}

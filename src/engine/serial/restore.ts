@@ -1,0 +1,153 @@
+/**
+ * RESTORE: creates a key from a DUMP payload (payload.ts), ours or Redis's. The value is verified and built aside, in
+ * steps, so a bad payload leaves the key as it was. The key appears when the last step runs.
+ */
+import { EMPTY_SPAN, Span, spanData, spanLength } from "../base/span";
+import { argData, argLength, argSpan, firstArg, hash, now, root } from "../command/context";
+import { error, outOfMemory } from "../command/errors";
+import { findKey, keyBytes, keyData } from "../command/key";
+import { newDraft } from "../dict/version";
+import { BAD_PAYLOAD, BUSY_KEY, NEWER_TYPE, WRONG_PAYLOAD } from "../generated/texts";
+import { isAtOnce, tryAtOnce } from "../job/at-once";
+import { startSteps } from "../job/job";
+import { findEvenIfExpired, lastSlot, noteChange, removeItem } from "../keyspace/keys";
+import { NO_EXPIRY } from "../keyspace/link";
+import { SCRATCH_LIST } from "../layout/memory";
+import { NOTE_DEL, NOTE_RESTORE } from "../layout/note";
+import { RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
+import { hasLevel, levelOfRdbType } from "../level";
+import { allocateWork, free } from "../memory/heap";
+import { crc64 } from "../snapshot/rdb/crc64";
+import { inputIsCorrupt, openChunk, readPosition, readStored } from "../snapshot/rdb/read";
+import { openValue, storedValue, typeOfRdbType, VALUE_READER_SIZE, ValueReader } from "../snapshot/rdb/value-reader";
+import { makeSpaceForString } from "../type/string/space";
+import { putBlob, putString } from "../type/string/value";
+import { makeSpaceForElements, storeDict } from "../value/store";
+import { ok } from "../wire/resp";
+import { FOOTER, problemOfType, readPayloadType, SUMMED_PER_STEP } from "./payload";
+import { resetRestore, restoreElements, RestoreJob } from "./restore-job";
+import { mayReplace, payloadArg, readRestoreExpiry, readRestoreOptions, restoreUse } from "./restore-options";
+import { RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY, unpackedSpan, unpackIfLong } from "./unpack";
+
+export function restore(): void {
+  if (!readRestoreOptions()) return;
+  if (!mayReplace && findKey() != 0) {
+    error(BUSY_KEY);
+    return;
+  }
+  const expiry = readRestoreExpiry();
+  if (expiry < 0) return;
+  if (argLength(payloadArg()) < FOOTER) {
+    error(WRONG_PAYLOAD);
+    return;
+  }
+  const reader = allocateWork(VALUE_READER_SIZE);
+  const job: RestoreJob | null = reader == 0 ? null : startSteps<RestoreJob>(stepRestore, releaseRestore);
+  if (job == null) {
+    if (reader != 0) free(reader);
+    outOfMemory();
+    return;
+  }
+  memory.fill(reader, 0, VALUE_READER_SIZE);
+  job.reader = changetype<ValueReader>(reader);
+  job.expiry = expiry;
+  tryAtOnce(job);
+}
+
+function releaseRestore(job: RestoreJob): void {
+  resetRestore(job);
+  free(changetype<usize>(job.reader));
+}
+
+function stepRestore(job: RestoreJob): bool {
+  if (job.at != 0) openChunk(job.at, job.end);
+  else if (!sumSome(job)) return false;
+  else if (!openPayload(job)) return true;
+  let outcome = job.draft == null ? unpackIfLong(storedValue(job.reader)) : restoreElements(job);
+  if (outcome == RESTORE_MORE) {
+    job.at = readPosition();
+    // Suspending moves the frame, into which the reader points.
+    if (isAtOnce(job)) resetRestore(job);
+    return false;
+  }
+  if (outcome == RESTORE_DONE) outcome = storeRestored(job);
+  if (outcome == RESTORE_CORRUPT) error(BAD_PAYLOAD);
+  else if (outcome == RESTORE_NO_MEMORY) outOfMemory();
+  return true;
+}
+
+/** Returns true when the checksum is complete. */
+function sumSome(job: RestoreJob): bool {
+  const left = argLength(payloadArg()) - 8 - job.summed;
+  const bytes = min(left, SUMMED_PER_STEP);
+  job.crc = crc64(job.crc, argData(payloadArg()) + job.summed, bytes);
+  job.summed += bytes;
+  return bytes == left;
+}
+
+/** Verifies the footer and reads the value's head. Returns false after an error reply. */
+function openPayload(job: RestoreJob): bool {
+  const from = argData(payloadArg());
+  job.end = from + argLength(payloadArg()) - FOOTER;
+  // Redis stores 0 if checksums are disabled.
+  const stored = load<u64>(job.end, 2);
+  if (stored != 0 && stored != job.crc) return refuse(WRONG_PAYLOAD);
+  const type = readPayloadType(from, job.end);
+  // The gate refuses these too, but a RESTORE that failed under an earlier release must fail again when it is replayed.
+  if (!hasLevel(levelOfRdbType(type))) return refuse(NEWER_TYPE);
+  if (type == RDB_STRING) return readStored(storedValue(job.reader)) || refuse(BAD_PAYLOAD);
+  const isValkey = <u32>load<u16>(job.end) >= RDB_VERSION_VALKEY;
+  if (typeOfRdbType(type, isValkey) == 0) return refuse(problemOfType(type));
+  if (!openValue(job.reader, type, isValkey)) return refuse(BAD_PAYLOAD);
+  job.draft = newDraft(job.reader.type, null);
+  if (job.draft == null) outOfMemory();
+  return job.draft != null;
+}
+
+function refuse(reason: u32): bool {
+  error(reason);
+  return false;
+}
+
+/** Stores the finished value. Returns RESTORE_..., and has replied if that is RESTORE_DONE. */
+function storeRestored(job: RestoreJob): u32 {
+  const draft = job.draft;
+  const stored = storedValue(job.reader);
+  const expires = job.expiry != NO_EXPIRY;
+  const hasSpace = draft != null
+    ? makeSpaceForElements(1)
+    : makeSpaceForString(keyBytes(), stored.blob == 0 ? stored.length : 4, expires);
+  if (!hasSpace) return RESTORE_NO_MEMORY;
+  const bytes = draft == null ? unpackedSpan(stored, SCRATCH_LIST) : EMPTY_SPAN;
+  if (inputIsCorrupt()) return RESTORE_CORRUPT;
+  readRestoreOptions();
+  const old = findKey();
+  if (old != 0 && !mayReplace) {
+    // SWAPDB has brought it in meanwhile.
+    error(BUSY_KEY);
+    return RESTORE_DONE;
+  }
+  if ((!expires || job.expiry > now) && (draft == null || draft.count != 0)) {
+    if (!putRestored(job, old, bytes)) return RESTORE_NO_MEMORY;
+    restoreUse(findEvenIfExpired(root, keyData(), keyBytes(), hash));
+    noteChange(NOTE_RESTORE);
+  } else if (old != 0) {
+    removeItem(root, lastSlot(), hash, old);
+    noteChange(NOTE_DEL);
+  }
+  ok();
+  return RESTORE_DONE;
+}
+
+/** `bytes` is the value if it is a string. */
+function putRestored(job: RestoreJob, old: usize, bytes: Span): bool {
+  const draft = job.draft;
+  if (draft != null) return storeDict(old, argSpan(firstArg), hash, draft, job.expiry);
+  const stored = storedValue(job.reader);
+  if (stored.blob == 0) {
+    return putString(old, keyData(), keyBytes(), hash, spanData(bytes), spanLength(bytes), job.expiry) != 0;
+  }
+  if (putBlob(old, keyData(), keyBytes(), hash, stored.blob, job.expiry) == 0) return false;
+  stored.blob = 0;
+  return true;
+}

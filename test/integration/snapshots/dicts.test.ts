@@ -1,0 +1,130 @@
+/**
+ * Hashes and sets through files, the log, import and export. Round trips run with each installed program in RDB_PEERS
+ * (separated by commas; by default redis-server).
+ */
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type CreateServerOptions, createServer } from 'ringshard';
+import { expect, it } from 'vitest';
+import { runTransfer } from '../../../dist/cli/transfer/main.js';
+import type { SnapshotKey } from '../../../src/snapshot/rdb/snapshot-key.js';
+import { dict, fetchDicts, largeDicts, linesOf, requestsFor, smallDicts } from '../../support/dicts.js';
+import { isInstalled, respServer } from '../../support/load/real-servers.js';
+import { RawClient, request } from '../../support/raw-client.js';
+import { useServers } from '../../support/servers.js';
+import { codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
+import { names } from '../../support/values.js';
+import { waitFor } from '../../support/wait.js';
+
+const servers = useServers();
+const codec = codecEngine();
+const samples = (withFieldExpiry: boolean) => [...smallDicts(withFieldExpiry), ...largeDicts(withFieldExpiry)];
+const KEYS = samples(true);
+/** Import and export carry TTLs, so times may drift. */
+const HOUR = 3_600_000;
+
+const fileIn = (dir: string) => join(dir, 'dump.rdb');
+
+function directoryWith(keys?: readonly SnapshotKey[]): string {
+  const dir = mkdtempSync(join(tmpdir(), 'ringshard-dicts-'));
+  servers.later(() => rmSync(dir, { recursive: true, force: true }));
+  if (keys !== undefined) writeFileSync(fileIn(dir), encodeFile(codec, keys).file);
+  return dir;
+}
+
+async function connect(port: number): Promise<RawClient> {
+  const client = await RawClient.open(port);
+  servers.later(() => client.close());
+  return client;
+}
+
+async function start(options: CreateServerOptions = {}) {
+  const server = await createServer({ enableDebugCommand: 'yes', ...options });
+  servers.later(() => server.close());
+  return { server, url: server.url, client: await connect(Number(new URL(server.url).port)) };
+}
+
+async function transfer(name: 'import' | 'export', from: string, to: string, environment = {}): Promise<void> {
+  const lines: string[] = [];
+  await runTransfer(name, [from, to], environment, { out: () => {}, error: (line) => lines.push(line) });
+  expect(lines).toEqual([]);
+}
+
+async function expectKeys(client: RawClient, keys: readonly SnapshotKey[], precision = 1): Promise<void> {
+  expect(linesOf(await fetchDicts(client), precision)).toEqual(linesOf(keys, precision));
+}
+
+it('loads, saves and reloads them', async () => {
+  const dir = directoryWith(KEYS);
+  const { client } = await start({ dir, shards: 4 });
+  await client.call('CONFIG', 'SET', 'set-max-intset-entries', 1);
+  expect(await client.call('DEBUG', 'RELOAD')).toBe('OK');
+  expect(await client.call('OBJECT', 'ENCODING', 'int16')).not.toBe('intset');
+  await expectKeys(client, KEYS);
+  expect(await client.call('HKEYS', 'ordered')).toEqual(['z', '', 'm', 'a']);
+});
+
+it('seeds a log with them, compacts it, and starts from it with other shards', async () => {
+  const dir = directoryWith(KEYS);
+  await expect(start({ dir, appendonly: true, maxFeatureLevel: 1 })).rejects.toThrow(/hashes.*max-feature-level 1/);
+  const { server, client } = await start({ dir, appendonly: true, shards: 1 });
+  expect(await client.call('DEBUG', 'RELOAD')).toMatch(/^-ERR.*only the log/);
+  await client.call('SADD', 'later', 'a');
+  await client.call('BGREWRITEAOF');
+  await waitFor(() => readdirSync(join(dir, 'snapshotdir')).filter((name) => name.endsWith('.rdb')).length === 2);
+  await copyByDump(client, client, KEYS);
+  await server.close();
+  rmSync(fileIn(dir));
+  await expectKeys((await start({ dir, appendonly: true, shards: 3 })).client, [...KEYS, dict('set', 'later', ['a'])]);
+});
+
+it('takes the last of duplicate keys, and refuses duplicate elements', async () => {
+  const [first, last] = [dict('set', 'k', names('a', 4000)), dict('hash', 'k', names('b', 4000))];
+  await expectKeys((await start({ dir: directoryWith([first, last]) })).client, [last]);
+  const dir = directoryWith([dict('set', 'k', [...names('a', 4000), ...names('a', 4000)])]);
+  await expect(start({ dir })).rejects.toThrow("can't be loaded: it is damaged: a hash or set has an element twice");
+});
+
+it('imports them from a file and a server, and exports them with RINGSHARD_PASSWORD', async () => {
+  const [first, second] = [await start({ shards: 2 }), await start({ requirepass: 'secret' })];
+  await first.client.call('SADD', 'members', 'replaced');
+  await transfer('import', fileIn(directoryWith(KEYS)), first.url);
+  await transfer('import', first.url, second.url, { RINGSHARD_PASSWORD: 'secret' });
+  const path = fileIn(directoryWith());
+  await transfer('export', second.url, path, { RINGSHARD_PASSWORD: 'secret' });
+  expect(linesOf(decodeFile(codec, readFileSync(path)).keys, HOUR)).toEqual(linesOf(KEYS, HOUR));
+});
+
+async function copyByDump(from: RawClient, to: RawClient, keys: readonly SnapshotKey[]): Promise<void> {
+  for (const { key, expiry } of keys) {
+    from.send(request('DUMP', key));
+    expect(await to.call('RESTORE', key, expiry, (await from.reply()) as Buffer, 'ABSTTL', 'REPLACE')).toBe('OK');
+  }
+}
+
+for (const program of (process.env.RDB_PEERS ?? 'redis-server').split(',')) {
+  it.skipIf(!isInstalled(program))(`exchanges files and payloads with ${program}`, async () => {
+    const [theirs, ours] = [directoryWith(), directoryWith()];
+    // Large listpacks, which are compressed as a whole.
+    const options = ['--hash-max-listpack-entries', '500', '--hash-max-listpack-value', '200000'];
+    const real = await respServer(program, '--dir', theirs, '--enable-debug-command', 'yes', ...options);
+    servers.later(() => real.stop());
+    const peer = await connect((await real.start()).port);
+    // Of the servers with field expiry, only Redis reads RDB 12.
+    const keys = samples(/redis_version:(7\.4|[89])/.test(String(await peer.call('INFO', 'server'))));
+    for (const words of keys.flatMap(requestsFor)) await peer.callWith(words);
+    await peer.call('SAVE');
+    copyFileSync(fileIn(theirs), fileIn(ours));
+    const { client, url } = await start({ dir: ours, shards: 4 });
+    await client.call('SAVE');
+    copyFileSync(fileIn(ours), fileIn(theirs));
+    expect(await peer.call('DEBUG', 'RELOAD', 'NOSAVE')).toBe('OK');
+    await copyByDump(peer, client, keys);
+    await copyByDump(client, peer, keys);
+    await expectKeys(peer, keys);
+    await client.call('FLUSHALL');
+    await transfer('import', `redis://127.0.0.1:${real.port}`, url);
+    await expectKeys(client, keys, HOUR);
+  });
+}
