@@ -3,6 +3,7 @@
  * linked list (engine/layout/snapshot.ts), and only their count is published. The reader finds each chunk through the
  * previous one, so the last chunk read stays allocated, though the blobs it refers to are released.
  */
+
 import {
   SNAPSHOT_CHUNKS,
   SNAPSHOT_ENDED,
@@ -15,6 +16,7 @@ import {
   SNAPSHOT_CHUNK_BYTES,
   SNAPSHOT_CHUNK_HEADER,
   SNAPSHOT_CHUNK_NEXT,
+  SNAPSHOT_COMPLETE,
   SNAPSHOT_LOST,
 } from '../engine/layout/snapshot.js';
 import { Doorbell } from './doorbell.js';
@@ -143,6 +145,12 @@ export class SnapshotReceiver {
     this.#taken++;
     const from = this.#chunk + SNAPSHOT_CHUNK_HEADER;
     return { from, end: from + (this.#unsigned[(this.#chunk + SNAPSHOT_CHUNK_BYTES) >>> 2] as number) };
+  }
+
+  /** The status of a snapshot that has failed, even if chunks are unread; otherwise 0. */
+  get failure(): number {
+    const ended = this.#queue.number.get() === this.#number ? this.#queue.ended.get() : 0;
+    return ended === SNAPSHOT_COMPLETE ? 0 : ended;
   }
 
   /** The shard's final status (SNAPSHOT_...), or 0 until then. SNAPSHOT_LOST invalidates all chunks read so far. */

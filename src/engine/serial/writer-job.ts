@@ -1,14 +1,13 @@
 /** Jobs that run a DictWriter over a pinned version of a key's dict. */
 import { now } from "../command/context";
 import { Dict } from "../dict/header";
-import { freeDict, pinDict } from "../dict/version";
-import { JOB_SIZE, startSteps, SteppedJob } from "../job/job";
+import { JOB_SIZE } from "../job/job";
 import { SCRATCH_LIST } from "../layout/memory";
 import { beginWriter, countSome, DictWriter, isWritten, writeSome } from "../snapshot/rdb/dict-writer";
-import { failReply } from "../wire/reply";
+import { PinJob, startPinJob } from "../value/pin-job";
 
 @unmanaged
-export class WriterJob extends SteppedJob {
+export class WriterJob extends PinJob {
   /** Bytes of the encoded elements so far. */
   bytes: u32;
   /** For DUMP: whether its reply has begun, and the checksum so far. */
@@ -29,20 +28,9 @@ export function writerOf(job: WriterJob): DictWriter {
 
 /** Returns null after an error reply. */
 export function startWriterJob(dict: Dict, step: (job: WriterJob) => bool): WriterJob | null {
-  const pinned = pinDict(dict);
-  const job: WriterJob | null = pinned == null ? null : startSteps<WriterJob>(step, unpinWriter);
-  if (job == null) {
-    freeDict(pinned);
-    failReply();
-    return null;
-  }
-  job.pinsReads = true;
-  beginWriter(writerOf(job), changetype<Dict>(pinned), now, false);
+  const job = startPinJob<WriterJob>(dict, step);
+  if (job != null) beginWriter(writerOf(job), job.dict, now, false);
   return job;
-}
-
-function unpinWriter(job: WriterJob): void {
-  freeDict(writerOf(job).dict);
 }
 
 /** One step of finding the size and digest of the elements. Returns true when they are known. */

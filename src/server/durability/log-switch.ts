@@ -3,13 +3,13 @@
  * no write is in progress, so every write is either in the log or in the log's first snapshot.
  */
 
-import { reloadData } from './reload.js';
 import { join } from 'node:path';
 import type { LogControl } from '../../acceptor/persistence.js';
 import { hasLog, refusal } from '../../config/index.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { ServerClock } from '../clock.js';
 import { Durability, type DurabilityOptions } from './durability.js';
+import { reloadData } from './reload.js';
 import { hasLogIn } from './stored-data.js';
 import { withoutChanges } from './without-changes.js';
 
@@ -93,7 +93,8 @@ export class LogSwitch implements LogControl {
 
   reload(): Promise<void> {
     const reloaded = this.#exclusively(async () => {
-      if (this.#durability !== undefined) throw new Error('only the log may change the data: restart the server instead');
+      if (this.#durability !== undefined)
+        throw new Error('only the log may change the data: restart the server instead');
       await reloadData(this.#options);
     });
     this.#last = reloaded.catch(() => {});

@@ -39,7 +39,7 @@ const CHECKSUM_BYTES = 8;
 const FLUSH_BYTES = 64 * 1024;
 
 /** The memory that holds records and their blobs. Records with nodes need an engine over it. */
-export type RecordSource = Engine | Uint8Array;
+type RecordSource = Engine | Uint8Array;
 
 function signatureOf(version: number): Buffer {
   return Buffer.from(`REDIS${String(version).padStart(4, '0')}`);
@@ -93,8 +93,8 @@ export class Encoder {
     this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
   }
 
-  /** Encodes the records between two offsets of `source`, a shard's memory. */
-  add(source: RecordSource, from: number, end: number): void {
+  /** Encodes the records between two offsets of `source`, a shard's memory. `check` may throw within a long value. */
+  add(source: RecordSource, from: number, end: number, check = (): void => {}): void {
     const { exports, bytes, unsigned } = this.#engine;
     const memory = source instanceof Uint8Array ? source : source.bytes;
     bytes.set(memory.subarray(from, end), INPUT);
@@ -105,7 +105,7 @@ export class Encoder {
       at = exports.codecConsumed() >>> 0;
       if (at >= inputEnd) break;
       if (((bytes[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NODES) === 0) this.#addBlob(memory, at);
-      else this.#addNodes(source as Engine, from + at - INPUT, at);
+      else this.#addNodes(source as Engine, from + at - INPUT, at, check);
     }
     this.#flush();
   }
@@ -124,7 +124,7 @@ export class Encoder {
   }
 
   /** Encodes the record at `original` in the shard's memory, whose copy is at `record`. */
-  #addNodes(shard: Engine, original: number, record: number): void {
+  #addNodes(shard: Engine, original: number, record: number, check: () => void): void {
     const { exports, bytes } = this.#engine;
     const writes = this.#write !== undefined;
     if (shard.exports.beginRecordValue(original, writes) === 0) return;
@@ -132,6 +132,7 @@ export class Encoder {
     bytes.set(writer, RDB_WRITER);
     if (writes) this.#collect(exports.writeValueHead(record, this.#out) >>> 0);
     for (let end = shard.exports.encodeNodes(); end !== 0; end = shard.exports.encodeNodes()) {
+      check();
       if (!writes) continue;
       bytes.set(shard.bytes.subarray(RDB_OUTPUT, end), this.#out);
       this.#collect(this.#out + end - RDB_OUTPUT);

@@ -34,31 +34,29 @@ export class ShardChunks {
   /** Consumes at most one chunk per shard. Returns false if none was ready. May throw a SnapshotError. */
   take(records: TakeRecords): boolean {
     let any = false;
-    let ended = false;
-    for (const part of this.#open) {
-      const chunk = part.receiver.next();
-      if (chunk !== undefined) {
+    try {
+      for (const { engine, receiver } of this.#open) {
+        const chunk = receiver.next();
+        if (chunk === undefined) continue;
         any = true;
-        try {
-          records(part.engine, chunk.from, chunk.end);
-        } catch (error) {
-          // Reading the nodes of a shard that was emptied meanwhile may trap. Report the cause.
-          hasEnded(part);
-          throw error;
-        }
+        records(engine, chunk.from, chunk.end);
       }
-      ended = hasEnded(part) || ended;
+    } finally {
+      // Reading the nodes of a shard that was emptied meanwhile may trap. This reports the cause instead.
+      this.check();
     }
-    if (ended) this.#open = this.#open.filter((part) => !hasEnded(part));
+    this.#open = this.#open.filter(({ receiver }) => receiver.ended !== SNAPSHOT_COMPLETE);
     return any;
   }
-}
 
-function hasEnded({ shard, receiver }: Part): boolean {
-  const { ended } = receiver;
-  if (ended === 0) return false;
-  if (ended === SNAPSHOT_COMPLETE) return true;
-  throw ended === SNAPSHOT_TOO_LARGE
-    ? new SnapshotError('memory', 'keys were changed faster than what they were could be written (snapshot-memory)')
-    : new SnapshotError('lost', `shard ${shard} was emptied after a failure`);
+  /** Throws a SnapshotError if a shard's part has failed. Its memory grows until the snapshot is ended. */
+  check(): void {
+    for (const { shard, receiver } of this.#open) {
+      const { failure } = receiver;
+      if (failure === 0) continue;
+      throw failure === SNAPSHOT_TOO_LARGE
+        ? new SnapshotError('memory', 'keys were changed faster than what they were could be written (snapshot-memory)')
+        : new SnapshotError('lost', `shard ${shard} was emptied after a failure`);
+    }
+  }
 }

@@ -54,7 +54,8 @@ function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTas
 function collect(chunks: ShardChunks, encoder: Encoder): void {
   let reportedAt = performance.now();
   while (!chunks.isComplete) {
-    if (!chunks.take((source, from, end) => encoder.add(source, from, end))) sleepThread(PAUSE_MS);
+    if (!chunks.take((source, from, end) => encoder.add(source, from, end, () => chunks.check())))
+      sleepThread(PAUSE_MS);
     if (performance.now() - reportedAt < PROGRESS_MS) continue;
     reportedAt = performance.now();
     post({ type: 'progress', keys: encoder.keys, bytes: encoder.bytes });

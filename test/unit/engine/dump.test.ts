@@ -51,7 +51,7 @@ it('dumps the value as it was, while another client changes it', async () => {
   reader.send(request('DUMP', 's'));
   writer.send(Buffer.concat([request('SREM', 's', ...names('m', 100)), request('DEL', 's')]));
   await stack.settle();
-  expect(reader.TAKE === before).toBe(true);
+  expect(reader.takeReplies()[0]?.toString('latin1') === before).toBe(true);
   await expectNoLeak(stack);
 });
 

@@ -1,6 +1,7 @@
 /** RESTORE accepts DUMP payloads from any version of Redis and Valkey. */
-import { payload } from '../../support/dicts.js';
+
 import { expect, it } from 'vitest';
+import { payload } from '../../support/dicts.js';
 import { Stack } from '../../support/stack.js';
 
 it.each([

@@ -1,11 +1,11 @@
 /** DEBUG: exposes server internals for tests. `enable-debug-command` controls which clients may use it. */
 
-import type { PersistenceParts } from '../../persistence.js';
 import { Failure, OK, Status } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { wrongArguments } from '../arguments.js';

@@ -1,6 +1,5 @@
 /** The table of DEBUG subcommands. It covers those that Redis's test suite uses, where they apply here. */
 
-import type { PersistenceParts } from '../../persistence.js';
 import { commandId } from '../../../commands/table.js';
 import { Failure, OK } from '../../../message/value.js';
 import { sleepThread } from '../../../ring/sleep.js';
@@ -8,6 +7,7 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { integerOf } from '../arguments.js';
@@ -48,7 +48,13 @@ const accept: Run = () => undefined;
 const NO_LOADAOF = new Failure('ERR DEBUG LOADAOF is not supported: restart the server to load its stored data');
 
 function reload({ server }: CommandContext<Parts>): Promise<Answer> {
-  return server.logControl().reload().then(() => OK, (error: Error) => new Failure(`ERR DEBUG RELOAD failed: ${error.message}`));
+  return server
+    .logControl()
+    .reload()
+    .then(
+      () => OK,
+      (error: Error) => new Failure(`ERR DEBUG RELOAD failed: ${error.message}`),
+    );
 }
 
 /** Deliberately blocks the acceptor's thread, so that no client is served. */

@@ -31,7 +31,10 @@ function anyWrite(random: Random): Arg[] {
   ]);
 }
 
-it.each([[1, 1], [4, 2]])('has the data of the cut (%i shards, seed %i)', async (shards, seed) => {
+it.each([
+  [1, 1],
+  [4, 2],
+])('has the data of the cut (%i shards, seed %i)', async (shards, seed) => {
   const random = new Random(seed);
   const stack = new Stack({ shards });
   const write = async (count: number) => {

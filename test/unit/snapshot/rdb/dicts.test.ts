@@ -18,7 +18,11 @@ function fileOf(dump: Buffer): Buffer {
   return Buffer.concat(parts.map((part) => Buffer.from(part)));
 }
 
-it.each([['redis-7.0', false], ['redis-8.8', true], ['valkey-9.1', true]])('reads a file of %s', (writer, withFieldExpiry) => {
+it.each([
+  ['redis-7.0', false],
+  ['redis-8.8', true],
+  ['valkey-9.1', true],
+])('reads a file of %s', (writer, withFieldExpiry) => {
   const file = readFileSync(new URL(`../../../fixtures/${writer}-dicts.rdb`, import.meta.url));
   const expected = smallDicts(withFieldExpiry);
   for (const chunkBytes of [1, 1e9]) {
@@ -28,16 +32,25 @@ it.each([['redis-7.0', false], ['redis-8.8', true], ['valkey-9.1', true]])('read
   }
 });
 
-it.each([['REDIS0009', false], ['REDIS0012', true]])('writes %s and reads it in parts (field expiry: %s)', (signature, withFieldExpiry) => {
+it.each([
+  ['REDIS0009', false],
+  ['REDIS0012', true],
+])('writes %s and reads it in parts (field expiry: %s)', (signature, withFieldExpiry) => {
   const keys = largeDicts(withFieldExpiry);
   const { file } = encodeFile(engine, keys);
   expect(file.toString('latin1', 0, 9)).toBe(signature);
-  expect(linesOf(decodeFile(engine, file, { chunkBytes: withFieldExpiry ? 999 : 1e9, shards: 2 }).keys)).toEqual(linesOf(keys));
+  expect(linesOf(decodeFile(engine, file, { chunkBytes: withFieldExpiry ? 999 : 1e9, shards: 2 }).keys)).toEqual(
+    linesOf(keys),
+  );
 });
 
 it('drops expired fields and keys if given the time', () => {
   const { file } = encodeFile(engine, [
-    dict('hash', 'some', [['a', '1', 10], ['b', '2', 30], ['c', '3', 20]]),
+    dict('hash', 'some', [
+      ['a', '1', 10],
+      ['b', '2', 30],
+      ['c', '3', 20],
+    ]),
     dict('hash', 'all', [['a', '1', 10]], LATER),
     dict('set', 'key', ['a'], 10),
     dict('set', 'none', ['a']),
@@ -50,15 +63,31 @@ it('drops expired fields and keys if given the time', () => {
 /** LATER, little and big endian. */
 const [TIME, TIME_BE] = ['00d8c32cbb030000', '000003bb2cc3d800'];
 const TRIPLES = `1f 1f000000 0600 816102 816202 f4${TIME}09 816302 816402 0001 ff`;
-const EXPIRING = dict('hash', 'k', [['a', 'b', LATER], ['c', 'd']]);
+const EXPIRING = dict('hash', 'k', [
+  ['a', 'b', LATER],
+  ['c', 'd'],
+]);
 
 describe.each([
-  ['a zipmap', '09 12 02 0161 0102620000 0163 fe010000000064 ff', 2, dict('hash', 'k', [['a', 'b'], ['c', 'd']])],
+  [
+    'a zipmap',
+    '09 12 02 0161 0102620000 0163 fe010000000064 ff',
+    2,
+    dict('hash', 'k', [
+      ['a', 'b'],
+      ['c', 'd'],
+    ]),
+  ],
   [
     'a ziplist',
     '0d 37 37000000 28000000 0800 000161 03400162 04800000000163 07f3 02fe80 03f0000080 05d000000080 fe06000000e0ffffffffffffffff ff',
     6,
-    dict('hash', 'k', [['a', 'b'], ['c', '2'], ['-128', '-8388608'], ['-2147483648', '-1']]),
+    dict('hash', 'k', [
+      ['a', 'b'],
+      ['c', '2'],
+      ['-128', '-8388608'],
+      ['-2147483648', '-1'],
+    ]),
   ],
   ['an intset', '0b 0c 02000000 02000000 ffff 0500', 9, dict('set', 'k', ['-1', '5'])],
   ['a listpack without a count', '14 11 11000000 ffff f0010000006106 dfff02 ff', 11, dict('set', 'k', ['a', '-1'])],
