@@ -7,7 +7,8 @@ import { hashOf } from "../index/hash";
 import { state } from "../state";
 import { blobData, blobLength } from "./blob";
 import {
-  blobOfItem, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, SEPARATE, valueField,
+  blobOfItem, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, SEPARATE, TYPE_STRING, typeOf,
+  valueField,
 } from "./item";
 
 /** The item has been read. */
@@ -33,12 +34,13 @@ export function extensionOf(item: usize): usize {
 const OF_VALUE: u64 = 0x8000000000000000;
 
 /**
- * An item's CAS id. Without an extension it is 0, which never matches, or on a replicated shard a hash of the value.
+ * An item's CAS id. Without an extension it is 0, which never matches, or on a replicated shard a hash of the string.
+ * The bytes of other types differ between replicas.
  */
 @inline
 export function casOf(item: usize): u64 {
   if (hasExtension(item)) return load<u64>(extensionOf(item));
-  return state().replicated != 0 ? casOfValue(item) : 0;
+  return state().replicated != 0 && typeOf(item) == TYPE_STRING ? casOfValue(item) : 0;
 }
 
 /** The same on all replicas, because they share the hash key. */

@@ -38,6 +38,9 @@ async function expectRightTimes(client: RawClient): Promise<void> {
   await client.call('SET', 'moment', 1, 'PXAT', until);
   expect(await client.call('PTTL', 'moment')).toSatisfy(isSpan);
   expect(await client.call('PEXPIRETIME', 'moment')).toBe(until);
+  await client.call('HSETEX', 'hash', 'PXAT', until, 'FIELDS', 1, 'field', 1);
+  expect(await client.call('HPTTL', 'hash', 'FIELDS', 1, 'field')).toEqual([expect.toSatisfy(isSpan)]);
+  expect(await client.call('HPEXPIRETIME', 'hash', 'FIELDS', 1, 'field')).toEqual([until]);
 }
 
 function isSpan(ms: unknown): boolean {

@@ -3,7 +3,6 @@ import { hash, isFrozen, now, root } from "../../command/context";
 import { findKey, peekKey, readKey } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
-import { failReply } from "../../wire/reply";
 import { FETCHED, hasExtension, marksOf, setMarks } from "../../keyspace/extension";
 import { EXPIRY_FIELDS, itemBytes } from "../../keyspace/item";
 import { clearExpiry, lastSlot, noteChange } from "../../keyspace/keys";
@@ -11,7 +10,8 @@ import { addExtension } from "../../keyspace/move";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { STAT_MC_GET_HITS, STAT_MC_GET_MISSES } from "../../layout/stats";
 import { count } from "../../stats";
-import { NO_EXPIRY } from "../string/value";
+import { failReply } from "../../wire/reply";
+import { isString, NO_EXPIRY } from "../string/value";
 import { expiryOfTime } from "./exptime";
 
 /** Returned instead of an item when out of memory. */
@@ -20,15 +20,16 @@ export const NO_SPACE: usize = 1;
 /** The current key's item for reading, 0 when there is none. */
 export function readItem(access: bool): usize {
   const item = access ? readKey() : peekKey();
-  count(item == 0 ? STAT_MC_GET_MISSES : STAT_MC_GET_HITS);
+  count(item == 0 || !isString(item) ? STAT_MC_GET_MISSES : STAT_MC_GET_HITS);
   return item;
 }
 
 /**
- * Gives the item last found an extension, unless it has one or the command is frozen. Returns the item or `NO_SPACE`.
+ * Gives the item last found an extension, unless it has one, is no string, or the command is frozen. Returns the item
+ * or `NO_SPACE`.
  */
 export function extended(item: usize): usize {
-  if (hasExtension(item) || isFrozen) return item;
+  if (hasExtension(item) || isFrozen || !isString(item)) return item;
   const moved = addExtension(item, lastSlot());
   return moved == 0 ? NO_SPACE : moved;
 }

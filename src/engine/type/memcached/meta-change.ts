@@ -92,6 +92,7 @@ function remove(item: usize): bool {
 
 /** Marks the value stale, so that the next reader wins the right to recache it. */
 function invalidate(found: usize): bool {
+  if (!isString(found)) return remove(found);
   const item = extended(found);
   if (item == NO_SPACE) return false;
   preserve(item);

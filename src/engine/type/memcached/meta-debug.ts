@@ -4,7 +4,7 @@ import { copyBytes } from "../../base/bytes";
 import { writeSigned, writeUnsigned } from "../../base/decimal";
 import { clock } from "../../command/context";
 import { findKey, keyBytes, keyData } from "../../command/key";
-import { MC_META_MISS } from "../../generated/texts";
+import { MC_META_MISS, MC_WRONG_TYPE } from "../../generated/texts";
 import { BINARY_KEY, casOf, FETCHED, marksOf } from "../../keyspace/extension";
 import { accessClock, blobOfItem, clockDistance, flagsOf, SEPARATE } from "../../keyspace/item";
 import { expiryOrNone } from "../../keyspace/link";
@@ -15,7 +15,7 @@ import { classOf, SLAB_BLOCK_MAX } from "../../memory/slab";
 import { count } from "../../stats";
 import { line } from "../../wire/memcached/reply";
 import { ensureSpace, moveOut, out } from "../../wire/reply";
-import { NO_EXPIRY } from "../string/value";
+import { isString, NO_EXPIRY } from "../string/value";
 import { secondsLeft } from "./exptime";
 import { has } from "./options";
 
@@ -28,8 +28,8 @@ export function word(letters: u64, length: u32): void {
 export function metaDebug(): void {
   count(STAT_MC_META);
   const item = findKey();
-  if (item == 0) {
-    line(MC_META_MISS);
+  if (item == 0 || !isString(item)) {
+    line(item == 0 ? MC_META_MISS : MC_WRONG_TYPE);
     return;
   }
   if (!ensureSpace(2 * keyBytes() + 256)) return;

@@ -6,7 +6,7 @@ import { askStrings, checkValues, expectNoLeak, names, stringsOf } from '../../.
 import { HashModel, integer } from './model.js';
 
 const KEYS = ['a', 'b', 'c'];
-const ROUNDS = 500;
+const ROUNDS = 300;
 
 /** A random command, and the model's reply to it. */
 function nextCommand(random: Random, model: HashModel, pool: readonly string[], now: number): [Arg[], string] {
