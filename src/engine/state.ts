@@ -82,6 +82,8 @@ export class State {
   garbageNodes: u32;
   /** A node has been allocated at some time. */
   hasNodes: bool;
+  /** Fields have expired since compaction last failed to make space. */
+  hasFieldGaps: bool;
 
   /** command/execute.ts: where the last call stopped, and where to resume a batch that filled the reply area. */
   consumed: u32;

@@ -69,13 +69,18 @@ function reclaim(size: u32): bool {
 }
 
 function expireFieldsFor(size: u32): bool {
+  if (closeFieldGapsFor(size)) return true;
   for (let round: u32 = 0, isDue = fieldWheel().count != 0; isDue && round < FIELD_ROUNDS_MAX; round++) {
-    const usedBefore = state().usedBytes;
     isDue = expireFields();
-    if (canAllocate(size) || freeNodesFor(size)) return true;
-    if (state().usedBytes < usedBefore && compactFor(size)) return true;
+    if (closeFieldGapsFor(size)) return true;
   }
   return false;
+}
+
+function closeFieldGapsFor(size: u32): bool {
+  const s = state();
+  s.hasFieldGaps = s.hasFieldGaps && (canAllocate(size) || freeNodesFor(size) || compactFor(size));
+  return s.hasFieldGaps;
 }
 
 /** Freed nodes are scattered over many slabs, so it takes compaction to gain a page. */

@@ -72,6 +72,7 @@ export function expireFields(budget: i32 = STEP_BUDGET): bool {
     const due = nextDue(fieldWheel(), time, budget);
     budget = <i32>secondOf(due);
     if (firstOf(due) == 0) break;
+    state().hasFieldGaps = true;
     budget = expireHash(itemOfTimer(firstOf(due)), time, max(budget, 1)) - HASH_COST;
   }
   return budget <= 0;

@@ -1,6 +1,6 @@
 /** String, bit and memcached commands on keys of other types. */
 import { describe, expect, it } from 'vitest';
-import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
+import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
 import { binary } from '../../support/memcached-binary.js';
 import { Stack } from '../../support/stack.js';
 import { expectNoLeak, names } from '../../support/values.js';
@@ -41,8 +41,15 @@ const MEMCACHED: Cases = [
 
 /** Opcode, bytes of extras, value. */
 const OPCODES = {
-  get: [0, 0, ''], set: [1, 8, 'v'], add: [2, 8, 'v'], replace: [3, 8, 'v'], delete: [4, 0, ''], incr: [5, 20, ''],
-  append: [14, 0, 'v'], touch: [28, 4, ''], gat: [29, 4, ''],
+  get: [0, 0, ''],
+  set: [1, 8, 'v'],
+  add: [2, 8, 'v'],
+  replace: [3, 8, 'v'],
+  delete: [4, 0, ''],
+  incr: [5, 20, ''],
+  append: [14, 0, 'v'],
+  touch: [28, 4, ''],
+  gat: [29, 4, ''],
 } as const;
 
 /** The replies are status codes. */
@@ -93,7 +100,7 @@ describe.each([
 });
 
 async function askMemcached(stack: Stack, bytes: Buffer): Promise<Buffer> {
-  const client = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);
+  const client = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED | CONN_UNDECIDED);
   client.send(bytes);
   await stack.settle();
   return client.takeBytes();

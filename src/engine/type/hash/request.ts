@@ -2,6 +2,7 @@
 import { FNX, FXX, GT, LT, NX, XX } from "../../base/words";
 import { argSpan, command, nextArg, now } from "../../command/context";
 import { entryExpiry, NEVER } from "../../dict/entry";
+import { LISTPACK, LISTPACK_EX } from "../../dict/header";
 import { HGETDEL, HGETEX, HPERSIST, HSETEX } from "../../generated/commands";
 import { NOTE_DEL, NOTE_HDEL, NOTE_HEXPIRE, NOTE_HPERSIST, NOTE_HSET, NOTE_NEW } from "../../layout/note";
 import { STAT_DIRTY, STAT_EXPIRED_FIELDS } from "../../layout/stats";
@@ -63,6 +64,8 @@ function deletes(request: FieldsRequest): bool {
 export function changeField(request: FieldsRequest, field: usize, entry: usize): i32 {
   const old = entry == 0 ? NEVER : entryExpiry(entry);
   const expiry = request.expiry;
+  // Redis converts the encoding even if no field gets an expiry.
+  if (edited.encoding == LISTPACK && hasExpiryOption(request)) edited.encoding = LISTPACK_EX;
   if (command != HSETEX) {
     if (entry == 0) return FIELD_MISSING;
     if (expiry == NEVER && old == NEVER) return FIELD_PERSISTENT;
@@ -76,6 +79,10 @@ export function changeField(request: FieldsRequest, field: usize, entry: usize):
   if (command == HSETEX) putElement(argSpan(field), argSpan(nextArg(field)), expiry == SAME_EXPIRY ? old : expiry);
   else setElementExpiry(entry, expiry);
   return FIELD_UPDATED;
+}
+
+function hasExpiryOption(request: FieldsRequest): bool {
+  return request.expiry == NEVER ? command == HGETEX : request.expiry != SAME_EXPIRY && command != HGETDEL;
 }
 
 function meets(condition: u64, old: i64, expiry: i64): bool {

@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
-import { Stack } from '../../../support/stack.js';
 import { request } from '../../../support/resp.js';
+import { Stack } from '../../../support/stack.js';
 import { play } from '../script.js';
 
 const WRONG_TYPE = '-WRONGTYPE Operation against a key holding the wrong kind of value';
 
 it('sets, reads and increments fields', () =>
-  play(new Stack(), `
+  play(
+    new Stack(),
+    `
     HMSET h a 1 b text => OK
     HMSET h a 1 b => -ERR wrong number of arguments for 'hmset' command
     HSETNX h a 2 => 0
@@ -24,10 +26,13 @@ it('sets, reads and increments fields', () =>
     HELLO 3
     HGETDEL h FIELDS 2 c c => ["-9223372036854775808" null]
     HVALS h => ["1.5" "text"]
-    HGETALL h => {"a" "1.5" "b" "text"}`));
+    HGETALL h => {"a" "1.5" "b" "text"}`,
+  ));
 
 it('expires a field at its millisecond, and rounds seconds up', () =>
-  play(new Stack(), `
+  play(
+    new Stack(),
+    `
     HSETEX h PX 1001 FIELDS 1 a 1 => 1
     OBJECT ENCODING h => "listpackex"
     HEXPIRETIME h FIELDS 1 a => [1700000002]
@@ -37,10 +42,13 @@ it('expires a field at its millisecond, and rounds seconds up', () =>
     + 1
     RANDOMKEY => nil
     SCAN 0 => ["0" []]
-    INCR h => 1`));
+    INCR h => 1`,
+  ));
 
 it('rejects bad arguments in the order of Redis 8.8', () =>
-  play(new Stack(), `
+  play(
+    new Stack(),
+    `
     SET s 1
     HEXPIRE s x FIELDS 1 a => ${WRONG_TYPE}
     HSETEX s FIELDS 1 a 1 => ${WRONG_TYPE}
@@ -61,7 +69,8 @@ it('rejects bad arguments in the order of Redis 8.8', () =>
     HSETEX h FIELDS 2147483648 a 1 => -ERR invalid number of fields
     HTTL h FIELD 1 a => -ERR Mandatory argument FIELDS is missing or not at the right position
     HPERSIST h FIELDS 0 a => -ERR Number of fields must be a positive integer
-    HGETDEL h FIELDS 1 a b => -ERR The \`numfields\` parameter must match the number of arguments`));
+    HGETDEL h FIELDS 1 a b => -ERR The \`numfields\` parameter must match the number of arguments`,
+  ));
 
 it('emits key events in the order of Redis', async () => {
   const stack = new Stack({ dispatch: 'ring' });

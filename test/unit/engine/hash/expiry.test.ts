@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { Stack } from '../../../support/stack.js';
-import { request } from '../../../support/resp.js';
-import { play } from '../script.js';
 import type { Engine } from '../../../../src/wasm/engine.js';
+import { request } from '../../../support/resp.js';
+import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep, names, stringsOf } from '../../../support/values.js';
+import { play } from '../script.js';
 
 const MANY = names('f', 20_000);
 
@@ -42,15 +42,18 @@ it('frees many fields in small steps, and all their nodes', async () => {
 });
 
 it.each([2, 600])('keeps the timer of %i fields wherever the hash goes', async (size) => {
-  const stack = new Stack();
+  const stack = new Stack({ shards: 4 });
   await setExpiring(stack, names('f', size));
-  await play(stack, `
+  await play(
+    stack,
+    `
     HSET h kept 1
     COPY h x => 1
     COPY h moved => 1
     MOVE moved 1 => 1
     EXPIRE x 100 => 1
-    RENAME h d => OK`);
+    RENAME h d => OK`,
+  );
   expect(await stack.line('INFO keyspace')).toMatch(/db0:.*subexpiry=2\r\ndb1:.*subexpiry=1/);
   await play(stack, '+ 2000\nPING');
   expect(await statistic(stack, 'expired_subkeys')).toBe(3 * size);
@@ -89,7 +92,9 @@ it('hides expired fields from reads outside the log, and frees none', async () =
   await setExpiring(stack, MANY);
   await play(stack, 'COPY h gone\nHEXPIRE h 9 FIELDS 2 f1 f2\nHSETEX small EX 1 FIELDS 1 a 1\nHSET small b 2');
   exportsOf(stack).setReplicated(1);
-  await play(stack, `
+  await play(
+    stack,
+    `
     + 2000
     HLEN h => 2
     HVALS h => ["v" "v"]
@@ -97,7 +102,8 @@ it('hides expired fields from reads outside the log, and frees none', async () =
     HGETALL small => ["b" "2"]
     HRANDFIELD small -3 => ["b" "b" "b"]
     TYPE gone => none
-    DBSIZE => 3`);
+    DBSIZE => 3`,
+  );
   expect(await stack.line('HRANDFIELD h')).toMatch(/^\$2\r\nf[12]\r\n$/);
   expect(new Set(await askStrings(stack, 'HRANDFIELD', 'h', -1000))).toEqual(new Set(['f1', 'f2']));
   expect(await statistic(stack, 'expired_subkeys')).toBe(0);

@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
-import { Stack } from '../../../support/stack.js';
 import { Random } from '../../../support/random.js';
 import type { Arg } from '../../../support/resp.js';
+import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, names, stringsOf } from '../../../support/values.js';
 import { HashModel, integer } from './model.js';
 
-const KEYS = ['a', 'b', 'c'];
+/** With 4 shards, the first two share one. */
+const KEYS = ['a', 'b', 'x'];
 const ROUNDS = 300;
 
 /** A random command, and the model's reply to it. */
@@ -38,7 +39,10 @@ function nextCommand(random: Random, model: HashModel, pool: readonly string[], 
       return [['HPEXPIRE', key, ms, condition, ...clause], model.expire(key, chosen, now + ms, condition)];
     }
     case 7:
-      return [['HPEXPIREAT', key, now + ms, 'NX', 'FIELDS', pool.length, ...pool], model.expire(key, pool, now + ms, 'NX')];
+      return [
+        ['HPEXPIREAT', key, now + ms, 'NX', 'FIELDS', pool.length, ...pool],
+        model.expire(key, pool, now + ms, 'NX'),
+      ];
     case 8:
       return [['HPTTL', key, ...clause], model.each(key, chosen, integer(-2), ({ expiry }) => ttl(expiry, now))];
     case 9:
