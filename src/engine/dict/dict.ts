@@ -69,6 +69,23 @@ function putPacked(dict: Dict, entry: usize): i32 {
   return old == 0 ? ADDED : EXISTED;
 }
 
+/**
+ * Adds a member that a packed draft is known to lack, without searching for it. `previous` is the last call's result,
+ * which makes ascending integers cheap. Returns the new entry, or 0 if the draft needs `putEntry`.
+ */
+export function addAbsent(draft: Dict, entry: usize, previous: usize): usize {
+  const size = entrySize(entry);
+  if (isTrie(draft) || entryHasTexts(entry) || draft.bytes + size > PACKED_MAX) return 0;
+  const encoding = encodingWith(draft, entry, draft.count + 1);
+  if (encoding == HASHTABLE || draft.count == PACKED_COUNT_MAX) return 0;
+  const at = encoding == INTSET ? placeOfInteger(draft, entryName(entry), previous) : packedEnd(draft);
+  draft.count++;
+  draft.encoding = encoding;
+  resizePacked(draft, at, 0, size);
+  copyBytes(at, entry, size);
+  return at;
+}
+
 /** Gives a packed draft the large form. Returns false if out of memory. */
 export function convertToTrie(dict: Dict): bool {
   const trie = changetype<Trie>(SCRATCH_TRIE);

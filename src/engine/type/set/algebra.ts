@@ -13,13 +13,14 @@ import { isAtOnce, tryAtOnce } from "../../job/at-once";
 import { cancelStartedJob, startSteps } from "../../job/job";
 import { TYPE_SET } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
+import { NO_EXPIRY } from "../../keyspace/link";
 import { NOTE_DEL, NOTE_SDIFFSTORE, NOTE_SINTERSTORE, NOTE_SUNIONSTORE } from "../../layout/note";
 import { ELEMENTS_AT_ONCE } from "../../value/edit";
 import { REPLY_BUDGET } from "../../value/read";
 import { beginDraft, makeSpaceForElements, storeDraft } from "../../value/store";
 import { skipArguments } from "../../wire/key-run";
+import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
-import { NO_EXPIRY } from "../../keyspace/link";
 import {
   addSource, beginCombining, beginListing, Combination, combineSome, DIFFERENCE, dropDraft, INTERSECTION, needsDraft,
   TO_COUNT, TO_REPLY, TO_STORE, UNION,
@@ -169,7 +170,7 @@ function combine(job: AlgebraJob): void {
 
 function finish(job: AlgebraJob): void {
   if (job.outcome == FAILS_BY_TYPE) wrongType();
-  else if (job.outcome == FAILS_BY_MEMORY) outOfMemory();
+  else if (job.outcome == FAILS_BY_MEMORY) failReply();
   else if (job.outcome == RESTARTS) start(job.operation, job.target, job.keys, job.limit);
   else if (job.target == TO_COUNT) integer(min(job.found, job.limit));
   else if (job.target == TO_STORE) storeResult(job);

@@ -6,8 +6,9 @@
  *   drafting   adds to and removes from a draft. Its time does not grow with the number of sources.
  */
 import { Span } from "../../base/span";
-import { putEntry, removeFromDict } from "../../dict/dict";
+import { addAbsent, putEntry, removeFromDict } from "../../dict/dict";
 import { entryName } from "../../dict/entry";
+import { Dict, INTSET } from "../../dict/header";
 import { freeDict } from "../../dict/version";
 import { mayReply } from "../../job/at-once";
 import { replySpan } from "../../value/read";
@@ -29,9 +30,12 @@ export const TO_STORE: u8 = 2;
 
 /** A reply with up to this many members is collected in a draft, which saves the second pass and sorts integers. */
 const COLLECTED_MAX: u32 = 128;
+const COLLECTED_INTEGERS_MAX: u32 = 512;
 /** Probing is used up to this many lookups per member of all sources. Redis's STORE commands switch at 2 as well. */
 const STORE_PROBES_MAX: u64 = 2;
 const READ_PROBES_MAX: u64 = 8;
+/** A larger union is stored as a trie, which finds duplicates as fast as probing would. */
+const PROBED_UNION_MAX: u64 = 2048;
 const MEMBER_COST: i32 = 32;
 /** Changing a draft costs as much as this many searches in it. */
 const SEARCHES_PER_CHANGE: i32 = 3;
@@ -50,6 +54,8 @@ export class Combination extends DraftJob {
   /** The source being walked, null at the end of a pass, and the next one to search for its current member. */
   walked: Source | null;
   probed: Source | null;
+  /** The last result of `addAbsent`. */
+  added: usize;
   operation: u8;
   target: u8;
   isDrafting: bool;
@@ -89,7 +95,7 @@ export function beginCombining(job: Combination): void {
 
 function prefersDraft(job: Combination, inFirst: u64): bool {
   if (job.operation == INTERSECTION) return false;
-  if (job.operation == UNION && job.target == TO_STORE) return true;
+  if (job.operation == UNION && job.target == TO_STORE && job.members > PROBED_UNION_MAX) return true;
   const probes = (job.operation == UNION ? (job.members - inFirst) / 2 : inFirst) * job.sources;
   return probes > job.members * (job.target == TO_STORE ? STORE_PROBES_MAX : READ_PROBES_MAX);
 }
@@ -160,7 +166,7 @@ function probe(job: Combination, name: Span): u32 {
 
 /** Adds a member to the result, or removes it. Returns false if out of memory. */
 function take(job: Combination, entry: usize, removes: bool): bool {
-  if (job.found >= COLLECTED_MAX && !needsDraft(job)) dropDraft(job);
+  if (!needsDraft(job) && job.draft != null && isLarge(changetype<Dict>(job.draft))) dropDraft(job);
   const name = entryName(entry);
   const draft = job.draft;
   if (draft == null) {
@@ -168,10 +174,25 @@ function take(job: Combination, entry: usize, removes: bool): bool {
     job.found++;
     return true;
   }
+  if (!job.isDrafting) {
+    const previous = job.added;
+    job.added = addAbsent(draft, entry, previous);
+    if (job.added != 0) {
+      // An integer out of order passes other entries.
+      spend(MEMBER_COST + 2 * min(abs(<i32>(job.added - previous)), <i32>draft.bytes));
+      job.found++;
+      return true;
+    }
+  }
   spend(SEARCHES_PER_CHANGE * searchCost(draft, name));
   const result = removes ? removeFromDict(draft, name) : putEntry(draft, entry);
   job.found = draft.count;
   return result >= 0;
+}
+
+@inline
+function isLarge(draft: Dict): bool {
+  return draft.count >= (draft.encoding == INTSET ? COLLECTED_INTEGERS_MAX : COLLECTED_MAX);
 }
 
 /** Whether the draft may grow without bound. */

@@ -5,8 +5,9 @@
 import { Span, spanLength } from "../../base/span";
 import { argLength } from "../../command/context";
 import { advance, Cursor, cursorEntry, seek } from "../../dict/cursor";
-import { convertToTrie, findEntry } from "../../dict/dict";
+import { findEntry } from "../../dict/dict";
 import { Dict, HASHTABLE, isTrie } from "../../dict/header";
+import { isInTable, newLookupTable } from "../../dict/lookup-table";
 import { cloneDict, releaseDict } from "../../dict/version";
 import { TYPE_SET } from "../../keyspace/item";
 import { copyFrom, thisShard } from "../../lend/remote";
@@ -19,12 +20,13 @@ import {
 } from "../../value/remote-dict";
 import { needsTransfer } from "../../value/transfer";
 
-/** Costs, in the unit of REPLY_BUDGET: opening a source, a lookup in a trie, and passing one packed entry. */
+/** Costs, in the unit of REPLY_BUDGET: opening a source, a lookup in a trie and in a table, passing a packed entry. */
 const OPEN_COST: i32 = 512;
 const TRIE_COST: i32 = 128;
+const TABLE_COST: i32 = 32;
 const PACKED_ENTRY_COST: i32 = 4;
-/** A packed source with more members than this becomes a trie after as many lookups. */
-const LINEAR_MAX: u32 = 48;
+/** A packed source with more members than this gets a lookup table after as many lookups. */
+const LINEAR_MAX: u32 = 12;
 
 @unmanaged
 export class Source {
@@ -38,6 +40,7 @@ export class Source {
   remote: usize;
   reader: DictReader | null;
   lookups: u32;
+  table: usize;
   /** The current member. At the end, `rank` equals `count`. */
   cursor: Cursor;
   rank: u32;
@@ -87,22 +90,27 @@ export function openSource(key: usize): usize {
   source.remote = remote;
   source.reader = null;
   source.lookups = 0;
+  source.table = 0;
   return block;
 }
 
 export function closeSource(source: Source): void {
   spend(TRIE_COST);
+  if (source.table != 0) free(source.table);
   if (source.remote == 0) releaseDict(source.dict);
   endWalk(source);
   free(changetype<usize>(source));
 }
 
-/** Not for a source that is being walked: it may change the order of the members. */
 export function sourceHas(source: Source, name: Span): bool {
   const dict = source.dict;
   if (!isTrie(dict) && dict.count > LINEAR_MAX && ++source.lookups == LINEAR_MAX) {
-    spend(TRIE_COST * dict.count);
-    convertToTrie(dict);
+    spend(TABLE_COST * dict.count);
+    source.table = newLookupTable(dict);
+  }
+  if (source.table != 0) {
+    spend(TABLE_COST + min<i32>(spanLength(name), REPLY_BUDGET));
+    return isInTable(source.table, dict, name);
   }
   spend(searchCost(dict, name));
   if (source.remote == 0) return findEntry(dict, name) != 0;
