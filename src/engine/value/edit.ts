@@ -49,8 +49,8 @@ let isInPlace: bool = false;
 export let hasEditFailed: bool = false;
 
 /**
- * Opens the key in argument `key` for changing up to `elements` elements. A write that `grows` is refused when memory is
- * full. Returns false after an error reply.
+ * Opens the key in argument `key` for changing up to `elements` elements. A write that `grows` is refused when memory
+ * is full. Returns false after an error reply.
  */
 export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32, grows: bool): bool {
   if (grows && !makeSpaceForElements(elements)) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Engine } from '../../../../src/wasm/engine.js';
-import { request } from '../../../support/resp.js';
+import { bulkBytes, request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep, names, stringsOf } from '../../../support/values.js';
 import { play } from '../script.js';
@@ -54,9 +54,10 @@ it.each([2, 600])('keeps the timer of %i fields wherever the hash goes', async (
     EXPIRE x 100 => 1
     RENAME h d => OK`,
   );
-  expect(await stack.line('INFO keyspace')).toMatch(/db0:.*subexpiry=2\r\ndb1:.*subexpiry=1/);
+  await stack.ask('RESTORE', 'restored', 0, bulkBytes(Buffer.from(await stack.line('DUMP d'), 'latin1')));
+  expect(await stack.line('INFO keyspace')).toMatch(/db0:.*subexpiry=3\r\ndb1:.*subexpiry=1/);
   await play(stack, '+ 2000\nPING');
-  expect(await statistic(stack, 'expired_subkeys')).toBe(3 * size);
+  expect(await statistic(stack, 'expired_subkeys')).toBe(4 * size);
   await expectNoLeak(stack);
 });
 

@@ -11,8 +11,8 @@ interface Hash {
 }
 
 export const integer = (n: number): string => `:${n}\r\n`;
-export const array = (replies: readonly string[]): string => `*${replies.length}\r\n${replies.join('')}`;
-export const bulk = (text?: string): string => (text === undefined ? '$-1\r\n' : `$${text.length}\r\n${text}\r\n`);
+const array = (replies: readonly string[]): string => `*${replies.length}\r\n${replies.join('')}`;
+const bulk = (text?: string): string => (text === undefined ? '$-1\r\n' : `$${text.length}\r\n${text}\r\n`);
 
 export class HashModel {
   readonly #hashes = new Map<string, Hash>();
