@@ -71,7 +71,7 @@ const STEPS: readonly Step[] = [
 const LANES = [
   { shards: 1, dispatch: 'direct' },
   { shards: 1, dispatch: 'ring' },
-  { shards: 4, dispatch: 'auto' },
+  { shards: 5, dispatch: 'auto' },
 ];
 
 describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (options) => {

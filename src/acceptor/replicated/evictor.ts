@@ -29,6 +29,11 @@ const SPARE = 64;
 const SLACK = 4;
 const SLACK_MIN = 8 * 1024 ** 2;
 
+/** Why a node stops that lacks a write of the log. */
+export const SHARD_FULL: string =
+  'a write of the log has failed because a shard is full, whatever maxmemory says: start with more --shards. ' +
+  'The keys of one hash tag must fit in one shard';
+
 export interface EvictorOptions {
   readonly config: LiveConfig;
   readonly ports: readonly ShardPort[];
@@ -75,11 +80,7 @@ export class Evictor {
     this.#exhausted.clear();
     this.check();
     const failures = this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.logFailures() >>> 0), 0);
-    if (failures === 0) return;
-    this.#options.fatal(
-      'a command of the log has failed for want of memory: this node no longer has what others have. A shard of it ' +
-        'is full, whatever maxmemory says: the keys of one hash tag must fit in one shard',
-    );
+    if (failures !== 0) this.#options.fatal(SHARD_FULL);
   }
 
   /** Checks memory use, starts eviction where needed, and updates the gate. */

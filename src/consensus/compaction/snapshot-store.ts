@@ -21,14 +21,6 @@ const DAMAGED = 'damaged.rdb';
 
 const NAME = /^(\d{16})-(\d+)\.rdb$/;
 
-/** The newest snapshot in a directory listing. */
-export function newestSnapshot(files: readonly string[]): string | undefined {
-  return files
-    .filter((name) => NAME.test(name))
-    .sort()
-    .at(-1);
-}
-
 export class SnapshotStore {
   readonly #disk: Disk;
   /** Newest first. */

@@ -103,7 +103,8 @@ const CASES: Readonly<Record<string, string>> = {
 };
 
 it.each(Object.entries(CASES))('%s', (_, script) => play(new Stack(), script));
-it.each(Object.entries(CASES))('%s, with four shards', (_, script) => play(new Stack({ shards: 4 }), script));
+// With two or four shards, the keys a, b and c would share one.
+it.each(Object.entries(CASES))('%s, with five shards', (_, script) => play(new Stack({ shards: 5 }), script));
 
 it('processes long strings in steps', async () => {
   const stack = new Stack({ dispatch: 'ring' });

@@ -125,10 +125,11 @@ const CASES: Readonly<Record<string, string>> = {
 };
 
 it.each(Object.entries(CASES))('%s', (_, script) => play(new Stack(), script));
-it.each(Object.entries(CASES))('%s, with four shards', (_, script) => play(new Stack({ shards: 4 }), script));
+// With two or four shards, the keys a, b and c would share one.
+it.each(Object.entries(CASES))('%s, with five shards', (_, script) => play(new Stack({ shards: 5 }), script));
 
 it('moves long values between shards', async () => {
-  const stack = new Stack({ shards: 4 });
+  const stack = new Stack({ shards: 5 });
   const long = 'v'.repeat(300_000);
   await stack.ask('SET', 'a', long);
   for (let i = 0; i < 8; i++) {
