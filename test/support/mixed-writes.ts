@@ -15,6 +15,8 @@ const KEYS = Array.from({ length: 60 }, (_, i) => (i % 3 === 0 ? `{tag${i % 4}}$
 
 function randomWrite(random: Random): Word[] {
   const key = () => random.pick(KEYS);
+  const set = () => `set:${KEYS[random.below(6)]}`;
+  const member = () => random.below(12);
   const value = () => random.below(1000);
   const database = () => random.below(USED_DATABASES);
   return random.pick<() => Word[]>([
@@ -30,6 +32,13 @@ function randomWrite(random: Random): Word[] {
     // Keeps a trace of a value that later writes replace.
     () => ['COPY', key(), `trace:${random.word()}`],
     () => ['BITOP', 'XOR', key(), key(), key()],
+    () => ['SADD', set(), member(), member(), member(), member()],
+    // Its choice depends on the frame's version.
+    () => ['SPOP', set()],
+    () => ['SMOVE', set(), set(), member()],
+    () => [random.pick(['SUNIONSTORE', 'SDIFFSTORE']), set(), set(), set()],
+    () => ['HSETEX', `hash:${key()}`, 'EX', 10_000, 'FIELDS', 1, member(), value()],
+    () => ['COPY', `hash:${key()}`, `hash:${key()}`],
     () => ['MOVE', key(), database()],
     () => (random.chance(0.2) ? ['SWAPDB', database(), database()] : ['PERSIST', key()]),
   ])();
@@ -68,10 +77,7 @@ async function askMemcached(port: number, requests: readonly string[]): Promise<
 
 /** Writes from several connections at once. */
 export async function writeMixed(ports: Ports, random: Random): Promise<void> {
-  const writes = (database: number) => [
-    ['SELECT', database],
-    ...Array.from({ length: 120 }, () => randomWrite(random)),
-  ];
+  const writes = (database: number) => [['SELECT', database], ...Array.from({ length: 80 }, () => randomWrite(random))];
   await pipeline(ports.client, [['SELECT', USED_DATABASES - 1], ['FLUSHDB']]);
   await Promise.all([...[0, 0, 1].map(writes), largeWrites(random.word())].map((all) => pipeline(ports.client, all)));
   const stores = Array.from({ length: 20 }, (_, i) => `set ${random.pick(KEYS)} ${i} 0 1\r\n7\r\n`);

@@ -5,7 +5,7 @@
  *   bin     slot / 128
  *   shard   bin modulo the number of shards
  */
-import { SLOT_CRC } from "../layout/memory";
+import { SLOT_CRC, SLOT_CRC_SIZE } from "../layout/memory";
 import { BIN_SLOTS, SLOTS } from "../layout/placement";
 
 const POLYNOMIAL: u32 = 0x1021;
@@ -47,7 +47,7 @@ function findByte(at: usize, end: usize, byte: u8): usize {
 /** Slicing-by-8. The CRC is kept with its bytes swapped, so that it lines up with little-endian words. */
 @inline
 function crc16(at: usize, end: usize): u32 {
-  if (load<u16>(SLOT_CRC + 8 * TABLE - 2) == 0) makeTables();
+  if (load<u16>(SLOT_CRC + SLOT_CRC_SIZE - 2) == 0) makeTables();
   // Leading zeros do not change this CRC, so the odd bytes at the start count as a whole word.
   const odd = (end - at) & 7;
   at += odd;

@@ -78,7 +78,7 @@ export const RDB_OUTPUT: u32 = RDB_WRITER + RDB_WRITER_SIZE;
 export const RDB_OUTPUT_SIZE: u32 = 64 * KIB - RDB_WRITER_SIZE;
 
 export const SLOT_CRC: u32 = RDB_OUTPUT + RDB_OUTPUT_SIZE;
-const SLOT_CRC_SIZE: u32 = 4 * KIB;
+export const SLOT_CRC_SIZE: u32 = 4 * KIB;
 
 export const REQUESTS: u32 = SLOT_CRC + SLOT_CRC_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;

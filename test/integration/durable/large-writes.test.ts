@@ -12,7 +12,7 @@ const servers = useServers();
 it.each([1, 4])('with %i shards', async (shards) => {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-large-'));
   servers.later(() => rmSync(dir, { recursive: true }));
-  const client = await servers.open(await servers.start({ dir, appendonly: 'yes', shards }));
+  const client = await servers.open(await servers.start({ dir, appendonly: 'yes', 'log-segment-size': '1mb', shards }));
   const random = new Random(shards);
   const values = [3, 3_000_001, 0, 70_002, 300_003, 5].map((length) => random.bytes(length));
   const requests = [

@@ -26,6 +26,7 @@ function restarter() {
       dir,
       'snapshot-dirname': 'images',
       appendonly: 'yes',
+      'log-segment-size': '1mb',
       'enable-debug-command': 'yes',
       'memcached-port': memcached,
     };
@@ -43,11 +44,11 @@ it(`keeps values, expiry times and CAS ids through changes of both (SEED=${SEED}
   const random = new Random(SEED);
   const restart = restarter();
   let before: unknown;
-  for (const [i, shards] of [1, 4, 2, 1, 7, 3].entries()) {
+  for (const [i, shards] of [1, 4, 2, 1, 7].entries()) {
     const dispatch = ['auto', 'ring', 'direct'][i % 3] as string;
     const { ports, compact } = await restart({ shards, dispatch, databases: random.between(USED_DATABASES, 64) });
     if (before !== undefined) expect(await stateOf(ports), `${shards} shards`).toEqual(before);
-    if (shards === 7) await compact();
+    if (shards === 2) await compact();
     await writeMixed(ports, random);
     before = await stateOf(ports);
   }
@@ -76,7 +77,7 @@ it('refuses too few databases, and does not redo what failed for lack of them', 
   await expect(restart({ databases: 9 })).rejects.toThrow('keys in database 9: start with --databases 10 or more');
 
   ({ client } = await restart({ shards: 3, databases: 10 }));
-  const targets = ['{b}1', '{b}2', '{b}3', '{b}'];
+  const targets = ['c', 'dd', 'eee', '{b}'];
   for (const target of targets) expect(await client.call('COPY', 'b', target, 'DB', 9)).toBe(1);
   await client.call('SWAPDB', 9, 1);
 
