@@ -16,7 +16,7 @@ _begin-snapshot _end-snapshot _load _reserve dump restore _half-made _metadump _
 _encodings hset hsetnx hmset hget hmget hgetall hkeys hvals hlen hexists hstrlen hdel hgetdel hincrby
 hincrbyfloat hrandfield hscan hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime
 hpersist hgetex hsetex sadd srem smove sismember smismember scard smembers spop srandmember sscan sinter
-sinterstore sintercard sunion sunionstore sunioncard sdiff sdiffstore sdiffcard _slot _digest
+sinterstore sintercard sunion sunionstore sunioncard sdiff sdiffstore sdiffcard _slot _digest _abandon
 `
   .trim()
   .split(/\s+/);

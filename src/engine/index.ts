@@ -357,8 +357,9 @@ export function volatileKeysIn(logical: u32): u32 {
   return rootOf(physicalOf(logical)).volatileKeys;
 }
 
+/** Removed keys whose memory is not freed yet. */
 export function garbageKeys(): u32 {
-  return state().garbageKeys;
+  return state().garbageKeys + state().garbageValues;
 }
 
 /** For tests of recovery: dies as if in the middle of a change. */

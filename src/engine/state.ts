@@ -80,6 +80,8 @@ export class State {
   garbageKeys: u32;
   /** memory/node.ts: head of the list of nodes without references. */
   garbageNodes: u32;
+  /** Values of removed keys that have joined that list since it was last empty. */
+  garbageValues: u32;
   /** A node has been allocated at some time. */
   hasNodes: bool;
   /** Fields have expired since compaction last failed to make space. */

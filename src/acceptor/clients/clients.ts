@@ -181,6 +181,8 @@ export class Clients {
     // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
     if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
-    return exceedsOutputLimit(output, { pending, buffered, taken }, isSubscribed ? pubsub : normal, now);
+    const limit = isSubscribed ? pubsub : normal;
+    if (limit.hardBytes > 0 && buffered + connection.heldBytes > limit.hardBytes) return true;
+    return exceedsOutputLimit(output, { pending, buffered, taken }, limit, now);
   }
 }

@@ -151,6 +151,13 @@ export class Connection {
     return this.exchanges.length !== 0 || this.input !== undefined || this.output.pending !== 0;
   }
 
+  /** Bytes of replies that wait for earlier ones, or for those of other shards. */
+  get heldBytes(): number {
+    let bytes = 0;
+    for (const exchange of this.exchanges) bytes += exchange.heldBytes;
+    return bytes;
+  }
+
   /** The newest work in flight: an exchange id, `COMMAND`, or undefined when idle. */
   get answering(): Answering | undefined {
     return this.isInCommand ? COMMAND : this.exchanges.at(-1)?.id;
@@ -169,6 +176,7 @@ export class Connection {
   /** Accepts a record with `count` replies. `last` marks the shard's final record for this exchange. */
   deliver(exchange: Exchange, part: Part, count: number, last: boolean, gatherer: Gatherer): void {
     exchange.answered += count;
+    if (exchange.parts !== undefined || this.exchanges[0] !== exchange) exchange.heldBytes += part.end - part.start;
     if (exchange.parts !== undefined) gatherer.add(exchange, part);
     else if (this.exchanges[0] === exchange) this.send(part, exchange.muted);
     else exchange.ready.push(...chunksOf(part));
@@ -210,13 +218,14 @@ export class Connection {
       if (first.ready.length !== 0) {
         this.#sendAll(first.ready, first.muted);
         first.ready = [];
+        first.heldBytes = 0;
       }
       if (!first.isComplete) return;
-      if (first.failure !== undefined && first.hasArrays) {
-        this.#abort(first.failure);
+      if (first.failure !== undefined && first.hasArrays) this.#abort(first.failure);
+      if (this.#isSilent()) {
         gatherer.drop(first);
       } else if (first.parts !== undefined) {
-        const pieces = gatherer.finish(first, first.muted || this.#isSilent() ? undefined : this.output);
+        const pieces = gatherer.finish(first, first.muted ? undefined : this.output);
         if (pieces !== undefined) this.#sendAll(pieces, first.muted);
       }
       this.exchanges.shift();

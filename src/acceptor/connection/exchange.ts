@@ -25,6 +25,8 @@ export class Exchange {
   readonly parts: Part[] | undefined;
   /** Output that is ready but must wait for earlier exchanges. */
   ready: (Buffer | Reference)[] = [];
+  /** Bytes of text in `parts` and `ready`. */
+  heldBytes = 0;
   /** Address of a frame in the acceptor's memory to free when the exchange ends, or 0. */
   frame = 0;
   /** The exchange goes through the log. */

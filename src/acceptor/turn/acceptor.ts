@@ -38,6 +38,8 @@ export interface AcceptorOptions {
   readonly outputPause: () => number;
   /** Called on a protocol error, with its text. */
   readonly onBroken: (connection: Connection, error: string) => void;
+  /** Ends the long reads of a closed connection. Its id is in use until this resolves. */
+  readonly abandon: (connection: Connection) => Promise<unknown>;
 }
 
 /** Maximum size of one read. */
@@ -66,6 +68,7 @@ export class Acceptor {
   readonly #pendingInput: PendingInput;
   readonly #outputPause: () => number;
   readonly #onBroken: AcceptorOptions['onBroken'];
+  readonly #abandon: AcceptorOptions['abandon'];
   /** The connection being framed, and the size of its current read. */
   #framed: Connection | undefined;
   #framedBytes = 0;
@@ -76,7 +79,7 @@ export class Acceptor {
   /** A cached reading of the monotonic clock, in milliseconds. */
   time = 0;
 
-  constructor({ engine, dispatcher, commands, outputPause, onBroken }: AcceptorOptions) {
+  constructor({ engine, dispatcher, commands, outputPause, onBroken, abandon }: AcceptorOptions) {
     this.engine = engine;
     this.records = new ConnectionRecords(engine);
     this.readBuffer = new Uint8Array(engine.memory.buffer, engine.exports.readBuffer() >>> 0, READ_BYTES);
@@ -91,6 +94,7 @@ export class Acceptor {
     });
     this.#outputPause = outputPause;
     this.#onBroken = onBroken;
+    this.#abandon = abandon;
   }
 
   /** Adds a client; `flags` are CONN_... */
@@ -156,19 +160,20 @@ export class Acceptor {
     connection.output.abandon();
     // Dispatch its staged requests now, or their replies would go to the next connection with this id.
     if (connection.staged !== 0) this.#dispatcher.turn();
-    this.#forgetWhenDone(connection);
+    this.#forgetWhenDone(connection, connection.exchanges.length === 0 ? undefined : this.#abandon(connection));
   }
 
   /** Frees the id once no request is in flight. Running commands use it to find the client and its database. */
-  #forgetWhenDone(connection: Connection): void {
+  #forgetWhenDone(connection: Connection, abandoned?: Promise<unknown>): void {
     if (connection.exchanges.length !== 0 || connection.isInCommand) {
-      connection.onIdle = () => this.#forgetWhenDone(connection);
+      connection.onIdle = () => this.#forgetWhenDone(connection, abandoned);
       return;
     }
     if (connection.waitingFrame !== 0) this.engine.exports.releaseRequest(connection.waitingFrame);
     this.engine.exports.closeConnection(connection.id);
     this.connections[connection.id] = undefined;
-    this.#freeIds.push(connection.id);
+    if (abandoned === undefined) this.#freeIds.push(connection.id);
+    else void abandoned.then(() => this.#freeIds.push(connection.id));
   }
 
   /** Handles `length` bytes that a client's socket has put in the read buffer. */

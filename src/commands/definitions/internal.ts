@@ -23,6 +23,8 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_release', arity: 2 },
   /** Starts or cancels this shard's part of a multi-shard command (BATCH_TOGETHER). */
   { name: '_go', arity: 3 },
+  /** Ends the long reads of a closed connection. */
+  { name: '_abandon', arity: 2 },
 
   /** Unpins blobs once the replies that refer to them have been sent. */
   { name: '_unpin', arity: -2 },

@@ -3,6 +3,7 @@ import * as C from "../generated/commands";
 import { parsedInteger, readSigned } from "../base/decimal";
 import { evictCommand, victimsCommand } from "../eviction/victims";
 import { PONG, WRONG_ARITY_PING } from "../generated/texts";
+import { abandonCommand } from "../job/abandon";
 import { hasPartialWrite } from "../job/partial-write";
 import { digestCommand } from "../serial/digest";
 import { dump } from "../serial/dump";
@@ -137,6 +138,7 @@ export function dispatch(): void {
     case C.DEBUG_OBJECT: debugObject(); break;
     case C.BEGIN_SNAPSHOT: beginSnapshotCommand(); break;
     case C.END_SNAPSHOT: endSnapshotCommand(); break;
+    case C.ABANDON: abandonCommand(); break;
     case C.GO: goCommand(); break;
     case C.HALF_MADE: integer(<i64>hasPartialWrite()); break;
     case C.LOAD: loadCommand(); break;

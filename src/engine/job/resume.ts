@@ -19,6 +19,7 @@ import { STAT_COMMANDS } from "../layout/stats";
 import { state } from "../state";
 import { count } from "../stats";
 import { AREA_MIN, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
+import { isUnwanted } from "./abandon";
 import { clearFilter } from "./filter";
 import { freeJob, isHold, Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
 import { canStep, EachKeyJob } from "./many-keys";
@@ -155,7 +156,7 @@ function step(entry: Suspended, flags: u32): u32 {
   const job = changetype<Job>(entry.job);
   job.steps++;
   s.changing = 1;
-  const result = stepJob(job);
+  const result = isUnwanted(entry) ? STEP_DONE : stepJob(job);
   s.changing = 0;
   if (s.startedJob != 0) {
     // The command restarted as a new job.

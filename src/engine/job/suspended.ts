@@ -2,7 +2,7 @@
  * The list of unfinished batches, in arrival order. The first frame of each either has a job, or waits for a held key
  * or for an earlier batch of its connection.
  *
- *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list
+ *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list | bool abandoned
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
 import { isLogged } from "../command/logged";
@@ -28,9 +28,11 @@ export class Suspended {
   /** The frame for which `list` was computed (`listKeys` in filter.ts), or 0. */
   listed: u32;
   list: u32;
+  /** Its client has disconnected (abandon.ts). */
+  isAbandoned: bool;
 }
 
-export const SUSPENDED_HEADER: u32 = 24;
+export const SUSPENDED_HEADER: u32 = 32;
 /** Batches that the acceptor sends for itself belong to no connection and don't wait for each other. */
 const NO_CONNECTION: u32 = 0;
 
@@ -76,6 +78,7 @@ function fillIn(block: usize, batch: usize, bytes: u32, job: u32): Suspended {
   entry.frames = 1;
   entry.listed = 0;
   entry.list = 0;
+  entry.isAbandoned = false;
   appendEntry(entry);
   return entry;
 }

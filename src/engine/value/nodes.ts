@@ -2,8 +2,10 @@
 import { freeBranch, isBranch } from "../dict/branch";
 import { freeLeaf, leafCount } from "../dict/leaf";
 import { relocateTrieNode } from "../dict/relocate";
+import { STAT_LAZY_FREED } from "../layout/stats";
 import { nodeAt } from "../memory/node";
 import { state } from "../state";
+import { countMany } from "../stats";
 
 /** Blocks for one step of housekeeping or eviction. */
 export const BLOCKS_PER_STEP: i32 = 128;
@@ -18,6 +20,10 @@ export function freeNodes(blocks: i32): bool {
     blocks -= nodeAt(node).hasTexts ? 1 + leafCount(node) : 1;
     if (isBranch(node)) freeBranch(node);
     else freeLeaf(node);
+  }
+  if (s.garbageNodes == 0) {
+    countMany(STAT_LAZY_FREED, s.garbageValues);
+    s.garbageValues = 0;
   }
   return true;
 }

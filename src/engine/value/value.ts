@@ -7,12 +7,14 @@ import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict, releaseDict } from "../dict/version";
 import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { dropBlob, shareBlob } from "../keyspace/blob";
+import { databaseRoot, USE_LIVE } from "../keyspace/databases";
 import {
   blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_HASH, TYPE_SET, TYPE_STRING,
   typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { nodeAt } from "../memory/node";
+import { state } from "../state";
 
 @inline
 export function isDict(item: usize): bool {
@@ -59,7 +61,11 @@ export function dropValue(item: usize): void {
 
 function dropDict(item: usize): void {
   stopFieldTimer(item);
+  const s = state();
+  const garbage = s.garbageNodes;
   releaseDict(dictOf(item));
+  // The keys of a flushed database have been counted.
+  if (s.garbageNodes != garbage && databaseRoot(item).use == USE_LIVE) s.garbageValues++;
 }
 
 /** Call after copying an item to another block. */

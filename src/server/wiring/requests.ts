@@ -2,6 +2,7 @@
 
 import { GATHER_BUFFER_BYTES, Gatherer } from '../../acceptor/connection/gather.js';
 import type { Environment } from '../../acceptor/environment.js';
+import { abandonReads } from '../../acceptor/internal/abandon.js';
 import { HASH_BUFFER_BYTES, InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { Lender } from '../../acceptor/internal/lending/lender.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
@@ -49,6 +50,13 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
   });
   const internal = new InternalRequests(engine, dispatcher, allocate(HASH_BUFFER_BYTES));
   const outputPause = (): number => config.current.clientOutputPause;
-  const acceptor: Acceptor = new Acceptor({ engine, dispatcher, commands, outputPause, onBroken });
+  const acceptor: Acceptor = new Acceptor({
+    engine,
+    dispatcher,
+    commands,
+    outputPause,
+    onBroken,
+    abandon: (connection) => abandonReads(internal, ports.length, connection),
+  });
   return { acceptor, dispatcher, internal, lender: new Lender(engine, dispatcher, internal, now), ports };
 }

@@ -65,3 +65,17 @@ it('without memory, reads succeed and failed writes change nothing', async () =>
   expect(await askStrings(stack, 'SPOP', 'c', 1e9)).toHaveLength(2 * SIZE);
   await expectNoLeak(stack);
 });
+
+it.each([1, 4])('ends the reads of a client that has left, but not its writes, with %i shards', async (shards) => {
+  const stack = new Stack({ shards, dispatch: 'ring' });
+  await stack.line('SADD a m');
+  const client = stack.connect();
+  const read = request('SRANDMEMBER', 'a', -16_000_000);
+  client.send(Buffer.concat([request('GET', 'x'), read, request('SADD', 'a', ...names('', 1000)), read]));
+  stack.step();
+  stack.disconnect(client);
+  for (let round = 0; round < 50; round++) stack.step();
+  expect(stack.isBusy).toBe(false);
+  expect(await askStrings(stack, 'SMEMBERS', 'a')).toHaveLength(1001);
+  await expectNoLeak(stack);
+});
