@@ -33,3 +33,22 @@ export const WORDS_MOST = 512;
 export function copyWords(to: BigInt64Array, at: number, from: BigInt64Array, start: number, count: number): void {
   for (let i = 0; i < count; i++) to[at + i] = from[start + i] as bigint;
 }
+
+/** Views of one whole memory. */
+export interface MemoryViews {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
+}
+
+/** Like `copyBytes`, but a short copy allocates nothing. */
+export function copyBetween(to: MemoryViews, at: number, from: MemoryViews, start: number, length: number): void {
+  if (length >= FILL_MISALIGNED) {
+    copyBytes(to.bytes, at, from.bytes, start, length);
+    return;
+  }
+  const target = to.view;
+  const source = from.view;
+  let i = 0;
+  for (; i + 4 <= length; i += 4) target.setInt32(at + i, source.getInt32(start + i, true), true);
+  for (; i < length; i++) target.setUint8(at + i, source.getUint8(start + i));
+}

@@ -294,6 +294,7 @@ export class Engine {
   words!: Int32Array;
   unsigned!: Uint32Array;
   halves!: Uint16Array;
+  view!: DataView;
   onNote: OnNote | undefined;
   /** Set while the shard is lent. */
   links: ShardLinks | undefined;
@@ -312,7 +313,7 @@ export class Engine {
     const callShard: ShardLinks['callShard'] = (shard, task, a, b, c) =>
       (this.links as ShardLinks).callShard(shard, task, a, b, c);
     const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>
-      (this.links as ShardLinks).copyFrom(this.bytes, to, shard, from, bytes);
+      (this.links as ShardLinks).copyFrom(this, to, shard, from, bytes);
     const env = { memory, abort: failAssertion, note, callShard, copyFrom, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
@@ -320,6 +321,7 @@ export class Engine {
     this.bytes = new Uint8Array(memory.buffer);
     this.words = new Int32Array(memory.buffer);
     this.unsigned = new Uint32Array(memory.buffer);
+    this.view = new DataView(memory.buffer);
     this.halves = new Uint16Array(memory.buffer);
   }
 

@@ -1,10 +1,11 @@
 /** The engine's imports and exports for commands on lent shards (engine/lend). */
+import type { MemoryViews } from './copy.js';
 
 /** Connects an engine to the other shards of the running command. Addresses arrive signed. */
 export interface ShardLinks {
   callShard(shard: number, task: number, a: number, b: number, c: number): number;
   /** Copies into `memory`, which is the caller's. */
-  copyFrom(memory: Uint8Array, to: number, shard: number, from: number, bytes: number): void;
+  copyFrom(memory: MemoryViews, to: number, shard: number, from: number, bytes: number): void;
 }
 
 /** A part is one shard's state of the command. */

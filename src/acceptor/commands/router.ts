@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import { requestText } from '../../commands/replies/command-docs.js';
 import { type Command, commandById, runsAsFrame, subcommandByName } from '../../commands/table.js';
-import { type Config, textOfBytes } from '../../config/index.js';
+import type { Config } from '../../config/index.js';
 import {
   CONN_SUBSCRIBED,
   LOCAL_ARITY,
@@ -42,6 +42,7 @@ import { rememberKeys } from './multi-shard/remember-keys.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
+import { RequestContext } from './request-context.js';
 import { UnknownCommands } from './unknown.js';
 
 /** A command and its arguments for the slow log. `missing` counts omitted arguments. */
@@ -238,6 +239,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
     if (context.command.flags.has('write')) return replication.change(context);
+    if (replication.hasLease && replication.lane.reads.isEmpty) return this.#spread(context);
     return replication.confirmed().then(
       () => this.#spread(context),
       (error: Error) => new Failure(error.message),
@@ -307,22 +309,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
     const client = this.#server.clients.of(connection);
     client.lastLocal = command;
-    let { words } = request;
-    return {
-      server: this.#server,
-      client,
-      connection,
-      command,
-      frame: request.frame,
-      get args() {
-        return request.args;
-      },
-      // Decoded lazily: an MSET may carry many long values that are never needed as strings.
-      get words() {
-        words ??= request.args.map(textOfBytes);
-        return words;
-      },
-    };
+    return new RequestContext(this.#server, client, command, request);
   }
 }
 

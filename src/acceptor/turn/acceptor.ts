@@ -15,6 +15,7 @@ import {
   FRAMED_FULL,
   FRAMED_LOCAL,
   FRAMED_REMOTE,
+  LOCAL_SPREAD,
 } from '../../engine/layout/connection.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { PUBLISH_COMMAND, PUBLISH_COUNT } from '../../engine/layout/publish.js';
@@ -76,6 +77,7 @@ export class Acceptor {
   /** How often the framer has stopped during this read, and the time of the first stop. */
   #stops = 0;
   #firstStop = 0;
+  #isCorked = false;
   /** A cached reading of the monotonic clock, in milliseconds. */
   time = 0;
 
@@ -190,7 +192,8 @@ export class Acceptor {
     this.#framed = connection;
     this.#framedBytes = length;
     this.#frameAll(connection, length);
-    if (this.#stops >= CORK_FROM) connection.socket.uncork?.();
+    if (this.#isCorked) connection.socket.uncork?.();
+    this.#isCorked = false;
     this.#framed = undefined;
     // Bytes that were put back count when they are framed.
     connection.unanswered += length - (connection.input?.length ?? 0);
@@ -234,7 +237,7 @@ export class Acceptor {
         return;
       }
       // Each branch dispatches the connection's staged requests first.
-      if (result === FRAMED_LOCAL) this.#requests.take(connection);
+      if (result === FRAMED_LOCAL) this.#takeRequest(connection, at < end);
       else if (result === FRAMED_REMOTE)
         this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
       else dispatcher.turn();
@@ -249,12 +252,22 @@ export class Acceptor {
     }
   }
 
+  #takeRequest(connection: Connection, hasMore: boolean): void {
+    if (hasMore && this.engine.exports.stoppedReason() === LOCAL_SPREAD) this.#cork(connection);
+    this.#requests.take(connection);
+  }
+
+  /** Coalesces the further replies to this read: a write costs more than answering a request. */
+  #cork(connection: Connection): void {
+    if (!this.#isCorked) connection.socket.cork?.();
+    this.#isCorked = true;
+  }
+
   /** Whether this read has used up its budget. Called at each stop of the framer. */
   #isLong(connection: Connection, result: number): boolean {
     if (result === FRAMED_FULL) return true;
     if (++this.#stops === 1) this.#firstStop = performance.now();
-    // Coalesce the following replies: a write costs more than answering a request.
-    if (this.#stops === CORK_FROM) connection.socket.cork?.();
+    if (this.#stops === CORK_FROM) this.#cork(connection);
     return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
   }
 

@@ -48,7 +48,7 @@ export function expiryOrNone(item: usize): i64 {
 }
 
 /** Size of the block that a copy of the item under a key of that length needs. */
-export function copySize(item: usize, keyBytes: u32): u32 {
+function copySize(item: usize, keyBytes: u32): u32 {
   const expires = (flagsOf(item) & VOLATILE) != 0;
   return overhead(keyBytes, expires) + ((flagsOf(item) & SEPARATE) != 0 ? 4 : inlineLength(item));
 }

@@ -11,7 +11,7 @@ import { DIRECT_OUT } from '../../../engine/layout/memory.js';
 import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../message/frames.js';
 import type { KeyNote } from '../../../message/notes.js';
-import { copyBytes } from '../../../wasm/copy.js';
+import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { Engine } from '../../../wasm/engine.js';
 import type { ShardLinks } from '../../../wasm/lending.js';
 import { chunksOf } from '../../connection/connection.js';
@@ -42,8 +42,6 @@ interface Part {
 }
 
 const MINUS = 0x2d;
-/** Below this many bytes, a loop is faster than `copyBytes`, which creates a view. */
-const MIN_BULK_COPY = 96;
 
 export class LentCommand implements ShardLinks {
   readonly request: LentRequest;
@@ -157,11 +155,8 @@ export class LentCommand implements ShardLinks {
     return result;
   }
 
-  copyFrom(memory: Uint8Array, to: number, shard: number, from: number, bytes: number): void {
-    const source = (shard === ACCEPTOR ? this.#acceptor : (this.#byShard[shard] as Part).port.engine).bytes;
-    const at = to >>> 0;
-    const start = from >>> 0;
-    if (bytes < MIN_BULK_COPY) for (let i = 0; i < bytes; i++) memory[at + i] = source[start + i] as number;
-    else copyBytes(memory, at, source, start, bytes);
+  copyFrom(target: MemoryViews, to: number, shard: number, from: number, bytes: number): void {
+    const source = shard === ACCEPTOR ? this.#acceptor : (this.#byShard[shard] as Part).port.engine;
+    copyBetween(target, to >>> 0, source, from >>> 0, bytes);
   }
 }

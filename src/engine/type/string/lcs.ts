@@ -10,10 +10,10 @@ import { error, syntaxError } from "../../command/errors";
 import {
   LCS_BOTH, LCS_MEMORY_LIMIT, LCS_NOT_STRINGS, LCS_OUT_OF_MEMORY, LCS_WORD_LEN, LCS_WORD_MATCHES,
 } from "../../generated/texts";
-import { SLICE, startSteps, SteppedJob } from "../../job/job";
+import { COPY_SLICE, SLICE, startSteps, SteppedJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
 import { TYPE_STRING } from "../../keyspace/item";
-import { copyFrom, ownerOf } from "../../lend/remote";
+import { copyFrom } from "../../lend/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
 import { isOtherType, locate } from "../../value/located";
@@ -55,6 +55,8 @@ class Space {
   result: u32;
   aLength: u32;
   bLength: u32;
+  /** Bytes of the two strings that have been copied. */
+  copied: u32;
 }
 
 const SPACE_HEADER: u32 = 64;
@@ -114,15 +116,13 @@ function isLongWord(arg: usize, length: u32, head: u64, tail: u32): bool {
   return (load<u64>(data) | 0x2020202020202020) == head && (rest | lower) == tail;
 }
 
-/** Looks up both operands, each in the memory of its shard. Returns false if one is not a string. */
+/** Measures both operands. Returns false if one is not a string. */
 function openStrings(): bool {
   let operand = locate(firstArg, true);
   if (isOtherType(operand, TYPE_STRING)) return false;
-  a = operand.data;
   aLength = operand.length;
   operand = locate(nextArg(firstArg), true);
   if (isOtherType(operand, TYPE_STRING)) return false;
-  b = operand.data;
   bLength = operand.length;
   return true;
 }
@@ -136,18 +136,31 @@ function enter(space: Space): void {
   table = (b + bLength + 3) & ~3;
 }
 
-/** A work space with a copy of the strings; null when there is no memory for it. */
+/** A work space with space for a copy of the strings; null when there is no memory for it. */
 function newSpace(tableBytes: u32): Space | null {
   const block = allocateWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
   if (block == 0) return null;
   memory.fill(block, 0, SPACE_HEADER);
-  copyFrom(block + SPACE_HEADER, ownerOf(firstArg), a, aLength);
-  copyFrom(block + SPACE_HEADER + aLength, ownerOf(nextArg(firstArg)), b, bLength);
   const space = changetype<Space>(block);
   space.aLength = aLength;
   space.bLength = bLength;
   enter(space);
   return space;
+}
+
+/** Copies the next slice of the strings. Returns false if one has expired or been removed since the last. */
+function copyStrings(space: Space): bool {
+  const end = min(aLength + bLength, space.copied + COPY_SLICE);
+  while (space.copied < end) {
+    const isFirst = space.copied < aLength;
+    const operand = locate(isFirst ? firstArg : nextArg(firstArg), false);
+    if (isOtherType(operand, TYPE_STRING) || operand.length != (isFirst ? aLength : bLength)) return false;
+    const offset = isFirst ? space.copied : space.copied - aLength;
+    const bytes = min(end - space.copied, operand.length - offset);
+    copyFrom(a + space.copied, operand.shard, operand.data + offset, bytes);
+    space.copied += bytes;
+  }
+  return true;
 }
 
 export function lcs(): void {
@@ -166,6 +179,7 @@ export function lcs(): void {
     error(LCS_OUT_OF_MEMORY);
     return;
   }
+  copyStrings(space);
   if (bytes <= STEP * 4) {
     while (!advance(space)) {}
     dropSpace(space);
@@ -177,7 +191,7 @@ export function lcs(): void {
     error(LCS_OUT_OF_MEMORY);
     return;
   }
-  job.pinsReads = true;
+  job.pinsReads = space.copied == aLength + bLength;
   job.space = <u32>changetype<usize>(space);
 }
 
@@ -186,7 +200,13 @@ function stepLcs(job: LcsJob): bool {
   const space = changetype<Space>(job.space);
   enter(space);
   readOptions();
-  return advance(space);
+  if (job.pinsReads) return advance(space);
+  if (!copyStrings(space)) {
+    lcs();
+    return true;
+  }
+  job.pinsReads = space.copied == aLength + bLength;
+  return false;
 }
 
 function dropSpace(space: Space): void {

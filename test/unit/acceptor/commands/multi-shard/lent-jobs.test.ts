@@ -235,3 +235,18 @@ it('BITOP starts again if a source on another shard expires', async () => {
   expect(await stack.ask('GET', c)).toBe('$5\r\nshort\r\n');
   await expectAllFreed(stack);
 });
+
+it('LCS starts again if a string expires while it is copied, and ends when its client leaves', async () => {
+  const stack = new Stack({ shards: 3 });
+  const [a, b] = stack.keyOfEach() as [string, string];
+  await stack.askAll(['SET', a, 'x'], ['SET', b, 'x'.repeat(LONG), 'PX', 100]);
+  const client = await begin(stack, 'LCS', a, b, 'LEN');
+  stack.clock.advance(1000);
+  await stack.settle();
+  expect(reply(client)).toBe(':0\r\n');
+
+  await stack.ask('SETRANGE', b, LONG, 'x');
+  stack.disconnect(await begin(stack, 'LCS', a, b));
+  await new Promise(setImmediate);
+  await expectAllFreed(stack);
+});

@@ -1,0 +1,40 @@
+/** The context of a client's request. A class, because an object literal with getters takes a microsecond to build. */
+
+import type { Command } from '../../commands/table.js';
+import { textOfBytes } from '../../config/index.js';
+import type { Client } from '../clients/client.js';
+import type { Connection } from '../connection/connection.js';
+import type { CommandContext } from '../handler.js';
+import type { AcceptorRequest } from '../turn/acceptor-requests.js';
+
+type Request = Pick<AcceptorRequest, 'args' | 'words' | 'frame'>;
+
+export class RequestContext<Parts> implements CommandContext<Parts> {
+  readonly server: Parts;
+  readonly client: Client;
+  readonly connection: Connection;
+  readonly command: Command;
+  readonly frame: number | undefined;
+  readonly #request: Request;
+  #words: readonly string[] | undefined;
+
+  constructor(server: Parts, client: Client, command: Command, request: Request) {
+    this.server = server;
+    this.client = client;
+    this.connection = client.connection;
+    this.command = command;
+    this.frame = request.frame;
+    this.#request = request;
+    this.#words = request.words;
+  }
+
+  get args(): readonly Uint8Array[] {
+    return this.#request.args;
+  }
+
+  /** Decoded lazily: an MSET may carry many long values that are never needed as strings. */
+  get words(): readonly string[] {
+    this.#words ??= this.args.map(textOfBytes);
+    return this.#words;
+  }
+}
