@@ -144,7 +144,7 @@ export class DutyCycle {
     return this.#walker.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
   }
 
-  /** Runs one round, blocking only while the shard is borrowed. Returns false if there was no work. */
+  /** Runs one round, blocking while the shard is borrowed. Returns false if there was no work or it is lent. */
   doWork(): boolean {
     this.#isReplyRingFull = false;
     if (!this.#owns && this.#ownership.isLent) return false;

@@ -23,11 +23,9 @@ interface ValueFacts {
 }
 
 /** Fetches a value's storage details from its shard. Returns undefined if the key does not exist. */
-async function factsOf(
-  { server, ...context }: CommandContext<Parts>,
-  key: Uint8Array,
-): Promise<ValueFacts | undefined> {
-  const { database } = optionsOf({ server, ...context });
+async function factsOf(context: CommandContext<Parts>, key: Uint8Array): Promise<ValueFacts | undefined> {
+  const { server } = context;
+  const { database } = optionsOf(context);
   const shard = server.internal.shardOf(key);
   const { payload } = await server.internal.call(shard, DEBUG_OBJECT, [key], { database });
   const reply = parseReply(payload);

@@ -5,7 +5,7 @@
  */
 import { IDX, LEN, wordOf } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
-import { argc, argData, argLength, firstArg, nextArg } from "../../command/context";
+import { argc, argData, argLength, database, firstArg, nextArg } from "../../command/context";
 import { error, syntaxError } from "../../command/errors";
 import {
   LCS_BOTH, LCS_MEMORY_LIMIT, LCS_NOT_STRINGS, LCS_OUT_OF_MEMORY, LCS_WORD_LEN, LCS_WORD_MATCHES,
@@ -69,6 +69,8 @@ const EMIT: u32 = 2;
 class LcsJob extends SteppedJob {
   /** Address of the workspace. */
   space: u32;
+  /** The physical database of the strings, which SWAPDB may replace. */
+  database: u32;
 }
 
 @inline
@@ -136,7 +138,7 @@ function enter(space: Space): void {
   table = (b + bLength + 3) & ~3;
 }
 
-/** A work space with space for a copy of the strings; null when there is no memory for it. */
+/** An empty work space; null when there is no memory for it. */
 function newSpace(tableBytes: u32): Space | null {
   const block = allocateWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
   if (block == 0) return null;
@@ -192,6 +194,7 @@ export function lcs(): void {
     return;
   }
   job.pinsReads = space.copied == aLength + bLength;
+  job.database = database;
   job.space = <u32>changetype<usize>(space);
 }
 
@@ -201,7 +204,7 @@ function stepLcs(job: LcsJob): bool {
   enter(space);
   readOptions();
   if (job.pinsReads) return advance(space);
-  if (!copyStrings(space)) {
+  if (database != job.database || !copyStrings(space)) {
     lcs();
     return true;
   }
