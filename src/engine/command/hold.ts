@@ -1,6 +1,6 @@
 /**
- * Building blocks for work that the acceptor does with values. It holds the keys, reads, writes and releases them; other
- * commands on those keys wait. All shards receive holds in the same order, so holds cannot deadlock.
+ * Building blocks for work that the acceptor does with values. It holds the keys, reads, writes and releases them;
+ * other commands on those keys wait. All shards receive holds in the same order, so holds cannot deadlock.
  */
 import { hashOf } from "../index/hash";
 import { Job, JOB_HOLD, startJob } from "../job/job";

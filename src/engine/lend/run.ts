@@ -1,6 +1,7 @@
 /**
- * Runs a command on lent shards, for acceptor/internal/lending/lent-command.ts. The home runs the ordinary handler and its job;
- * the other shards serve its calls (remote.ts). The acceptor counts and times the command, and tracks its reads.
+ * Runs a command on lent shards, for acceptor/internal/lending/lent-command.ts. The home runs the ordinary handler and
+ * its job; the other shards serve its calls (remote.ts). The acceptor counts and times the command, and tracks its
+ * reads.
  */
 import { enterFrame, frame } from "../command/context";
 import { dispatch } from "../command/dispatch";
