@@ -42,6 +42,11 @@ function findSuite() {
   return here;
 }
 
+/** Whether the suite is of Redis 7.4 or later. */
+function isNewer(suite) {
+  return existsSync(join(suite, 'tests/unit/type/hash-field-expire.tcl'));
+}
+
 /** The suite writes into its folder, so it gets a copy. */
 function copySuite(from) {
   const to = mkdtempSync(join(tmpdir(), 'redis-suite-'));
@@ -88,6 +93,9 @@ function tlsClient(suite) {
 async function startServer(port, suite, isTls) {
   const listening = isTls ? tlsOptions(suite, port) : ['--port', String(port)];
   const args = ['dist/main.js', ...listening, '--shards', values.shards, '--dispatch', values.dispatch];
+  args.push('--http-port', '0', '--memcached-port', '0');
+  // Redis 7.0 has no listpack encoding for sets.
+  if (!isNewer(suite)) args.push('--set-max-listpack-entries', '0');
   const server = spawn(process.execPath, [...args, '--enable-debug-command', 'yes', '--loglevel', 'warning'], {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -166,14 +174,7 @@ async function runUnit(suite, unit) {
     '60',
     '--durable',
   ];
-  args.push(
-    '--ignore-encoding',
-    '--ignore-digest',
-    '--tags',
-    '-needs:repl -needs:save -needs:reset -needs:pfdebug',
-    '--single',
-    unit,
-  );
+  args.push('--tags', '-needs:repl -needs:save -needs:reset -needs:pfdebug', '--single', unit);
   if (isTls) args.push('--tls');
   for (const name of settings.skip ?? []) args.push('--skiptest', name);
   for (const name of settings.only ?? []) args.push('--only', name);
@@ -198,7 +199,9 @@ if (source === undefined || spawnSync('tclsh', [], { input: '' }).error !== unde
   process.exit(0);
 }
 const suite = copySuite(source);
-const wanted = positionals.length > 0 ? positionals : Object.keys(UNITS);
+// Only the units marked `newer` have been adapted to a newer suite.
+const applies = (unit) => (isNewer(suite) ? UNITS[unit].newer : existsSync(join(suite, 'tests', `${unit}.tcl`)));
+const wanted = positionals.length > 0 ? positionals : Object.keys(UNITS).filter(applies);
 let failures = 0;
 console.log('| unit | passed | failed | skipped | why |\n| --- | --- | --- | --- | --- |');
 for (const unit of wanted) {
