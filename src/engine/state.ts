@@ -201,6 +201,8 @@ export class State {
   keptNodePages: u32;
   /** snapshot/fill.ts: the draft of the key whose parts are arriving, or 0. */
   loadedDraft: usize;
+  /** snapshot/overdraft.ts: the part of `snapshotPages` that is for loading. */
+  overdraftPages: u32;
 }
 
 @inline

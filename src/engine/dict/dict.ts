@@ -14,7 +14,7 @@ import {
   REMOVED, Trie,
 } from "./header";
 import { INDEX_ENTRY, newLeaf } from "./leaf";
-import { findPacked, packedEnd, packedStart, placeOfInteger, resizePacked } from "./packed";
+import { extendsIntset, findPacked, packedEnd, packedStart, placeOfInteger, resizePacked } from "./packed";
 import { LEAF_CONTENT_MAX } from "./reshape";
 import { findInTrie, putInTrie, releaseTrie, removeFromTrie } from "./trie";
 
@@ -46,7 +46,8 @@ export function putEntry(dict: Dict, entry: usize): i32 {
 }
 
 function putPacked(dict: Dict, entry: usize): i32 {
-  const old = findPacked(dict, entryName(entry));
+  const isLast = extendsIntset(dict, entryName(entry));
+  const old: usize = isLast ? 0 : findPacked(dict, entryName(entry));
   if (old != 0 && dict.type == TYPE_SET) return EXISTED;
   const before = old == 0 ? 0 : plainEntrySize(old);
   const after = entrySize(entry);
@@ -60,7 +61,7 @@ function putPacked(dict: Dict, entry: usize): i32 {
   }
   if (bytes > <u32>dict.capacity) return OVER_CAPACITY;
 
-  const at = old != 0 ? old : encoding == INTSET ? placeOfInteger(dict, entryName(entry)) : packedEnd(dict);
+  const at = old != 0 ? old : encoding == INTSET && !isLast ? placeOfInteger(dict, entryName(entry)) : packedEnd(dict);
   dict.expiring += <u32>entryExpires(entry) - <u32>(old != 0 && entryExpires(old));
   dict.count = elements;
   dict.encoding = encoding;

@@ -3,9 +3,10 @@
  * those of an intset in numeric order.
  */
 import { moveBytes } from "../base/bytes";
-import { Span, spanData, spanLength } from "../base/span";
+import { readSigned } from "../base/decimal";
+import { equalSpans, Span, spanData, spanLength } from "../base/span";
 import { entryName, hasPlainName, plainEntrySize, plainNameTail } from "./entry";
-import { Dict } from "./header";
+import { Dict, INTSET } from "./header";
 
 const MINUS: u8 = 0x2d;
 
@@ -36,6 +37,15 @@ export function placeOfInteger(dict: Dict, name: Span, near: usize = 0): usize {
   let entry = near != 0 && isLess(entryName(near), name) ? near : packedStart(dict);
   while (entry < packedEnd(dict) && isLess(entryName(entry), name)) entry += plainEntrySize(entry);
   return entry;
+}
+
+/** Whether the dict is an intset and `name` an integer above all its members, as each member of a saved intset is. */
+export function extendsIntset(dict: Dict, name: Span): bool {
+  if (dict.encoding != INTSET || dict.count == 0 || !readSigned(spanData(name), spanLength(name))) return false;
+  // The only zero byte of an entry is its second: the length of its value.
+  let last = packedEnd(dict) - 2;
+  while (load<u8>(last, 1) != 0) last--;
+  return !equalSpans(entryName(last), name) && isLess(entryName(last), name);
 }
 
 /** Compares two different integers in canonical decimal form. */

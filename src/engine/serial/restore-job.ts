@@ -2,6 +2,7 @@
 import { now, toEngineTime } from "../command/context";
 import { ADDED, Dict, EXISTED } from "../dict/header";
 import { freeDict } from "../dict/version";
+import { makeSpace } from "../eviction/reclaim";
 import { SteppedJob } from "../job/job";
 import { blobData } from "../keyspace/blob";
 import { SCRATCH_LIST } from "../layout/memory";
@@ -80,7 +81,7 @@ function addElement(reader: ValueReader, draft: Dict, expiry: i64): u32 {
   const name = unpackedSpan(storedName(reader), SCRATCH_LIST);
   const value = unpackedSpan(storedValue(reader), SCRATCH_LIST + SLAB_BLOCK_MAX);
   if (inputIsCorrupt()) return RESTORE_CORRUPT;
-  const result = addToDraft(draft, name, value, expiry);
+  const result = addToDraft(draft, name, value, expiry, (size: u32): bool => makeSpace(size));
   dropUnpacked(storedName(reader));
   dropUnpacked(storedValue(reader));
   return result == ADDED ? RESTORE_DONE : result == EXISTED ? RESTORE_CORRUPT : RESTORE_NO_MEMORY;

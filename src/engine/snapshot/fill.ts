@@ -2,7 +2,6 @@
  * `_load` turns snapshot records into items. It takes records with inline values, or one record and its value. It
  * replaces existing keys, replies with how many it replaced, and emits no notes.
  */
-import { DUPLICATE_ELEMENT } from "../generated/texts";
 import { copyBytes } from "../base/bytes";
 import { span } from "../base/span";
 import { lastInteger, readInteger } from "../command/arguments";
@@ -13,7 +12,7 @@ import {
 import { error, outOfMemory } from "../command/errors";
 import { ADDED, Dict, dictSize, EXISTED, NOT_ALLOCATED } from "../dict/header";
 import { freeDict, newDraft } from "../dict/version";
-import { makeSpace } from "../eviction/reclaim";
+import { DUPLICATE_ELEMENT } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
@@ -35,6 +34,7 @@ import { state } from "../state";
 import { addToDraft } from "../value/build";
 import { storeDict } from "../value/store";
 import { integer, ok } from "../wire/resp";
+import { endOverdraft, makeLoadSpace } from "./overdraft";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
 } from "./rdb/record";
@@ -42,14 +42,17 @@ import {
 /** Keys that the current command has replaced. */
 let replaced: u32 = 0;
 
-/** `_load records` or `_load record value`. With no records, it discards an unfinished key. */
+/** `_load records` or `_load record value`. With no records, it ends the load and discards an unfinished key. */
 export function loadCommand(): void {
   suppressNotes();
   replaced = 0;
   const records = argData(firstArg);
   const end = records + argLength(firstArg);
   const value: usize = argc == 2 ? nextArg(firstArg) : 0;
-  if (records == end) discardParts();
+  if (records == end) {
+    discardParts();
+    endOverdraft();
+  }
   for (let record = records; record < end; record += load<u32>(record, SNAPSHOT_SIZE)) {
     if (!(recordType(record) == TYPE_STRING ? loadString(record, value) : loadPart(record, value))) return;
   }
@@ -77,7 +80,7 @@ function loadPart(record: usize, value: usize): bool {
   const end = partEnd(record);
   for (let element = recordValue(record); element < end && result == ADDED; element = elementAfter(record, element)) {
     const bytes = value == 0 ? elementValue(element) : argSpan(value);
-    result = addToDraft(draft, elementName(element), bytes, elementExpiry(element));
+    result = addToDraft(draft, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
   }
   if (result == ADDED && hasFlag(record, SNAPSHOT_NOT_LAST)) return true;
   const isStored = result == ADDED && storeParts(record, draft);
@@ -93,7 +96,7 @@ function storeParts(record: usize, draft: Dict): bool {
   const hash = hashOf(key, keyBytes);
   const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
   selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
-  if (!makeSpace(overhead(keyBytes, expiry != 0) + dictSize(draft))) return false;
+  if (!makeLoadSpace(overhead(keyBytes, expiry != 0) + dictSize(draft))) return false;
   const old = findEvenIfExpired(root, key, keyBytes, hash);
   if (old != 0) replaced++;
   return storeDict(old, span(key, keyBytes), hash, draft, expiry);
@@ -133,7 +136,7 @@ function loadRecord(record: usize, value: usize, blob: usize): bool {
   }
   selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
   const size = base + (isInline ? length : 4);
-  const item = makeSpace(size) ? allocateItem(size) : 0;
+  const item = makeLoadSpace(size) ? allocateItem(size) : 0;
   if (item == 0) return failLoad(blob);
   const itemFlags = (load<u8>(record, SNAPSHOT_TYPE) & TYPE_MASK) | ((flags & SNAPSHOT_RAW) != 0 ? RAW : 0)
     | (isExtended ? HAS_EXTENSION : 0) | (expiry != 0 ? HAS_EXPIRY_FIELDS : 0) | (isInline ? 0 : SEPARATE);
@@ -161,7 +164,7 @@ function failLoad(blob: usize): bool {
 }
 
 function newBlob(value: usize, length: u32): usize {
-  const blob = makeSpace(BLOB_HEADER + length) ? allocateRun(BLOB_HEADER + length, 0) : 0;
+  const blob = makeLoadSpace(BLOB_HEADER + length) ? allocateRun(BLOB_HEADER + length, 0) : 0;
   if (blob == 0) return 0;
   formatBlob(blob, length);
   memory.copy(blobData(blob), value, length);

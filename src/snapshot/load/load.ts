@@ -86,8 +86,6 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
     const keys = records - duplicates;
     return { path, bytes, keys, duplicates, digest, aux, skipped, expired, ms: performance.now() - began };
   } catch (error) {
-    // A `_load` without records discards an unfinished key.
-    for (let shard = 0; shard < parts.shards; shard++) void parts.internal.call(shard, LOAD, [new Uint8Array(0)]);
     await emptyShards(parts);
     throw new LoadError(path, (error as Error).message);
   }
@@ -141,6 +139,8 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
     signal?.removeEventListener('abort', stop);
     await worker.terminate();
     await Promise.all(inFlight);
+    // A `_load` without records ends the load.
+    await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, LOAD, [new Uint8Array(0)])));
   });
 }
 

@@ -93,7 +93,7 @@ export class Encoder {
     this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
   }
 
-  /** Encodes the records between two offsets of `source`, a shard's memory. `check` may throw within a long value. */
+  /** Encodes the records between two offsets of `source`. Calls `check`, which may throw, within long values. */
   add(source: RecordSource, from: number, end: number, check = (): void => {}): void {
     const { exports, bytes, unsigned } = this.#engine;
     const memory = source instanceof Uint8Array ? source : source.bytes;

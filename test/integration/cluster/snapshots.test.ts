@@ -1,10 +1,13 @@
 /** A node that has fallen behind the start of the leader's log catches up from a snapshot. */
+
 import { expect, it } from 'vitest';
 import type { ClusterDocument } from '../../../src/acceptor/cluster/document.js';
 import { compareContents } from '../../support/cluster/contents.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
+import { dict, LATER, requestsFor, smallDicts } from '../../support/dicts.js';
+import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 120_000;
@@ -34,12 +37,19 @@ it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async
   const { log } = await statusOf(away);
   await away.kill();
   await ask(leader, 'DEL', 'gone');
+  // The digests must agree although the forms differ.
+  await ask(other, 'CONFIG', 'SET', 'set-max-intset-entries', '0');
+  const writer = await open(leader);
+  const sets = [dict('set', 'some', names('', 100)), dict('set', 'many', names('m', 5000))];
+  for (const words of [...smallDicts(true), ...sets].flatMap(requestsFor)) await writer.callWith(words);
   await outrun(leader, log.last);
   away.start();
   await away.ready();
   await cluster().settle();
   await compareContents(cluster().nodes);
   expect(await ask(away, 'GET', 'gone')).toBeNull();
+  expect(await ask(away, 'SCARD', 'many')).toBe(5000);
+  expect(await ask(away, 'HPEXPIRETIME', 'expiring', 'FIELDS', '1', 'soon')).toEqual([LATER]);
   expect((await statusOf(leader)).snapshots.sentBytes).toBeGreaterThan(0);
   // The nodes' own consistency check agrees.
   await waitFor(async () => {

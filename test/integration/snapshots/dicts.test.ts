@@ -79,6 +79,19 @@ it('seeds a log with them, compacts it, and starts from it with other shards', a
   await expectKeys((await start({ dir, appendonly: true, shards: 3 })).client, [...KEYS, dict('set', 'later', ['a'])]);
 });
 
+it.each([1, 2])('loads its own file when it is full and may not evict (%i shards)', async (shards) => {
+  const options = { dir: directoryWith(), shards, maxmemory: '8mb' };
+  const { server, client } = await start(options);
+  const pairs = names('f', 100).flatMap((name, i) => [name, 'v'.repeat(100 + i)]);
+  let keys = 0;
+  while ((await client.call('HSET', keys, ...pairs)) === 100) keys++;
+  await client.call('SAVE');
+  await server.close();
+  const again = (await start(options)).client;
+  expect(await again.call('DBSIZE')).toBe(keys);
+  expect(await again.call('SET', 'more', Buffer.alloc(1_000_000))).toMatch(/^-OOM/);
+});
+
 it('takes the last of duplicate keys, and refuses duplicate elements', async () => {
   const [first, last] = [dict('set', 'k', names('a', 4000)), dict('hash', 'k', names('b', 4000))];
   await expectKeys((await start({ dir: directoryWith([first, last]) })).client, [last]);

@@ -98,7 +98,7 @@ it.each(['direct', 'ring'])('saves every acknowledged write under load (dispatch
     expect(new Set(replies)).toEqual(new Set(['OK']));
     // An unacknowledged request may have renamed the last key.
     const keys = replies.slice(0, -1).flatMap((_, i) => (i % 10 === 8 ? [] : [`${who}:${i}`]));
-    expect(await reader.call('EXISTS', ...keys)).toBe(keys.length);
+    expect(await reader.callWith(['EXISTS', ...keys])).toBe(keys.length);
   }
 });
 
