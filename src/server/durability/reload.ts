@@ -7,7 +7,7 @@ interface ReloadParts extends Pick<DurabilityOptions, 'server' | 'fatal'> {
   readonly snapshots: Snapshots;
 }
 
-/** Rejects, with the data unchanged, if the save fails. If the load fails, the server ends and the file has the data. */
+/** A failed save changes nothing. If the load fails, the server ends and the file has the data. */
 export async function reloadData({ server, snapshots, fatal }: ReloadParts): Promise<void> {
   const { gate, dispatcher } = server;
   if (gate.isLoading || server.isStopping()) throw new Error('the server is starting or stopping');

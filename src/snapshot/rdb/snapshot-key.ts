@@ -1,4 +1,4 @@
-/** Converts snapshot records (engine/layout/snapshot.ts) to and from objects, for code that handles single keys. */
+/** Writes snapshot records (engine/layout/snapshot.ts) from objects, for code that handles single keys. */
 import {
   SNAPSHOT_CAS,
   SNAPSHOT_CLIENT_FLAGS,
@@ -34,7 +34,7 @@ export interface SnapshotKey {
 }
 
 /** Item types (engine/keyspace/item.ts). */
-const TYPES = { string: 1, set: 3, hash: 5 } as const;
+export const TYPES = { string: 1, set: 3, hash: 5 } as const;
 
 /** Size of a record with an inline value. */
 function recordSize({ key, value, extension }: SnapshotKey): number {
@@ -78,34 +78,4 @@ export function writeRecords(keys: readonly SnapshotKey[]): Buffer {
     at += size;
   }
   return records;
-}
-
-/** Yields copies of the records between two offsets. Pass `value` for a single record with a separate value. */
-export function* readRecords(memory: Buffer, from: number, end: number, value?: Buffer): Generator<SnapshotKey> {
-  for (let at = from; at < end; at += memory.readUInt32LE(at + SNAPSHOT_SIZE)) {
-    const flags = memory[at + SNAPSHOT_FLAGS] as number;
-    const type = memory[at + SNAPSHOT_TYPE];
-    const isExtended = (flags & SNAPSHOT_EXTENDED) !== 0;
-    const key = at + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
-    const keyEnd = key + memory.readUInt32LE(at + SNAPSHOT_KEY_BYTES);
-    const extension = () => ({
-      cas: memory.readBigUInt64LE(at + SNAPSHOT_CAS),
-      flags: memory.readUInt32LE(at + SNAPSHOT_CLIENT_FLAGS),
-      marks: memory.readUInt32LE(at + SNAPSHOT_MARKS),
-    });
-    const inline = memory.subarray(keyEnd, keyEnd + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES));
-    const part = (): Partial<SnapshotKey> => ({
-      type: type === TYPES.hash ? 'hash' : 'set',
-      isNotFirst: (flags & SNAPSHOT_NOT_FIRST) !== 0,
-      isNotLast: (flags & SNAPSHOT_NOT_LAST) !== 0,
-    });
-    yield {
-      database: memory[at + SNAPSHOT_DATABASE] as number,
-      key: Buffer.from(memory.subarray(key, keyEnd)),
-      value: value === undefined ? Buffer.from(inline) : type === TYPES.string ? value : Buffer.concat([inline, value]),
-      ...(type === TYPES.string ? {} : part()),
-      expiry: Number(memory.readBigInt64LE(at + SNAPSHOT_EXPIRY)),
-      ...(isExtended ? { extension: extension() } : {}),
-    };
-  }
 }
