@@ -50,8 +50,8 @@ export function storeDict(old: usize, key: Span, keyHash: u64, dict: Dict, expir
 }
 
 /**
- * A job that builds a draft while it holds the key. Holds do not stop FLUSHDB and SWAPDB. The job takes effect as of its
- * start, so they apply to its result.
+ * A job that builds a draft while it holds the key. Holds do not stop FLUSHDB and SWAPDB. The job takes effect as of
+ * its start, so they apply to its result.
  */
 @unmanaged
 export class DraftJob extends SteppedJob {
