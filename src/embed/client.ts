@@ -1,10 +1,17 @@
-/** The client of an embedded server: `call` runs any command, and the common ones have typed methods. */
-import type { Reply } from '../acceptor/in-process/reply-parser.js';
+/** The client of an embedded server. This file has the methods for strings and keys; it inherits the others. */
 import type { Word } from '../acceptor/in-process/request-writer.js';
+import { SetMethods } from './set-methods.js';
 import { msOf, type Span } from './span.js';
-
-export type Key = string | Uint8Array;
-export type Value = string | number | bigint | Uint8Array;
+import {
+  type ExpiryOptions,
+  expiryWords,
+  type Key,
+  type MatchOptions,
+  type Pairs,
+  pairWords,
+  timeOf,
+  type Value,
+} from './words.js';
 
 export interface ClientOptions {
   readonly database?: number;
@@ -12,74 +19,16 @@ export interface ClientOptions {
   readonly name?: string;
 }
 
-/** The transport: an in-process client (acceptor/in-process/client.ts). */
-interface Caller {
-  call(words: readonly Word[], wantsBytes?: boolean): Promise<Reply>;
-  ready(): Promise<void>;
-  readonly pending: number;
-  readonly isClosed: boolean;
-  close(): Promise<void>;
-}
-
-export interface SetOptions {
-  /** Time to live. */
-  readonly ttl?: Span;
-  /** Absolute expiry time. */
-  readonly expiresAt?: Date;
-  /** Keeps the key's current expiry. */
-  readonly keepTtl?: boolean;
+export interface SetOptions extends ExpiryOptions {
   /** Sets the key only if it does not exist (`new`), or only if it does (`existing`). */
   readonly onlyIf?: 'new' | 'existing';
 }
 
-export interface ScanOptions {
-  /** A glob-style pattern. */
-  readonly match?: string;
+export interface ScanOptions extends MatchOptions {
   readonly type?: string;
-  /** How many keys each SCAN call examines. */
-  readonly count?: number;
 }
 
-export class Client implements AsyncDisposable {
-  readonly #client: Caller;
-
-  constructor(client: Caller) {
-    this.#client = client;
-  }
-
-  /** Runs a command, decoding the reply's strings as text. An error reply rejects with a `ReplyError`. */
-  call<T extends Reply = Reply>(...words: Word[]): Promise<T> {
-    return this.#client.call(words) as Promise<T>;
-  }
-
-  /** Like `call`, but returns strings as `Buffer`s. */
-  callBytes<T extends Reply = Reply>(...words: Word[]): Promise<T> {
-    return this.#client.call(words, true) as Promise<T>;
-  }
-
-  /** Backpressure: resolves when there is capacity for more calls, which is at once unless many are pending. */
-  ready(): Promise<void> {
-    return this.#client.ready();
-  }
-
-  /** The number of unanswered calls. */
-  get pending(): number {
-    return this.#client.pending;
-  }
-
-  get isClosed(): boolean {
-    return this.#client.isClosed;
-  }
-
-  /** Closes the connection once all calls have been answered. */
-  close(): Promise<void> {
-    return this.#client.close();
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
+export class Client extends SetMethods {
   get(key: Key): Promise<string | null> {
     return this.call('GET', key);
   }
@@ -106,9 +55,8 @@ export class Client implements AsyncDisposable {
     return this.call('MGET', ...keys);
   }
 
-  async mset(values: Readonly<Record<string, Value>> | Iterable<readonly [Key, Value]>): Promise<void> {
-    const entries = Symbol.iterator in values ? [...values] : Object.entries(values);
-    await this.call('MSET', ...entries.flat());
+  async mset(values: Pairs): Promise<void> {
+    await this.callWords(['MSET', ...pairWords(values)]);
   }
 
   /** Returns the number of keys deleted. */
@@ -175,9 +123,7 @@ export class Client implements AsyncDisposable {
 
   /** Remaining time to live in milliseconds: `Infinity` without an expiry, undefined if the key does not exist. */
   async ttl(key: Key): Promise<number | undefined> {
-    const ms = await this.call<number>('PTTL', key);
-    if (ms === -2) return undefined;
-    return ms === -1 ? Number.POSITIVE_INFINITY : ms;
+    return timeOf(await this.call<number>('PTTL', key));
   }
 
   /** The type of the key's value; `none` if the key does not exist. */
@@ -194,17 +140,9 @@ export class Client implements AsyncDisposable {
   }
 
   /** Iterates over the keys. A key that exists throughout the iteration is yielded at least once. */
-  async *scan({ match, type, count }: ScanOptions = {}): AsyncGenerator<string, void, undefined> {
-    const words: Word[] = [];
-    if (match !== undefined) words.push('MATCH', match);
-    if (type !== undefined) words.push('TYPE', type);
-    if (count !== undefined) words.push('COUNT', count);
-    let cursor = '0';
-    do {
-      const [next, keys] = await this.call<[string, string[]]>('SCAN', cursor, ...words);
-      yield* keys;
-      cursor = next;
-    } while (cursor !== '0');
+  async *scan(options: ScanOptions = {}): AsyncGenerator<string, void, undefined> {
+    const type = options.type === undefined ? [] : ['TYPE', options.type];
+    for await (const page of this.scanPages(['SCAN'], options, type)) yield* page;
   }
 
   dbSize(): Promise<number> {
@@ -229,11 +167,8 @@ export class Client implements AsyncDisposable {
   }
 }
 
-function wordsOf({ ttl, expiresAt, keepTtl = false, onlyIf }: SetOptions): Word[] {
-  const words: Word[] = [];
-  if (ttl !== undefined) words.push('PX', msOf(ttl));
-  if (expiresAt !== undefined) words.push('PXAT', expiresAt.getTime());
-  if (keepTtl) words.push('KEEPTTL');
-  if (onlyIf !== undefined) words.push(onlyIf === 'new' ? 'NX' : 'XX');
+function wordsOf(options: SetOptions): Word[] {
+  const words = expiryWords(options);
+  if (options.onlyIf !== undefined) words.push(options.onlyIf === 'new' ? 'NX' : 'XX');
   return words;
 }
