@@ -1,4 +1,5 @@
 /** Rejects option combinations that cannot work or would mislead the user. */
+
 import {
   MAX_DATAGRAM_REQUEST,
   MAX_IN_FLIGHT,
@@ -10,6 +11,7 @@ import {
 } from '../plan/limits.js';
 import type { Plan } from '../plan/plan.js';
 import { KEYS_PATH } from '../plan/target-url.js';
+import { MAX_VALUE_BYTES } from '../plan/template.js';
 import { UsageError } from '../plan/usage-error.js';
 import { sizeRange } from '../plan/value-sizes.js';
 import type { Workload } from '../plan/workload.js';
@@ -35,11 +37,29 @@ export function checkPlan(plan: Plan, values: CommonValues): void {
   const { length } = plan.workload.operations;
   if (length > MAX_OPERATIONS)
     throw new UsageError(`${length} different commands are too many: at most ${MAX_OPERATIONS}`);
+  checkHashes(plan, values);
   checkKeys(plan);
   checkVerify(plan, values);
   checkValues(plan, values);
   if (plan.target.protocol === 'http') checkHttp(plan, values);
   if (plan.target.cluster) checkCluster(plan);
+}
+
+function checkHashes({ target, workload, preload }: Plan, values: CommonValues): void {
+  if (workload.fields === undefined) {
+    if (values.fields !== undefined) throw new UsageError('--fields is for --workload hash: give both');
+    return;
+  }
+  if (target.protocol !== 'redis') {
+    throw new UsageError(`${target.protocol} has no hash commands: --workload hash needs a redis:// or rediss:// URL`);
+  }
+  if (workload.verify) throw new UsageError('--verify checks only strings, not --workload hash');
+  if (workload.ttl !== undefined) throw new UsageError('--ttl applies only to strings, not to --workload hash');
+  if (preload && workload.fields * sizeRange(workload.values).most > MAX_VALUE_BYTES) {
+    throw new UsageError(
+      `a preloaded hash holds at most ${MAX_VALUE_BYTES} bytes: give fewer --fields or a smaller --value-size`,
+    );
+  }
 }
 
 function checkKeys({ target, workload }: Plan): void {

@@ -1,5 +1,7 @@
 /** Builds the Workload (operations, keys, values) from the options. */
+
 import { readCommand, uniqueNames } from '../plan/command.js';
+import { DEFAULT_FIELDS, HASH_WORKLOAD, hashPreset } from '../plan/hash-workload.js';
 import { readMixFile } from '../plan/mix-file.js';
 import { mixOf, PRESETS, type Preset, testNames, testOf } from '../plan/presets.js';
 import type { Target } from '../plan/target.js';
@@ -34,10 +36,11 @@ export function workloadOf(
   const workload: Workload = {
     operations: preset.operations,
     keys: values.keys ?? DEFAULT_KEYS,
-    keyPrefix: values.keyPrefix ?? 'key:',
+    keyPrefix: values.keyPrefix ?? preset.keyPrefix ?? 'key:',
     keyDigits: values.keyDigits ?? DEFAULT_DIGITS,
     distribution: values.distribution ?? preset.distribution ?? { kind: 'uniform' },
     values: values.values ?? preset.values ?? { kind: 'fixed', bytes: DEFAULT_BYTES },
+    ...(preset.fields === undefined ? {} : { fields: preset.fields }),
     ...(values.ttl === undefined ? {} : { ttl: values.ttl }),
     verify,
     allowMisses: values.allowMisses === true,
@@ -67,6 +70,7 @@ function operationsOf(
   if (values.tests !== undefined) return { operations: testsOf(values.tests, target) };
   if (values.ratio !== undefined) return { operations: mixOf(values.ratio.sets, values.ratio.gets) };
   if (values.workload === undefined && isFixedPath(target)) return { operations: [getOf(target.path)] };
+  if (values.workload === HASH_WORKLOAD) return hashPreset(values.fields ?? DEFAULT_FIELDS);
   return PRESETS.get(values.workload ?? 'mixed') as Preset;
 }
 

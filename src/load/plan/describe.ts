@@ -71,8 +71,9 @@ function describeOperations(operations: readonly Operation[]): string {
 }
 
 /** `zipf 0.99 over 1,000,000 keys` */
-function describeKeys({ distribution, keys }: Pick<Workload, 'distribution' | 'keys'>): string {
-  return `${distributionText(distribution)} over ${numberText(keys)} ${keys === 1 ? 'key' : 'keys'}`;
+function describeKeys({ distribution, keys, fields }: Workload): string {
+  const each = fields === undefined ? '' : ` of ${numberText(fields)} ${fields === 1 ? 'field' : 'fields'}`;
+  return `${distributionText(distribution)} over ${numberText(keys)} ${keys === 1 ? 'key' : 'keys'}${each}`;
 }
 
 function distributionText(distribution: KeyDistribution): string {

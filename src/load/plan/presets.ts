@@ -7,6 +7,8 @@ export interface Preset {
   readonly operations: readonly Operation[];
   readonly distribution?: KeyDistribution;
   readonly values?: ValueSizes;
+  readonly fields?: number;
+  readonly keyPrefix?: string;
   readonly preload?: boolean;
 }
 

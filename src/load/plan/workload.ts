@@ -72,6 +72,8 @@ export interface Workload {
   readonly keyDigits: number;
   readonly distribution: KeyDistribution;
   readonly values: ValueSizes;
+  /** Fields per key, if the keys are hashes. */
+  readonly fields?: number;
   /** TTL of written values in seconds, if any. */
   readonly ttl?: number;
   readonly verify: boolean;

@@ -1,4 +1,5 @@
 /** Initialises the engine's memory from a plan: programs, keys, values, schedule. */
+
 import {
   HISTOGRAMS,
   KEYS_HOTSPOT,
@@ -34,6 +35,7 @@ import {
   PROTOCOL_MEMCACHED,
   PROTOCOL_RESP,
 } from '../engine/layout.js';
+import { hashPreload } from '../plan/hash-workload.js';
 import type { Phase, Plan } from '../plan/plan.js';
 import type { Target } from '../plan/target.js';
 import { sizeRange } from '../plan/value-sizes.js';
@@ -184,6 +186,11 @@ function wireOf({ target, workload }: Plan, nowSeconds: number): Wire {
   return memcachedWire(workload.ttl, nowSeconds);
 }
 
+function preloadOf({ fields }: Workload): Operation {
+  if (fields === undefined) return { name: 'preload', kind: 'write', weight: 0 };
+  return { name: 'preload', kind: 'command', weight: 0, words: hashPreload(fields) };
+}
+
 /** Writes the operation table. Returns the upper bound of a request's size. */
 function setOperations(engine: LoadEngine, plan: Plan, key: KeyFormat, nowSeconds: number): number {
   const { operations } = plan.workload;
@@ -197,9 +204,8 @@ function setOperations(engine: LoadEngine, plan: Plan, key: KeyFormat, nowSecond
     writes(writer);
     return writer.end();
   };
-  const preload: Operation = { name: 'preload', kind: 'write', weight: 0 };
   let most = 0;
-  for (const [i, operation] of [...operations, preload].entries()) {
+  for (const [i, operation] of [...operations, preloadOf(plan.workload)].entries()) {
     const { kind, words = [], scanLength = 0 } = operation;
     const first = write((writer) => {
       if (kind === 'command') wire.command(writer, words);

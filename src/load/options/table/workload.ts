@@ -1,5 +1,7 @@
 /** Workload options: operations, keys, values. */
+
 import { readDistribution } from '../../plan/distribution.js';
+import { DEFAULT_FIELDS, HASH_WORKLOAD, MAX_FIELDS } from '../../plan/hash-workload.js';
 import { PRESETS } from '../../plan/presets.js';
 import { readCount, readDuration, readWeight } from '../../plan/quantity.js';
 import { UsageError } from '../../plan/usage-error.js';
@@ -16,10 +18,19 @@ export const OPERATIONS = {
     {
       names: ['workload'],
       argument: '<name>',
-      summary: `${[...PRESETS.keys()].slice(0, 3).join(', ')}, or YCSB's ycsb-a to ycsb-f (values of 1000 bytes, zipf:0.99, preloaded)`,
+      summary: `${[...PRESETS.keys()].slice(0, 3).join(', ')}, hash (HGET, HSET, HGETALL), or YCSB's ycsb-a to ycsb-f (values of 1000 bytes, zipf:0.99, preloaded)`,
       default: 'mixed: half get, half set',
     },
     readPreset,
+  ),
+  fields: single(
+    {
+      names: ['fields'],
+      argument: '<n>',
+      summary: 'with --workload hash: fields per hash',
+      default: String(DEFAULT_FIELDS),
+    },
+    (text) => readCount(text, 1, MAX_FIELDS),
   ),
   ratio: single(
     {
@@ -91,7 +102,12 @@ export const KEYS = {
     readDistribution,
   ),
   keyPrefix: single(
-    { names: ['key-prefix'], argument: '<text>', summary: 'text before the key number', default: 'key:' },
+    {
+      names: ['key-prefix'],
+      argument: '<text>',
+      summary: 'text before the key number',
+      default: 'key:, or hash: for hashes',
+    },
     readPrefix,
   ),
   keyDigits: single(
@@ -100,9 +116,9 @@ export const KEYS = {
   ),
   preload: flag({
     names: ['preload'],
-    summary: 'store every key once before the run; the default with YCSB and --verify',
+    summary: 'store every key once before the run; the default with YCSB, hash and --verify',
   }),
-  noPreload: flag({ names: ['no-preload'], summary: 'skip the preload, even with YCSB' }),
+  noPreload: flag({ names: ['no-preload'], summary: 'skip the preload, even with YCSB or hash' }),
 };
 
 export const VALUES = {
@@ -124,7 +140,8 @@ export const VALUES = {
 
 function readPreset(text: string): string {
   const name = text.toLowerCase();
-  if (!PRESETS.has(name)) throw new UsageError(`expected ${listOf([...PRESETS.keys()])}`);
+  const names = [...PRESETS.keys(), HASH_WORKLOAD];
+  if (!names.includes(name)) throw new UsageError(`expected ${listOf(names)}`);
   return name;
 }
 
