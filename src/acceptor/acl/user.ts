@@ -19,7 +19,7 @@ export class User {
   enabled = false;
   /** Any password is accepted. */
   noPassword = false;
-  /** Stored but has no effect: RESTORE accepts only strings, which need no sanitizing. */
+  /** Stored but has no effect: RESTORE always checks its whole payload. */
   #sanitizes = true;
   /** SHA-256 hashes in hex. */
   #passwords = new Set<string>();

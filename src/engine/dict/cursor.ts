@@ -10,6 +10,7 @@ import { entryName, plainEntrySize } from "./entry";
 import { asTrie, Dict, hashOfName, isTrie, Trie } from "./header";
 import { leafCount, leafEntry, leafHash, lowerBound } from "./leaf";
 import { packedStart } from "./packed";
+import { prefetchNode } from "./prefetch";
 
 /** Packed: (entry, 0). Trie: (leaf, position + 1). */
 export type Cursor = Pair;
@@ -48,6 +49,7 @@ export function seek(dict: Dict, rank: u32): Cursor {
     while (rank >= countAt(node, slot)) rank -= countAt(node, slot++);
     while (!beginsChild(node, slot)) rank += countAt(node, --slot);
     node = childAt(node, slot);
+    prefetchNode(node);
   }
   return pair(<u32>node, rank + 1);
 }

@@ -77,11 +77,17 @@ export function newLeaf(content: u32, depth: u32): usize {
   return leaf;
 }
 
-/** Position of the first entry whose hash is at least `nameHash`. Hashes are uniform, so it starts by interpolation. */
+/** Hashes are uniform, so interpolation comes close to a hash's position. */
+@inline
+export function guessPosition(leaf: usize, nameHash: u32): u32 {
+  return <u32>((<u64>(nameHash << <u32>nodeAt(leaf).depth) * leafCount(leaf)) >> 32);
+}
+
+/** Position of the first entry whose hash is at least `nameHash`. */
 @inline
 export function lowerBound(leaf: usize, nameHash: u32): u32 {
   const entries = leafCount(leaf);
-  let i = <u32>((<u64>(nameHash << <u32>nodeAt(leaf).depth) * entries) >> 32);
+  let i = guessPosition(leaf, nameHash);
   while (i < entries && leafHash(leaf, i) < nameHash) i++;
   while (i != 0 && leafHash(leaf, i - 1) >= nameHash) i--;
   return i;

@@ -3,33 +3,52 @@
  * Lookups of different commands are independent, so the CPU overlaps their misses if the loads are issued close
  * together.
  */
+import { nextArg } from "../command/context";
+import { asTrie, isTrie } from "../dict/header";
+import { keepLoads, LOOKUPS_MAX, prefetchPacked, prefetchQueued, queueLookup } from "../dict/prefetch";
 import { physicalOf, rootOf } from "../keyspace/databases";
-import { BATCH_DATABASE, BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_HASH, FRAME_SIZE } from "../layout/batch";
+import { flagsOf, TYPE_MASK, TYPE_STRING } from "../keyspace/item";
+import {
+  BATCH_DATABASE, BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_ARGC, FRAME_HASH, FRAME_HEADER, FRAME_SIZE,
+} from "../layout/batch";
 import { RING_PAD } from "../layout/ring";
+import { dictOf, isDict } from "../value/value";
 import { matches, slotAt, usedSlots } from "./bucket";
 import { bucketAt, fingerprintOf, homeIndex } from "./segment";
 import { entryOfPrefix, highOf, Root, segmentOf } from "./table";
 
 /** Commands to prefetch: about as many loads as a core keeps in flight. */
-export const AHEAD: u32 = 16;
+export const AHEAD: u32 = LOOKUPS_MAX;
 /** Cache line size. Even a short item usually spans two lines. */
 const LINE: usize = 64;
-
-/** Keeps the loads from being optimised away. */
-let touched: u32 = 0;
 
 @inline
 function homeOf(root: Root, hash: u64): usize {
   return bucketAt(segmentOf(entryOfPrefix(root, <u32>hash)), homeIndex(highOf(hash)));
 }
 
+/** The item that probably has this hash, or 0. */
 @inline
-function touchItem(root: Root, hash: u64): u32 {
+function likelyItem(root: Root, hash: u64): usize {
   const bucket = homeOf(root, hash);
   const bits = matches(bucket, fingerprintOf(highOf(hash)));
-  if (bits == 0) return 0;
-  const item: usize = load<u32>(slotAt(bucket, ctz<u32>(bits)));
-  return load<u32>(item) + load<u32>(item + LINE);
+  return bits == 0 ? 0 : load<u32>(slotAt(bucket, ctz<u32>(bits)));
+}
+
+/** The low bits of the result are the item's type. */
+@inline
+function touchItem(root: Root, hash: u64): u32 {
+  const item = likelyItem(root, hash);
+  return item == 0 ? 0 : flagsOf(item) | (load<u32>(item + LINE) & ~TYPE_MASK);
+}
+
+/** In most commands on a hash or set, the second argument names an element. */
+function queueElement(root: Root, request: usize): void {
+  const item = likelyItem(root, load<u64>(request, FRAME_HASH));
+  if (item == 0 || !isDict(item)) return;
+  const dict = dictOf(item);
+  if (!isTrie(dict)) prefetchPacked(dict);
+  else if (load<u32>(request, FRAME_ARGC) >= 2) queueLookup(asTrie(dict), nextArg(request + FRAME_HEADER));
 }
 
 /** Prefetches the items of a bucket. */
@@ -40,7 +59,7 @@ export function touchItems(bucket: usize): void {
     sum += load<u32>(load<u32>(slotAt(bucket, ctz<u32>(bits))));
     bits &= bits - 1;
   }
-  touched = sum;
+  keepLoads(sum);
 }
 
 /** Prefetches for the frames of one batch. */
@@ -54,11 +73,15 @@ export function prefetchFrames(root: Root, frame: usize, frames: u32): void {
     at += load<u32>(at, FRAME_SIZE);
   }
   at = frame;
+  let types: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
-    sum += touchItem(root, load<u64>(at, FRAME_HASH));
+    types |= touchItem(root, load<u64>(at, FRAME_HASH));
     at += load<u32>(at, FRAME_SIZE);
   }
-  touched = sum;
+  keepLoads(sum + types);
+  if ((types & TYPE_MASK) <= TYPE_STRING) return;
+  for (; frame != at; frame += load<u32>(frame, FRAME_SIZE)) queueElement(root, frame);
+  prefetchQueued();
 }
 
 /** Prefetches for consecutive single-frame batches, as sent without pipelining. Returns how many it covered. */
@@ -78,7 +101,7 @@ export function prefetchBatches(batch: usize, end: usize): u32 {
     if (root.directory != 0) sum += touchItem(root, load<u64>(at, BATCH_HEADER + FRAME_HASH));
     at += load<u32>(at, BATCH_SIZE);
   }
-  touched = sum;
+  keepLoads(sum);
   return count;
 }
 

@@ -63,6 +63,8 @@ export const SCRATCH_DRAFT: u32 = SCRATCH + 64 * KIB;
 export const SCRATCH_ENTRY: u32 = SCRATCH + 80 * KIB;
 export const SCRATCH_TRIE: u32 = SCRATCH + 81 * KIB;
 export const SCRATCH_EMPTY: u32 = SCRATCH + 82 * KIB;
+/** The lookups being prefetched (dict/prefetch.ts). */
+export const SCRATCH_LOOKUPS: u32 = SCRATCH + 83 * KIB;
 
 /** CRC tables (built on first use), the compressor's hash table, and the codec's state. */
 export const RDB_CRC: u32 = SCRATCH + SCRATCH_SIZE;

@@ -6,6 +6,7 @@ import { argSpan, firstArg, frame, hash, nextArg, noTouch } from "../command/con
 import { outOfMemory, wrongType } from "../command/errors";
 import { findKey } from "../command/key";
 import { Dict } from "../dict/header";
+import { LOOKUPS_MAX, prefetchNames } from "../dict/prefetch";
 import { freeDict } from "../dict/version";
 import { purgeOnAccess } from "../expiry/fields";
 import { cancelStartedJob, keepTime, startSteps } from "../job/job";
@@ -75,7 +76,10 @@ export function writeElements(
   if (elements <= ELEMENTS_AT_ONCE && load<u32>(frame, FRAME_SIZE) <= BYTES_AT_ONCE) {
     if (!openForWrite(firstArg, hash, type, elements, grows)) return;
     let sum: u32 = 0;
-    for (; elements != 0 && !hasEditFailed; elements--, arg = nextElement(arg, stride)) sum += apply(arg);
+    for (let i: u32 = 0; i < elements && !hasEditFailed; i++, arg = nextElement(arg, stride)) {
+      if (i % LOOKUPS_MAX == 0) prefetchNames(edited, arg, elements - i, stride);
+      sum += apply(arg);
+    }
     conclude(closeWrite(), finish, sum);
     return;
   }

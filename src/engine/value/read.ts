@@ -9,6 +9,7 @@ import { readKey } from "../command/key";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
 import { findLiveEntry, isLiveEntry } from "../dict/expiry";
 import { Dict } from "../dict/header";
+import { LOOKUPS_MAX, prefetchNames } from "../dict/prefetch";
 import { formatDraft } from "../dict/version";
 import { purgeOnAccess } from "../expiry/fields";
 import { BLOB_HEADER } from "../keyspace/blob";
@@ -78,6 +79,7 @@ export function replyNamed(dict: Dict, first: usize, names: u32, reply: Reply): 
   let budget = <i64>REPLY_BUDGET - <i64>names * LOOKUP_COST;
   let left = names;
   for (let arg = first; left != 0 && budget > 0; left--, arg = nextArg(arg)) {
+    if ((names - left) % LOOKUPS_MAX == 0) prefetchNames(dict, arg, left, 1);
     budget -= reply(findLiveEntry(dict, argSpan(arg), now));
   }
   // Starting a job discards what has been written.
