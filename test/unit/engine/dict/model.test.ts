@@ -16,6 +16,21 @@ const SHAPES = [
   { seed: 5, fields: 700, batch: 100, nameLengths: [0, 60], valueLengths: [1, 64] },
 ];
 
+/** The hashes grow and shrink in turns. */
+const deleteChance = (round: number) => (round % 200 >= 120 ? 0.9 : 0.2);
+
+/** An item moves when it gets its first expiry, and nodes when they are compacted. */
+async function moveBlocks(stack: Stack, random: Random, key: string) {
+  if (random.chance(0.05)) await stack.line(`EXPIRE ${key} 100000`);
+  if (random.chance(0.2)) housekeep(stack);
+}
+
+async function expectFields(stack: Stack, key: string, expected: Map<string, string>) {
+  const flat = await askStrings(stack, 'HGETALL', key);
+  const matching = flat.filter((name, i) => i % 2 === 0 && expected.get(name) === flat[i + 1]);
+  expect([flat.length / 2, new Set(matching).size]).toEqual([expected.size, expected.size]);
+}
+
 it.each(SHAPES)('equals the model, seed $seed', async ({ seed, fields, batch, nameLengths, valueLengths }) => {
   const random = new Random(seed);
   const stack = new Stack({ maxmemoryPolicy: 'allkeys-lru' });
@@ -27,13 +42,12 @@ it.each(SHAPES)('equals the model, seed $seed', async ({ seed, fields, batch, na
     const hash = model.get(key) as Map<string, string>;
     const before = hash.size;
     const count = random.between(1, batch);
-    const isShrinking = round % 200 >= 120;
     if (random.chance(0.15) && key !== other && before !== 0) {
       const moves = random.chance(0.2);
       await stack.line(moves ? `RENAME ${key} ${other}` : `COPY ${key} ${other} REPLACE`);
       model.set(other, new Map(hash));
       if (moves) hash.clear();
-    } else if (random.chance(isShrinking ? 0.9 : 0.2)) {
+    } else if (random.chance(deleteChance(round))) {
       const gone = ['none', ...[...hash.keys()].slice(0, count * 2)];
       for (const name of gone) hash.delete(name);
       expect(await stack.ask('HDEL', key, ...gone)).toBe(`:${before - hash.size}\r\n`);
@@ -45,17 +59,10 @@ it.each(SHAPES)('equals the model, seed $seed', async ({ seed, fields, batch, na
       for (const [name, value] of pairs) hash.set(name, value);
       expect(await stack.ask('HSET', key, ...pairs.flat())).toBe(`:${hash.size - before}\r\n`);
     }
-    if (random.chance(0.05)) await stack.line(`EXPIRE ${key} 100000`);
-    if (random.chance(0.2)) housekeep(stack);
+    await moveBlocks(stack, random, key);
     checkValues(stack);
     checkQueues(stack);
-    if (round % 10 !== 9) continue;
-    const flat = await askStrings(stack, 'HGETALL', other);
-    const expected = model.get(other) as Map<string, string>;
-    expect(flat.length).toBe(expected.size * 2);
-    expect(new Set(flat.filter((name, i) => i % 2 === 0 && expected.get(name) === flat[i + 1])).size).toBe(
-      expected.size,
-    );
+    if (round % 10 === 9) await expectFields(stack, other, model.get(other) as Map<string, string>);
   }
   await expectNoLeak(stack);
 });
