@@ -32,7 +32,7 @@ async function addExtra(metrics: Metrics, name: Name, data: Data): Promise<void>
     metrics.add(
       {
         id: `extra/${id}`,
-        group: 'A save while every key is overwritten (snapshot-memory raised to 2gb)',
+        group: 'A save while every key is overwritten',
         label,
         unit,
         better: 'less',

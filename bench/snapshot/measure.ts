@@ -77,8 +77,7 @@ interface Extra {
 
 /** Overwrites every key at full speed during a save. */
 export async function measureExtra(name: Name, data: Data): Promise<Extra> {
-  // At the default limit, the save fails where clients write faster than the file does, and its need stays unknown.
-  const contestant = await start(name, name === 'ringshard' ? ['--snapshot-memory', '2gb'] : []);
+  const contestant = await start(name);
   try {
     await fill(contestant, data);
     const dataBytes = await infoNumber(contestant, 'memory', 'used_memory');
