@@ -6,6 +6,7 @@ import { UsageError } from '../support/options.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
+import { judge, targetTable } from '../support/targets.js';
 import { COLUMNS, type Context, PEER } from './context.js';
 import { measureEviction } from './eviction.js';
 import { measureExpiry } from './expiry.js';
@@ -14,9 +15,9 @@ import { measureHitRate } from './hit-rate.js';
 import { measureManyKeys } from './many-keys.js';
 import { measureMemory } from './memory.js';
 import { COMMAND_LINE } from './options.js';
-import { judge, targetTable } from './report.js';
 import { measureSlowCommand } from './slow-command.js';
 import { measureStartup } from './startup.js';
+import { TARGETS } from './targets.js';
 import { measureThroughput } from './throughput.js';
 
 const SECTIONS = [
@@ -49,7 +50,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   await Promise.all([context.generator.close(), context.background.close()]);
   if (metrics.isEmpty) throw new UsageError(`--only: there is no ${options.only.join(', ')}`);
   const length = requests === undefined ? `${seconds} s` : countText(requests, 'request');
-  const targets = judge(metrics);
+  const targets = judge(metrics, TARGETS, PEER);
   publish(
     COMMAND_LINE,
     {

@@ -1,30 +1,5 @@
 /** Performance targets, mostly relative to Redis in the same run. Each has a required level and an aim. */
-
-export interface Target {
-  readonly text: string;
-  /** The metric id. `server` is the ringshard variant. */
-  readonly figure: string;
-  readonly server: string;
-  /** `ratio`: relative to Redis. `value`: absolute, in the metric's unit. */
-  readonly of: 'ratio' | 'value';
-  readonly better: 'higher' | 'lower';
-  readonly atLeast: number;
-  readonly aim: number;
-}
-
-type Limits = Pick<Target, 'of' | 'better' | 'atLeast' | 'aim'>;
-
-function timesFaster(atLeast: number, aim: number): Limits {
-  return { of: 'ratio', better: 'higher', atLeast, aim };
-}
-
-function shareOf(atLeast: number, aim: number): Limits {
-  return { of: 'ratio', better: 'lower', atLeast, aim };
-}
-
-function below(atLeast: number, aim: number): Limits {
-  return { of: 'value', better: 'lower', atLeast, aim };
-}
+import { below, type Limits, shareOf, type Target, timesFaster } from '../support/targets.js';
 
 /** One target each for GET and SET. `{generator}` resolves to redis-benchmark if it ran, else to `own`. */
 function both(

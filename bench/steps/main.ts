@@ -1,7 +1,6 @@
 /** `npm run bench:steps`: the longest step of commands with many keys, measured by probe.mjs. See `--help`. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import type { OptionsOf } from '../support/options.js';
@@ -10,12 +9,11 @@ import { encodeRequest, keyOf, valueText } from '../support/requests.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type RunningServer, ringshardCommand, withServer } from '../support/servers.js';
 import { COMMAND_LINE } from './options.js';
+import { PROBE, probeOf } from './read-probe.js';
 
 type Options = OptionsOf<typeof COMMAND_LINE>;
 
-const PROBE = new URL('./probe.mjs', import.meta.url).href;
 const VALUE_BYTES = 16;
-const REPORT_LIMIT_MS = 30_000;
 const PONG = '+PONG\r\n';
 const COLUMNS = ['acceptor', 'shard', 'whole command'] as const;
 
@@ -52,20 +50,6 @@ function call(socket: Socket, request: Buffer | string): Promise<void> {
     socket.write(request);
     socket.write(encodeRequest(['PING']));
   });
-}
-
-/** Returns a function that fetches the acceptor's and the shards' longest step since its last call, in microseconds. */
-function probeOf(server: RunningServer): () => Promise<number[]> {
-  let reports = 0;
-  return async () => {
-    const pattern = new RegExp(`steps ${++reports}: (\\d+) (\\d+)\n`);
-    process.kill(server.pid, 'SIGUSR2');
-    for (const until = performance.now() + REPORT_LIMIT_MS; performance.now() < until; await sleep(2)) {
-      const found = pattern.exec(server.output());
-      if (found !== null) return found.slice(1).map(Number);
-    }
-    throw new Error('the probe does not answer');
-  };
 }
 
 /** One round's requests. MSET and MSETNX find none of the keys, and the other commands find all of them. */

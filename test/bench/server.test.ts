@@ -1,7 +1,7 @@
 /** Smoke test of bench:server. Checks that the output is complete, not speed. */
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../bench/server/report.js';
 import { TARGETS } from '../../bench/server/targets.js';
+import type { Verdict } from '../../bench/support/targets.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 interface Targets {

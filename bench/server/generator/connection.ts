@@ -20,6 +20,7 @@ export class Connection {
   /** Remaining and total reply bytes of the current pipeline. */
   #left = 0;
   #awaited = 0;
+  #expected: Buffer | undefined;
   #closing = false;
   /** Actual or intended send time of the current pipeline, in milliseconds. */
   since = 0;
@@ -52,18 +53,25 @@ export class Connection {
     return this.#left !== 0;
   }
 
-  /** Sends requests whose replies total `replyBytes`. Do not modify `bytes` until they have arrived. */
-  send(bytes: Uint8Array, replyBytes: number): void {
+  /**
+   * Sends requests whose replies total `replyBytes`. Do not modify `bytes` until they have arrived. If `expected` is
+   * given, the replies must equal its first `replyBytes` bytes.
+   */
+  send(bytes: Uint8Array, replyBytes: number, expected?: Buffer): void {
+    this.#expected = expected;
     this.#left = replyBytes;
     this.#awaited = replyBytes;
     this.#socket.write(bytes);
   }
 
   #onRead(length: number): boolean {
-    if (this.#left === this.#awaited && READ[0] !== this.#firstByte) {
+    const at = this.#awaited - this.#left;
+    if (at === 0 && READ[0] !== this.#firstByte) {
       this.#fail(length, 'a wrong reply');
     } else if (length > this.#left) {
       this.#fail(length, `${length - this.#left} bytes more than expected`);
+    } else if (this.#expected !== undefined && this.#expected.compare(READ, 0, length, at, at + length) !== 0) {
+      this.#fail(length, 'a wrong reply');
     } else {
       this.#left -= length;
       if (this.#left === 0) this.#options.onAnswered(this);

@@ -1,11 +1,37 @@
 /** Compares the measurements with the performance targets. */
 
-import { formatNumber, formatRatios } from '../support/format.js';
-import type { Metrics } from '../support/metrics.js';
-import { ratios, type Spread, spreadOf } from '../support/statistics.js';
-import type { HeadedTable } from '../support/table.js';
-import { PEER } from './context.js';
-import { TARGETS, type Target } from './targets.js';
+import { formatNumber, formatRatios } from './format.js';
+import type { Metrics } from './metrics.js';
+import { ratios, type Spread, spreadOf } from './statistics.js';
+import type { HeadedTable } from './table.js';
+
+export interface Target {
+  readonly text: string;
+  /** The metric id. `server` is the ringshard variant. */
+  readonly figure: string;
+  readonly server: string;
+  /** Overrides the peer that is passed to `judge`. */
+  readonly peer?: string;
+  /** `ratio`: relative to the peer. `value`: absolute, in the metric's unit. */
+  readonly of: 'ratio' | 'value';
+  readonly better: 'higher' | 'lower';
+  readonly atLeast: number;
+  readonly aim: number;
+}
+
+export type Limits = Pick<Target, 'of' | 'better' | 'atLeast' | 'aim'>;
+
+export function timesFaster(atLeast: number, aim: number): Limits {
+  return { of: 'ratio', better: 'higher', atLeast, aim };
+}
+
+export function shareOf(atLeast: number, aim: number): Limits {
+  return { of: 'ratio', better: 'lower', atLeast, aim };
+}
+
+export function below(atLeast: number, aim: number): Limits {
+  return { of: 'value', better: 'lower', atLeast, aim };
+}
 
 export interface Verdict extends Target {
   /** The median and its spread; undefined if it was not measured. */
@@ -13,13 +39,13 @@ export interface Verdict extends Target {
   readonly verdict: 'aim reached' | 'reached' | 'missed' | 'not measured';
 }
 
-export function judge(metrics: Metrics): Verdict[] {
-  return TARGETS.map((target) => {
+export function judge(metrics: Metrics, targets: readonly Target[], peer: string): Verdict[] {
+  return targets.map((target) => {
     const metric =
       metrics.get(target.figure.replace('{generator}', 'redis-benchmark')) ??
       metrics.get(target.figure.replace('{generator}', 'own'));
     const samples = metric?.samples[target.server] ?? [];
-    const taken = target.of === 'value' ? samples : ratios(samples, metric?.samples[PEER] ?? []);
+    const taken = target.of === 'value' ? samples : ratios(samples, metric?.samples[target.peer ?? peer] ?? []);
     const measured = spreadOf(taken);
     return {
       ...target,
@@ -31,8 +57,8 @@ export function judge(metrics: Metrics): Verdict[] {
 
 function verdictOn({ better, atLeast, aim }: Target, median: number): Verdict['verdict'] {
   const reaches = (limit: number) => (better === 'higher' ? median >= limit : median <= limit);
-  if (reaches(aim)) return 'aim reached';
-  return reaches(atLeast) ? 'reached' : 'missed';
+  if (!reaches(atLeast)) return 'missed';
+  return reaches(aim) ? 'aim reached' : 'reached';
 }
 
 export function targetTable(verdicts: readonly Verdict[]): HeadedTable {

@@ -1,0 +1,43 @@
+/** The servers and state shared by the parts of bench:types. */
+import type { Column } from '../support/comparison.js';
+import type { Metrics } from '../support/metrics.js';
+import { withClient } from '../support/resp-client.js';
+import { MAIN, type RunningServer, ringshardCommand, type ServerCommand } from '../support/servers.js';
+import type { Options } from './options.js';
+
+export const OURS = 'ringshard';
+export const PEER = 'redis';
+export const BASELINE = 'baseline';
+
+export const COLUMNS: readonly Column[] = [
+  { name: PEER, title: 'Redis', role: 'peer' },
+  { name: BASELINE, title: 'baseline', role: 'peer' },
+  { name: OURS, title: 'ringshard', role: 'ours' },
+];
+
+export interface Context {
+  readonly options: Options;
+  readonly metrics: Metrics;
+  /** Redis, if it is measured, and this build. */
+  readonly contestants: readonly ServerCommand[];
+  /** The other build's entry point. */
+  readonly baseline: string | undefined;
+}
+
+export function ourCommand(shards: number, nodeOptions: readonly string[] = []): ServerCommand {
+  const options = ['--shards', String(shards), '--maxmemory', '3gb', '--http-port', '0', '--dir', '{dir}'];
+  return ringshardCommand(OURS, options, nodeOptions);
+}
+
+/** The baseline, if there is one, and this build. */
+export function buildCommands({ baseline }: Context, shards: number): ServerCommand[] {
+  const ours = ourCommand(shards);
+  if (baseline === undefined) return [ours];
+  return [{ ...ours, name: BASELINE, args: ours.args.map((arg) => (arg === MAIN ? baseline : arg)) }, ours];
+}
+
+export async function infoNumber({ port }: RunningServer, section: string, field: string): Promise<number> {
+  const text = (await withClient(port, (client) => client.info(section))).get(field);
+  if (text === undefined) throw new Error(`INFO ${section} has no ${field}`);
+  return Number(text);
+}

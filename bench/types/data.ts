@@ -1,0 +1,61 @@
+/** Generates strings, hashes and sets, and stores them. */
+import { keyOf, valueText } from '../support/requests.js';
+import type { RunningServer } from '../support/servers.js';
+import { batchesOf, drive } from './drive.js';
+
+export const VALUE = valueText(64);
+export const VALUE_REPLY = `$${VALUE.length}\r\n${VALUE}\r\n`;
+export const OK = '+OK\r\n';
+export const ONE = ':1\r\n';
+/** Elements of a small key. */
+export const SMALL = 10;
+const BATCH_ELEMENTS = 500;
+const CONNECTIONS = 4;
+
+/** `keys` hashes or sets, named `<prefix>0` and so on, of `size` elements each. */
+export interface Collections {
+  readonly prefix: string;
+  readonly keys: number;
+  readonly size: number;
+  /** Length of a field's name or of a member. */
+  readonly nameBytes: number;
+  /** The value of every field. Sets have none. */
+  readonly value?: string;
+  /** The number of the first element; 0 by default. */
+  readonly first?: number;
+}
+
+/** Never an integer, which servers store more compactly. */
+export function elementName(index: number, bytes: number): string {
+  return `e${String(index).padStart(bytes - 1, '0')}`;
+}
+
+export function stringKey(index: number): string {
+  return keyOf({ prefix: 'key:', count: 0 }, index);
+}
+
+export async function storeStrings(server: RunningServer, count: number): Promise<void> {
+  const batches = batchesOf(count, BATCH_ELEMENTS, (i) => ['SET', stringKey(i), VALUE]);
+  await drive(server, batches, OK, CONNECTIONS);
+}
+
+/** Writes every element once. The replies must confirm that all of them are `state`. */
+export async function store(
+  server: RunningServer,
+  { prefix, keys, size, nameBytes, value, first = 0 }: Collections,
+  state: 'new' | 'existing' = 'new',
+): Promise<void> {
+  // A divisor of the size, so that all requests have the same reply.
+  let each = Math.min(size, 100);
+  while (size % each !== 0) each--;
+  const request = (i: number): string[] => {
+    const args = [value === undefined ? 'SADD' : 'HSET', prefix + Math.floor((i * each) / size)];
+    for (let n = 0; n < each; n++) {
+      args.push(elementName(first + ((i * each) % size) + n, nameBytes));
+      if (value !== undefined) args.push(value);
+    }
+    return args;
+  };
+  const batches = batchesOf((keys * size) / each, Math.ceil(BATCH_ELEMENTS / each), request);
+  await drive(server, batches, `:${state === 'new' ? each : 0}\r\n`, CONNECTIONS);
+}

@@ -1,0 +1,22 @@
+/** Smoke test of bench:types, and its check of replies. */
+import { expect, it } from 'vitest';
+import { withServer } from '../../bench/support/servers.js';
+import type { Verdict } from '../../bench/support/targets.js';
+import { ourCommand } from '../../bench/types/context.js';
+import { call } from '../../bench/types/drive.js';
+import { LIMIT_MS, runBench, sampled } from './run-bench.js';
+
+it.runIf(process.platform === 'linux')('bench:types has a figure for every target', { timeout: LIMIT_MS }, async () => {
+  const { json } = await runBench<{ targets: Verdict[] }>('types', ['--smoke', '--no-redis', '--baseline', '.']);
+  expect(json.failures).toEqual([]);
+  expect(json.targets).toHaveLength(44);
+  for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
+  expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
+});
+
+it('bench:types rejects a wrong reply of the right type and length', { timeout: LIMIT_MS }, () =>
+  withServer(ourCommand(1), async (server) => {
+    await call(server, 'SADD set a', ':1\r\n');
+    await expect(call(server, 'SADD set a', ':1\r\n')).rejects.toThrow('a wrong reply');
+  }),
+);
