@@ -17,6 +17,7 @@ _encodings hset hsetnx hmset hget hmget hgetall hkeys hvals hlen hexists hstrlen
 hincrbyfloat hrandfield hscan hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime
 hpersist hgetex hsetex sadd srem smove sismember smismember scard smembers spop srandmember sscan sinter
 sinterstore sintercard sunion sunionstore sunioncard sdiff sdiffstore sdiffcard _slot _digest _abandon
+_edit
 `
   .trim()
   .split(/\s+/);

@@ -13,7 +13,7 @@ import { Problem } from './problem.js';
 import { SERVER, type Target } from './target.js';
 
 export const METHODS = 'GET, HEAD, PUT, POST, DELETE, PATCH, OPTIONS';
-const EXPOSED = 'ETag, Location, Content-Range, Accept-Ranges, Ringshard-TTL';
+const EXPOSED = 'ETag, Location, Content-Range, Accept-Ranges, Ringshard-TTL, Ringshard-Type';
 const PREFLIGHT_SECONDS = '600';
 const PUBLIC_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', '/healthz']);
 const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);

@@ -4,10 +4,14 @@ import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { JsonText } from './json/reply-text.js';
 
 /** Sends a JSON body, yielding after each chunk. */
-export function* sendChunks(res: ServerResponse, text: JsonText): Steps<void> {
+export function* sendChunks(
+  res: ServerResponse,
+  text: JsonText,
+  headers: Readonly<Record<string, string>> = {},
+): Steps<void> {
   text.add('\n');
   const parts = text.end();
-  res.writeHead(200, { 'Content-Type': 'application/json', 'Content-Length': text.bytes });
+  res.writeHead(200, { 'Content-Type': 'application/json', 'Content-Length': text.bytes, ...headers });
   for (const part of parts) {
     res.write(part);
     yield;

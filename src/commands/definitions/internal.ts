@@ -20,6 +20,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** The steps of a change that the acceptor decides: hold and read keys, write them, release them. */
   { name: '_hold', arity: -4, keys: [3, -1] },
   { name: '_put', arity: 4, keys: [1, 1], write: true },
+  { name: '_edit', arity: 6, keys: [1, 1], write: true },
   { name: '_release', arity: 2 },
   /** Starts or cancels this shard's part of a multi-shard command (BATCH_TOGETHER). */
   { name: '_go', arity: 3 },
@@ -59,7 +60,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_digest', arity: 2, keys: [1, 1] },
 
   /**
-   * HTTP If-Match through the log: key, expected value, new value (acceptor/commands/multi-shard/compare-and-set.ts).
+   * An atomic HTTP write through the log: key, guard, change (acceptor/commands/multi-shard/compare-and-set.ts).
    */
   { name: '_compare-and-set', arity: -3, keys: [1, 1], write: true, place: 'acceptor' },
 

@@ -38,6 +38,7 @@ import { eachKey } from "./each-key";
 import { encodingsCommand } from "./encodings";
 import { error, notLoaded } from "./errors";
 import { expireKey, persist, timeToLive } from "./expire";
+import { editCommand } from "../value/edit-list";
 import { holdCommand, putCommand, releaseCommand, unpinCommand } from "./hold";
 import { hotCommand } from "./hot";
 import { dbsize, flushall, flushdb, randomkey, swapdb } from "./keyspace";
@@ -123,6 +124,7 @@ export function dispatch(): void {
 
     case C.HOLD: holdCommand(); break;
     case C.RELEASE: releaseCommand(); break;
+    case C.EDIT: editCommand(); break;
     case C.PUT: putCommand(); break;
     case C.UNPIN: unpinCommand(); break;
     case C.FAIL: notLoaded(); break;

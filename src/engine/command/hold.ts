@@ -6,7 +6,7 @@ import { hashOf } from "../index/hash";
 import { Job, JOB_HOLD, startJob } from "../job/job";
 import { release, Suspended } from "../job/suspended";
 import { dropBlob } from "../keyspace/blob";
-import { blobOfItem, flagsOf, SEPARATE, typeOf } from "../keyspace/item";
+import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
 import { countChange, find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
 import { state } from "../state";
@@ -27,7 +27,7 @@ class HoldJob extends Job {
 
 /**
  * `_hold token fetch key...`: holds the keys until `_release token`. Replies with an array of each key's type, or nil.
- * With `fetch` 1, an existing key yields [type, expiry in milliseconds or 0, value].
+ * With `fetch` 1, an existing key yields [type, expiry in milliseconds or 0, value or nil if it is not a string].
  */
 export function holdCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -66,7 +66,8 @@ function describe(key: usize, fetch: bool): void {
   array(3);
   integer(typeOf(item));
   integer(expiryOrNone(item));
-  if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
+  if (typeOf(item) != TYPE_STRING) nil();
+  else if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
   else bulk(stringData(item), stringLength(item));
 }
 

@@ -1,6 +1,7 @@
 /**
  * `_digest key`, for DEBUG DIGEST. Replies nil, or the type, whether the key expires, and bytes that stand for the
- * value: a string itself, or the hash of the elements.
+ * value: a string itself, or the hash of the elements. That hash is also the HTTP ETag, and logged conditional writes
+ * depend on it, so it must never change.
  */
 import { findKey } from "../command/key";
 import { tryAtOnce } from "../job/at-once";

@@ -1,4 +1,5 @@
 /** `POST /v1/keys:batch`: many get, set and delete operations in one request. */
+
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
@@ -7,14 +8,17 @@ import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';
+import { wordOf } from '../json/values.js';
 import { ttlMs } from '../keys/ttl.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
 import { explain } from '../validation.js';
+import { writeElements } from './element-replies.js';
 import { BatchEnvelope, Operation } from './schemas.js';
-import { wordOf } from './values.js';
 
 type BatchOperation = z.infer<typeof Operation>;
+
+const READS = { string: 'GET', hash: 'HGETALL', set: 'SMEMBERS' } as const;
 
 /** Runs the operations in `body` and returns the response body. */
 export async function runBatch(
@@ -37,7 +41,8 @@ export async function runBatch(
   }
   const client = context.client('commands', databaseOf(db, databases), user);
   const requests = await slices.run(requestsOf(operations, encoding));
-  const settled = await Promise.allSettled(await slices.run(client.callEach(requests, encoding === 'base64')));
+  const wantsBytes = encoding === 'base64' || operations.some((one) => one.op === 'get' && one.type !== 'string');
+  const settled = await Promise.allSettled(await slices.run(client.callEach(requests, wantsBytes)));
   return slices.run(responseOf(operations, settled, encoding));
 }
 
@@ -63,7 +68,7 @@ function* requestsOf(operations: readonly BatchOperation[], encoding: Encoding):
 
 function wordsOf(operation: BatchOperation, encoding: Encoding): Word[] {
   const key = wordOf(operation.key, encoding);
-  if (operation.op === 'get') return ['GET', key];
+  if (operation.op === 'get') return [READS[operation.type], key];
   if (operation.op === 'delete') return ['DEL', key];
   const { value, ttl, onlyIf } = operation;
   const words: Word[] = ['SET', key, wordOf(value, encoding)];
@@ -91,9 +96,14 @@ function* responseOf(
       return;
     }
     text.add('{"value":');
-    yield* text.reply(outcome.value, encoding);
+    yield* writeValue(text, outcome.value, encoding);
     text.add('}');
   });
   text.add('}');
   return text;
+}
+
+function writeValue(text: JsonText, value: Reply, encoding: Encoding): Steps<void> {
+  if (!(value instanceof Map || value instanceof Set)) return text.reply(value, encoding);
+  return writeElements(text, value.size === 0 ? null : value, encoding);
 }

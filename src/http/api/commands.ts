@@ -1,4 +1,5 @@
 /** `POST /v1/commands`: runs Redis commands given as JSON arrays. */
+
 import type { User } from '../../acceptor/acl/user.js';
 import { type InProcessClient, WORDS_AT_ONCE } from '../../acceptor/in-process/client.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
@@ -7,10 +8,11 @@ import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
 import { documentOf, RawNumber } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';
+import { wordOf } from '../json/values.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
 import { checkCommand } from './command-rules.js';
-import { wordOf } from './values.js';
+import { isElementCommand, writeElements } from './element-replies.js';
 
 export interface CommandOptions {
   readonly encoding: Encoding;
@@ -46,11 +48,12 @@ export async function runCommands(
   if (commands.length > httpBatchLimit) throw new Problem(413, `at most ${httpBatchLimit} commands in one request`);
   const database = databaseOf(db, databases);
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
-  const call = (client: InProcessClient) => callAll(context, client, requests, encoding === 'base64');
+  const wantsBytes = encoding === 'base64' || requests.some(isElementCommand);
+  const call = (client: InProcessClient) => callAll(context, client, requests, wantsBytes);
   const settled = requests.some(({ length }) => length > WORDS_AT_ONCE)
     ? await context.withDedicatedClient(database, user, call)
     : await call(context.client('commands', database, user));
-  return slices.run(responseOf(settled, isOne, encoding));
+  return slices.run(responseOf(requests, settled, isOne, encoding));
 }
 
 async function callAll(
@@ -104,25 +107,27 @@ function* wordsOf(
 }
 
 function* responseOf(
+  requests: readonly Word[][],
   settled: readonly PromiseSettledResult<Reply>[],
   isOne: boolean,
   encoding: Encoding,
 ): Steps<JsonText> {
   const text = new JsonText();
-  const one = function* (outcome: PromiseSettledResult<Reply>): Steps<void> {
+  const one = function* ([i, outcome]: [number, PromiseSettledResult<Reply>]): Steps<void> {
     if (outcome.status === 'rejected') {
       if (!(outcome.reason instanceof ReplyError)) throw outcome.reason;
       text.error(outcome.reason);
       return;
     }
     text.add('{"result":');
-    yield* text.reply(outcome.value, encoding);
+    if (isElementCommand(requests[i] as Word[])) yield* writeElements(text, outcome.value, encoding);
+    else yield* text.reply(outcome.value, encoding);
     text.add('}');
   };
-  if (isOne) yield* one(settled[0] as PromiseSettledResult<Reply>);
+  if (isOne) yield* one([0, settled[0] as PromiseSettledResult<Reply>]);
   else {
     text.add('{"results":');
-    yield* text.list(settled, one);
+    yield* text.list(settled.entries(), one);
     text.add('}');
   }
   return text;

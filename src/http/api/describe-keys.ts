@@ -2,7 +2,7 @@
 import { type OpenAPIHono, type RouteConfig, z } from '@hono/zod-openapi';
 import { MERGE_PATCH } from '../keys/patch.js';
 import { Expire, Increment } from '../keys/verbs.js';
-import { Database } from './schemas.js';
+import { Database, Encoding, ValueType } from './schemas.js';
 
 const BYTES = { schema: { type: 'string', format: 'binary' } } as const;
 const VALUE = { 'application/octet-stream': BYTES, 'application/json': { schema: {} } } as const;
@@ -11,8 +11,14 @@ const Key = z.string().openapi({
   param: { name: 'key', in: 'path', description: 'The key, percent-encoded; any bytes.' },
   example: 'user:1',
 });
-const TtlQuery = z.object({
+const ValueQuery = z.object({
   db: Database,
+  encoding: Encoding.unwrap()
+    .optional()
+    .openapi({ description: 'Only for hashes and sets: how elements are written.' }),
+});
+const WriteQuery = ValueQuery.extend({
+  type: ValueType,
   ttl: z
     .string()
     .optional()
@@ -32,6 +38,12 @@ const ReadHeaders = IfMatch.extend({
 
 const ETAG = { ETag: { description: 'A hash of the value.', schema: { type: 'string' } } } as const;
 
+const READ = {
+  ...ETAG,
+  'Ringshard-Type': { description: 'hash or set; absent for a string.', schema: { type: 'string' } },
+  'Ringshard-TTL': { description: 'Seconds until the key expires.', schema: { type: 'number' } },
+} as const;
+
 type Responses = RouteConfig['responses'];
 
 export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegistry'>, problems: Responses): void {
@@ -42,9 +54,13 @@ export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegi
       method: 'get',
       path: '/v1/keys/{key}',
       summary: 'The value of a key',
-      request: { params, query: DatabaseQuery, headers: ReadHeaders },
+      request: { params, query: ValueQuery, headers: ReadHeaders },
       responses: {
-        200: { description: 'The value, as bytes or as JSON (Accept).', headers: ETAG, content: VALUE },
+        200: {
+          description: 'A string as bytes or JSON (Accept), a hash as an object, a set as an array.',
+          headers: READ,
+          content: VALUE,
+        },
         206: { description: 'A part of the value.', content: { 'application/octet-stream': BYTES } },
         304: { description: 'Not modified.' },
         ...problems,
@@ -54,30 +70,31 @@ export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegi
       method: 'head',
       path: '/v1/keys/{key}',
       summary: 'Length and tag of the value',
-      request: { params, query: DatabaseQuery, headers: IfMatch },
-      responses: { 200: { description: 'The key exists.', headers: ETAG }, ...problems },
+      request: { params, query: ValueQuery, headers: IfMatch },
+      responses: { 200: { description: 'The key exists.', headers: READ }, ...problems },
     },
     {
       method: 'put',
       path: '/v1/keys/{key}',
       summary: 'Sets a key',
-      request: { params, query: TtlQuery, headers: IfMatch, body: value },
+      request: { params, query: WriteQuery, headers: IfMatch, body: value },
       responses: { 201: { description: 'The key is new.', headers: ETAG }, ...done },
     },
     {
       method: 'post',
       path: '/v1/keys/{key}',
       summary: 'Sets a key that must be new',
-      request: { params, query: TtlQuery, body: value },
+      request: { params, query: WriteQuery, body: value },
       responses: { 201: { description: 'The key is new.', headers: ETAG }, ...problems },
     },
     {
       method: 'patch',
       path: '/v1/keys/{key}',
-      summary: 'Changes members of a JSON document',
+      summary: 'Changes members of a JSON document, hash or set',
+      description: 'A document or hash takes a merge patch; null removes. A set takes {"add": [], "remove": []}.',
       request: {
         params,
-        query: DatabaseQuery,
+        query: ValueQuery,
         headers: IfMatch,
         body: { required: true, content: { [MERGE_PATCH]: { schema: {} } } },
       },

@@ -15,6 +15,12 @@ export const ProblemDocument = z
 export const Encoding = z.enum(['utf8', 'base64']).default('utf8').openapi({
   description: 'How keys and values are written in JSON. Bytes that are not valid UTF-8 need base64.',
 });
+export const ValueType = z.enum(['string', 'hash', 'set']).default('string').openapi({
+  description: 'The type of the value. In JSON, a hash is an object and a set is an array.',
+});
+const FallbackEncoding = z.literal('base64').optional().openapi({
+  description: 'Present if this result is in base64 because a hash or set has bytes that are not UTF-8.',
+});
 const Ttl = z.union([z.number().positive(), z.string()]).openapi({
   description: 'Time to live: seconds, or a duration such as 500ms, 10s or 1h.',
   example: '1h',
@@ -29,7 +35,7 @@ export const Database = z
 const Key = z.string().openapi({ example: 'user:1' });
 export const Operation = z
   .discriminatedUnion('op', [
-    z.strictObject({ op: z.literal('get'), key: Key }),
+    z.strictObject({ op: z.literal('get'), key: Key, type: ValueType }),
     z.strictObject({
       op: z.literal('set'),
       key: Key,
@@ -52,7 +58,12 @@ export const BatchResponse = z
   .object({
     results: z.array(
       z.object({
-        value: z.string().nullable().optional().openapi({ description: 'For get: null if the key does not exist.' }),
+        encoding: FallbackEncoding,
+        value: z
+          .union([z.string(), z.record(z.string(), z.string()), z.array(z.string())])
+          .nullable()
+          .optional()
+          .openapi({ description: 'For get: null if the key does not exist.' }),
         set: z.boolean().optional().openapi({ description: 'For set: false if onlyIf was not met.' }),
         deleted: z.boolean().optional().openapi({ description: 'For delete: whether the key existed.' }),
         error: CommandError.optional(),
@@ -74,7 +85,7 @@ export const CommandsRequest = z
   .union([CommandWords, z.array(CommandWords).min(1)])
   .openapi('CommandsRequest', { description: 'A command as an array of its words, or an array of several.' });
 const Reply = z.unknown().openapi({ description: "The reply in JSON. Integers that don't fit a double are strings." });
-const Result = z.union([z.object({ result: Reply }), z.object({ error: CommandError })]);
+const Result = z.union([z.object({ result: Reply, encoding: FallbackEncoding }), z.object({ error: CommandError })]);
 export const CommandsResponse = z.union([Result, z.object({ results: z.array(Result) })]).openapi('CommandsResponse');
 
 export const KeyList = z

@@ -244,18 +244,20 @@ class Walk {
 
 /** Throws a Problem on invalid JSON. Reports lone surrogates (`\ud800`), which have no UTF-8 encoding. */
 export function* walkJson(bytes: Buffer, visitor?: Visitor): Steps<{ readonly hasLoneSurrogates: boolean }> {
-  yield* assertUtf8(bytes);
+  if (!(yield* isText(bytes))) throw new Problem(400, 'the body is no JSON: it is no UTF-8');
   const walk = new Walk(bytes, visitor);
   yield* walk.all();
   return walk;
 }
 
-function* assertUtf8(bytes: Buffer): Steps<void> {
+/** Whether the bytes are valid UTF-8. */
+export function* isText(bytes: Buffer): Steps<boolean> {
   for (let at = 0; at < bytes.length; ) {
     let end = Math.min(at + UTF8_CHUNK, bytes.length);
     if (end !== bytes.length) for (let i = 0; i < 3 && ((bytes[end] as number) & 0xc0) === 0x80; i++) end--;
-    if (!isUtf8(bytes.subarray(at, end))) throw new Problem(400, 'the body is no JSON: it is no UTF-8');
+    if (!isUtf8(bytes.subarray(at, end))) return false;
     at = end;
     yield;
   }
+  return true;
 }

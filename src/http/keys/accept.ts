@@ -15,6 +15,10 @@ export function formOf(accept: string | undefined): Form | undefined {
   return json > bytes ? 'json' : 'bytes';
 }
 
+export function acceptsJson(accept: string | undefined): boolean {
+  return accept === undefined || qualityOf(accept, JSON_TYPE).quality > 0;
+}
+
 interface Found {
   readonly quality: number;
   /** Specificity of the matching media range: -1 no match, 0 any type, 1 any subtype, 2 exact. */

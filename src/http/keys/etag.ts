@@ -2,6 +2,7 @@
 
 import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
+import type { DictType } from '../../acceptor/commands/multi-shard/dict-types.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
@@ -39,6 +40,11 @@ function* hashed(value: Uint8Array): Steps<string> {
 /** The ETag of a value's JSON representation, when that differs from the stored bytes. */
 export function jsonTagOf(etag: string | undefined): string | undefined {
   return etag?.replace(/"$/, '-json"');
+}
+
+/** The ETag of a hash or set, given the digest of its elements. Undefined if it has none. */
+export function dictTagOf({ name }: DictType, digest: Uint8Array | undefined): string | undefined {
+  return digest?.byteLength ? `"${name}-${Buffer.from(digest).toString('base64url')}"` : undefined;
 }
 
 /** `*` matches any existing value; a list matches any of its tags. */

@@ -1,5 +1,7 @@
 /** GET and HEAD of a key. Next: acceptor/in-process/client.ts sends the commands. */
+
 import { isUtf8 } from 'node:buffer';
+import { ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';
 import { walkJson, withoutBom } from '../json/walk.js';
@@ -7,7 +9,9 @@ import { Problem } from '../problem.js';
 import { checkParameters } from '../target.js';
 import { formOf } from './accept.js';
 import { etagInSlices, isNotModified, jsonTagOf, TAGGED_MAX } from './etag.js';
+import { getDict } from './get-dict.js';
 import type { KeyRequest } from './key-request.js';
+import { requestedEncoding } from './parameters.js';
 import { type ByteRange, rangeOf } from './range.js';
 
 /** Flat arrays of names and values are the header form that Node handles fastest. */
@@ -18,26 +22,38 @@ const JSON_TYPE = ['Content-Type', 'application/json', 'X-Content-Type-Options',
 /** A value up to this size is passed as a string, so Node joins it to the headers. That halves the kernel time. */
 const INLINE_MAX = 4096;
 
-/** Attempts to read a range of a long value whose length keeps changing. */
+/** Attempts to read a value whose type, or for a range whose length, keeps changing. */
 const TRIES = 3;
 
-export async function getKey(request: KeyRequest): Promise<void> {
+export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
   const { req, query, client, key } = request;
-  checkParameters(query, 'db');
+  checkParameters(query, 'db', 'encoding');
   const { headers, method } = req;
   const form = formOf(headers.accept);
   if (form === undefined) throw new Problem(406, 'a value can be had as application/octet-stream or application/json');
   const wantsPart = headers.range !== undefined && method === 'GET';
-  if (method === 'HEAD' || (wantsPart && form === 'bytes')) {
-    const [length, ttlMs] = await Promise.all([client.call(['STRLEN', key]), client.call(['PTTL', key])]);
-    if ((length as number) > TAGGED_MAX) {
-      if (form === 'json') throw tooLongForJson();
-      return sendLong(request, length as number, ttlMs as number);
+  try {
+    if (method === 'HEAD' || (wantsPart && form === 'bytes')) {
+      const [length, ttlMs] = await Promise.all([client.call(['STRLEN', key]), client.call(['PTTL', key])]);
+      if ((length as number) > TAGGED_MAX) {
+        if (form === 'json') throw tooLongForJson();
+        return sendLong(request, length as number, ttlMs as number);
+      }
     }
+    const [value, ttlMs] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
+    if (value === null) throw notFound();
+    await send(request, value as Buffer, ttlMs as number, form === 'json', wantsPart);
+  } catch (error) {
+    return getOtherType(request, error, attempt);
   }
-  const [value, ttlMs] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
-  if (value === null) throw notFound();
-  await send(request, value as Buffer, ttlMs as number, form === 'json', wantsPart);
+}
+
+/** Continues after reading the key as a string has failed. */
+async function getOtherType(request: KeyRequest, error: unknown, attempt: number): Promise<void> {
+  if (!(error instanceof ReplyError) || error.code !== 'WRONGTYPE') throw error;
+  if (await getDict(request, requestedEncoding(request.query))) return;
+  if (attempt === TRIES) throw new Problem(503, 'the type of the key keeps changing', { 'Retry-After': '1' });
+  return getKey(request, attempt + 1);
 }
 
 export function notFound(): Problem {

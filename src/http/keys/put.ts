@@ -3,33 +3,47 @@
  * response is written here. ETag conditions go through acceptor/commands/multi-shard/compare-and-set.ts to be atomic.
  */
 
-import { type Change, compareAndSet, type Held } from '../../acceptor/commands/multi-shard/compare-and-set.js';
+import {
+  assertAllowed,
+  type Change,
+  compareAndSet,
+  KEEP_EXPIRY,
+} from '../../acceptor/commands/multi-shard/compare-and-set.js';
+import { type DictType, dictTypeOf } from '../../acceptor/commands/multi-shard/dict-types.js';
+import type { Held } from '../../acceptor/commands/multi-shard/hold-keys.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { mediaTypeOf, readBody } from '../body.js';
+import { readEdits } from '../json/edits.js';
 import { walkJson, withoutBom } from '../json/walk.js';
 import { Problem } from '../problem.js';
 import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
-import { conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
+import { conditionOf, dictTagOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
 import { notFound } from './get.js';
 import type { KeyRequest } from './key-request.js';
 import { locationHeader } from './location.js';
+import { refuseEncoding, requestedEncoding, requestedType } from './parameters.js';
 import { ttlMs, ttlWords } from './ttl.js';
 
 const FAILED = 'the key does not hold what the condition asks for';
 
 export async function putKey(request: KeyRequest): Promise<void> {
   const { req, query, client, key } = request;
-  checkParameters(query, 'db', 'ttl');
+  checkParameters(query, 'db', 'ttl', 'type', 'encoding');
   if (req.headers['content-range'] !== undefined) throw new Problem(400, 'a part of a value can not be set');
   const ifMatch = conditionOf(req.headers['if-match'], 'If-Match');
   const ifNone = conditionOf(req.headers['if-none-match'], 'If-None-Match');
+  const type = requestedType(query);
+  if (type !== undefined) {
+    const check = (held: Held) => checkConditions(request.context.server, held, ifMatch, ifNone);
+    return putDict(request, type, hasTags(ifMatch, ifNone), check);
+  }
   const ttl = query?.get('ttl');
   const words = ttlWords(ttl);
   const [value, headers] = await readValue(request);
-  if (isList(ifMatch) || isList(ifNone)) {
+  if (hasTags(ifMatch, ifNone)) {
     const existed = await putIf(request, value, ttl, ifMatch, ifNone);
     sendStored(request, existed, headers);
     return;
@@ -48,15 +62,47 @@ function sendStored(request: KeyRequest, existed: boolean, headers: Record<strin
   else sendEmpty(request.res, 201, { ...locationHeader(request), ...headers });
 }
 
-function isList(condition: TagCondition | undefined): boolean {
-  return typeof condition === 'object';
+/** Whether the conditions depend on the value, and not only on its existence. */
+export function hasTags(ifMatch: TagCondition | undefined, ifNone: TagCondition | undefined): boolean {
+  return typeof ifMatch === 'object' || typeof ifNone === 'object';
+}
+
+/** Replaces the key with the hash or set in the body, unless `check` throws. */
+async function putDict(
+  request: KeyRequest,
+  type: DictType,
+  needsTag: boolean,
+  check: (held: Held) => void | Promise<void>,
+): Promise<void> {
+  const { req, query, context } = request;
+  const { server } = context;
+  // Before `check`, which reveals whether the key exists.
+  assertAllowed(server, request, type.add);
+  const ttl = query?.get('ttl') ?? undefined;
+  const lifetime = ttl === undefined || ttl === 'keep' ? undefined : ttlMs(ttl);
+  const { httpBodyLimit, httpJsonLimit } = server.config.current;
+  const body = await readBody(req, Math.min(httpBodyLimit, httpJsonLimit), server);
+  const edits = await server.slices.run(readEdits(body, type, 'value', requestedEncoding(query)));
+  let existed = false;
+  await compareAndSet(server, request, needsTag ? 'digest' : 'type', async (held): Promise<Change> => {
+    await check(held);
+    existed = held.type !== 0;
+    const expiry = lifetime === undefined ? 0 : server.now() + lifetime;
+    return { kind: 'replace', edits, expiry: ttl === 'keep' ? KEEP_EXPIRY : expiry };
+  });
+  sendStored(request, existed, {});
 }
 
 /**
  * Reads the body. JSON is validated and loses its byte-order mark (RFC 8259, 8.1). The headers include an ETag only if
  * the value is stored exactly as sent (RFC 9110, 9.3.4).
  */
-async function readValue({ req, context }: KeyRequest): Promise<[value: Buffer, headers: Record<string, string>]> {
+async function readValue({
+  req,
+  query,
+  context,
+}: KeyRequest): Promise<[value: Buffer, headers: Record<string, string>]> {
+  refuseEncoding(query);
   const { httpBodyLimit, httpJsonLimit } = context.server.config.current;
   const isJson = mediaTypeOf(req) === 'application/json';
   const { server } = context;
@@ -76,9 +122,9 @@ async function putIf(
   ifMatch: TagCondition | undefined,
   ifNone: TagCondition | undefined,
 ): Promise<boolean> {
-  const { context, client, database, key } = request;
+  const { context } = request;
   let existed = false;
-  await compareAndSet(context.server, client, database, key, async (held): Promise<Change> => {
+  await compareAndSet(context.server, request, 'digest', async (held): Promise<Change> => {
     await checkConditions(context.server, held, ifMatch, ifNone);
     existed = held.type !== 0;
     return { kind: 'set', value, expiry: expiryOf(ttl, held, context.server.now()) };
@@ -91,6 +137,11 @@ function expiryOf(ttl: string | null | undefined, held: Held, now: number): numb
   return ttl === 'keep' ? held.expiry : now + ttlMs(ttl);
 }
 
+function tagOfHeld(server: SchedulingParts, held: Held): ReturnType<typeof etagInSlices> {
+  const type = dictTypeOf(held.type);
+  return type === undefined ? etagInSlices(server, held.value) : dictTagOf(type, held.value);
+}
+
 /** Throws 412 if the current value does not meet the conditions. */
 export async function checkConditions(
   server: SchedulingParts & TrackingParts,
@@ -99,8 +150,8 @@ export async function checkConditions(
   ifNone: TagCondition | undefined,
 ): Promise<void> {
   const exists = held.type !== 0;
-  const needsEtag = isList(ifMatch) || isList(ifNone);
-  const etag = exists && needsEtag ? await etagInSlices(server, held.value) : undefined;
+  const needsEtag = hasTags(ifMatch, ifNone);
+  const etag = exists && needsEtag ? await tagOfHeld(server, held) : undefined;
   // The ETag of either representation identifies the value.
   const holds = (condition: TagCondition, weakly: boolean) =>
     exists && (matches(condition, etag, weakly) || matches(condition, jsonTagOf(etag), weakly));
@@ -111,24 +162,35 @@ export async function checkConditions(
 /** POST: sets a key that must not exist. */
 export async function createKey(request: KeyRequest): Promise<void> {
   const { req, query, client, key } = request;
-  checkParameters(query, 'db', 'ttl');
+  checkParameters(query, 'db', 'ttl', 'type', 'encoding');
   const words = ttlWords(query?.get('ttl'));
   const ifNone = conditionOf(req.headers['if-none-match'], 'If-None-Match');
   // If-Match requires an existing key, so it can never hold here.
   if (conditionOf(req.headers['if-match'], 'If-Match') !== undefined) throw new Problem(412, FAILED);
+  const type = requestedType(query);
+  if (type !== undefined) {
+    return putDict(request, type, false, (held) => {
+      if (held.type !== 0) throw alreadyExists(ifNone);
+    });
+  }
   const [value, headers] = await readValue(request);
   const reply = await client.call(['SET', key, value, ...words, 'NX']);
-  if (reply === null) throw new Problem(ifNone === '*' ? 412 : 409, 'there is such a key already');
+  if (reply === null) throw alreadyExists(ifNone);
   sendStored(request, false, headers);
 }
 
+function alreadyExists(ifNone: TagCondition | undefined): Problem {
+  return new Problem(ifNone === '*' ? 412 : 409, 'there is such a key already');
+}
+
 export async function deleteKey(request: KeyRequest): Promise<void> {
-  const { req, res, query, context, client, database, key } = request;
+  const { req, res, query, context, client, key } = request;
   checkParameters(query, 'db');
   const ifMatch = conditionOf(req.headers['if-match'], 'If-Match');
   const ifNone = conditionOf(req.headers['if-none-match'], 'If-None-Match');
   if (ifMatch !== undefined || ifNone !== undefined) {
-    await compareAndSet(context.server, client, database, key, async (held): Promise<Change> => {
+    const reads = hasTags(ifMatch, ifNone) ? 'digest' : 'string';
+    await compareAndSet(context.server, request, reads, async (held): Promise<Change> => {
       await checkConditions(context.server, held, ifMatch, ifNone);
       if (held.type === 0) throw notFound();
       return { kind: 'delete' };

@@ -4,7 +4,6 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Word } from '../../../commands/find-keys.js';
 import { type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
 import { Failure } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';
@@ -13,155 +12,177 @@ import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import type { InProcessClient } from '../../in-process/client.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
-import type { InternalResult } from '../../internal/internal-result.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Replication } from '../../replicated/replication.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { optionsOf } from '../replies.js';
-import { type HeldKey, newToken, readHeld, toHold, withHeld } from './hold-keys.js';
+import { type DictType, dictTypeOf } from './dict-types.js';
+import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-keys.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & ClusterParts;
 
-const HOLD = commandId('_hold');
-const RELEASE = commandId('_release');
 const PUT = commandId('_put');
-const DEL = commandId('del');
+const EDIT = commandId('_edit');
 const CHANGE = commandById(commandId('_compare-and-set')) as Command;
-/** A change that stores a value must pass the gate as SET does. */
-const SET = commandById(commandId('set')) as Command;
+const GET = commandByName('get') as Command;
+const SET = commandByName('set') as Command;
+const DEL = commandByName('del') as Command;
+const PEXPIRE = commandByName('pexpire') as Command;
 /** Attempts before the client gets TRYAGAIN. */
 const ATTEMPTS = 32;
-/** The commands for which the client's user needs ACL permission. */
-const READ_PERMISSION = commandByName('get') as Command;
-const SET_PERMISSION = commandByName('set') as Command;
-const DELETE_PERMISSION = commandByName('del') as Command;
 
-/** The change to apply to the key. */
+export const KEEP_EXPIRY = -1;
+
+/** Edits to a hash or set. `list` has the format of engine/layout/edits.ts. */
+export interface Edits {
+  readonly type: DictType;
+  readonly list: Uint8Array;
+  readonly adds: boolean;
+  readonly removes: boolean;
+}
+
+/** The change to apply to the key. `expiry` is in Unix milliseconds; 0 means none. Edits also take KEEP_EXPIRY. */
 export type Change =
-  | { readonly kind: 'none' }
   | { readonly kind: 'delete' }
-  /** `expiry` is in Unix milliseconds; 0 means none. */
-  | { readonly kind: 'set'; readonly value: Uint8Array; readonly expiry: number | bigint };
+  | { readonly kind: 'set'; readonly value: Uint8Array; readonly expiry: number | bigint }
+  | { readonly kind: 'edit' | 'replace'; readonly edits: Edits; readonly expiry: number };
 
-export type Held = Omit<HeldKey, 'shard' | 'key'>;
+/** A key, and the client that acts on it. */
+export interface KeyAccess {
+  readonly client: InProcessClient;
+  readonly database: number;
+  readonly key: Uint8Array;
+}
+
+/** What a decision depends on: only the key's type, also a string's value, or also the digest of a hash or set. */
+export type Reads = 'type' | 'string' | 'digest';
+
+type Decide = (held: Held) => Promise<Change>;
+
+/** Throws a `ReplyError` unless the client's user may run `command` on the key. */
+export function assertAllowed(server: Parts, { client, key }: KeyAccess, command: Command): void {
+  const refusal = server.access.refusal(client.identity.connection, command, [key]);
+  if (refusal !== undefined) throw new ReplyError(refusal.text);
+}
+
+function assertGateOpen({ gate }: Parts, command: Command): void {
+  const refusal = gate.refusal(command);
+  if (refusal !== undefined) throw new ReplyError(refusal);
+}
 
 /**
- * Passes the key's current state to `decide`, which may be slow, and applies the change that it returns. Rejects with a
- * `ReplyError` on failure.
+ * Passes the key's current state to `decide`, which may be slow, and applies the change that it returns. After edits
+ * that depend on the digest, resolves to the new one. Rejects with a `ReplyError` on failure.
  */
 export async function compareAndSet(
   server: Parts,
-  client: InProcessClient,
-  database: number,
-  key: Uint8Array,
-  decide: (held: Held) => Change | Promise<Change>,
-): Promise<void> {
+  access: KeyAccess,
+  reads: Reads,
+  decide: Decide,
+): Promise<Uint8Array | undefined> {
   const { pause, replication } = server;
-  const assertAllowed = (command: Command, ...args: readonly Word[]) => {
-    const refusal = server.access.refusal(client.identity.connection, command, args);
-    if (refusal !== undefined) throw new ReplyError(refusal.text);
-  };
-  assertAllowed(READ_PERMISSION, key);
-  const decideAllowed = async (held: Held): Promise<Change> => {
+  const { client, database, key } = access;
+  if (reads !== 'type') assertAllowed(server, access, GET);
+  const decideAllowed: Decide = async (held) => {
+    const type = dictTypeOf(held.type);
+    if (type !== undefined && reads === 'digest') assertAllowed(server, access, type.read);
     const change = await decide(held);
-    if (change.kind === 'delete') assertAllowed(DELETE_PERMISSION, key);
-    else if (change.kind === 'set') assertAllowed(SET_PERMISSION, key, change.value);
+    for (const command of equivalentCommands(change, held)) {
+      assertAllowed(server, access, command);
+      assertGateOpen(server, command);
+    }
     return change;
   };
   if (pause.mode !== undefined && !(await pause.waitForEnd(client.identity))) throw new Error('the client is gone');
   // Keeps the change atomic with respect to snapshots, and to switching the log on or off.
   return server.longChanges.make(async () => {
     const log = replication();
-    if (log !== undefined) return changeThroughLog(server, log, client, database, key, decideAllowed);
-    const refused = server.gate.refusal(DELETE_PERMISSION);
-    if (refused !== undefined) throw new ReplyError(refused);
-    return changeWhileHeld(server, database, key, decideAllowed);
+    if (log !== undefined) return changeThroughLog(server, log, access, reads, decideAllowed);
+    assertGateOpen(server, DEL);
+    return withHeld(server, key, { database }, async (held, call) => {
+      const change = await decideAllowed(await stateOf(held, call, reads));
+      return apply(call, argumentsOf(change), reads);
+    });
   });
 }
 
-async function changeWhileHeld(
-  { internal }: RequestParts,
-  database: number,
-  key: Uint8Array,
-  decide: (held: Held) => Change | Promise<Change>,
-): Promise<void> {
-  const shard = internal.shardOf(key);
-  const token = newToken();
-  const result = await internal.call(shard, HOLD, [token, Buffer.from('1'), key], { database });
-  try {
-    throwIfError(result);
-    const [held] = readHeld(result);
-    const change = await decide(held as Held);
-    if (change.kind === 'none') return;
-    const options = { database, force: true };
-    if (change.kind === 'delete') throwIfError(await internal.call(shard, DEL, [key], options));
-    else
-      throwIfError(await internal.call(shard, PUT, [key, Buffer.from(String(change.expiry)), change.value], options));
-  } finally {
-    void internal.call(shard, RELEASE, [token], { force: true });
-  }
+/** The commands that a Redis client would need for the change. */
+function equivalentCommands(change: Change, held: Held): readonly Command[] {
+  if (change.kind === 'delete') return [DEL];
+  if (change.kind === 'set') return [SET];
+  const { type, adds, removes } = change.edits;
+  const commands = removes ? [type.remove] : [];
+  if (adds || !removes) commands.push(type.add);
+  if (change.kind === 'replace' && held.type !== 0) commands.push(DEL);
+  if (change.expiry > 0) commands.push(PEXPIRE);
+  return commands;
+}
+
+async function stateOf(held: Held, call: CallOnKey, reads: Reads): Promise<Held> {
+  if (reads !== 'digest' || dictTypeOf(held.type) === undefined) return held;
+  return { ...held, value: await elementsDigest(call) };
+}
+
+/** The arguments of DEL, `_put` or `_edit` after the key. Their number tells which. */
+function argumentsOf(change: Change): readonly Uint8Array[] {
+  if (change.kind === 'delete') return [];
+  const text = (number: number | bigint) => Buffer.from(String(number));
+  if (change.kind === 'set') return [text(change.expiry), change.value];
+  return [change.edits.list, ...[change.edits.type.id, change.kind === 'replace' ? 1 : 0, change.expiry].map(text)];
+}
+
+async function apply(call: CallOnKey, args: readonly Uint8Array[], reads: Reads): Promise<Uint8Array | undefined> {
+  const command = args.length === 0 ? DEL.id : args.length === 2 ? PUT : EDIT;
+  await call(command, ...args);
+  return command === EDIT && reads === 'digest' ? elementsDigest(call) : undefined;
 }
 
 /**
- * With a log, a key cannot be held while `decide` runs. Instead the log entry carries a digest of the state that was
+ * With a log, a key cannot be held while `decide` runs. Instead the log entry carries a guard for the state that was
  * read and takes effect only if the key still matches. Otherwise the key is read again and `decide` runs again.
  */
 async function changeThroughLog(
   server: Parts,
   log: Replication,
-  client: InProcessClient,
-  database: number,
-  key: Uint8Array,
-  decide: (held: Held) => Change | Promise<Change>,
-): Promise<void> {
+  { client, database, key }: KeyAccess,
+  reads: Reads,
+  decide: Decide,
+): Promise<Uint8Array | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     await log.confirmed().catch((error: Error) => {
       throw new ReplyError(error.message);
     });
-    const held = await readKey(server, database, key);
+    const held = await withHeld(server, key, { database }, (found, call) => stateOf(found, call, reads));
     const change = await decide(held);
-    if (change.kind === 'none') return;
-    const args = [key, digestOf(held)];
-    const refused = change.kind === 'set' ? server.gate.refusal(SET) : undefined;
-    if (refused !== undefined) throw new ReplyError(refused);
-    if (change.kind === 'set') args.push(Buffer.from(String(change.expiry)), Buffer.from(change.value));
+    // Concurrent edits without a condition must not conflict.
+    const guarded = reads === 'string' && dictTypeOf(held.type) !== undefined ? 'type' : reads;
+    const args = [key, guardOf(held, guarded), ...argumentsOf(change)];
     const { connection } = client.identity;
     const answer = await log.change({ server, client: client.identity, connection, command: CHANGE, args, words: [] });
     if (answer instanceof Failure) throw new ReplyError(answer.text);
-    if (answer === 1) return;
+    if (answer !== 0) return answer instanceof Uint8Array ? answer : undefined;
   }
   throw new ReplyError('TRYAGAIN the key is changed by others all the time');
 }
 
-async function readKey({ internal }: RequestParts, database: number, key: Uint8Array): Promise<Held> {
-  const shard = internal.shardOf(key);
-  const token = newToken();
-  const result = await internal.call(shard, HOLD, [token, Buffer.from('1'), key], { database });
-  void internal.call(shard, RELEASE, [token], { force: true });
-  throwIfError(result);
-  return readHeld(result)[0] as Held;
+/** The type as one byte (feature level 2), or a hash of the whole state. */
+function guardOf({ type, expiry, value }: Held, reads: Reads): Buffer {
+  return reads === 'type' ? Buffer.of(type) : createHash('sha256').update(`${type} ${expiry} `).update(value).digest();
 }
 
-function digestOf({ type, expiry, value }: Held): Buffer {
-  return createHash('sha256').update(`${type} ${expiry} `).update(value).digest();
-}
-
-/** `_compare-and-set key digest [expiry value]`: sets or deletes the key if it matches `digest`. Returns 1 or 0. */
-export function compareAndSetChange(context: CommandContext<Parts>): Promise<Answer> | Answer {
-  const { server, args } = context;
-  const [key, digest, expiry, value] = args as [Uint8Array, Uint8Array, Uint8Array?, Uint8Array?];
-  return withHeld(context, [toHold(server.internal, key)], true, async ([held]) => {
-    if (held === undefined || !digestOf(held).equals(digest)) return 0;
-    const options = { ...optionsOf(context), force: true };
-    const isSet = expiry !== undefined && value !== undefined;
-    const result = await (isSet
-      ? server.internal.call(held.shard, PUT, [key, expiry, value], options)
-      : server.internal.call(held.shard, DEL, [key], options));
-    return result.error === undefined ? 1 : new Failure(result.error);
-  });
-}
-
-function throwIfError({ error }: InternalResult): void {
-  if (error !== undefined) throw new ReplyError(error);
+/** `_compare-and-set key guard argument...`. Returns 0 if the key does not match, else 1 or its new digest. */
+export async function compareAndSetChange(context: CommandContext<Parts>): Promise<Answer> {
+  const [key, guard, ...args] = context.args as [Uint8Array, Uint8Array, ...Uint8Array[]];
+  const { database, logged } = optionsOf(context);
+  const reads = guard.byteLength === 1 ? 'type' : 'digest';
+  try {
+    return await withHeld(context.server, key, { database, logged }, async (held, call) => {
+      if (!guardOf(await stateOf(held, call, reads), reads).equals(guard)) return 0;
+      return (await apply(call, args, reads)) ?? 1;
+    });
+  } catch (error) {
+    if (error instanceof ReplyError) return new Failure(error.message);
+    throw error;
+  }
 }
