@@ -45,7 +45,7 @@ const SHARD_COLUMNS = [
 ];
 
 function table(id: string, columns: readonly string[]): string {
-  const isText = (column: string) => ['Key', 'Command', 'Node', 'Role', 'State', 'Clients'].includes(column);
+  const isText = (column: string) => ['Key', 'Value', 'Command', 'Node', 'Role', 'State', 'Clients'].includes(column);
   const head = columns.map((column) => `<th scope="col"${isText(column) ? ' class="text"' : ''}>${column}</th>`);
   return `<div class="scroll"><table><thead><tr>${head.join('')}</tr></thead><tbody id="${id}"></tbody></table></div>`;
 }
@@ -61,19 +61,35 @@ const BROWSER = `<div><h2>Keys</h2><section class="card">
 <form id="browse"><input id="pattern" aria-label="Pattern" aria-keyshortcuts="/" placeholder="pattern, such as user:*" autocomplete="off" autocapitalize="off" spellcheck="false">
 <input id="db" class="db" aria-label="Database" title="Database" type="number" min="0" value="0"><button>Search</button></form>
 <div class="scroll"><ul class="keys" id="keys"></ul></div>
-<p class="buttons"><button id="more" type="button" disabled>More</button><button id="new" type="button" hidden>New key</button></p>
+<p class="buttons"><button id="more" type="button" disabled>More</button><button id="new" type="button" hidden>New string</button>
+<button id="new-hash" type="button" hidden>New hash</button><button id="new-set" type="button" hidden>New set</button></p>
 </section></div>`;
+
+const ELEMENTS = `<div id="elements" hidden>
+<form id="element-search"><input id="element-pattern" aria-label="Pattern of fields or members" placeholder="pattern, such as a*" autocomplete="off" autocapitalize="off" spellcheck="false"><button>Filter</button></form>
+${table('element-rows', ['Field', 'Value', 'TTL'])}
+<p class="buttons"><button id="element-previous" type="button">Previous</button><button id="element-next" type="button">Next</button><span class="muted" id="element-range" aria-live="polite"></span></p></div>`;
+
+const ELEMENT = `<form id="element" class="edit" hidden><label>Key <input id="element-key" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
+<label><span id="element-title"></span><textarea id="element-name" rows="1" autocapitalize="off" spellcheck="false"></textarea></label>
+<label class="line"><input id="element-name-hex" type="checkbox"> written as hexadecimal bytes</label>
+<label>Value <textarea id="element-value" rows="4" autocapitalize="off" spellcheck="false"></textarea></label>
+<label class="line"><input id="element-value-hex" type="checkbox"> written as hexadecimal bytes</label>
+<label>Seconds to live of the field <input id="element-ttl" inputmode="decimal" placeholder="for ever" autocomplete="off"></label>
+<p class="buttons"><button id="element-save">Save</button><button id="element-remove" type="button">Remove</button><button id="element-cancel" type="button">Close</button></p></form>`;
 
 const VALUE = `<div><h2>Value</h2><section class="card">
 <p class="muted" id="facts" aria-live="polite">Choose a key.</p>
 <fieldset id="views" hidden><legend>Shown as</legend>${views.join('')}</fieldset>
 <pre id="value" tabindex="0" role="region" aria-label="Value"></pre>
-<p class="buttons" id="actions" hidden><button id="edit-button" type="button">Edit</button><button id="delete" type="button">Delete</button></p>
+${ELEMENTS}
+<p class="buttons" id="actions" hidden><button id="element-add" type="button"></button><button id="edit-button" type="button">Edit</button><button id="delete" type="button">Delete</button></p>
 <form id="edit" class="edit" hidden><label>Key <input id="edit-key" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
 <label>Value <textarea id="edit-value" rows="8" autocapitalize="off" spellcheck="false"></textarea></label>
 <label class="line"><input id="edit-hex" type="checkbox"> written as hexadecimal bytes</label>
 <label>Seconds to live <input id="edit-ttl" inputmode="decimal" placeholder="for ever" autocomplete="off"></label>
 <p class="buttons"><button>Save</button><button id="cancel" type="button">Cancel</button></p></form>
+${ELEMENT}
 <p id="outcome" role="status"></p></section></div>`;
 
 const COMMAND = `<h2>Command</h2>

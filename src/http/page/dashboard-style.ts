@@ -53,6 +53,7 @@ textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; background: 
 .edit .buttons { margin: 0; } #outcome { margin: 8px 0 0; color: var(--muted); } #outcome:empty { display: none; }
 td .key { border: 0; background: none; padding: 0; color: var(--blue); text-align: left; overflow-wrap: anywhere; } td .key:hover { text-decoration: underline; }
 td.text { min-width: 9em; } #slow td.text { width: 75%; }
+#elements.set th + th { display: none; } #element-range { align-self: center; }
 [hidden] { display: none !important; }
 footer { height: 30px; }
 `;

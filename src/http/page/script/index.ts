@@ -7,8 +7,23 @@ import { BROWSER } from './browser.js';
 import { CHARTS } from './charts.js';
 import { COMMAND } from './command.js';
 import { EDITOR } from './editor.js';
+import { ELEMENT_EDITOR } from './element-editor.js';
+import { ELEMENTS } from './elements.js';
+import { FORMS } from './forms.js';
 import { PANELS } from './panels.js';
 import { POLL } from './poll.js';
 import { VALUE } from './value.js';
 
-export const DASHBOARD_SCRIPT = [BASE, CHARTS, PANELS, EDITOR, VALUE, BROWSER, COMMAND, POLL].join('');
+export const DASHBOARD_SCRIPT = [
+  BASE,
+  CHARTS,
+  PANELS,
+  FORMS,
+  EDITOR,
+  VALUE,
+  ELEMENTS,
+  ELEMENT_EDITOR,
+  BROWSER,
+  COMMAND,
+  POLL,
+].join('');

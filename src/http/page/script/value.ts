@@ -1,4 +1,4 @@
-/** Shows a string value as text, JSON, bytes, bits or a number. For other types, shows only the type name. */
+/** Shows the selected key, and a string value as text, JSON, bytes, bits or a number. */
 export const VALUE = String.raw`
 const SHOWN_BYTES = 65536, SHOWN_BITS = 8192;
 /** The selected key, and a counter used to discard stale responses. */
@@ -62,7 +62,7 @@ function bitsText({ bytes, set, length }) {
   return lines.join('\n');
 }
 
-async function view(key, db) {
+async function view(key, db, keepsPage = false) {
   const request = ++viewRequests;
   closeEditor();
   let one, trouble = '';
@@ -71,14 +71,17 @@ async function view(key, db) {
     if (one.type === 'none') trouble = ' is gone';
   } catch (error) { trouble = ': ' + error.message; }
   if (request !== viewRequests) return;
+  closeEditor();
   if (trouble === '') showChosen(one);
   else showNothing(nameOf(key) + trouble);
+  if (chosen?.count !== undefined) await (keepsPage && listing.type === one.type ? showPage(listing.from) : startListing(one, ''));
   reveal($('#facts').parentElement);
 }
 
 async function readKey(key, db) {
   const [type, ttl, memory, encoding] = await askBytes([['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key], ['OBJECT', 'ENCODING', key]], db);
   const one = { key, db, type, ttl, memory, encoding: encoding === null ? '' : textOf(fromBase64(encoding)) };
+  if (type in COLLECTIONS) [one.count] = await askBytes([[COLLECTIONS[type].count, key]], db);
   if (type !== 'string') return one;
   const [length, value, set] = await askBytes([['STRLEN', key], ['GETRANGE', key, 0, SHOWN_BYTES - 1], ['BITCOUNT', key]], db);
   const bytes = fromBase64(value);
@@ -96,18 +99,21 @@ function showNothing(why) {
   chosen = undefined;
   $('#facts').textContent = why;
   $('#value').textContent = '';
-  $('#views').hidden = $('#actions').hidden = true;
+  $('#views').hidden = $('#elements').hidden = $('#actions').hidden = true;
 }
 
 function showChosen(one) {
   chosen = one;
-  const { key, type, ttl, memory, encoding, length, bytes } = one;
-  const facts = [nameOf(key), type, encoding, length === undefined ? '' : WRITE.bytes(length) + ' long', memory == null ? '' : WRITE.bytes(memory) + ' of memory', ttl < 0 ? 'does not expire' : 'expires in ' + duration(ttl)];
+  const { key, type, ttl, memory, encoding, length, bytes, count } = one;
+  const size = count === undefined ? '' : count.toLocaleString('en-US') + ' ' + COLLECTIONS[type].noun + (count === 1 ? '' : 's');
+  const facts = [nameOf(key), type, encoding, size, length === undefined ? '' : WRITE.bytes(length) + ' long', memory == null ? '' : WRITE.bytes(memory) + ' of memory', ttl < 0 ? 'does not expire' : 'expires in ' + duration(ttl)];
   $('#facts').textContent = facts.filter(Boolean).join(' \u00b7 ');
-  $('#views').hidden = bytes === undefined;
+  $('#views').hidden = $('#value').hidden = bytes === undefined;
+  $('#elements').hidden = $('#element-add').hidden = count === undefined;
   $('#actions').hidden = !mayWrite;
-  $('#edit-button').disabled = bytes === undefined || one.isCut;
-  if (bytes === undefined) { $('#value').textContent = 'a ' + type; return; }
+  $('#edit-button').disabled = one.isCut === true;
+  $('#edit-button').textContent = bytes === undefined ? 'Edit TTL' : 'Edit';
+  if (bytes === undefined) return;
   const texts = Object.fromEntries(Object.entries(VIEWS).map(([name, of]) => [name, of(one)]));
   for (const input of document.querySelectorAll('#views input')) {
     input.disabled = texts[input.value] === undefined;
