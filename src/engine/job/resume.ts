@@ -1,7 +1,8 @@
 /**
  * Runs rounds over the suspended batches, one step per job. If work has finished since the last round, the round is a
  * rescan: unblocked batches resume, and the filter is rebuilt along the way, so that each batch sees only what older
- * ones hold. Other rounds keep the filter, because rehashing all keys at every step would cost more than the command.
+ * ones and running jobs hold. Other rounds keep the filter, because rehashing all keys at every step would cost more
+ * than the command.
  */
 import { enterFrame } from "../command/context";
 import { outOfMemory } from "../command/errors";
@@ -24,7 +25,9 @@ import { clearFilter } from "./filter";
 import { freeJob, isHold, Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
 import { canStep, EachKeyJob } from "./many-keys";
 import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
-import { batchOf, hasPinnedReads, hold, isAnyHeld, mustWait, removeEntry, Suspended } from "./suspended";
+import {
+  batchOf, hasBegun, hasPinnedReads, hold, isAnyHeld, mustWait, removeEntry, resetFilter, Suspended,
+} from "./suspended";
 
 /**
  * Runs one round, writing records between `area` and `areaEnd`. Returns the bytes written. Afterwards `state().rescan`
@@ -37,7 +40,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
   const isRescan = s.rescan != 0;
   s.rescan = 0;
   s.running = 0;
-  if (isRescan) clearFilter();
+  if (isRescan) resetFilter();
   let record = area;
   let previous: u32 = 0;
   let address = s.suspendedHead;
@@ -45,6 +48,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
     const entry = changetype<Suspended>(address);
     const frame = entry.frame;
     const hadPinnedReads = hasPinnedReads(entry);
+    const hadBegun = hasBegun(entry);
     const hasSpace = record + AREA_MIN <= areaEnd;
     if (!hasSpace && isRescan) s.rescan = 1;
     if (hasSpace && (isRescan ? canResume(entry) : isRunning(entry, false))) {
@@ -58,11 +62,11 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
         continue;
       }
     }
-    if (isRescan) {
-      hold(entry);
-    } else if (entry.frame != frame || hasPinnedReads(entry) != hadPinnedReads) {
+    if (hadBegun && (entry.frame != frame || hasPinnedReads(entry) != hadPinnedReads)) {
       hold(entry);
       s.rescan = 1;
+    } else if (isRescan) {
+      hold(entry, hadBegun);
     }
     if (isRunning(entry, false)) s.running = 1;
     previous = address;

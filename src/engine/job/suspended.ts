@@ -6,15 +6,19 @@
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
 import { isLogged } from "../command/logged";
-import { BATCH_CONNECTION, BATCH_HEADER, BATCH_SIZE } from "../layout/batch";
+import { MGET_PART } from "../generated/commands";
+import {
+  BATCH_CONNECTION, BATCH_FLAGS, BATCH_GATHER, BATCH_HEADER, BATCH_SIZE, FRAME_COMMAND, FRAME_JOIN, FRAME_SIZE,
+  JOIN_NONE,
+} from "../layout/batch";
 import { STAT_JOBS } from "../layout/stats";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
 import { KeyCursor, writtenKeys } from "../wire/keys";
 import {
-  holdConnection, holdEveryKey, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, isWide, keysToHold,
-  listKeys, releaseKeys, releaseListed, waitsForShard,
+  clearFilter, holdConnection, holdEveryKey, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, isWide,
+  keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
 import { endExclusive, freeJob, isHold, Job, JOB_LOAD, JOB_WAITING_PART } from "./job";
 import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
@@ -165,11 +169,44 @@ export function keysHeldBy(entry: Suspended): KeyCursor {
   return hasPinnedReads(entry) ? writtenKeys(entry.frame) : keysToHold(entry.frame);
 }
 
-/** Enters the entry's connection and keys in the filter. */
-export function hold(entry: Suspended): void {
+/** Whether the command of the entry's first frame has begun. */
+@inline
+export function hasBegun(entry: Suspended): bool {
+  return entry.job != 0 && changetype<Job>(entry.job).kind != JOB_WAITING_PART;
+}
+
+/**
+ * Begins to rebuild the filter, with the keys of commands that have begun. These also stop older batches, whose later
+ * frames did not hold them. Then call `hold` for each entry in order.
+ */
+export function resetFilter(): void {
+  clearFilter();
+  for (let address = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
+    if (hasBegun(changetype<Suspended>(address))) holdFirstFrame(changetype<Suspended>(address));
+  }
+}
+
+/** Enters the entry's connection and keys in the filter. `hasFirstFrame`: `resetFilter` has entered those keys. */
+export function hold(entry: Suspended, hasFirstFrame: bool = false): void {
   const connection = load<u32>(batchOf(entry), BATCH_CONNECTION);
   if (connection != NO_CONNECTION) holdConnection(connection);
   holdShard(entry);
+  if (!hasFirstFrame) holdFirstFrame(entry);
+  holdSplitRequests(entry);
+}
+
+/** Other shards may have run their parts of a split request (wire/split.ts), so nothing may overtake those here. */
+function holdSplitRequests(entry: Suspended): void {
+  if ((<u32>load<u8>(batchOf(entry), BATCH_FLAGS) & BATCH_GATHER) == 0) return;
+  let frame: usize = entry.frame;
+  for (let left = entry.frames; left > 1; left--) {
+    frame += load<u32>(frame, FRAME_SIZE);
+    const isPart = load<u16>(frame, FRAME_JOIN) != JOIN_NONE || load<u16>(frame, FRAME_COMMAND) == MGET_PART;
+    if (isPart) holdKeys(frame, keysToHold(frame));
+  }
+}
+
+function holdFirstFrame(entry: Suspended): void {
   const keys = keysHeldBy(entry);
   if (keys == 0) return;
   if (hasPinnedReads(entry)) {

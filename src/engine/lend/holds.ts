@@ -2,10 +2,11 @@
  * A part that outlasts a loan joins the suspended batches, and so holds its keys as they do. The shard's thread never
  * runs it.
  */
-import { clearFilter, holdEveryKey } from "../job/filter";
+import { holdEveryKey } from "../job/filter";
 import { endExclusive, isHold, isWaitingPart, JOB_PART } from "../job/job";
 import {
-  appendEntry, batchOf, entryOfBatch, hold, isAnyHeld, mustWait, prependEntry, Suspended, unlinkEntry,
+  appendEntry, batchOf, entryOfBatch, hasBegun, hold, isAnyHeld, mustWait, prependEntry, resetFilter, Suspended,
+  unlinkEntry,
 } from "../job/suspended";
 import { BATCH_CONNECTION } from "../layout/batch";
 import { state } from "../state";
@@ -19,7 +20,7 @@ export function queuePart(part: Part): void {
   hold(entryOfPart(part));
 }
 
-/** Holds the keys of a command that has started. It goes first in line, because a batch ignores holds after its own. */
+/** Holds the keys of a command that has started. It goes first in line, because it may hold the whole shard. */
 export function holdPart(part: Part, pinsReads: bool): void {
   if (part.kind == JOB_PART && part.pinsReads == pinsReads) return;
   const entry = entryOfPart(part);
@@ -55,7 +56,7 @@ export function reviewParts(): void {
 /** Like a rescan (job/resume.ts) that resumes nothing. Returns whether there are batches for the shard's thread. */
 function rebuildFilter(): bool {
   let hasBatches = false;
-  clearFilter();
+  resetFilter();
   for (let address = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
     if (isWaitingPart(entry.job)) changetype<Part>(entry.job).isNext = !isAnyHeld(entry);
@@ -65,7 +66,7 @@ function rebuildFilter(): bool {
       holdEveryKey();
       state().rescan = 1;
     }
-    hold(entry);
+    hold(entry, hasBegun(entry));
   }
   return hasBatches;
 }
