@@ -9,7 +9,7 @@ import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
 import { setCurrentPart } from "./lend/remote";
 import { allocateWork, free } from "./memory/heap";
-import { initPages } from "./memory/pages";
+import { clearPageTable, initPages } from "./memory/pages";
 import { initSlabs } from "./memory/slab";
 import { checkState, state } from "./state";
 import { initConnections } from "./wire/connections";
@@ -91,6 +91,7 @@ export function initShard(
 ): void {
   // CAS ids are never reused: an id from before the reset must not match a new item.
   const lastCas = state().lastCas;
+  clearPageTable();
   initMemory(limitPages, reservePages, key0, key1);
   initDatabases(databases);
   initEncodings();

@@ -100,7 +100,8 @@ export class SnapshotSender {
 export function loseSnapshot(words: Int32Array, number: number): void {
   const queue = new SnapshotQueue(words);
   queue.ended.set(SNAPSHOT_LOST);
-  queue.number.set(number);
+  // A shard that was emptied before has forgotten its snapshot, whose reader may not have seen the loss yet.
+  if (number !== 0) queue.number.set(number);
 }
 
 /** The address range of a chunk's records in the shard's memory. */
@@ -128,7 +129,7 @@ export class SnapshotReceiver {
 
   /** Returns the next chunk, if any. It is valid until the next call. */
   next(): SnapshotChunk | undefined {
-    if (this.#queue.number.get() !== this.#number) return undefined;
+    if (this.#queue.number.get() !== this.#number || this.#queue.ended.get() === SNAPSHOT_LOST) return undefined;
     const hasNext = this.#taken !== this.#queue.chunks.get();
     if (hasNext) {
       this.#chunk =

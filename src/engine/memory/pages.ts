@@ -50,6 +50,14 @@ export function numberOf(page: u32): u32 {
   return load<u32>(entryOf(page)) >> 4;
 }
 
+/**
+ * Call before resetting a used memory. Allocation writes only a run's first entry, so an old FREE_END inside a new run
+ * would make `freePages` merge pages that are in use.
+ */
+export function clearPageTable(): void {
+  memory.fill(PAGES, 0, min(state().topPage, LAST_PAGE) * PAGE_ENTRY);
+}
+
 export function initPages(limitPages: u32, reservePages: u32): void {
   const s = state();
   s.topPage = FIRST_PAGE;

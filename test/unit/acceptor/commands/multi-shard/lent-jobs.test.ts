@@ -1,13 +1,10 @@
 /** Long commands on lent shards, and what may happen in the middle of one. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Logger } from '../../../../../src/logger/index.js';
-import { initShard } from '../../../../../src/server/shard-settings.js';
-import { Supervisor } from '../../../../../src/server/supervisor.js';
-import { DutyCycle } from '../../../../../src/shard/duty-cycle.js';
 import type { Engine } from '../../../../../src/wasm/engine.js';
 import { type Arg, request } from '../../../../support/resp.js';
 import { Stack, type StackOptions } from '../../../../support/stack.js';
+import { supervise } from '../../../../support/supervise.js';
 import type { TestClient } from '../../../../support/test-client.js';
 import { checkValues, housekeep, names } from '../../../../support/values.js';
 
@@ -53,26 +50,6 @@ async function expectAllFreed(stack: Stack): Promise<void> {
     // An index without keys and the eviction queues remain.
     expect(exports.usedBytes()).toBeLessThan(100_000);
   }
-}
-
-function supervise(stack: Stack): Supervisor {
-  const supervisor = new Supervisor({
-    ...stack,
-    log: new Logger({ level: 'nothing', write: () => {} }),
-    connections: () => stack.acceptor.connections,
-    isReplica: () => false,
-    empty: (shard) =>
-      initShard(stack.shards[shard] as Engine, shard, stack.config, stack.engine.hashKey, stack.clock.now()),
-    start: (shard) => {
-      const engine = stack.shards[shard] as Engine;
-      (stack.cycles as DutyCycle[])[shard] = new DutyCycle(engine, [stack.engine.memory], stack.clock);
-    },
-    restartLimit: () => 1,
-    giveUp: (reason) => expect.fail(reason),
-    now: stack.clock.now,
-  });
-  stack.dispatcher.onDirectFailure = (port, failure) => supervisor.onDirectFailure(port, failure);
-  return supervisor;
 }
 
 // Each reading of the clock uses up a slice, so a loan has one step on any machine.
