@@ -1,9 +1,10 @@
 /**
  * Fuzzes ringshard against a simple model (test/fuzz). Modes: one client (`model`), concurrent clients (`crowd`), the
- * same with a durable server or a cluster that is stopped or killed (`restarts`, `cluster`), and random input to the
- * memcached framers (`memcached`). Stops at the first mismatch and prints how to reproduce it.
+ * same with a durable server or a cluster that is stopped or killed (`restarts`, `cluster`), evictions and failing
+ * shards (`faults`), and random input to the memcached framers (`memcached`). Stops at the first mismatch and prints
+ * how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N]
+ *   npm run fuzz -- [--what model|crowd|faults|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N]
  *     [--dispatch auto|direct|ring] [--rounds N]
  *
  * With both `--seed` and `--rounds`, it replays that one run. Otherwise it tries consecutive seeds until the time is
@@ -11,6 +12,7 @@
  */
 import { parseArgs } from 'node:util';
 import { playCrowd } from '../test/fuzz/crowd.ts';
+import { playFaults } from '../test/fuzz/faults.ts';
 import { playFramers } from '../test/fuzz/memcached/play.ts';
 import { play } from '../test/fuzz/play.ts';
 import { playRestarts } from '../test/fuzz/restarts/play.ts';
@@ -18,7 +20,7 @@ import { playRestarts } from '../test/fuzz/restarts/play.ts';
 const SHARDS = [1, 2, 4, 7];
 const DISPATCHES = ['auto', 'direct', 'ring'];
 const ROUNDS = 300;
-const TURNS = ['model', 'crowd', 'restarts', 'memcached', 'cluster'];
+const TURNS = ['model', 'crowd', 'faults', 'restarts', 'memcached', 'cluster'];
 const SEED_LIMIT = 2 ** 32;
 
 const { values } = parseArgs({
@@ -55,6 +57,7 @@ for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (
     const what = values.what ?? (values.seed === undefined ? TURNS[runs % TURNS.length] : 'model');
     if (what === 'memcached') pieces += await playFramers({ ...optionsOf(seed), goOn });
     else if (what === 'crowd') commands += await playCrowd({ ...optionsOf(seed), goOn });
+    else if (what === 'faults') commands += await playFaults({ ...optionsOf(seed), goOn });
     else if (what === 'restarts' || what === 'cluster')
       commands += await playRestarts({ ...optionsOf(seed), what, goOn });
     else commands += await play({ ...optionsOf(seed), goOn });

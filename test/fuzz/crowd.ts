@@ -2,10 +2,12 @@
  * Fuzzes with many clients that share only the server's memory: each has its own database and model. They send within
  * the same turns. Some stop reading for a while, and some disconnect with requests outstanding.
  */
+
 import { Random } from '../support/random.js';
 import { request } from '../support/resp.js';
 import { Stack } from '../support/stack.js';
 import type { TestClient } from '../support/test-client.js';
+import { expectNoLeak } from '../support/values.js';
 import { cutUp } from './delivery.js';
 import { Requests, type Sizes } from './generate/index.js';
 import { Model } from './model/index.js';
@@ -35,6 +37,7 @@ class Crowd {
       keys: random.pick([10, 100]),
       valueMax: random.pick([1000, 30_000, 300_000]),
       long: random.pick([6, 60]),
+      elements: 400,
     };
     this.#generator = new Requests(random, sizes);
     this.#burst = random.pick([1, 5, 30]);
@@ -77,6 +80,10 @@ class Crowd {
       else speaker.compare(this.#options, number);
     }
     if (random.chance(0.5)) this.#stack.clock.advance(random.below(random.pick([20, 5000])));
+  }
+
+  end(): Promise<void> {
+    return expectNoLeak(this.#stack);
   }
 
   #clientOf(database: number): TestClient {

@@ -1,14 +1,20 @@
 import { describe, expect, it } from 'vitest';
+import { shardOfSlot, slotOf } from '../../src/cluster/slots.js';
+import { Random } from '../support/random.js';
 import { playCrowd } from './crowd.js';
 import { FuzzFailure } from './failure.js';
+import { FaultPlayer } from './faults.js';
+import { Values } from './generate/values.js';
 import { RULES } from './model/index.js';
 import { play } from './play.js';
 import { playRestarts } from './restarts/play.js';
+import { playRounds } from './rounds.js';
 
 const DISPATCHES = ['direct', 'ring', 'auto'] as const;
 const SEEDS = [1, 2, 3];
 const ROUNDS = 60;
 const CROWD_ROUNDS = 20;
+const FAULT_ROUNDS = 15;
 const RESTARTS_ROUNDS = 26;
 /** Only a hung run takes this long, even on a busy machine. */
 const HANGING_MS = 600_000;
@@ -41,6 +47,31 @@ it.each(DISPATCHES)(
   },
   HANGING_MS,
 );
+
+it(
+  'keeps values whole when keys are evicted and shards fail, also during snapshots',
+  async () => {
+    const players: FaultPlayer[] = [];
+    for (const dispatch of DISPATCHES) {
+      for (const shards of [1, 4]) {
+        const options = { what: 'faults', seed: players.length + 1, shards, dispatch, rounds: FAULT_ROUNDS } as const;
+        const player = new FaultPlayer(options);
+        players.push(player);
+        await playRounds(player, options);
+      }
+    }
+    expect(players.some(({ lost }) => lost.evict > 0)).toBe(true);
+    expect(players.some(({ lost }) => lost.trap > 0)).toBe(true);
+    expect(players.some(({ snapshots }) => snapshots.compared > 0)).toBe(true);
+  },
+  HANGING_MS,
+);
+
+it('draws keys of every shard, even if there are few keys', () => {
+  const values = new Values(new Random(1), { keys: 10, valueMax: 1, elements: 1 });
+  const shards = Array.from({ length: 100 }, () => shardOfSlot(slotOf(Buffer.from(values.key())), 4));
+  expect(new Set(shards).size).toBe(4);
+});
 
 it(
   'keeps all acknowledged writes when a server is killed',

@@ -1,8 +1,10 @@
 /** A run of the fuzzer: random requests go to the server and to the model, and the replies are compared. */
+
 import { checkQueues } from '../support/queues.js';
 import { Random } from '../support/random.js';
 import { elementsOf, request } from '../support/resp.js';
 import { Stack } from '../support/stack.js';
+import { checkValues, expectNoLeak } from '../support/values.js';
 import { deliver } from './delivery.js';
 import { FuzzFailure } from './failure.js';
 import { Requests, type Sizes } from './generate/index.js';
@@ -37,7 +39,11 @@ class Player {
     const random = new Random(seed);
     this.#options = options;
     this.#random = random;
-    const sizes: Sizes = { keys: random.pick([10, 100, 3000]), valueMax: random.pick([1000, 100_000, 3_000_000]) };
+    const sizes: Sizes = {
+      keys: random.pick([10, 100, 3000]),
+      valueMax: random.pick([1000, 100_000, 3_000_000]),
+      elements: [20, 400, 400, 1500, 1500][seed % 5] as number,
+    };
     this.#burst = random.pick([1, 20, 200]);
     this.#stack = new Stack({
       shards,
@@ -55,7 +61,7 @@ class Player {
       requests: new Requests(random, sizes),
       rules,
     });
-    this.snapshots = new SnapshotChecker(this.#stack, random, options.lateSnapshots);
+    this.snapshots = new SnapshotChecker(this.#stack, random, { isLate: options.lateSnapshots === true });
   }
 
   async begin(): Promise<void> {
@@ -72,13 +78,20 @@ class Player {
     model.now = BigInt(this.#stack.clock.now());
     const count = 1 + this.#random.below(this.#burst);
     deliver(this.#random, this.#stack, client, this.#speaker.ask(count));
+    if (this.#random.chance(0.5)) client.send(this.#speaker.askLast());
     this.commands += count;
     await this.#stack.settle();
     this.#speaker.compare(this.#options, number);
     checkQueues(this.#stack);
+    checkValues(this.#stack);
     if (this.#random.chance(0.03)) await this.#scan(number);
     const isFixed = await this.snapshots.betweenRounds(model);
     if (!isFixed && this.#random.chance(0.5)) this.#stack.clock.advance(this.#step());
+  }
+
+  async end(): Promise<void> {
+    await this.snapshots.finish();
+    await expectNoLeak(this.#stack);
   }
 
   #step(): number {

@@ -5,7 +5,7 @@ export type Words = readonly Buffer[];
 /** Commands that affect other databases. */
 const SHARED = new Set(['select', 'move', 'swapdb', 'flushall']);
 /** Commands and options that set an expiry. */
-const TIMED = new Set(['expire', 'pexpire', 'expireat', 'pexpireat', 'setex', 'psetex']);
+const TIMED = /^(h?p?expire(at)?|p?setex)$/;
 const TIMES = new Set(['ex', 'px', 'exat', 'pxat']);
 
 /** Whether a request touches only the selected database. */
@@ -17,7 +17,7 @@ export function isPrivate([name, ...args]: Words): boolean {
 
 /** Whether a request sets no expiry. */
 export function isTimeless([name, ...args]: Words): boolean {
-  return !TIMED.has(lower(name)) && !args.some((arg) => TIMES.has(lower(arg)));
+  return !TIMED.test(lower(name)) && !args.some((arg) => TIMES.has(lower(arg)));
 }
 
 function lower(word: Buffer | undefined): string {

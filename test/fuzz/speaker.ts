@@ -3,8 +3,10 @@ import { request } from '../support/resp.js';
 import type { TestClient } from '../support/test-client.js';
 import { type Asked, FuzzFailure } from './failure.js';
 import type { Requests } from './generate/index.js';
-import { type Expected, type Model, RULES, type Rules } from './model/index.js';
+import { type Expected, type Model, RULES, type Rules, WRONG_TYPE, WrongType } from './model/index.js';
 import type { FuzzOptions } from './options.js';
+
+const READS = { string: 'GET', hash: 'HGETALL', set: 'SMEMBERS' };
 
 interface Connected {
   takeReplies(): Buffer[];
@@ -42,6 +44,17 @@ export class Speaker<Client extends Connected = TestClient> {
     return Buffer.concat(pieces);
   }
 
+  /** Like `ask`, for one request after which no other may be generated until `compare`. */
+  askLast(): Buffer {
+    return this.askFor(this.#requests.last(this.model));
+  }
+
+  /** Requests that read all keys of the selected database. */
+  askEverything(): Buffer[] {
+    const reads = this.model.live().map((key) => [READS[this.model.peek(key)?.dict?.type ?? 'string'], key]);
+    return [['KEYS', '*'], ...reads].map((words) => this.askFor(words.map((word) => Buffer.from(word, 'latin1'))));
+  }
+
   /** Like `ask`, for a given request. */
   askFor(words: readonly Buffer[]): Buffer {
     this.#asked.push({ words, expected: this.#expected(words) });
@@ -51,7 +64,12 @@ export class Speaker<Client extends Connected = TestClient> {
   #expected([name, ...args]: readonly Buffer[]): Expected {
     const rule = this.#rules[(name as Buffer).toString('latin1').toLowerCase()];
     if (rule === undefined) throw new Error(`the model has no rule for ${name}`);
-    return rule(this.model, args);
+    try {
+      return rule(this.model, args);
+    } catch (error) {
+      if (error instanceof WrongType) return WRONG_TYPE;
+      throw error;
+    }
   }
 
   /** Checks the received replies against the model's. */

@@ -1,5 +1,5 @@
 /** Helpers for tests of hashes and sets. */
-import { expect } from 'vitest';
+import assert from 'node:assert/strict';
 import { type Arg, bulkBytes, elementsOf } from './resp.js';
 import type { Stack } from './stack.js';
 
@@ -18,7 +18,7 @@ export async function expectNoLeak(stack: Stack): Promise<void> {
   checkValues(stack);
   await stack.line('FLUSHALL');
   housekeep(stack);
-  expect(checkValues(stack)).toBe(0);
+  assert.equal(checkValues(stack), 0, 'nodes have leaked');
 }
 
 /** The strings of an array reply. */

@@ -1,15 +1,18 @@
 /** Random requests. */
+
 import type { Random } from '../../support/random.js';
 import { type Arg, bytesOf } from '../../support/resp.js';
 import type { Model } from '../model/index.js';
 import { BITS } from './bits.js';
 import type { Weighted } from './command.js';
+import { HASHES } from './hashes.js';
 import { KEYSPACE } from './keyspace.js';
+import { partialPop, SETS } from './sets.js';
 import { STRINGS } from './strings.js';
 import { TIMES } from './times.js';
 import { type Sizes, Values } from './values.js';
 
-const ALL: Weighted = [...STRINGS, ...BITS, ...TIMES, ...KEYSPACE];
+const ALL: Weighted = [...STRINGS, ...BITS, ...HASHES, ...SETS, ...TIMES, ...KEYSPACE];
 const TOTAL = ALL.reduce((total, [weight]) => total + weight, 0);
 
 export class Requests {
@@ -27,6 +30,11 @@ export class Requests {
       const args = this.#draw(model);
       if (args !== undefined) return args.map((arg) => Buffer.from(bytesOf(arg)));
     }
+  }
+
+  /** Returns a request whose effect the model learns only from the reply. */
+  last(model: Model): Buffer[] {
+    return partialPop({ random: this.#random, values: this.#values, model }).map((arg) => Buffer.from(bytesOf(arg)));
   }
 
   #draw(model: Model): readonly Arg[] | undefined {

@@ -1,7 +1,7 @@
 import type { Arg } from '../../support/resp.js';
 import type { Tools, Weighted } from './command.js';
 
-const PATTERNS = ['*', 'k*', 'k?', 'k1*', '*9', '?', 'none', ''];
+const PATTERNS = ['*', 'k*', 'k??', 'k1*', '*9', '?', 'none', ''];
 
 function database({ random, model }: Tools): string {
   if (random.chance(0.03)) return random.pick(['-1', 'x', '99']);

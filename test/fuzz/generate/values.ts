@@ -25,6 +25,8 @@ export interface Sizes {
   readonly valueMax: number;
   /** Percentage of long values. Default: 6. */
   readonly long?: number;
+  /** Most fields or members in a request. */
+  readonly elements: number;
 }
 
 /** Most names are short. Some overflow a one-byte length, and a few are 70 KB long. */
@@ -32,7 +34,8 @@ function keyName(number: number): string {
   if (number % 97 === 96) return `${'k'.repeat(70_000)}${number}`;
   if (number % 23 === 22) return `${'k'.repeat(240 + (number % 40))}${number}`;
   if (number === 0) return '';
-  return `k${number}`;
+  // Keys that differ only in the low bits of the last byte would share a shard.
+  return number % 5 === 4 ? `k{tag}${number}` : `k${number * 37}`;
 }
 
 /** A short random pattern, repeated, which is cheap to generate. */
@@ -77,6 +80,12 @@ export class Values {
     const edge = random.pick([4096, 16_300, 16_384, 32_768, 65_536, 131_072, 262_144, 1_048_576, 2_097_152]);
     const length = random.chance(0.5) ? edge + random.between(-70, 70) : random.below(2 ** random.between(10, 22));
     return Math.min(length, random.below(valueMax), random.chance(0.9) ? 150_000 : valueMax);
+  }
+
+  /** How many fields or members a request has. */
+  elementCount(): number {
+    const random = this.#random;
+    return random.between(1, random.chance(0.15) ? this.#sizes.elements : random.pick([1, 3, 12]));
   }
 
   integer(): string {

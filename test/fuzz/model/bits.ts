@@ -46,7 +46,7 @@ function readUnit(arg: Buffer | undefined): boolean | undefined {
 
 /** As in Redis 7, a missing key yields 0 even if the arguments are invalid. */
 function bitcount(model: Model, args: readonly Buffer[]): Expected {
-  if (model.get(key(args)) === undefined) return integer(0);
+  if (model.getString(key(args)) === undefined) return integer(0);
   if (args.length === 2 || args.length > 4) return SYNTAX;
   let [from, to] = [0n, -1n] as [bigint | undefined, bigint | undefined];
   if (args.length > 1) [from, to] = [parseInteger(args[1] as Buffer), parseInteger(args[2] as Buffer)];
@@ -65,7 +65,7 @@ function bitpos(model: Model, args: readonly Buffer[]): Expected {
   const wanted = parseInteger(args[1] as Buffer);
   if (wanted === undefined) return NOT_INTEGER;
   if (wanted !== 0n && wanted !== 1n) return error('ERR The bit argument must be 1 or 0.');
-  const entry = model.get(key(args));
+  const entry = model.getString(key(args));
   if (entry === undefined) return integer(wanted === 1n ? -1 : 0);
   if (args.length > 5) return SYNTAX;
   const from = args[2] === undefined ? 0n : parseInteger(args[2]);

@@ -4,7 +4,7 @@ import { key, type Rules } from './rule.js';
 import type { Model } from './state.js';
 
 function add(model: Model, name: string, by: bigint): Expected {
-  const entry = model.get(name);
+  const entry = model.getString(name);
   const before = entry === undefined ? 0n : parseInteger(entry.value);
   if (before === undefined) return NOT_INTEGER;
   const after = before + by;
@@ -41,7 +41,7 @@ export const COUNTERS: Rules = {
     return add(model, key(args), -by);
   },
   incrbyfloat: (model, args) => {
-    const entry = model.get(key(args));
+    const entry = model.getString(key(args));
     if (entry !== undefined && isNoNumber(entry.value)) return error('ERR value is not a valid float');
     if (isNoNumber(args[1] as Buffer)) return error('ERR value is not a valid float');
     const sum = Number(textOf(entry?.value ?? Buffer.from('0'))) + Number(textOf(args[1] as Buffer));

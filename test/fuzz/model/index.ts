@@ -1,12 +1,15 @@
 /** The reference model: the expected reply of every fuzzed command. */
+
 import { BITFIELD } from './bitfield.js';
 import { BITS } from './bits.js';
 import { CONNECTION } from './connection.js';
 import { COUNTERS } from './counters.js';
 import { EXPIRY } from './expiry.js';
+import { HASHES } from './hashes.js';
 import { KEYSPACE } from './keyspace.js';
 import { LCS } from './lcs.js';
 import type { Rules } from './rule.js';
+import { SETS } from './sets.js';
 import { STRINGS } from './strings.js';
 
 export const RULES: Rules = {
@@ -15,12 +18,14 @@ export const RULES: Rules = {
   ...LCS,
   ...BITS,
   ...BITFIELD,
+  ...HASHES,
+  ...SETS,
   ...EXPIRY,
   ...KEYSPACE,
   ...CONNECTION,
 };
 
 export { isExact, isNoNumber } from './counters.js';
-export type { Expected } from './reply.js';
+export { type Expected, WRONG_TYPE } from './reply.js';
 export type { Rules } from './rule.js';
-export { type Entry, Model } from './state.js';
+export { type DictType, type Elements, type Entry, Model, WrongType } from './state.js';

@@ -124,7 +124,7 @@ function randomkey(model: Model): Expected {
 
 /** Expired keys may or may not have been freed yet. */
 function dbsize(model: Model): Choice {
-  const [least, most] = [model.live().length, model.database.size];
+  const [least, most] = [model.live().length, new Set([...model.database.keys(), ...model.database.hashes]).size];
   return {
     text: `${least} to ${most}`,
     accepts: (reply) => {
@@ -139,7 +139,10 @@ export const KEYSPACE: Rules = {
   unlink: del,
   exists,
   touch: exists,
-  type: (model, args) => simple(model.get(key(args)) === undefined ? 'none' : 'string'),
+  type: (model, args) => {
+    const entry = model.get(key(args));
+    return simple(entry === undefined ? 'none' : (entry.dict?.type ?? 'string'));
+  },
   rename: (model, args) => rename(model, args, false),
   renamenx: (model, args) => rename(model, args, true),
   copy,

@@ -49,6 +49,9 @@ function walkBack(a: Buffer, b: Buffer, lengths: number[][]): { text: Buffer; ma
 }
 
 function lcs(model: Model, args: readonly Buffer[]): Expected {
+  if ([0, 1].some((i) => model.peek(key(args, i))?.dict !== undefined)) {
+    return error('ERR The specified keys must contain string values');
+  }
   let minimum = 0n;
   const words = new Set<string>();
   for (let i = 2; i < args.length; i++) {

@@ -17,6 +17,7 @@ export function error(text: string): Buffer {
 
 export const SYNTAX = error('ERR syntax error');
 export const NOT_INTEGER = error('ERR value is not an integer or out of range');
+export const WRONG_TYPE = error('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const NO_KEY = error('ERR no such key');
 export const TOO_LONG = error('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 export const BAD_DATABASE = error('ERR DB index is out of range');

@@ -1,15 +1,50 @@
 import { nil, type Protocol } from './reply.js';
 
-/** A key's string. `raw`: edited in place, which OBJECT ENCODING shows. */
+export type DictType = 'hash' | 'set';
+
+/** A field or member. Its expiry is Infinity if it has none. */
+export interface Element {
+  readonly value: string;
+  readonly expiry: number;
+}
+
+export type Elements = ReadonlyMap<string, Element>;
+
+interface Dict {
+  readonly type: DictType;
+  /** Expired fields included. */
+  readonly elements: Elements;
+  readonly lastExpiry: number;
+}
+
+/** Ends a rule with the WRONGTYPE error. */
+export class WrongType extends Error {}
+
+/** A key's immutable contents: a `dict`, or else the string `value`. `raw`: edited in place, which OBJECT ENCODING shows. */
 export interface Entry {
   readonly value: Buffer;
+  readonly dict?: Dict;
   /** Milliseconds since 1970, or undefined for no expiry. */
   readonly expiry: bigint | undefined;
   readonly raw: boolean;
 }
 
 /** Keys are latin1 strings. */
-export type Database = Map<string, Entry>;
+export class Database extends Map<string, Entry> {
+  /** Keys that last held a hash. DBSIZE may count them until their expired fields are freed. */
+  readonly hashes = new Set<string>();
+
+  override set(key: string, entry: Entry): this {
+    if (entry.dict?.type === 'hash') this.hashes.add(key);
+    else this.hashes.delete(key);
+    return super.set(key, entry);
+  }
+
+  override clear(): void {
+    this.hashes.clear();
+    super.clear();
+  }
+}
 
 /** A naive server: one map per database. */
 export class Model {
@@ -19,7 +54,7 @@ export class Model {
   now = 0n;
 
   constructor(databases: number) {
-    this.databases = Array.from({ length: databases }, () => new Map());
+    this.databases = Array.from({ length: databases }, () => new Database());
   }
 
   get database(): Database {
@@ -43,8 +78,32 @@ export class Model {
     return entry === undefined || this.isExpired(entry) ? undefined : entry;
   }
 
-  isExpired({ expiry }: Entry): boolean {
-    return expiry !== undefined && expiry <= this.now;
+  isExpired({ expiry, dict }: Entry): boolean {
+    return (expiry ?? Infinity) <= this.now || (dict?.lastExpiry ?? Infinity) <= this.now;
+  }
+
+  /** Like `get`, for a command that needs a string. */
+  getString(key: string): Entry | undefined {
+    const entry = this.get(key);
+    if (entry?.dict !== undefined) throw new WrongType();
+    return entry;
+  }
+
+  /** The live elements of a hash or set. A missing key has none. */
+  elementsOf(key: string, type: DictType, database = this.database): Elements {
+    const entry = this.peek(key, database);
+    if (entry === undefined) return new Map();
+    if (entry.dict?.type !== type) throw new WrongType();
+    const { elements } = entry.dict;
+    const now = Number(this.now);
+    return type === 'set' ? elements : new Map([...elements].filter(([, { expiry }]) => expiry > now));
+  }
+
+  /** Stores a hash or set, or deletes the key if there are no elements. */
+  putElements(key: string, type: DictType, elements: Elements, expiry: bigint | undefined): void {
+    const lastExpiry = [...elements.values()].reduce((last, element) => Math.max(last, element.expiry), 0);
+    if (elements.size === 0) this.database.delete(key);
+    else this.database.set(key, { value: Buffer.alloc(0), dict: { type, elements, lastExpiry }, expiry, raw: false });
   }
 
   /** Stores a string, replacing any previous expiry. */
@@ -58,7 +117,7 @@ export class Model {
   }
 
   valueOf(key: string): Buffer {
-    return this.get(key)?.value ?? Buffer.alloc(0);
+    return this.getString(key)?.value ?? Buffer.alloc(0);
   }
 
   /** The selected database's unexpired keys. */

@@ -7,7 +7,7 @@ import type { Model } from './state.js';
 const LONGEST = 512n * 1024n * 1024n;
 
 function shown(model: Model, name: string): Buffer {
-  const entry = model.get(name);
+  const entry = model.getString(name);
   return entry === undefined ? model.nil : bulk(entry.value);
 }
 
@@ -19,9 +19,9 @@ function set(model: Model, args: readonly Buffer[]): Expected {
   if (Buffer.isBuffer(expiry)) return expiry;
   const name = key(args);
   const before = model.get(name);
-  const old = shown(model, name);
+  const old = words.has('GET') ? shown(model, name) : model.nil;
   if (words.has('NX') ? before !== undefined : words.has('XX') && before === undefined) {
-    return words.has('GET') ? old : model.nil;
+    return old;
   }
   model.put(name, args[1] as Buffer, { expiry: words.has('KEEPTTL') ? before?.expiry : expiry });
   return words.has('GET') ? old : OK;
@@ -40,7 +40,7 @@ function getex(model: Model, args: readonly Buffer[]): Expected {
   const options = readOptions(args.slice(1), ['PERSIST'], ['PERSIST']);
   if (options === undefined) return SYNTAX;
   const name = key(args);
-  const entry = model.get(name);
+  const entry = model.getString(name);
   if (entry === undefined) return model.nil;
   const { time, words } = options;
   const expiry = time === undefined ? undefined : readTime(time.word, time.value, model.now, 'getex');
@@ -108,7 +108,8 @@ export const STRINGS: Rules = {
     model.put(key(args), args[1] as Buffer);
     return reply;
   },
-  mget: (model, args) => array(args.map((_, i) => shown(model, key(args, i)))),
+  mget: (model, args) =>
+    array(args.map((_, i) => (model.get(key(args, i))?.dict ? model.nil : shown(model, key(args, i))))),
   mset: (model, args) => {
     if (args.length % 2 !== 0) return wrongArity('mset');
     for (const [name, value] of pairs(args)) model.put(name, value);

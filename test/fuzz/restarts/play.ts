@@ -54,6 +54,7 @@ class RestartPlayer {
       keys: random.pick([10, 100]),
       valueMax: random.pick([1000, 30_000, 300_000]),
       long: random.pick([6, 40]),
+      elements: 400,
     });
     this.#burst = random.pick([5, 40, 200]);
     this.#roundsPerRestart = random.pick([10, 25, 100]);
@@ -115,20 +116,18 @@ class RestartPlayer {
   }
 
   async #verifyAll(speaker: Speaker<ReplySocket>, round: number): Promise<void> {
-    const { client, model } = speaker;
-    const keys = model.live().map((key) => Buffer.from(key, 'latin1'));
-    client.send(speaker.askFor([Buffer.from('KEYS'), Buffer.from('*')]));
-    for (const key of keys) client.send(speaker.askFor([Buffer.from('GET'), key]));
-    await client.until(1 + keys.length);
+    const requests = speaker.askEverything();
+    speaker.client.send(Buffer.concat(requests));
+    await speaker.client.until(requests.length);
     speaker.compare(this.#options, round);
   }
 
   /** Sends some requests in a few chunks and waits for their replies. */
   async #speak(speaker: Speaker<ReplySocket>): Promise<void> {
     const random = this.#random;
-    const count = random.below(this.#burst + 1);
+    const count = random.between(1, this.#burst);
     this.commands += count;
-    for (const chunk of cutUp(random, speaker.ask(count, suits))) {
+    for (const chunk of cutUp(random, Buffer.concat([speaker.ask(count - 1, suits), speaker.askLast()]))) {
       speaker.client.send(chunk);
       await turn();
     }
