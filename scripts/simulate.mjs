@@ -3,7 +3,7 @@
  * property and prints how to reproduce it.
  *
  *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
- *     [--plan all|assaults|naps|losses] [--canary NAME]
+ *     [--plan all|assaults|naps|losses] [--canary NAME] [--engine]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';
@@ -27,6 +27,7 @@ function readOptions() {
         voters: { type: 'string' },
         operations: { type: 'string', default: '1000' },
         plan: { type: 'string' },
+        engine: { type: 'boolean' },
         canary: { type: 'string' },
       },
     }).values;
@@ -62,7 +63,7 @@ const until = Date.now() + seconds * 1000;
 const total = { runs: 0, operations: 0, unknown: 0, undecided: 0, entries: 0, virtualTime: 0 };
 for (let seed = first; total.runs < runs && (total.runs === 0 || Date.now() < until); seed = (seed + 1) % SEED_LIMIT) {
   try {
-    const outcome = play({ ...optionsOf(seed, operations), ...broken, ...voters, ...planned });
+    const outcome = play({ ...optionsOf(seed, operations), ...broken, ...voters, ...planned, engine: values.engine });
     for (const [name, value] of Object.entries(outcome)) total[name] += value;
   } catch (error) {
     console.error(error.message);

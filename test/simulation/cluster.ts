@@ -1,9 +1,11 @@
 /** All machines and the network between them. */
+
 import type { NodeId } from '../../src/raft/entry.js';
 import { isVoter, NO_MEMBERS } from '../../src/raft/membership.js';
 import { Random } from '../support/random.js';
 import { CANARIES, HEALTHY } from './canaries.js';
 import { SafetyChecks } from './checks.js';
+import { EngineMachine } from './engine-machine.js';
 import { Host, type World } from './host.js';
 import { Machine } from './machine.js';
 import { Network, type Packet } from './network.js';
@@ -24,8 +26,10 @@ export class Cluster {
   readonly size: number;
   /** Disks that were lost. */
   losses = 0;
+  /** The hashes and sets after each log index. */
+  readonly engineContents = new Map<number, string>();
 
-  constructor({ seed, voters, canary, plan }: SimulationOptions) {
+  constructor({ seed, voters, canary, plan, engine }: SimulationOptions) {
     this.random = new Random(seed);
     this.size = voters;
     const { timeline, random, checks } = this;
@@ -40,6 +44,8 @@ export class Cluster {
       canary: broken,
       maxMessageBytes,
       hasLosses: plan === 'losses',
+      chunkBytes: engine ? 1000 : 12,
+      newMachine: () => (engine ? new EngineMachine(random, this.engineContents) : new Machine()),
       send,
     };
     const ids = Array.from({ length: voters + SPARES }, (_, i) => `n${i + 1}`);

@@ -19,7 +19,6 @@ import type { Timeline } from './timeline.js';
 
 /** A tick that is late by more than this many ticks counts as a stall. */
 const DISTRUST_TICKS = 2;
-const CHUNK_BYTES = 12;
 /** Entries between a node's snapshots. */
 const SNAPSHOT_EVERY = 25;
 const LIMITS = { maxInflightMessages: 4, maxUncommittedBytes: 4000, maxApplyBytes: 1000 };
@@ -33,6 +32,9 @@ export interface World {
   readonly maxMessageBytes: number;
   /** Disks can be lost, so nodes run the readmission protocol. */
   readonly hasLosses: boolean;
+  /** Size of a snapshot's chunks. */
+  readonly chunkBytes: number;
+  newMachine(): Machine;
   send(message: Message | ControlPacket): void;
 }
 
@@ -78,7 +80,7 @@ export class Host {
     const { random, checks, canary, maxMessageBytes } = this.#world;
     const { stored } = this.disk;
     const { hardState, snapshot } = stored;
-    this.machine = new Machine();
+    this.machine = this.#world.newMachine();
     this.machine.restore(snapshot.index, stored.snapshotData);
     this.#snapshotAt = snapshot.index;
     checks.onStart(this.id, stored);
@@ -272,13 +274,14 @@ export class Host {
   #sendChunk({ to, term, meta, offset }: ChunkRequest): void {
     const { snapshot, snapshotData } = this.disk.stored;
     if (snapshot.index !== meta.index) return;
-    const from = offset === CHUNK_BYTES && this.#world.canary.skipsChunk ? 2 * CHUNK_BYTES : offset;
-    const data = snapshotData.slice(from, from + CHUNK_BYTES);
+    const { chunkBytes } = this.#world;
+    const from = offset === chunkBytes && this.#world.canary.skipsChunk ? 2 * chunkBytes : offset;
+    const data = snapshotData.slice(from, from + chunkBytes);
     const chunkKey = `${to} ${meta.index} ${offset}`;
     this.counts.pieces++;
     if (chunkKey === this.#lastChunk) this.counts.repeats++;
     this.#lastChunk = chunkKey;
-    const isLast = offset + CHUNK_BYTES >= snapshotData.byteLength;
+    const isLast = offset + chunkBytes >= snapshotData.byteLength;
     const chunk: SnapshotChunk = { type: 'snapshot', from: this.id, to, term, meta, offset, data, isLast };
     this.#world.send(chunk);
   }

@@ -43,9 +43,13 @@ export class Machine {
     return this.#values.get(key) ?? null;
   }
 
-  /** A canonical encoding: equal states give equal bytes. */
+  /** A canonical encoding: equal states give equal text. */
+  registers(): string {
+    return JSON.stringify([...this.#values].sort());
+  }
+
   save(): Uint8Array {
-    return Buffer.from(JSON.stringify([...this.#values].sort()));
+    return Buffer.from(this.registers());
   }
 
   restore(index: number, data: Uint8Array): void {

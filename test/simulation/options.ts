@@ -13,6 +13,8 @@ export interface SimulationOptions {
   /** Total number of client operations. */
   readonly operations: number;
   readonly plan: Plan;
+  /** Also applies hash and set commands to the real engine. */
+  readonly engine?: boolean;
   /** An injected bug that the simulation must detect. */
   readonly canary?: CanaryName;
 }
@@ -26,7 +28,7 @@ export function optionsOf(seed: number, operations: number): SimulationOptions {
 }
 
 /** The command that reproduces a run. */
-export function replayCommand({ seed, voters, operations, plan, canary }: SimulationOptions): string {
-  const broken = canary === undefined ? '' : ` --canary ${canary}`;
-  return `npm run simulate -- --seed ${seed} --voters ${voters} --operations ${operations} --plan ${plan} --runs 1${broken}`;
+export function replayCommand({ seed, voters, operations, plan, canary, engine }: SimulationOptions): string {
+  const flags = (canary === undefined ? '' : ` --canary ${canary}`) + (engine ? ' --engine' : '');
+  return `npm run simulate -- --seed ${seed} --voters ${voters} --operations ${operations} --plan ${plan} --runs 1${flags}`;
 }

@@ -29,6 +29,8 @@ export interface Outcome {
   readonly repeats: number;
   /** Disks that were lost. */
   readonly losses: number;
+  /** Distinct contents that the engine went through. */
+  readonly engineStates: number;
 }
 
 /** Throws a SimulationFailure if a property is violated. */
@@ -55,6 +57,7 @@ export function play(options: SimulationOptions): Outcome {
       pieces: sum(cluster, ({ pieces }) => pieces),
       repeats: sum(cluster, ({ repeats }) => repeats),
       losses: cluster.losses,
+      engineStates: new Set(cluster.engineContents.values()).size,
     };
   } catch (error) {
     throw new SimulationFailure(options, timeline.now, (error as Error).message, describe(cluster));
@@ -88,9 +91,9 @@ function isAgreed(cluster: Cluster): boolean {
   // Nominees must get promoted, unless a joint configuration is waiting for a manual leave.
   if (membership.nominees !== undefined && membership.outgoing.length === 0) return false;
   if (!voters.every(({ machine }) => machine.applied === commit)) return false;
-  const state = leader.machine.save();
+  const state = leader.machine.registers();
   must(
-    voters.every(({ machine }) => Buffer.compare(machine.save(), state) === 0),
+    voters.every(({ machine }) => machine.registers() === state),
     () => 'the nodes have applied the same entries and have different states',
   );
   return true;

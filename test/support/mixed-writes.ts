@@ -1,8 +1,11 @@
 /** Random writes whose keys share a shard at some shard counts and not at others, and the state that they leave. */
+
 import { expect } from 'vitest';
+import { dictWrite } from './dict-writes.js';
 import type { Random } from './random.js';
 import { plain, RawClient, request, type Word } from './raw-client.js';
 import { TextClient } from './text-client.js';
+import { waitFor } from './wait.js';
 
 export interface Ports {
   readonly client: number;
@@ -11,6 +14,7 @@ export interface Ports {
 
 /** The writes use this many databases. */
 export const USED_DATABASES = 3;
+const SOON_MS = 100;
 const KEYS = Array.from({ length: 60 }, (_, i) => (i % 3 === 0 ? `{tag${i % 4}}${i}` : `key:${i * 7}`));
 
 function randomWrite(random: Random): Word[] {
@@ -83,6 +87,22 @@ export async function writeMixed(ports: Ports, random: Random): Promise<void> {
   const stores = Array.from({ length: 20 }, (_, i) => `set ${random.pick(KEYS)} ${i} 0 1\r\n7\r\n`);
   await askMemcached(ports.memcached, stores);
   await pipeline(ports.client, writes(0).slice(0, 20));
+}
+
+/** Writes hashes and sets while their fields expire. Returns when no more fields are about to. */
+export async function writeDicts(port: number, random: Random): Promise<void> {
+  for (let round = 0; round < 15; round++) {
+    // Few rounds share their keys, so that later writes do not erase a difference.
+    const names = KEYS.slice(round, round + 4).map((key) => `${key}:dict`);
+    await pipeline(
+      port,
+      Array.from({ length: 20 }, () => dictWrite(random, names, SOON_MS)),
+    );
+  }
+  const timer = `timer:${port}`;
+  await pipeline(port, [['SET', timer, 1, 'PX', SOON_MS]]);
+  // A write judges expiry by the log's time, which all nodes share.
+  await waitFor(async () => (await pipeline(port, [['SET', timer, 1, 'XX', 'KEEPTTL']]))[0] === null);
 }
 
 /** A digest of all data, and the expiry times, flags and CAS ids of database 0. Needs the DEBUG command. */

@@ -1,16 +1,24 @@
-/** Nodes with different numbers of shards and databases hold the same data. */
+/** Nodes with different numbers of shards and databases, and different encoding thresholds, hold the same data. */
 import { expect, it } from 'vitest';
 import type { ClusterDocument } from '../../../src/acceptor/cluster/document.js';
 import { slotOf } from '../../../src/cluster/slots.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
-import { stateOf, USED_DATABASES, writeMixed } from '../../support/mixed-writes.js';
+import { stateOf, USED_DATABASES, writeDicts, writeMixed } from '../../support/mixed-writes.js';
 import { Random } from '../../support/random.js';
 import { useServers } from '../../support/servers.js';
 
 const SEED = Number(process.env.SEED ?? 1);
 const servers = useServers();
+
+function thresholds(entries: number): Record<string, number> {
+  return {
+    'hash-max-listpack-entries': entries,
+    'set-max-listpack-entries': entries,
+    'set-max-intset-entries': entries,
+  };
+}
 
 async function statusOf(node: ClusterNode): Promise<ClusterDocument> {
   return JSON.parse(String(await ask(node, 'RAFT', 'STATUS'))) as ClusterDocument;
@@ -27,7 +35,7 @@ async function expectSlotsCounted(node: ClusterNode): Promise<void> {
   }
 }
 
-it(`nodes of 1, 2 and 5 shards agree, also after a snapshot transfer (SEED=${SEED})`, async () => {
+it(`nodes of 1, 2 and 5 shards agree, also after a kill and a snapshot transfer (SEED=${SEED})`, async () => {
   const random = new Random(SEED);
   const options = {
     'log-keep-size': 0,
@@ -39,10 +47,12 @@ it(`nodes of 1, 2 and 5 shards agree, also after a snapshot transfer (SEED=${SEE
   servers.later(() => cluster.end());
   const { nodes } = cluster;
   for (const [i, shards] of [1, 2, 5].entries()) nodes[i]?.override({ shards, databases: USED_DATABASES + i });
+  for (const [i, entries] of [0, 512, 8].entries()) nodes[i]?.override(thresholds(entries));
   const writeAndCompare = async () => {
     await cluster.heal();
     await cluster.settle();
     await Promise.all(nodes.map(({ ports }) => writeMixed(ports, new Random(random.word()))));
+    await Promise.all(nodes.map(({ ports }) => writeDicts(ports.client, new Random(random.word()))));
     const [first, ...others] = await Promise.all(nodes.map(({ ports }) => stateOf(ports)));
     expect(others).toEqual([first, first]);
     for (const node of nodes) await expectSlotsCounted(node);
@@ -51,7 +61,13 @@ it(`nodes of 1, 2 and 5 shards agree, also after a snapshot transfer (SEED=${SEE
 
   const leader = await cluster.leader();
   const [away] = cluster.others(leader.id) as [ClusterNode];
+  // It replays its log with other thresholds, after the fields have expired.
+  await Promise.all([writeDicts(leader.ports.client, random), away.kill()]);
+  away.override(thresholds(100));
+  await writeAndCompare();
+
   await away.kill();
+  await writeDicts(leader.ports.client, random);
   const { last } = (await statusOf(leader)).log;
   while ((await statusOf(leader)).log.first <= last + 1) {
     await ask(leader, 'SET', 'filler', 'x'.repeat(1_000_000));

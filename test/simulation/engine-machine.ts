@@ -1,0 +1,142 @@
+/**
+ * A state machine that has a real shard beside the registers. Each entry also stands for some hash and set commands,
+ * which the shard gets through its commit ring. Snapshots carry DUMP payloads. Every start or install takes other
+ * encoding thresholds, and the contents after an entry must be the same on every node and in every replay.
+ */
+import { crc32 } from 'node:zlib';
+import { commandId } from '../../src/commands/table.js';
+import { ShardCommits } from '../../src/consensus/apply/shard-commits.js';
+import { BATCH_LOGGED, PROTOCOL_RESP2 } from '../../src/engine/layout/batch.js';
+import { writeBatch } from '../../src/message/frames.js';
+import type { Entry } from '../../src/raft/entry.js';
+import type { Engine } from '../../src/wasm/engine.js';
+import { anyThresholds, dictWrite } from '../support/dict-writes.js';
+import { FakeClock } from '../support/fake-clock.js';
+import type { RegisterOutput } from '../support/linearizable/models.js';
+import { Random } from '../support/random.js';
+import { type Arg, bulkBytes, bytesOf, request } from '../support/resp.js';
+import { Stack } from '../support/stack.js';
+import type { TestClient } from '../support/test-client.js';
+import { checkValues, stringsOf } from '../support/values.js';
+import { must } from './failure.js';
+import { Machine } from './machine.js';
+
+const NAMES = ['a', 'b', 'c'];
+const KEYS = NAMES.flatMap((name) => [`hash:${name}`, `set:${name}`]);
+const HEADER = { connection: 0, exchange: 0, flags: BATCH_LOGGED, database: 0, protocol: PROTOCOL_RESP2 };
+const STEPS_MAX = 10_000;
+const COMMANDS_PER_ENTRY = 4;
+
+type Words = readonly Arg[];
+
+function timeOf(index: number): number {
+  return 1_700_000_000_000 + 10 * index;
+}
+
+class Replica {
+  readonly #stack: Stack;
+  readonly #client: TestClient;
+  readonly #commits: ShardCommits;
+
+  constructor(random: Random) {
+    this.#stack = new Stack({ ...anyThresholds(random), clock: new FakeClock(timeOf(0)) });
+    this.#client = this.#stack.connect();
+    this.#commits = new ShardCommits(0, (this.#stack.shards[0] as Engine).memory, this.#stack.engine, 0);
+  }
+
+  /** Runs commands as the log's entry `index`. Each has a key as its first argument. */
+  commit(index: number, commands: readonly Words[]): void {
+    const { clock } = this.#stack;
+    clock.advance(timeOf(index) - clock.now());
+    this.#commits.mark({ index, timeMs: clock.now(), aheadMs: 0, databases: 1 });
+    for (const [name, ...words] of commands) {
+      const args = words.map(bytesOf);
+      const batch = writeBatch(HEADER, commandId(`${name}`.toLowerCase()), args, this.#hashOf(args[0] as Uint8Array));
+      this.#commits.push(batch, 0, batch.length, true);
+    }
+    this.#commits.publish();
+    this.#settle();
+    checkValues(this.#stack);
+  }
+
+  /** Unlike Stack.settle, synchronous, as the simulation is. */
+  #settle(): void {
+    for (let steps = 0; this.#stack.step() || this.#stack.isBusy || !this.#commits.isDone; steps++) {
+      must(steps < STEPS_MAX, () => 'the engine does not finish');
+    }
+  }
+
+  #hashOf(key: Uint8Array): bigint {
+    const { bytes, exports } = this.#stack.engine;
+    const at = exports.takeRoom(key.length) >>> 0;
+    bytes.set(key, at);
+    const hash = exports.hashOf(at, key.length);
+    exports.giveRoom(at);
+    return BigInt.asUintN(64, hash);
+  }
+
+  read(...words: Words): Buffer {
+    this.#client.send(request(...words));
+    this.#settle();
+    return this.#client.takeBytes();
+  }
+
+  /** The elements of all keys, in a form that does not depend on their encoding. */
+  contents(): string {
+    return NAMES.flatMap((name) => {
+      const hash = `hash:${name}`;
+      const members = stringsOf(this.read('SMEMBERS', `set:${name}`)).sort();
+      const fields = stringsOf(this.read('HKEYS', hash)).sort();
+      if (fields.length === 0) return [members];
+      const times = this.read('HPEXPIRETIME', hash, 'FIELDS', fields.length, ...fields);
+      return [members, fields, this.read('HMGET', hash, ...fields), times];
+    }).join('\n');
+  }
+}
+
+export class EngineMachine extends Machine {
+  readonly #random: Random;
+  readonly #contents: Map<number, string>;
+  /** Created on first use, since many machines are replaced before that. */
+  #replica: Replica | undefined;
+  #restored: [key: string, payload: string][] = [];
+
+  /** `contents` is shared by all machines: what the first to apply each index had after it. */
+  constructor(random: Random, contents: Map<number, string>) {
+    super();
+    this.#random = random;
+    this.#contents = contents;
+  }
+
+  #load(): Replica {
+    if (this.#replica !== undefined) return this.#replica;
+    this.#replica = new Replica(this.#random);
+    const restores = this.#restored.map(([key, payload]) => ['RESTORE', key, 0, Buffer.from(payload, 'base64')]);
+    this.#replica.commit(this.applied, restores);
+    return this.#replica;
+  }
+
+  override apply(entry: Entry): RegisterOutput {
+    const { index, data } = entry;
+    const random = new Random(crc32(data, index));
+    const commands = Array.from({ length: COMMANDS_PER_ENTRY }, () => dictWrite(random, NAMES, 300));
+    const replica = this.#load();
+    replica.commit(index, commands);
+    const contents = replica.contents();
+    must(contents === (this.#contents.get(index) ?? contents), () => `hashes or sets differ after entry ${index}`);
+    this.#contents.set(index, contents);
+    return super.apply(entry);
+  }
+
+  override save(): Uint8Array {
+    const payloads = KEYS.map((key) => [key, bulkBytes(this.#load().read('DUMP', key)).toString('base64')]);
+    return Buffer.from(`${this.registers()}\n${JSON.stringify(payloads.filter(([, payload]) => payload !== ''))}`);
+  }
+
+  override restore(index: number, data: Uint8Array): void {
+    const [registers = '', payloads = '[]'] = Buffer.from(data).toString().split('\n');
+    super.restore(index, Buffer.from(registers));
+    this.#restored = JSON.parse(payloads);
+    this.#replica = undefined;
+  }
+}
