@@ -38,6 +38,7 @@ class Crowd {
       valueMax: random.pick([1000, 30_000, 300_000]),
       long: random.pick([6, 60]),
       elements: 400,
+      bulky: 0.03,
     };
     this.#generator = new Requests(random, sizes);
     this.#burst = random.pick([1, 5, 30]);

@@ -27,6 +27,8 @@ export interface Sizes {
   readonly long?: number;
   /** Most fields or members in a request. */
   readonly elements: number;
+  /** Share of requests that may have that many. Default: 0.15. */
+  readonly bulky?: number;
 }
 
 /** Most names are short. Some overflow a one-byte length, and a few are 70 KB long. */
@@ -85,7 +87,8 @@ export class Values {
   /** How many fields or members a request has. */
   elementCount(): number {
     const random = this.#random;
-    return random.between(1, random.chance(0.15) ? this.#sizes.elements : random.pick([1, 3, 12]));
+    const { elements, bulky = 0.15 } = this.#sizes;
+    return random.between(1, random.chance(bulky) ? elements : random.pick([1, 3, 12]));
   }
 
   integer(): string {

@@ -55,6 +55,7 @@ class RestartPlayer {
       valueMax: random.pick([1000, 30_000, 300_000]),
       long: random.pick([6, 40]),
       elements: 400,
+      bulky: 0.03,
     });
     this.#burst = random.pick([5, 40, 200]);
     this.#roundsPerRestart = random.pick([10, 25, 100]);
