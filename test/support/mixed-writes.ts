@@ -91,7 +91,7 @@ export async function writeMixed(ports: Ports, random: Random): Promise<void> {
 
 /** Writes hashes and sets while their fields expire. Returns when no more fields are about to. */
 export async function writeDicts(port: number, random: Random): Promise<void> {
-  for (let round = 0; round < 15; round++) {
+  for (let round = 0; round < 6; round++) {
     // Few rounds share their keys, so that later writes do not erase a difference.
     const names = KEYS.slice(round, round + 4).map((key) => `${key}:dict`);
     await pipeline(

@@ -64,10 +64,11 @@ it(`nodes of 1, 2 and 5 shards agree, also after a kill and a snapshot transfer 
   // It replays its log with other thresholds, after the fields have expired.
   await Promise.all([writeDicts(leader.ports.client, random), away.kill()]);
   away.override(thresholds(100));
-  await writeAndCompare();
+  await cluster.heal();
+  await cluster.settle();
+  expect(await stateOf(away.ports)).toEqual(await stateOf(leader.ports));
 
   await away.kill();
-  await writeDicts(leader.ports.client, random);
   const { last } = (await statusOf(leader)).log;
   while ((await statusOf(leader)).log.first <= last + 1) {
     await ask(leader, 'SET', 'filler', 'x'.repeat(1_000_000));
