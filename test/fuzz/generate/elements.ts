@@ -26,7 +26,9 @@ export function namesFor({ random, values, model }: Tools, key: string, count = 
   const stored = random.chance(0.4) ? model.peek(key)?.dict?.elements : undefined;
   if (stored !== undefined) {
     const names = [...stored.keys()];
-    return count > 1 && random.chance(0.3) ? names : Array.from({ length: count }, () => random.pick(names));
+    // Many repeats of a long value would make a reply of gigabytes.
+    const length = Math.min(count, 2 * names.length);
+    return count > 1 && random.chance(0.3) ? names : Array.from({ length }, () => random.pick(names));
   }
   const range = random.pick([6, 40, 1200]) + count;
   // A step of 2 gives only integers.
