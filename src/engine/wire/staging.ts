@@ -5,6 +5,7 @@
  *
  *   area of shard k   | batch | batch | open batch: header, frame, frame → ...free |
  */
+import { copyBytes } from "../base/bytes";
 import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_EXCHANGE, BATCH_FLAGS, BATCH_FRAMES, BATCH_GATHER, BATCH_HEADER,
   BATCH_NO_TOUCH, BATCH_PROTOCOL, BATCH_SIZE, BATCH_TRACK,
@@ -151,7 +152,7 @@ export function stage(shard: u32, frame: usize, size: u32, flags: u32): void {
     f.touched |= (<u64>1) << shard;
     f.touchedCount++;
   }
-  if (f.shards > 1) memory.copy(next, frame, size);
+  if (f.shards > 1) copyBytes(next, frame, size);
   next += size;
   assert(next <= load<u32>(a) + DIRECT_SIZE);
   store<u32>(a, next, 4);
