@@ -21,10 +21,15 @@ const LISTED_MIN: u32 = 8;
 const WIDE_MIN: u32 = 8192;
 const COUNTERS: u32 = LOCKS_SIZE / 2;
 
-/** Index of a hash's counter. */
+/** A hash has two counters; their indexes are the halves of the result. With one, every 32,768th key would wait. */
 @inline
 function slotOf(hash: u64): u32 {
-  return <u32>(hash >> 40) & (COUNTERS - 1);
+  return <u32>(hash >> 32);
+}
+
+@inline
+function counterAt(index: u32): usize {
+  return LOCKS + ((index & (COUNTERS - 1)) << 1);
 }
 
 @inline
@@ -40,26 +45,29 @@ export function clearFilter(): void {
   s.holdsEveryKey = false;
 }
 
+/** A saturated counter cannot be decremented, so it forces a rebuild. */
 @inline
+function changeCounter(index: u32, change: i32): void {
+  const count: u32 = load<u16>(counterAt(index));
+  if (count != 0xffff) store<u16>(counterAt(index), count + change);
+  else if (change < 0) state().rescan = 1;
+}
+
 function add(slot: u32): void {
-  const at: usize = LOCKS + (slot << 1);
-  const count: u32 = load<u16>(at);
-  if (count != 0xffff) store<u16>(at, count + 1);
+  changeCounter(slot, 1);
+  changeCounter(slot >> 16, 1);
   state().heldKeys++;
 }
 
-/** Undoes `add`. A saturated counter cannot be decremented, so it forces a rebuild. */
 function remove(slot: u32): void {
-  const at: usize = LOCKS + (slot << 1);
-  const count: u32 = load<u16>(at);
-  if (count == 0xffff) state().rescan = 1;
-  else store<u16>(at, count - 1);
+  changeCounter(slot, -1);
+  changeCounter(slot >> 16, -1);
   state().heldKeys--;
 }
 
 @inline
 function has(slot: u32): bool {
-  return load<u16>(LOCKS + (slot << 1)) != 0;
+  return load<u16>(counterAt(slot)) != 0 && load<u16>(counterAt(slot >> 16)) != 0;
 }
 
 export function holdConnection(connection: u32): void {
@@ -117,33 +125,33 @@ export function isHeld(frame: usize): bool {
 }
 
 /**
- * Lists the counter indexes of a frame's keys (u32 count | u16 indexes) in a block that the caller frees. Returns 0 if
+ * Lists the counter indexes of a frame's keys (u32 count | u32 slots) in a block that the caller frees. Returns 0 if
  * no list is needed or memory is full.
  */
 export function listKeys(frame: usize): usize {
   let key = keysToHold(frame);
   const keys = keysLeft(key);
   if (keys < LISTED_MIN) return 0;
-  const list = allocateWork(4 + (keys << 1));
+  const list = allocateWork(4 + (keys << 2));
   if (list == 0) return 0;
   store<u32>(list, keys);
-  for (let at = list + 4; key != 0; key = nextKey(frame, key), at += 2) store<u16>(at, slotOf(keyHash(frame, key)));
+  for (let at = list + 4; key != 0; key = nextKey(frame, key), at += 4) store<u32>(at, slotOf(keyHash(frame, key)));
   return list;
 }
 
 export function holdListed(list: usize): void {
-  const end = list + 4 + (load<u32>(list) << 1);
-  for (let at = list + 4; at != end; at += 2) add(load<u16>(at));
+  const end = list + 4 + (load<u32>(list) << 2);
+  for (let at = list + 4; at != end; at += 4) add(load<u32>(at));
 }
 
 export function releaseListed(list: usize): void {
-  const end = list + 4 + (load<u32>(list) << 1);
-  for (let at = list + 4; at != end; at += 2) remove(load<u16>(at));
+  const end = list + 4 + (load<u32>(list) << 2);
+  for (let at = list + 4; at != end; at += 4) remove(load<u32>(at));
 }
 
 export function isListedHeld(list: usize): bool {
-  const end = list + 4 + (load<u32>(list) << 1);
-  for (let at = list + 4; at != end; at += 2) if (has(load<u16>(at))) return true;
+  const end = list + 4 + (load<u32>(list) << 2);
+  for (let at = list + 4; at != end; at += 4) if (has(load<u32>(at))) return true;
   return false;
 }
 
