@@ -77,6 +77,7 @@ it('emits key events in the order of Redis', async () => {
   await stack.line('CONFIG SET notify-keyspace-events EAn');
   const listener = stack.connect();
   listener.send(request('PSUBSCRIBE', '*'));
+  await stack.settle();
   for (const [script, events] of [
     ['HSETEX h PX 0 FIELDS 1 a 1', 'new hset hdel del'],
     ['HSETEX h PX 5 FIELDS 3 a 1 b 2 c 3', 'new hset hexpire'],
