@@ -96,6 +96,8 @@ async function startServer(port, suite, isTls) {
   args.push('--http-port', '0', '--memcached-port', '0');
   // Redis 7.0 has no listpack encoding for sets.
   if (!isNewer(suite)) args.push('--set-max-listpack-entries', '0');
+  // Tests save snapshots, which neither the next unit nor a server in the project's folder may load.
+  args.push('--dir', mkdtempSync(join(suite, 'data-')));
   const server = spawn(process.execPath, [...args, '--enable-debug-command', 'yes', '--loglevel', 'warning'], {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'inherit'],
