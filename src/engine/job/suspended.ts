@@ -20,7 +20,7 @@ import {
   clearFilter, holdConnection, holdEveryKey, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, isWide,
   keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
-import { endExclusive, freeJob, isHold, Job, JOB_LOAD, JOB_WAITING_PART } from "./job";
+import { endExclusive, freeJob, isHold, isWaitingPart, Job, JOB_LOAD } from "./job";
 import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
 
 @unmanaged
@@ -172,7 +172,7 @@ export function keysHeldBy(entry: Suspended): KeyCursor {
 /** Whether the command of the entry's first frame has begun. */
 @inline
 export function hasBegun(entry: Suspended): bool {
-  return entry.job != 0 && changetype<Job>(entry.job).kind != JOB_WAITING_PART;
+  return entry.job != 0 && !isWaitingPart(entry.job);
 }
 
 /**
@@ -225,7 +225,7 @@ function holdFirstFrame(entry: Suspended): void {
 /** The holds that concern more than the frame's own keys. */
 function holdShard(entry: Suspended): void {
   const job = changetype<Job>(entry.job);
-  if (entry.job == 0 || job.kind == JOB_WAITING_PART) {
+  if (!hasBegun(entry)) {
     if (isWide(entry.frame)) holdEveryKey();
   } else if (job.pinsReads) {
     endExclusive(entry.job);
