@@ -6,7 +6,7 @@
 import { NUMBERED } from './numbers.js';
 
 /** The last command (numbers.ts) of each level from 1 on, except the newest level, which has all the rest. */
-const LAST_COMMANDS: readonly string[] = ['_go'];
+const LAST_COMMANDS: readonly string[] = ['_go', '_edit'];
 
 export const NEWEST_LEVEL: number = LAST_COMMANDS.length + 1;
 

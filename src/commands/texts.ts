@@ -1,14 +1,22 @@
 /**
  * The engine's constant replies, numbered by position (generated/texts.ts has a constant for each). Error texts are
- * Redis's, because clients and tests compare them.
+ * Redis's, because clients and tests compare them. Those of one data type are in texts/.
  */
 import { TEXTS_SIZE } from '../engine/layout/memory.js';
 import { asciiBytes } from './ascii.js';
-import { MEMCACHED_TEXTS } from './memcached-texts.js';
+import { BIT_TEXTS } from './texts/bits.js';
+import { BLOCKING_TEXTS } from './texts/blocking.js';
+import { GEO_TEXTS } from './texts/geo.js';
+import { HASH_TEXTS } from './texts/hashes.js';
+import { LIST_TEXTS } from './texts/lists.js';
+import { MEMCACHED_TEXTS } from './texts/memcached.js';
+import { PAYLOAD_TEXTS } from './texts/payloads.js';
+import { SET_TEXTS } from './texts/sets.js';
+import { SORTED_SET_TEXTS } from './texts/sorted-sets.js';
+import { STREAM_TEXTS } from './texts/streams.js';
+import { STRING_TEXTS } from './texts/strings.js';
+import { INVALID_EXPIRE } from './texts/templates.js';
 
-const INVALID_EXPIRE = (command: string): string => `-ERR invalid expire time in '${command}' command\r\n`;
-const WRONG_ARITY = (command: string): string => `-ERR wrong number of arguments for '${command}' command\r\n`;
-const NO_TYPE = (what: string): string => `-ERR the payload is ${what}: that type does not exist here yet\r\n`;
 const SWITCHED =
   'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.\r\n';
 
@@ -25,21 +33,6 @@ export const TEXTS = {
   DATABASE_OUT_OF_RANGE: '-ERR DB index is out of range\r\n',
   STRING_TOO_LONG: '-ERR string exceeds maximum allowed size (proto-max-bulk-len)\r\n',
 
-  // Strings.
-  OFFSET_OUT_OF_RANGE: '-ERR offset is out of range\r\n',
-  INCREMENT_OVERFLOW: '-ERR increment or decrement would overflow\r\n',
-  DECREMENT_OVERFLOW: '-ERR decrement would overflow\r\n',
-  INCREMENT_NOT_FINITE: '-ERR increment would produce NaN or Infinity\r\n',
-  LCS_NOT_STRINGS: '-ERR The specified keys must contain string values\r\n',
-  LCS_BOTH: '-ERR If you want both the length and indexes, please just use IDX.\r\n',
-  LCS_TOO_LONG: '-ERR String too long for LCS\r\n',
-  LCS_MEMORY_LIMIT: '-ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len\r\n',
-  LCS_OUT_OF_MEMORY: '-ERR Insufficient memory, failed allocating transient memory for LCS\r\n',
-  /** Field names in the reply to LCS IDX. */
-  LCS_WORD_MATCHES: '$7\r\nmatches\r\n',
-  LCS_WORD_LEN: '$3\r\nlen\r\n',
-  WRONG_ARITY_PING: WRONG_ARITY('ping'),
-
   // Expiration; the command's name is part of the error.
   INVALID_EXPIRE_SET: INVALID_EXPIRE('set'),
   INVALID_EXPIRE_SETEX: INVALID_EXPIRE('setex'),
@@ -54,58 +47,6 @@ export const TEXTS = {
   /** A prefix: the option and CR LF follow. */
   UNSUPPORTED_OPTION: '-ERR Unsupported option ',
 
-  // Hashes.
-  WRONG_ARITY_HSET: WRONG_ARITY('hset'),
-  WRONG_ARITY_HMSET: WRONG_ARITY('hmset'),
-  FIELD_NOT_AN_INTEGER: '-ERR hash value is not an integer\r\n',
-  FIELD_NOT_A_FLOAT: '-ERR hash value is not a float\r\n',
-  VALUE_NOT_FINITE: '-ERR value is NaN or Infinity\r\n',
-  FIELDS_MISPLACED: '-ERR Mandatory argument FIELDS is missing or not at the right position\r\n',
-  FIELDS_MISSING: '-ERR missing FIELDS argument\r\n',
-  FIELDS_TWICE: '-ERR FIELDS keyword specified multiple times\r\n',
-  FIELDS_EMPTY: '-ERR FIELDS requires at least numfields and one field argument\r\n',
-  FIELDS_TOO_FEW: '-ERR wrong number of arguments\r\n',
-  NUMFIELDS_NOT_POSITIVE: '-ERR Number of fields must be a positive integer\r\n',
-  NUMFIELDS_MISMATCH: '-ERR The `numfields` parameter must match the number of arguments\r\n',
-  NUMFIELDS_INVALID: '-ERR invalid number of fields\r\n',
-  NUMFIELDS_INVALID_HEXPIRE: '-ERR Parameter `numFields` should be greater than 0\r\n',
-  EXPIRY_NEGATIVE: '-ERR invalid expire time, must be >= 0\r\n',
-  EXPIRY_MISSING: '-ERR missing expire time\r\n',
-  EXPIRY_TWICE_HGETEX: '-ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified\r\n',
-  EXPIRY_TWICE_HSETEX: '-ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified\r\n',
-  CONDITION_TWICE_HEXPIRE: '-ERR Multiple condition flags specified\r\n',
-  CONDITION_TWICE_HSETEX: '-ERR Only one of FXX or FNX arguments can be specified\r\n',
-  WRONG_ARITY_HGETEX: WRONG_ARITY('hgetex'),
-  WRONG_ARITY_HSETEX: WRONG_ARITY('hsetex'),
-  INVALID_EXPIRE_HEXPIRE: INVALID_EXPIRE('hexpire'),
-  INVALID_EXPIRE_HPEXPIRE: INVALID_EXPIRE('hpexpire'),
-  INVALID_EXPIRE_HEXPIREAT: INVALID_EXPIRE('hexpireat'),
-  INVALID_EXPIRE_HPEXPIREAT: INVALID_EXPIRE('hpexpireat'),
-  INVALID_EXPIRE_HGETEX: INVALID_EXPIRE('hgetex'),
-  INVALID_EXPIRE_HSETEX: INVALID_EXPIRE('hsetex'),
-  /** A prefix: the argument and CR LF follow. */
-  UNKNOWN_ARGUMENT: '-ERR unknown argument: ',
-
-  // Bits.
-  BIT_OFFSET: '-ERR bit offset is not an integer or out of range\r\n',
-  BIT_VALUE: '-ERR bit is not an integer or out of range\r\n',
-  BITPOS_BIT: '-ERR The bit argument must be 1 or 0.\r\n',
-  BITOP_NOT: '-ERR BITOP NOT must be called with a single source key.\r\n',
-  BITFIELD_TYPE:
-    '-ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.\r\n',
-  BITFIELD_OVERFLOW: '-ERR Invalid OVERFLOW type specified\r\n',
-  BITFIELD_RO: '-ERR BITFIELD_RO only supports the GET subcommand\r\n',
-
-  // Sets, and scans and samples of elements.
-  NUMKEYS_NOT_POSITIVE: '-ERR numkeys should be greater than 0\r\n',
-  NUMKEYS_TOO_LARGE: "-ERR Number of keys can't be greater than number of args\r\n",
-  LIMIT_NEGATIVE: "-ERR LIMIT can't be negative\r\n",
-  OUT_OF_RANGE: '-ERR value is out of range\r\n',
-  NOT_POSITIVE: '-ERR value is out of range, must be positive\r\n',
-  NOT_NEGATABLE: '-ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807\r\n',
-  SAMPLE_TOO_LARGE: '-ERR value is out of range, the reply would exceed 16777216 elements or 512 MB\r\n',
-  NOVALUES_WITHOUT_HASH: '-ERR NOVALUES option can only be used in HSCAN\r\n',
-
   // Keys and databases.
   INVALID_CURSOR: '-ERR invalid cursor\r\n',
   INVALID_FIRST_DATABASE: '-ERR invalid first DB index\r\n',
@@ -113,22 +54,6 @@ export const TEXTS = {
   LFU_SELECTED: `-ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHED}`,
   LFU_NOT_SELECTED: `-ERR An LFU maxmemory policy is not selected, access frequency not tracked. ${SWITCHED}`,
   SNAPSHOT_UNFINISHED: '-ERR the shard has not finished with its last image\r\n',
-
-  // DUMP and RESTORE.
-  BUSY_KEY: '-BUSYKEY Target key name already exists.\r\n',
-  INVALID_TTL: '-ERR Invalid TTL value, must be >= 0\r\n',
-  INVALID_IDLETIME: '-ERR Invalid IDLETIME value, must be >= 0\r\n',
-  INVALID_FREQ: '-ERR Invalid FREQ value, must be >= 0 and <= 255\r\n',
-  WRONG_PAYLOAD: '-ERR DUMP payload version or checksum are wrong\r\n',
-  DUPLICATE_ELEMENT: '-ERR it is damaged: a hash or set has an element twice\r\n',
-  BAD_PAYLOAD: '-ERR Bad data format\r\n',
-  NO_LISTS: NO_TYPE('a list'),
-  NO_SETS: NO_TYPE('a set whose members expire'),
-  NO_SORTED_SETS: NO_TYPE('a sorted set'),
-  NO_HASHES: NO_TYPE('a hash with a template or with nested hashes'),
-  NEWER_TYPE: '-FEATURELEVEL the type of this value needs a higher feature level\r\n',
-  NO_STREAMS: NO_TYPE('a stream'),
-  NO_MODULES: NO_TYPE("a module's value"),
 
   // Success replies.
   OK: '+OK\r\n',
@@ -150,6 +75,16 @@ export const TEXTS = {
   ENCODING_EMBSTR: '$6\r\nembstr\r\n',
   ENCODING_RAW: '$3\r\nraw\r\n',
 
+  ...STRING_TEXTS,
+  ...BIT_TEXTS,
+  ...HASH_TEXTS,
+  ...SET_TEXTS,
+  ...LIST_TEXTS,
+  ...SORTED_SET_TEXTS,
+  ...GEO_TEXTS,
+  ...STREAM_TEXTS,
+  ...BLOCKING_TEXTS,
+  ...PAYLOAD_TEXTS,
   ...MEMCACHED_TEXTS,
 } as const satisfies Readonly<Record<string, string>>;
 

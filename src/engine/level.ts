@@ -21,6 +21,12 @@ export function levelOfRdbType(type: u32): u32 {
     case 2: case 11: case 20: case 34: case 35: return 2;
     // Hashes.
     case 4: case 9: case 13: case 16: case 22: case 23: case 24: case 25: case 29: case 31: return 2;
+    // Lists.
+    case 1: case 10: case 14: case 18: return 3;
+    // Sorted sets.
+    case 3: case 5: case 12: case 17: return 3;
+    // Streams.
+    case 15: case 19: case 21: case 26: case 27: return 3;
     default: return 1;
   }
 }

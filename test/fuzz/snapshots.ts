@@ -95,12 +95,12 @@ function hasElements(saved: Buffer, expected: Elements): boolean {
 }
 
 function compare({ keys }: SnapshotReader, expected: Expected, databases: number): void {
-  for (const [name, { value, expiry, dict, live }] of expected) {
+  for (const [name, { value, expiry, dict, tree, live }] of expected) {
     const found = keys.get(name);
     const shown = JSON.stringify(name.slice(0, 40));
     if (found === undefined) throw new Error(`the snapshot lacks ${shown}`);
-    if (found.type !== dict?.type) throw new Error(`the snapshot has another type of ${shown}`);
-    const isSame = live === undefined ? found.value.equals(value) : hasElements(found.value, live);
+    if (found.type !== (dict ?? tree)?.type) throw new Error(`the snapshot has another type of ${shown}`);
+    const isSame = tree?.isSavedAs(found.value) ?? (live ? hasElements(found.value, live) : found.value.equals(value));
     if (!isSame) throw new Error(`the snapshot has another value of ${shown}`);
     if (found.expiry !== Number(expiry ?? 0n)) throw new Error(`the snapshot has another expiry time for ${shown}`);
   }

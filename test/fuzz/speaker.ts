@@ -51,7 +51,10 @@ export class Speaker<Client extends Connected = TestClient> {
 
   /** Requests that read all keys of the selected database. */
   askEverything(): Buffer[] {
-    const reads = this.model.live().map((key) => [READS[this.model.peek(key)?.dict?.type ?? 'string'], key]);
+    const reads = this.model.live().flatMap((key) => {
+      const entry = this.model.peek(key);
+      return entry?.tree?.reads(key) ?? [[READS[entry?.dict?.type ?? 'string'], key]];
+    });
     return [['KEYS', '*'], ...reads].map((words) => this.askFor(words.map((word) => Buffer.from(word, 'latin1'))));
   }
 

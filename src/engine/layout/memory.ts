@@ -43,7 +43,7 @@ export const COMMANDS_SIZE: u32 = 64 * KIB;
 
 /** u16 offset and u16 length of every text, then the texts. */
 export const TEXTS: u32 = COMMANDS + COMMANDS_SIZE;
-export const TEXTS_SIZE: u32 = 16 * KIB;
+export const TEXTS_SIZE: u32 = 32 * KIB;
 
 export const LOCKS: u32 = TEXTS + TEXTS_SIZE;
 export const LOCKS_SIZE: u32 = 64 * KIB;

@@ -24,8 +24,16 @@ export const CLASS_READ: u32 = 64;
 export const CLASS_HASH: u32 = 128;
 /** s */
 export const CLASS_SET: u32 = 256;
+/** l */
+export const CLASS_LIST: u32 = 512;
+/** z */
+export const CLASS_ZSET: u32 = 1024;
+/** t */
+export const CLASS_STREAM: u32 = 2048;
 /** A: every class of event that changes a key. */
-export const CLASS_CHANGES: u32 = CLASS_GENERIC + CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_EXPIRED + CLASS_EVICTED;
+export const CLASS_CHANGES: u32 =
+  CLASS_GENERIC + CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_LIST + CLASS_ZSET + CLASS_STREAM +
+  CLASS_EXPIRED + CLASS_EVICTED;
 
 export const NOTE_DEL: u32 = 0x101;
 export const NOTE_EXPIRE: u32 = 0x102;
@@ -43,6 +51,7 @@ export const NOTE_INCRBY: u32 = 0x203;
 export const NOTE_INCRBYFLOAT: u32 = 0x204;
 export const NOTE_SETRANGE: u32 = 0x205;
 export const NOTE_SETBIT: u32 = 0x206;
+export const NOTE_PFADD: u32 = 0x207;
 
 export const NOTE_EXPIRED: u32 = 0x401;
 export const NOTE_EVICTED: u32 = 0x801;
@@ -64,3 +73,38 @@ export const NOTE_SPOP: u32 = 0x10003;
 export const NOTE_SINTERSTORE: u32 = 0x10004;
 export const NOTE_SUNIONSTORE: u32 = 0x10005;
 export const NOTE_SDIFFSTORE: u32 = 0x10006;
+
+export const NOTE_LPUSH: u32 = 0x20001;
+export const NOTE_RPUSH: u32 = 0x20002;
+export const NOTE_LPOP: u32 = 0x20003;
+export const NOTE_RPOP: u32 = 0x20004;
+export const NOTE_LINSERT: u32 = 0x20005;
+export const NOTE_LSET: u32 = 0x20006;
+export const NOTE_LREM: u32 = 0x20007;
+export const NOTE_LTRIM: u32 = 0x20008;
+export const NOTE_SORTSTORE: u32 = 0x20009;
+
+export const NOTE_ZADD: u32 = 0x40001;
+export const NOTE_ZINCR: u32 = 0x40002;
+export const NOTE_ZREM: u32 = 0x40003;
+export const NOTE_ZREMRANGEBYSCORE: u32 = 0x40004;
+export const NOTE_ZREMRANGEBYRANK: u32 = 0x40005;
+export const NOTE_ZREMRANGEBYLEX: u32 = 0x40006;
+export const NOTE_ZPOPMIN: u32 = 0x40007;
+export const NOTE_ZPOPMAX: u32 = 0x40008;
+export const NOTE_ZINTERSTORE: u32 = 0x40009;
+export const NOTE_ZUNIONSTORE: u32 = 0x4000a;
+export const NOTE_ZDIFFSTORE: u32 = 0x4000b;
+export const NOTE_ZRANGESTORE: u32 = 0x4000c;
+export const NOTE_GEORADIUSSTORE: u32 = 0x4000d;
+export const NOTE_GEOSEARCHSTORE: u32 = 0x4000e;
+
+export const NOTE_XADD: u32 = 0x80001;
+export const NOTE_XTRIM: u32 = 0x80002;
+export const NOTE_XDEL: u32 = 0x80003;
+export const NOTE_XSETID: u32 = 0x80004;
+export const NOTE_XGROUP_CREATE: u32 = 0x80005;
+export const NOTE_XGROUP_CREATECONSUMER: u32 = 0x80006;
+export const NOTE_XGROUP_DELCONSUMER: u32 = 0x80007;
+export const NOTE_XGROUP_DESTROY: u32 = 0x80008;
+export const NOTE_XGROUP_SETID: u32 = 0x80009;

@@ -1,6 +1,6 @@
-/** Keys, names and counts for the commands of hashes and sets. */
+/** Keys, names and counts for the commands of types with elements. */
 import type { Arg } from '../../support/resp.js';
-import type { DictType } from '../model/index.js';
+import { typeOf, type ValueType } from '../model/index.js';
 import type { Tools } from './command.js';
 
 /** More than any value has. */
@@ -9,9 +9,9 @@ export const ALL_ELEMENTS = 1_000_000;
 const NAME_LENGTHS = [64, 65, 126, 127, 300, 16_380, 17_000];
 
 /** Mostly a key of this type, else a missing one or one of another type. */
-export function keyOf({ random, values, model }: Tools, type: DictType): string {
+export function keyOf({ random, values, model }: Tools, type: ValueType): string {
   const keys = Array.from({ length: random.pick([1, 4, 20, 20]) }, () => values.key());
-  const typed = keys.find((key) => model.peek(key)?.dict?.type === type);
+  const typed = keys.find((key) => typeOf(model.peek(key)) === type);
   return typed ?? keys.find((key) => model.peek(key) === undefined) ?? values.key();
 }
 
@@ -38,7 +38,7 @@ export function namesFor({ random, values, model }: Tools, key: string, count = 
 
 /** Generates one of `commands` with a key of this type, followed by `rest`. */
 export function keyed(
-  type: DictType,
+  type: ValueType,
   commands: readonly string[],
   rest: (tools: Tools, key: string) => readonly Arg[] = () => [],
 ): (tools: Tools) => Arg[] {

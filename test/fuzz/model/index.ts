@@ -28,4 +28,4 @@ export const RULES: Rules = {
 export { isExact, isNoNumber } from './counters.js';
 export { type Expected, WRONG_TYPE } from './reply.js';
 export type { Rules } from './rule.js';
-export { type DictType, type Elements, type Entry, Model, WrongType } from './state.js';
+export { type Elements, type Entry, Model, typeOf, type ValueType, WrongType } from './state.js';

@@ -14,7 +14,7 @@ import {
   simple,
 } from './reply.js';
 import { key, type Rules } from './rule.js';
-import type { Database, Model } from './state.js';
+import { type Database, type Model, typeOf } from './state.js';
 
 function del(model: Model, args: readonly Buffer[]): Expected {
   let count = 0;
@@ -139,10 +139,7 @@ export const KEYSPACE: Rules = {
   unlink: del,
   exists,
   touch: exists,
-  type: (model, args) => {
-    const entry = model.get(key(args));
-    return simple(entry === undefined ? 'none' : (entry.dict?.type ?? 'string'));
-  },
+  type: (model, args) => simple(typeOf(model.get(key(args)))),
   rename: (model, args) => rename(model, args, false),
   renamenx: (model, args) => rename(model, args, true),
   copy,

@@ -1,8 +1,10 @@
 /** LCS by textbook dynamic programming. */
+
 import { parseInteger, textOf } from './parse.js';
 import { array, bulk, type Expected, error, integer, map, NOT_INTEGER, SYNTAX } from './reply.js';
 import { key, type Rules } from './rule.js';
 import type { Model } from './state.js';
+import { typeOf } from './state.js';
 
 interface Match {
   readonly a: readonly [number, number];
@@ -49,7 +51,7 @@ function walkBack(a: Buffer, b: Buffer, lengths: number[][]): { text: Buffer; ma
 }
 
 function lcs(model: Model, args: readonly Buffer[]): Expected {
-  if ([0, 1].some((i) => model.peek(key(args, i))?.dict !== undefined)) {
+  if ([0, 1].some((i) => !['string', 'none'].includes(typeOf(model.peek(key(args, i)))))) {
     return error('ERR The specified keys must contain string values');
   }
   let minimum = 0n;

@@ -17,16 +17,33 @@ interface Dict {
   readonly lastExpiry: number;
 }
 
+export type ValueType = 'string' | DictType | Tree['type'];
+
+/** An immutable list, sorted set or stream. Each type implements this beside its rules. */
+export interface Tree {
+  readonly type: 'list' | 'zset' | 'stream';
+  /** Requests that together read the whole value. */
+  reads(key: string): string[][];
+  /** Whether a snapshot's value (support/snapshot-reader.ts) equals this one. */
+  isSavedAs(saved: Buffer): boolean;
+}
+
 /** Ends a rule with the WRONGTYPE error. */
 export class WrongType extends Error {}
 
-/** A key's immutable contents: a `dict`, or else the string `value`. `raw`: edited in place, which OBJECT ENCODING shows. */
+/** A key's immutable contents: a `dict`, a `tree`, or else the string `value`. */
 export interface Entry {
   readonly value: Buffer;
   readonly dict?: Dict;
+  readonly tree?: Tree;
   /** Milliseconds since 1970, or undefined for no expiry. */
   readonly expiry: bigint | undefined;
+  /** Edited in place, which OBJECT ENCODING shows. */
   readonly raw: boolean;
+}
+
+export function typeOf(entry: Entry | undefined): ValueType | 'none' {
+  return entry === undefined ? 'none' : (entry.dict?.type ?? entry.tree?.type ?? 'string');
 }
 
 /** Keys are latin1 strings. */
@@ -85,7 +102,7 @@ export class Model {
   /** Like `get`, for a command that needs a string. */
   getString(key: string): Entry | undefined {
     const entry = this.get(key);
-    if (entry?.dict !== undefined) throw new WrongType();
+    if (entry !== undefined && typeOf(entry) !== 'string') throw new WrongType();
     return entry;
   }
 
@@ -104,6 +121,19 @@ export class Model {
     const lastExpiry = [...elements.values()].reduce((last, element) => Math.max(last, element.expiry), 0);
     if (elements.size === 0) this.database.delete(key);
     else this.database.set(key, { value: Buffer.alloc(0), dict: { type, elements, lastExpiry }, expiry, raw: false });
+  }
+
+  /** The key's list, sorted set or stream, or undefined if the key is missing. */
+  treeOf<T extends Tree>(key: string, type: T['type']): T | undefined {
+    const entry = this.peek(key);
+    if (entry !== undefined && entry.tree?.type !== type) throw new WrongType();
+    return entry?.tree as T | undefined;
+  }
+
+  /** Stores a list, sorted set or stream and keeps the key's expiry. Undefined deletes the key. */
+  putTree(key: string, tree: Tree | undefined): void {
+    if (tree === undefined) this.database.delete(key);
+    else this.database.set(key, { value: Buffer.alloc(0), tree, expiry: this.get(key)?.expiry, raw: false });
   }
 
   /** Stores a string, replacing any previous expiry. */

@@ -3,6 +3,7 @@ import { parseInteger } from './parse.js';
 import { array, bulk, type Expected, error, integer, NOT_INTEGER, OK, SYNTAX, TOO_LONG } from './reply.js';
 import { key, type Rules } from './rule.js';
 import type { Model } from './state.js';
+import { typeOf } from './state.js';
 
 const LONGEST = 512n * 1024n * 1024n;
 
@@ -109,7 +110,7 @@ export const STRINGS: Rules = {
     return reply;
   },
   mget: (model, args) =>
-    array(args.map((_, i) => (model.get(key(args, i))?.dict ? model.nil : shown(model, key(args, i))))),
+    array(args.map((_, i) => (typeOf(model.get(key(args, i))) !== 'string' ? model.nil : shown(model, key(args, i))))),
   mset: (model, args) => {
     if (args.length % 2 !== 0) return wrongArity('mset');
     for (const [name, value] of pairs(args)) model.put(name, value);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { MEMCACHED_TEXTS } from '../../../src/commands/memcached-texts.js';
+import { MEMCACHED_TEXTS } from '../../../src/commands/texts/memcached.js';
 import { encodeLines, encodeTexts, TEXTS } from '../../../src/commands/texts.js';
+import { STAT_TEXTS_MAX } from '../../../src/engine/layout/stats.js';
 
 describe('the texts', () => {
   it('are complete protocol lines, except prefixes and binary messages', () => {
@@ -8,12 +9,16 @@ describe('the texts', () => {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
       else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
-      else expect(text).toMatch(/^(?:[+][A-Za-z]+|-[A-Z]+ [^\r\n]+|\$\d+\r\n[a-z]*|\*0)\r\n$/);
+      else expect(text).toMatch(/^(?:[+][A-Za-z]+|-[A-Z]+ [^\r\n]+|\$\d+\r\n[a-z-]*|\*0)\r\n$/);
     }
   });
 
   it('begin with the out-of-memory error', () => {
     expect(Object.keys(TEXTS)[0]).toBe('OUT_OF_MEMORY');
+  });
+
+  it('each have an error counter', () => {
+    expect(Object.keys(TEXTS).length).toBeLessThanOrEqual(STAT_TEXTS_MAX);
   });
 
   it('are encoded after an index', () => {
@@ -31,7 +36,7 @@ describe('the texts', () => {
   });
 
   it('must fit into their region and be ASCII', () => {
-    expect(() => encodeLines(['x'.repeat(16 * 1024)])).toThrow('the texts take 16388 bytes');
+    expect(() => encodeLines(['x'.repeat(32 * 1024)])).toThrow('the texts take 32772 bytes');
     expect(() => encodeLines(['é'])).toThrow('not ASCII');
   });
 });

@@ -1,5 +1,5 @@
 /** The reply to memcached's `stats` without arguments. */
-import { MEMCACHED_VERSION } from '../../../commands/memcached-texts.js';
+import { MEMCACHED_VERSION } from '../../../commands/texts/memcached.js';
 import type { MemcachedParts } from '../parts.js';
 import type { Stat } from './baseline.js';
 

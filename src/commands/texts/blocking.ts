@@ -1,0 +1,3 @@
+/** Constant replies of blocking commands. */
+
+export const BLOCKING_TEXTS = {} as const;

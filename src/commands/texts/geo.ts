@@ -1,0 +1,3 @@
+/** Constant replies of geo commands. */
+
+export const GEO_TEXTS = {} as const;

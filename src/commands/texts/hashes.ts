@@ -1,0 +1,35 @@
+/** Constant replies of hash commands. */
+import { INVALID_EXPIRE, WRONG_ARITY } from './templates.js';
+
+export const HASH_TEXTS = {
+  WRONG_ARITY_HSET: WRONG_ARITY('hset'),
+  WRONG_ARITY_HMSET: WRONG_ARITY('hmset'),
+  FIELD_NOT_AN_INTEGER: '-ERR hash value is not an integer\r\n',
+  FIELD_NOT_A_FLOAT: '-ERR hash value is not a float\r\n',
+  VALUE_NOT_FINITE: '-ERR value is NaN or Infinity\r\n',
+  FIELDS_MISPLACED: '-ERR Mandatory argument FIELDS is missing or not at the right position\r\n',
+  FIELDS_MISSING: '-ERR missing FIELDS argument\r\n',
+  FIELDS_TWICE: '-ERR FIELDS keyword specified multiple times\r\n',
+  FIELDS_EMPTY: '-ERR FIELDS requires at least numfields and one field argument\r\n',
+  FIELDS_TOO_FEW: '-ERR wrong number of arguments\r\n',
+  NUMFIELDS_NOT_POSITIVE: '-ERR Number of fields must be a positive integer\r\n',
+  NUMFIELDS_MISMATCH: '-ERR The `numfields` parameter must match the number of arguments\r\n',
+  NUMFIELDS_INVALID: '-ERR invalid number of fields\r\n',
+  NUMFIELDS_INVALID_HEXPIRE: '-ERR Parameter `numFields` should be greater than 0\r\n',
+  EXPIRY_NEGATIVE: '-ERR invalid expire time, must be >= 0\r\n',
+  EXPIRY_MISSING: '-ERR missing expire time\r\n',
+  EXPIRY_TWICE_HGETEX: '-ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified\r\n',
+  EXPIRY_TWICE_HSETEX: '-ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified\r\n',
+  CONDITION_TWICE_HEXPIRE: '-ERR Multiple condition flags specified\r\n',
+  CONDITION_TWICE_HSETEX: '-ERR Only one of FXX or FNX arguments can be specified\r\n',
+  WRONG_ARITY_HGETEX: WRONG_ARITY('hgetex'),
+  WRONG_ARITY_HSETEX: WRONG_ARITY('hsetex'),
+  INVALID_EXPIRE_HEXPIRE: INVALID_EXPIRE('hexpire'),
+  INVALID_EXPIRE_HPEXPIRE: INVALID_EXPIRE('hpexpire'),
+  INVALID_EXPIRE_HEXPIREAT: INVALID_EXPIRE('hexpireat'),
+  INVALID_EXPIRE_HPEXPIREAT: INVALID_EXPIRE('hpexpireat'),
+  INVALID_EXPIRE_HGETEX: INVALID_EXPIRE('hgetex'),
+  INVALID_EXPIRE_HSETEX: INVALID_EXPIRE('hsetex'),
+  /** A prefix: the argument and CR LF follow. */
+  UNKNOWN_ARGUMENT: '-ERR unknown argument: ',
+} as const;

@@ -1,0 +1,3 @@
+/** Constant replies of list commands and SORT. */
+
+export const LIST_TEXTS = {} as const;

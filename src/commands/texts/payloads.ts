@@ -1,0 +1,20 @@
+/** Constant replies of DUMP and RESTORE. */
+
+const NO_TYPE = (what: string): string => `-ERR the payload is ${what}: that type does not exist here yet\r\n`;
+
+export const PAYLOAD_TEXTS = {
+  BUSY_KEY: '-BUSYKEY Target key name already exists.\r\n',
+  INVALID_TTL: '-ERR Invalid TTL value, must be >= 0\r\n',
+  INVALID_IDLETIME: '-ERR Invalid IDLETIME value, must be >= 0\r\n',
+  INVALID_FREQ: '-ERR Invalid FREQ value, must be >= 0 and <= 255\r\n',
+  WRONG_PAYLOAD: '-ERR DUMP payload version or checksum are wrong\r\n',
+  DUPLICATE_ELEMENT: '-ERR it is damaged: a hash or set has an element twice\r\n',
+  BAD_PAYLOAD: '-ERR Bad data format\r\n',
+  NO_LISTS: NO_TYPE('a list'),
+  NO_SETS: NO_TYPE('a set whose members expire'),
+  NO_SORTED_SETS: NO_TYPE('a sorted set'),
+  NO_HASHES: NO_TYPE('a hash with a template or with nested hashes'),
+  NEWER_TYPE: '-FEATURELEVEL the type of this value needs a higher feature level\r\n',
+  NO_STREAMS: NO_TYPE('a stream'),
+  NO_MODULES: NO_TYPE("a module's value"),
+} as const;

@@ -1,0 +1,3 @@
+/** Constant replies of stream commands. */
+
+export const STREAM_TEXTS = {} as const;
