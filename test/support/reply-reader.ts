@@ -104,7 +104,7 @@ export class ReplyReader {
         return new ReplyError(rest);
       case ':':
       case ',':
-        return Number(rest);
+        return Number(rest.replace('inf', 'Infinity'));
       case '#':
         return rest === 't';
       case '_':

@@ -5,15 +5,19 @@
 import { SCRATCH_LIST } from "../layout/memory";
 
 const WORDS_MAX: i32 = 4096;
+const FIVE_TO_13: u32 = 1220703125;
 
+let first: usize = 0;
 let words: i32 = 0;
 
 @inline
 function at(i: i32): usize {
-  return SCRATCH_LIST + (<usize>i << 2);
+  return first + (<usize>i << 2);
 }
 
-export function setNumber(n: u64): void {
+/** Begins a number, which is stored at `space`. */
+export function setNumber(n: u64, space: usize = SCRATCH_LIST): void {
+  first = space;
   words = 0;
   while (n != 0) {
     store<u32>(at(words++), <u32>n);
@@ -74,6 +78,27 @@ export function shiftLeft(bits: i32): bool {
   words += whole + 1;
   while (words > 0 && load<u32>(at(words - 1)) == 0) words--;
   return true;
+}
+
+/**
+ * number = number * 10^power / 2^e, and returns e. An inexact result has at least 66 bits, and the lowest is set, so
+ * that it rounds like the exact one.
+ */
+export function scaleByTen(power: i32): i32 {
+  let times = abs(power);
+  if (power >= 0) {
+    for (; times >= 13; times -= 13) multiplyAdd(FIVE_TO_13, 0);
+    multiplyPower(5, times);
+    return power;
+  }
+  // A factor of 5 has fewer than 7/3 bits.
+  const shift = max<i32>(0, 69 + times * 7 / 3 - bitLength());
+  shiftLeft(shift);
+  let lost: u32 = 0;
+  for (; times >= 13; times -= 13) lost |= divide(FIVE_TO_13);
+  for (; times > 0; times--) lost |= divide(5);
+  if (lost != 0) store<u32>(first, load<u32>(first) | 1);
+  return power - shift;
 }
 
 export function bitLength(): i32 {

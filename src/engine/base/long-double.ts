@@ -4,10 +4,10 @@
  *
  *   value = sign * mantissa * 2^exponent, the mantissa's highest bit set; 0 has mantissa 0
  */
-import {
-  anyBelow, bitLength, bitsFrom, divide, isZero, multiplyAdd, multiplyPower, setNumber, shiftLeft,
-} from "./bignum";
 import { SCRATCH_DIGITS } from "../layout/memory";
+import {
+  anyBelow, bitLength, bitsFrom, divide, isZero, multiplyAdd, multiplyPower, scaleByTen, setNumber, shiftLeft,
+} from "./bignum";
 
 const EXPONENT_MAX: i32 = 16383 - 63;
 const TEXT_MAX: u32 = 5 * 1024 - 1;
@@ -99,7 +99,7 @@ function isDigit(c: u32): bool {
 }
 
 /** `inf` or `infinity` in any case. */
-function isInfinity(at: usize, end: usize): bool {
+export function isInfinity(at: usize, end: usize): bool {
   const length = <u32>(end - at);
   if (length != 3 && length != 8) return false;
   if ((load<u16>(at) | 0x2020) != 0x6e69 || (load<u8>(at, 2) | 0x20) != 0x66) return false;
@@ -113,23 +113,11 @@ function fromDecimal(power: i32): void {
     infinite = true;
     return;
   }
-  let sticky = false;
-  let scale: i32 = 0;
-  if (power >= 0) {
-    for (let i = power; i >= 13; i -= 13) multiplyAdd(1220703125, 0);
-    multiplyPower(5, power % 13);
-    scale = power;
-  } else {
-    if (power < -POWER_MAX / 2) {
-      zero();
-      return;
-    }
-    // Enough bits that 66 are left after the division by 5^-power; a short division at a time is exact.
-    const shift = max<i32>(0, 66 + -power * 7 / 3 - bitLength() + 3);
-    shiftLeft(shift);
-    sticky = dividePower(-power);
-    scale = power - shift;
+  if (power < -POWER_MAX / 2) {
+    zero();
+    return;
   }
+  const scale = scaleByTen(power);
   const bits = bitLength();
   if (bits <= 64) {
     normalize(bitsFrom(0), scale);
@@ -139,15 +127,7 @@ function fromDecimal(power: i32): void {
   mantissa = bitsFrom(drop);
   exponent = scale + drop;
   const half = (bitsFrom(drop - 1) & 1) != 0;
-  round(half, sticky || anyBelow(drop - 1));
-}
-
-/** number = number / 5^times; whether anything was lost. */
-function dividePower(times: i32): bool {
-  let lost = false;
-  for (; times >= 13; times -= 13) lost = divide(1220703125) != 0 || lost;
-  for (; times > 0; times--) lost = divide(5) != 0 || lost;
-  return lost;
+  round(half, anyBelow(drop - 1));
 }
 
 function normalize(m: u64, e: i32): void {

@@ -1,10 +1,11 @@
 /** Writes RESP2 and RESP3 replies into the reply area (reply.ts). Next: acceptor/turn/reply-delivery.ts. */
 import { copyBytes } from "../base/bytes";
 import { digitCount, writeSigned, writeUnsigned } from "../base/decimal";
+import { DOUBLE_TEXT_MAX, writeDouble } from "../base/print-double";
 import { protocol } from "../command/context";
 import { blobData } from "../keyspace/blob";
 import { PROTOCOL_RESP3 } from "../layout/batch";
-import { TEXTS } from "../layout/memory";
+import { SCRATCH_DIGITS, TEXTS } from "../layout/memory";
 import { COPY_MAX, ensureSpace, moveOut, out, refer } from "./reply";
 
 const CRLF: u16 = 0x0a0d;
@@ -121,6 +122,20 @@ export function bulkInteger(n: i64): void {
   const length = n < 0 ? digitCount(<u64>0 - <u64>n) + 1 : digitCount(n);
   store<u8>(out, 0x24);
   moveOut(crlf(writeSigned(crlf(writeUnsigned(out + 1, length)), n)));
+}
+
+/** A double in RESP3, a bulk string in RESP2. */
+export function double(x: f64): void {
+  if (protocol != PROTOCOL_RESP3) {
+    bulkDouble(x);
+  } else if (ensureSpace(DOUBLE_TEXT_MAX + 3)) {
+    store<u8>(out, 0x2c);
+    moveOut(crlf(writeDouble(out + 1, x)));
+  }
+}
+
+export function bulkDouble(x: f64): void {
+  bulk(SCRATCH_DIGITS, <u32>(writeDouble(SCRATCH_DIGITS, x) - SCRATCH_DIGITS));
 }
 
 /** Writes a constant reply, such as an error, from the host's table (commands/texts.ts). It includes the type byte. */
