@@ -31,7 +31,7 @@ export interface LendingExports {
   /** Updates `mayStartPart` for queued parts. Call it at the start of a loan. */
   reviewParts(): void;
   /** Home: runs the handler or a step of its job, and writes a reply record at DIRECT_OUT. */
-  runPart(part: number, nowMs: number): void;
+  runPart(part: number, nowMs: number): number;
   /** Home: whether the job has pinned the values that it reads. */
   pinsReads(part: number): number;
   /** Holds the part's keys while the job runs. */

@@ -14,3 +14,6 @@ export const UNDIVIDED_MAX: u32 = 8192;
 export const PART_LOADED: u32 = 0;
 export const PART_LOADING: u32 = 1;
 export const PART_NO_MEMORY: u32 = 2;
+
+/** The result of `runPart`, unless it is the shard that has become the home. */
+export const HOME_STAYS: u32 = 255;

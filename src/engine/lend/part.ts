@@ -24,6 +24,12 @@ export class Part extends Job {
   /** Home: the job that the command has become, or 0. */
   job: usize;
   kept: Kept | null;
+  /** If the home has moved here (home.ts): the handler to call, the offset of its key, and its value. */
+  handler: usize;
+  keyOffset: u32;
+  value: u32;
+  /** The shard on which the command goes on, if the home has moved away. Else HOME_STAYS. */
+  nextHome: u32;
   /** The frame has only this shard's keys. */
   isDivided: bool;
   /** It is in the list of suspended batches, and no earlier one there needs its keys. */

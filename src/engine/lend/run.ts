@@ -14,6 +14,7 @@ import { isHeld } from "../job/filter";
 import { freeJob, Job } from "../job/job";
 import { STEP_DONE, stepJob } from "../job/step";
 import { batchOf } from "../job/suspended";
+import { HOME_STAYS } from "../layout/lending";
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
 import { REPLY_LAST } from "../layout/reply";
 import { STAT_JOBS } from "../layout/stats";
@@ -22,6 +23,7 @@ import { state } from "../state";
 import { count } from "../stats";
 import { endSpill, failed, out, rewind } from "../wire/reply";
 import { unlistPart } from "./holds";
+import { runContinuation } from "./home";
 import { dropLoaded } from "./load";
 import { entryOfPart, Part, releaseKept } from "./part";
 import { setCurrentPart, Task } from "./remote";
@@ -53,14 +55,19 @@ export function mayStartPart(part: Part, nowMs: f64): bool {
   return isSettled;
 }
 
-/** Runs the handler, or a step of its job. The record at DIRECT_OUT has REPLY_LAST if the command has ended. */
-export function runPart(part: Part, nowMs: f64): void {
+/**
+ * Runs the handler, or a step of its job. Returns the new home (home.ts) or HOME_STAYS. If it stays, the record at
+ * DIRECT_OUT has REPLY_LAST once the command has ended.
+ */
+export function runPart(part: Part, nowMs: f64): u32 {
   const s = state();
   enterPart(part, <i64>nowMs);
   const start = out;
   let isDone = true;
+  part.nextHome = HOME_STAYS;
   if (part.job == 0) {
-    dispatch();
+    if (part.handler == 0) dispatch();
+    else runContinuation(part);
   } else {
     changetype<Job>(part.job).steps++;
     isDone = (stepJob(changetype<Job>(part.job)) & STEP_DONE) != 0;
@@ -80,6 +87,7 @@ export function runPart(part: Part, nowMs: f64): void {
   endSpill();
   closeRecord(s.currentBatch, DIRECT_OUT, 1, isDone ? REPLY_LAST : 0);
   leavePart();
+  return part.nextHome;
 }
 
 export function pinsReads(part: Part): bool {

@@ -6,7 +6,7 @@
  */
 
 import { FRAME_SIZE } from '../../../engine/layout/batch.js';
-import { ACCEPTOR, PART_LOADING, PART_NO_MEMORY } from '../../../engine/layout/lending.js';
+import { ACCEPTOR, HOME_STAYS, PART_LOADING, PART_NO_MEMORY } from '../../../engine/layout/lending.js';
 import { DIRECT_OUT } from '../../../engine/layout/memory.js';
 import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../message/frames.js';
@@ -114,7 +114,8 @@ export class LentCommand implements ShardLinks {
   #run(): Progress {
     const home = this.#parts[0] as Part;
     const { exports, bytes, halves, unsigned } = home.port.engine;
-    exports.runPart(home.address, this.#nowMs);
+    const nextHome = exports.runPart(home.address, this.#nowMs);
+    if (nextHome !== HOME_STAYS) return this.#runOn(this.#byShard[nextHome] as Part);
     const start = DIRECT_OUT + REPLY_HEADER;
     const end = start + (unsigned[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
     const references = readReferences(home.port, DIRECT_OUT);
@@ -127,6 +128,13 @@ export class LentCommand implements ShardLinks {
     const pinsReads = exports.pinsReads(home.address) !== 0;
     for (const { port, address } of this.#parts) port.engine.exports.holdPart(address, pinsReads);
     return 'running';
+  }
+
+  #runOn(home: Part): Progress {
+    const parts = this.#parts;
+    parts[parts.indexOf(home)] = parts[0] as Part;
+    parts[0] = home;
+    return this.#run();
   }
 
   /** Ends the command with an error. All its shards must be lent. */
@@ -149,7 +157,7 @@ export class LentCommand implements ShardLinks {
   callShard(shard: number, task: number, a: number, b: number, c: number): number {
     const part = this.#byShard[shard];
     if (part === undefined || part.address === 0 || part.epoch !== part.port.epoch) return 0;
-    (this.ports[0] as ShardPort).moveKeyNotes(this.#notes);
+    (this.#parts[0] as Part).port.moveKeyNotes(this.#notes);
     const result = part.port.engine.exports.serveCall(part.address, this.#nowMs, task, a, b, c);
     part.port.moveKeyNotes(this.#notes);
     return result;
