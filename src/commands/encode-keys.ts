@@ -4,6 +4,7 @@ import {
   COMMAND_ACCESS_RUN,
   COMMAND_FIRST,
   COMMAND_KEYS,
+  COMMAND_KEYWORDS,
   COMMAND_LAST,
   COMMAND_LEADING,
   COMMAND_LIMIT,
@@ -22,7 +23,7 @@ import {
 } from '../engine/layout/command.js';
 import { asciiBytes } from './ascii.js';
 import { startOf } from './find-keys.js';
-import { isMovable, type KeySpec, type Keyword, keyAccess } from './key-spec.js';
+import { isMovable, type KeySpec, type Keyword, keyAccess, wordsOf } from './key-spec.js';
 import type { Command } from './table.js';
 
 /** Fills in the key fields of `entry`. Throws if the engine could not find such keys. */
@@ -42,7 +43,10 @@ export function encodeKeys(command: Command, entry: Uint8Array): void {
   entry[COMMAND_LAST] = run.last;
   entry[COMMAND_STEP] = run.step;
   entry[COMMAND_LIMIT] = run.limit ?? 1;
-  if (run.keyword !== undefined) encodeWords([[run.keyword.word, run.last + 1], ...run.keyword.options], entry);
+  if (run.keyword === undefined) return;
+  const keywords = wordsOf(run.keyword).map((word) => [word, run.last + 1] as const);
+  entry[COMMAND_KEYWORDS] = keywords.length;
+  encodeWords([...keywords, ...run.keyword.options], entry);
 }
 
 function searchOf(command: Command, run: KeySpec): number {

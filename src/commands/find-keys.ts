@@ -62,10 +62,11 @@ function countedSpan({ step }: KeySpec, args: readonly Word[], at: number): Span
   return end > args.length ? EMPTY : [at + 1, end];
 }
 
-function spanAfter({ word, options }: Keyword, spec: KeySpec, args: readonly Word[], start: number): Span {
+function spanAfter(keyword: Keyword, spec: KeySpec, args: readonly Word[], start: number): Span {
+  const { word, alternative = word, options } = keyword;
   let span = EMPTY;
   for (let at = start; at < args.length; at++) {
-    if (isWord(args[at], word)) {
+    if (isWord(args[at], word) || isWord(args[at], alternative)) {
       span = rangeFrom(spec, args, at + 1);
       if (spec.last < 0) break;
       at += spec.last + 1;

@@ -54,8 +54,21 @@ export interface KeySpec {
 /** Words are in lower case, and consist of letters. */
 export interface Keyword {
   readonly word: string;
+  /** Counts as `word` when keys are searched: `storedist` in GEORADIUS. */
+  readonly alternative?: string;
   /** The options whose operands could spell the keyword, each with its number of operands: `by` and `get` in SORT. */
   readonly options: readonly (readonly [word: string, operands: number])[];
+}
+
+export function wordsOf({ word, alternative }: Keyword): readonly string[] {
+  return alternative === undefined ? [word] : [word, alternative];
+}
+
+/** The specifications as clients see them, where each has at most one keyword. */
+export function publicSpecs(specs: readonly KeySpec[]): readonly KeySpec[] {
+  return specs.flatMap((spec) =>
+    spec.keyword ? wordsOf(spec.keyword).map((word) => ({ ...spec, keyword: { word, options: [] } })) : spec,
+  );
 }
 
 /** Whether the keys' positions depend on the content of the arguments. */

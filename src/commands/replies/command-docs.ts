@@ -1,13 +1,14 @@
 /** COMMAND DOCS in the shape of Redis 7.2, and the HELP subcommands. */
 import { Failure, Status, type Value } from '../../message/value.js';
 import { type Argument, argumentsText } from '../arguments.js';
+import { publicSpecs } from '../key-spec.js';
 import { parseSyntax } from '../syntax.js';
 import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../table.js';
 import { statuses } from './command-info.js';
 
 /** A command's argument tree; empty if its entry has no `syntax`. */
 export function argumentsOf(command: Command): readonly Argument[] {
-  return parseSyntax(command.spec.syntax ?? '', command.keys.length);
+  return parseSyntax(command.spec.syntax ?? '', publicSpecs(command.keys).length);
 }
 
 /** COMMAND DOCS [name ...]: yields each command's name and documentation. Unknown names are skipped. */

@@ -2,7 +2,7 @@
 
 import { matchesGlob } from '../../base/glob.js';
 import { Failure, SetOf, Status, type Value } from '../../message/value.js';
-import { KEY_FLAGS, type KeyAccess, type KeySpec, type KeyUse, keyRange } from '../key-spec.js';
+import { KEY_FLAGS, type KeyAccess, type KeySpec, type KeyUse, keyRange, publicSpecs } from '../key-spec.js';
 import { COMMAND_FLAGS } from '../spec.js';
 import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../table.js';
 
@@ -20,7 +20,7 @@ export function commandInfo(command: Command): Value {
     step,
     statuses(command.categories.map((category) => `@${category}`)),
     new SetOf(command.spec.tips ?? []),
-    new SetOf(command.keys.map(keySpec)),
+    new SetOf(publicSpecs(command.keys).map(keySpec)),
     subcommandInfos(command),
   ];
 }

@@ -5,8 +5,8 @@
 import { argData, argLength, nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_HEADER } from "../layout/batch";
 import {
-  COMMAND_ENTRY, COMMAND_FIRST, COMMAND_KEYS, COMMAND_LAST, COMMAND_LIMIT, COMMAND_STEP, COMMAND_WORDS,
-  KEYS_AFTER_KEYWORD, KEYS_COUNTED, KEYS_FIXED, KEYWORD_LETTERS, KEYWORD_OPERANDS, KEYWORD_SIZE,
+  COMMAND_ENTRY, COMMAND_FIRST, COMMAND_KEYS, COMMAND_KEYWORDS, COMMAND_LAST, COMMAND_LIMIT, COMMAND_STEP,
+  COMMAND_WORDS, KEYS_AFTER_KEYWORD, KEYS_COUNTED, KEYS_FIXED, KEYWORD_LETTERS, KEYWORD_OPERANDS, KEYWORD_SIZE,
 } from "../layout/command";
 
 /** Digits of the largest number of arguments that a frame can have. */
@@ -72,10 +72,11 @@ function countedRun(entry: usize, numkeys: usize, left: u32): u64 {
 }
 
 function runAfterKeyword(entry: usize, argument: usize, left: u32): u64 {
+  const options = entry + COMMAND_WORDS + <u32>load<u8>(entry, COMMAND_KEYWORDS) * KEYWORD_SIZE;
   let run: u64 = 0;
   while (left != 0) {
     const known = findWord(entry, argument);
-    if (known == entry + COMMAND_WORDS) {
+    if (known != 0 && known < options) {
       run = rangeFrom(entry, nextArg(argument), left - 1);
       if (load<i8>(entry, COMMAND_LAST) < 0) break;
     }

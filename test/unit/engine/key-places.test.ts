@@ -28,6 +28,10 @@ const SPECS = {
     keyAt(1, 'RO', 'access'),
     { ...keyAt(2, 'OW', 'update'), keyword: { word: 'store', options: [['by', 1], ['get', 1]] } },
   ],
+  GEORADIUS: [
+    keyAt(1, 'RO', 'access'),
+    { ...keyAt(2, 'OW', 'update'), keyword: { word: 'store', alternative: 'storedist', options: [] } },
+  ],
 } satisfies Record<string, KeySpec[]>;
 type Shape = keyof typeof SPECS;
 
@@ -45,13 +49,14 @@ it.each([
   ['SORT a GET store ALPHA', 'a'],
   ['SORT a STORE b store store ALPHA', 'a store'],
   ['SORT a STORE', 'a'],
+  ['GEORADIUS a STORE b STOREDIST store ASC', 'a store'],
 ])('%s has the keys "%s"', (line, keys) => {
   const [shape, ...args] = line.split(' ');
   expect(Array.from(eachKey(commandOf(shape as Shape), args), ({ key }) => key).join(' ')).toBe(keys);
 });
 
 const NUMBERS = ['0', '1', '1', '2', '2', '3', '-1', '01', '', '4294967297'];
-const WORDS = [...NUMBERS, 'r', 'w', 'x', 'STORE', 'store', 'Streams', 'streams', 'GROUP', 'by', 'get'];
+const WORDS = [...NUMBERS, 'r', 'w', 'x', 'STORE', 'store', 'storedist', 'Streams', 'streams', 'GROUP', 'by', 'get'];
 
 describe.each(Object.keys(SPECS) as Shape[])('with the keys of %s', (shape) => {
   const command = commandOf(shape);
