@@ -80,3 +80,14 @@ export function moveBytes(to: usize, from: usize, length: u32): void {
   v128.store(to, head);
   v128.store(to + last, tail);
 }
+
+/** Like C's memcmp. May read up to 15 bytes beyond the regions. */
+export function compareBytes(a: usize, b: usize, length: u32): i32 {
+  for (let i: u32 = 0; i < length; i += 16) {
+    const different = i8x16.bitmask(i8x16.ne(v128.load(a + i), v128.load(b + i)));
+    if (different == 0) continue;
+    const at = i + <u32>ctz(different);
+    return at < length ? <i32>load<u8>(a + at) - <i32>load<u8>(b + at) : 0;
+  }
+  return 0;
+}

@@ -5,7 +5,7 @@ import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../k
 import { state } from "../state";
 import { stringLength } from "../type/string/value";
 import { encodingOf } from "../value/encoding";
-import { dictOf, isDict, weightOfItem } from "../value/value";
+import { dictOf, hasTrees, isDict, outsideBytes, weightOfItem } from "../value/value";
 import { array, integer, nil, text } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, clock, firstArg, nextArg } from "./context";
@@ -78,7 +78,7 @@ export function debugObject(): void {
   array(5);
   integer(<u32>item);
   text(encodingOf(item));
-  integer(isDict(item) ? dictOf(item).bytes : stringLength(item));
+  integer(isDict(item) ? dictOf(item).bytes : hasTrees(item) ? outsideBytes(item) : stringLength(item));
   integer(accessClock(item));
   integer(clockDistance(accessClock(item), clock));
 }

@@ -27,7 +27,7 @@ export const JOB_LOAD: u32 = 10;
 export const JOB_STEPS: u32 = 13;
 
 /** Bytes allocated for a job of any kind, so that all jobs share one slab size class. */
-export const JOB_SIZE: u32 = 128;
+export const JOB_SIZE: u32 = 256;
 
 /** The fields that all jobs have. Each kind extends this class. */
 @unmanaged

@@ -63,6 +63,10 @@ export const SCRATCH_DRAFT: u32 = SCRATCH + 64 * KIB;
 export const SCRATCH_ENTRY: u32 = SCRATCH + 80 * KIB;
 export const SCRATCH_TRIE: u32 = SCRATCH + 81 * KIB;
 export const SCRATCH_EMPTY: u32 = SCRATCH + 82 * KIB;
+/** For trees (tree/): the open key's draft, the path to a leaf, and the record being put. */
+export const SCRATCH_TREES: u32 = SCRATCH_TRIE + 256;
+export const SCRATCH_PATH: u32 = SCRATCH_TRIE + 512;
+export const SCRATCH_RECORD: u32 = SCRATCH_EMPTY + 512;
 /** The lookups being prefetched (dict/prefetch.ts). */
 export const SCRATCH_LOOKUPS: u32 = SCRATCH + 83 * KIB;
 

@@ -10,6 +10,8 @@ import { allocateBlock, blockSize, classOf, freeBlock, NODES, sizeClass } from "
 export const NODE_TEXT: u8 = 1;
 export const NODE_LEAF: u8 = 2;
 export const NODE_BRANCH: u8 = 3;
+export const NODE_TREE_LEAF: u8 = 4;
+export const NODE_TREE_BRANCH: u8 = 5;
 
 @unmanaged
 export class Node {

@@ -9,7 +9,9 @@ import { freshOf } from "../memory/blocks";
 import { addressOf, entryOf, kindOf, pageOf } from "../memory/pages";
 import { NODES, sizeClass, SLAB_PAGES, WORK } from "../memory/slab";
 import { state } from "../state";
-import { dictOf, isDict } from "./value";
+import { checkTrees } from "../tree/check";
+import { isEmptyValue } from "../tree/header";
+import { dictOf, hasTrees, isDict, treesOf } from "./value";
 
 /** Asserts the invariants of every value in a slab. Returns the number of nodes in use, garbage included. */
 export function checkValues(): u32 {
@@ -21,6 +23,10 @@ export function checkValues(): u32 {
     const c = (word >> 4) & 255;
     if (c >= NODES) nodes += word >> 16;
     for (let item = addressOf(page); c < WORK && item < <usize>freshOf(page); item += sizeClass(c).size) {
+      if (hasTrees(item)) {
+        assert(!isEmptyValue(treesOf(item)) && inlineLength(item) == <u32>treesOf(item).size);
+        checkTrees(treesOf(item));
+      }
       if (!isDict(item)) continue;
       assert(dictOf(item).count != 0 && inlineLength(item) == dictSize(dictOf(item)));
       assert(itemBytes(item) <= sizeClass(c).size && hasFieldTimer(item) == (dictOf(item).expiring != 0));

@@ -3,17 +3,22 @@ import { readSigned } from "../base/decimal";
 import { INTSET, LISTPACK, LISTPACK_EX } from "../dict/header";
 import {
   ENCODING_EMBSTR, ENCODING_HASHTABLE, ENCODING_INT, ENCODING_INTSET, ENCODING_LISTPACK, ENCODING_LISTPACK_EX,
-  ENCODING_RAW,
+  ENCODING_QUICKLIST, ENCODING_RAW, ENCODING_SKIPLIST, ENCODING_STREAM,
 } from "../generated/texts";
-import { flagsOf, RAW } from "../keyspace/item";
+import { flagsOf, RAW, TYPE_LIST, TYPE_STREAM, typeOf } from "../keyspace/item";
 import { stringData, stringLength } from "../type/string/value";
-import { dictOf, isDict } from "./value";
+import { dictOf, hasTrees, isDict, treesOf } from "./value";
 
 /** Longest string that Redis embeds in its object. */
 const EMBSTR_MAX: u32 = 44;
 
 /** Returns the id of a reply text. */
 export function encodingOf(item: usize): u32 {
+  if (typeOf(item) == TYPE_STREAM) return ENCODING_STREAM;
+  if (hasTrees(item)) {
+    if (!treesOf(item).isLarge) return ENCODING_LISTPACK;
+    return typeOf(item) == TYPE_LIST ? ENCODING_QUICKLIST : ENCODING_SKIPLIST;
+  }
   if (isDict(item)) {
     const encoding = dictOf(item).encoding;
     if (encoding == INTSET) return ENCODING_INTSET;

@@ -1,11 +1,13 @@
 /** What the heap does with nodes of any kind: freeing the garbage list in steps, and moving a node. */
 import { freeBranch, isBranch } from "../dict/branch";
-import { freeLeaf, leafCount } from "../dict/leaf";
+import { freeLeaf } from "../dict/leaf";
 import { relocateTrieNode } from "../dict/relocate";
 import { STAT_LAZY_FREED } from "../layout/stats";
-import { nodeAt } from "../memory/node";
+import { NODE_TEXT, nodeAt } from "../memory/node";
 import { state } from "../state";
 import { countMany } from "../stats";
+import { isTreeBranch } from "../tree/branch";
+import { freeTreeNode, isTreeNode, relocateTreeNode } from "../tree/nodes";
 
 /** Blocks for one step of housekeeping or eviction. */
 export const BLOCKS_PER_STEP: i32 = 128;
@@ -17,8 +19,9 @@ export function freeNodes(blocks: i32): bool {
   while (blocks > 0 && s.garbageNodes != 0) {
     const node: usize = s.garbageNodes;
     s.garbageNodes = <u32>nodeAt(node).parent;
-    blocks -= nodeAt(node).hasTexts ? 1 + leafCount(node) : 1;
-    if (isBranch(node)) freeBranch(node);
+    blocks -= nodeAt(node).hasTexts || isTreeBranch(node) ? 1 + <i32>nodeAt(node).count : 1;
+    if (isTreeNode(node)) freeTreeNode(node);
+    else if (isBranch(node)) freeBranch(node);
     else freeLeaf(node);
   }
   if (s.garbageNodes == 0) {
@@ -31,5 +34,6 @@ export function freeNodes(blocks: i32): bool {
 /** Call after copying a node for which `isMovable` holds. */
 @inline
 export function nodeMoved(from: usize, to: usize): void {
-  relocateTrieNode(from, to);
+  if (isTreeNode(nodeAt(to).kind == NODE_TEXT ? nodeAt(to).parent : to)) relocateTreeNode(from, to);
+  else relocateTrieNode(from, to);
 }

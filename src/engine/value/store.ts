@@ -1,4 +1,4 @@
-/** Stores a draft (dict/version.ts) under a key, in one step. */
+/** Stores a draft (dict/version.ts, tree/version.ts) under a key, in one step. */
 import { Span, spanData, spanLength } from "../base/span";
 import { clock, database, logicalDatabase, root, selectDatabase } from "../command/context";
 import { Dict, dictSize } from "../dict/header";
@@ -14,8 +14,9 @@ import { SLAB_SIZE } from "../memory/slab";
 import { logicalOf } from "../notify";
 import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
+import { isEmptyValue, TreeValue } from "../tree/header";
 import { freeNodes } from "./nodes";
-import { dictChanged, outsideBytes } from "./value";
+import { dictChanged, giveTrees, outsideBytes } from "./value";
 
 /** Garbage blocks freed per element written, so that garbage cannot pile up while a shard is never idle. */
 const FREED_PER_ELEMENT: u32 = 4;
@@ -35,16 +36,37 @@ export function makeSpaceForElements(elements: u32): bool {
  * the result of the last lookup. Returns false if out of memory; the key is then unchanged.
  */
 export function storeDict(old: usize, key: Span, keyHash: u64, dict: Dict, expiry: i64): bool {
-  if (dict.count == 0) {
-    if (old != 0) removeItem(root, lastSlot(), keyHash, old);
-    return true;
-  }
-  const expires = expiry != NO_EXPIRY;
-  const item = allocateItemWithReserve(overhead(spanLength(key), expires) + dictSize(dict));
+  if (dict.count == 0) return storeNothing(old, keyHash);
+  const item = newItem(dict.type, key, dictSize(dict), expiry);
   if (item == 0) return false;
-  formatItem(item, <u32>dict.type | (expires ? HAS_EXPIRY_FIELDS : 0), database, spanData(key), spanLength(key), clock);
   cloneDict(valueField(item), dict);
   dictChanged(item);
+  return linkWithNodes(old, item, keyHash, expiry);
+}
+
+/** Like `storeDict`. */
+export function storeTrees(old: usize, key: Span, keyHash: u64, value: TreeValue, expiry: i64): bool {
+  if (isEmptyValue(value)) return storeNothing(old, keyHash);
+  const item = newItem(value.type, key, value.size, expiry);
+  if (item == 0) return false;
+  giveTrees(item, value);
+  return linkWithNodes(old, item, keyHash, expiry);
+}
+
+function storeNothing(old: usize, keyHash: u64): bool {
+  if (old != 0) removeItem(root, lastSlot(), keyHash, old);
+  return true;
+}
+
+function newItem(type: u32, key: Span, valueBytes: u32, expiry: i64): usize {
+  const expires = expiry != NO_EXPIRY;
+  const item = allocateItemWithReserve(overhead(spanLength(key), expires) + valueBytes);
+  if (item == 0) return 0;
+  formatItem(item, type | (expires ? HAS_EXPIRY_FIELDS : 0), database, spanData(key), spanLength(key), clock);
+  return item;
+}
+
+function linkWithNodes(old: usize, item: usize, keyHash: u64, expiry: i64): bool {
   countUnowned(-<i64>outsideBytes(item));
   return linkItem(root, old, item, keyHash, expiry);
 }
@@ -54,28 +76,43 @@ export function storeDict(old: usize, key: Span, keyHash: u64, dict: Dict, expir
  * its start, so they apply to its result.
  */
 @unmanaged
-export class DraftJob extends SteppedJob {
-  draft: Dict | null;
+export class StoreJob extends SteppedJob {
   /** The physical database, and its `flushes` at the start. */
   database: u32;
   flushes: u32;
 }
 
-/** Call when the job starts. Returns false if out of memory. */
-export function beginDraft(job: DraftJob, type: u32, from: Dict | null): bool {
+export function beginStore(job: StoreJob): void {
   job.database = database;
   job.flushes = root.flushes;
+}
+
+/** Calls `storeDict` or `storeTrees` in the job's database. Returns false if out of memory. */
+export function storeResult<V>(
+  job: StoreJob, key: Span, keyHash: u64, value: V, expiry: i64,
+  storeValue: (old: usize, key: Span, keyHash: u64, value: V, expiry: i64) => bool,
+): bool {
+  if (rootOf(job.database).flushes != job.flushes) return true;
+  const selected = logicalDatabase;
+  selectDatabase(logicalOf(job.database));
+  const isStored = storeValue(find(root, spanData(key), spanLength(key), keyHash), key, keyHash, value, expiry);
+  selectDatabase(selected);
+  return isStored;
+}
+
+@unmanaged
+export class DraftJob extends StoreJob {
+  draft: Dict | null;
+}
+
+/** Call when the job starts. Returns false if out of memory. */
+export function beginDraft(job: DraftJob, type: u32, from: Dict | null): bool {
+  beginStore(job);
   job.draft = newDraft(type, from);
   return job.draft != null;
 }
 
 /** Stores the job's draft under a key. Returns false if out of memory. */
 export function storeDraft(job: DraftJob, key: Span, keyHash: u64, expiry: i64): bool {
-  if (rootOf(job.database).flushes != job.flushes) return true;
-  const selected = logicalDatabase;
-  selectDatabase(logicalOf(job.database));
-  const old = find(root, spanData(key), spanLength(key), keyHash);
-  const isStored = storeDict(old, key, keyHash, changetype<Dict>(job.draft), expiry);
-  selectDatabase(selected);
-  return isStored;
+  return storeResult<Dict>(job, key, keyHash, changetype<Dict>(job.draft), expiry, storeDict);
 }

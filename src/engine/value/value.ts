@@ -1,6 +1,6 @@
 /**
  * What the keyspace does with a value of any type. An item's inline value can be copied byte by byte. It may refer to
- * more memory: a string to its blob, a hash or set to the nodes of its trie.
+ * more memory: a string to its blob, a hash or set to the nodes of its trie, any other type to those of its trees.
  */
 import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
@@ -9,12 +9,14 @@ import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from 
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
 import {
-  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_HASH, TYPE_SET, TYPE_STRING,
-  typeOf, valueField, VOLATILE,
+  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_HASH, TYPE_LIST, TYPE_SET,
+  TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { state } from "../state";
+import { bytesOfTrees, TreeValue } from "../tree/header";
+import { adoptTrees, cloneTrees, releaseTrees } from "../tree/version";
 
 @inline
 export function isDict(item: usize): bool {
@@ -26,11 +28,32 @@ export function dictOf(item: usize): Dict {
   return changetype<Dict>(valueField(item));
 }
 
+/** Whether it is a list, a sorted set or a stream. */
+@inline
+export function isTreeType(type: u32): bool {
+  return ((1 << type) & ((1 << TYPE_LIST) | (1 << TYPE_ZSET) | (1 << TYPE_STREAM))) != 0;
+}
+
+@inline
+export function hasTrees(item: usize): bool {
+  return isTreeType(typeOf(item));
+}
+
+@inline
+export function treesOf(item: usize): TreeValue {
+  return changetype<TreeValue>(valueField(item));
+}
+
 /** Memory that the value uses outside its item. Shared memory counts for each item that refers to it. */
 @inline
 export function outsideBytes(item: usize): u32 {
   if ((flagsOf(item) & SEPARATE) != 0) return sizeOf(blobOfItem(item));
-  return isDict(item) && isTrie(dictOf(item)) ? dictOf(item).bytes : 0;
+  return typeOf(item) == TYPE_STRING ? 0 : bytesOfNodes(item);
+}
+
+function bytesOfNodes(item: usize): u32 {
+  if (hasTrees(item)) return bytesOfTrees(treesOf(item));
+  return isTrie(dictOf(item)) ? dictOf(item).bytes : 0;
 }
 
 /** Memory of an item and its value. */
@@ -46,24 +69,33 @@ export function shareValue(to: usize, from: usize): void {
   } else if (isDict(from)) {
     cloneDict(valueField(to), dictOf(from));
     dictChanged(to);
+  } else if (hasTrees(from)) {
+    giveTrees(to, treesOf(from));
   } else {
     setInlineLength(to, inlineLength(from));
     memory.copy(valueField(to), valueField(from), inlineLength(from));
   }
 }
 
+/** Gives a new item a version of the value. */
+export function giveTrees(item: usize, value: TreeValue): void {
+  setInlineLength(item, value.size);
+  adoptTrees(cloneTrees(valueField(item), value));
+}
+
 /** Releases the value of an item that is about to be freed, in constant time. */
 @inline
 export function dropValue(item: usize): void {
   if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
-  else if (typeOf(item) != TYPE_STRING) dropDict(item);
+  else if (typeOf(item) != TYPE_STRING) dropElements(item);
 }
 
-function dropDict(item: usize): void {
+function dropElements(item: usize): void {
   stopFieldTimer(item);
   const s = state();
   const garbage = s.garbageNodes;
-  releaseDict(dictOf(item));
+  if (hasTrees(item)) releaseTrees(treesOf(item));
+  else releaseDict(dictOf(item));
   // The keys of a flushed database have been counted.
   if (s.garbageNodes != garbage && databaseRoot(item).use == USE_LIVE) s.garbageValues++;
 }
@@ -71,6 +103,7 @@ function dropDict(item: usize): void {
 /** Call after copying an item to another block. */
 export function valueMoved(item: usize): void {
   if (isDict(item)) adoptRoot(item);
+  else if (hasTrees(item)) adoptTrees(treesOf(item));
   if (hasFieldTimer(item)) fieldTimerMoved(item);
 }
 
