@@ -61,6 +61,7 @@ export type Group =
   | 'string'
   | 'bitmap'
   | 'hash'
+  | 'sorted-set'
   | 'set'
   | 'connection'
   | 'server'

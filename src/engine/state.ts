@@ -130,6 +130,9 @@ export class State {
   setIntsetEntries: u32;
   setListpackEntries: u32;
   setListpackValue: u32;
+  zsetListpackEntries: u32;
+  zsetListpackValue: u32;
+  listListpackSize: i32;
 
   /** The feature level (level.ts); 0: no limit. */
   level: u32;

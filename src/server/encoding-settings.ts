@@ -13,6 +13,9 @@ const OPTIONS = [
   'set-max-intset-entries',
   'set-max-listpack-entries',
   'set-max-listpack-value',
+  'zset-max-listpack-entries',
+  'zset-max-listpack-value',
+  'list-max-listpack-size',
 ] as const;
 
 export function encodingLimits(config: Config): number[] {

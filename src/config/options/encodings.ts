@@ -2,11 +2,14 @@
 import {
   HASH_LISTPACK_ENTRIES,
   HASH_LISTPACK_VALUE,
+  LIST_LISTPACK_SIZE,
   SET_INTSET_ENTRIES,
   SET_LISTPACK_ENTRIES,
   SET_LISTPACK_VALUE,
+  ZSET_LISTPACK_ENTRIES,
+  ZSET_LISTPACK_VALUE,
 } from '../../engine/layout/encoding.js';
-import { integer, LONG_MAX, memory } from '../types/number.js';
+import { INT_MAX, INT_MIN, integer, LONG_MAX, memory } from '../types/number.js';
 import { effective } from './option.js';
 
 export const ENCODING_LIMITS = {
@@ -36,5 +39,23 @@ export const ENCODING_LIMITS = {
     default: SET_LISTPACK_VALUE,
     summary: 'longest member of a set in the listpack encoding',
     live: true,
+  }),
+  'zset-max-listpack-entries': effective(integer(0, LONG_MAX), {
+    default: ZSET_LISTPACK_ENTRIES,
+    summary: 'most members of a sorted set in the listpack encoding',
+    live: true,
+    alias: 'zset-max-ziplist-entries',
+  }),
+  'zset-max-listpack-value': effective(memory(0), {
+    default: ZSET_LISTPACK_VALUE,
+    summary: 'longest member of a sorted set in the listpack encoding',
+    live: true,
+    alias: 'zset-max-ziplist-value',
+  }),
+  'list-max-listpack-size': effective(integer(INT_MIN, INT_MAX), {
+    default: LIST_LISTPACK_SIZE,
+    summary: 'most elements of a list in the listpack encoding; -1 to -5 mean 4 to 64 KiB instead',
+    live: true,
+    alias: 'list-max-ziplist-size',
   }),
 };

@@ -8,3 +8,7 @@ export const HASH_LISTPACK_VALUE: u32 = 64;
 export const SET_INTSET_ENTRIES: u32 = 512;
 export const SET_LISTPACK_ENTRIES: u32 = 128;
 export const SET_LISTPACK_VALUE: u32 = 64;
+export const ZSET_LISTPACK_ENTRIES: u32 = 128;
+export const ZSET_LISTPACK_VALUE: u32 = 64;
+/** Elements if positive; -1 to -5 mean 4 to 64 KiB. */
+export const LIST_LISTPACK_SIZE: i32 = -2;

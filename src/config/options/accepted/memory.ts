@@ -1,14 +1,6 @@
 /** Redis's encoding, lazy-free, defragmentation and eviction tuning options: accepted, without effect. */
 
-import {
-  INT_MAX,
-  INT_MIN,
-  integer,
-  LONG_MAX,
-  type MemoryOrPercent,
-  memory,
-  memoryOrPercent,
-} from '../../types/number.js';
+import { INT_MAX, integer, LONG_MAX, type MemoryOrPercent, memory, memoryOrPercent } from '../../types/number.js';
 import { boolean } from '../../types/text.js';
 import { accepted } from '../option.js';
 
@@ -16,10 +8,7 @@ const MIB = 1024 ** 2;
 const NO_LIMIT: MemoryOrPercent = { bytes: 0 };
 
 export const ENCODING = {
-  'list-max-listpack-size': accepted(integer(INT_MIN, INT_MAX), -2, { alias: 'list-max-ziplist-size' }),
   'list-compress-depth': accepted(integer(0, INT_MAX), 0),
-  'zset-max-listpack-entries': accepted(integer(0, LONG_MAX), 128, { alias: 'zset-max-ziplist-entries' }),
-  'zset-max-listpack-value': accepted(memory(0), 64, { alias: 'zset-max-ziplist-value' }),
   'hll-sparse-max-bytes': accepted(memory(0), 3000),
   'stream-node-max-bytes': accepted(memory(0), 4096),
   'stream-node-max-entries': accepted(integer(0, LONG_MAX), 100),
