@@ -1,0 +1,27 @@
+/**
+ * The WAITS area (memory.ts): what the engine knows about blocked clients. Only the acceptor writes the flag and the
+ * filter, without owning the shard (acceptor/blocking/waited-keys.ts). Emptying a shard leaves them as they are.
+ *
+ * Compiled by `tsc` and by `asc`.
+ */
+
+/** u32: the number of waited keys. While it is 0, nothing looks at the filter. */
+export const WAITED_KEYS: u32 = 0;
+/** u64: the hash that a NOTE_READY has in place of a key. */
+export const SIGNALLED_HASH: u32 = 64;
+/** A bit for each value of a hash's low FILTER_BITS bits, set if a waited key has it. */
+export const WAIT_FILTER: u32 = 4096;
+export const FILTER_BITS: u32 = 19;
+
+/** A logical database that is always empty. An attempt in it only checks its arguments. */
+export const EMPTY_DATABASE: u32 = 255;
+
+/** `listHashes` lists this many keys at a time, each as u64 hash | u32 shard | u32 spare. */
+export const HASHES_PER_STEP: u32 = 64;
+export const LISTED_HASH_SIZE: u32 = 16;
+
+/** `describeKey` returns a key's type (0 if it is missing) in the low bits, and its number of elements above them. */
+export const DESCRIBED_TYPE_BITS: u32 = 3;
+export const WAITS_FOR_LIST: u32 = 2;
+export const WAITS_FOR_ZSET: u32 = 4;
+export const WAITS_FOR_STREAM: u32 = 6;
