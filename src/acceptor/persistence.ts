@@ -1,8 +1,11 @@
 /** Saving, loading and the log as commands see them. snapshot/ and server/durability/ implement this. */
+import type { FileHandle } from 'node:fs/promises';
 
 export interface PersistenceParts {
   readonly saves: Saving;
   readonly loads: Loading;
+  /** Takes a snapshot into a file that exists until `use` has settled. It does not count as a save. */
+  readonly withSnapshot: (signal: AbortSignal, use: (file: FileHandle) => Promise<void>) => Promise<void>;
   readonly logControl: () => LogControl;
 }
 

@@ -30,12 +30,11 @@ export const ABSENT_COMMANDS = {
     'eval eval_ro evalsha evalsha_ro fcall fcall_ro function|delete function|kill function|load function|restore script',
   SORT: 'sort sort_ro',
   'such conditional changes': 'delex delifeq digest increx msetex',
-  'replicas of other servers': 'failover psync replconf replicaof slaveof sync',
+  'replicas of other servers': 'failover replicaof slaveof',
   'slots that move':
     'cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations cluster|migrateslots cluster|migration ' +
     'cluster|slot-stats cluster|syncslots clusterscan migrate restore-asking trimslots',
   modules: 'module|load module|loadex module|unload',
-  MONITOR: 'monitor',
   Sentinel: 'sentinel',
   COMMANDLOG: 'commandlog',
   'such options of clients': 'client|capa client|import-source',

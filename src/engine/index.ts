@@ -45,6 +45,7 @@ export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/r
 
 // The acceptor's memory.
 export { listShards } from "./lend/shards";
+export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
 export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";

@@ -249,8 +249,12 @@ export class Snapshots {
     }
   }
 
-  async #write(onProgress: (progress: Progress) => void, signal: AbortSignal): Promise<SnapshotFile> {
-    const { path } = this;
+  /** Writes what a save would write, directly to `path`. */
+  takeTemporary(path: string, signal: AbortSignal): Promise<SnapshotFile> {
+    return this.take({ ...this.#saveOptions(), path, temporary: path, signal });
+  }
+
+  #saveOptions(): Pick<SaveOptions, 'aux' | 'ahead' | 'cut'> {
     const { now, toWallClock } = this.#server;
     const time = now();
     const ahead = time - toWallClock(time);
@@ -263,9 +267,14 @@ export class Snapshots {
       'ringshard-ver': VERSION,
       ...(this.isFresh ? { [FRESH_FIELD]: '1' } : {}),
     };
+    return { aux, ahead, cut: (args) => this.#cut(args) };
+  }
+
+  async #write(onProgress: (progress: Progress) => void, signal: AbortSignal): Promise<SnapshotFile> {
+    const { path } = this;
     const kept = this.hasUnread ? await backUpFile(path) : undefined;
     try {
-      const file = await this.take({ path, aux, ahead, cut: (args) => this.#cut(args), onProgress, signal });
+      const file = await this.take({ ...this.#saveOptions(), path, onProgress, signal });
       this.#files.note(path);
       if (kept !== undefined) this.#server.log.warning(`This server had not read ${path}: it is kept as ${kept}`);
       return file;

@@ -197,6 +197,8 @@ export interface EngineExports extends LendingExports, BudgetExports, CodecExpor
   setMemcachedItemMax(bytes: number): void;
   /** Makes the framer stop with LOCAL_PAUSED at commands that have one of these COMMAND_... flags. */
   setPaused(flags: number, lastAllowed: number): void;
+  /** Makes the framer call `onMonitored` with each request that it sends to shards. */
+  setMonitored(on: boolean): void;
   /** Address of the buffer that the framers read from. */
   readBuffer(): number;
   /** Initializes a connection's record with CONN_... flags. */
@@ -296,6 +298,7 @@ export class Engine {
   halves!: Uint16Array;
   view!: DataView;
   onNote: OnNote | undefined;
+  onMonitored: ((connection: number, frame: number) => void) | undefined;
   /** Set while the shard is lent. */
   links: ShardLinks | undefined;
 
@@ -314,7 +317,8 @@ export class Engine {
       (this.links as ShardLinks).callShard(shard, task, a, b, c);
     const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>
       (this.links as ShardLinks).copyFrom(this, to, shard, from, bytes);
-    const env = { memory, abort: failAssertion, note, callShard, copyFrom, ...budgetImports(this.account) };
+    const monitor = (connection: number, frame: number): void => this.onMonitored?.(connection, frame >>> 0);
+    const env = { memory, abort: failAssertion, note, monitor, callShard, copyFrom, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
     // A memory has its full size from the beginning, so these never go stale.

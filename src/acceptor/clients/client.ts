@@ -25,6 +25,7 @@ export class Client {
   libraryVersion = '';
   noEvict = false;
   noTouch = false;
+  isMonitor = false;
   /** Created on the first subscribe or unsubscribe command. */
   subscriber: RespSubscriber | undefined;
   /** Set while CLIENT TRACKING is on. */
@@ -45,6 +46,11 @@ export class Client {
 
   get isSubscribed(): boolean {
     return this.subscriber !== undefined && this.subscriber.subscriptions.size !== 0;
+  }
+
+  /** The client waits for messages, so it is never idle, and the output limits of pub/sub apply. */
+  get isListening(): boolean {
+    return this.isMonitor || this.isSubscribed;
   }
 
   constructor(id: number, connection: Connection, now: number) {

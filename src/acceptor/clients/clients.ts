@@ -155,12 +155,12 @@ export class Clients {
     this.close(client);
   }
 
-  /** Closes a subscriber that exceeds the hard pub/sub output limit. Called after sending it messages. */
+  /** Closes a subscriber or monitor that exceeds the hard pub/sub output limit. Called after sending it messages. */
   checkPubSubLimit(connection: Connection): void {
     const { hardBytes } = this.#config.current.clientOutputBufferLimit.pubsub;
     if (hardBytes === 0 || connection.output.buffered <= hardBytes) return;
     const client = this.#clients.get(connection);
-    if (client?.isSubscribed) this.#closeForOutputLimit(client);
+    if (client?.isListening) this.#closeForOutputLimit(client);
   }
 
   #closeForOutputLimit(client: Client): void {
@@ -168,20 +168,20 @@ export class Clients {
     this.#disconnect(client, 'it does not read its replies');
   }
 
-  #isTooIdle({ connection, isSubscribed, idle }: Client, now: number): boolean {
+  #isTooIdle({ connection, isListening, idle }: Client, now: number): boolean {
     const { timeout } = this.#config.current;
-    if (timeout === 0 || connection.socket.inProcess || isSubscribed) return false;
+    if (timeout === 0 || connection.socket.inProcess || isListening) return false;
     return now - idleSince(idle, connection, now) > timeout * 1000;
   }
 
-  #exceedsOutputLimit({ connection, isSubscribed }: Client, now: number): boolean {
+  #exceedsOutputLimit({ connection, isListening }: Client, now: number): boolean {
     const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
     const { output } = connection;
     const { pending, buffered } = output;
     // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
     if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
-    const limit = isSubscribed ? pubsub : normal;
+    const limit = isListening ? pubsub : normal;
     if (limit.hardBytes > 0 && buffered + connection.heldBytes > limit.hardBytes) return true;
     return exceedsOutputLimit(output, { pending, buffered, taken }, limit, now);
   }

@@ -14,6 +14,7 @@ import { CLUSTER_SLOT_HANDLERS } from './cluster/slots.js';
 import { DEBUG_HANDLERS } from './debug/index.js';
 import { LATENCY_HANDLERS } from './diagnostics/latency.js';
 import { MEMORY_HANDLERS } from './diagnostics/memory.js';
+import { MONITOR_HANDLERS } from './diagnostics/monitor.js';
 import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
 import { HELP_HANDLERS } from './help.js';
@@ -27,6 +28,7 @@ import { LOLWUT_HANDLERS } from './server/lolwut.js';
 import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
 import { SERVER_HANDLERS } from './server/server.js';
+import { SYNC_HANDLERS } from './server/sync.js';
 
 export const HANDLERS: Handlers<InfoParts> = {
   ...CONNECTION_HANDLERS,
@@ -47,6 +49,8 @@ export const HANDLERS: Handlers<InfoParts> = {
   ...PUBSUB_HANDLERS,
   ...SERVER_HANDLERS,
   ...SAVE_HANDLERS,
+  ...SYNC_HANDLERS,
+  ...MONITOR_HANDLERS,
   ...REPLICATION_HANDLERS,
   ...CLUSTER_SHOW_HANDLERS,
   ...CLUSTER_SLOT_HANDLERS,

@@ -1,4 +1,4 @@
-/** Keeps secrets out of the slow log. */
+/** Keeps secrets out of the slow log and of MONITOR. */
 
 import { isSecret } from '../../config/index.js';
 import type { CommandContext } from '../handler.js';
@@ -22,10 +22,13 @@ function isAuth(word: string | undefined): boolean {
   return word?.toLowerCase() === 'auth';
 }
 
-/** Returns as many arguments as the slow log can keep, with secrets replaced. */
-export function redact(context: Pick<CommandContext, 'command' | 'words' | 'args'>): readonly Word[] {
+/** Returns the first `most` arguments, with secrets replaced. */
+export function redact(
+  context: Pick<CommandContext, 'command' | 'words' | 'args'>,
+  most: number = ARGUMENTS_MAX,
+): readonly Word[] {
   const { command } = context;
-  const args = context.args.slice(0, ARGUMENTS_MAX);
+  const args = context.args.slice(0, most);
   const isHidden = SECRETS[command.name];
   if (isHidden === undefined) return args;
   const { words } = context;

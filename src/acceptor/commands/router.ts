@@ -38,6 +38,7 @@ import { wordsOfNote } from '../stats/slow-log.js';
 import type { TrackingParts } from '../tracking/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { decodeArguments } from './decode-arguments.js';
+import { refusalToMonitor, SHOWN_AFTERWARDS, showToMonitors } from './diagnostics/monitor.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
@@ -110,13 +111,13 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   }
 
   #quickPublish(): QuickPublish {
-    const { acceptor, clients, publisher, posts, pause, config } = this.#server;
+    const { acceptor, clients, publisher, posts, pause, monitors, config } = this.#server;
     return new QuickPublish({
       engine: acceptor.engine,
       publisher,
       posts,
       isOrdinary: (connection) =>
-        pause.mode === undefined && (acceptor.records.flags(connection) & CONN_SUBSCRIBED) === 0,
+        pause.mode === undefined && !monitors.isActive && (acceptor.records.flags(connection) & CONN_SUBSCRIBED) === 0,
       mayPublish: ({ user }, command, channel) =>
         user === undefined || user.isUnrestricted || refusalOf(user, command, [channel]) === undefined,
       note: (command, connection, micros, words) =>
@@ -228,6 +229,8 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     if (forbidden !== undefined) return forbidden;
     const client = clients.of(connection);
     if (isRefusedToSubscriber(this.#server, client, command.name)) return refusedToSubscriber(command);
+    const notForMonitor = client.isMonitor ? refusalToMonitor(command) : undefined;
+    if (notForMonitor !== undefined) return notForMonitor;
     const moved = redirects.moved(client, command, request);
     if (moved !== undefined) return moved;
     const text = gate.refusal(command, request);
@@ -248,6 +251,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
 
   /** Runs a handler, and counts and times it. */
   #measure(handler: Handler<Parts>, context: CommandContext<Parts>): Answer | Promise<Answer> {
+    if (!SHOWN_AFTERWARDS.has(context.command.name)) showToMonitors(context);
     const start = performance.now();
     let answer: Answer | Promise<Answer>;
     try {
@@ -275,6 +279,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   /** Records statistics for a finished call. `outcome` is the handler's result or the value that it threw. */
   #note(context: CommandContext<Parts>, start: number, outcome: unknown): void {
     const { command, client } = context;
+    if (SHOWN_AFTERWARDS.has(command.name)) showToMonitors(context);
     const failed = outcome instanceof Error || outcome instanceof Failure;
     if (outcome instanceof Failure && isRefusal(outcome.text)) {
       this.#server.stats.noteRejected(command);

@@ -83,8 +83,10 @@ export function binaryCommand(
   switch (request.opcode) {
     case BINARY_FLUSH:
     case BINARY_FLUSHQ:
+      parts.server.monitors.showWords(connection, ['flush_all', String(request.time)]);
       return flush(parts, connection, request);
     case BINARY_STAT:
+      parts.server.monitors.showWords(connection, request.key === '' ? ['stats'] : ['stats', request.key]);
       return [stat(parts, connection, request)];
     case BINARY_SASL_LIST:
       return [reply(request, STATUS_OK, Buffer.from(MECHANISM))];

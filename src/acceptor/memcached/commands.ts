@@ -67,6 +67,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     if (!(await pauseIsOver(this.parts, connection))) return [];
     const late = gate.refusal(command);
     if (late !== undefined) return refusedReply(late, protocol, command, args);
+    this.parts.server.monitors.showMemcached(connection, command, args);
     const log = replication();
     if (log !== undefined) {
       const answer = await log.run(command, args, { database: 0, protocol });

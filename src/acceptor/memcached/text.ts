@@ -37,6 +37,7 @@ export function textCommand(
   const words = line.split(' ').filter((word) => word !== '');
   const [name = ''] = words;
   const handler = ownValue(HANDLERS, name);
+  if (handler !== undefined) parts.server.monitors.showWords(connection, words);
   const answer = handler === undefined ? unknown(connection, words) : handler(parts, connection, words);
   return answer instanceof Promise ? answer.then(encode) : encode(answer);
 }

@@ -21,7 +21,7 @@ export interface QuickPublishOptions {
   readonly engine: Engine;
   readonly publisher: Pick<PubSub, 'publish' | 'publishRun' | 'publishToShard'>;
   readonly posts: Posts;
-  /** Whether the fast path applies: the connection is not subscribed in RESP2, and clients are not paused. */
+  /** Whether the fast path applies: the connection is not subscribed in RESP2, and there is no pause or monitor. */
   readonly isOrdinary: (connection: Connection) => boolean;
   /** Whether its user may use the channel. */
   readonly mayPublish: (connection: Connection, command: Command, channel: Name) => boolean;

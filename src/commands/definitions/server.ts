@@ -79,6 +79,25 @@ const PLAIN: readonly CommandSpec[] = [
     flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy'],
   },
   {
+    name: 'monitor', arity: 1, group: 'server', since: '1.0.0',
+    summary: 'Streams the requests of all clients.', flags: ['admin', 'noscript', 'loading', 'stale'],
+  },
+  {
+    name: 'sync', arity: 1, group: 'server', since: '1.0.0',
+    summary: 'Sends a snapshot and closes the connection.',
+    flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
+  },
+  {
+    name: 'psync', arity: -3, group: 'server', since: '2.8.0',
+    summary: 'Like SYNC, but only after REPLCONF rdb-only 1.', syntax: 'replicationid offset:integer',
+    flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
+  },
+  {
+    name: 'replconf', arity: -1, group: 'server', since: '3.0.0',
+    summary: 'Sets options for SYNC and PSYNC.', complexity: O1, syntax: '[settings: option value]...',
+    flags: ['admin', 'noscript', 'loading', 'stale', 'allow_busy'],
+  },
+  {
     name: 'lolwut', arity: -1, group: 'server', since: '5.0.0',
     summary: 'Returns a drawing and the version.', syntax: '[VERSION version:integer]',
     flags: ['readonly', 'fast'],

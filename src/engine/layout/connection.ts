@@ -41,7 +41,7 @@ export const CONN_NO_ARGUMENT: u32 = 0xffffffff;
 
 export const CONN_AUTHENTICATED: u32 = 1;
 export const CONN_NO_TOUCH_FLAG: u32 = 2;
-/** Frame one request a call (CLIENT REPLY SKIP, MONITOR and other states that change with every command). */
+/** Frame one request a call (CLIENT REPLY SKIP and other states that change with every command). */
 export const CONN_SINGLE: u32 = 4;
 /** A memcached connection. It is undecided until its first byte selects text or binary. */
 export const CONN_MEMCACHED: u32 = 8;
@@ -56,6 +56,8 @@ export const CONN_RESTRICTED: u32 = 128;
 export const CONN_REDIRECTED: u32 = 256;
 /** Reads are not redirected (READONLY). */
 export const CONN_READS_HERE: u32 = 512;
+/** The client runs MONITOR. */
+export const CONN_MONITOR: u32 = 1024;
 
 /** Results of `frameResp` and `frameMemcached`. FRAMED_ALL: all input was consumed. */
 export const FRAMED_ALL: u32 = 0;
@@ -78,7 +80,7 @@ export const LOCAL_SPREAD: u32 = 4;
 export const LOCAL_PAUSED: u32 = 5;
 /** An engine command from a subscribed client. */
 export const LOCAL_SUBSCRIBED: u32 = 6;
-/** An engine command that the engine's ACL check could not allow. */
+/** An engine command that the engine's ACL check could not allow, or one from a monitor. */
 export const LOCAL_REFUSED: u32 = 7;
 /** A command with keys from a redirected client. */
 export const LOCAL_REDIRECTED: u32 = 8;

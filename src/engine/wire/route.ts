@@ -11,14 +11,15 @@ import {
   COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_WRITE,
 } from "../layout/command";
 import {
-  CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED,
-  CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_COMMAND, LOCAL_NO_AUTH, LOCAL_PAUSED,
-  LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
+  CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_READS_HERE, CONN_REDIRECTED,
+  CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_COMMAND, LOCAL_NO_AUTH,
+  LOCAL_PAUSED, LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
 } from "../layout/connection";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
+import { showToMonitors } from "./monitor";
 import { gatherMessage } from "./publish";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
@@ -28,7 +29,7 @@ import { FRAME_MAX, framer, Framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
-const UNUSUAL: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED;
+const UNUSUAL: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_MONITOR;
 /** The acceptor matches more keys than this against ACL patterns, in slices. Their frame is always in the heap. */
 const MATCHED_MAX: u32 = FRAME_MAX / 4;
 /** Cursors carry the shard in their low bits (command/scan.ts). */
@@ -70,6 +71,7 @@ export function routeRequest(connection: usize): u32 {
       if (keysLeft(keys) > 1 && isSpread(f, keys, shard)) {
         // A request too large for a batch may have so many keys that splitting it here would stall other clients.
         if (!fits || (flags & SPLITTABLE) == 0) return localSealed(connection, id, LOCAL_SPREAD);
+        showToMonitors(f);
         splitRequest(f, id, entry, flags, key, keysLeft(keys));
         return FRAMED_ALL;
       }
@@ -82,6 +84,7 @@ export function routeRequest(connection: usize): u32 {
     else if ((flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) return localSealed(connection, id, LOCAL_SPREAD);
     else shard = f.lastShard;
   }
+  showToMonitors(f);
   if (!fits) return remote(connection, shard);
   store<u16>(frameAt, f.index++, FRAME_INDEX);
   stage(shard, frameAt, size, flags);
@@ -97,6 +100,8 @@ function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32
   if ((state & CONN_AUTHENTICATED) == 0 && (flags & COMMAND_NO_AUTH) == 0) return LOCAL_NO_AUTH;
   if ((flags & COMMAND_LOCAL) != 0) return LOCAL_COMMAND;
   if ((state & CONN_SUBSCRIBED) != 0) return LOCAL_SUBSCRIBED;
+  // The acceptor sends a reply in one piece, so that no line of MONITOR can land inside it.
+  if ((state & CONN_MONITOR) != 0) return LOCAL_REFUSED;
   sealFrame(id, argc - 1);
   const keys = firstKeyBy(entry, frameAt);
   if ((state & CONN_RESTRICTED) != 0) {

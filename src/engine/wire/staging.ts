@@ -62,6 +62,8 @@ export class Framer {
   paused: u32;
   /** Id of the last command that the feature level allows. */
   lastAllowed: u32;
+  /** Not 0 while a client runs MONITOR. */
+  isMonitored: u32;
   /** wire/connections.ts */
   records: u32;
   readBuffer: u32;

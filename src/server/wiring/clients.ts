@@ -5,6 +5,7 @@ import { Users } from '../../acceptor/acl/users.js';
 import { Access } from '../../acceptor/clients/access.js';
 import { Blocked } from '../../acceptor/clients/blocked.js';
 import { Clients } from '../../acceptor/clients/clients.js';
+import { Monitors } from '../../acceptor/clients/monitor/monitors.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { Pause } from '../../acceptor/clients/pause.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
@@ -15,7 +16,7 @@ import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 
 /** `describe` returns a connection's CLIENT LIST line, for ACL LOG. */
 export function makeClientParts(
-  { config, log, now, elapsed, acceptor, gate }: Environment & RequestParts & SchedulingParts,
+  { config, log, now, toWallClock, elapsed, acceptor, gate }: Environment & RequestParts & SchedulingParts,
   describe: (connection: Connection) => string,
 ): ClientParts {
   const users = new Users(config);
@@ -37,5 +38,6 @@ export function makeClientParts(
       acceptor.holdAll(mode === 'all');
     },
   });
-  return { clients, access, pause, blocked };
+  const monitors = new Monitors(acceptor, clients, () => toWallClock(now()));
+  return { clients, access, monitors, pause, blocked };
 }

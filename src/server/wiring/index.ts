@@ -25,6 +25,7 @@ import type { Traffic, UdpCounts } from '../../acceptor/stats/counters.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
 import { Tls } from '../../acceptor/tls/tls.js';
 import { supportedLevel } from '../../commands/levels.js';
+import { downloads } from '../../snapshot/save/downloads.js';
 import { Snapshots } from '../../snapshot/snapshots.js';
 import { useLevel } from '../feature-level.js';
 import { watchOptions } from '../live-options.js';
@@ -109,6 +110,7 @@ export function wire(options: WiringOptions): Wiring {
     tls: new Tls(environment),
     saves: snapshots.saves,
     loads: snapshots.loads,
+    withSnapshot: downloads(config, (path, signal) => snapshots.takeTemporary(path, signal)),
     logControl,
   };
 
@@ -122,6 +124,7 @@ export function wire(options: WiringOptions): Wiring {
   clients.onClosed = (client) => {
     blocked.end(client, 'closed');
     tracking.disable(client);
+    parts.monitors.set(client, false);
     if (client.subscriber !== undefined) void parts.slices.run(pubsub.endAll(client.subscriber));
   };
   const configureShards = watchSettings(config, internal, acceptor.engine, {

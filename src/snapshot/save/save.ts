@@ -31,6 +31,8 @@ export interface SaveParts {
 export interface SaveOptions {
   /** Undefined: only the digest is computed. */
   readonly path: string | undefined;
+  /** The name of the file while it is written. */
+  readonly temporary?: string;
   readonly aux: Aux;
   /** Milliseconds by which the expiry clock is ahead of the wall clock. The file stores wall-clock times. */
   readonly ahead?: number;
@@ -55,7 +57,7 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   const began = performance.now();
   const snapshot = ++lastSnapshot;
   const memories = engines.map(({ memory }) => memory);
-  const file = path === undefined ? undefined : { path, temporary: temporaryName(path) };
+  const file = path === undefined ? undefined : { path, temporary: options.temporary ?? temporaryName(path) };
   const stop = () => void thread.end();
   // Waiting for the shards does not by itself keep the process alive.
   const alive = setInterval(() => {}, 1000);

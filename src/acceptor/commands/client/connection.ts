@@ -136,6 +136,7 @@ function* reset({ server, connection, client }: CommandContext<Parts>): Steps<An
   const { acceptor, access } = server;
   yield* endSubscriptions(server, client);
   endTracking(server, client);
+  server.monitors.set(client, false);
   acceptor.records.setDatabase(connection, 0);
   acceptor.records.setProtocol(connection, PROTOCOL_RESP2);
   if (connection.user !== undefined) access.begin(connection);

@@ -58,6 +58,7 @@ const NO_SUBSCRIPTIONS = new Subscriptions();
 
 function flagsOf({ blocked }: ClientParts, client: Client): string {
   const flags = [
+    client.isMonitor ? 'O' : '',
     client.isSubscribed ? 'P' : '',
     client.tracking === undefined ? '' : 't',
     client.tracking?.isBroken ? 'R' : '',

@@ -91,6 +91,7 @@ export async function compareAndSet(
     for (const command of equivalentCommands(change, held)) {
       assertAllowed(server, access, command);
       assertGateOpen(server, command);
+      server.monitors.showCommand(client.identity.connection, command, [key]);
     }
     return change;
   };

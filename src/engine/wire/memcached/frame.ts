@@ -11,6 +11,7 @@ import {
 import { MC_MODE, MC_TEXT_OPTIONS } from "../../layout/memcached";
 import { commandEntry } from "../commands";
 import { firstKeyBy, takesKeys } from "../keys";
+import { showToMonitors } from "../monitor";
 import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
@@ -67,6 +68,7 @@ export function routeMemcached(connection: usize): u32 {
   } else if (f.shards > 1) {
     shard = f.lastShard;
   }
+  showToMonitors(f);
   if (!fits) return remote(connection, shard);
   store<u16>(frameAt, f.index++, FRAME_INDEX);
   stage(shard, frameAt, size, flags);

@@ -1,0 +1,130 @@
+/**
+ * SYNC, PSYNC and REPLCONF, for tools that download a snapshot, such as `redis-cli --rdb`. No stream of writes follows
+ * the snapshot. So a replica is refused, and every other client is disconnected after the last byte.
+ */
+import { randomBytes } from 'node:crypto';
+import type { FileHandle } from 'node:fs/promises';
+import { Failure, OK } from '../../../message/value.js';
+import type { Client } from '../../clients/client.js';
+import type { Connection } from '../../connection/connection.js';
+import type { Environment } from '../../environment.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
+import type { PersistenceParts } from '../../persistence.js';
+import { SYNTAX_ERROR } from '../arguments.js';
+
+type Parts = Environment & PersistenceParts;
+
+const NO_REPLICAS = new Failure(
+  'ERR ringshard sends snapshots (redis-cli --rdb), but no stream of writes: it cannot have Redis replicas',
+);
+/** An RDB file without keys or checksum. */
+const EMPTY_FILE = Buffer.from('REDIS0009\xff\0\0\0\0\0\0\0\0', 'latin1');
+const CHUNK_BYTES = 128 * 1024;
+const TICK_MS = 1000;
+/** A client that reads nothing for this many ticks is disconnected, which frees its file. */
+const STALLED_TICKS = 60;
+
+/** What a client has said with REPLCONF. */
+interface Announced {
+  isReplica?: boolean;
+  wantsSnapshotOnly?: boolean;
+  wantsNoKeys?: boolean;
+}
+
+const ANNOUNCED = new WeakMap<Client, Announced>();
+
+function replconf({ client, connection, words }: CommandContext): Answer {
+  if (connection.socket.inProcess) return new Failure('ERR REPLCONF needs a network connection');
+  if (words.length % 2 !== 0) return SYNTAX_ERROR;
+  const announced = ANNOUNCED.get(client) ?? {};
+  ANNOUNCED.set(client, announced);
+  for (let i = 0; i < words.length; i += 2) {
+    const option = (words[i] as string).toLowerCase();
+    const value = words[i + 1] as string;
+    if (option === 'ack' || option === 'getack') return NO_REPLY;
+    if (option === 'listening-port') {
+      announced.isReplica = true;
+    } else if (option === 'rdb-only') {
+      if (value !== '0' && value !== '1') return new Failure('ERR value is out of range, value must between 0 and 1');
+      announced.wantsSnapshotOnly = value === '1';
+    } else if (option === 'rdb-filter-only') {
+      if (!/^(functions)?$/i.test(value)) return new Failure(`ERR Unsupported rdb-filter-only option: ${value}`);
+      announced.wantsNoKeys = true;
+    } else if (option !== 'capa' && option !== 'ip-address') {
+      return new Failure(`ERR Unrecognized REPLCONF option: ${words[i]}`);
+    }
+  }
+  return OK;
+}
+
+async function sync(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, client, connection, command } = context;
+  const { isReplica, wantsSnapshotOnly, wantsNoKeys } = ANNOUNCED.get(client) ?? {};
+  const isPartial = command.name === 'psync';
+  // Messages would land in the middle of the file.
+  const getsMessages = client.isMonitor || client.isSubscribed || client.tracking !== undefined;
+  if (connection.socket.inProcess || getsMessages) return new Failure('ERR SYNC needs a network connection of its own');
+  // A replica whose PSYNC is refused tries SYNC.
+  if ((isPartial || isReplica) && !wantsSnapshotOnly) return NO_REPLICAS;
+  const preamble = isPartial ? `+FULLRESYNC ${randomBytes(20).toString('hex')} 0\r\n` : '';
+  const began = server.elapsed();
+  try {
+    if (wantsNoKeys) connection.reply([Buffer.from(`${preamble}$${EMPTY_FILE.length}\r\n`), EMPTY_FILE]);
+    else await sendSnapshot(server, connection, preamble);
+    connection.endAfterReply();
+    return NO_REPLY;
+  } catch (error) {
+    const { message } = error as Error;
+    server.log.warning(`A snapshot was not sent: ${message}`, { address: client.address });
+    return new Failure(`ERR ${message}`);
+  } finally {
+    context.waited = server.elapsed() - began;
+  }
+}
+
+async function sendSnapshot({ withSnapshot }: Parts, connection: Connection, preamble: string): Promise<void> {
+  const gone = new AbortController();
+  // Empty lines keep the client from timing out, and reveal that it has left.
+  const waiting = setInterval(
+    () => (connection.closed ? gone.abort() : connection.reply([Buffer.from('\n')])),
+    TICK_MS,
+  );
+  try {
+    await withSnapshot(gone.signal, (file) => {
+      clearInterval(waiting);
+      return sendFile(connection, file, preamble);
+    });
+  } finally {
+    clearInterval(waiting);
+  }
+}
+
+async function sendFile(connection: Connection, file: FileHandle, preamble: string): Promise<void> {
+  connection.reply([Buffer.from(`${preamble}$${(await file.stat()).size}\r\n`)]);
+  try {
+    for await (const chunk of file.createReadStream({ highWaterMark: CHUNK_BYTES, autoClose: false })) {
+      connection.reply([chunk as Buffer]);
+      if (!(await drained(connection))) throw new Error('the client has stopped reading');
+    }
+  } catch (error) {
+    // An error reply would be taken for a part of the file.
+    connection.socket.destroy();
+    throw error;
+  }
+}
+
+/** Resolves to false if the client leaves or stalls first. */
+async function drained(connection: Connection): Promise<boolean> {
+  for (let ticks = 0; ticks < STALLED_TICKS && !connection.closed; ticks++) {
+    if (connection.output.isDrained) return true;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, TICK_MS);
+      connection.output.whenDrained(resolve);
+    });
+    clearTimeout(timer);
+  }
+  return false;
+}
+
+export const SYNC_HANDLERS: Handlers<Parts> = { replconf, sync, psync: sync };

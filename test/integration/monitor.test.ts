@@ -1,0 +1,110 @@
+/** MONITOR, with clients of every protocol. */
+import { describe, expect, it } from 'vitest';
+import { startHttpServer } from '../support/http-server.js';
+import { binary } from '../support/memcached-binary.js';
+import { plain, RawClient, request } from '../support/raw-client.js';
+import { useServer, useServers } from '../support/servers.js';
+import { TextClient } from '../support/text-client.js';
+
+const servers = useServers();
+
+/** The next lines, without time and client. */
+async function shown(monitor: RawClient, count: number): Promise<string[]> {
+  return (await monitor.replies(count)).map((line) => String(plain(line)).replace(/^.*?\] /, ''));
+}
+
+const quoted = (line: string): string => line.replace(/\S+/g, '"$&"');
+
+describe.each([1, 4])('with %i shards', (shards) => {
+  const { open } = useServer({ shards });
+  async function pair(): Promise<[monitor: RawClient, client: RawClient]> {
+    const monitor = await open();
+    expect(await monitor.call('MONITOR')).toBe('OK');
+    return [monitor, await open()];
+  }
+
+  it('shows time, database, address and escaped arguments', async () => {
+    const [monitor, client] = await pair();
+    await client.call('SELECT', 3);
+    await client.call('SET', '', Buffer.from('a "\\\r\n\t\x07\b\0\x7f\xff', 'latin1'));
+    const lines = (await monitor.replies(2)).map(String);
+    const from = `[3 127.0.0.1:${client.socket.localPort}]`;
+    expect(lines.map((line) => line.replace(/^\d{10}\.\d{6} /, ''))).toEqual([
+      `${from} "select" "3"`,
+      String.raw`${from} "set" "" "a \"\\\r\n\t\a\b\x00\x7f\xff"`,
+    ]);
+  });
+
+  it('shows each request once and in order, whichever way it takes', async () => {
+    const [monitor, client] = await pair();
+    const lines = ['mset a 1 b 2 c 3', 'rename a b', 'publish c 1', 'publish c 2', 'object encoding b', 'keys *'];
+    const all = [...lines, ...Array.from({ length: 3000 }, (_, i) => `get ${i}`), 'client id', 'ping'];
+    client.send(`${all.join('\r\n')}\r\n`);
+    expect(await shown(monitor, all.length)).toEqual(all.map(quoted));
+  });
+
+  it('hides secrets, administration and refused requests', async () => {
+    const [monitor, client] = await pair();
+    client.send('acl setuser u on >secret +ping\r\nnosuch secret\r\nget\r\nhello 2 AUTH u x\r\nauth u secret\r\n');
+    client.send('get a\r\nmonitor\r\nping\r\n');
+    const expected = ['hello 2 AUTH (redacted) (redacted)', 'auth (redacted) (redacted)', 'ping'];
+    expect(await shown(monitor, 3)).toEqual(expected.map(quoted));
+  });
+
+  it('shortens huge requests', async () => {
+    const [monitor, client] = await pair();
+    await client.call('SET', 'k', 'v'.repeat(1_004_096), 'NX');
+    await client.callWith(['DEL', ...Array<string>(21_023).fill('k')]);
+    await client.callWith(['DEL', ...Array<Buffer>(9).fill(Buffer.alloc(5000))]);
+    expect(await shown(monitor, 3)).toEqual([
+      `"set" "k" "${'v'.repeat(4096)}... (1000000 more bytes)" "NX"`,
+      `"del"${' "k"'.repeat(1023)} "... (20000 more arguments)"`,
+      expect.stringMatching(/\\x00\.\.\. \(907 more bytes\)" "\.\.\. \(5 more arguments\)"$/),
+    ]);
+  });
+
+  it('keeps a monitor from data until RESET', async () => {
+    const [monitor, client] = await pair();
+    expect(await monitor.call('GET', 'none')).toBe("-ERR Replica can't interact with the keyspace");
+    expect(await client.call('CLIENT', 'LIST')).toContain('flags=O');
+    monitor.send('PING\r\n');
+    expect((await shown(monitor, 2)).sort()).toEqual(['"ping"', 'PONG']);
+    expect(await monitor.call('RESET')).toBe('RESET');
+    await client.call('PING');
+    expect(await monitor.call('GET', 'none')).toBe(null);
+  });
+
+  it('disconnects a monitor that does not read', async () => {
+    const [monitor, client] = await pair();
+    monitor.socket.pause();
+    await client.call('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 1mb 0 0');
+    client.send(Buffer.concat(Array<Buffer>(2000).fill(request('SET', 'k', Buffer.alloc(4000)))));
+    expect(new Set(await client.replies(2000))).toEqual(new Set(['OK']));
+    expect(await client.call('CLIENT', 'LIST')).not.toContain('flags=O');
+  });
+});
+
+it('shows memcached, HTTP and embedded clients', async () => {
+  const { server, ask } = await startHttpServer({ memcachedPort: 'any' });
+  servers.later(() => server.close());
+  const monitor = await RawClient.open(server.port);
+  const text = await TextClient.open(server.ports.memcached as number);
+  const packets = await RawClient.open(server.ports.memcached as number);
+  for (const client of [monitor, text, packets]) servers.later(() => client.close());
+  await monitor.call('MONITOR');
+  await text.ask('add a 0 0 1\r\n7\r\ndecr a 2\r\ntouch a 900\r\nversion\r\nget x y\r\nmd x\r\nverbosity 1\r\n', 7);
+  packets.send(binary(4, { key: 'a' }));
+  expect(await shown(monitor, 8)).toEqual([
+    ...['add a 7', 'decr a 2', 'touch a 900', 'get x', 'get y'].map(quoted),
+    '"md" "x" ""',
+    ...['verbosity 1', 'delete a'].map(quoted),
+  ]);
+  await ask('PUT', '/v1/keys/h', 'web');
+  await ask('GET', '/v1/keys/h');
+  await ask('DELETE', '/v1/keys/h', undefined, { 'if-match': '*' });
+  await expect(server.client().call('MONITOR')).rejects.toThrow('needs a network connection');
+  await server.client().call('ECHO', 'end');
+  const lines: string[] = [];
+  while (lines.at(-1) !== quoted('echo end')) lines.push(...(await shown(monitor, 1)));
+  expect(lines.join('\n')).toMatch(/"set" "h" "web".*"get" "h".*"del" "h"/s);
+});
