@@ -66,7 +66,7 @@ export function wordsOf({ word, alternative }: Keyword): readonly string[] {
 
 /** The specifications as clients see them, where each has at most one keyword. */
 export function publicSpecs(specs: readonly KeySpec[]): readonly KeySpec[] {
-  return specs.flatMap((spec) =>
+  return specs.flatMap<KeySpec>((spec) =>
     spec.keyword ? wordsOf(spec.keyword).map((word) => ({ ...spec, keyword: { word, options: [] } })) : spec,
   );
 }
