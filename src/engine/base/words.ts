@@ -22,7 +22,10 @@ export const APPROX: u64 = 0x786f72707061;
 export const ASYNC: u64 = 0x636e797361;
 export const BEFORE: u64 = 0x65726f666562;
 export const BIT: u64 = 0x746962;
+export const BYLEX: u64 = 0x78656c7962;
+export const BYSCORE: u64 = 0x65726f63737962;
 export const BYTE: u64 = 0x65747962;
+export const CH: u64 = 0x6863;
 export const COUNT: u64 = 0x746e756f63;
 export const DB: u64 = 0x6264;
 export const EX: u64 = 0x7865;
@@ -36,6 +39,7 @@ export const GET: u64 = 0x746567;
 export const GT: u64 = 0x7467;
 export const IDX: u64 = 0x786469;
 export const IDLETIME: u64 = 0x656d6974656c6469;
+export const INCR: u64 = 0x72636e69;
 export const INCRBY: u64 = 0x796272636e69;
 export const KEEPTTL: u64 = 0x6c74747065656b;
 export const LEFT: u64 = 0x7466656c;
@@ -43,6 +47,8 @@ export const LEN: u64 = 0x6e656c;
 export const LIMIT: u64 = 0x74696d696c;
 export const LT: u64 = 0x746c;
 export const MATCH: u64 = 0x686374616d;
+export const MAX: u64 = 0x78616d;
+export const MIN: u64 = 0x6e696d;
 export const NOT: u64 = 0x746f6e;
 export const NOVALUES: u64 = 0x7365756c61766f6e;
 export const NX: u64 = 0x786e;
@@ -52,6 +58,7 @@ export const PERSIST: u64 = 0x74736973726570;
 export const PX: u64 = 0x7870;
 export const PXAT: u64 = 0x74617870;
 export const REPLACE: u64 = 0x6563616c706572;
+export const REV: u64 = 0x766572;
 export const RIGHT: u64 = 0x7468676972;
 export const SAMPLES: u64 = 0x73656c706d6173;
 export const SAT: u64 = 0x746173;
@@ -61,3 +68,22 @@ export const TYPE: u64 = 0x65707974;
 export const WRAP: u64 = 0x70617277;
 export const XOR: u64 = 0x726f78;
 export const XX: u64 = 0x7878;
+
+/** Compares an argument with a word of 9 to 16 letters, given as its first 8 and its last 8. */
+function hasEnds(arg: usize, length: u32, first: u64, last: u64): bool {
+  const lowerCase: u64 = 0x2020202020202020;
+  return argLength(arg) == length && (load<u64>(argData(arg)) | lowerCase) == first
+    && (load<u64>(argData(arg) + length - 8) | lowerCase) == last;
+}
+
+export function isWithScore(arg: usize): bool {
+  return hasEnds(arg, 9, 0x726f637368746977, 0x65726f6373687469);
+}
+
+export function isWithScores(arg: usize): bool {
+  return hasEnds(arg, 10, 0x726f637368746977, 0x7365726f63736874);
+}
+
+export function isWithValues(arg: usize): bool {
+  return hasEnds(arg, 10, 0x756c617668746977, 0x7365756c61766874);
+}

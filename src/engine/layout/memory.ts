@@ -67,6 +67,8 @@ export const SCRATCH_EMPTY: u32 = SCRATCH + 82 * KIB;
 export const SCRATCH_TREES: u32 = SCRATCH_TRIE + 256;
 export const SCRATCH_PATH: u32 = SCRATCH_TRIE + 512;
 export const SCRATCH_RECORD: u32 = SCRATCH_EMPTY + 512;
+/** The head of a record of a sorted set (type/zset). */
+export const SCRATCH_SCORE: u32 = SCRATCH_RECORD - 16;
 /** The lookups being prefetched (dict/prefetch.ts). */
 export const SCRATCH_LOOKUPS: u32 = SCRATCH + 83 * KIB;
 

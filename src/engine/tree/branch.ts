@@ -75,6 +75,18 @@ export function slotOfRank(branch: usize, rank: u32): u32 {
   return slot;
 }
 
+/** In a sorted tree: the last child whose prefix is less than this one, or else the first. */
+@inline
+export function slotBelowPrefix(branch: usize, prefix: u64): u32 {
+  let slot: u32 = 0;
+  for (let slots = childrenIn(branch); slots > 1; ) {
+    const half = slots >> 1;
+    slot += half & -<i32>(slotPrefix(branch, slot + half) < prefix);
+    slots -= half;
+  }
+  return slot;
+}
+
 /** Call when the number of records in a child has changed. */
 @inline
 export function recount(branch: usize, slot: u32, change: i32): void {

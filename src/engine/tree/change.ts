@@ -17,7 +17,7 @@ import {
 import {
   descend, nodeChanged, pathBranch, pathDepth, pathRank, pathSlot, renewNode, replaceSubtrees, setRoot,
 } from "./path";
-import { RECORD_INLINE_MAX } from "./record";
+import { headAt, placeIn, RECORD_INLINE_MAX } from "./record";
 import { AT_BACK, AT_FRONT, canAddSibling, INSIDE, splitOnce, tidyNode } from "./reshape";
 import { clearTree } from "./version";
 
@@ -50,6 +50,16 @@ export function insertRecord(tree: Tree, rank: u32, head: Span, tail: Span): boo
 @inline
 export function replaceRecord(tree: Tree, rank: u32, head: Span, tail: Span): bool {
   return spliceRecord(tree, rank, 1, head, tail);
+}
+
+/** Replaces the first bytes of a record's head. These bytes must not be in the tree. */
+export function overwriteHead(tree: Tree, rank: u32, bytes: Span): bool {
+  let leaf = descend(tree, rank, 0);
+  if (leaf != 0 && nodeAt(leaf).references != 1) leaf = renewNode(tree, leaf, 0);
+  if (leaf == 0) return fail();
+  moveBytes(headAt(placeIn(leaf, pathRank)), spanData(bytes), spanLength(bytes));
+  if (pathRank == 0) nodeChanged(tree, leaf, recordsIn(leaf), nodeAt(leaf).size, true);
+  return true;
 }
 
 /** `replaced` is 0 or 1. */

@@ -1,8 +1,9 @@
 /** SRANDMEMBER and HRANDFIELD. Every live element is equally likely: a draw that hits an expired one is skipped. */
 import { random64 } from "../base/random";
 import { drawn, scaleBelow, shuffled } from "../base/shuffle";
+import { isWithScores, isWithValues } from "../base/words";
 import { isInteger, lastInteger } from "../command/arguments";
-import { argc, argData, argLength, firstArg, nextArg, now, protocol } from "../command/context";
+import { argc, firstArg, nextArg, now, protocol } from "../command/context";
 import { error, outOfMemory, syntaxError } from "../command/errors";
 import { advance, cursorEntry, seek } from "../dict/cursor";
 import { entryName, entryValue } from "../dict/entry";
@@ -54,7 +55,7 @@ export function distinctRank(seed: u64, size: u32, picks: u32, i: u32): u32 {
 }
 
 export function randomElements(type: u32): void {
-  if (argc > 1 && !checkArguments(type)) return;
+  if (argc > 1 && !checkSampleArguments(type)) return;
   const dict = readDict(type);
   if (dict == null) return;
   if (argc > 1) {
@@ -68,22 +69,24 @@ export function randomElements(type: u32): void {
   }
 }
 
-/** Returns false after an error reply. */
-function checkArguments(type: u32): bool {
+/** Leaves the count in `lastInteger`. Returns false after an error reply. */
+export function checkSampleArguments(type: u32): bool {
   const arg = nextArg(firstArg);
+  const isOption = type == TYPE_HASH ? isWithValues : isWithScores;
   if (type == TYPE_SET && argc > 2) syntaxError();
   else if (!isInteger(arg)) error(NOT_AN_INTEGER);
   else if (lastInteger() == i64.MIN_VALUE) error(NOT_NEGATABLE);
-  else if (argc > 3 || (argc == 3 && !isWithValues(nextArg(arg)))) syntaxError();
+  else if (argc > 3 || (argc == 3 && !isOption(nextArg(arg)))) syntaxError();
   else if (argc == 3 && abs(lastInteger()) > i64.MAX_VALUE / 2) error(OUT_OF_RANGE);
   else return true;
   return false;
 }
 
-/** The word is too long for `wordOf`: "withvalu", "es". */
-function isWithValues(arg: usize): bool {
-  return argLength(arg) == 10 && (load<u64>(argData(arg)) | 0x2020202020202020) == 0x756c617668746977
-    && (load<u16>(argData(arg), 8) | 0x2020) == 0x7365;
+/** Returns false after an error reply. */
+export function checkSampleSize(picks: u64, size: u32, bytesEach: u32): bool {
+  if (picks <= size || (picks <= REPEATED_MAX && picks * bytesEach <= REPEATED_BYTES_MAX)) return true;
+  error(SAMPLE_TOO_LARGE);
+  return false;
 }
 
 function replySample(dict: Dict, expired: u32): void {
@@ -97,10 +100,7 @@ function replySample(dict: Dict, expired: u32): void {
   const withValues = argc == 3;
   // Without values, a hash's size says little about its names.
   const bytesEach = min(dict.bytes / dict.count, dict.type == TYPE_HASH && !withValues ? COPY_MAX : u32.MAX_VALUE);
-  if (picks > dict.count && (picks > REPEATED_MAX || picks * bytesEach > REPEATED_BYTES_MAX)) {
-    error(SAMPLE_TOO_LARGE);
-    return;
-  }
+  if (!checkSampleSize(picks, dict.count, bytesEach)) return;
   const isSparse = live < dict.count / SPARSE;
   const job = startSteps<SampleJob>(stepSample, releaseSample);
   if (job != null) job.dict = pinDict(dict);

@@ -33,6 +33,7 @@ export function remove(elements: Map<string, Element>, names: readonly string[])
 /** The strings of a reply, with nested arrays flattened. */
 export function stringsIn(reply: Buffer): string[] {
   if (reply.toString('latin1', 0, 1) === '$') return [bulkBytes(reply).toString('latin1')];
+  if (reply.toString('latin1', 0, 1) === ',') return [reply.toString('latin1', 1, reply.length - 2)];
   return elementsOf(reply).flatMap(stringsIn);
 }
 

@@ -1,0 +1,86 @@
+/**
+ * The index of a sorted set gives the scores that a member may have. It has no copy of the member. An entry is
+ *
+ *   big-endian u32 `hashOfName` of the member | u64 `encodeScore`
+ *
+ * Entries are ordered by hash alone. Two members can have equal entries; either entry then stands for either member.
+ */
+import { EMPTY_SPAN, span, Span } from "../../base/span";
+import { hashOfName } from "../../dict/header";
+import { SCRATCH_SCORE } from "../../layout/memory";
+import { childrenIn, isTreeBranch, recordsBefore, slotBelowPrefix, slotPrefix, subtreeAt } from "../../tree/branch";
+import { insertRecord, removeRecords } from "../../tree/change";
+import { placeOfRank, stepPlace } from "../../tree/cursor";
+import { Tree } from "../../tree/header";
+import { recordsIn } from "../../tree/leaf";
+import { headAt, NO_PLACE, Place, placeIn } from "../../tree/record";
+import { recordCode, recordMember } from "./record";
+
+const ENTRY_BYTES: u32 = 12;
+
+/** The entry at the rank that `seekHash` has returned; NO_PLACE at the end. */
+export let soughtEntry: Place = 0;
+
+@inline
+export function indexedHash(entry: Place): u32 {
+  return bswap<u32>(load<u32>(headAt(entry)));
+}
+
+@inline
+export function indexedCode(entry: Place): u64 {
+  return load<u64>(headAt(entry), 4);
+}
+
+/** Returns an entry in scratch memory. */
+@inline
+export function indexEntry(memberHash: u32, code: u64): Span {
+  store<u32>(SCRATCH_SCORE, bswap<u32>(memberHash));
+  store<u64>(SCRATCH_SCORE, code, 4);
+  return span(SCRATCH_SCORE, ENTRY_BYTES);
+}
+
+/** The rank of the first entry with at least this hash. */
+export function seekHash(index: Tree, memberHash: u32): u32 {
+  soughtEntry = NO_PLACE;
+  if (index.root == 0) return 0;
+  let rank: u32 = 0;
+  let node = index.root;
+  // The hashes of the node lie between these.
+  let low: u32 = 0;
+  let high = u32.MAX_VALUE;
+  while (isTreeBranch(node)) {
+    const slot = slotBelowPrefix(node, <u64>memberHash << 32);
+    if (slot != 0) low = <u32>(slotPrefix(node, slot) >> 32);
+    if (slot + 1 < childrenIn(node)) high = <u32>(slotPrefix(node, slot + 1) >> 32);
+    rank += recordsBefore(node, slot);
+    node = subtreeAt(node, slot);
+  }
+  // Hashes are uniform, so interpolation ends up a few entries from the target.
+  const entries = recordsIn(node);
+  const first = headAt(placeIn(node, 0));
+  let i = <u32>(<u64>(memberHash - low) * entries / (<u64>(high - low) + 1));
+  while (i != 0 && bswap<u32>(load<u32>(first + (i - 1) * ENTRY_BYTES)) >= memberHash) i--;
+  while (i < entries && bswap<u32>(load<u32>(first + i * ENTRY_BYTES)) < memberHash) i++;
+  soughtEntry = i < entries ? placeIn(node, i) : placeOfRank(index, rank + i);
+  return rank + i;
+}
+
+/** The rank of the first such entry, which must exist. */
+export function rankOfEntry(index: Tree, memberHash: u32, code: u64): u32 {
+  let rank = seekHash(index, memberHash);
+  for (let entry = soughtEntry; indexedCode(entry) != code; entry = stepPlace(index, entry, 1, ++rank)) {
+    assert(indexedHash(entry) == memberHash);
+  }
+  return rank;
+}
+
+/** Adds the entry for a member's record. Returns false if out of memory. */
+export function indexRecord(index: Tree, place: Place): bool {
+  const memberHash = hashOfName(recordMember(place));
+  return insertRecord(index, seekHash(index, memberHash), indexEntry(memberHash, recordCode(place)), EMPTY_SPAN);
+}
+
+/** Removes the entry for a member's record. Returns false if out of memory. */
+export function unindexRecord(index: Tree, place: Place): bool {
+  return removeRecords(index, rankOfEntry(index, hashOfName(recordMember(place)), recordCode(place)), 1);
+}
