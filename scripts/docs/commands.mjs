@@ -8,6 +8,7 @@ const GROUPS = new Map([
   ['string', 'Strings'],
   ['bitmap', 'Bitmaps'],
   ['hash', 'Hashes'],
+  ['list', 'Lists'],
   ['set', 'Sets'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],

@@ -8,9 +8,6 @@
  * container does exist here.
  */
 export const ABSENT_COMMANDS = {
-  lists:
-    'blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop ' +
-    'rpoplpush rpush rpushx',
   'sorted sets':
     'bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore ' +
     'zpopmax zpopmin zrandmember zrange zrangebylex zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank ' +

@@ -18,6 +18,8 @@ hincrbyfloat hrandfield hscan hexpire hpexpire hexpireat hpexpireat httl hpttl h
 hpersist hgetex hsetex sadd srem smove sismember smismember scard smembers spop srandmember sscan sinter
 sinterstore sintercard sunion sunionstore sunioncard sdiff sdiffstore sdiffcard _slot _digest _abandon
 _edit
+lpush rpush lpushx rpushx lpop rpop lmpop blpop brpop blmpop llen lindex lrange lpos lset linsert
+lrem ltrim lmove blmove lmovem blmovem rpoplpush brpoplpush
 `
   .trim()
   .split(/\s+/);

@@ -61,6 +61,7 @@ export type Group =
   | 'string'
   | 'bitmap'
   | 'hash'
+  | 'list'
   | 'sorted-set'
   | 'set'
   | 'connection'

@@ -18,6 +18,7 @@ import { HASHES } from './definitions/hashes.js';
 import { INTERNAL } from './definitions/internal.js';
 import { INTROSPECTION } from './definitions/introspection.js';
 import { KEY_COMMANDS } from './definitions/keys.js';
+import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
@@ -59,6 +60,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...BITS,
   ...HASHES,
   ...HASH_EXPIRY,
+  ...LISTS,
   ...SETS,
   ...KEY_COMMANDS,
   ...CONNECTION,

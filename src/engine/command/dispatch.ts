@@ -15,6 +15,7 @@ import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
 import { dispatchHash } from "../type/hash/dispatch";
+import { dispatchList } from "../type/list/dispatch";
 import {
   binaryDelete, binaryDelta, binaryGet, binaryRefused, binaryStatus, binaryStore,
 } from "../type/memcached/binary";
@@ -31,6 +32,7 @@ import { lcs } from "../type/string/lcs";
 import { msetnx } from "../type/string/msetnx";
 import { getset, psetex, set, setex, setnx } from "../type/string/put";
 import { append, getrange, setrange } from "../type/string/range";
+import { editCommand } from "../value/edit-list";
 import { array, bulk, integer, text } from "../wire/resp";
 import { activeExpireCommand, configCommand } from "./configure";
 import { argc, argData, argLength, command, firstArg } from "./context";
@@ -38,7 +40,6 @@ import { eachKey } from "./each-key";
 import { encodingsCommand } from "./encodings";
 import { error, notLoaded } from "./errors";
 import { expireKey, persist, timeToLive } from "./expire";
-import { editCommand } from "../value/edit-list";
 import { holdCommand, putCommand, releaseCommand, unpinCommand } from "./hold";
 import { hotCommand } from "./hot";
 import { dbsize, flushall, flushdb, randomkey, swapdb } from "./keyspace";
@@ -167,7 +168,7 @@ export function dispatch(): void {
     case C.MC_BINARY_DELETE: binaryDelete(); break;
     case C.MC_BINARY_DELTA: binaryDelta(); break;
     case C.MC_BINARY_STATUS: binaryStatus(); break;
-    default: if (!dispatchHash() && !dispatchSet()) unreachable();
+    default: if (!dispatchHash() && !dispatchList() && !dispatchSet()) unreachable();
   }
 }
 

@@ -24,10 +24,11 @@ export class Part extends Job {
   /** Home: the job that the command has become, or 0. */
   job: usize;
   kept: Kept | null;
-  /** If the home has moved here (home.ts): the handler to call, the offset of its key, and its value. */
+  /** If the home has moved here (home.ts): the handler to call, the offset of its key, and its other arguments. */
   handler: usize;
   keyOffset: u32;
   value: u32;
+  flag: bool;
   /** The shard on which the command goes on, if the home has moved away. Else HOME_STAYS. */
   nextHome: u32;
   /** The frame has only this shard's keys. */

@@ -6,6 +6,7 @@ import {
   ENCODING_QUICKLIST, ENCODING_RAW, ENCODING_SKIPLIST, ENCODING_STREAM,
 } from "../generated/texts";
 import { flagsOf, RAW, TYPE_LIST, TYPE_STREAM, typeOf } from "../keyspace/item";
+import { fitsListpack } from "../type/list/encoding";
 import { stringData, stringLength } from "../type/string/value";
 import { dictOf, hasTrees, isDict, treesOf } from "./value";
 
@@ -15,10 +16,8 @@ const EMBSTR_MAX: u32 = 44;
 /** Returns the id of a reply text. */
 export function encodingOf(item: usize): u32 {
   if (typeOf(item) == TYPE_STREAM) return ENCODING_STREAM;
-  if (hasTrees(item)) {
-    if (!treesOf(item).isLarge) return ENCODING_LISTPACK;
-    return typeOf(item) == TYPE_LIST ? ENCODING_QUICKLIST : ENCODING_SKIPLIST;
-  }
+  if (typeOf(item) == TYPE_LIST) return fitsListpack(treesOf(item)) ? ENCODING_LISTPACK : ENCODING_QUICKLIST;
+  if (hasTrees(item)) return treesOf(item).isLarge ? ENCODING_SKIPLIST : ENCODING_LISTPACK;
   if (isDict(item)) {
     const encoding = dictOf(item).encoding;
     if (encoding == INTSET) return ENCODING_INTSET;

@@ -1,23 +1,20 @@
 /** Reads a dict on another shard (lend/remote.ts) without copying it whole. */
 import { copyBytes, equalBytes } from "../base/bytes";
-import { firstOf, pair, Pair, secondOf } from "../base/pair";
-import { span, Span, spanData, spanLength } from "../base/span";
+import { firstOf, Pair, pair, secondOf } from "../base/pair";
+import { Span, spanData, spanLength } from "../base/span";
 import { branchSlot, childAt, isBranch } from "../dict/branch";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
 import { entryHasTexts, entryName, entrySize, textField, TEXTS_PER_ENTRY } from "../dict/entry";
 import { Dict, hashOfName, Trie } from "../dict/header";
 import { leafCount, leafEntry, leafHash, lowerBound } from "../dict/leaf";
-import { dropText, newText, TEXT_NODE_MAX } from "../dict/text";
+import { dropText } from "../dict/text";
 import { freeDict, pinDict } from "../dict/version";
-import { makeSpace } from "../eviction/reclaim";
-import { COPY_SLICE } from "../job/job";
-import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../keyspace/blob";
+import { BLOB_HEADER } from "../keyspace/blob";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { keepUntilEnd } from "../lend/part";
 import { copyFrom, onShard } from "../lend/remote";
-import { allocateRun, allocateWork, free } from "../memory/heap";
-import { SLAB_BLOCK_MAX } from "../memory/slab";
-import { state } from "../state";
+import { allocateWork, free } from "../memory/heap";
+import { FETCH_DONE, FETCH_FAILED, localizeText, remoteTextLength, stepTextCopy, TextCopy } from "./remote-text";
 
 /** Bytes of entries that are fetched at a time. The last entry may exceed it by up to ENTRY_BYTES_MAX. */
 const BATCH_BYTES: u32 = 3072;
@@ -59,11 +56,6 @@ function nameWithHash(trie: usize, nameHash: usize, skipped: usize): i64 {
   return pair(<u32>spanData(name), min(spanLength(name), LONG_NAME));
 }
 
-function remoteTextLength(shard: u32, stored: usize): u32 {
-  copyFrom(SCRATCH_LIST, shard, stored, BLOB_HEADER);
-  return blobLength(SCRATCH_LIST);
-}
-
 function equalsRemote(name: Span, shard: u32, data: usize): bool {
   for (let at: u32 = 0; at < spanLength(name); at += SCRATCH_LIST_SIZE) {
     const bytes = min(spanLength(name) - at, SCRATCH_LIST_SIZE);
@@ -75,8 +67,7 @@ function equalsRemote(name: Span, shard: u32, data: usize): bool {
 
 /** A cursor over a pinned dict. A buffer of entries follows these fields. */
 @unmanaged
-export class DictReader {
-  shard: u32;
+export class DictReader extends TextCopy {
   dict: usize;
   /** The current entry's rank and address, and the end of the buffered entries. */
   rank: u32;
@@ -84,10 +75,6 @@ export class DictReader {
   end: usize;
   /** The entry's texts before this one refer to this memory, the others to the dict's. */
   text: u32;
-  /** Bytes that the last of them still lacks. */
-  copy: usize;
-  copyTo: usize;
-  copyLeft: u32;
 }
 
 /** Null if out of memory. */
@@ -107,11 +94,6 @@ export function freeReader(reader: DictReader | null): void {
   free(changetype<usize>(reader));
 }
 
-// Results of `fetchEntry`.
-export const FETCH_DONE: u32 = 0;
-export const FETCH_MORE: u32 = 1;
-export const FETCH_FAILED: u32 = 2;
-
 /** Makes `reader.entry`, which must exist, an entry of this memory. A long text takes several calls, and may evict. */
 export function fetchEntry(reader: DictReader): u32 {
   if (reader.entry == reader.end) {
@@ -123,15 +105,9 @@ export function fetchEntry(reader: DictReader): u32 {
   if (!entryHasTexts(reader.entry)) return FETCH_DONE;
   for (; reader.copyLeft == 0 && reader.text < TEXTS_PER_ENTRY; reader.text++) {
     const field = textField(reader.entry, reader.text);
-    if (field != 0 && !beginText(reader, field)) return FETCH_FAILED;
+    if (field != 0 && !localizeText(reader, field)) return FETCH_FAILED;
   }
-  if (reader.copyLeft == 0) return FETCH_DONE;
-  const bytes = min(reader.copyLeft, COPY_SLICE);
-  copyFrom(reader.copyTo, reader.shard, reader.copy, bytes);
-  reader.copy += bytes;
-  reader.copyTo += bytes;
-  reader.copyLeft -= bytes;
-  return FETCH_MORE;
+  return stepTextCopy(reader);
 }
 
 /** Moves past the fetched entry. */
@@ -153,34 +129,9 @@ function listEntries(address: usize, from: usize, _: usize): i64 {
   return bytes;
 }
 
-function beginText(reader: DictReader, field: usize): bool {
-  const remote: usize = load<u32>(field);
-  const length = remoteTextLength(reader.shard, remote);
-  let stored: usize;
-  if (length <= TEXT_NODE_MAX) {
-    copyFrom(SCRATCH_LIST, reader.shard, blobData(remote), length);
-    stored = newText(span(SCRATCH_LIST, length));
-  } else {
-    stored = newBlobForCopy(length);
-    reader.copy = blobData(remote);
-    reader.copyTo = blobData(stored);
-    reader.copyLeft = length;
-  }
-  store<u32>(field, <u32>stored);
-  return stored != 0;
-}
-
 function dropFetchedTexts(reader: DictReader): void {
   while (reader.text != 0) {
     const field = textField(reader.entry, --reader.text);
     if (field != 0) dropText(load<u32>(field), 0);
   }
-}
-
-/** A blob for bytes of another shard, or 0. It may use the reserve, as the command would need none on one shard. */
-export function newBlobForCopy(length: u32): usize {
-  makeSpace(max(BLOB_HEADER + length, SLAB_BLOCK_MAX + 1));
-  const blob = allocateRun(BLOB_HEADER + length, state().reservePages);
-  if (blob != 0) formatBlob(blob, length);
-  return blob;
 }

@@ -1,6 +1,6 @@
 /**
  * Brings a value of any type from another shard. The result is a stand-in: a keyless item in scratch memory, which
- * `copyItem` copies like any other. An inline value arrives at once. A blob or a trie is pinned, and copied by a job.
+ * `copyItem` copies like any other. An inline value arrives at once. A blob or nodes are pinned, and copied by a job.
  */
 import { convertToTrie, putEntry } from "../dict/dict";
 import { Dict, dictSize } from "../dict/header";
@@ -14,12 +14,15 @@ import {
 import { SCRATCH_LIST } from "../layout/memory";
 import { keepUntilEnd } from "../lend/part";
 import { copyFrom, onShard, thisShard } from "../lend/remote";
+import { bytesOfTrees, Tree, treeOf, TreeValue } from "../tree/header";
+import { freeTrees, pinTrees } from "../tree/version";
 import { failReply } from "../wire/reply";
 import { Located } from "./located";
-import {
-  DictReader, FETCH_DONE, FETCH_MORE, fetchEntry, freeReader, newBlobForCopy, newReader, pinRemoteDict, skipEntry,
-} from "./remote-dict";
+import { DictReader, fetchEntry, freeReader, newReader, pinRemoteDict, skipEntry } from "./remote-dict";
+import { FETCH_DONE, FETCH_FAILED, FETCH_MORE, newBlobForCopy } from "./remote-text";
+import { copyTrees, freeTreeReader, newTreeReader, pinRemoteTrees, TreeReader } from "./remote-tree";
 import { makeSpaceForElements } from "./store";
+import { isTreeType } from "./value";
 
 /** A step of a trie's transfer ends after this many elements, or COPY_SLICE bytes of texts. */
 const ELEMENTS_PER_STEP: u32 = 128;
@@ -39,6 +42,9 @@ export class TransferJob extends SteppedJob {
   reader: DictReader | null;
   draft: Dict | null;
   encoding: u8;
+  /** A list, sorted set or stream. `data` is then its pinned version. */
+  treeReader: TreeReader | null;
+  trees: TreeValue | null;
 }
 
 /** Whether the value needs a job to get here. */
@@ -70,6 +76,7 @@ export function beginTransfer(job: TransferJob, value: Located): bool {
   job.shard = value.shard;
   job.data = value.data;
   job.length = value.length;
+  if (isTreeType(job.flags & TYPE_MASK)) return beginTrees(job);
   if ((job.flags & TYPE_MASK) != TYPE_STRING) return beginTrie(job);
   job.blob = newBlobForCopy(job.length);
   return job.blob != 0 && onShard(job.shard, pinBlob, job.data - BLOB_HEADER) != 0;
@@ -91,8 +98,19 @@ function beginTrie(job: TransferJob): bool {
   return pinned != 0 && job.reader != null && draft != null && convertToTrie(draft);
 }
 
+function beginTrees(job: TransferJob): bool {
+  const empty = changetype<TreeValue>(SCRATCH_LIST);
+  copyFrom(SCRATCH_LIST, job.shard, job.data, job.length);
+  memory.fill(changetype<usize>(treeOf(empty, 0)), 0, offsetof<Tree>() * empty.trees);
+  job.trees = pinTrees(empty);
+  job.data = pinRemoteTrees(job.shard, job.data);
+  job.treeReader = newTreeReader(job.shard, job.data, 0);
+  return job.trees != null && job.data != 0 && job.treeReader != null;
+}
+
 /** One step. Returns the stand-in after the last, and 0 before. If out of memory, fails the reply. */
 export function stepTransfer(job: TransferJob): usize {
+  if (job.trees != null) return stepTrees(job, changetype<TreeValue>(job.trees));
   return job.blob != 0 ? stepBlob(job) : stepTrie(job, changetype<DictReader>(job.reader), changetype<Dict>(job.draft));
 }
 
@@ -121,7 +139,16 @@ function stepTrie(job: TransferJob, reader: DictReader, draft: Dict): usize {
   return standIn(job.flags, job.expiry, thisShard(), changetype<usize>(draft), dictSize(draft));
 }
 
+function stepTrees(job: TransferJob, draft: TreeValue): usize {
+  const hasSpace = makeSpaceForElements(ELEMENTS_PER_STEP) || bytesOfTrees(draft) < COPY_SLICE;
+  const fetched = hasSpace ? copyTrees(changetype<TreeReader>(job.treeReader), job.data, draft) : FETCH_FAILED;
+  if (fetched == FETCH_FAILED) failReply();
+  return fetched == FETCH_DONE ? standIn(job.flags, job.expiry, thisShard(), changetype<usize>(draft), draft.size) : 0;
+}
+
 export function releaseTransfer(job: TransferJob): void {
+  freeTreeReader(job.treeReader);
+  freeTrees(job.trees);
   if (job.blob != 0) dropBlob(job.blob);
   freeReader(job.reader);
   freeDict(job.draft);

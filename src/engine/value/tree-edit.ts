@@ -93,7 +93,8 @@ export function closeTrees(): u32 {
   return outcome;
 }
 
-function replaceTrees(value: TreeValue, draft: TreeValue): void {
+/** Makes `value` a version of `draft`. It cannot fail. */
+export function replaceTrees(value: TreeValue, draft: TreeValue): void {
   releaseTrees(value);
   adoptTrees(cloneTrees(changetype<usize>(value), draft));
 }

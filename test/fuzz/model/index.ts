@@ -8,6 +8,7 @@ import { EXPIRY } from './expiry.js';
 import { HASHES } from './hashes.js';
 import { KEYSPACE } from './keyspace.js';
 import { LCS } from './lcs.js';
+import { LISTS } from './lists.js';
 import type { Rules } from './rule.js';
 import { SETS } from './sets.js';
 import { STRINGS } from './strings.js';
@@ -19,6 +20,7 @@ export const RULES: Rules = {
   ...BITS,
   ...BITFIELD,
   ...HASHES,
+  ...LISTS,
   ...SETS,
   ...EXPIRY,
   ...KEYSPACE,

@@ -19,7 +19,7 @@ it('knows every command of Redis and Valkey', () => {
 });
 
 it.each([
-  ['LPOP', 'lists'],
+  ['VADD', 'vector sets'],
   ['xinfo|stream', 'streams'],
   ['function|load', 'scripts'],
   ['function|nix', undefined],

@@ -12,7 +12,7 @@ import { Dict, INTSET } from "../../dict/header";
 import { freeDict } from "../../dict/version";
 import { mayReply } from "../../job/at-once";
 import { replySpan } from "../../value/read";
-import { FETCH_DONE, FETCH_MORE } from "../../value/remote-dict";
+import { FETCH_DONE, FETCH_MORE } from "../../value/remote-text";
 import { DraftJob } from "../../value/store";
 import { setHeader } from "../../wire/resp";
 import {

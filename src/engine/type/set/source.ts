@@ -16,8 +16,9 @@ import { state } from "../../state";
 import { isOtherType, locate } from "../../value/located";
 import { REPLY_BUDGET } from "../../value/read";
 import {
-  DictReader, FETCH_DONE, FETCH_FAILED, fetchEntry, freeReader, newReader, pinRemoteDict, remoteTrieHas, skipEntry,
+  DictReader, fetchEntry, freeReader, newReader, pinRemoteDict, remoteTrieHas, skipEntry,
 } from "../../value/remote-dict";
+import { FETCH_DONE, FETCH_FAILED } from "../../value/remote-text";
 import { needsTransfer } from "../../value/transfer";
 
 /** Costs, in the unit of REPLY_BUDGET: opening a source, a lookup in a trie and in a table, passing a packed entry. */
