@@ -1,5 +1,7 @@
 /** MONITOR, with clients of every protocol. */
+
 import { describe, expect, it } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { startHttpServer } from '../support/http-server.js';
 import { binary } from '../support/memcached-binary.js';
 import { plain, RawClient, request } from '../support/raw-client.js';
@@ -85,11 +87,12 @@ describe.each([1, 4])('with %i shards', (shards) => {
 });
 
 it('shows memcached, HTTP and embedded clients', async () => {
-  const { server, ask } = await startHttpServer({ memcachedPort: 'any' });
+  const memcachedPort = await freePort();
+  const { server, ask } = await startHttpServer({ memcachedPort });
   servers.later(() => server.close());
   const monitor = await RawClient.open(server.port);
-  const text = await TextClient.open(server.ports.memcached as number);
-  const packets = await RawClient.open(server.ports.memcached as number);
+  const text = await TextClient.open(memcachedPort);
+  const packets = await RawClient.open(memcachedPort);
   for (const client of [monitor, text, packets]) servers.later(() => client.close());
   await monitor.call('MONITOR');
   await text.ask('add a 0 0 1\r\n7\r\ndecr a 2\r\ntouch a 900\r\nversion\r\nget x y\r\nmd x\r\nverbosity 1\r\n', 7);

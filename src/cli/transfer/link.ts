@@ -19,6 +19,10 @@ interface Waiting {
   left: number;
 }
 
+export function loginOf({ user, password }: Address): Word[] {
+  return ['AUTH', ...(user === '' ? [] : [bytesOfText(user)]), bytesOfText(password)];
+}
+
 export class Link {
   readonly #socket: Socket;
   readonly #writer: RequestWriter;
@@ -33,6 +37,7 @@ export class Link {
   private constructor({ host, port, isSecure }: Address, dialer: Dialer) {
     this.#name = `${host}:${port}`;
     this.#socket = isSecure ? dialer.dial({ host, port }) : connect(port, host);
+    this.#socket.setNoDelay(true);
     this.#writer = new RequestWriter((bytes) => this.#socket.write(bytes));
     const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => this.#onReply(reply), push: () => {} });
     this.#socket.on('data', (chunk) => parser.feed(chunk));
@@ -47,10 +52,14 @@ export class Link {
   /** `dialer` is for addresses with TLS. */
   static async open(address: Address, dialer: Dialer): Promise<Link> {
     const link = new Link(address, dialer);
-    const { user, password } = address;
-    if (password !== '') await link.call('AUTH', ...(user === '' ? [] : [bytesOfText(user)]), bytesOfText(password));
-    // Detect an authentication failure before sending bulk data.
-    await link.call('PING');
+    try {
+      if (address.password !== '') await link.call(...loginOf(address));
+      // Detect an authentication failure before sending bulk data.
+      await link.call('PING');
+    } catch (error) {
+      link.close();
+      throw error;
+    }
     return link;
   }
 

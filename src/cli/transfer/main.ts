@@ -14,6 +14,8 @@ import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { type Address, isAddress, readAddress } from './address.js';
 import { exportKeys } from './export.js';
 import { FileSource } from './file-source.js';
+import { finish, follow } from './follow/follow.js';
+import { StatusLine } from './follow/status.js';
 import { importKeys } from './import.js';
 import { Link } from './link.js';
 import { Progress } from './progress.js';
@@ -26,6 +28,9 @@ interface Options extends TlsFlags {
   readonly url: string;
   readonly password?: string;
   readonly skipUnknown?: boolean;
+  readonly follow?: boolean;
+  readonly replace?: boolean;
+  readonly finish?: boolean;
 }
 
 interface Output {
@@ -43,9 +48,13 @@ export async function runTransfer(
   let help = '';
   let action: (() => Promise<string>) | undefined;
   const progress = new Progress(process.stderr.isTTY ? output.error : undefined);
-  const command = (name === 'import' ? importCommand : exportCommand)(environment, progress, (what) => {
+  const report: Report = (what) => {
     action = what;
-  });
+  };
+  const command =
+    name === 'import'
+      ? importCommand(environment, progress, report, output)
+      : exportCommand(environment, progress, report);
   command.exitOverride().configureOutput({ writeOut: (text) => (help += text), writeErr: () => {} });
   try {
     command.parse([...args], { from: 'user' });
@@ -67,33 +76,57 @@ export async function runTransfer(
 type Report = (action: () => Promise<string>) => void;
 type Environment = Readonly<Record<string, string | undefined>>;
 
-function importCommand(environment: Environment, progress: Progress, report: Report): Command {
+function importCommand(environment: Environment, progress: Progress, report: Report, output: Output): Command {
   return addServerOptions(addTlsOptions(new Command('ringshard import')), 'the destination server', environment)
     .description('Copy the keys of an RDB file or of another server into a running server.')
     .argument('<source>', 'a dump.rdb, or redis://[[user]:password@]host[:port]; rediss:// with TLS')
     .argument('[target]', 'the destination server; defaults to --url')
-    .option('--skip-unknown', 'skip unsupported types, such as lists and streams, instead of failing')
-    .action((from: string, to: string | undefined, { url, password, skipUnknown, ...tls }: Options) =>
+    .option('--skip-unknown', 'skip unsupported types, such as those of modules, instead of failing')
+    .option('--follow', 'keep copying the writes of a running Redis, until Ctrl-C')
+    .option('--replace', 'with --follow: delete all keys that the destination has')
+    .option('--finish', 'after a killed --follow: restore expiry times; takes only the destination')
+    .action((from: string, to: string | undefined, options: Options) =>
       report(async () => {
-        const target = addressOf(to ?? url, password);
-        const origin = isAddress(from) ? addressOf(from) : undefined;
-        const dialer = dialerOf(tls, target.isSecure || origin?.isSecure === true);
-        return withSource(origin ?? from, dialer, async (source) => {
-          const others = await source.countUnsupported();
-          const described = describeCounts(others);
-          if (described !== '' && skipUnknown !== true) {
-            throw new Error(`${from} has ${described}, which do not exist here; --skip-unknown imports the rest`);
-          }
-          const link = await Link.open(target, dialer);
-          try {
-            const keys = await importKeys(source, link, (count) => progress.show(count, source.share));
-            return `imported ${progress.summary(keys)}${described === '' ? '' : `; left out: ${described}`}`;
-          } finally {
-            link.close();
-          }
-        });
+        if (options.replace && !options.follow) throw new UsageError('--replace needs --follow');
+        if (options.finish && (options.follow || to)) throw new UsageError('--finish takes only the destination');
+        const target = addressOf(options.finish ? from : (to ?? options.url), options.password);
+        if (options.finish) return finish(target, dialerOf(options, target.isSecure));
+        return options.follow
+          ? importAndFollow(from, target, options, output)
+          : importOnce(from, target, options, progress);
       }),
     );
+}
+
+function importOnce(from: string, target: Address, options: Options, progress: Progress): Promise<string> {
+  const origin = isAddress(from) ? addressOf(from) : undefined;
+  const dialer = dialerOf(options, target.isSecure || origin?.isSecure === true);
+  return withSource(origin ?? from, dialer, async (source) => {
+    const others = await source.countUnsupported();
+    const described = describeCounts(others);
+    if (described !== '' && options.skipUnknown !== true) {
+      throw new Error(`${from} has ${described}, which do not exist here; --skip-unknown imports the rest`);
+    }
+    const link = await Link.open(target, dialer);
+    try {
+      const keys = await importKeys(source, link, (count) => progress.show(count, source.share));
+      return `imported ${progress.summary(keys)}${described === '' ? '' : `; left out: ${described}`}`;
+    } finally {
+      link.close();
+    }
+  });
+}
+
+function importAndFollow(from: string, target: Address, options: Options, output: Output): Promise<string> {
+  const source = addressOf(from);
+  const status = new StatusLine(output.error, process.stderr.isTTY ? process.stderr.columns : undefined);
+  return follow(target, {
+    source,
+    dialer: dialerOf(options, target.isSecure || source.isSecure),
+    replaces: options.replace === true,
+    skipsUnknown: options.skipUnknown === true,
+    show: (state, detail) => status.show(state, detail),
+  });
 }
 
 function exportCommand(environment: Environment, progress: Progress, report: Report): Command {

@@ -19,8 +19,12 @@ export interface Source {
   readonly share: number | undefined;
 }
 
-/** Converts records in a codec's memory. */
-export function requestsOf({ exports, bytes }: Engine, { from, end, value }: FileRecords): Requests {
-  const requestsEnd = exports.writeRequests(from, end, CODEC_REQUESTS, Date.now(), value?.from ?? 0) >>> 0;
+/** Converts records in a codec's memory. TTLs count from `now`. */
+export function requestsOf(
+  { exports, bytes }: Engine,
+  { from, end, value }: FileRecords,
+  now: number = Date.now(),
+): Requests {
+  const requestsEnd = exports.writeRequests(from, end, CODEC_REQUESTS, now, value?.from ?? 0) >>> 0;
   return { bytes: bytes.slice(CODEC_REQUESTS, requestsEnd), count: exports.requestCount(), keys: exports.keysSet() };
 }

@@ -42,19 +42,25 @@ function replconf({ client, connection, words }: CommandContext): Answer {
     const option = (words[i] as string).toLowerCase();
     const value = words[i + 1] as string;
     if (option === 'ack' || option === 'getack') return NO_REPLY;
-    if (option === 'listening-port') {
-      announced.isReplica = true;
-    } else if (option === 'rdb-only') {
-      if (value !== '0' && value !== '1') return new Failure('ERR value is out of range, value must between 0 and 1');
-      announced.wantsSnapshotOnly = value === '1';
-    } else if (option === 'rdb-filter-only') {
-      if (!/^(functions)?$/i.test(value)) return new Failure(`ERR Unsupported rdb-filter-only option: ${value}`);
-      announced.wantsNoKeys = true;
-    } else if (option !== 'capa' && option !== 'ip-address') {
-      return new Failure(`ERR Unrecognized REPLCONF option: ${words[i]}`);
-    }
+    const refusal = announce(announced, option, value);
+    if (refusal !== undefined) return refusal;
   }
   return OK;
+}
+
+function announce(announced: Announced, option: string, value: string): Failure | undefined {
+  if (option === 'listening-port') {
+    announced.isReplica = true;
+  } else if (option === 'rdb-only') {
+    if (value !== '0' && value !== '1') return new Failure('ERR value is out of range, value must between 0 and 1');
+    announced.wantsSnapshotOnly = value === '1';
+  } else if (option === 'rdb-filter-only') {
+    if (!/^(functions)?$/i.test(value)) return new Failure(`ERR Unsupported rdb-filter-only option: ${value}`);
+    announced.wantsNoKeys = true;
+  } else if (option !== 'capa' && option !== 'ip-address') {
+    return new Failure(`ERR Unrecognized REPLCONF option: ${option}`);
+  }
+  return undefined;
 }
 
 async function sync(context: CommandContext<Parts>): Promise<Answer> {

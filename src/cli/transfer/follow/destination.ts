@@ -1,0 +1,95 @@
+/** Writes the source's snapshot and commands to the destination. Whatever makes the two differ is an error. */
+import { ReplyError } from '../../../acceptor/in-process/reply-parser.js';
+import type { Word } from '../../../acceptor/in-process/request-writer.js';
+import type { Link } from '../link.js';
+import { infoOf } from './info.js';
+import { postponed } from './postpone.js';
+import type { SnapshotFile } from './snapshot-file.js';
+import type { Request } from './stream.js';
+
+/** RDB types of hashes with expiring fields. */
+const EXPIRING_HASHES: ReadonlySet<number | undefined> = new Set([22, 23, 24, 25]);
+const KEY_SHOWN = 100;
+
+export class Destination {
+  readonly #link: Link;
+  readonly #file: SnapshotFile;
+  #refusal: Error | undefined;
+  /** The server's count of evicted keys at the last check. */
+  #evicted = 0;
+  /** Its own data has been deleted. */
+  isChanged = false;
+
+  constructor(link: Link, file: SnapshotFile) {
+    this.#link = link;
+    this.#file = file;
+  }
+
+  async hasKeys(): Promise<boolean> {
+    return (await infoOf(this.#link, 'keyspace')).size !== 0;
+  }
+
+  async replicationId(): Promise<string | undefined> {
+    return (await infoOf(this.#link, 'replication')).get('master_replid');
+  }
+
+  /** Replaces all data with the snapshot's, and selects `database`. `onKeys` may throw to abort. */
+  async load(database: string, onKeys: (keys: number) => void): Promise<void> {
+    await this.#link.call('FLUSHALL');
+    this.isChanged = true;
+    this.#evicted = await this.#countEvicted();
+    let total = 0;
+    for (const { requests, keys } of this.#file.requests()) {
+      for (const request of requests) this.#send(postponed(request, 0));
+      await this.#wait();
+      total += keys;
+      onKeys(total);
+    }
+    this.#send(['SELECT', database]);
+    await this.#wait(0);
+  }
+
+  /** Resolves when all commands have succeeded. */
+  async apply(requests: readonly Request[]): Promise<void> {
+    const now = Date.now();
+    for (const request of requests) {
+      const words = postponed(request, now);
+      if (words[0] === 'RESTORE' && EXPIRING_HASHES.has(request.words[3]?.[0])) this.#restoreHash(words);
+      else this.#send(words);
+    }
+    await this.#wait(0);
+  }
+
+  /** The fields' expiry times are inside the payload, so it is taken apart to postpone them. */
+  #restoreHash([, key, expiry, payload]: readonly Word[]): void {
+    this.#file.writeKey(key as Buffer, payload as Buffer);
+    for (const { requests } of this.#file.requests()) {
+      for (const request of requests) if (request.name !== 'SELECT') this.#send(postponed(request, 0));
+    }
+    if (expiry !== 0) this.#send(['PEXPIREAT', key as Buffer, expiry as Word]);
+  }
+
+  /** Eviction loses keys without an error reply. */
+  async assertNoEviction(): Promise<void> {
+    const before = this.#evicted;
+    this.#evicted = await this.#countEvicted();
+    if (this.#evicted > before) throw new Error('the destination has evicted keys: raise its maxmemory');
+  }
+
+  async #countEvicted(): Promise<number> {
+    return Number((await infoOf(this.#link, 'stats')).get('evicted_keys'));
+  }
+
+  #send(words: readonly Word[]): void {
+    this.#link.send(words, (reply) => {
+      if (!(reply instanceof ReplyError)) return;
+      const key = JSON.stringify(String(words[1] ?? '').slice(0, KEY_SHOWN));
+      this.#refusal ??= new Error(`the destination refuses ${words[0]} ${key}: ${reply.message}`);
+    });
+  }
+
+  async #wait(mostInFlight?: number): Promise<void> {
+    await this.#link.waitForCapacity(mostInFlight);
+    if (this.#refusal !== undefined) throw this.#refusal;
+  }
+}

@@ -1,0 +1,44 @@
+/** Reads INFO from the source and the destination. */
+import type { Dialer } from '../../../load/worker/dialer.js';
+import type { Address } from '../address.js';
+import { Link } from '../link.js';
+import { LinkLost, type Position } from './primary-link.js';
+
+export async function infoOf(link: Link, section: string): Promise<ReadonlyMap<string, string>> {
+  const fields = String(await link.call('INFO', section)).matchAll(/^(\w+):(.*)$/gm);
+  return new Map(Array.from(fields, ([, name = '', value = '']) => [name, value]));
+}
+
+/** Asks the source where its stream ends. That takes a second connection, because a replica's gets no replies. */
+export class SourceInfo {
+  readonly #open: () => Promise<Link>;
+  #link: Link | undefined;
+
+  constructor(address: Address, dialer: Dialer) {
+    this.#open = () => Link.open(address, dialer);
+  }
+
+  async position(): Promise<Position> {
+    // The source may have closed an idle connection.
+    const info = await this.#ask().catch(() => this.#ask());
+    if (info.get('master_link_status') === 'down') throw new LinkLost('the source has lost its own primary');
+    const offset = Number(info.get('master_repl_offset'));
+    if (Number.isNaN(offset)) throw new Error('the source does not report its replication offset');
+    return { id: info.get('master_replid') ?? '', offset };
+  }
+
+  async #ask(): Promise<ReadonlyMap<string, string>> {
+    try {
+      this.#link ??= await this.#open();
+      return await infoOf(this.#link, 'replication');
+    } catch (error) {
+      this.close();
+      throw new LinkLost((error as Error).message);
+    }
+  }
+
+  close(): void {
+    this.#link?.close();
+    this.#link = undefined;
+  }
+}

@@ -1,0 +1,139 @@
+/** `ringshard import --follow` as a process, between a scripted primary and an embedded server. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { createServer } from 'ringshard';
+import { expect, it } from 'vitest';
+import { commands, MockPrimary } from '../../support/mock-primary.js';
+import { request } from '../../support/raw-client.js';
+import { useServers } from '../../support/servers.js';
+import { codecEngine, encodeFile } from '../../support/snapshot.js';
+import { waitFor } from '../../support/wait.js';
+
+const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
+const PAST = 1_000_000;
+const FUTURE = 4_000_000_000_000;
+const { later } = useServers();
+
+/** A snapshot of keys with the value 1, from their expiry times. */
+function snapshot(expiries: Record<string, number>, aux = {}): Buffer {
+  const value = Buffer.from('1');
+  const keys = Object.entries(expiries).map(([key, expiry]) => ({ database: 0, key: Buffer.from(key), value, expiry }));
+  return encodeFile(codecEngine(), keys, aux).file;
+}
+
+function runImport(...args: readonly string[]) {
+  const child = spawn(process.execPath, [MAIN, 'import', ...args]);
+  let text = '';
+  for (const output of [child.stdout, child.stderr]) output.on('data', (more) => (text += more));
+  /** The exit code and the last line. */
+  const ended = once(child, 'close').then(([code]) => `${code} ${text.trim().split('\n').at(-1)}`);
+  const stop = (): Promise<string> => {
+    child.kill('SIGINT');
+    return ended;
+  };
+  later(stop);
+  return { ended, stop };
+}
+
+async function setUp(options: Parameters<typeof createServer>[0] = {}) {
+  const primary = new MockPrimary();
+  const [url, server] = await Promise.all([primary.listen(), createServer(options)]);
+  later(() => Promise.all([primary.close(), server.close()]));
+  const client = server.client();
+  const call = (line: string) => client.call(...(line.split(' ') as [string]));
+  const follow = (...flags: string[]) => runImport('--follow', url, server.url, ...flags);
+  return { primary, url, server, client, call, follow };
+}
+
+it('lets only the source expire keys and fields, and restores their times at the end', async () => {
+  const { primary, server, client, call, follow } = await setUp({ shards: 4 });
+  await call(`HSETEX dumped PXAT ${FUTURE} FIELDS 1 f v`);
+  const payload = (await client.callBytes('DUMP', 'dumped')) as Buffer;
+  const run = follow('--replace');
+  await primary.fullSync(snapshot({ renewed: PAST, due: PAST, kept: FUTURE }), true);
+  primary.send(request('RESTORE', 'restored', FUTURE + 5, payload, 'ABSTTL'));
+  await primary.apply(`SET a 5 PXAT ${PAST}`, 'HSET h f 1 g 2', `HPEXPIREAT h ${PAST} FIELDS 2 f g`);
+  await primary.apply('PERSIST renewed', 'INCR a', `PEXPIREAT a ${FUTURE} GT`, `HPEXPIREAT h ${FUTURE} FIELDS 1 f`);
+  expect(await call('HPEXPIRETIME restored FIELDS 1 f')).toEqual([FUTURE + 2 ** 45]);
+  await primary.apply('RENAME kept moved');
+  expect(await run.stop()).toBe('0 imported 3 keys and 9 later writes; nothing is missing: switch over now');
+  expect(await call('MGET renewed a')).toEqual(['1', '6']);
+  const times = ['renewed', 'due', 'dumped', 'moved', 'a', 'restored'].map((key) => call(`PEXPIRETIME ${key}`));
+  expect(await Promise.all(times)).toEqual([-1, -2, -2, FUTURE, FUTURE, FUTURE + 5]);
+  expect(await call('HPEXPIRETIME h FIELDS 2 f g')).toEqual([FUTURE, -2]);
+  expect(await call('HPEXPIRETIME restored FIELDS 1 f')).toEqual([FUTURE]);
+  await call(`PEXPIREAT a ${FUTURE + 2 ** 45}`);
+  expect(await runImport('--finish', server.url).ended).toBe('0 restored 1 expiry times');
+});
+
+it('resumes before an unfinished transaction, and waits for missing writes when stopped', async () => {
+  const { primary, call, follow } = await setUp();
+  const run = follow();
+  await primary.fullSync(snapshot({}, { 'repl-stream-db': '2' }));
+  await primary.apply('INCR n', 'PING');
+  primary.replica.end(commands('MULTI', 'INCR n', 'INCR n').subarray(0, -3));
+  await primary.psync();
+  primary.replica.write('-LOADING wait\r\n');
+  expect(await primary.psync()).toBe(`${primary.id} ${primary.offset + 1}`);
+  primary.id = 'b'.repeat(40);
+  primary.replica.write(`+CONTINUE ${primary.id}\r\n`);
+  await primary.apply('MULTI', 'INCR n', 'INCR n', 'EXEC');
+  const delayed = commands('INCR n');
+  primary.offset += delayed.length;
+  const ended = run.stop();
+  const { infos } = primary;
+  await waitFor(() => primary.infos > infos + 2);
+  primary.replica.write(delayed);
+  expect(await ended).toMatch(/^0 .*nothing is missing/);
+  await call('SELECT 2');
+  expect(await call('GET n')).toBe('4');
+});
+
+it('replaces the data at a new full sync, unless the source has come back empty', async () => {
+  const { primary, call, follow } = await setUp();
+  const run = follow();
+  await primary.fullSync(snapshot({ old: 0 }));
+  await primary.apply('SELECT 1', 'SET other 1');
+  primary.replica.end();
+  await primary.fullSync(snapshot({ fresh: 0 }));
+  await primary.apply('INCR fresh');
+  primary.id = 'b'.repeat(40);
+  primary.replica.end();
+  await primary.fullSync(snapshot({}));
+  expect(await run.ended).toMatch(/^1 .*come back empty/);
+  expect(await call('MGET old fresh')).toEqual([null, '2']);
+  expect(await call('INFO keyspace')).not.toContain('db1');
+});
+
+it.each([
+  [/refuses JSON.SET "k": ERR unknown command/, commands('JSON.SET k $ 1')],
+  [/stream is damaged after offset 1000/, Buffer.from(':1\r\n')],
+])('stops with %s', async (message, bytes) => {
+  const { primary, call, follow } = await setUp();
+  const run = follow();
+  await primary.fullSync(snapshot({ k: FUTURE }));
+  primary.send(bytes);
+  expect(await run.ended).toMatch(new RegExp(`^1 .*${message.source}.*may be incomplete`));
+  expect(await call('PEXPIRETIME k')).toBe(FUTURE);
+});
+
+it('stops when the destination evicts', async () => {
+  const { primary, follow } = await setUp({ maxmemory: '16mb', maxmemoryPolicy: 'allkeys-lru' });
+  const run = follow();
+  await primary.fullSync(snapshot({}));
+  for (let i = 0; i < 400; i++) primary.send(commands(`SETRANGE ${i} 100000 x`));
+  expect(await run.ended).toMatch(/^1 .*has evicted keys/);
+});
+
+it('keeps existing data without --replace, a login or an intact snapshot', async () => {
+  const { primary, url, server, call, follow } = await setUp();
+  await call('SET mine 1');
+  const stranger = runImport('--follow', '--replace', url.replace('secret', 'wrong'), server.url);
+  const [careful, damaged] = [follow(), follow('--replace')];
+  await primary.fullSync(snapshot({ k: 0 }).subarray(0, -1));
+  expect(await stranger.ended).toMatch(/^1 .*refuses AUTH: WRONGPASS/);
+  expect(await careful.ended).toMatch(/^1 .*has keys; --replace/);
+  expect(await damaged.ended).toMatch(/^1 .*cut off.*is unchanged/);
+  expect(await call('KEYS *')).toEqual(['mine']);
+});

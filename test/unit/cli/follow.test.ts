@@ -1,0 +1,53 @@
+/** The pure parts of `import --follow`. */
+import { expect, it } from 'vitest';
+import { Lag } from '../../../src/cli/transfer/follow/lag.js';
+import { POSTPONED_MS, postponed } from '../../../src/cli/transfer/follow/postpone.js';
+import { CommandStream, type Request } from '../../../src/cli/transfer/follow/stream.js';
+import { commands } from '../../support/mock-primary.js';
+
+const rewritten = (line: string): string =>
+  postponed(new CommandStream(0).feed(commands(line))[0] as Request, 7).join(' ');
+
+it.each([
+  ['set PX PX ifeq PX px 5 GET', 'set PX PX ifeq PX PXAT +12 GET'],
+  ['SETEX k 2 v', 'SET k v PXAT +2007'],
+  ['EXPIREAT k 2 GT', 'PEXPIREAT k +2000 GT'],
+  ['PEXPIREAT k 9223372036854775807', 'PEXPIREAT k 9223372036854775807'],
+  ['MSETEX 2 a 1 PX 1 PXAT 5', 'MSETEX 2 a 1 PX 1 PXAT +5'],
+  ['HSETEX h FIELDS 1 PX 1 PXAT 5', 'HSETEX h FIELDS 1 PX 1 PXAT +5'],
+  ['RESTORE k 5 payload REPLACE', 'RESTORE k +12 payload REPLACE ABSTTL'],
+  ['RESTORE-ASKING k 0 payload', 'RESTORE k 0 payload'],
+])('postpones %s', (line, expected) => {
+  expect(rewritten(line)).toBe(expected.replace(/\+\d+/, (time) => String(POSTPONED_MS + Number(time))));
+});
+
+it('refuses a time that looks postponed', () => {
+  expect(() => rewritten(`PEXPIREAT k ${POSTPONED_MS}`)).toThrow("can't be followed");
+});
+
+it('resumes a stream that breaks at any byte, with whole transactions', () => {
+  const bytes = commands('A 0123456789', 'PING', 'multi', 'B', 'C 1 2 3 4 5 6 7 8 9', 'exec', 'D');
+  const names = (requests: Request[]): string => requests.map(({ name }) => name).join('');
+  for (let cut = 0; cut <= bytes.length; cut++) {
+    const stream = new CommandStream(0);
+    const first = names(stream.feed(bytes.subarray(0, cut)));
+    expect(first).not.toBe('AB');
+    expect(first + names(new CommandStream(stream.offset).feed(bytes.subarray(stream.offset)))).toBe('ABCD');
+    expect(first + names(stream.feed(bytes.subarray(cut)))).toBe('ABCD');
+    expect(stream.offset).toBe(bytes.length);
+  }
+});
+
+it('calls it safe to switch only when a quiet source has been copied whole', () => {
+  const lag = new Lag(0);
+  const judged = (now: number, source: number): string => {
+    lag.noteSource(now, source);
+    return lag.judge(now).join(': ');
+  };
+  expect(judged(5000, 100)).toBe('catching up: 100B behind');
+  lag.noteApplied(5100, 100, true);
+  expect(judged(5200, 100)).toMatch(/^in sync: 0B/);
+  expect(judged(6200, 100)).toMatch(/^safe to switch/);
+  expect(judged(6400, 130)).toMatch(/^in sync: 30B/);
+  expect(judged(9200, 150)).toBe('catching up: 50B behind, 3 s');
+});
