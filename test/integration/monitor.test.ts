@@ -105,7 +105,7 @@ it('shows memcached, HTTP and embedded clients', async () => {
   await ask('PUT', '/v1/keys/h', 'web');
   await ask('GET', '/v1/keys/h');
   await ask('DELETE', '/v1/keys/h', undefined, { 'if-match': '*' });
-  await expect(server.client().call('MONITOR')).rejects.toThrow('needs a network connection');
+  await expect(server.client().call('MONITOR')).rejects.toThrow('not possible within the process');
   await server.client().call('ECHO', 'end');
   const lines: string[] = [];
   while (lines.at(-1) !== quoted('echo end')) lines.push(...(await shown(monitor, 1)));
