@@ -10,6 +10,7 @@ const GROUPS = new Map([
   ['hash', 'Hashes'],
   ['list', 'Lists'],
   ['set', 'Sets'],
+  ['sorted-set', 'Sorted sets'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],
   ['cluster', 'Cluster'],

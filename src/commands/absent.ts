@@ -8,10 +8,7 @@
  * container does exist here.
  */
 export const ABSENT_COMMANDS = {
-  'sorted sets':
-    'bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore ' +
-    'zpopmax zpopmin zrandmember zrange zrangebylex zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank ' +
-    'zremrangebyscore zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion zunionstore',
+  'sorted sets': 'zdiff zdiffstore zinter zintercard zinterstore zunion zunionstore',
   streams:
     'xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xinfo xlen xnack xpending xrange xread xreadgroup ' +
     'xrevrange xsetid xtrim',

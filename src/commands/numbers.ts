@@ -20,6 +20,9 @@ sinterstore sintercard sunion sunionstore sunioncard sdiff sdiffstore sdiffcard 
 _edit
 lpush rpush lpushx rpushx lpop rpop lmpop blpop brpop blmpop llen lindex lrange lpos lset linsert
 lrem ltrim lmove blmove lmovem blmovem rpoplpush brpoplpush
+zadd zincrby zrem zcard zscore zmscore zrank zrevrank zcount zlexcount zrange zrangestore zrevrange
+zrangebyscore zrevrangebyscore zrangebylex zrevrangebylex zremrangebyrank zremrangebyscore zremrangebylex
+zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zrandmember zscan
 `
   .trim()
   .split(/\s+/);

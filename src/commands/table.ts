@@ -22,6 +22,7 @@ import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
+import { SORTED_SETS } from './definitions/sorted-sets.js';
 import { STRINGS } from './definitions/strings.js';
 import { type KeySpec, keyAt } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
@@ -62,6 +63,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...HASH_EXPIRY,
   ...LISTS,
   ...SETS,
+  ...SORTED_SETS,
   ...KEY_COMMANDS,
   ...CONNECTION,
   CLIENT,

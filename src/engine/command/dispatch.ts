@@ -32,6 +32,7 @@ import { lcs } from "../type/string/lcs";
 import { msetnx } from "../type/string/msetnx";
 import { getset, psetex, set, setex, setnx } from "../type/string/put";
 import { append, getrange, setrange } from "../type/string/range";
+import { dispatchZset } from "../type/zset/dispatch";
 import { editCommand } from "../value/edit-list";
 import { array, bulk, integer, text } from "../wire/resp";
 import { activeExpireCommand, configCommand } from "./configure";
@@ -168,7 +169,7 @@ export function dispatch(): void {
     case C.MC_BINARY_DELETE: binaryDelete(); break;
     case C.MC_BINARY_DELTA: binaryDelta(); break;
     case C.MC_BINARY_STATUS: binaryStatus(); break;
-    default: if (!dispatchHash() && !dispatchList() && !dispatchSet()) unreachable();
+    default: if (!dispatchHash() && !dispatchList() && !dispatchSet() && !dispatchZset()) unreachable();
   }
 }
 

@@ -11,6 +11,7 @@ import { LCS } from './lcs.js';
 import { LISTS } from './lists.js';
 import type { Rules } from './rule.js';
 import { SETS } from './sets.js';
+import { SORTED_SETS } from './sorted-sets.js';
 import { STRINGS } from './strings.js';
 
 export const RULES: Rules = {
@@ -22,6 +23,7 @@ export const RULES: Rules = {
   ...HASHES,
   ...LISTS,
   ...SETS,
+  ...SORTED_SETS,
   ...EXPIRY,
   ...KEYSPACE,
   ...CONNECTION,

@@ -17,6 +17,11 @@ function nilArray(model: Model): Buffer {
   return model.protocol === 3 ? model.nil : Buffer.from('*-1\r\n');
 }
 
+function isForbidden(options: ReadonlySet<string>, old: number | undefined, score: number): boolean {
+  if (old === undefined) return options.has('XX');
+  return options.has('NX') || (options.has('GT') && score <= old) || (options.has('LT') && score >= old);
+}
+
 function zadd(model: Model, [name = '', ...words]: readonly string[]): Expected {
   const options = new Set<string>();
   while (/^[A-Z]+$/.test(words[0] as string)) options.add(words.shift() as string);
@@ -27,10 +32,9 @@ function zadd(model: Model, [name = '', ...words]: readonly string[]): Expected 
   let last: number | undefined;
   for (const [member, number] of given) {
     const old = scores.get(member);
-    if (options.has(old === undefined ? 'XX' : 'NX')) continue;
     const score = options.has('INCR') ? number + (old ?? 0) : number;
+    if (isForbidden(options, old, score)) continue;
     if (Number.isNaN(score)) return error('ERR resulting score is not a number (NaN)');
-    if (old !== undefined && ((options.has('GT') && score <= old) || (options.has('LT') && score >= old))) continue;
     if (old === undefined || (options.has('CH') && score !== old)) counted++;
     scores.set(member, score);
     last = score;

@@ -8,6 +8,8 @@ it.each([
   ['set-max-intset-entries', 'SADD 1 2', 'listpack|hashtable', 'intset'],
   ['set-max-listpack-entries', 'SADD a b', 'hashtable', 'listpack'],
   ['set-max-listpack-value', 'SADD ab', 'hashtable', 'listpack'],
+  ['zset-max-listpack-entries', 'ZADD 1 a 2 b', 'skiplist', 'listpack'],
+  ['zset-max-listpack-value', 'ZADD 1 ab', 'skiplist', 'listpack'],
 ])('%s', async (option, write, beyond, within) => {
   const property = option.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   const stack = new Stack({ shards: 2, [property]: 1 });
