@@ -34,7 +34,8 @@ const COMPACT_FROM = 1024;
 
 /** Commands that don't have exactly one reply, so replies could not be matched to promises. */
 const UNSUPPORTED: ReadonlySet<string> = new Set([
-  ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe', 'monitor'],
+  ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe'],
+  ...['monitor', 'sync', 'psync', 'replconf'],
 ]);
 
 export class InProcessClient {

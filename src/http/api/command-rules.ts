@@ -5,7 +5,7 @@ import { Problem } from '../problem.js';
 
 const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
   ...['auth', 'hello', 'select', 'quit', 'reset', 'asking', 'readonly', 'readwrite'],
-  ...['multi', 'exec', 'discard', 'watch', 'unwatch', 'monitor', 'sync', 'psync', 'wait', 'waitaof'],
+  ...['multi', 'exec', 'discard', 'watch', 'unwatch', 'monitor', 'sync', 'psync', 'replconf', 'wait', 'waitaof'],
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe'],
   ...[
     'client|reply',

@@ -9,9 +9,7 @@ import { redact } from '../redact.js';
 /** Their lines show the new database, and a monitor does not see its own RESET. */
 export const SHOWN_AFTERWARDS: ReadonlySet<string> = new Set(['select', 'reset']);
 
-function monitor({ server, client, connection }: CommandContext<ClientParts>): Answer {
-  // An in-process client expects exactly one reply per request.
-  if (connection.socket.inProcess) return new Failure('ERR MONITOR needs a network connection');
+function monitor({ server, client }: CommandContext<ClientParts>): Answer {
   if (client.isMonitor) return NO_REPLY;
   server.monitors.set(client, true);
   return OK;

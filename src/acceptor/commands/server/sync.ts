@@ -33,8 +33,7 @@ interface Announced {
 
 const ANNOUNCED = new WeakMap<Client, Announced>();
 
-function replconf({ client, connection, words }: CommandContext): Answer {
-  if (connection.socket.inProcess) return new Failure('ERR REPLCONF needs a network connection');
+function replconf({ client, words }: CommandContext): Answer {
   if (words.length % 2 !== 0) return SYNTAX_ERROR;
   const announced = ANNOUNCED.get(client) ?? {};
   ANNOUNCED.set(client, announced);
@@ -69,7 +68,7 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
   const isPartial = command.name === 'psync';
   // Messages would land in the middle of the file.
   const getsMessages = client.isMonitor || client.isSubscribed || client.tracking !== undefined;
-  if (connection.socket.inProcess || getsMessages) return new Failure('ERR SYNC needs a network connection of its own');
+  if (getsMessages) return new Failure('ERR SYNC needs a connection of its own');
   // A replica whose PSYNC is refused tries SYNC.
   if ((isPartial || isReplica) && !wantsSnapshotOnly) return NO_REPLICAS;
   const preamble = isPartial ? `+FULLRESYNC ${randomBytes(20).toString('hex')} 0\r\n` : '';

@@ -22,6 +22,7 @@ export interface FollowOptions {
 }
 
 const REVIEW_MS = 200;
+const WATCHDOG_MS = 1000;
 const RETRY_MS = { first: 100, most: 5000 };
 /** Full copies in a row after which the destination did not catch up. Each costs the source a fork. */
 const COPIES_MAX = 3;
@@ -105,7 +106,13 @@ export class Follower {
     if (start.isFull) await this.#copy(link, start.id);
     else show('resumed', `at offset ${start.offset}`);
     this.#position = start;
-    await this.#follow(link, start);
+    const lag = new Lag(performance.now());
+    // While either server hangs, the last line must not go on saying that all is well.
+    const watchdog = setInterval(() => {
+      const [state, detail] = lag.judge(performance.now());
+      if (state === 'catching up') show(state, detail);
+    }, WATCHDOG_MS);
+    await this.#follow(link, start, lag).finally(() => clearInterval(watchdog));
   }
 
   /** The destination keeps its data until the snapshot is known to be good. */
@@ -136,9 +143,8 @@ export class Follower {
     this.writes = 0;
   }
 
-  async #follow(link: PrimaryLink, { id, offset }: Position): Promise<void> {
+  async #follow(link: PrimaryLink, { id, offset }: Position, lag: Lag): Promise<void> {
     const stream = new CommandStream(offset);
-    const lag = new Lag(performance.now());
     this.#stream = stream;
     let reviewAt = 0;
     let goal: number | undefined;
