@@ -64,10 +64,10 @@ export {
   initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys, codecVersion,
 } from "./snapshot/rdb/state";
 export {
-  addToCrc, amendCrc, countPart, countValue, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodePart,
-  encodeRecords, encodeWith, setDatabaseSize, writeValueHead,
+  addToCrc, amendCrc, countPart, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodePart,
+  encodeRecords, encodeWith, setDatabaseSize, setFragments,
 } from "./snapshot/rdb/encode";
-export { beginRecordValue, encodeNodes } from "./snapshot/rdb/encode-nodes";
+export { beginNodes, encodeNodes } from "./snapshot/rdb/encode-nodes";
 export { roomEnd, setRoom } from "./snapshot/rdb/record-buffer";
 export { keysSet, requestCount, writeRequests } from "./snapshot/rdb/request";
 export {
@@ -306,7 +306,7 @@ export function currentFrame(): u32 {
 // The snapshot that is being taken (snapshot/).
 /** Whether a snapshot is open, or the last one still needs cleaning up. */
 export function hasSnapshot(): bool {
-  return (state().snapshotNumber | state().snapshotPhase | state().keptNodePages) != 0;
+  return (state().snapshotNumber | state().snapshotPhase | state().firstChunk | state().keptNodePages) != 0;
 }
 
 export function snapshotNumber(): u32 {

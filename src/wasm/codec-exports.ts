@@ -26,20 +26,18 @@ export interface CodecExports {
   amendCrc(at: number, length: number, later: number): void;
   /** Encodes an aux field. */
   encodeAux(name: number, nameBytes: number, value: number, valueBytes: number, to: number): number;
-  /** Encodes records up to `end` or to one with a separate value. The output is at most twice the input's size. */
+  /** Encodes records up to `end` or to one that has a blob or needs more fragments. */
   encodeRecords(from: number, end: number, to: number): number;
   /** Encodes one record whose value the host has copied to `value`. */
   encodeWith(record: number, value: number, to: number): number;
   /** Encodes a record up to its value, which the host then writes uncompressed. */
   encodeLong(record: number, to: number): number;
-  /** In a shard's memory: prepares RDB_WRITER for a record with nodes. Returns false if the key is to be omitted. */
-  beginRecordValue(record: number, compresses: boolean): number;
-  /** In a shard's memory: encodes more elements at RDB_OUTPUT. Returns 0 if there are no more. */
+  /** In a shard's memory: sets the records for `encodeNodes`. */
+  beginNodes(from: number, end: number, aheadMs: number, compresses: boolean): void;
+  /** In a shard's memory: encodes more of the values that have nodes, as fragments at RDB_OUTPUT. */
   encodeNodes(): number;
-  /** Encodes that record up to its elements, given a copy of RDB_WRITER. Does not update the CRC. */
-  writeValueHead(record: number, to: number): number;
-  /** Adds that record to the digest, given a copy of RDB_WRITER after the last element. */
-  countValue(record: number): void;
+  /** Call after copying those fragments to the same address here. */
+  setFragments(end: number): void;
   /** Call with every part of a key, then `encodePart` with each. */
   countPart(record: number): void;
   encodePart(record: number, to: number): number;
@@ -58,7 +56,7 @@ export interface CodecExports {
 
   // RDB decoding.
   /** Starts decoding, after `initCodec`. Keys expired at `now` are skipped; 0 keeps all keys. */
-  beginDecode(shards: number, databases: number, now: number, isValkey: boolean): void;
+  beginDecode(shards: number, databases: number, now: number, isValkey: boolean, forRequests: boolean): void;
   /** Decodes a range of input. Returns why it stopped (DECODE_...). */
   decode(from: number, end: number): number;
   /** Sets the output buffer for a shard's records. */

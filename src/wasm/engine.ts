@@ -153,8 +153,8 @@ export interface EngineExports extends LendingExports, BudgetExports, CodecExpor
   filledPieces(): number;
   /** Address of the oldest chunk that has not been freed. */
   firstPiece(): number;
-  /** Frees chunks that have been read. `count` is the total read so far. */
-  releasePieces(count: number): void;
+  /** Releases one of the first `count` chunks, which have been read. Returns false if none is left. */
+  releasePieces(count: number): number;
   /** Runs one step of the index walk. Returns false if it is done or too many chunks are unread. */
   walk(): number;
 

@@ -20,7 +20,7 @@ export function dict(type: 'hash' | 'set', key: string, rows: readonly (Row | st
 }
 
 /** Both ends of every integer width that Redis packs. */
-const INTEGERS = [7n, 12n, 15n, 23n, 31n, 63n].flatMap((bits) => [`${2n ** bits - 1n}`, `${-(2n ** bits)}`]);
+export const INTEGERS = [7n, 12n, 15n, 23n, 31n, 63n].flatMap((bits) => [`${2n ** bits - 1n}`, `${-(2n ** bits)}`]);
 
 /** The keys of test/fixtures/*-dicts.rdb, which real servers have saved after `requestsFor`. */
 export function smallDicts(withFieldExpiry: boolean): SnapshotKey[] {

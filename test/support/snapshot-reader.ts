@@ -87,7 +87,7 @@ export class SnapshotReader {
     return true;
   }
 
-  /** Only the codec can read a hash or set, so it takes the way through a file. */
+  /** Only the codec can read elements, so they take the way through a file. */
   #takeElements(engine: Engine, from: number, end: number): void {
     codec ??= codecEngine();
     const { file } = encodeWith(codec, {}, (encoder) => encoder.add(engine, from, end));

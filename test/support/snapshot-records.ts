@@ -33,7 +33,7 @@ export function* readRecords(memory: Buffer, from: number, end: number, value?: 
     });
     const inline = memory.subarray(keyEnd, keyEnd + memory.readUInt32LE(at + SNAPSHOT_VALUE_BYTES));
     const part = (): Partial<SnapshotKey> => ({
-      type: type === TYPES.hash ? 'hash' : 'set',
+      type: Object.entries(TYPES).find(([, number]) => number === type)?.[0] as NonNullable<SnapshotKey['type']>,
       isNotFirst: (flags & SNAPSHOT_NOT_FIRST) !== 0,
       isNotLast: (flags & SNAPSHOT_NOT_LAST) !== 0,
     });

@@ -1,7 +1,7 @@
 /** Writes a server's keys to an RDB file. */
 
 import { NewFile } from '../../files/new-file.js';
-import { readElements, writeElements } from '../../snapshot/rdb/elements.js';
+import { type Element, readElements, writeElements } from '../../snapshot/rdb/elements.js';
 import { Encoder } from '../../snapshot/rdb/encoder.js';
 import { type SnapshotKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
 import { VERSION } from '../../version.js';
@@ -20,8 +20,8 @@ export async function exportKeys(source: ServerSource, path: string, onKeys: (ke
     encoder.begin({ 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) });
     const addPart = partCollector(engine, encoder);
     for await (const keys of source.read(newOnly(engine))) {
-      const strings = writeRecords(keys.filter(({ type }) => type === undefined));
-      encoder.add(strings, 0, strings.length);
+      const whole = writeRecords(keys.filter(({ type }) => type === undefined));
+      encoder.add(whole, 0, whole.length);
       for (const key of keys) if (key.type !== undefined) addPart(key);
       onKeys(encoder.keys);
     }
@@ -53,7 +53,8 @@ function partCollector(engine: Engine, encoder: Encoder): (part: SnapshotKey) =>
   return (part) => {
     if (!part.isNotFirst && part.isNotLast) seen.clear();
     const isWhole = !part.isNotFirst && !part.isNotLast;
-    const value = isWhole ? part.value : writeElements(readElements(part.value).filter(({ name }) => seen.add(name)));
+    const isNew = ({ name, value }: Element) => seen.add(part.type === 'zset' ? value : name);
+    const value = isWhole ? part.value : writeElements(readElements(part.value).filter(isNew));
     records.push(writeRecords([{ ...part, value }]));
     bytes += value.length;
     if (part.isNotLast) return;

@@ -40,7 +40,7 @@ export class FileSource implements Source {
 
   *#decode(): ReturnType<typeof fileRecords> {
     try {
-      yield* fileRecords(this.#engine, this.#path);
+      yield* fileRecords(this.#engine, this.#path, { now: 0, forRequests: true });
     } catch (error) {
       throw error instanceof RdbError ? new Error(`${this.#path}: ${error.message}`) : error;
     }

@@ -1,18 +1,23 @@
-/** Reads the hashes and sets of a running server page by page, so that no request blocks it for long. */
+/** Reads the hashes, sets and sorted sets of a running server page by page, so that no request blocks it for long. */
 
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
-import { type Element, writeElements } from '../../snapshot/rdb/elements.js';
+import { type Element, scoredElement, writeElements } from '../../snapshot/rdb/elements.js';
 import type { SnapshotKey } from '../../snapshot/rdb/snapshot-key.js';
 import type { Link } from './link.js';
 
-/** COUNT of HSCAN and SSCAN. */
+const SCANS = { hash: 'HSCAN', set: 'SSCAN', zset: 'ZSCAN' } as const;
+/** Their COUNT. */
 const COUNT = 256;
 /** The reply of PTTL and HPTTL for a missing key or field. */
 export const GONE = -2;
 const NO_VALUE = Buffer.alloc(0);
 
 /** A key without its value. */
-export type KeyHead = Omit<SnapshotKey, 'value'>;
+export type KeyHead = Omit<SnapshotKey, 'value'> & { readonly type: keyof typeof SCANS };
+
+export function isScanned(type: string): type is KeyHead['type'] {
+  return Object.hasOwn(SCANS, type);
+}
 
 interface Page {
   readonly head: KeyHead;
@@ -56,7 +61,7 @@ export class ServerElements {
   }
 
   async #pages(heads: readonly KeyHead[], cursor: string): Promise<Page[]> {
-    const scans = heads.map(({ key, type }) => [type === 'hash' ? 'HSCAN' : 'SSCAN', key, cursor, 'COUNT', COUNT]);
+    const scans = heads.map(({ key, type }) => [SCANS[type], key, cursor, 'COUNT', COUNT]);
     const pages = (await this.#link.callAll(scans)).map((reply, i) => pageOf(heads[i] as KeyHead, reply));
     const asked = pages.filter(
       ({ head, elements }) => this.#hasFieldExpiry && head.type === 'hash' && elements.length !== 0,
@@ -86,7 +91,9 @@ function pageOf(head: KeyHead, reply: Reply): Page {
   const elements: Element[] = [];
   for (let i = 0; i < words.length; ) {
     const name = words[i++] as Buffer;
-    elements.push({ name, value: head.type === 'hash' ? (words[i++] as Buffer) : NO_VALUE, expiry: 0 });
+    const value = head.type === 'set' ? NO_VALUE : (words[i++] as Buffer);
+    if (head.type === 'zset') elements.push(scoredElement(name, Number(String(value).replace('inf', 'Infinity'))));
+    else elements.push({ name, value, expiry: 0 });
   }
   return { head, next: String(next), elements };
 }

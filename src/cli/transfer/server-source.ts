@@ -6,17 +6,24 @@ import { type SnapshotKey, writeRecords } from '../../snapshot/rdb/snapshot-key.
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { compileEngine } from '../../wasm/load.js';
 import type { Link } from './link.js';
-import { expiryOf, GONE, type KeyHead, orNull, ServerElements } from './server-elements.js';
+import { expiryOf, GONE, isScanned, type KeyHead, orNull, ServerElements } from './server-elements.js';
+import { type DumpedKey, dumpKeys, isDumped } from './server-payloads.js';
 import type { Source } from './source.js';
 import { type Requests, requestsOf } from './source.js';
 
 /** SCAN's COUNT. */
 const COUNT = 512;
-/** Hashes and sets whose first pages are fetched together. */
+/** Keys whose first pages are fetched together. */
 const PAGES_AT_ONCE = 64;
 /** The maximum total size of the values in a batch, because the codec's memory is limited. */
 const BATCH_BYTES = 64 * 1024 * 1024;
-const SUPPORTED: ReadonlySet<string> = new Set(['none', 'string', 'hash', 'set']);
+
+/** Keys by the way in which their values are read. */
+interface Sorted {
+  readonly strings: SnapshotKey[];
+  readonly scanned: KeyHead[];
+  readonly dumped: DumpedKey[];
+}
 
 export class ServerSource implements Source {
   readonly #link: Link;
@@ -61,7 +68,8 @@ export class ServerSource implements Source {
     for await (const [, keys] of this.#scan()) {
       for (const reply of await this.#ask(keys, 'TYPE')) {
         const type = String(reply);
-        if (!SUPPORTED.has(type)) counts[type] = (counts[type] ?? 0) + 1;
+        const isSupported = type === 'none' || type === 'string' || isScanned(type) || isDumped(type);
+        if (!isSupported) counts[type] = (counts[type] ?? 0) + 1;
       }
     }
     return counts;
@@ -76,34 +84,37 @@ export class ServerSource implements Source {
     }
   }
 
-  /** Yields strings and the parts of hashes and sets, in batches. SCAN may return a key twice. */
+  /** Yields strings, payloads and parts, in batches. SCAN may return a key twice. */
   async *read(isWanted = (_database: number, _key: Buffer) => true): AsyncGenerator<readonly SnapshotKey[]> {
     const elements = new ServerElements(this.#link);
     for await (const [database, keys] of this.#scan()) {
       const wanted = keys.filter((key) => isWanted(database, key));
-      const { strings, others } = await this.#look(database, wanted);
+      const { strings, scanned, dumped } = await this.#look(database, wanted);
       this.#read += keys.length;
       yield* batchesOf(strings);
-      for (let i = 0; i < others.length; i += PAGES_AT_ONCE) {
-        for await (const parts of elements.read(others.slice(i, i + PAGES_AT_ONCE))) yield* batchesOf(parts);
+      for await (const payloads of dumpKeys(this.#link, dumped)) yield* batchesOf(payloads);
+      for (let i = 0; i < scanned.length; i += PAGES_AT_ONCE) {
+        for await (const parts of elements.read(scanned.slice(i, i + PAGES_AT_ONCE))) yield* batchesOf(parts);
       }
     }
   }
 
-  /** Reads the strings among the keys, and finds the hashes and sets. */
-  async #look(database: number, keys: readonly Buffer[]): Promise<{ strings: SnapshotKey[]; others: KeyHead[] }> {
+  /** Reads the strings among the keys, and finds the types of the others. */
+  async #look(database: number, keys: readonly Buffer[]): Promise<Sorted> {
     const replies = await this.#ask(keys, 'TYPE', 'GET', 'PTTL');
     const strings: SnapshotKey[] = [];
-    const others: KeyHead[] = [];
+    const scanned: KeyHead[] = [];
+    const dumped: DumpedKey[] = [];
     for (const [i, key] of keys.entries()) {
       const type = String(replies[3 * i]);
       const value = orNull(replies[3 * i + 1]);
       const ttl = orNull(replies[3 * i + 2]) as number;
       if (ttl === GONE) continue;
       if (Buffer.isBuffer(value)) strings.push({ database, key, value, expiry: expiryOf(ttl) });
-      else if (type === 'hash' || type === 'set') others.push({ database, key, type, expiry: expiryOf(ttl) });
+      else if (isScanned(type)) scanned.push({ database, key, type, expiry: expiryOf(ttl) });
+      else if (isDumped(type)) dumped.push({ database, key, type, expiry: expiryOf(ttl) });
     }
-    return { strings, others };
+    return { strings, scanned, dumped };
   }
 }
 

@@ -37,3 +37,5 @@ export const DECODE_DATABASE: u32 = 6;
 export const DECODE_SIZE: u32 = 7;
 /** An unknown type, which cannot be skipped. */
 export const DECODE_UNKNOWN: u32 = 8;
+/** A stream is too large for one RESTORE request. */
+export const DECODE_TOO_LARGE: u32 = 9;

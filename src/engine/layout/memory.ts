@@ -81,7 +81,7 @@ export const RDB_STATE: u32 = RDB_SEEN + RDB_SEEN_SIZE;
 export const RDB_STATE_SIZE: u32 = 16 * KIB;
 /** The state and output of the value being encoded. In a shard's memory they belong to the snapshot thread. */
 export const RDB_WRITER: u32 = RDB_STATE + RDB_STATE_SIZE;
-export const RDB_WRITER_SIZE: u32 = 128;
+export const RDB_WRITER_SIZE: u32 = 320;
 export const RDB_OUTPUT: u32 = RDB_WRITER + RDB_WRITER_SIZE;
 export const RDB_OUTPUT_SIZE: u32 = 64 * KIB - RDB_WRITER_SIZE;
 

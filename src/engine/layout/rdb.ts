@@ -6,10 +6,8 @@
 
 /** The latest fully known version, that of Redis 7.2 and Valkey 8. Later versions only add types. */
 export const RDB_VERSION_KNOWN: u32 = 11;
-/** The version written, which Redis 5 and later can all read. */
+/** The version written unless a value needs a later one. Redis 5 and later can all read it. */
 export const RDB_VERSION_WRITTEN: u32 = 9;
-/** The version written if a hash field expires: that of Redis 7.4. */
-export const RDB_VERSION_FIELD_EXPIRY: u32 = 12;
 /** Valkey numbers its own versions from here. */
 export const RDB_VERSION_VALKEY: u32 = 80;
 
@@ -48,6 +46,25 @@ export const RDB_HASH_LISTPACK_EXPIRING_RC: u32 = 23;
 export const RDB_HASH_EXPIRING: u32 = 24;
 export const RDB_HASH_LISTPACK_EXPIRING: u32 = 25;
 export const RDB_HASH_EXPIRING_VALKEY: u32 = 22;
+export const RDB_LIST: u32 = 1;
+export const RDB_LIST_ZIPLIST: u32 = 10;
+/** A list of ziplists; of listpacks and single elements. */
+export const RDB_QUICKLIST: u32 = 14;
+export const RDB_QUICKLIST_2: u32 = 18;
+/** Sorted sets with scores as text; as doubles. */
+export const RDB_ZSET_TEXT: u32 = 3;
+export const RDB_ZSET: u32 = 5;
+export const RDB_ZSET_ZIPLIST: u32 = 12;
+export const RDB_ZSET_LISTPACK: u32 = 17;
+/**
+ * Streams. Each type adds to the one before: the counts of entries added and read (Redis 7.0), consumers' active times
+ * (7.2), idempotent producers (8.6), and pending entries released by XNACK (8.8).
+ */
+export const RDB_STREAM: u32 = 15;
+export const RDB_STREAM_COUNTERS: u32 = 19;
+export const RDB_STREAM_ACTIVITY: u32 = 21;
+export const RDB_STREAM_PRODUCERS: u32 = 26;
+export const RDB_STREAM_NACKS: u32 = 27;
 
 /** First byte of a length. Its top two bits select the width, or a specially encoded string. */
 export const RDB_LENGTH_14: u32 = 0x40;
@@ -60,3 +77,5 @@ export const RDB_LZF: u32 = 0xc3;
 
 /** Largest head of a string: its kind, its length when compressed, its length. */
 export const RDB_STRING_HEAD: u32 = 19;
+/** Bytes of version and checksum at the end of a DUMP payload. */
+export const RDB_FOOTER: u32 = 10;

@@ -9,10 +9,17 @@
  *
  * Little endian. Records are contiguous and 8-byte aligned; the padding after a value is undefined.
  *
- * The value of a hash or set has one form for saving and one for loading:
+ * Any value but a string has one form for saving and one for loading:
  *
- *   from a shard   i64 time of the cut | a version of its dict (dict/header.ts)
+ *   from a shard   i64 time of the cut | a version of the value (a Dict or TreeValue)
  *   to a shard     elements: u32 length of the name | u32 length of the value | i64 expiry, 0: none | name | value
+ *
+ *                  name               value
+ *   hash           field              value
+ *   set            member
+ *   list                              element
+ *   sorted set     f64 score          member
+ *   stream         see snapshot/rdb/stream/fact.ts
  *
  * The elements may be spread over several records, the key's *parts*, with no other record between them. A part with
  * SNAPSHOT_BLOB has one element, whose value is handed over separately. Only the last part may be empty.
@@ -51,14 +58,17 @@ export const SNAPSHOT_NODES: u32 = 8;
 /** The record is not the key's first part; not its last part. */
 export const SNAPSHOT_NOT_FIRST: u32 = 16;
 export const SNAPSHOT_NOT_LAST: u32 = 32;
+/** For import and export: the record looks like a string's, but its value is a DUMP payload without the footer. */
+export const SNAPSHOT_PAYLOAD: u32 = 64;
 
-/** Offset of the dict in a value from a shard. */
-export const SNAPSHOT_DICT: u32 = 8;
+/** Offset of the version in a value from a shard. */
+export const SNAPSHOT_VERSION: u32 = 8;
 
 export const ELEMENT_NAME_BYTES: u32 = 0;
 export const ELEMENT_VALUE_BYTES: u32 = 4;
 export const ELEMENT_EXPIRY: u32 = 8;
 export const ELEMENT_HEADER: u32 = 16;
+export const SCORE_SIZE: u32 = 8;
 
 export const SNAPSHOT_CHUNK_NEXT: u32 = 0;
 export const SNAPSHOT_CHUNK_BYTES: u32 = 4;

@@ -5,13 +5,12 @@
  */
 import { findKey } from "../command/key";
 import { tryAtOnce } from "../job/at-once";
-import { blobOfItem, flagsOf, SEPARATE, typeOf } from "../keyspace/item";
+import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { SCRATCH_TEXT } from "../layout/memory";
 import { stringData, stringLength } from "../type/string/value";
-import { dictOf, isDict } from "../value/value";
 import { array, boolean, bulk, bulkOfBlob, integer, nil } from "../wire/resp";
-import { measureSome, startWriterJob, WriterJob, writerOf } from "./writer-job";
+import { measureSome, startWriterJob, WriterJob } from "./writer-job";
 
 export function digestCommand(): void {
   const item = findKey();
@@ -20,23 +19,23 @@ export function digestCommand(): void {
     return;
   }
   const expires = expiryOrNone(item) != NO_EXPIRY;
-  if (!isDict(item)) {
+  if (typeOf(item) == TYPE_STRING) {
     beginDigest(typeOf(item), expires);
     if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
     else bulk(stringData(item), stringLength(item));
     return;
   }
-  const job = startWriterJob(dictOf(item), stepDigest);
+  const job = startWriterJob(item, stepDigest);
   if (job == null) return;
   job.expires = expires;
-  writerOf(job).ignoresTimes = true;
+  job.writer.ignoresTimes = true;
   tryAtOnce(job);
 }
 
 function stepDigest(job: WriterJob): bool {
   if (!measureSome(job)) return false;
-  beginDigest(writerOf(job).dict.type, job.expires);
-  store<u64>(SCRATCH_TEXT, writerOf(job).sum);
+  beginDigest(job.writer.type, job.expires);
+  store<u64>(SCRATCH_TEXT, job.writer.sum);
   bulk(SCRATCH_TEXT, 8);
   return true;
 }

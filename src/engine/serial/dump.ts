@@ -3,31 +3,31 @@
  * shard and holds no key.
  */
 import { copyBytes } from "../base/bytes";
-import { ahead } from "../command/context";
-import { outOfMemory } from "../command/errors";
+import { error, outOfMemory } from "../command/errors";
 import { readKey } from "../command/key";
-import { Dict } from "../dict/header";
+import { DUMP_TOO_LARGE } from "../generated/texts";
 import { tryAtOnce } from "../job/at-once";
 import { BlobJob, startBlobJob } from "../job/blob-job";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob } from "../keyspace/blob";
-import { blobOfItem } from "../keyspace/item";
+import { blobOfItem, TYPE_STRING, typeOf } from "../keyspace/item";
 import { SCRATCH_TEXT } from "../layout/memory";
-import { RDB_STRING, RDB_STRING_HEAD, RDB_VERSION_WRITTEN } from "../layout/rdb";
+import { RDB_FOOTER, RDB_STRING, RDB_STRING_HEAD, RDB_VERSION_WRITTEN } from "../layout/rdb";
 import { allocateWork } from "../memory/heap";
 import { crc64, crc64OfZeros } from "../snapshot/rdb/crc64";
-import {
-  isWritten, writeDictHead, WRITER_STEP_BYTES, writeSome, writtenType, writtenVersion,
-} from "../snapshot/rdb/dict-writer";
+import { versionOfRdbType } from "../snapshot/rdb/types";
+import { writeSome } from "../snapshot/rdb/value-writer";
 import { writeLength, writeString } from "../snapshot/rdb/write";
+import { rewindWriter, WRITER_STEP_BYTES } from "../snapshot/rdb/writer";
 import { stringData, stringLength } from "../type/string/value";
-import { dictOf, isDict } from "../value/value";
 import { ensureSpace, moveOut, out, refer } from "../wire/reply";
 import { bulkHeader, bulkOfBlob, nil } from "../wire/resp";
-import { FOOTER, SUMMED_PER_STEP, writeFooter } from "./payload";
-import { measureSome, startWriterJob, WriterJob, writerOf } from "./writer-job";
+import { SUMMED_PER_STEP, writeFooter } from "./payload";
+import { measureSome, startWriterJob, WriterJob } from "./writer-job";
 
 /** A longer string would take too long to compress. */
 const COMPRESSED_MAX: u32 = 64 * 1024;
+/** The reply's length must fit 32 bits. Shared strings can make a payload larger than the shard. */
+const PAYLOAD_MAX: u64 = 0xffff0000;
 const CRLF: u16 = 0x0a0d;
 /** Where a value's head is put together, after the type byte. */
 const HEAD: u32 = SCRATCH_TEXT + 1;
@@ -35,13 +35,13 @@ const HEAD: u32 = SCRATCH_TEXT + 1;
 export function dump(): void {
   const item = readKey();
   if (item == 0) nil();
-  else if (isDict(item)) dumpDict(dictOf(item));
+  else if (typeOf(item) != TYPE_STRING) dumpElements(item);
   else if (stringLength(item) <= COMPRESSED_MAX) dumpShortString(stringData(item), stringLength(item));
   else if (startBlobJob<StringDumpJob>(blobOfItem(item), stepString) == null) outOfMemory();
 }
 
 function dumpShortString(data: usize, length: u32): void {
-  const answer = allocateWork(BLOB_HEADER + 1 + RDB_STRING_HEAD + length + FOOTER);
+  const answer = allocateWork(BLOB_HEADER + 1 + RDB_STRING_HEAD + length + RDB_FOOTER);
   if (answer == 0) {
     outOfMemory();
     return;
@@ -72,26 +72,30 @@ function stepString(job: StringDumpJob): bool {
   return true;
 }
 
-function dumpDict(dict: Dict): void {
-  const job = startWriterJob(dict, stepDict);
+function dumpElements(item: usize): void {
+  const job = startWriterJob(item, stepElements);
   if (job != null) tryAtOnce(job);
 }
 
 /** The reply begins with its length, so the elements are encoded twice. A step's output fits the reply area. */
-function stepDict(job: WriterJob): bool {
-  const writer = writerOf(job);
+function stepElements(job: WriterJob): bool {
+  const writer = job.writer;
   if (!job.isReplying) {
     if (!measureSome(job)) return false;
+    if (job.bytes > PAYLOAD_MAX) {
+      error(DUMP_TOO_LARGE);
+      return true;
+    }
     job.isReplying = true;
-    job.crc = beginPayload(writtenType(writer, writer.dict.type), writeDictHead(writer, HEAD, ahead), job.bytes);
-    writer.rank = 0;
+    job.crc = beginPayload(writer.rdbType, HEAD, <u32>job.bytes);
+    rewindWriter(writer);
   }
   if (!ensureSpace(WRITER_STEP_BYTES)) return true;
   const start = out;
   moveOut(writeSome(writer, start));
   job.crc = crc64(job.crc, start, <u32>(out - start));
-  if (!isWritten(writer)) return false;
-  endPayload(writtenVersion(writer), job.crc);
+  if (!writer.isDone) return false;
+  endPayload(versionOfRdbType(writer.rdbType), job.crc);
   return true;
 }
 
@@ -99,7 +103,7 @@ function stepDict(job: WriterJob): bool {
 function beginPayload(type: u32, headEnd: usize, bytes: u32): u64 {
   const length = <u32>(headEnd - SCRATCH_TEXT);
   store<u8>(SCRATCH_TEXT, type);
-  bulkHeader(length + bytes + FOOTER);
+  bulkHeader(length + bytes + RDB_FOOTER);
   if (!ensureSpace(length)) return 0;
   copyBytes(out, SCRATCH_TEXT, length);
   moveOut(out + length);
@@ -107,7 +111,7 @@ function beginPayload(type: u32, headEnd: usize, bytes: u32): u64 {
 }
 
 function endPayload(version: u32, crc: u64): void {
-  if (!ensureSpace(FOOTER + 2)) return;
+  if (!ensureSpace(RDB_FOOTER + 2)) return;
   store<u16>(writeFooter(out, out, version, crc), CRLF);
-  moveOut(out + FOOTER + 2);
+  moveOut(out + RDB_FOOTER + 2);
 }

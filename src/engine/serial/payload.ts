@@ -3,14 +3,12 @@
  *
  *   u8 type | value | u16 version of the format | u64 checksum of all before
  */
-import { BAD_PAYLOAD, NO_HASHES, NO_LISTS, NO_MODULES, NO_SETS, NO_SORTED_SETS, NO_STREAMS } from "../generated/texts";
-import { RDB_KEY_META } from "../layout/rdb";
+import { BAD_PAYLOAD, NO_HASHES, NO_MODULES, NO_SETS, NO_STREAMS } from "../generated/texts";
+import { RDB_FOOTER, RDB_KEY_META } from "../layout/rdb";
 import { crc64 } from "../snapshot/rdb/crc64";
 import { openChunk, readByte } from "../snapshot/rdb/read";
 import { beginSkip, KEY_META_LAYOUT, skip } from "../snapshot/rdb/skip";
 
-/** Bytes of version and checksum. */
-export const FOOTER: u32 = 10;
 /** Bytes that one step adds to the checksum. */
 export const SUMMED_PER_STEP: u32 = 128 * 1024;
 
@@ -18,7 +16,7 @@ export const SUMMED_PER_STEP: u32 = 128 * 1024;
 export function writeFooter(from: usize, to: usize, version: u32, crc: u64): usize {
   store<u16>(to, version);
   store<u64>(to, crc64(crc, from, <u32>(to - from) + 2), 2);
-  return to + FOOTER;
+  return to + RDB_FOOTER;
 }
 
 /** Reads the type byte, skipping any Redis module metadata before it. The value follows in the open chunk. */
@@ -34,9 +32,7 @@ export function readPayloadType(from: usize, end: usize): u32 {
 /** The error for an unsupported type, numbered as in rdb.h. */
 export function problemOfType(type: u32): u32 {
   switch (type) {
-    case 1: case 10: case 14: case 18: return NO_LISTS;
     case 34: case 35: return NO_SETS;
-    case 3: case 5: case 12: case 17: return NO_SORTED_SETS;
     case 23: case 29: case 31: return NO_HASHES;
     case 15: case 19: case 21: case 26: case 27: return NO_STREAMS;
     case 6: case 7: return NO_MODULES;

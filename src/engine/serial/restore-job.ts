@@ -1,16 +1,20 @@
 /** The state of a RESTORE, and the steps that turn the elements of its payload into a draft. */
 import { now, toEngineTime } from "../command/context";
-import { ADDED, Dict, EXISTED } from "../dict/header";
-import { freeDict } from "../dict/version";
+import { ADDED, EXISTED } from "../dict/header";
 import { makeSpace } from "../eviction/reclaim";
 import { SteppedJob } from "../job/job";
 import { blobData } from "../keyspace/blob";
 import { SCRATCH_LIST } from "../layout/memory";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
-import { NO_CONTAINER, openContainer } from "../snapshot/rdb/container";
+import { addToDraft } from "../snapshot/build";
+import { openContainer } from "../snapshot/rdb/container";
 import { inputIsCorrupt, isStopped, readPosition } from "../snapshot/rdb/read";
-import { readElement, storedBody, storedName, storedValue, ValueReader } from "../snapshot/rdb/value-reader";
-import { addToDraft } from "../value/build";
+import {
+  READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, storedBody, storedName, storedValue, ValueReader,
+} from "../snapshot/rdb/reader";
+import { StoredString } from "../snapshot/rdb/stored-string";
+import { readNext } from "../snapshot/rdb/value-reader";
+import { freeVersion } from "../value/any-version";
 import {
   dropUnpacked, RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY, unpackedSpan, unpackIfLong, unpackSome,
 } from "./unpack";
@@ -21,8 +25,8 @@ const ELEMENT_COST: i32 = 384;
 
 @unmanaged
 export class RestoreJob extends SteppedJob {
-  /** Null for a string. */
-  draft: Dict | null;
+  /** From `beginBuild`; 0 for a string. */
+  draft: usize;
   /** A block of its own. A string is its `storedValue`. */
   reader: ValueReader;
   /** Checksum of the first `summed` bytes of the payload. */
@@ -31,9 +35,10 @@ export class RestoreJob extends SteppedJob {
   /** The unread bytes of the value; 0 until the checksum has been verified. */
   at: usize;
   end: usize;
-  /** The container, if there is one, has been opened. An element has been read but not added. */
-  isOpen: bool;
-  hasElement: bool;
+  /** What has been read but not dealt with: READ_BODY, READ_ELEMENT, or READ_OTHER for nothing. */
+  pending: u32;
+  /** The payload has an element, perhaps an expired one. */
+  hasElements: bool;
   /** The key's expiry. */
   expiry: i64;
 }
@@ -43,38 +48,47 @@ export function resetRestore(job: RestoreJob): void {
   dropUnpacked(storedBody(job.reader));
   dropUnpacked(storedName(job.reader));
   dropUnpacked(storedValue(job.reader));
-  freeDict(job.draft);
-  job.draft = null;
+  freeVersion(job.draft);
+  job.draft = 0;
   job.at = 0;
-  job.isOpen = false;
-  job.hasElement = false;
+  job.pending = READ_OTHER;
 }
 
 /** Continues in the open chunk. Expired elements are left out. Returns RESTORE_... */
 export function restoreElements(job: RestoreJob): u32 {
   const reader = job.reader;
-  if (!job.isOpen && reader.kind != NO_CONTAINER) {
-    const body = storedBody(reader);
-    const outcome = body.compressed == 0 ? RESTORE_DONE : unpackSome(body);
-    if (outcome != RESTORE_DONE) return outcome;
-    openContainer(reader, body.blob == 0 ? body.data : blobData(body.blob), body.length);
-    job.isOpen = true;
-  }
-  for (let budget = STEP_COST; budget > 0; ) {
-    if (isStopped()) return RESTORE_CORRUPT;
-    if (!job.hasElement && !readElement(reader)) {
-      return isStopped() || readPosition() != job.end ? RESTORE_CORRUPT : RESTORE_DONE;
+  const body = storedBody(reader);
+  for (let budget = STEP_COST; budget > 0; budget -= ELEMENT_COST) {
+    if (job.pending == READ_OTHER) {
+      job.pending = readNext(reader);
+      if (job.pending == READ_BODY) dropUnpacked(body);
     }
-    const expiry = toEngineTime(reader.expiry);
-    const outcome = expiry > now ? addElement(reader, changetype<Dict>(job.draft), expiry) : RESTORE_DONE;
-    job.hasElement = outcome != RESTORE_DONE;
-    if (job.hasElement) return outcome;
-    budget -= ELEMENT_COST + storedName(reader).length + storedValue(reader).length;
+    if (isStopped()) return RESTORE_CORRUPT;
+    if (job.pending == READ_END) return job.hasElements && readPosition() == job.end ? RESTORE_DONE : RESTORE_CORRUPT;
+    let outcome = RESTORE_DONE;
+    if (job.pending == READ_BODY) {
+      outcome = openBody(reader, body);
+      budget -= body.length;
+    } else if (job.pending == READ_ELEMENT) {
+      const expiry = toEngineTime(reader.expiry);
+      job.hasElements = true;
+      if (expiry > now) outcome = addElement(reader, job.draft, expiry);
+      budget -= storedName(reader).length + storedValue(reader).length;
+    }
+    if (outcome != RESTORE_DONE) return outcome;
+    job.pending = READ_OTHER;
   }
   return RESTORE_MORE;
 }
 
-function addElement(reader: ValueReader, draft: Dict, expiry: i64): u32 {
+function openBody(reader: ValueReader, body: StoredString): u32 {
+  const outcome = body.compressed == 0 ? RESTORE_DONE : unpackSome(body);
+  if (outcome != RESTORE_DONE) return outcome;
+  openContainer(reader, body.blob == 0 ? body.data : blobData(body.blob), body.length);
+  return inputIsCorrupt() ? RESTORE_CORRUPT : RESTORE_DONE;
+}
+
+function addElement(reader: ValueReader, draft: usize, expiry: i64): u32 {
   let outcome = unpackIfLong(storedName(reader));
   if (outcome == RESTORE_DONE) outcome = unpackIfLong(storedValue(reader));
   if (outcome != RESTORE_DONE) return outcome;

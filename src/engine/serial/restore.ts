@@ -6,7 +6,6 @@ import { EMPTY_SPAN, Span, spanData, spanLength } from "../base/span";
 import { argData, argLength, argSpan, firstArg, hash, now, root } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { findKey, keyBytes, keyData } from "../command/key";
-import { newDraft } from "../dict/version";
 import { BAD_PAYLOAD, BUSY_KEY, NEWER_TYPE, WRONG_PAYLOAD } from "../generated/texts";
 import { isAtOnce, tryAtOnce } from "../job/at-once";
 import { startSteps } from "../job/job";
@@ -14,17 +13,21 @@ import { findEvenIfExpired, lastSlot, noteChange, removeItem } from "../keyspace
 import { NO_EXPIRY } from "../keyspace/link";
 import { SCRATCH_LIST } from "../layout/memory";
 import { NOTE_DEL, NOTE_RESTORE } from "../layout/note";
-import { RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
+import { RDB_FOOTER, RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
 import { hasLevel, levelOfRdbType } from "../level";
 import { allocateWork, free } from "../memory/heap";
+import { beginBuild, storeBuilt } from "../snapshot/build";
 import { crc64 } from "../snapshot/rdb/crc64";
 import { inputIsCorrupt, openChunk, readPosition, readStored } from "../snapshot/rdb/read";
-import { openValue, storedValue, typeOfRdbType, VALUE_READER_SIZE, ValueReader } from "../snapshot/rdb/value-reader";
+import { storedValue, VALUE_READER_SIZE, ValueReader } from "../snapshot/rdb/reader";
+import { typeOfRdbType } from "../snapshot/rdb/types";
+import { openValue } from "../snapshot/rdb/value-reader";
 import { makeSpaceForString } from "../type/string/space";
 import { putBlob, putString } from "../type/string/value";
-import { makeSpaceForElements, storeDict } from "../value/store";
+import { isEmptyVersion } from "../value/any-version";
+import { makeSpaceForElements } from "../value/store";
 import { ok } from "../wire/resp";
-import { FOOTER, problemOfType, readPayloadType, SUMMED_PER_STEP } from "./payload";
+import { problemOfType, readPayloadType, SUMMED_PER_STEP } from "./payload";
 import { resetRestore, restoreElements, RestoreJob } from "./restore-job";
 import { mayReplace, payloadArg, readRestoreExpiry, readRestoreOptions, restoreUse } from "./restore-options";
 import { RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY, unpackedSpan, unpackIfLong } from "./unpack";
@@ -37,7 +40,7 @@ export function restore(): void {
   }
   const expiry = readRestoreExpiry();
   if (expiry < 0) return;
-  if (argLength(payloadArg()) < FOOTER) {
+  if (argLength(payloadArg()) < RDB_FOOTER) {
     error(WRONG_PAYLOAD);
     return;
   }
@@ -63,7 +66,7 @@ function stepRestore(job: RestoreJob): bool {
   if (job.at != 0) openChunk(job.at, job.end);
   else if (!sumSome(job)) return false;
   else if (!openPayload(job)) return true;
-  let outcome = job.draft == null ? unpackIfLong(storedValue(job.reader)) : restoreElements(job);
+  let outcome = job.draft == 0 ? unpackIfLong(storedValue(job.reader)) : restoreElements(job);
   if (outcome == RESTORE_MORE) {
     job.at = readPosition();
     // Suspending moves the frame, into which the reader points.
@@ -88,7 +91,7 @@ function sumSome(job: RestoreJob): bool {
 /** Verifies the footer and reads the value's head. Returns false after an error reply. */
 function openPayload(job: RestoreJob): bool {
   const from = argData(payloadArg());
-  job.end = from + argLength(payloadArg()) - FOOTER;
+  job.end = from + argLength(payloadArg()) - RDB_FOOTER;
   // Redis stores 0 if checksums are disabled.
   const stored = load<u64>(job.end, 2);
   if (stored != 0 && stored != job.crc) return refuse(WRONG_PAYLOAD);
@@ -99,9 +102,9 @@ function openPayload(job: RestoreJob): bool {
   const isValkey = <u32>load<u16>(job.end) >= RDB_VERSION_VALKEY;
   if (typeOfRdbType(type, isValkey) == 0) return refuse(problemOfType(type));
   if (!openValue(job.reader, type, isValkey)) return refuse(BAD_PAYLOAD);
-  job.draft = newDraft(job.reader.type, null);
-  if (job.draft == null) outOfMemory();
-  return job.draft != null;
+  job.draft = beginBuild(job.reader.type);
+  if (job.draft == 0) outOfMemory();
+  return job.draft != 0;
 }
 
 function refuse(reason: u32): bool {
@@ -114,11 +117,11 @@ function storeRestored(job: RestoreJob): u32 {
   const draft = job.draft;
   const stored = storedValue(job.reader);
   const expires = job.expiry != NO_EXPIRY;
-  const hasSpace = draft != null
+  const hasSpace = draft != 0
     ? makeSpaceForElements(1)
     : makeSpaceForString(keyBytes(), stored.blob == 0 ? stored.length : 4, expires);
   if (!hasSpace) return RESTORE_NO_MEMORY;
-  const bytes = draft == null ? unpackedSpan(stored, SCRATCH_LIST) : EMPTY_SPAN;
+  const bytes = draft == 0 ? unpackedSpan(stored, SCRATCH_LIST) : EMPTY_SPAN;
   if (inputIsCorrupt()) return RESTORE_CORRUPT;
   readRestoreOptions();
   const old = findKey();
@@ -127,7 +130,7 @@ function storeRestored(job: RestoreJob): u32 {
     error(BUSY_KEY);
     return RESTORE_DONE;
   }
-  if ((!expires || job.expiry > now) && (draft == null || draft.count != 0)) {
+  if ((!expires || job.expiry > now) && (draft == 0 || !isEmptyVersion(draft))) {
     if (!putRestored(job, old, bytes)) return RESTORE_NO_MEMORY;
     restoreUse(findEvenIfExpired(root, keyData(), keyBytes(), hash));
     noteChange(NOTE_RESTORE);
@@ -142,7 +145,7 @@ function storeRestored(job: RestoreJob): u32 {
 /** `bytes` is the value if it is a string. */
 function putRestored(job: RestoreJob, old: usize, bytes: Span): bool {
   const draft = job.draft;
-  if (draft != null) return storeDict(old, argSpan(firstArg), hash, draft, job.expiry);
+  if (draft != 0) return storeBuilt(old, argSpan(firstArg), hash, draft, job.expiry);
   const stored = storedValue(job.reader);
   if (stored.blob == 0) {
     return putString(old, keyData(), keyBytes(), hash, spanData(bytes), spanLength(bytes), job.expiry) != 0;

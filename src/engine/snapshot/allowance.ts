@@ -2,7 +2,7 @@
  * The memory of a snapshot. The shard's limits are raised by it, so it causes no evictions or refusals.
  *
  * Reference counts do not show which nodes only the snapshot keeps alive. The estimate is: bytes of nodes allocated
- * minus bytes that items account for, both since the cut, and at most the size of the pinned tries. Drafts, garbage and
+ * minus bytes that items account for, both since the cut, and at most the size of the pinned nodes. Drafts, garbage and
  * renamed keys make it too high.
  */
 import { MIB, PAGE } from "../layout/memory";
@@ -63,7 +63,7 @@ export function isAllowed(bytes: u32): bool {
   return bytes <= state().chunkLimit || state().usedPages < state().snapshotCeiling;
 }
 
-/** Whether the snapshot must be aborted for what writes have added. One trie of any size is allowed. */
+/** Whether the snapshot must be aborted for what writes have added. One value of any size is allowed. */
 export function hasOutgrown(): bool {
   const kept = keptNodeBytes();
   if (state().usedPages > CROWDED_PAGES && state().chunkBytes + kept > CROWDED_BYTES) return true;

@@ -2,18 +2,18 @@
  * The queue of chunks in which snapshot records wait for the writer (layout/snapshot.ts). They count as snapshot memory
  * (allowance.ts).
  */
-import { releaseDict } from "../dict/version";
 import { BLOB_HEADER, blobLength, dropBlob, shareBlob } from "../keyspace/blob";
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { SNAPSHOT_BLOB, SNAPSHOT_CHUNK_HEADER, SNAPSHOT_NODES, SNAPSHOT_SIZE } from "../layout/snapshot";
 import { allocateRun, free, sizeOf } from "../memory/heap";
 import { state } from "../state";
+import { releaseVersion, versionNodeBytes } from "../value/any-version";
 import { isAllowed, raiseLimits, updatePeak } from "./allowance";
-import { hasFlag, recordDict, recordValue } from "./rdb/record";
+import { hasFlag, recordValue, recordVersion } from "./rdb/record";
 
 /** Size of a chunk, including its header. A larger record gets its own chunk. */
 const CHUNK_SIZE: u32 = 64 * 1024;
-/** Tries are released chunk by chunk, so a chunk is closed once it refers to this many bytes. */
+/** Nodes are released chunk by chunk, so a chunk is closed once it refers to this many bytes. */
 const REFERRED_MAX: u32 = 4 * 1024 * 1024;
 
 @unmanaged
@@ -112,7 +112,7 @@ export function referTo(blob: usize, keeps: bool): void {
   shareBlob(blob);
 }
 
-/** Accounts for the trie that the record just written has pinned. */
+/** Accounts for the nodes that the record just written has pinned. */
 export function referToNodes(bytes: u32): void {
   const s = state();
   const chunk = chunkAt(s.openChunk);
@@ -123,17 +123,17 @@ export function referToNodes(bytes: u32): void {
   if (chunk.referred >= REFERRED_MAX) closeChunk();
 }
 
-/** Releases the first `count` chunks, which have been read. The last stays allocated for its link to the next. */
-export function releaseChunks(count: u32): void {
+/**
+ * Releases one of the first `count` chunks, which have been read; any chunk if the snapshot has ended. The last one
+ * read stays allocated for its link to the next. Returns false if there was none to release.
+ */
+export function releaseChunk(count: u32): bool {
   const s = state();
-  while (s.freedChunks + 1 < count) freeFirst();
-  if (s.freedChunks + 1 == count) releaseContents(s.firstChunk);
-}
-
-/** Frees all chunks. The reader must have stopped. */
-export function freeAllChunks(): void {
-  closeChunk();
-  while (state().firstChunk != 0) freeFirst();
+  if (s.firstChunk == 0) return false;
+  if (s.snapshotNumber == 0 || s.freedChunks + 1 < count) freeFirst();
+  else if (s.freedChunks + 1 == count && chunkAt(s.firstChunk).unread != 0) releaseContents(s.firstChunk);
+  else return false;
+  return true;
 }
 
 function freeFirst(): void {
@@ -166,8 +166,8 @@ function releaseValues(record: usize, end: usize): void {
   while (record < end) {
     if (hasFlag(record, SNAPSHOT_BLOB)) dropBlob(load<u32>(recordValue(record)));
     if (hasFlag(record, SNAPSHOT_NODES)) {
-      state().releasedBytes += recordDict(record).bytes;
-      releaseDict(recordDict(record));
+      state().releasedBytes += versionNodeBytes(recordVersion(record));
+      releaseVersion(recordVersion(record));
     }
     record += load<u32>(record, SNAPSHOT_SIZE);
   }

@@ -8,25 +8,23 @@
  * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
 import { copyBytes } from "../base/bytes";
-import { dictSize, isTrie } from "../dict/header";
-import { cloneDict } from "../dict/version";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
 import { casOf, clientFlagsOf, FETCHED, marksOf } from "../keyspace/extension";
 import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK, markOf, RAW,
-  SEPARATE, TYPE_MASK, valueField, VOLATILE,
+  SEPARATE, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
 } from "../keyspace/item";
 import { PAGE } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_DICT, SNAPSHOT_EXPIRY,
-  SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS,
-  SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED,
+  SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NODES, SNAPSHOT_RAW,
+  SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
 import { DATABASE_COUNT, SNAPSHOT_MAP, state } from "../state";
-import { dictOf, isDict } from "../value/value";
-import { canKeep, claimRecord, freeAllChunks, referTo, referToNodes } from "./chunks";
+import { cloneVersion, versionNodeBytes, versionSize } from "../value/any-version";
+import { canKeep, claimRecord, closeChunk, referTo, referToNodes, releaseChunk } from "./chunks";
 import { addFlag } from "./rdb/record";
 
 /** Values of `state().snapshotPhase`: no work; writing records; only flipping marks, after an abort. */
@@ -40,7 +38,7 @@ const UNMAPPED: u32 = 255;
 /** Begins a snapshot of the current data. Returns false if the previous one is still open or being cleaned up. */
 export function cut(snapshotNumber: u32, chunkLimit: u32, freeBytes: u32, now: i64): bool {
   const s = state();
-  if (s.snapshotPhase != IDLE || s.snapshotNumber != 0) return false;
+  if (s.snapshotPhase != IDLE || s.snapshotNumber != 0 || s.firstChunk != 0) return false;
   memory.fill(SNAPSHOT_MAP, <u8>UNMAPPED, DATABASE_COUNT);
   for (let i: u32 = 0; i < DATABASES_MAX; i++) store<u8>(SNAPSHOT_MAP + physicalOf(i), i);
   s.snapshotNumber = snapshotNumber;
@@ -64,12 +62,13 @@ export function cut(snapshotNumber: u32, chunkLimit: u32, freeBytes: u32, now: i
   return true;
 }
 
-/** Frees the snapshot's chunks, and aborts it if it is unfinished. */
+/** Aborts the snapshot if it is unfinished. The reader must have stopped. Unread chunks are freed later, in steps. */
 export function endSnapshot(): void {
   const s = state();
   if (s.snapshotNumber == 0) return;
-  freeAllChunks();
+  closeChunk();
   s.snapshotNumber = 0;
+  releaseChunk(0);
   if (s.snapshotPhase == SAVING) s.snapshotPhase = MARKING;
 }
 
@@ -107,7 +106,8 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   const isExtended = (flags & HAS_EXTENSION) != 0;
   const blob: usize = isSeparate ? blobOfItem(item) : 0;
   if (isSeparate && changes && !canKeep(blob)) return false;
-  const stored: u32 = isSeparate ? 4 : isDict(item) ? SNAPSHOT_DICT + dictSize(dictOf(item)) : inlineLength(item);
+  const isString = (flags & TYPE_MASK) == TYPE_STRING;
+  const stored: u32 = isSeparate ? 4 : isString ? inlineLength(item) : SNAPSHOT_VERSION + versionSize(valueField(item));
   const size = (SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0) + keyBytes + stored + 7) & ~7;
   const record = claimRecord(size, !changes);
   if (record == 0) return false;
@@ -132,11 +132,13 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   if (isSeparate) {
     store<u32>(at, <u32>blob);
     referTo(blob, changes);
-  } else if (isDict(item)) {
+  } else if (!isString) {
     store<i64>(at, state().snapshotMs);
-    if (isTrie(cloneDict(at + SNAPSHOT_DICT, dictOf(item)))) {
+    cloneVersion(at + SNAPSHOT_VERSION, valueField(item));
+    const nodeBytes = versionNodeBytes(valueField(item));
+    if (nodeBytes != 0) {
       addFlag(record, SNAPSHOT_NODES);
-      referToNodes(dictOf(item).bytes);
+      referToNodes(nodeBytes);
     }
   } else {
     copyBytes(at, valueField(item), stored);

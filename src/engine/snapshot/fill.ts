@@ -10,8 +10,7 @@ import {
   suppressNotes,
 } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
-import { ADDED, Dict, dictSize, EXISTED, NOT_ALLOCATED } from "../dict/header";
-import { freeDict, newDraft } from "../dict/version";
+import { ADDED, EXISTED, NOT_ALLOCATED } from "../dict/header";
 import { DUPLICATE_ELEMENT } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
@@ -31,9 +30,9 @@ import {
 } from "../layout/snapshot";
 import { allocateItem, allocateRun } from "../memory/heap";
 import { state } from "../state";
-import { addToDraft } from "../value/build";
-import { storeDict } from "../value/store";
+import { freeVersion, versionSize } from "../value/any-version";
 import { integer, ok } from "../wire/resp";
+import { addToDraft, beginBuild, storeBuilt } from "./build";
 import { endOverdraft, makeLoadSpace } from "./overdraft";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
@@ -73,10 +72,10 @@ function loadPart(record: usize, value: usize): bool {
   const s = state();
   if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) {
     discardParts();
-    s.loadedDraft = changetype<usize>(newDraft(recordType(record), null));
+    s.loadedDraft = beginBuild(recordType(record));
   }
-  const draft = changetype<Dict>(s.loadedDraft);
-  let result = s.loadedDraft == 0 ? NOT_ALLOCATED : ADDED;
+  const draft = s.loadedDraft;
+  let result = draft == 0 ? NOT_ALLOCATED : ADDED;
   const end = partEnd(record);
   for (let element = recordValue(record); element < end && result == ADDED; element = elementAfter(record, element)) {
     const bytes = value == 0 ? elementValue(element) : argSpan(value);
@@ -90,20 +89,20 @@ function loadPart(record: usize, value: usize): bool {
   return isStored;
 }
 
-function storeParts(record: usize, draft: Dict): bool {
+function storeParts(record: usize, draft: usize): bool {
   const key = recordKey(record);
   const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
   const hash = hashOf(key, keyBytes);
   const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
   selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
-  if (!makeLoadSpace(overhead(keyBytes, expiry != 0) + dictSize(draft))) return false;
+  if (!makeLoadSpace(overhead(keyBytes, expiry != 0) + versionSize(draft))) return false;
   const old = findEvenIfExpired(root, key, keyBytes, hash);
   if (old != 0) replaced++;
-  return storeDict(old, span(key, keyBytes), hash, draft, expiry);
+  return storeBuilt(old, span(key, keyBytes), hash, draft, expiry);
 }
 
 function discardParts(): void {
-  freeDict(changetype<Dict | null>(state().loadedDraft));
+  freeVersion(state().loadedDraft);
   state().loadedDraft = 0;
 }
 

@@ -13,7 +13,7 @@ import { compactNodes } from "../memory/compact";
 import { DATABASE_COUNT, state } from "../state";
 import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
 import { hasOutgrown, setKeptNodePages } from "./allowance";
-import { closeChunk, releaseChunks } from "./chunks";
+import { closeChunk, releaseChunk } from "./chunks";
 import { abortSnapshot, IDLE, saveItem, SAVING } from "./copy-on-write";
 import { FOUND, HIDDEN, lookUp } from "./findable";
 
@@ -70,13 +70,12 @@ function freeKeptNodes(): bool {
   return hasWorked;
 }
 
-/** Releases the snapshot's first `count` chunks, which the host has read. */
-export function releasePieces(count: u32): void {
-  const s = state();
-  if (s.firstChunk == 0 || count == 0) return;
-  s.changing = 1;
-  releaseChunks(count);
-  s.changing = 0;
+/** One step of `releaseChunk`: a chunk may pin a thousand values. */
+export function releasePieces(count: u32): bool {
+  state().changing = 1;
+  const hasReleased = releaseChunk(count);
+  state().changing = 0;
+  return hasReleased;
 }
 
 /** Saves the items of the next bucket. Returns false at the end. */

@@ -41,7 +41,7 @@ export interface LoadParts {
 
 export interface LoadOptions {
   readonly path: string;
-  /** Whether values of unsupported types (lists, streams and so on) fail the load or are skipped. */
+  /** Whether values of unsupported types (functions, modules and so on) fail the load or are skipped. */
   readonly unknownTypes: 'refuse' | 'skip';
   /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
   readonly now: number;

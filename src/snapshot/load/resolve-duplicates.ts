@@ -34,7 +34,7 @@ export async function resolveDuplicates(engine: Engine, task: LoadTask, records:
   let number = 0;
   let next = 0;
   let wins = false;
-  for (const [{ from, end, value }] of fileRecords(engine, path, now)) {
+  for (const [{ from, end, value }] of fileRecords(engine, path, { now })) {
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
       if (beginsKey(engine, at)) {
         wins = winners[next] === number++;
@@ -54,7 +54,7 @@ function findDuplicates(engine: Engine, path: string, now: number, records: numb
   const { bytes, unsigned, exports } = engine;
   const view = new DataView(bytes.buffer);
   let duplicates: Duplicates | undefined;
-  for (const [{ from, end }, decoder] of fileRecords(engine, path, now)) {
+  for (const [{ from, end }, decoder] of fileRecords(engine, path, { now })) {
     duplicates ??= duplicatesOf(decoder, records, (key) => exports.setHashKey(...key));
     for (let at = from; at < end; at += unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number) {
       if (!beginsKey(engine, at)) continue;

@@ -13,6 +13,7 @@ import {
   DECODE_LONG,
   DECODE_MORE,
   DECODE_SIZE,
+  DECODE_TOO_LARGE,
   DECODE_UNKNOWN,
 } from '../../engine/layout/codec.js';
 import { RDB_VERSION_KNOWN } from '../../engine/layout/rdb.js';
@@ -32,6 +33,8 @@ export interface DecoderOptions {
   readonly databases: number;
   /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
   readonly now: number;
+  /** The records will become requests, so a stream is left encoded (SNAPSHOT_PAYLOAD). */
+  readonly forRequests?: boolean;
 }
 
 /**
@@ -110,7 +113,7 @@ export class Decoder {
   /** Reads the file's signature. Throws an RdbError if it is invalid. */
   begin(): void {
     const { exports, bytes } = this.#engine;
-    const { shards, databases, now, hashKey } = this.#options;
+    const { shards, databases, now, hashKey, forRequests = false } = this.#options;
     exports.initCodec();
     exports.setHashKey(...hashKey);
     while (this.#end - this.#at < SIGNATURE_BYTES) {
@@ -121,7 +124,7 @@ export class Decoder {
     this.#version = Number(redis ?? valkey ?? 0);
     if (this.#version === 0)
       throw new RdbError("it is no file of Redis: it does not begin with 'REDIS' or 'VALKEY' and a version");
-    exports.beginDecode(shards, databases, now, valkey !== undefined);
+    exports.beginDecode(shards, databases, now, valkey !== undefined, forRequests);
     this.#advance(this.#at + SIGNATURE_BYTES);
   }
 
@@ -180,6 +183,10 @@ export class Decoder {
         `it has something of type ${type} at byte ${this.bytes}, which is not known here: version ${this.#version} of the format is newer, or the file is damaged`,
       );
     }
+    if (reason === DECODE_TOO_LARGE)
+      return new RdbError(
+        'it has a stream of over 512mb, too large for a request: start the server on the file instead',
+      );
     if (reason !== DECODE_DATABASE) throw new Error(`the codec stopped for reason ${reason}`);
     const database = this.#engine.exports.foundFirst() >>> 0;
     return new RdbError(`it has keys in database ${database}, and 'databases' is ${this.#options.databases}`);

@@ -1,17 +1,25 @@
-/** Converts the elements in a part of a hash or set (engine/layout/snapshot.ts) to and from objects. */
+/** Converts the elements in a part of a value (engine/layout/snapshot.ts) to and from objects. */
 import {
   ELEMENT_EXPIRY,
   ELEMENT_HEADER,
   ELEMENT_NAME_BYTES,
   ELEMENT_VALUE_BYTES,
+  SCORE_SIZE,
 } from '../../engine/layout/snapshot.js';
 
 export interface Element {
+  /** Empty in a list; the score in a sorted set. */
   readonly name: Buffer;
   /** Empty for a set's member. */
   readonly value: Buffer;
   /** Milliseconds since 1970; 0: it does not expire. */
   readonly expiry: number;
+}
+
+export function scoredElement(member: Buffer, score: number): Element {
+  const name = Buffer.allocUnsafe(SCORE_SIZE);
+  name.writeDoubleLE(score);
+  return { name, value: member, expiry: 0 };
 }
 
 export function writeElements(elements: readonly Element[]): Buffer {

@@ -4,7 +4,7 @@
  */
 
 import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../engine/layout/codec.js';
-import { RDB_OUTPUT, RDB_WRITER } from '../../engine/layout/memory.js';
+import { RDB_OUTPUT } from '../../engine/layout/memory.js';
 import { RDB_EOF, RDB_VERSION_WRITTEN } from '../../engine/layout/rdb.js';
 import {
   SNAPSHOT_EXTENDED,
@@ -49,6 +49,7 @@ export class Encoder {
   readonly #engine: Engine;
   readonly #write: WriteChunk | undefined;
   #bytes = 0;
+  #ahead = 0;
   /** End of the collected output. It is flushed before a public method returns. */
   #out = OUTPUT;
 
@@ -77,6 +78,7 @@ export class Encoder {
     const { exports, bytes } = this.#engine;
     exports.initCodec();
     exports.setCodecAhead(ahead);
+    this.#ahead = ahead;
     for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
     if (this.#write === undefined) return;
     const signature = signatureOf(RDB_VERSION_WRITTEN);
@@ -99,18 +101,24 @@ export class Encoder {
     const memory = source instanceof Uint8Array ? source : source.bytes;
     bytes.set(memory.subarray(from, end), INPUT);
     const inputEnd = INPUT + end - from;
-    for (let at = INPUT; at < inputEnd; at += unsigned[(at + SNAPSHOT_SIZE) >> 2] as number) {
+    if (!(source instanceof Uint8Array)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
+    for (let at = INPUT; at < inputEnd; ) {
       if (this.#write === undefined) exports.digestRecords(at, inputEnd);
       else this.#out = exports.encodeRecords(at, inputEnd, this.#out) >>> 0;
       at = exports.codecConsumed() >>> 0;
       if (at >= inputEnd) break;
-      if (((bytes[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NODES) === 0) this.#addBlob(memory, at);
-      else this.#addNodes(source as Engine, from + at - INPUT, at, check);
+      if (((bytes[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NODES) === 0) {
+        this.#addBlob(memory, at);
+        at += unsigned[(at + SNAPSHOT_SIZE) >> 2] as number;
+      } else {
+        check();
+        this.#fetchFragments(source as Engine);
+      }
     }
     this.#flush();
   }
 
-  /** Encodes a hash or set from all its parts, a record each. */
+  /** Encodes a key from all its parts, a record each. Not for streams. */
   addParts(parts: readonly Uint8Array[]): void {
     const { exports, bytes } = this.#engine;
     for (const part of parts) {
@@ -123,29 +131,11 @@ export class Encoder {
     }
   }
 
-  /** Encodes the record at `original` in the shard's memory, whose copy is at `record`. */
-  #addNodes(shard: Engine, original: number, record: number, check: () => void): void {
-    const { exports, bytes } = this.#engine;
-    const writes = this.#write !== undefined;
-    if (shard.exports.beginRecordValue(original, writes) === 0) return;
-    const writer = shard.bytes.subarray(RDB_WRITER, RDB_OUTPUT);
-    bytes.set(writer, RDB_WRITER);
-    if (writes) this.#collect(exports.writeValueHead(record, this.#out) >>> 0);
-    for (let end = shard.exports.encodeNodes(); end !== 0; end = shard.exports.encodeNodes()) {
-      check();
-      if (!writes) continue;
-      bytes.set(shard.bytes.subarray(RDB_OUTPUT, end), this.#out);
-      this.#collect(this.#out + end - RDB_OUTPUT);
-    }
-    bytes.set(writer, RDB_WRITER);
-    exports.countValue(record);
-  }
-
-  /** Adds the bytes up to `end` to the collected output and to the checksum. */
-  #collect(end: number): void {
-    this.#engine.exports.addToCrc(this.#out, end - this.#out);
-    this.#out = end;
-    if (end - OUTPUT >= FLUSH_BYTES) this.#flush();
+  #fetchFragments(shard: Engine): void {
+    if (this.#out - OUTPUT >= FLUSH_BYTES) this.#flush();
+    const end = shard.exports.encodeNodes();
+    this.#engine.bytes.set(shard.bytes.subarray(RDB_OUTPUT, end), RDB_OUTPUT);
+    this.#engine.exports.setFragments(end);
   }
 
   #flush(): void {

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { CODEC_OUTPUT } from '../../engine/layout/codec.js';
 import type { Engine } from '../../wasm/engine.js';
-import { Decoder } from './decoder.js';
+import { Decoder, type DecoderOptions } from './decoder.js';
 
 const BUFFER_BYTES = 64 * 1024;
 /** High enough for any file. */
@@ -19,10 +19,14 @@ export interface FileRecords extends Range {
   readonly value?: Range;
 }
 
-/** Yields records in file order, with their decoder. Skips keys expired at `now`; 0 keeps all keys. */
-export function* fileRecords(engine: Engine, path: string, now = 0): Generator<[FileRecords, Decoder]> {
+/** Yields records in file order, with their decoder. */
+export function* fileRecords(
+  engine: Engine,
+  path: string,
+  settings: Pick<DecoderOptions, 'now' | 'forRequests'>,
+): Generator<[FileRecords, Decoder]> {
   const fd = openSync(path, 'r');
-  const options = { shards: 1, databases: DATABASES, now, hashKey: [0n, 0n] } as const;
+  const options = { ...settings, shards: 1, databases: DATABASES, hashKey: [0n, 0n] } as const;
   const decoder = new Decoder(engine, (into) => readSync(fd, into), options);
   const from = CODEC_OUTPUT;
   try {

@@ -12,6 +12,7 @@ import {
   SNAPSHOT_MARKS,
   SNAPSHOT_NOT_FIRST,
   SNAPSHOT_NOT_LAST,
+  SNAPSHOT_PAYLOAD,
   SNAPSHOT_SIZE,
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
@@ -20,8 +21,10 @@ import {
 export interface SnapshotKey {
   readonly database: number;
   readonly key: Buffer;
-  /** Undefined for a string. */
-  readonly type?: 'hash' | 'set';
+  /** Undefined for a string or payload. */
+  readonly type?: Exclude<keyof typeof TYPES, 'string'>;
+  /** The value is a DUMP payload without its footer. */
+  readonly isPayload?: boolean;
   /** A string, or elements (elements.ts). */
   readonly value: Buffer;
   /** Other parts of the key precede this one; follow it. */
@@ -34,7 +37,7 @@ export interface SnapshotKey {
 }
 
 /** Item types (engine/keyspace/item.ts). */
-export const TYPES = { string: 1, set: 3, hash: 5 } as const;
+export const TYPES = { string: 1, list: 2, set: 3, zset: 4, hash: 5, stream: 6 } as const;
 
 /** Size of a record with an inline value. */
 function recordSize({ key, value, extension }: SnapshotKey): number {
@@ -45,7 +48,7 @@ function recordSize({ key, value, extension }: SnapshotKey): number {
 export function writeRecordHead(
   memory: Buffer,
   at: number,
-  { database, key, type, value, expiry, extension, isNotFirst, isNotLast }: SnapshotKey,
+  { database, key, type, value, expiry, extension, isNotFirst, isNotLast, isPayload }: SnapshotKey,
   size: number,
   flags = 0,
 ): number {
@@ -53,7 +56,8 @@ export function writeRecordHead(
   memory[at + SNAPSHOT_TYPE] = TYPES[type ?? 'string'];
   memory[at + SNAPSHOT_DATABASE] = database;
   const place = (isNotFirst ? SNAPSHOT_NOT_FIRST : 0) | (isNotLast ? SNAPSHOT_NOT_LAST : 0);
-  memory.writeUInt16LE(flags | place | (extension === undefined ? 0 : SNAPSHOT_EXTENDED), at + SNAPSHOT_FLAGS);
+  const form = (isPayload ? SNAPSHOT_PAYLOAD : 0) | (extension === undefined ? 0 : SNAPSHOT_EXTENDED);
+  memory.writeUInt16LE(flags | place | form, at + SNAPSHOT_FLAGS);
   memory.writeUInt32LE(key.length, at + SNAPSHOT_KEY_BYTES);
   memory.writeUInt32LE(value.length, at + SNAPSHOT_VALUE_BYTES);
   memory.writeBigInt64LE(BigInt(expiry), at + SNAPSHOT_EXPIRY);

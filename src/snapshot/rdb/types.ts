@@ -1,4 +1,4 @@
-/** Names of the RDB types that may be skipped, by type number. Feature level 1 skips all hashes and sets. */
+/** Names of the RDB types that may be skipped, by type number. A lower feature level skips more of them. */
 import { RDB_FUNCTION2, RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
 
 const NAMES: Readonly<Record<number, string>> = {

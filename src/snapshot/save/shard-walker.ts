@@ -25,10 +25,9 @@ export class ShardWalker {
     const { exports } = this.#engine;
     const number = exports.snapshotNumber();
     if (number !== this.#sender.number) this.#change(number);
-    exports.releasePieces(this.#sender.read);
     let worked = false;
     do {
-      if (exports.walk() === 0) break;
+      if (exports.releasePieces(this.#sender.read) === 0 && exports.walk() === 0) break;
       worked = true;
     } while (hasTime());
     this.#send();

@@ -1,55 +1,24 @@
-/**
- * Hashes and sets through files, the log, import and export. Round trips run with each installed program in RDB_PEERS
- * (separated by commas; by default redis-server).
- */
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Hashes and sets through files, the log, import and export. */
+import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type CreateServerOptions, createServer } from 'ringshard';
 import { expect, it } from 'vitest';
-import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import type { SnapshotKey } from '../../../src/snapshot/rdb/snapshot-key.js';
 import { dict, fetchDicts, largeDicts, linesOf, requestsFor, smallDicts } from '../../support/dicts.js';
-import { isInstalled, respServer } from '../../support/load/real-servers.js';
-import { RawClient, request } from '../../support/raw-client.js';
-import { useServers } from '../../support/servers.js';
+import { isInstalled } from '../../support/load/real-servers.js';
+import type { RawClient } from '../../support/raw-client.js';
+import { copyByDump, fileIn, PEERS, transfer, useSavingServers } from '../../support/saving-servers.js';
 import { codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
 import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
 
-const servers = useServers();
+const { newDirectory, start, startPeer } = useSavingServers();
 const codec = codecEngine();
 const samples = (withFieldExpiry: boolean) => [...smallDicts(withFieldExpiry), ...largeDicts(withFieldExpiry)];
 const KEYS = samples(true);
 /** Import and export carry TTLs, so times may drift. */
 const HOUR = 3_600_000;
 
-const fileIn = (dir: string) => join(dir, 'dump.rdb');
-
-function directoryWith(keys?: readonly SnapshotKey[]): string {
-  const dir = mkdtempSync(join(tmpdir(), 'ringshard-dicts-'));
-  servers.later(() => rmSync(dir, { recursive: true, force: true }));
-  if (keys !== undefined) writeFileSync(fileIn(dir), encodeFile(codec, keys).file);
-  return dir;
-}
-
-async function connect(port: number): Promise<RawClient> {
-  const client = await RawClient.open(port);
-  servers.later(() => client.close());
-  return client;
-}
-
-async function start(options: CreateServerOptions = {}) {
-  const server = await createServer({ enableDebugCommand: 'yes', ...options });
-  servers.later(() => server.close());
-  return { server, url: server.url, client: await connect(Number(new URL(server.url).port)) };
-}
-
-async function transfer(name: 'import' | 'export', from: string, to: string, environment = {}): Promise<void> {
-  const lines: string[] = [];
-  await runTransfer(name, [from, to], environment, { out: () => {}, error: (line) => lines.push(line) });
-  expect(lines).toEqual([]);
-}
+const directoryWith = (keys?: readonly SnapshotKey[]) => newDirectory(keys && encodeFile(codec, keys).file);
 
 async function expectKeys(client: RawClient, keys: readonly SnapshotKey[], precision = 1): Promise<void> {
   expect(linesOf(await fetchDicts(client), precision)).toEqual(linesOf(keys, precision));
@@ -73,7 +42,7 @@ it('seeds a log with them, compacts it, and starts from it with other shards', a
   await client.call('SADD', 'later', 'a');
   await client.call('BGREWRITEAOF');
   await waitFor(() => readdirSync(join(dir, 'snapshotdir')).filter((name) => name.endsWith('.rdb')).length === 2);
-  await copyByDump(client, client, KEYS);
+  await copyByDump(client, client);
   await server.close();
   rmSync(fileIn(dir));
   await expectKeys((await start({ dir, appendonly: true, shards: 3 })).client, [...KEYS, dict('set', 'later', ['a'])]);
@@ -109,21 +78,12 @@ it('imports them from a file and a server, and exports them with RINGSHARD_PASSW
   expect(linesOf(decodeFile(codec, readFileSync(path)).keys, HOUR)).toEqual(linesOf(KEYS, HOUR));
 });
 
-async function copyByDump(from: RawClient, to: RawClient, keys: readonly SnapshotKey[]): Promise<void> {
-  for (const { key, expiry } of keys) {
-    from.send(request('DUMP', key));
-    expect(await to.call('RESTORE', key, expiry, (await from.reply()) as Buffer, 'ABSTTL', 'REPLACE')).toBe('OK');
-  }
-}
-
-for (const program of (process.env.RDB_PEERS ?? 'redis-server').split(',')) {
+for (const program of PEERS) {
   it.skipIf(!isInstalled(program))(`exchanges files and payloads with ${program}`, async () => {
     const [theirs, ours] = [directoryWith(), directoryWith()];
     // Large listpacks, which are compressed as a whole.
     const options = ['--hash-max-listpack-entries', '500', '--hash-max-listpack-value', '200000'];
-    const real = await respServer(program, '--dir', theirs, '--enable-debug-command', 'yes', ...options);
-    servers.later(() => real.stop());
-    const peer = await connect((await real.start()).port);
+    const { client: peer, url: peerUrl } = await startPeer(program, theirs, ...options);
     // Of the servers with field expiry, only Redis reads RDB 12.
     const keys = samples(/redis_version:(7\.4|[89])/.test(String(await peer.call('INFO', 'server'))));
     for (const words of keys.flatMap(requestsFor)) await peer.callWith(words);
@@ -133,11 +93,11 @@ for (const program of (process.env.RDB_PEERS ?? 'redis-server').split(',')) {
     await client.call('SAVE');
     copyFileSync(fileIn(ours), fileIn(theirs));
     expect(await peer.call('DEBUG', 'RELOAD', 'NOSAVE')).toBe('OK');
-    await copyByDump(peer, client, keys);
-    await copyByDump(client, peer, keys);
+    await copyByDump(peer, client);
+    await copyByDump(client, peer);
     await expectKeys(peer, keys);
     await client.call('FLUSHALL');
-    await transfer('import', `redis://127.0.0.1:${real.port}`, url);
+    await transfer('import', peerUrl, url);
     await expectKeys(client, keys, HOUR);
   });
 }

@@ -35,7 +35,7 @@ export class SnapshotFile {
   async verify(signal: AbortSignal): Promise<Contents> {
     let last: Decoder | undefined;
     try {
-      for (const [, decoder] of fileRecords(this.#engine, this.path)) {
+      for (const [, decoder] of fileRecords(this.#engine, this.path, { now: 0, forRequests: true })) {
         last = decoder;
         await nextTurn();
         signal.throwIfAborted();
@@ -52,7 +52,7 @@ export class SnapshotFile {
   *requests(): Generator<{ readonly requests: readonly Request[]; readonly keys: number }> {
     const requests: Request[] = [];
     const parser = requestParser((request) => requests.push(request));
-    for (const [records] of fileRecords(this.#engine, this.path)) {
+    for (const [records] of fileRecords(this.#engine, this.path, { now: 0, forRequests: true })) {
       const { bytes, keys } = requestsOf(this.#engine, records, 0);
       parser.feed(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
       yield { requests: requests.splice(0), keys };

@@ -7,7 +7,7 @@
  *   zipmap     u8 pairs | (length, field, length, u8 unused bytes, value, unused bytes) ... | 255
  *   intset     u32 width | u32 count | integers
  */
-import { flagCorrupt } from "./read";
+import { expectValid, flagCorrupt } from "./read";
 import { setStored, setStoredInteger, StoredString } from "./stored-string";
 
 export const NO_CONTAINER: u32 = 0;
@@ -44,25 +44,25 @@ export function openContainer(c: Container, data: usize, length: u32): void {
   if (c.kind == IN_INTSET) {
     c.entryBytes = takeWord(c);
     c.stated = takeWord(c);
-    ensure(c.entryBytes == 2 || c.entryBytes == 4 || c.entryBytes == 8);
+    expectValid(c.entryBytes == 2 || c.entryBytes == 4 || c.entryBytes == 8);
     return;
   }
-  ensure(length != 0 && <u32>load<u8>(--c.end) == TERMINATOR);
+  expectValid(length != 0 && <u32>load<u8>(--c.end) == TERMINATOR);
   if (c.kind == IN_ZIPMAP) {
     const pairs = takeByte(c);
     c.stated = pairs < LONG_LENGTH ? <i64>pairs * 2 : UNCOUNTED;
     return;
   }
-  ensure(takeWord(c) == length);
-  if (c.kind == IN_ZIPLIST) ensure(takeWord(c) < length);
+  expectValid(takeWord(c) == length);
+  if (c.kind == IN_ZIPLIST) expectValid(takeWord(c) < length);
   const stated = load<u16>(take(c, 2));
   c.stated = stated == u16.MAX_VALUE ? UNCOUNTED : <i64>stated;
 }
 
-/** Whether an entry follows. At the end, checks that there were some, and as many as stated. */
+/** Whether an entry follows. At the end, checks that there were as many as stated. */
 export function hasEntry(c: Container): bool {
   if (c.at < c.end) return true;
-  ensure(c.entries != 0 && (c.stated == UNCOUNTED || c.stated == <i64>c.entries));
+  expectValid(c.stated == UNCOUNTED || c.stated == <i64>c.entries);
   return false;
 }
 
@@ -89,12 +89,12 @@ function readListpackEntry(c: Container, entry: StoredString): void {
   const size = <u32>(c.at - start);
   let stated = takeByte(c);
   for (let groups = 1; groups < 5 && stated < size; groups++) stated = (stated << 7) | (takeByte(c) & 0x7f);
-  ensure(stated == size);
+  expectValid(stated == size);
 }
 
 function readZiplistEntry(c: Container, entry: StoredString): void {
   const start = c.at;
-  ensure(takeLength(c) == c.entryBytes);
+  expectValid(takeLength(c) == c.entryBytes);
   const code = takeByte(c);
   if (code < 0x40) takeString(c, entry, code);
   else if (code < 0x80) takeString(c, entry, ((code & 0x3f) << 8) | takeByte(c));
@@ -116,11 +116,6 @@ function readZipmapEntry(c: Container, entry: StoredString): void {
   take(c, unused);
 }
 
-@inline
-function ensure(isValid: bool): void {
-  if (!isValid) flagCorrupt();
-}
-
 /** Consumes bytes and returns their address. If there are too few, a word can still be loaded from it. */
 function take(c: Container, bytes: u32): usize {
   const from = c.at;
@@ -139,7 +134,7 @@ function takeWord(c: Container): u32 {
 
 function takeLength(c: Container): u32 {
   const first = takeByte(c);
-  ensure(first != TERMINATOR);
+  expectValid(first != TERMINATOR);
   return first == LONG_LENGTH ? takeWord(c) : first;
 }
 

@@ -10,13 +10,14 @@ import {
   ELEMENT_EXPIRY, ELEMENT_HEADER, ELEMENT_NAME_BYTES, ELEMENT_VALUE_BYTES, SNAPSHOT_HEADER, SNAPSHOT_NOT_FIRST,
   SNAPSHOT_NOT_LAST,
 } from "../../layout/snapshot";
-import { NO_CONTAINER, openContainer } from "./container";
-import { mixWord } from "./digest";
+import { openContainer } from "./container";
+import { addElementHash } from "./digest";
 import { inputIsCorrupt, isStopped, plainData, readPosition, unpack } from "./read";
-import { addFlag, countRecord, hashElement, hashHead } from "./record";
+import { READ_BODY, READ_ELEMENT, READ_END, storedBody, storedName, storedValue, ValueReader } from "./reader";
+import { addFlag, countValue, hashElement } from "./record";
 import { beginRecord, forgetAttributes, handOver, LONG_VALUE, recordBuffer } from "./record-buffer";
 import { codec, VALUE_READER } from "./state";
-import { openValue, readElement, storedBody, storedName, storedValue, ValueReader } from "./value-reader";
+import { openValue, readNext } from "./value-reader";
 
 /** Each element takes this many extra bytes of its buffer, which bounds the time that a shard needs for one buffer. */
 const ELEMENT_COST: u32 = 64;
@@ -29,16 +30,14 @@ function valueReader(): ValueReader {
 /** Call after reading the key. Has no effect if the input is short. */
 export function beginElements(rdbType: u32, key: usize, keyBytes: u32): void {
   const c = codec();
-  const reader = valueReader();
-  if (!openValue(reader, rdbType, c.isValkey != 0)) return;
-  const body = storedBody(reader);
-  if (reader.kind != NO_CONTAINER) openContainer(reader, plainData(body, CODEC_VALUE), body.length);
+  if (!openValue(valueReader(), rdbType, c.isValkey != 0)) return;
   moveBytes(CODEC_KEY, key, keyBytes);
   c.keyBytes = keyBytes;
   c.shard = shardAmong(key, keyBytes, c.shards);
   c.isExtended = 0;
   c.isInValue = true;
   c.hasParts = false;
+  c.hasExpired = false;
   c.hash = 0;
 }
 
@@ -77,9 +76,15 @@ export function decodeElements(): u32 {
 /** Makes the reader hold the next element that has not expired. */
 function peekElement(): bool {
   const c = codec();
-  while (!c.hasElement && readElement(valueReader())) {
+  const reader = valueReader();
+  while (!c.hasElement && !isStopped()) {
+    const result = readNext(reader);
+    if (result == READ_END || isStopped()) break;
     c.consumed = <u32>readPosition();
-    c.hasElement = valueReader().expiry > c.now;
+    const body = storedBody(reader);
+    if (result == READ_BODY) openContainer(reader, plainData(body, CODEC_VALUE), body.length);
+    else if (reader.expiry <= c.now) c.hasExpired = true;
+    else c.hasElement = result == READ_ELEMENT;
   }
   return c.hasElement;
 }
@@ -91,21 +96,21 @@ function takeElement(element: usize, value: usize): void {
   store<u32>(element, storedValue(reader).length, ELEMENT_VALUE_BYTES);
   store<i64>(element, reader.expiry == NEVER ? 0 : reader.expiry, ELEMENT_EXPIRY);
   unpack(storedName(reader), element + ELEMENT_HEADER);
-  codec().hash += hashElement(element, value);
+  codec().hash = addElementHash(reader.type, codec().hash, hashElement(element, value));
   codec().hasElement = false;
 }
 
-/** Writes the last part, whose elements end at `end`. */
+/** Writes the last part, whose elements end at `end`. A key without elements is dropped, as Redis does. */
 function endElements(end: usize, isEmpty: bool): u32 {
   const c = codec();
   const buffer = recordBuffer(c.shard);
   if (isEmpty && !c.hasParts) {
-    c.expired++;
+    if (c.hasExpired) c.expired++;
   } else {
     if (isEmpty && aligned(end) > buffer.end) return askForBuffer(0);
     const record = buffer.at;
     buffer.at = closePart(end, 0);
-    countRecord(mixWord(hashHead(record), c.hash));
+    countValue(record, c.hash);
   }
   forgetAttributes();
   c.isInValue = false;

@@ -3,38 +3,37 @@
  * (`codecConsumed`), and drains a shard's record buffer when it is full. The file is known to be intact only at its
  * end, so clients must not see the data before then.
  */
-import { copyBytes } from "../../base/bytes";
-import { shardAmong } from "../../index/placement";
-import { TYPE_STRING } from "../../keyspace/item";
+import { moveBytes } from "../../base/bytes";
+import { TYPE_STREAM } from "../../keyspace/item";
 import {
-  CODEC_KEY, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL, DECODE_MORE,
-  DECODE_SIZE, DECODE_UNKNOWN,
+  CODEC_KEY, CODEC_STRING_MAX, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL,
+  DECODE_MORE, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
 } from "../../layout/codec";
 import {
-  RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FREQ, RDB_FUNCTION2,
-  RDB_HASH_TEMPLATE, RDB_IDLE, RDB_KEY_META, RDB_MODULE_AUX, RDB_RESIZEDB, RDB_SELECTDB, RDB_SLOT_IMPORT, RDB_SLOT_INFO,
-  RDB_STRING,
+  RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FOOTER, RDB_FREQ,
+  RDB_FUNCTION2, RDB_HASH_TEMPLATE, RDB_IDLE, RDB_KEY_META, RDB_MODULE_AUX, RDB_RESIZEDB, RDB_SELECTDB, RDB_SLOT_IMPORT,
+  RDB_SLOT_INFO, RDB_STRING,
 } from "../../layout/rdb";
-import { SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from "../../layout/snapshot";
+import { SNAPSHOT_EXTENSION, SNAPSHOT_PAYLOAD } from "../../layout/snapshot";
 import { hasLevel, levelOfRdbType } from "../../level";
 import { beginElements, decodeElements } from "./decode-elements";
-import { mixBytes } from "./digest";
 import {
   inputIsCorrupt, inputIsShort, inputShortfall, lastStringData, lastStringLength, openChunk, readByte, readBytes,
   readPlainLength, readPosition, readString,
 } from "./read";
-import { countRecord, EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST, hashHead } from "./record";
-import { beginRecord, dropIfExpired, forgetAttributes, handOver, LONG_VALUE, recordBuffer } from "./record-buffer";
+import { EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST } from "./record";
+import { dropIfExpired, forgetAttributes, putStringRecord } from "./record-buffer";
 import {
   beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT,
   TEMPLATE_LAYOUT,
 } from "./skip";
 import { codec, SKIPPED } from "./state";
-import { typeOfRdbType } from "./value-reader";
+import { typeOfRdbType } from "./types";
 
 /** Starts decoding; call after `initCodec`. With `now` 0, expired keys are kept. */
-export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: bool): void {
+export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: bool, forRequests: bool): void {
   const c = codec();
+  c.forRequests = forRequests;
   c.isValkey = isValkey;
   c.shards = shards;
   c.databases = databases;
@@ -86,9 +85,14 @@ export function decode(from: usize, end: usize): u32 {
   openChunk(from, end);
   while (true) {
     c.consumed = <u32>readPosition();
-    if (c.step != 0 && !skip(end)) return inputIsCorrupt() ? DECODE_DAMAGED : DECODE_MORE;
+    if (c.step != 0) {
+      const start = readPosition();
+      const isSkipped = skip(end);
+      if (c.payloadBytes != 0 && !extendPayload(start, c.consumed - <u32>start)) return DECODE_TOO_LARGE;
+      if (!isSkipped) return inputIsCorrupt() ? DECODE_DAMAGED : DECODE_MORE;
+    }
     c.consumed = <u32>readPosition();
-    const reason = c.isInValue ? decodeElements() : decodeOpcode();
+    const reason = c.isInValue ? decodeElements() : c.payloadBytes != 0 ? endPayload() : decodeOpcode();
     if (inputIsShort()) return DECODE_MORE;
     if (inputIsCorrupt()) return DECODE_DAMAGED;
     if (reason == DECODE_FULL || reason == DECODE_UNKNOWN) return reason;
@@ -174,10 +178,14 @@ function decodeOther(type: u32): u32 {
     return DECODE_UNKNOWN;
   }
   if (!readString(CODEC_KEY)) return DECODE_MORE;
-  if (typeOfRdbType(type, codec().isValkey != 0) == 0 || !hasLevel(levelOfRdbType(type))) {
+  const itemType = typeOfRdbType(type, codec().isValkey != 0);
+  if (itemType == 0 || !hasLevel(levelOfRdbType(type))) {
     countAndSkip(type, layout);
     forgetAttributes();
   } else if (dropIfExpired()) {
+    beginSkip(layout);
+  } else if (itemType == TYPE_STREAM && codec().forRequests) {
+    beginPayload(type, lastStringData(), lastStringLength());
     beginSkip(layout);
   } else {
     beginElements(type, lastStringData(), lastStringLength());
@@ -213,23 +221,28 @@ function decodeString(): u32 {
   const key = lastStringData();
   const keyBytes = lastStringLength();
   if (!readString(CODEC_VALUE)) return DECODE_MORE;
+  return dropIfExpired() ? DECODE_MORE : putStringRecord(key, keyBytes, lastStringData(), lastStringLength(), 0);
+}
+
+/** No command but RESTORE recreates a stream exactly, so its bytes are collected while they are skipped. */
+function beginPayload(rdbType: u32, key: usize, keyBytes: u32): void {
+  moveBytes(CODEC_KEY, key, keyBytes);
+  store<u8>(CODEC_VALUE, rdbType);
+  codec().keyBytes = keyBytes;
+  codec().payloadBytes = 1;
+}
+
+function extendPayload(from: usize, bytes: u32): bool {
   const c = codec();
-  if (dropIfExpired()) return DECODE_MORE;
-  const isLong = lastStringLength() >= LONG_VALUE;
-  const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
-  const size = (base + (isLong ? 4 : lastStringLength()) + 7) & ~7;
-  const shard = shardAmong(key, keyBytes, c.shards);
-  const buffer = recordBuffer(shard);
-  const record = buffer.at;
-  c.shard = shard;
-  c.firstBytes = size;
-  if (record + size > buffer.end) return DECODE_FULL;
-  beginRecord(record, TYPE_STRING, size, key, keyBytes, lastStringLength());
-  const hash = mixBytes(hashHead(record), lastStringData(), lastStringLength());
-  countRecord(hash);
-  forgetAttributes();
-  if (isLong) return handOver(record, lastStringData(), lastStringLength());
-  copyBytes(record + base, lastStringData(), lastStringLength());
-  buffer.at += size;
-  return DECODE_MORE;
+  if (c.payloadBytes + bytes + RDB_FOOTER > CODEC_STRING_MAX) return false;
+  moveBytes(CODEC_VALUE + c.payloadBytes, from, bytes);
+  c.payloadBytes += bytes;
+  return true;
+}
+
+function endPayload(): u32 {
+  const c = codec();
+  const reason = putStringRecord(CODEC_KEY, c.keyBytes, CODEC_VALUE, c.payloadBytes, SNAPSHOT_PAYLOAD);
+  if (reason != DECODE_FULL) c.payloadBytes = 0;
+  return reason;
 }

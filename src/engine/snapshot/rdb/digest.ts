@@ -2,6 +2,7 @@
  * The digest by which replicas compare their data: the sum of a hash of each key with its value and metadata. It is
  * independent of key order and shard count. It detects accidents, not tampering.
  */
+import { TYPE_LIST, TYPE_STREAM } from "../../keyspace/item";
 const FACTOR: u64 = 0x9e3779b97f4a7c15;
 
 @inline
@@ -18,10 +19,16 @@ export function mixBytes(hash: u64, at: usize, length: u32): u64 {
   return left == 0 ? hash : mixWord(hash, load<u64>(at) & ((<u64>1 << (left << 3)) - 1));
 }
 
-/** Starts the hash of an element; its name and value follow. The hash of a dict is the sum over its elements. */
+/** Starts the hash of an element; its name and value follow. */
 @inline
 export function beginElementHash(nameBytes: u32, valueBytes: u32, expiry: i64): u64 {
   return mixWord(mixWord(nameBytes, <u64>valueBytes << 32), expiry);
+}
+
+/** Adds an element's hash to that of its value. Order matters unless it is arbitrary or follows from the elements. */
+@inline
+export function addElementHash(type: u32, sum: u64, hash: u64): u64 {
+  return type == TYPE_LIST || type == TYPE_STREAM ? mixWord(sum, hash) : sum + hash;
 }
 
 /** Finalises a hash before it is added to the sum. */

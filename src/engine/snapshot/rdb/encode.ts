@@ -4,28 +4,31 @@
  *
  * RDB has no place for memcached's fields. They go into an AUX field before the key, which other readers skip.
  */
+import { moveBytes } from "../../base/bytes";
 import { spanData, spanLength } from "../../base/span";
-import { formatDraft } from "../../dict/version";
-import { TYPE_HASH, TYPE_SET, TYPE_STRING } from "../../keyspace/item";
+import { TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
 import { CODEC_OUTPUT } from "../../layout/codec";
-import { SCRATCH_EMPTY } from "../../layout/memory";
+import { RDB_OUTPUT } from "../../layout/memory";
 import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING } from "../../layout/rdb";
 import {
   SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION, SNAPSHOT_KEY_BYTES,
-  SNAPSHOT_NODES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_NODES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
+import { readPayloadType } from "../../serial/payload";
+import { isDictType } from "../../value/any-version";
 import { crc64, crc64OfZeros } from "./crc64";
+import { surveyElement, writeElementExpiry } from "./dict-writer";
+import { addElementHash, mixBytes } from "./digest";
+import { beginRecordValue, Fragment, fragmentData, recordWriter } from "./encode-nodes";
+import { readPosition } from "./read";
 import {
-  beginWriter, isWritten, writeDictHead, writeElementExpiry, writeSome, writtenType, writtenVersion,
-} from "./dict-writer";
-import { mixBytes, mixWord } from "./digest";
-import { beginRecordValue, recordWriter } from "./encode-nodes";
-import {
-  countRecord, elementAfter, elementExpiry, elementName, elementValue, EXTENSION_NAME, EXTENSION_NAME_BYTES,
+  countRecord, countValue, elementAfter, elementExpiry, elementName, elementValue, EXTENSION_NAME, EXTENSION_NAME_BYTES,
   EXTENSION_NAME_LAST, hasFlag, hashElement, hashHead, isExtended, partEnd, recordKey, recordType, recordValue,
 } from "./record";
 import { codec, SIZES } from "./state";
-import { writeLength, writeString } from "./write";
+import { versionOfRdbType } from "./types";
+import { beginWriter, writeSome, writeValueHead } from "./value-writer";
+import { writeInt64, writeLength, writeString } from "./write";
 
 /** Sets a database's key counts for RESIZEDB, which lets readers presize their tables. */
 export function setDatabaseSize(database: u32, keys: u32, volatile: u32): void {
@@ -89,79 +92,102 @@ function writeHead(to: usize, record: usize, rdbType: u32 = RDB_STRING): usize {
   return writeString(to + 1, recordKey(record), load<u32>(record, SNAPSHOT_KEY_BYTES));
 }
 
+/** Call after copying fragments to RDB_OUTPUT. */
+export function setFragments(end: usize): void {
+  codec().fragment = RDB_OUTPUT;
+  codec().fragmentsEnd = end;
+}
+
 /**
- * Encodes records up to `end` or the first with a blob or nodes (see `codecConsumed`). The output is at most twice the
- * size of the input. Returns its end.
+ * Encodes records up to `end`, or the first that has a blob or needs more fragments (see `codecConsumed`). The output
+ * is at most twice the size of the input. Returns its end.
  */
 export function encodeRecords(from: usize, end: usize, to: usize): usize {
-  const start = to;
-  for (; from < end && !hasFlag(from, SNAPSHOT_BLOB | SNAPSHOT_NODES); from += load<u32>(from, SNAPSHOT_SIZE)) {
-    if (recordType(from) != TYPE_STRING) {
-      to = writePacked(to, from, true);
-      continue;
-    }
-    const value = recordValue(from);
-    const valueBytes = load<u32>(from, SNAPSHOT_VALUE_BYTES);
-    to = writeString(writeHead(to, from), value, valueBytes);
-    countRecord(mixBytes(hashHead(from), value, valueBytes));
-  }
-  codec().consumed = <u32>from;
-  addToCrc(start, <u32>(to - start));
-  return to;
+  const outputEnd = convertRecords(from, end, to, true);
+  addToCrc(to, <u32>(outputEnd - to));
+  return outputEnd;
 }
 
 /** Like `encodeRecords`, but computes only the digest. */
 export function digestRecords(from: usize, end: usize): void {
-  for (; from < end && !hasFlag(from, SNAPSHOT_BLOB | SNAPSHOT_NODES); from += load<u32>(from, SNAPSHOT_SIZE)) {
-    if (recordType(from) != TYPE_STRING) writePacked(CODEC_OUTPUT, from, false);
-    else countRecord(mixBytes(hashHead(from), recordValue(from), load<u32>(from, SNAPSHOT_VALUE_BYTES)));
-  }
-  codec().consumed = <u32>from;
+  convertRecords(from, end, CODEC_OUTPUT, false);
 }
 
-function writePacked(to: usize, record: usize, compresses: bool): usize {
-  if (!beginRecordValue(record, compresses)) return to;
-  to = writeValueHead(record, to);
-  while (!isWritten(recordWriter())) to = writeSome(recordWriter(), to);
-  countValue(record);
+function convertRecords(record: usize, end: usize, to: usize, writes: bool): usize {
+  const c = codec();
+  while (record < end && !hasFlag(record, SNAPSHOT_BLOB)) {
+    if (hasFlag(record, SNAPSHOT_NODES)) {
+      if (c.fragment == c.fragmentsEnd) break;
+      const fragment = changetype<Fragment>(c.fragment);
+      c.fragment = fragmentData(fragment) + fragment.bytes;
+      if (!fragment.isOmitted) to = copyFragment(to, record, fragment);
+      if (!fragment.isLast) continue;
+    } else if (recordType(record) != TYPE_STRING) {
+      to = writePacked(to, record, writes);
+    } else {
+      const value = recordValue(record);
+      const valueBytes = load<u32>(record, SNAPSHOT_VALUE_BYTES);
+      if (hasFlag(record, SNAPSHOT_PAYLOAD)) to = copyPayload(to, record, value + valueBytes);
+      else if (writes) to = writeString(writeHead(to, record), value, valueBytes);
+      countRecord(mixBytes(hashHead(record), value, valueBytes));
+    }
+    record += load<u32>(record, SNAPSHOT_SIZE);
+  }
+  c.consumed = <u32>record;
   return to;
 }
 
-/** Writes a record up to the first element of `recordWriter`. The caller updates the checksum. */
-export function writeValueHead(record: usize, to: usize): usize {
-  const c = codec();
+function copyFragment(to: usize, record: usize, fragment: Fragment): usize {
+  if (fragment.isFirst) to = writeTypedHead(to, record, fragment.rdbType);
+  if (fragment.isLast) countValue(record, fragment.sum);
+  moveBytes(to, fragmentData(fragment), fragment.bytes);
+  return to + fragment.bytes;
+}
+
+function copyPayload(to: usize, record: usize, end: usize): usize {
+  to = writeTypedHead(to, record, readPayloadType(recordValue(record), end));
+  const bytes = <u32>(end - readPosition());
+  moveBytes(to, readPosition(), bytes);
+  return to + bytes;
+}
+
+function writePacked(to: usize, record: usize, compresses: bool): usize {
+  if (!beginRecordValue(record, codec().ahead, compresses)) return to;
   const writer = recordWriter();
-  c.version = max(c.version, writtenVersion(writer));
-  return writeDictHead(writer, writeHead(to, record, writtenType(writer, recordType(record))), c.ahead);
+  to = writeTypedHead(to, record, writer.rdbType);
+  while (!writer.isDone) to = writeSome(writer, to);
+  countValue(record, writer.sum);
+  return to;
 }
 
-/** Counts the record whose elements `recordWriter` has written. */
-export function countValue(record: usize): void {
-  countRecord(mixWord(hashHead(record), recordWriter().sum));
+function writeTypedHead(to: usize, record: usize, rdbType: u32): usize {
+  codec().version = max(codec().version, versionOfRdbType(rdbType));
+  return writeHead(to, record, rdbType);
 }
 
-/** For a key that comes in parts: call with each part, before `encodePart`. */
+/** For a key that comes in parts, which a stream may not: call with each part, before `encodePart`. */
 export function countPart(record: usize): void {
-  const writer = recordWriter();
-  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) beginWriter(writer, formatDraft(SCRATCH_EMPTY, TYPE_SET), 0, true);
+  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) beginWriter(recordWriter(), recordType(record), 0, 0, codec().ahead);
   for (let element = recordValue(record); element < partEnd(record); element = elementAfter(record, element)) {
-    writer.live++;
-    writer.earliest = min(writer.earliest, elementExpiry(element));
+    surveyElement(recordWriter(), elementExpiry(element));
   }
 }
 
 export function encodePart(record: usize, to: usize): usize {
   const start = to;
   const writer = recordWriter();
-  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) to = writeValueHead(record, to);
+  const type = writer.type;
+  if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) to = writeValueHead(writer, writeTypedHead(to, record, writer.rdbType));
   for (let element = recordValue(record); element < partEnd(record); element = elementAfter(record, element)) {
     const name = elementName(element);
     const value = elementValue(element);
-    to = writeString(writeElementExpiry(writer, to, elementExpiry(element)), spanData(name), spanLength(name));
-    if (recordType(record) == TYPE_HASH) to = writeString(to, spanData(value), spanLength(value));
-    writer.sum += hashElement(element, spanData(value));
+    to = writeElementExpiry(writer, to, elementExpiry(element));
+    if (isDictType(type)) to = writeString(to, spanData(name), spanLength(name));
+    if (type != TYPE_SET) to = writeString(to, spanData(value), spanLength(value));
+    if (type == TYPE_ZSET) to = writeInt64(to, load<i64>(spanData(name)));
+    writer.sum = addElementHash(type, writer.sum, hashElement(element, spanData(value)));
   }
-  if (!hasFlag(record, SNAPSHOT_NOT_LAST)) countValue(record);
+  if (!hasFlag(record, SNAPSHOT_NOT_LAST)) countValue(record, writer.sum);
   addToCrc(start, <u32>(to - start));
   return to;
 }

@@ -32,10 +32,15 @@ export function flagCorrupt(): void {
 }
 
 @inline
+export function expectValid(isValid: bool): void {
+  if (!isValid) isDamaged = true;
+}
+
+@inline
 export function hasBytes(count: u32): bool {
   if (count <= <u32>(chunkEnd - at)) return true;
+  if (!isShort) missing = count - <u32>(chunkEnd - at);
   isShort = true;
-  missing = count - <u32>(chunkEnd - at);
   return false;
 }
 
@@ -50,6 +55,12 @@ export function readBytes(count: u32): usize {
   if (!hasBytes(count)) return 0;
   at += count;
   return at - count;
+}
+
+/** Reads 8 bytes, little endian. */
+export function readInt64(): i64 {
+  const from = readBytes(8);
+  return from == 0 ? 0 : load<i64>(from);
 }
 
 export function readLength(): u64 {

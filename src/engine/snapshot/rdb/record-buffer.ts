@@ -1,11 +1,14 @@
 /** The decoder's output: a buffer of records for each shard, which the host supplies and drains. */
 import { copyBytes } from "../../base/bytes";
-import { DECODE_LONG } from "../../layout/codec";
+import { shardAmong } from "../../index/placement";
+import { TYPE_STRING } from "../../keyspace/item";
+import { DECODE_FULL, DECODE_LONG, DECODE_MORE } from "../../layout/codec";
 import {
   SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
   SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
-import { addFlag } from "./record";
+import { mixBytes } from "./digest";
+import { addFlag, countRecord, hashHead } from "./record";
 import { codec, RECORD_BUFFERS } from "./state";
 
 /** Values of this length or more are handed over separately, which bounds the record buffers. */
@@ -81,4 +84,26 @@ export function handOver(record: usize, value: usize, valueBytes: u32): u32 {
   c.second = <u32>value;
   c.secondBytes = valueBytes;
   return DECODE_LONG;
+}
+
+/** Writes the record of a string. Returns DECODE_..., where DECODE_MORE means continue. */
+@inline
+export function putStringRecord(key: usize, keyBytes: u32, value: usize, valueBytes: u32, flags: u32): u32 {
+  const c = codec();
+  const isLong = valueBytes >= LONG_VALUE;
+  const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
+  const size = (base + (isLong ? 4 : valueBytes) + 7) & ~7;
+  c.shard = shardAmong(key, keyBytes, c.shards);
+  c.firstBytes = size;
+  const buffer = recordBuffer(c.shard);
+  const record = buffer.at;
+  if (record + size > buffer.end) return DECODE_FULL;
+  beginRecord(record, TYPE_STRING, size, key, keyBytes, valueBytes);
+  if (flags != 0) addFlag(record, flags);
+  countRecord(mixBytes(hashHead(record), value, valueBytes));
+  forgetAttributes();
+  if (isLong) return handOver(record, value, valueBytes);
+  copyBytes(record + base, value, valueBytes);
+  buffer.at += size;
+  return DECODE_MORE;
 }

@@ -1,12 +1,11 @@
 /** Records of a snapshot (engine/layout/snapshot.ts), as the codec sees them. */
 import { span, Span, spanData, spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
-import { Dict } from "../../dict/header";
 import { TYPE_STRING } from "../../keyspace/item";
 import {
   ELEMENT_EXPIRY, ELEMENT_HEADER, ELEMENT_NAME_BYTES, ELEMENT_VALUE_BYTES, SNAPSHOT_BLOB, SNAPSHOT_CAS,
-  SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_DICT, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
-  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
+  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../../layout/snapshot";
 import { beginElementHash, endHash, mixBytes, mixWord } from "./digest";
 import { codec } from "./state";
@@ -45,9 +44,9 @@ export function recordValue(record: usize): usize {
   return recordKey(record) + load<u32>(record, SNAPSHOT_KEY_BYTES);
 }
 
-/** The dict in a record from a shard. */
-export function recordDict(record: usize): Dict {
-  return changetype<Dict>(recordValue(record) + SNAPSHOT_DICT);
+/** The Dict or TreeValue in a record from a shard. */
+export function recordVersion(record: usize): usize {
+  return recordValue(record) + SNAPSHOT_VERSION;
 }
 
 /** End of a part's elements, which start at `recordValue`. */
@@ -108,4 +107,9 @@ export function countRecord(hash: u64): void {
   const c = codec();
   c.keys++;
   c.digest += endHash(hash);
+}
+
+/** Counts a key whose elements have the digest `sum`. */
+export function countValue(record: usize, sum: u64): void {
+  countRecord(mixWord(hashHead(record), sum));
 }

@@ -1,17 +1,24 @@
 /** Converts snapshot records to RESP requests, for import into a running server. Expiry times become TTLs. */
 import { copyBytes } from "../../base/bytes";
 import { digitCount, writeUnsigned } from "../../base/decimal";
+import { writeDouble } from "../../base/print-double";
 import { Span, spanData, spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
-import { TYPE_HASH, TYPE_STRING } from "../../keyspace/item";
+import { TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
+import { SCRATCH_LIST } from "../../layout/memory";
+import { RDB_FOOTER } from "../../layout/rdb";
 import {
-  SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_KEY_BYTES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_SIZE,
-  SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_KEY_BYTES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD,
+  SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
+import { readPayloadType, writeFooter } from "../../serial/payload";
+import { isDictType } from "../../value/any-version";
+import { readPosition } from "./read";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
 } from "./record";
 import { codec } from "./state";
+import { versionOfRdbType } from "./types";
 
 const CRLF: u16 = 0x0a0d;
 
@@ -21,16 +28,19 @@ function writeCrlf(to: usize): usize {
   return to + 2;
 }
 
-function writeBulk(to: usize, data: usize, length: u32): usize {
+function beginBulk(to: usize, length: u32): usize {
   store<u8>(to, 0x24);
-  to = writeCrlf(writeUnsigned(to + 1, length));
+  return writeCrlf(writeUnsigned(to + 1, length));
+}
+
+function writeBulk(to: usize, data: usize, length: u32): usize {
+  to = beginBulk(to, length);
   copyBytes(to, data, length);
   return writeCrlf(to + length);
 }
 
 function writeNumber(to: usize, n: u64): usize {
-  store<u8>(to, 0x24);
-  return writeCrlf(writeUnsigned(writeCrlf(writeUnsigned(to + 1, digitCount(n))), n));
+  return writeCrlf(writeUnsigned(beginBulk(to, digitCount(n)), n));
 }
 
 function writeSpan(to: usize, bytes: Span): usize {
@@ -38,8 +48,7 @@ function writeSpan(to: usize, bytes: Span): usize {
 }
 
 function writeWord(to: usize, word: string): usize {
-  store<u8>(to, 0x24);
-  to = writeCrlf(writeUnsigned(to + 1, word.length));
+  to = beginBulk(to, word.length);
   for (let i = 0; i < word.length; i++) store<u8>(to++, word.charCodeAt(i));
   return writeCrlf(to);
 }
@@ -63,19 +72,42 @@ function writeSet(to: usize, record: usize, now: i64, value: usize): usize {
   return expiry == 0 ? to : writeNumber(writeWord(to, "PX"), expiry - now);
 }
 
+/** The payload gets the lowest version that has its type, and loses any module metadata. */
+function writeRestore(to: usize, record: usize, now: i64, value: usize): usize {
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
+  const start = value == 0 ? recordValue(record) : value;
+  const end = start + load<u32>(record, SNAPSHOT_VALUE_BYTES);
+  const version = versionOfRdbType(readPayloadType(start, end));
+  const bytes = <u32>(end - readPosition()) + 1;
+  to = writeNumber(writeKeyCommand(to, "RESTORE", record, 3), expiry == 0 ? 0 : expiry - now);
+  to = beginBulk(to, bytes + RDB_FOOTER);
+  copyBytes(to, end - bytes, bytes);
+  return writeWord(writeCrlf(writeFooter(to, to + bytes, version, 0)), "REPLACE");
+}
+
+function writeScore(to: usize, score: f64): usize {
+  return writeBulk(to, SCRATCH_LIST, <u32>(writeDouble(SCRATCH_LIST, score) - SCRATCH_LIST));
+}
+
+function addCommandOf(type: u32): string {
+  return type == TYPE_HASH ? "HSET" : type == TYPE_SET ? "SADD" : type == TYPE_LIST ? "RPUSH" : "ZADD";
+}
+
 /** A TTL of 0 deletes what has expired since it was read. */
 function writePart(to: usize, record: usize, now: i64, value: usize): usize {
-  const isHash = recordType(record) == TYPE_HASH;
+  const type = recordType(record);
+  const hasPairs = type == TYPE_HASH || type == TYPE_ZSET;
   const first = recordValue(record);
   const end = partEnd(record);
   let args: u32 = 0;
-  for (let element = first; element < end; element = elementAfter(record, element)) args += isHash ? 2 : 1;
+  for (let element = first; element < end; element = elementAfter(record, element)) args += hasPairs ? 2 : 1;
   if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) to = writeKeyCommand(to, "DEL", record, 0);
-  if (args != 0) to = writeKeyCommand(to, isHash ? "HSET" : "SADD", record, args);
+  if (args != 0) to = writeKeyCommand(to, addCommandOf(type), record, args);
   for (let element = first; element < end; element = elementAfter(record, element)) {
     const inline = elementValue(element);
-    to = writeSpan(to, elementName(element));
-    if (isHash) to = writeBulk(to, value == 0 ? spanData(inline) : value, spanLength(inline));
+    if (isDictType(type)) to = writeSpan(to, elementName(element));
+    if (type == TYPE_ZSET) to = writeScore(to, load<f64>(spanData(elementName(element))));
+    if (type != TYPE_SET) to = writeBulk(to, value == 0 ? spanData(inline) : value, spanLength(inline));
   }
   for (let element = first; element < end; element = elementAfter(record, element)) {
     if (elementExpiry(element) == NEVER) continue;
@@ -103,7 +135,9 @@ export function writeRequests(from: usize, end: usize, to: usize, now: f64, valu
       to = writeNumber(writeCommand(to, "SELECT", 1), database);
       c.selected = database + 1;
     }
-    to = recordType(from) == TYPE_STRING ? writeSet(to, from, <i64>now, value) : writePart(to, from, <i64>now, value);
+    if (recordType(from) != TYPE_STRING) to = writePart(to, from, <i64>now, value);
+    else if (hasFlag(from, SNAPSHOT_PAYLOAD)) to = writeRestore(to, from, <i64>now, value);
+    else to = writeSet(to, from, <i64>now, value);
     if (!hasFlag(from, SNAPSHOT_NOT_LAST)) c.keysSet++;
   }
   return to;

@@ -18,6 +18,9 @@ export class Codec {
   ahead: i64;
   /** The RDB version that the keys encoded so far need. */
   version: u32;
+  /** The unread fragments (encode-nodes.ts). */
+  fragment: usize;
+  fragmentsEnd: usize;
 
   /** Attributes of the file's next key. */
   expiry: i64;
@@ -32,6 +35,11 @@ export class Codec {
   /** A part of it has been written; an element has been read but not written. */
   hasParts: bool;
   hasElement: bool;
+  /** An element of it had expired. */
+  hasExpired: bool;
+  /** Streams become SNAPSHOT_PAYLOAD records. Bytes of the current one at CODEC_VALUE, or 0. */
+  forRequests: bool;
+  payloadBytes: u32;
 
   /** skip.ts: position and end in the layout string, open loops, and bytes left to skip. */
   step: u32;

@@ -35,6 +35,13 @@ export function writeLongLength(to: usize, length: u64): usize {
   return to + 9;
 }
 
+/** Writes 8 bytes, little endian. */
+@inline
+export function writeInt64(to: usize, word: i64): usize {
+  store<i64>(to, word);
+  return to + 8;
+}
+
 /** Writes the integer encoding if the text is a canonical 32-bit integer. Otherwise returns 0. */
 function writeInteger(to: usize, data: usize, length: u32): usize {
   if (!readSigned(data, length)) return 0;

@@ -88,8 +88,8 @@ describe('the decoder', () => {
   it('skips and counts unsupported types', () => {
     for (const chunkBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { chunkBytes });
-      expect(keys).toHaveLength(15);
-      const expected = { list: 2, 'sorted set': 2, stream: 1, 'function library': 1 };
+      expect(keys).toHaveLength(19);
+      const expected = { stream: 1, 'function library': 1 };
       expect(decoder.skipped).toEqual(expected);
     }
   });
@@ -108,7 +108,6 @@ describe('the decoder', () => {
       '81 0000000000000001 02 05 05 03616263 03 00000000 04 0000000000000000 01 07 00',
       'module value',
     ],
-    ['a sorted set in the old format', 3, '02 0161 03312e35 0162 fe', 'sorted set'],
   ])('skips %s', (_, type, value, name) => {
     const { keys, decoder } = decodeFile(engine, fileWith(type, value));
     expect(decoder.skipped).toEqual({ [name]: 1 });

@@ -129,9 +129,6 @@ describe.each([
 });
 
 it.each([
-  ['an empty set', '02 00'],
-  ['an empty listpack', '10 07 07000000 0000 ff'],
-  ['an empty intset', '0b 08 02000000 00000000'],
   ['an intset of width 0', '0b 0a 00000000 01000000 0100'],
   ['a count that is too high', '02 81ffffffffffffffff 0161'],
   ['a count that is too low', '02 01 0161 0162'],

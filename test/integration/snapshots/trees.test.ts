@@ -1,0 +1,91 @@
+/** Lists, sorted sets and streams through files, the log, import and export. */
+import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { isInstalled } from '../../support/load/real-servers.js';
+import type { RawClient, Word } from '../../support/raw-client.js';
+import { fetchTrees, largeTrees, NEWER_STREAMS, SMALL_TREES } from '../../support/saved-trees.js';
+import { copyByDump, fileIn, PEERS, transfer, useSavingServers } from '../../support/saving-servers.js';
+import { names } from '../../support/values.js';
+import { waitFor } from '../../support/wait.js';
+
+const { newDirectory, start, startPeer } = useSavingServers();
+const COMMON = [...SMALL_TREES, ...largeTrees()];
+const ALL = [...COMMON, ...NEWER_STREAMS];
+
+/** Runs the requests, and returns the contents. */
+async function fill(client: RawClient, requests: readonly Word[][]): ReturnType<typeof fetchTrees> {
+  for (const words of requests)
+    if (!String(words[0]).startsWith('X')) expect(String(await client.callWith(words))).not.toMatch(/^-/);
+  return fetchTrees(client);
+}
+
+it('saves them, seeds a log with the file, compacts it, and starts from it with other shards', async () => {
+  const dir = newDirectory();
+  const first = await start({ dir, shards: 4 });
+  const expected = await fill(first.client, ALL);
+  await first.client.call('SAVE');
+  await first.server.close();
+  await expect(start({ dir, appendonly: true, maxFeatureLevel: 2 })).rejects.toThrow(/3 lists.*max-feature-level 2/);
+  const { server, client } = await start({ dir, appendonly: true, shards: 1 });
+  await client.call('DEL', 'missing');
+  await client.call('BGREWRITEAOF');
+  await waitFor(() => readdirSync(join(dir, 'snapshotdir')).filter((name) => name.endsWith('.rdb')).length === 2);
+  await copyByDump(client, client);
+  await server.close();
+  rmSync(fileIn(dir));
+  expect(await fetchTrees((await start({ dir, appendonly: true, shards: 3 })).client)).toEqual(expected);
+});
+
+it('imports them from a server and a file, and exports them', async () => {
+  const [first, second] = [await start({ shards: 2 }), await start()];
+  const expected = await fill(first.client, ALL);
+  await second.client.call('RPUSH', 'list', 'replaced');
+  await transfer('import', first.url, second.url);
+  const path = fileIn(newDirectory());
+  await transfer('export', second.url, path);
+  await first.client.call('FLUSHALL');
+  await first.client.call('RPUSH', 'list', 'replaced');
+  await transfer('import', path, first.url);
+  expect(await fetchTrees(first.client)).toEqual(expected);
+});
+
+it('loads its own file when it is full and may not evict', async () => {
+  const options = { dir: newDirectory(), shards: 1, maxmemory: '8mb' };
+  const { server, client } = await start(options);
+  const pairs = names('', 150).flatMap((i) => [(Number(i) * 7) % 150, `${i}${'v'.repeat(100)}`]);
+  const writeOf = (i: number) =>
+    [
+      ['RPUSH', i],
+      ['ZADD', i],
+      ['RPUSH', i],
+    ][i % 3] as Word[];
+  let keys = 0;
+  while (!String(await client.call(...writeOf(keys), ...pairs)).startsWith('-OOM')) keys++;
+  await client.call('SAVE');
+  await server.close();
+  expect(await (await start(options)).client.call('DBSIZE')).toBe(keys);
+});
+
+for (const program of PEERS) {
+  it.skipIf(!isInstalled(program))(`exchanges files and payloads with ${program}`, async () => {
+    const theirs = newDirectory();
+    const peer = await startPeer(program, theirs, '--sanitize-dump-payload', 'yes', '--list-compress-depth', '1');
+    const isOlder = String(await peer.client.call('XNACK')).includes('unknown command');
+    const expected = await fill(peer.client, isOlder ? COMMON : ALL);
+    await peer.client.call('SAVE');
+    const ours = newDirectory(readFileSync(fileIn(theirs)));
+    const { client, url } = await start({ dir: ours, shards: 4 });
+    await client.call('SAVE');
+    copyFileSync(fileIn(ours), fileIn(theirs));
+    expect(await peer.client.call('DEBUG', 'RELOAD', 'NOSAVE')).toBe('OK');
+    await copyByDump(peer.client, client);
+    await copyByDump(client, peer.client);
+    await transfer('export', peer.url, fileIn(theirs));
+    expect(await peer.client.call('DEBUG', 'RELOAD', 'NOSAVE')).toBe('OK');
+    expect(await fetchTrees(peer.client)).toEqual(expected);
+    await client.call('FLUSHALL');
+    await transfer('import', peer.url, url);
+    expect(await fetchTrees(client)).toEqual(expected);
+  });
+}
