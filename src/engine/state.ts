@@ -221,9 +221,9 @@ export const RUN_BINS: u32 = STATE + FIELDS_SIZE;
 export const RUN_BIN_COUNT: u32 = 192;
 export const RUN_BITMAP: u32 = RUN_BINS + RUN_BIN_COUNT * 4;
 
-/** Size classes of the slabs: 72 of 20 bytes for each of the three heaps. */
+/** Size classes of the slabs, for each of the three heaps. */
 export const CLASSES: u32 = RUN_BITMAP + 24 + 8;
-export const CLASS_COUNT: u32 = 72;
+export const CLASS_COUNT: u32 = 80;
 export const CLASS_ENTRY: u32 = 20;
 
 /** Physical databases: 256 roots of 40 bytes; and the map from a logical number to a physical one. */

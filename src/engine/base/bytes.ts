@@ -1,4 +1,7 @@
-/** Compares and copies bytes in linear memory. */
+/**
+ * Compares and copies bytes in linear memory. These loops beat `memory.copy`, which leaves Wasm and, on shared memory,
+ * moves unaligned bytes one at a time.
+ */
 
 @inline
 export function equalBytes(a: usize, b: usize, length: u32): bool {
@@ -29,13 +32,10 @@ function equalShort(a: usize, b: usize, length: u32): bool {
   return true;
 }
 
-/** Below this a loop is faster than `memory.copy`, which leaves Wasm. */
-const COPY_LOOP_MAX: u32 = 256;
-
 /** Copies between regions that don't overlap. */
 @inline
 export function copyBytes(to: usize, from: usize, length: u32): void {
-  if (length <= COPY_LOOP_MAX && length >= 16) {
+  if (length >= 16) {
     const last = length - 16;
     let i: u32 = 0;
     while (i < last) {
@@ -43,10 +43,8 @@ export function copyBytes(to: usize, from: usize, length: u32): void {
       i += 16;
     }
     v128.store(to + last, v128.load(from + last));
-  } else if (length < 16) {
-    copyShort(to, from, length);
   } else {
-    memory.copy(to, from, length);
+    copyShort(to, from, length);
   }
 }
 
@@ -65,7 +63,7 @@ function copyShort(to: usize, from: usize, length: u32): void {
   }
 }
 
-/** Copies between regions that may overlap. On shared memory, `memory.copy` moves unaligned bytes one at a time. */
+/** Copies between regions that may overlap. */
 export function moveBytes(to: usize, from: usize, length: u32): void {
   if (length < 16) {
     if (length >= 4 || to <= from) copyShort(to, from, length);

@@ -8,9 +8,9 @@ import { firstOf, pair, Pair, secondOf } from "../base/pair";
 import { beginsChild, branchSlot, childAt, countAt, isBranch } from "./branch";
 import { entryName, plainEntrySize } from "./entry";
 import { asTrie, Dict, hashOfName, isTrie, Trie } from "./header";
-import { leafCount, leafEntry, leafHash, lowerBound } from "./leaf";
+import { leafCount, leafEntry, leafHash, lowerBound, lowestEntry } from "./leaf";
 import { packedStart } from "./packed";
-import { prefetchNode } from "./prefetch";
+import { keepLoads, prefetchNode } from "./prefetch";
 
 /** Packed: (entry, 0). Trie: (leaf, position + 1). */
 export type Cursor = Pair;
@@ -51,6 +51,8 @@ export function seek(dict: Dict, rank: u32): Cursor {
     node = childAt(node, slot);
     prefetchNode(node);
   }
+  // For a removal, which moves the lowest entry.
+  keepLoads(load<u32>(lowestEntry(node)) + load<u32>(lowestEntry(node), 64));
   return pair(<u32>node, rank + 1);
 }
 

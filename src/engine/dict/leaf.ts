@@ -3,12 +3,12 @@
  *
  *   header | index: u32 hash, u16 offset of the entry ... →   free   ← ... entries
  *
- * The index is sorted by hash, then by name (`compareSpans`). A removed entry leaves a hole until the leaf is copied.
+ * The index is sorted by hash, then by name (`compareSpans`). A removed entry may leave a hole until the next copy.
  * `Node.size` has the offset of the lowest entry in its low half, and the bytes of live entries in its high half.
  */
 import { copyBytes, moveBytes } from "../base/bytes";
 import { compareSpans, equalSpans, Span } from "../base/span";
-import { allocateNode, freeNode, Node, NODE_LEAF, nodeAt } from "../memory/node";
+import { allocateNode, freeNode, leafSizeFor, Node, NODE_LEAF, nodeAt } from "../memory/node";
 import { blockSize } from "../memory/slab";
 import { dropTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, shareTexts } from "./entry";
 
@@ -22,8 +22,6 @@ export class TrieNode extends Node {
 
 export const TRIE_NODE_HEADER: u32 = 32;
 export const INDEX_ENTRY: u32 = 6;
-/** Leaves come in multiples of this size, so that they occupy few size classes. */
-const LEAF_STEP: u32 = 64;
 
 @inline
 export function trieNodeAt(address: usize): TrieNode {
@@ -56,6 +54,11 @@ export function leafEntry(leaf: usize, i: u32): usize {
   return leaf + <usize>load<u16>(indexAt(leaf, i), 4);
 }
 
+@inline
+export function lowestEntry(leaf: usize): usize {
+  return leaf + (nodeAt(leaf).size & 0xffff);
+}
+
 /** Bytes of the index and the live entries. */
 @inline
 export function leafContent(leaf: usize): u32 {
@@ -69,7 +72,7 @@ export function leafSpace(leaf: usize): u32 {
 
 /** An empty leaf with space for `content` bytes, or 0. */
 export function newLeaf(content: u32, depth: u32): usize {
-  const leaf = allocateNode((TRIE_NODE_HEADER + content + LEAF_STEP - 1) & ~(LEAF_STEP - 1), NODE_LEAF, depth);
+  const leaf = allocateNode(leafSizeFor(TRIE_NODE_HEADER + content), NODE_LEAF, depth);
   if (leaf == 0) return 0;
   nodeAt(leaf).size = blockSize(leaf);
   trieNodeAt(leaf).earliest = NEVER;
@@ -126,7 +129,7 @@ export function insertInLeaf(leaf: usize, i: u32, nameHash: u32, entry: usize): 
   node.size += (size << 16) - size;
   store<u32>(indexAt(leaf, i), nameHash);
   store<u16>(indexAt(leaf, i), node.size, 4);
-  placeEntry(leaf, leaf + (node.size & 0xffff), entry, size);
+  placeEntry(leaf, lowestEntry(leaf), entry, size);
 }
 
 /** Overwrites entry `i` with one of the same name and size. */
@@ -142,9 +145,22 @@ export function removeFromLeaf(leaf: usize, i: u32): void {
   const size = entrySize(entry);
   if (entryHasTexts(entry)) dropTexts(entry, leaf);
   node.size -= size << 16;
-  if (entry == leaf + (node.size & 0xffff)) node.size += size;
+  if (entry == lowestEntry(leaf) || fillHole(leaf, entry, size)) node.size += size;
   node.count--;
   moveBytes(indexAt(leaf, i), indexAt(leaf, i + 1), (leafCount(leaf) - i) * INDEX_ENTRY);
+}
+
+/** Moves the lowest entry into a hole of its size. So a leaf whose entries are alike needs no copies under churn. */
+function fillHole(leaf: usize, hole: usize, size: u32): bool {
+  const lowest = lowestEntry(leaf);
+  if (entrySize(lowest) != size) return false;
+  for (let i: u32 = 0; i < leafCount(leaf); i++) {
+    if (leafEntry(leaf, i) != lowest) continue;
+    copyBytes(hole, lowest, size);
+    store<u16>(indexAt(leaf, i), hole - leaf, 4);
+    return true;
+  }
+  return false;
 }
 
 /** Appends the entries `first` to `end` of another leaf. */

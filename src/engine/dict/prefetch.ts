@@ -7,7 +7,7 @@ import { argSpan, isExternal, nextArg } from "../command/context";
 import { SCRATCH_LOOKUPS } from "../layout/memory";
 import { BRANCH_BITS, childAt, isBranch } from "./branch";
 import { asTrie, Dict, hashOfName, isTrie, Trie } from "./header";
-import { guessPosition, leafCount, leafEntry, leafHash, lowerBound } from "./leaf";
+import { guessPosition, leafCount, leafEntry, leafHash, lowerBound, lowestEntry } from "./leaf";
 import { packedStart } from "./packed";
 
 /** Lookups that descend together. */
@@ -56,7 +56,7 @@ export function prefetchQueued(): void {
     descends = false;
     for (let at = lookupAt(0); at < end; at += 8) {
       const node: usize = load<u32>(at);
-      sum += load<u32>(node) + load<u32>(node, LINE);
+      sum += load<u32>(node) + load<u32>(node, LINE) + load<u32>(node, 2 * LINE);
     }
     for (let at = lookupAt(0); at < end; at += 8) {
       const node: usize = load<u32>(at);
@@ -71,7 +71,9 @@ export function prefetchQueued(): void {
   for (let at = lookupAt(0); at < end; at += 8) {
     const leaf: usize = load<u32>(at);
     const i = lowerBound(leaf, load<u32>(at, 4));
-    if (i < leafCount(leaf)) store<u32>(at, <u32>leafEntry(leaf, i));
+    const isPresent = i < leafCount(leaf) && leafHash(leaf, i) == load<u32>(at, 4);
+    // An absent name may be about to be added.
+    store<u32>(at, <u32>(isPresent ? leafEntry(leaf, i) : lowestEntry(leaf) - LINE));
   }
   for (let at = lookupAt(0); at < end; at += 8) sum += load<u32>(load<u32>(at)) + load<u32>(load<u32>(at), LINE);
   keepLoads(sum);

@@ -2,7 +2,7 @@
  * Changes to a trie's shape that keep its elements: copying, splitting and merging nodes. Each happens whole or, when
  * out of memory, not at all. `nameHash` selects the place. `parent` is the unshared branch above it, or 0 at the root.
  */
-import { freeNode, nodeAt, releaseNode } from "../memory/node";
+import { freeNode, nodeAt, releaseNode, touchLines } from "../memory/node";
 import { blockSize } from "../memory/slab";
 import {
   BRANCH_BITS, BRANCH_SLOTS, branchSlot, childAt, copyBranch, isBranch, newBranch, setChild, slotsOfChild,
@@ -12,6 +12,7 @@ import { Trie } from "./header";
 import {
   appendToLeaf, fillLeaf, freeLeaf, INDEX_ENTRY, leafContent, leafCount, leafEntry, leafHash, newLeaf, TRIE_NODE_HEADER,
 } from "./leaf";
+import { keepLoads } from "./prefetch";
 
 /** A leaf that has to grow beyond this content or count splits. It bounds the cost of a copy. */
 export const LEAF_CONTENT_MAX: u32 = 2048 - TRIE_NODE_HEADER;
@@ -55,6 +56,7 @@ export function unsharePath(trie: Trie, nameHash: u32): usize {
 
 /** Replaces a leaf by an unshared copy with `more` free bytes. Returns the copy, or 0. */
 export function renewLeaf(trie: Trie, parent: usize, nameHash: u32, leaf: usize, more: u32): usize {
+  keepLoads(touchLines(leaf, leafContent(leaf)));
   const fresh = newLeaf(leafContent(leaf) + more, nodeAt(leaf).depth);
   if (fresh == 0) return 0;
   fillLeaf(fresh, leaf);
@@ -65,6 +67,7 @@ export function renewLeaf(trie: Trie, parent: usize, nameHash: u32, leaf: usize,
 
 /** Divides a leaf by the next bit of the hash. A leaf that occupies one slot gets a branch of its own. */
 export function splitLeaf(trie: Trie, parent: usize, nameHash: u32, leaf: usize): bool {
+  keepLoads(touchLines(leaf, leafContent(leaf)));
   const depth: u32 = nodeAt(leaf).depth;
   const bit = <u32>0x80000000 >> depth;
   let middle: u32 = 0;

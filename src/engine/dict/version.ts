@@ -11,7 +11,7 @@ import { releaseTrie } from "./trie";
 
 /** Writes an empty draft at `to`. */
 export function formatDraft(to: usize, type: u32): Dict {
-  memory.fill(to, 0, offsetof<Dict>());
+  v128.store(to, i64x2.splat(0));
   const draft = changetype<Dict>(to);
   draft.type = <u8>type;
   draft.encoding = type == TYPE_SET ? INTSET : LISTPACK;

@@ -9,9 +9,12 @@ import { keepLoads, LOOKUPS_MAX, prefetchPacked, prefetchQueued, queueLookup } f
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { flagsOf, TYPE_MASK, TYPE_STRING } from "../keyspace/item";
 import {
-  BATCH_DATABASE, BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_ARGC, FRAME_HASH, FRAME_HEADER, FRAME_SIZE,
+  BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_ARGC, FRAME_HASH,
+  FRAME_HEADER, FRAME_SIZE,
 } from "../layout/batch";
+import { SCRATCH_UPCOMING } from "../layout/memory";
 import { RING_PAD } from "../layout/ring";
+import { entryOf, pageOf } from "../memory/pages";
 import { dictOf, isDict } from "../value/value";
 import { matches, slotAt, usedSlots } from "./bucket";
 import { bucketAt, fingerprintOf, homeIndex } from "./segment";
@@ -22,30 +25,47 @@ export const AHEAD: u32 = LOOKUPS_MAX;
 /** Cache line size. Even a short item usually spans two lines. */
 const LINE: usize = 64;
 
+/** An upcoming command: u32 frame | u32 its key's bucket, later the item that probably has the key. */
+const UPCOMING_SIZE: usize = 8;
+/** Stands for no item, so that the loads need no branch. The compiler places nothing there, so its type reads as 0. */
+const NO_ITEM: usize = 0;
+
+/** Returns the end of the list. */
 @inline
-function homeOf(root: Root, hash: u64): usize {
-  return bucketAt(segmentOf(entryOfPrefix(root, <u32>hash)), homeIndex(highOf(hash)));
+function addUpcoming(end: usize, root: Root, request: usize): usize {
+  if (root.directory == 0) return end;
+  const hash = load<u64>(request, FRAME_HASH);
+  store<u32>(end, <u32>request);
+  store<u32>(end, <u32>bucketAt(segmentOf(entryOfPrefix(root, <u32>hash)), homeIndex(highOf(hash))), 4);
+  return end + UPCOMING_SIZE;
 }
 
-/** The item that probably has this hash, or 0. */
-@inline
-function likelyItem(root: Root, hash: u64): usize {
-  const bucket = homeOf(root, hash);
-  const bits = matches(bucket, fingerprintOf(highOf(hash)));
-  return bits == 0 ? 0 : load<u32>(slotAt(bucket, ctz<u32>(bits)));
-}
-
-/** The low bits of the result are the item's type. */
-@inline
-function touchItem(root: Root, hash: u64): u32 {
-  const item = likelyItem(root, hash);
-  return item == 0 ? 0 : flagsOf(item) | (load<u32>(item + LINE) & ~TYPE_MASK);
+/** Wasm has no prefetch instruction. Loads overlap only within the CPU's reorder window, so their loops are tight. */
+function prefetchUpcoming(end: usize): void {
+  let sum: u32 = 0;
+  for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) sum += load<u32>(load<u32>(at, 4));
+  for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) {
+    const bucket: usize = load<u32>(at, 4);
+    const bits = matches(bucket, fingerprintOf(highOf(load<u64>(load<u32>(at), FRAME_HASH))));
+    store<u32>(at, bits == 0 ? <u32>NO_ITEM : load<u32>(slotAt(bucket, ctz<u32>(bits))), 4);
+  }
+  let types: u32 = 0;
+  for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) {
+    const item: usize = load<u32>(at, 4);
+    types |= flagsOf(item);
+    // A write reads the size of the item's block from the page table.
+    sum += load<u32>(item + LINE) + load<u32>(entryOf(pageOf(item)));
+  }
+  keepLoads(sum);
+  if ((types & TYPE_MASK) <= TYPE_STRING) return;
+  for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) queueElement(load<u32>(at, 4), load<u32>(at));
+  prefetchQueued();
 }
 
 /** In most commands on a hash or set, the second argument names an element. */
-function queueElement(root: Root, request: usize): void {
-  const item = likelyItem(root, load<u64>(request, FRAME_HASH));
-  if (item == 0 || !isDict(item)) return;
+@inline
+function queueElement(item: usize, request: usize): void {
+  if (!isDict(item)) return;
   const dict = dictOf(item);
   if (!isTrie(dict)) prefetchPacked(dict);
   else if (load<u32>(request, FRAME_ARGC) >= 2) queueLookup(asTrie(dict), nextArg(request + FRAME_HEADER));
@@ -64,48 +84,26 @@ export function touchItems(bucket: usize): void {
 
 /** Prefetches for the frames of one batch. */
 export function prefetchFrames(root: Root, frame: usize, frames: u32): void {
-  if (root.directory == 0) return;
-  const count = min(frames, AHEAD);
-  let at = frame;
-  let sum: u32 = 0;
-  for (let i: u32 = 0; i < count; i++) {
-    sum += load<u32>(homeOf(root, load<u64>(at, FRAME_HASH)));
-    at += load<u32>(at, FRAME_SIZE);
+  let upcoming: usize = SCRATCH_UPCOMING;
+  for (let i = min(frames, AHEAD); i != 0; i--, frame += load<u32>(frame, FRAME_SIZE)) {
+    upcoming = addUpcoming(upcoming, root, frame);
   }
-  at = frame;
-  let types: u32 = 0;
-  for (let i: u32 = 0; i < count; i++) {
-    types |= touchItem(root, load<u64>(at, FRAME_HASH));
-    at += load<u32>(at, FRAME_SIZE);
-  }
-  keepLoads(sum + types);
-  if ((types & TYPE_MASK) <= TYPE_STRING) return;
-  for (; frame != at; frame += load<u32>(frame, FRAME_SIZE)) queueElement(root, frame);
-  prefetchQueued();
+  prefetchUpcoming(upcoming);
 }
 
 /** Prefetches for consecutive single-frame batches, as sent without pipelining. Returns how many it covered. */
 export function prefetchBatches(batch: usize, end: usize): u32 {
-  let sum: u32 = 0;
-  let at = batch;
+  let upcoming: usize = SCRATCH_UPCOMING;
   let count: u32 = 0;
-  while (at < end && count < AHEAD && isSingle(at)) {
-    const root = rootOf(physicalOf(load<u8>(at, BATCH_DATABASE)));
-    if (root.directory != 0) sum += load<u32>(homeOf(root, load<u64>(at, BATCH_HEADER + FRAME_HASH)));
-    at += load<u32>(at, BATCH_SIZE);
-    count++;
+  for (; batch < end && count < AHEAD && isSingle(batch); count++, batch += load<u32>(batch, BATCH_SIZE)) {
+    upcoming = addUpcoming(upcoming, rootOf(physicalOf(load<u8>(batch, BATCH_DATABASE))), batch + BATCH_HEADER);
   }
-  at = batch;
-  for (let i: u32 = 0; i < count; i++) {
-    const root = rootOf(physicalOf(load<u8>(at, BATCH_DATABASE)));
-    if (root.directory != 0) sum += touchItem(root, load<u64>(at, BATCH_HEADER + FRAME_HASH));
-    at += load<u32>(at, BATCH_SIZE);
-  }
-  keepLoads(sum);
+  if (count > 1) prefetchUpcoming(upcoming);
   return count;
 }
 
 @inline
 function isSingle(batch: usize): bool {
-  return (load<u32>(batch, BATCH_SIZE) & RING_PAD) == 0 && load<u16>(batch, BATCH_FRAMES) == 1;
+  if ((load<u32>(batch, BATCH_SIZE) & RING_PAD) != 0) return false;
+  return load<u16>(batch, BATCH_FRAMES) == 1 && (load<u8>(batch, BATCH_FLAGS) & BATCH_REMOTE) == 0;
 }

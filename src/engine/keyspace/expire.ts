@@ -1,4 +1,5 @@
 /** Sets a key's expiry. */
+import { moveBytes } from "../base/bytes";
 import { now, root } from "../command/context";
 import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
 import { allocateItemWithReserve, free } from "../memory/heap";
@@ -34,8 +35,8 @@ function widen(item: usize, slot: usize): usize {
   const fresh = allocateItemWithReserve(size + EXPIRY_FIELDS);
   if (fresh == 0) return 0;
   dequeueIfQueued(item);
-  memory.copy(fresh, item, HEADER);
-  memory.copy(fresh + HEADER + EXPIRY_FIELDS, item + HEADER, size - HEADER);
+  moveBytes(fresh, item, HEADER);
+  moveBytes(fresh + HEADER + EXPIRY_FIELDS, item + HEADER, size - HEADER);
   const flags = flagsOf(item);
   setFlags(fresh, flags | HAS_EXPIRY_FIELDS);
   store<u32>(slot, <u32>fresh);

@@ -24,6 +24,7 @@
  *   key bytes
  *   value bytes, or u32 address of the value's block                       if SEPARATE
  */
+import { moveBytes } from "../base/bytes";
 import { state } from "../state";
 
 export const HEADER: u32 = 8;
@@ -154,7 +155,7 @@ export function formatItem(item: usize, flags: u32, database: u32, key: usize, k
     store<u32>(at, keyBytes);
     at += 4;
   }
-  memory.copy(at, key, keyBytes);
+  moveBytes(at, key, keyBytes);
 }
 
 @inline

@@ -1,4 +1,5 @@
 /** Moving an item to another block. */
+import { moveBytes } from "../base/bytes";
 import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
 import { relink } from "../expiry/wheel";
 import { allocateItem, allocateItemWithReserve, free } from "../memory/heap";
@@ -12,7 +13,7 @@ export function moveItem(item: usize, slot: usize, size: u32): usize {
   const to = allocateItem(size);
   if (to == 0) return 0;
   dequeueIfQueued(item);
-  memory.copy(to, item, itemBytes(item));
+  moveBytes(to, item, itemBytes(item));
   store<u32>(slot, <u32>to);
   if ((flagsOf(to) & VOLATILE) != 0) relink(to);
   valueMoved(to);
@@ -30,8 +31,8 @@ export function addExtension(item: usize, slot: usize): usize {
   dequeueIfQueued(item);
   const flags = flagsOf(item);
   const before = <u32>(extensionOf(item) - item);
-  memory.copy(fresh, item, before);
-  memory.copy(fresh + before + EXTENSION_FIELDS, item + before, size - before);
+  moveBytes(fresh, item, before);
+  moveBytes(fresh + before + EXTENSION_FIELDS, item + before, size - before);
   setFlags(fresh, flags | HAS_EXTENSION);
   setExtension(fresh, newCas(), 0, 0);
   store<u32>(slot, <u32>fresh);

@@ -2,6 +2,7 @@
  * Compaction: empties a size class's sparsest slab by moving its blocks to other slabs of the class, so that its pages
  * can be reused. Without it, memory would stay stuck in unused size classes when value sizes change.
  */
+import { moveBytes } from "../base/bytes";
 import { moveEntry } from "../eviction/queues";
 import { relink } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
@@ -66,7 +67,7 @@ function empty(k: SizeClass, c: u32): bool {
     if (!isInUse(block)) continue;
     const to = allocateBlock(c, 0);
     assert(to != 0);
-    memory.copy(to, block, k.size);
+    moveBytes(to, block, k.size);
     if (c < NODES) itemMoved(block, to);
     else nodeMoved(block, to);
     freeBlock(block);

@@ -48,6 +48,19 @@ export function allocateNode(bytes: u32, kind: u8, depth: u32): usize {
   return address;
 }
 
+/** Rounds up the size of a leaf, so that leaves occupy few size classes and a growing one is seldom copied. */
+export function leafSizeFor(bytes: u32): u32 {
+  const step: u32 = bytes <= 256 ? 32 : bytes <= 1024 ? 128 : 256;
+  return (bytes + step - 1) & ~(step - 1);
+}
+
+/** Loads the lines of a node that is about to be copied, so that their cache misses overlap. Returns a dummy. */
+export function touchLines(node: usize, bytes: u32): u32 {
+  let sum: u32 = 0;
+  for (let at: u32 = 64; at < bytes; at += 64) sum += load<u32>(node + at);
+  return sum;
+}
+
 export function freeNode(node: usize): void {
   countUnowned(-<i64>blockSize(node));
   freeBlock(node);

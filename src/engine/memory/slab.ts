@@ -2,7 +2,7 @@
  * Blocks of up to 16 KiB, in slabs: eight pages that hold blocks of one size class. Three heaps share the pages:
  * ITEMS and NODES (memory/node.ts), whose blocks can be moved (memory/compact.ts), and WORK for everything else.
  *
- *   size classes   8 .. 256 bytes in steps of 8; then 8 a doubling to 4 KiB; then 32 KiB / 7, 6, 5, 4, 3, 2
+ *   size classes   to 256 bytes in steps of 8; to 512 in steps of 16; 8 a doubling to 4 KiB; 32 KiB / 7, 6, ... 2
  *
  *   page entry of a slab (memory/pages.ts)
  *     word 0   bits 0-3 KIND_SLAB, 4-11 class, 12-15 index of the page in its slab, 16-31 blocks in use (first page)
@@ -19,9 +19,11 @@ export const SLAB_PAGES: u32 = 8;
 export const SLAB_SIZE: u32 = SLAB_PAGES << PAGE_SHIFT;
 export const SLAB_BLOCK_MAX: u32 = SLAB_SIZE / 2;
 const FINE_MAX: u32 = 256;
+const MEDIUM_MAX: u32 = 512;
 const STEP_MAX: u32 = 4096;
-const FIRST_STEPPED: u32 = FINE_MAX / 8 + 1;
-const FIRST_DIVIDED: u32 = FIRST_STEPPED + 32;
+const LAST_FINE: u32 = FINE_MAX / 8;
+const FIRST_STEPPED: u32 = LAST_FINE + (MEDIUM_MAX - FINE_MAX) / 16 + 1;
+const FIRST_DIVIDED: u32 = FIRST_STEPPED + 24;
 
 /** In place of a list link: the slab is being emptied (memory/compact.ts). */
 const ASIDE: u32 = 0xffffffff;
@@ -62,10 +64,11 @@ export function initSlabs(): void {
 }
 
 function sizeOfClass(index: u32): u32 {
-  if (index < FIRST_STEPPED) return index * 8;
+  if (index <= LAST_FINE) return index * 8;
+  if (index < FIRST_STEPPED) return FINE_MAX + (index - LAST_FINE) * 16;
   if (index < FIRST_DIVIDED) {
     const step = index - FIRST_STEPPED;
-    const base = FINE_MAX << (step >> 3);
+    const base = MEDIUM_MAX << (step >> 3);
     return base + (base >> 3) * ((step & 7) + 1);
   }
   return (SLAB_SIZE / (7 - (index - FIRST_DIVIDED))) & ~7;
@@ -79,9 +82,10 @@ export function classOf(size: u32): u32 {
 }
 
 function largeClassOf(size: u32): u32 {
+  if (size <= MEDIUM_MAX) return LAST_FINE + ((size - FINE_MAX + 15) >> 4);
   if (size <= STEP_MAX) {
     const log = 31 - clz<u32>(size - 1);
-    return FIRST_STEPPED + (log - 8) * 8 + (((size - 1) >> (log - 3)) & 7);
+    return FIRST_STEPPED + (log - 9) * 8 + (((size - 1) >> (log - 3)) & 7);
   }
   let c = FIRST_DIVIDED;
   while (sizeClass(c).size < size) c++;

@@ -8,7 +8,7 @@
 import { moveBytes } from "../base/bytes";
 import { dropText, shareText } from "../dict/text";
 import { sizeOf } from "../memory/heap";
-import { allocateNode, NODE_TREE_LEAF, nodeAt } from "../memory/node";
+import { allocateNode, leafSizeFor, NODE_TREE_LEAF, nodeAt } from "../memory/node";
 
 export const TREE_LEAF_MAX: u32 = 2048;
 export const RECORDS_MAX: u32 = 255;
@@ -61,10 +61,9 @@ export function textFieldOf(leaf: usize, i: u32): usize {
   return leaf + recordOffset(leaf, i + 1) - 4;
 }
 
-/** An empty leaf of at least that size, or 0. Sizes are rounded so that leaves occupy few size classes. */
+/** An empty leaf of at least that size, or 0. */
 export function newTreeLeaf(bytes: u32): usize {
-  const step: u32 = bytes <= 256 ? 32 : bytes <= 1024 ? 128 : 256;
-  const capacity = (bytes + step - 1) & ~(step - 1);
+  const capacity = leafSizeFor(bytes);
   assert(capacity <= TREE_LEAF_MAX);
   const leaf = allocateNode(capacity, NODE_TREE_LEAF, 1);
   if (leaf == 0) return 0;

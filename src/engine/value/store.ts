@@ -1,7 +1,7 @@
 /** Stores a draft (dict/version.ts, tree/version.ts) under a key, in one step. */
 import { Span, spanData, spanLength } from "../base/span";
 import { clock, database, logicalDatabase, root, selectDatabase } from "../command/context";
-import { Dict, dictSize } from "../dict/header";
+import { Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict, newDraft } from "../dict/version";
 import { makeSpace } from "../eviction/reclaim";
 import { SteppedJob } from "../job/job";
@@ -16,10 +16,13 @@ import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
 import { isEmptyValue, TreeValue } from "../tree/header";
 import { freeNodes } from "./nodes";
-import { dictChanged, giveTrees, outsideBytes } from "./value";
+import { dictChanged, dictOf, giveTrees, isDict, outsideBytes } from "./value";
 
 /** Garbage blocks freed per element written, so that garbage cannot pile up while a shard is never idle. */
 const FREED_PER_ELEMENT: u32 = 4;
+/** Spare space of a growing packed dict, up to the size from which size classes are that far apart anyway. */
+const SPARE_SHARE: u32 = 6;
+const SPARE_UP_TO: u32 = 4096;
 
 /**
  * Call before writing up to ELEMENTS_AT_ONCE elements. Their blocks are not known in advance, so it asks for one slab;
@@ -37,7 +40,10 @@ export function makeSpaceForElements(elements: u32): bool {
  */
 export function storeDict(old: usize, key: Span, keyHash: u64, dict: Dict, expiry: i64): bool {
   if (dict.count == 0) return storeNothing(old, keyHash);
-  const item = newItem(dict.type, key, dictSize(dict), expiry);
+  // A dict that has outgrown its block will probably grow again.
+  const hasGrown = old != 0 && isDict(old) && dictOf(old).count < dict.count;
+  const spare = hasGrown && !isTrie(dict) && dict.bytes <= SPARE_UP_TO ? dict.bytes / SPARE_SHARE : 0;
+  const item = newItem(dict.type, key, dictSize(dict) + spare, expiry);
   if (item == 0) return false;
   cloneDict(valueField(item), dict);
   dictChanged(item);

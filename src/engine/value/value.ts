@@ -2,6 +2,7 @@
  * What the keyspace does with a value of any type. An item's inline value can be copied byte by byte. It may refer to
  * more memory: a string to its blob, a hash or set to the nodes of its trie, any other type to those of its trees.
  */
+import { moveBytes } from "../base/bytes";
 import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict, releaseDict } from "../dict/version";
@@ -73,7 +74,7 @@ export function shareValue(to: usize, from: usize): void {
     giveTrees(to, treesOf(from));
   } else {
     setInlineLength(to, inlineLength(from));
-    memory.copy(valueField(to), valueField(from), inlineLength(from));
+    moveBytes(valueField(to), valueField(from), inlineLength(from));
   }
 }
 

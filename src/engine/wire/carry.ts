@@ -1,4 +1,5 @@
 /** The carry: the incomplete tail of a read, saved and prepended to the next read. */
+import { moveBytes } from "../base/bytes";
 import { CONN_CARRY, CONN_CARRY_LENGTH } from "../layout/connection";
 import { allocateWork, free } from "../memory/heap";
 
@@ -8,7 +9,7 @@ export function keepCarry(connection: usize, at: usize, end: usize): bool {
   if (length == 0) return true;
   const block = allocateWork(length);
   if (block == 0) return false;
-  memory.copy(block, at, length);
+  moveBytes(block, at, length);
   store<u32>(connection, <u32>block, CONN_CARRY);
   store<u32>(connection, length, CONN_CARRY_LENGTH);
   return true;
@@ -19,7 +20,7 @@ export function takeCarry(connection: usize, start: usize): usize {
   const block: usize = load<u32>(connection, CONN_CARRY);
   if (block == 0) return start;
   const at = start - load<u32>(connection, CONN_CARRY_LENGTH);
-  memory.copy(at, block, load<u32>(connection, CONN_CARRY_LENGTH));
+  moveBytes(at, block, load<u32>(connection, CONN_CARRY_LENGTH));
   free(block);
   store<u32>(connection, 0, CONN_CARRY);
   return at;

@@ -6,6 +6,7 @@
  *   division   the fields below, then a share for each shard
  *   keyShards  for each key a byte: its shard
  */
+import { moveBytes } from "../base/bytes";
 import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
 import { allocateWork, free } from "../memory/heap";
@@ -122,7 +123,7 @@ export function fillShares(division: usize): bool {
     const from = key;
     for (let i: u32 = 0; i < d.step; i++) key = nextArg(key);
     const bytes = <u32>(key - from);
-    memory.copy(share.next, from, bytes);
+    moveBytes(share.next, from, bytes);
     share.next += bytes;
     left -= <i32>bytes + KEY_COST;
   }

@@ -3,7 +3,7 @@
  * acceptor's heap if it spans reads or is too large for a batch. Long arguments go into chains of chunks, so that they
  * are never moved twice and a client gets memory only for bytes it has actually sent.
  */
-import { copyBytes } from "../base/bytes";
+import { copyBytes, moveBytes } from "../base/bytes";
 import { ARG_EXTERNAL, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
 import { CHUNK_CAPACITY, CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
 import {
@@ -63,7 +63,7 @@ export function moveToHeap(connection: usize, more: u32): bool {
   }
   const block = allocateWork(size);
   if (block == 0) return false;
-  memory.copy(block, frameAt, used);
+  moveBytes(block, frameAt, used);
   const before = inHeap ? capacity : 0;
   if (inHeap) free(frameAt);
   frameAt = block;
@@ -123,7 +123,7 @@ export function appendExternal(connection: usize, from: usize, bytes: u32, left:
       used = 0;
     }
     const part = min<u32>(bytes, load<u32>(chunk, CHUNK_CAPACITY) - used);
-    memory.copy(chunk + CHUNK_HEADER + used, from, part);
+    moveBytes(chunk + CHUNK_HEADER + used, from, part);
     store<u32>(chunk, used + part, CHUNK_USED);
     from += part;
     bytes -= part;
@@ -180,7 +180,7 @@ export function isWhole(connection: usize): bool {
 /** Moves a small frame from the heap back to where frames are built. */
 export function takeOutOfHeap(connection: usize, size: u32): void {
   const to = buildAt();
-  memory.copy(to, frameAt, size);
+  moveBytes(to, frameAt, size);
   dropFrame(connection);
   frameAt = to;
 }

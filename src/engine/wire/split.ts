@@ -3,6 +3,7 @@
  * rings preserve order, so all shards see the parts of any two requests in the same order. Each request is therefore as
  * atomic as on one shard.
  */
+import { moveBytes } from "../base/bytes";
 import { writeUnsigned } from "../base/decimal";
 import { nextArg } from "../command/context";
 import { HEADER_OF_ARRAY } from "../generated/commands";
@@ -35,7 +36,7 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
     let at = frame + FRAME_HEADER;
     for (let j: u32 = 0; j < step; j++) {
       const next = nextArg(key);
-      memory.copy(at, key, next - key);
+      moveBytes(at, key, next - key);
       at += next - key;
       key = next;
     }
