@@ -64,6 +64,7 @@ export type Group =
   | 'list'
   | 'sorted-set'
   | 'set'
+  | 'stream'
   | 'connection'
   | 'server'
   | 'scripting'
