@@ -4,13 +4,14 @@
  * shards (`faults`), and random input to the memcached framers (`memcached`). Stops at the first mismatch and prints
  * how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|faults|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N]
+ *   npm run fuzz -- [--what model|crowd|blocking|faults|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N]
  *     [--dispatch auto|direct|ring] [--rounds N]
  *
  * With both `--seed` and `--rounds`, it replays that one run. Otherwise it tries consecutive seeds until the time is
  * up.
  */
 import { parseArgs } from 'node:util';
+import { playBlocking } from '../test/fuzz/blocking/player.ts';
 import { playCrowd } from '../test/fuzz/crowd.ts';
 import { playFaults } from '../test/fuzz/faults.ts';
 import { playFramers } from '../test/fuzz/memcached/play.ts';
@@ -20,7 +21,7 @@ import { playRestarts } from '../test/fuzz/restarts/play.ts';
 const SHARDS = [1, 2, 4, 7];
 const DISPATCHES = ['auto', 'direct', 'ring'];
 const ROUNDS = 300;
-const TURNS = ['model', 'crowd', 'faults', 'restarts', 'memcached', 'cluster'];
+const TURNS = ['model', 'crowd', 'blocking', 'faults', 'restarts', 'memcached', 'cluster'];
 const SEED_LIMIT = 2 ** 32;
 
 const { values } = parseArgs({
@@ -56,6 +57,7 @@ for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (
   try {
     const what = values.what ?? (values.seed === undefined ? TURNS[runs % TURNS.length] : 'model');
     if (what === 'memcached') pieces += await playFramers({ ...optionsOf(seed), goOn });
+    else if (what === 'blocking') commands += await playBlocking({ ...optionsOf(seed), goOn });
     else if (what === 'crowd') commands += await playCrowd({ ...optionsOf(seed), goOn });
     else if (what === 'faults') commands += await playFaults({ ...optionsOf(seed), goOn });
     else if (what === 'restarts' || what === 'cluster')

@@ -3,9 +3,11 @@
 import {
   COMMAND_ANYWHERE,
   COMMAND_ARITY,
+  COMMAND_BLOCKING,
   COMMAND_CURSOR,
   COMMAND_DENY_OOM,
   COMMAND_ENTRY,
+  COMMAND_FEEDS,
   COMMAND_FLAGS,
   COMMAND_ID,
   COMMAND_LOCAL,
@@ -23,6 +25,7 @@ import {
   COMMAND_WRITE,
 } from '../engine/layout/command.js';
 import { asciiBytes } from './ascii.js';
+import { blocks, feeds } from './blocking.js';
 import { encodeKeys } from './encode-keys.js';
 import { levelOfCommand } from './levels.js';
 import type { Split } from './spec.js';
@@ -85,7 +88,8 @@ function engineArity({ container, arity }: Command): number {
   return arity < 0 ? arity + 1 : arity - 1;
 }
 
-function flagsOf({ id, name, flags, place, spec }: Command): number {
+function flagsOf(command: Command): number {
+  const { id, name, flags, place, spec } = command;
   return (
     (place === 'acceptor' ? COMMAND_LOCAL : 0) |
     (place === 'anywhere' ? COMMAND_ANYWHERE : 0) |
@@ -94,6 +98,8 @@ function flagsOf({ id, name, flags, place, spec }: Command): number {
     (flags.has('no_auth') ? COMMAND_NO_AUTH : 0) |
     (place === 'acceptor' || flags.has('loading') ? 0 : COMMAND_NOT_LOADING) |
     (levelOfCommand(id) > 1 || name === 'restore' ? COMMAND_NEWER : 0) |
+    (blocks(command) ? COMMAND_BLOCKING : 0) |
+    (feeds(command) ? COMMAND_FEEDS : 0) |
     (spec.slow ? COMMAND_SLOW : 0) |
     (spec.cursor ? COMMAND_CURSOR : 0) |
     (spec.split === undefined ? 0 : SPLIT_FLAGS[spec.split])

@@ -42,6 +42,7 @@ export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loa
 export { holdPart, nextUnanswered, queuePart, reviewParts } from "./lend/holds";
 export { loadPart, openPart } from "./lend/load";
 export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/run";
+export { describeKey } from "./wait/describe";
 
 // The acceptor's memory.
 export { listShards } from "./lend/shards";
@@ -50,6 +51,7 @@ export { frameResp } from "./wire/resp-framer";
 export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";
 export { closeConnection, openConnection, recordOf, releaseRequest } from "./wire/connections";
+export { listHashes, mayBlock } from "./wait/route";
 export { gather } from "./wire/gather";
 export {
   beginDivision, endDivision, fillShares, locateKeys, makeShares, shareFrame, turnsEnd, turnsOf,

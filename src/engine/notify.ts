@@ -11,7 +11,7 @@ import { state } from "./state";
 
 /** The host's callback. The key's bytes are valid only during the call. */
 @external("env", "note")
-declare function emitNote(event: u32, database: u32, key: usize, keyBytes: u32, connection: u32): void;
+export declare function emitNote(event: u32, database: u32, key: usize, keyBytes: u32, connection: u32): void;
 
 @inline
 export function wanted(event: u32): bool {

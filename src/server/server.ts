@@ -173,8 +173,10 @@ export class Server {
       connections: () => acceptor.connections,
       isReplica: () => this.#logSwitch.durability !== undefined,
       // The log's genesis may have replaced the initial hash key.
-      empty: (shard) =>
-        initShard(memories.shards[shard] as Engine, shard, config, engine.hashKey, now(), keyNotes.classes),
+      empty: (shard) => {
+        initShard(memories.shards[shard] as Engine, shard, config, engine.hashKey, now(), keyNotes.classes);
+        this.parts.blocking.signalAll();
+      },
       start: (shard) => this.#pool.start(shard),
       restartLimit: () => config.current.restartLimit,
       giveUp: (reason) => void this.#endBySelf(1, reason),

@@ -155,7 +155,7 @@ export class Shutdown {
     if (dispatcher.awaited.count !== 0 || udp.isBusy || http()?.isAnswering === true) return true;
     for (const client of clients) {
       const { connection } = client;
-      if (blocked.has(client) || awaitsShutdown(client)) continue;
+      if (blocked.isIdle(client) || awaitsShutdown(client)) continue;
       if (connection.exchanges.length !== 0 || connection.isInCommand) return true;
       // While output is pending, buffered input waits for the client to read and does not count as work.
       if (connection.input !== undefined && connection.output.isDrained) return true;
@@ -195,7 +195,7 @@ export class Shutdown {
       const { connection } = client;
       const { exchanges, input, isInCommand, output, socket } = connection;
       // A stuck client's request will never be answered.
-      const isStuck = this.#isLogClosed || blocked.has(client) || (this.#isHolding && this.#isChanging(client));
+      const isStuck = this.#isLogClosed || blocked.isIdle(client) || (this.#isHolding && this.#isChanging(client));
       if (output.pending !== 0) isOwing = true;
       else if (awaitsShutdown(client)) continue;
       else if (isStuck) clients.close(client);

@@ -117,7 +117,7 @@ export class LogSnapshots {
     if (this.#end.signal.aborted) throw new Error('the log has ended');
     const batches: Uint8Array[] = [];
     const replies = server.ports.map(({ shard }) =>
-      server.internal.callThroughLog(shard, BEGIN_SNAPSHOT, args, 0, (batch) => {
+      server.internal.callThroughLog(shard, BEGIN_SNAPSHOT, args, {}, (batch) => {
         batch[BATCH_FLAGS] = (batch[BATCH_FLAGS] as number) | BATCH_LOGGED;
         batches.push(batch);
       }),

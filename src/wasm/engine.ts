@@ -12,12 +12,13 @@ import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
 import type { LendingExports, ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
+import { isSignal, type OnSignal, type WaitingExports } from './waiting.js';
 
 /**
  * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
  * returned as 0 or 1. Times are milliseconds since 1970.
  */
-export interface EngineExports extends LendingExports, BudgetExports, CodecExports, PlacementExports {
+export interface EngineExports extends LendingExports, BudgetExports, CodecExports, PlacementExports, WaitingExports {
   // Shard and acceptor memories.
   /** Address of a command's table entry, for the host to fill in. */
   commandEntry(id: number): number;
@@ -298,6 +299,8 @@ export class Engine {
   halves!: Uint16Array;
   view!: DataView;
   onNote: OnNote | undefined;
+  /** Without it, signals are notes like others. */
+  onSignal: OnSignal | undefined;
   onMonitored: ((connection: number, frame: number) => void) | undefined;
   /** Set while the shard is lent. */
   links: ShardLinks | undefined;
@@ -312,7 +315,9 @@ export class Engine {
   use(memory: WebAssembly.Memory): void {
     this.memory = memory;
     const note: OnNote = (event, database, key, keyBytes, connection) =>
-      this.onNote?.(event, database, key >>> 0, keyBytes >>> 0, connection >>> 0);
+      this.onSignal !== undefined && isSignal(event)
+        ? this.onSignal(event, this.view, key)
+        : this.onNote?.(event, database, key >>> 0, keyBytes >>> 0, connection >>> 0);
     const callShard: ShardLinks['callShard'] = (shard, task, a, b, c) =>
       (this.links as ShardLinks).callShard(shard, task, a, b, c);
     const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>

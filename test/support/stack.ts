@@ -4,6 +4,7 @@
  */
 
 import { setImmediate as untilImmediate } from 'node:timers/promises';
+import type { Blocking } from '../../src/acceptor/blocking/blocking.js';
 import type { Access } from '../../src/acceptor/clients/access.js';
 import type { Clients } from '../../src/acceptor/clients/clients.js';
 import type { Redirects } from '../../src/acceptor/cluster/redirects.js';
@@ -61,6 +62,7 @@ export class Stack {
   readonly clients: TestClient[] = [];
   readonly redirects: Redirects;
   readonly gate: Gate;
+  readonly blocking: Blocking;
   readonly stats: CommandStats;
   readonly #known: Clients;
   readonly #asker: TestClient;
@@ -117,6 +119,7 @@ export class Stack {
     this.longChanges = parts.longChanges;
     this.redirects = parts.redirects;
     this.gate = parts.gate;
+    this.blocking = parts.blocking;
     this.stats = parts.stats;
     this.#asker = this.connect();
   }
@@ -192,7 +195,7 @@ export class Stack {
   }
 
   get isBusy(): boolean {
-    if (this.dispatcher.awaited.count !== 0) return true;
+    if (this.dispatcher.awaited.count !== 0 || this.blocking.isBusy) return true;
     return this.clients.some((client) => isBusy(client));
   }
 
@@ -219,6 +222,7 @@ export class Stack {
 /** Whether a client has unprocessed input or outstanding replies. */
 function isBusy({ connection, socket, hasUnsent }: TestClient): boolean {
   if (socket.isEnded) return false;
+  if (connection.isAsleep) return !socket.isSlow && connection.output.pending !== 0;
   if (connection.staged !== 0 || connection.exchanges.length !== 0) return true;
   // Do not wait for a slow client whose input is held by backpressure.
   if (socket.isSlow && connection.isHeld) return false;

@@ -1,12 +1,16 @@
-/** Tracks clients that are blocked, possibly indefinitely, by a pause or by WAIT. */
+/** Tracks clients that are blocked, possibly indefinitely, by a pause, by WAIT or on keys. */
+
 import { TIMER_MAX_MS } from '../../base/timer.js';
+import { Failure } from '../../message/value.js';
 import type { Client } from './client.js';
 
 /** Why a client is blocked. CLIENT UNBLOCK has no effect on `pause`. */
-export type BlockReason = 'pause' | 'wait';
+export type BlockReason = 'pause' | 'wait' | 'keys';
 
 /** How a wait ended. CLIENT UNBLOCK causes `timeout` or `error`; `closed` means that the client disconnected. */
 export type BlockEnd = 'done' | 'timeout' | 'error' | 'closed';
+
+export const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
 interface Waiting {
   readonly reason: BlockReason;
@@ -25,6 +29,12 @@ export class Blocked {
     return this.#waiting.has(client);
   }
 
+  /** Whether it is blocked, and not just now trying to take an element. */
+  isIdle(client: Client): boolean {
+    const reason = this.#waiting.get(client)?.[0]?.reason;
+    return reason === 'keys' ? client.connection.isAsleep : reason !== undefined;
+  }
+
   /** Waits until `end` or `unblock` is called for the client, or `ms` milliseconds pass (0 for no timeout). */
   wait(client: Client, reason: BlockReason, ms = 0): Promise<BlockEnd> {
     client.connection.watch(true);
@@ -39,10 +49,19 @@ export class Blocked {
           resolve(end);
         },
       };
-      const others = this.#waiting.get(client);
-      if (others === undefined) this.#waiting.set(client, [waiting]);
-      else others.push(waiting);
+      this.add(client, waiting);
     });
+  }
+
+  add(client: Client, waiting: Waiting): void {
+    const others = this.#waiting.get(client);
+    if (others === undefined) this.#waiting.set(client, [waiting]);
+    else others.push(waiting);
+  }
+
+  /** Like `end`, for a wait that has ended by itself. */
+  remove(client: Client): void {
+    this.#waiting.delete(client);
   }
 
   /** Ends a client's waits. Returns false if it is not blocked. */
@@ -56,7 +75,7 @@ export class Blocked {
 
   /** Like `end`, for CLIENT UNBLOCK. Paused clients stay blocked. */
   unblock(client: Client, how: 'timeout' | 'error'): boolean {
-    return this.#waiting.get(client)?.[0]?.reason === 'wait' && this.end(client, how);
+    return this.#waiting.get(client)?.[0]?.reason !== 'pause' && this.end(client, how);
   }
 
   /** Unblocks all clients blocked for `reason`, oldest first. */

@@ -35,6 +35,10 @@ export class Client {
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };
   /** The connection closes once the current reply is sent. */
   isEnding = false;
+  /** It has disconnected or was killed. */
+  isGone = false;
+  /** If not, a blocking command that finds nothing replies null at once. */
+  mayBlock = true;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */

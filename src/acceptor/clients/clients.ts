@@ -97,6 +97,8 @@ export class Clients {
     this.accepted++;
     if (isOwn) this.#own.add(connection);
     const client = new Client(this.#nextId++, connection, this.#now());
+    // Many users share the server's own connections.
+    client.mayBlock = !isOwn;
     this.#clients.set(connection, client);
     this.#byId.set(client.id, client);
   }
@@ -108,6 +110,7 @@ export class Clients {
   closed(connection: Connection): void {
     const client = this.#clients.get(connection);
     if (client === undefined) return;
+    client.isGone = true;
     this.#clients.delete(connection);
     this.#own.delete(connection);
     this.#byId.delete(client.id);

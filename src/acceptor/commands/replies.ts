@@ -7,17 +7,7 @@ import type { RequestParts } from '../internal/parts.js';
 
 /** Converts a shard's result into a reply for the client. */
 export function piecesOf(result: InternalResult): Pieces {
-  const { chunks, references } = result;
-  if (references.length === 0) return new Pieces(chunks);
-  const { payload } = result;
-  const pieces: Pieces['pieces'][number][] = [];
-  let at = 0;
-  for (const reference of references) {
-    pieces.push(payload.subarray(at, reference.at), reference);
-    at = reference.at;
-  }
-  pieces.push(payload.subarray(at));
-  return new Pieces(pieces);
+  return new Pieces(result.pieces);
 }
 
 /** Returns the first error among the results of one command, if any. In that case it frees the other results. */

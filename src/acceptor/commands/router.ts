@@ -6,7 +6,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { requestText } from '../../commands/replies/command-docs.js';
-import { type Command, commandById, runsAsFrame, subcommandByName } from '../../commands/table.js';
+import { type Command, commandById, subcommandByName } from '../../commands/table.js';
 import type { Config } from '../../config/index.js';
 import {
   CONN_SUBSCRIBED,
@@ -21,6 +21,8 @@ import {
 import { SLOW_FRAME_MAX } from '../../message/slow.js';
 import { Failure } from '../../message/value.js';
 import { refusalOf } from '../acl/check.js';
+import type { BlockingParts } from '../blocking/blocking.js';
+import type { Call } from '../blocking/call.js';
 import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
@@ -37,6 +39,8 @@ import type { StatsParts } from '../stats/parts.js';
 import { wordsOfNote } from '../stats/slow-log.js';
 import type { TrackingParts } from '../tracking/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
+import { staysFrame } from '../turn/acceptor-requests.js';
+import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from './decode-arguments.js';
 import { refusalToMonitor, SHOWN_AFTERWARDS, showToMonitors } from './diagnostics/monitor.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
@@ -65,6 +69,7 @@ type RouterParts = Environment &
   PubSubParts &
   TrackingParts &
   StatsParts &
+  BlockingParts &
   ClusterParts;
 
 /** `Parts` must also include the parts that the handlers use. */
@@ -73,6 +78,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   readonly #handlers: Handlers<Parts>;
   readonly #spread: Handler<Parts>;
   readonly #unknown: UnknownCommands;
+  readonly #calls: QuickCalls;
   #quick: QuickPublish | undefined;
 
   /** `spread` handles engine commands that need more than one shard. */
@@ -81,6 +87,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     this.#handlers = handlers;
     this.#spread = spread;
     this.#unknown = new UnknownCommands(server.log);
+    this.#calls = new QuickCalls(server, (call) => this.#conclude(call));
   }
 
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
@@ -100,6 +107,17 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   runQuickly(connection: Connection, frame: number): boolean {
     this.#quick ??= this.#quickPublish();
     return this.#quick.take(connection, frame);
+  }
+
+  startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean {
+    return this.#calls.take(connection, frame, hasMore);
+  }
+
+  #conclude({ command, client, answer, micros, request }: Call): AcceptorReply {
+    const failed = answer instanceof Failure;
+    if (failed && isRefusal(answer.text)) this.#server.stats.noteRejected(command);
+    else this.#noteTime(command, client, micros, failed, () => this.#wordsOfFrame(request));
+    return this.#encode(client.connection, answer);
   }
 
   gathered(connection: Connection): number {
@@ -144,7 +162,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   /** Multi-key commands work on their frame. Any other request that comes as a frame is first decoded in slices. */
   #decodeAndAnswer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
     const { command, reason, frame } = request;
-    if (frame === undefined || reason === LOCAL_ARITY || runsAsFrame(commandById(command)))
+    if (frame === undefined || reason === LOCAL_ARITY || staysFrame(commandById(command)))
       return this.#answer(connection, request);
     const { slices, acceptor, clients } = this.#server;
     return Promise.resolve(slices.run(decodeArguments(acceptor.engine.bytes, frame))).then((decoded) =>
@@ -239,6 +257,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
   readonly #runMultiShard: Handler<Parts> = (context) => {
+    if (this.#server.blocking.concerns(context.command)) return runAsCall(context);
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
     if (context.command.flags.has('write')) return replication.change(context);
@@ -295,6 +314,10 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
       const kept = redact(context);
       return { words: [...command.name.split('|'), ...kept], missing: context.args.length - kept.length };
     }
+    return this.#wordsOfFrame(frame);
+  }
+
+  #wordsOfFrame(frame: number): SlowWords {
     const { bytes } = this.#server.acceptor.engine;
     return wordsOfNote({ frame: bytes.slice(frame, frame + SLOW_FRAME_MAX) });
   }
@@ -302,6 +325,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #noteTime(command: Command, client: Client, micros: number, failed: boolean, words: () => SlowWords): void {
     const { stats, slowLog, latency, config, now, toWallClock } = this.#server;
     stats.note(command, micros, failed);
+    if (!reachesSlowThreshold(config.current, micros)) return;
     const at = toWallClock(now());
     latency.noteCommand(command, at, micros);
     const threshold = config.current.slowlogLogSlowerThan;

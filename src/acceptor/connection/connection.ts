@@ -68,6 +68,8 @@ export class Connection {
   onIdle: (() => void) | undefined;
   /** The acceptor is running a command for this client. */
   isInCommand = false;
+  /** That command waits for a key, and has read nothing yet. */
+  isAsleep = false;
   /** Called after each acceptor command and each exchange has been answered. */
   onAnswered: (() => void) | undefined;
   /** Called after each request is framed. Requires framing one request at a time (CONN_SINGLE). */
@@ -160,12 +162,12 @@ export class Connection {
 
   /** The newest work in flight: an exchange id, `COMMAND`, or undefined when idle. */
   get answering(): Answering | undefined {
-    return this.isInCommand ? COMMAND : this.exchanges.at(-1)?.id;
+    return this.isInCommand && !this.isAsleep ? COMMAND : this.exchanges.at(-1)?.id;
   }
 
   /** Whether an earlier value of `answering` has been fully answered. */
   hasAnswered(what: Answering): boolean {
-    return what === COMMAND ? !this.isInCommand : this.hasDelivered(what);
+    return what === COMMAND ? !this.isInCommand || this.isAsleep : this.hasDelivered(what);
   }
 
   find(id: number): Exchange | undefined {

@@ -220,11 +220,11 @@ export class InternalRequests {
     shard: number,
     command: number,
     args: readonly Uint8Array[],
-    database: number,
+    { database = 0, protocol = PROTOCOL_RESP2 }: CallOptions,
     propose: (batch: Uint8Array) => void,
   ): Promise<InternalResult> {
     const exchange = this.#nextExchange();
-    const header = { connection: INTERNAL, exchange, flags: 0, database, protocol: PROTOCOL_RESP2 };
+    const header = { connection: INTERNAL, exchange, flags: 0, database, protocol };
     this.#calls.set(command, this.calls(command) + 1);
     this.#dispatcher.awaited.count++;
     const result = this.#expect(exchange, shard, 0);

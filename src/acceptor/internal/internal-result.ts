@@ -20,6 +20,21 @@ export class InternalResult {
     return this.#chunks;
   }
 
+  /** The reply as it is sent, with the references in their places. */
+  get pieces(): readonly (Buffer | Reference)[] {
+    const { chunks, references } = this;
+    if (references.length === 0) return chunks;
+    const { payload } = this;
+    const pieces: (Buffer | Reference)[] = [];
+    let at = 0;
+    for (const reference of references) {
+      pieces.push(payload.subarray(at, reference.at), reference);
+      at = reference.at;
+    }
+    pieces.push(payload.subarray(at));
+    return pieces;
+  }
+
   /** The whole text as one buffer. */
   get payload(): Buffer {
     const [first] = this.#chunks;

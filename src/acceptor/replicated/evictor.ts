@@ -162,7 +162,7 @@ export class Evictor {
     const onlyVolatile = Buffer.from(config.current.maxmemoryPolicy.startsWith('volatile') ? '1' : '0');
     const results = await Promise.all(
       [...byDatabase].map(([database, keys]) =>
-        internal.callThroughLog(shard, EVICT, [onlyVolatile, ...keys], database, (batch) =>
+        internal.callThroughLog(shard, EVICT, [onlyVolatile, ...keys], { database }, (batch) =>
           lane.proposeOwn(shard, batch),
         ),
       ),

@@ -56,6 +56,8 @@ const OPEN: GateState = {
 export class Gate {
   readonly #engine: Engine;
   #state = OPEN;
+  /** Called at the end of a pause or of loading. */
+  onResumed: (() => void) | undefined;
 
   /** `engine` is the acceptor's. */
   constructor(engine: Engine) {
@@ -89,6 +91,7 @@ export class Gate {
       (divertsSplit ? COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK : 0);
     this.#engine.exports.setPaused(flags, lastCommandOf(level));
     this.#engine.exports.setLevel(level);
+    if (change.isPaused === false || change.isLoading === false) this.onResumed?.();
   }
 
   /** The RESP error for a command that is currently refused, or undefined. Only RESTORE needs `request`. */

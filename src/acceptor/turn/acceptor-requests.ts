@@ -5,10 +5,12 @@
  * Next: ../commands/router.ts, which passes PUBLISH to ../pubsub/quick-publish.ts.
  */
 
-import { commandById, runsAsFrame } from '../../commands/table.js';
+import { feeds } from '../../commands/blocking.js';
+import { type Command, commandById, runsAsFrame } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { LOCAL_ARITY, LOCAL_COMMAND, LOCAL_SPREAD } from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../message/frames.js';
+import { copyBetween } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
@@ -28,6 +30,8 @@ export interface AcceptorCommands {
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
   /** Tries a fast path for the request at `frame`, and returns true if answered. No earlier reply is outstanding. */
   runQuickly(connection: Connection, frame: number): boolean;
+  /** Likewise for a LOCAL_SPREAD request. If it returns true, it holds the connection until it has answered. */
+  startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;
   /** Answers a gathered run. `isLast`: no further input of the client is waiting. */
@@ -64,7 +68,7 @@ const ARGS_AT_ONCE = 1024;
 /** Whether the router takes the request as a frame, and reads its arguments in slices or not at all. */
 function isReadInSlices(id: number, argc: number, reason: number): boolean {
   const command = commandById(id);
-  if (runsAsFrame(command)) return true;
+  if (staysFrame(command)) return true;
   return argc > ARGS_AT_ONCE && (command === undefined || command.place === 'acceptor' || reason === LOCAL_ARITY);
 }
 
@@ -92,13 +96,15 @@ export class AcceptorRequests {
     for (const go of waiting) go();
   }
 
-  /** Handles the request at which the framer stopped. */
-  take(connection: Connection): void {
+  /** Handles the request at which the framer stopped. `hasMore`: further input follows it. */
+  take(connection: Connection, hasMore: boolean): void {
     const { exports } = this.#engine;
     const frame = exports.stoppedFrame() >>> 0;
     const reason = exports.stoppedReason();
     const isInHeap = exports.stoppedInHeap() !== 0;
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
+    const isShort = reason === LOCAL_SPREAD && !isInHeap;
+    if (isNext && isShort && this.#commands.startQuickly(connection, frame, hasMore)) return;
     const isAnswered = isNext && reason === LOCAL_COMMAND && this.#commands.runQuickly(connection, frame);
     const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
     if (isInHeap && request?.frame === undefined) exports.releaseRequest(frame);
@@ -124,19 +130,11 @@ export class AcceptorRequests {
   #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
     const { bytes, halves, unsigned } = this.#engine;
     const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
-    const copy = !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isLent ? this.#copyToHeap(frame) : 0;
+    const copy =
+      !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isLent ? copyToHeap(this.#engine, frame) : 0;
     if (copy !== 0) return new FramedRequest(bytes, copy, command, reason);
     const staysThere = isInHeap && isReadInSlices(command, unsigned[(frame + FRAME_ARGC) >> 2] as number, reason);
     return staysThere ? new FramedRequest(bytes, frame, command, reason) : { ...readFrame(bytes, frame), reason };
-  }
-
-  /** The framer will reuse its buffer. Returns 0 if out of memory. */
-  #copyToHeap(frame: number): number {
-    const { bytes, exports, unsigned } = this.#engine;
-    const size = unsigned[(frame + FRAME_SIZE) >> 2] as number;
-    const copy = exports.takeRoom(size) >>> 0;
-    if (copy !== 0) bytes.copyWithin(copy, frame, frame + size);
-    return copy;
   }
 
   #run(connection: Connection, request: AcceptorRequest): void {
@@ -162,4 +160,17 @@ export class AcceptorRequests {
   #release({ frame }: AcceptorRequest): void {
     if (frame !== undefined) this.#engine.exports.releaseRequest(frame);
   }
+}
+
+/** Whether the command's handler works on its frame, however large. */
+export function staysFrame(command: Command | undefined): boolean {
+  return command !== undefined && (runsAsFrame(command) || feeds(command));
+}
+
+/** Copies a frame, because the framer will reuse its buffer. Returns 0 if out of memory. */
+export function copyToHeap(engine: Engine, frame: number): number {
+  const size = engine.unsigned[(frame + FRAME_SIZE) >> 2] as number;
+  const copy = engine.exports.takeRoom(size) >>> 0;
+  if (copy !== 0) copyBetween(engine, copy, engine, frame, size);
+  return copy;
 }

@@ -254,7 +254,7 @@ export class Acceptor {
 
   #takeRequest(connection: Connection, hasMore: boolean): void {
     if (hasMore && this.engine.exports.stoppedReason() === LOCAL_SPREAD) this.#cork(connection);
-    this.#requests.take(connection);
+    this.#requests.take(connection, hasMore);
   }
 
   /** Coalesces the further replies to this read: a write costs more than answering a request. */

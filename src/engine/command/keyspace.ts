@@ -9,6 +9,7 @@ import { DATABASES_MAX } from "../layout/placement";
 import { STAT_DIRTY } from "../layout/stats";
 import { countMany } from "../stats";
 import { hasExpired } from "../value/value";
+import { signalAll } from "../wait/signal";
 import { bulk, integer, nil, ok } from "../wire/resp";
 import { isInteger, lastInteger } from "./arguments";
 import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
@@ -26,6 +27,7 @@ export function flushdb(): void {
   if (!readFlushMode()) return;
   countMany(STAT_DIRTY, flush(logicalDatabase));
   selectDatabase(logicalDatabase);
+  signalAll();
   ok();
 }
 
@@ -33,6 +35,7 @@ export function flushall(): void {
   if (!readFlushMode()) return;
   for (let i: u32 = 0; i < DATABASES_MAX; i++) countMany(STAT_DIRTY, flush(i));
   selectDatabase(logicalDatabase);
+  signalAll();
   ok();
 }
 
@@ -62,6 +65,7 @@ export function swapdb(): void {
   }
   swap(<u32>a, <u32>b);
   selectDatabase(logicalDatabase);
+  signalAll();
   ok();
 }
 

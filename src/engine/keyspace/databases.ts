@@ -8,6 +8,7 @@
  */
 import { Root } from "../index/table";
 import { DATABASES_MAX } from "../layout/placement";
+import { EMPTY_DATABASE } from "../layout/wait";
 import { DATABASE_COUNT, DATABASE_ENTRY, DATABASE_MAP, DATABASES, state } from "../state";
 import { databaseOf } from "./item";
 
@@ -37,6 +38,8 @@ export function initDatabases(count: u32): void {
     store<u8>(DATABASE_MAP + i, i);
     rootOf(i).use = USE_LIVE;
   }
+  store<u8>(DATABASE_MAP + EMPTY_DATABASE, EMPTY_DATABASE);
+  rootOf(EMPTY_DATABASE).use = USE_LIVE;
 }
 
 export function swap(a: u32, b: u32): void {

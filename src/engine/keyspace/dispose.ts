@@ -6,6 +6,7 @@ import { free } from "../memory/heap";
 import { countUnowned } from "../snapshot/allowance";
 import { preserve } from "../snapshot/copy-on-write";
 import { dropValue, outsideBytes } from "../value/value";
+import { signalRemoval } from "../wait/signal";
 import { flagsOf, TYPE_STRING, typeOf, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
@@ -15,7 +16,10 @@ export function disposeItem(root: Root, item: usize): void {
     root.volatileKeys--;
   }
   dequeueIfQueued(item);
-  if (typeOf(item) != TYPE_STRING) countUnowned(outsideBytes(item));
+  if (typeOf(item) != TYPE_STRING) {
+    countUnowned(outsideBytes(item));
+    signalRemoval(item);
+  }
   dropValue(item);
   free(item);
 }

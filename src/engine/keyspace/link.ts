@@ -6,6 +6,7 @@ import { NOTE_NEW } from "../layout/note";
 import { allocateItemWithReserve, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
 import { dropValue, shareValue } from "../value/value";
+import { hasWaitedKeys, signalHash } from "../wait/signal";
 import { disposeItem } from "./dispose";
 import {
   databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead, RAW, SEPARATE,
@@ -38,6 +39,7 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
     noteNewItem(fresh, hash);
     if (wanted(NOTE_NEW)) noteBytes(NOTE_NEW, databaseOf(fresh), keyOf(fresh), keyLength(fresh));
   }
+  if (hasWaitedKeys() && typeOf(fresh) != TYPE_STRING) signalHash(hash);
   return true;
 }
 

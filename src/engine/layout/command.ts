@@ -74,5 +74,8 @@ export const COMMAND_SLOW: u32 = 256;
 export const COMMAND_CURSOR: u32 = 512;
 /** Refused until all writes acknowledged before the server started have been loaded. */
 export const COMMAND_NOT_LOADING: u32 = 1024;
+/** See commands/blocking.ts. */
+export const COMMAND_BLOCKING: u32 = 8192;
+export const COMMAND_FEEDS: u32 = 16384;
 /** May need a feature level above 1 (wire/gate.ts). */
 export const COMMAND_NEWER: u32 = 32768;

@@ -14,6 +14,7 @@
  *            SCRATCH    working space of one call; nothing in it outlives the call
  *            RDB        tables of Redis's file format, and the state of its codec (rdb/)
  *            SLOT_CRC   tables for the slot of a key, built on first use (index/placement.ts)
+ *            WAITS      filter of the keys that blocked clients wait for (layout/wait.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -89,7 +90,10 @@ export const RDB_OUTPUT_SIZE: u32 = 64 * KIB - RDB_WRITER_SIZE;
 export const SLOT_CRC: u32 = RDB_OUTPUT + RDB_OUTPUT_SIZE;
 export const SLOT_CRC_SIZE: u32 = 4 * KIB;
 
-export const REQUESTS: u32 = SLOT_CRC + SLOT_CRC_SIZE;
+export const WAITS: u32 = SLOT_CRC + SLOT_CRC_SIZE;
+export const WAITS_SIZE: u32 = 68 * KIB;
+
+export const REQUESTS: u32 = WAITS + WAITS_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

@@ -1,5 +1,5 @@
 /**
- * The WAITS area (memory.ts): what the engine knows about blocked clients. Only the acceptor writes the flag and the
+ * The WAITS area (memory.ts): what the engine knows about blocked clients. Only the acceptor writes the count and the
  * filter, without owning the shard (acceptor/blocking/waited-keys.ts). Emptying a shard leaves them as they are.
  *
  * Compiled by `tsc` and by `asc`.
@@ -7,11 +7,26 @@
 
 /** u32: the number of waited keys. While it is 0, nothing looks at the filter. */
 export const WAITED_KEYS: u32 = 0;
+/** u32, in the acceptor's memory: 1 while writes go through the log. */
+export const HAS_LOG: u32 = 4;
 /** u64: the hash that a NOTE_READY has in place of a key. */
 export const SIGNALLED_HASH: u32 = 64;
+/**
+ * The result of a lent command's last step: f64 timeout (negative if it does not wait), f64 time until a retry, and u32
+ * address of its fixes or 0.
+ *
+ *   fixes   u32 bytes that follow, then for each:  u32 offset of an argument in its frame | the new argument
+ */
+export const ATTEMPT_TIMEOUT: u32 = 72;
+export const ATTEMPT_RETRY: u32 = 80;
+export const ATTEMPT_FIXES: u32 = 88;
 /** A bit for each value of a hash's low FILTER_BITS bits, set if a waited key has it. */
 export const WAIT_FILTER: u32 = 4096;
 export const FILTER_BITS: u32 = 19;
+
+/** Signals travel as notes (note.ts) without a class. */
+export const NOTE_READY: u32 = 1;
+export const NOTE_ALL_READY: u32 = 2;
 
 /** A logical database that is always empty. An attempt in it only checks its arguments. */
 export const EMPTY_DATABASE: u32 = 255;

@@ -21,6 +21,7 @@ import { STAT_JOBS } from "../layout/stats";
 import { free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
+import { resetAttempt } from "../wait/attempt";
 import { endSpill, failed, out, rewind } from "../wire/reply";
 import { unlistPart } from "./holds";
 import { runContinuation } from "./home";
@@ -65,6 +66,7 @@ export function runPart(part: Part, nowMs: f64): u32 {
   const start = out;
   let isDone = true;
   part.nextHome = HOME_STAYS;
+  resetAttempt();
   if (part.job == 0) {
     if (part.handler == 0) dispatch();
     else runContinuation(part);
@@ -81,6 +83,7 @@ export function runPart(part: Part, nowMs: f64): u32 {
     isDone = false;
   } else if (failed) {
     rewind(start, 0);
+    resetAttempt();
     outOfMemory();
     isDone = true;
   }

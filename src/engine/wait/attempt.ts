@@ -6,11 +6,17 @@
  */
 import { parseDouble } from "../base/parse-double";
 import { isInteger, lastInteger } from "../command/arguments";
-import { argData, argLength, now } from "../command/context";
+import { argc, argData, argLength, frame, now } from "../command/context";
 import { error } from "../command/errors";
 import {
   TIMEOUT_NEGATIVE, TIMEOUT_NOT_A_FLOAT, TIMEOUT_NOT_AN_INTEGER, TIMEOUT_OUT_OF_RANGE,
 } from "../generated/texts";
+import { WAITS } from "../layout/memory";
+import { ATTEMPT_FIXES, ATTEMPT_RETRY, ATTEMPT_TIMEOUT } from "../layout/wait";
+import { keepUntilEnd } from "../lend/part";
+import { currentPart } from "../lend/remote";
+import { allocateWork, free } from "../memory/heap";
+import { failReply } from "../wire/reply";
 
 const FIX_TEXT_MAX: u32 = 64;
 
@@ -37,8 +43,18 @@ function refuse(text: u32): i64 {
   return -1;
 }
 
+/** Precedes each step of a lent command. So a handler must call the functions below in its last step. */
+@inline
+export function resetAttempt(): void {
+  store<f64>(WAITS + ATTEMPT_TIMEOUT, -1);
+  store<f64>(WAITS + ATTEMPT_RETRY, 0);
+  store<u32>(WAITS + ATTEMPT_FIXES, 0);
+}
+
 /** Reports that there is nothing to take. */
-export function waitFor(type: u32, timeoutMs: i64): void {}
+export function waitFor(type: u32, timeoutMs: i64): void {
+  store<f64>(WAITS + ATTEMPT_TIMEOUT, <f64>timeoutMs);
+}
 
 export function waitForFirstKey(type: u32, timeoutMs: i64): void {
   waitFor(type, timeoutMs);
@@ -47,12 +63,32 @@ export function waitForFirstKey(type: u32, timeoutMs: i64): void {
 export function wakeOnRemoval(): void {}
 
 /** Asks for another attempt after this time at the latest, even if no key changes. */
-export function retryAfter(ms: i64): void {}
+export function retryAfter(ms: i64): void {
+  const earlier = load<f64>(WAITS + ATTEMPT_RETRY);
+  if (earlier == 0 || <f64>ms < earlier) store<f64>(WAITS + ATTEMPT_RETRY, <f64>max<i64>(ms, 1));
+}
 
 /**
  * Replaces an argument in later attempts: XREAD's `$` means the last id at the first one. Call it in argument order,
  * for at most half of the arguments.
- *
- *   fixes   u32 bytes that follow, then for each:  u32 offset of the argument in its frame | the new argument
  */
-export function fixArgument(arg: usize, text: usize, length: u32): void {}
+export function fixArgument(arg: usize, text: usize, length: u32): void {
+  if (currentPart == 0) return;
+  assert(length <= FIX_TEXT_MAX);
+  let fixes: usize = load<u32>(WAITS + ATTEMPT_FIXES);
+  if (fixes == 0) {
+    fixes = allocateWork(4 + (argc >> 1) * (8 + FIX_TEXT_MAX));
+    if (fixes == 0 || !keepUntilEnd(fixes, free)) {
+      failReply();
+      return;
+    }
+    store<u32>(fixes, 0);
+    store<u32>(WAITS + ATTEMPT_FIXES, <u32>fixes);
+  }
+  const used = load<u32>(fixes);
+  const fix = fixes + 4 + used;
+  store<u32>(fix, <u32>(arg - frame));
+  store<u32>(fix, length, 4);
+  memory.copy(fix + 8, text, length);
+  store<u32>(fixes, used + 8 + ((length + 3) & ~3));
+}

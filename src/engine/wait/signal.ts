@@ -1,2 +1,40 @@
-/** Tells the acceptor that a key has changed for which clients may be waiting. */
-export function signalKey(key: usize): void {}
+/** Tells the acceptor that a key has changed for which clients may be waiting. A needless signal does no harm. */
+import { argData, argLength } from "../command/context";
+import { hashOf } from "../index/hash";
+import { keyLength, keyOf, TYPE_STREAM, typeOf } from "../keyspace/item";
+import { WAITS } from "../layout/memory";
+import { FILTER_BITS, NOTE_ALL_READY, NOTE_READY, SIGNALLED_HASH, WAIT_FILTER, WAITED_KEYS } from "../layout/wait";
+import { emitNote } from "../notify";
+
+@inline
+export function hasWaitedKeys(): bool {
+  return load<u32>(WAITS + WAITED_KEYS) != 0;
+}
+
+@inline
+export function mayBeWaited(hash: u64): bool {
+  const bit = <u32>hash & ((1 << FILTER_BITS) - 1);
+  return ((<u32>load<u8>(WAITS + WAIT_FILTER + (bit >> 3)) >> (bit & 7)) & 1) != 0;
+}
+
+export function signalHash(hash: u64): void {
+  if (!mayBeWaited(hash)) return;
+  store<u64>(WAITS + SIGNALLED_HASH, hash);
+  emitNote(NOTE_READY, 0, WAITS + SIGNALLED_HASH, 8, 0);
+}
+
+/** For a change of an existing value. Call it on the shard of the argument `key`. `linkItem` signals new values. */
+@inline
+export function signalKey(key: usize): void {
+  if (hasWaitedKeys()) signalHash(hashOf(argData(key), argLength(key)));
+}
+
+/** A reader of a consumer group gets an error when its stream is gone. */
+export function signalRemoval(item: usize): void {
+  if (typeOf(item) == TYPE_STREAM && hasWaitedKeys()) signalHash(hashOf(keyOf(item), keyLength(item)));
+}
+
+/** For a change of whole databases. */
+export function signalAll(): void {
+  if (hasWaitedKeys()) emitNote(NOTE_ALL_READY, 0, 0, 0, 0);
+}

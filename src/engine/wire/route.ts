@@ -7,14 +7,15 @@ import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal } from "../command/context";
 import { FRAME_EXTERNALS, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN } from "../layout/batch";
 import {
-  COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_CURSOR, COMMAND_FLAGS, COMMAND_LOCAL, COMMAND_NO_AUTH, COMMAND_SLOW,
-  COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_WRITE,
+  COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_BLOCKING, COMMAND_CURSOR, COMMAND_FEEDS, COMMAND_FLAGS, COMMAND_LOCAL,
+  COMMAND_NO_AUTH, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_WRITE,
 } from "../layout/command";
 import {
   CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_READS_HERE, CONN_REDIRECTED,
   CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_COMMAND, LOCAL_NO_AUTH,
   LOCAL_PAUSED, LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
 } from "../layout/connection";
+import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
 import { hasCompleteGroups } from "./key-run";
@@ -64,6 +65,9 @@ export function routeRequest(connection: usize): u32 {
   if (keys != 0) {
     const key = keyArgument(keys);
     store<u64>(frameAt, hashOfArgument(key), FRAME_HASH);
+    if ((flags & (COMMAND_BLOCKING | COMMAND_FEEDS)) != 0 && concernsWaiters(frameAt)) {
+      return localSealed(connection, id, LOCAL_SPREAD);
+    }
     if (f.shards > 1) {
       // The acceptor divides this many keys in slices (divide.ts).
       if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, id, LOCAL_SPREAD);

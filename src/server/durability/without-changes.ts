@@ -52,6 +52,6 @@ function isAnyUnderWay(server: Parts): boolean {
 /** Whether the acceptor itself is executing a write for this client. */
 export function isInChange({ blocked }: Pick<Parts, 'blocked'>, client: Client): boolean {
   const { connection, lastLocal } = client;
-  if (!connection.isInCommand || blocked.has(client)) return false;
+  if (!connection.isInCommand || blocked.isIdle(client)) return false;
   return connection.isMemcached || lastLocal?.flags.has('write') === true;
 }

@@ -3,6 +3,7 @@
  * no thread: ../server.ts does that.
  */
 
+import { Blocking } from '../../acceptor/blocking/blocking.js';
 import type { ConsensusView } from '../../acceptor/cluster/cluster.js';
 import { Cluster } from '../../acceptor/cluster/cluster.js';
 import { Redirects } from '../../acceptor/cluster/redirects.js';
@@ -73,6 +74,7 @@ export function wire(options: WiringOptions): Wiring {
     commands: {
       run: (connection, request) => (connection.isMemcached ? memcached : router).run(connection, request),
       runQuickly: (connection, frame) => router.runQuickly(connection, frame),
+      startQuickly: (connection, frame, hasMore) => router.startQuickly(connection, frame, hasMore),
       gathered: (connection) => router.gathered(connection),
       runGathered: (connection, isLast) => router.runGathered(connection, isLast),
     },
@@ -84,6 +86,7 @@ export function wire(options: WiringOptions): Wiring {
       });
     },
     onSlow: (note) => noteSlow(note),
+    onSignal: (event, view, at) => blocking.signal(event, view, at),
     onKeyNotes: (notes) => keyNotes.emitAll(notes),
   });
   const { acceptor, internal, ports } = requestParts;
@@ -97,6 +100,8 @@ export function wire(options: WiringOptions): Wiring {
   const statsParts = makeStatsParts({ ...core, ...clientParts }, options.traffic);
   const { clients, blocked } = clientParts;
   const { keyNotes, tracking, pubsub } = messageParts;
+  const blocking = new Blocking({ ...core, ...clientParts, ...messageParts, replication });
+  gate.onResumed = () => blocking.signalAll();
   const cluster = new Cluster({ config, ...lifecycle, replication: options.consensus });
   const snapshots = new Snapshots({ ...core, counters: statsParts.counters, replication }, module);
   const parts: ServerParts = {
@@ -104,6 +109,7 @@ export function wire(options: WiringOptions): Wiring {
     ...clientParts,
     ...messageParts,
     ...statsParts,
+    blocking,
     replication,
     cluster,
     redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),

@@ -14,25 +14,34 @@ import type { KeyNote } from '../../message/notes.js';
 import { KEY_NOTES, readNotes } from '../../message/notes.js';
 import type { SlowNote } from '../../message/slow.js';
 import { readSlowNote, SLOW_NOTES } from '../../message/slow.js';
+import { isSignal, type OnSignal } from '../../wasm/waiting.js';
 import type { Memories } from '../memories.js';
 
 interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken'> {
   readonly memories: Memories;
   readonly cores: number;
   readonly onSlow: (note: SlowNote) => void;
+  readonly onSignal: OnSignal;
   readonly onKeyNotes: (notes: readonly KeyNote[]) => void;
 }
 
 export function makeRequestParts({ config, now }: Environment, options: RequestOptions): RequestParts {
-  const { memories, cores, commands, onBroken, onSlow, onKeyNotes } = options;
+  const { memories, cores, commands, onBroken, onSlow, onSignal, onKeyNotes } = options;
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
   const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
   // A borrowed shard reports through its port, a shard's thread through its reply ring.
   for (const port of ports) {
     port.onSlow = onSlow;
+    port.engine.onSignal = onSignal;
     port.onKeyNotes = onKeyNotes;
   }
+  const onRingNotes = (notes: readonly KeyNote[]): void => {
+    for (const { event, key } of notes) {
+      if (isSignal(event) && key !== undefined) onSignal(event, new DataView(key.buffer), key.byteOffset);
+    }
+    onKeyNotes(notes);
+  };
   const dispatcher: Dispatcher = new Dispatcher({
     engine,
     ports,
@@ -44,7 +53,7 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
     onInternal: (reply) => {
       const { exchange, part } = reply;
       if (exchange === SLOW_NOTES) onSlow(readSlowNote(part.from.subarray(part.start, part.end)));
-      else if (exchange === KEY_NOTES) onKeyNotes(readNotes(part.from.subarray(part.start, part.end)));
+      else if (exchange === KEY_NOTES) onRingNotes(readNotes(part.from.subarray(part.start, part.end)));
       else internal.onReply(reply);
     },
   });

@@ -1,15 +1,16 @@
 /** INFO clients. */
 
+import type { BlockingParts } from '../../blocking/blocking.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import type { Fields, Section } from './section.js';
 
-type Parts = Environment & ClientParts & TrackingParts & StatsParts;
+type Parts = Environment & ClientParts & TrackingParts & StatsParts & BlockingParts;
 
 function fields(server: Parts): Fields {
-  const { clients, clientMemory, config, blocked, tracking } = server;
+  const { clients, clientMemory, config, blocked, blocking, tracking } = server;
   const { mostInput, mostOutput } = clientMemory.current;
   return {
     connected_clients: clients.size,
@@ -19,8 +20,8 @@ function fields(server: Parts): Fields {
     client_recent_max_output_buffer: mostOutput,
     blocked_clients: blocked.size,
     tracking_clients: tracking.clients,
-    total_blocking_keys: 0,
-    total_blocking_keys_on_nokey: 0,
+    total_blocking_keys: blocking.keys.total,
+    total_blocking_keys_on_nokey: blocking.keys.withGroupReaders,
   };
 }
 

@@ -1,6 +1,7 @@
 /** The INFO command and its list of sections. Each section has its own file in this folder. */
 
 import { Verbatim } from '../../../message/value.js';
+import type { BlockingParts } from '../../blocking/blocking.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
@@ -42,6 +43,7 @@ export type InfoParts = Environment &
   PubSubParts &
   TrackingParts &
   StatsParts &
+  BlockingParts &
   ClusterParts &
   TlsParts &
   PersistenceParts;

@@ -8,6 +8,7 @@ import { TIMER_MAX_MS } from '../../../base/timer.js';
 import type { Topology } from '../../../cluster/topology.js';
 import type { WaitResult } from '../../../message/consensus.js';
 import { Failure, type Value } from '../../../message/value.js';
+import { UNBLOCKED } from '../../clients/blocked.js';
 import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -17,7 +18,6 @@ import { integerOf, timeoutOf } from '../arguments.js';
 
 type Parts = ClientParts & ClusterParts;
 
-const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 const NO_ACKS: Pick<WaitResult, 'replicas' | 'isLocal'> = { replicas: 0, isLocal: false };
 
 type Acks = Pick<WaitResult, 'replicas' | 'isLocal'>;

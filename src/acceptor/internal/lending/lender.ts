@@ -22,6 +22,15 @@ interface Task {
   readonly resolve: (command: LentCommand) => void;
 }
 
+/** Runs several commands in one loan, and chooses each by the results of those before it. */
+export interface Borrower {
+  /** Returns the shards that it needs. */
+  beforeLoan(): readonly ShardPort[];
+  /** May call `run` for commands on those shards. */
+  useLoan(): void;
+  afterLoan(): void;
+}
+
 export class Lender {
   readonly #engine: Engine;
   readonly #dispatcher: Dispatcher;
@@ -33,6 +42,11 @@ export class Lender {
   readonly #tasks: Task[] = [];
   /** A loan is scheduled, requested or in use. */
   #hasLoan = false;
+  /** A loan is requested or in use. */
+  #isTaking = false;
+  /** It shares the next loan. */
+  #borrower: Borrower | undefined;
+  #isBorrowerRunning = false;
   #retry: NodeJS.Timeout | undefined;
   /** Callers of `betweenWrites`. No write starts while there are any. */
   readonly #barriers: (() => void)[] = [];
@@ -48,7 +62,9 @@ export class Lender {
   /** Returns the command when it has ended. */
   run(request: LentRequest): LentCommand | Promise<LentCommand> {
     const command = new LentCommand(this.#engine, this.#dispatcher.ports, request, this.#notes);
-    if (this.#loans.tryTake(command.ports)) {
+    if (this.#isBorrowerRunning) {
+      if (this.#advance(command) === 'ended') return command;
+    } else if (this.#loans.tryTake(command.ports)) {
       const progress = this.#advance(command);
       this.#endLoan(command.ports);
       if (progress === 'ended') return command;
@@ -57,6 +73,29 @@ export class Lender {
       this.#tasks.push({ command, resolve });
       this.#schedule();
     });
+  }
+
+  /** Returns false if one of the shards is busy. */
+  lendNow(borrower: Borrower): boolean {
+    if (this.#isTaking) return false;
+    const ports = borrower.beforeLoan();
+    if (!this.#loans.tryTake(ports)) return false;
+    this.#runBorrower(borrower);
+    this.#endLoan(ports);
+    borrower.afterLoan();
+    return true;
+  }
+
+  /** There is only one borrower. */
+  lendLater(borrower: Borrower): void {
+    this.#borrower = borrower;
+    this.#schedule();
+  }
+
+  #runBorrower(borrower: Borrower): void {
+    this.#isBorrowerRunning = true;
+    borrower.useLoan();
+    this.#isBorrowerRunning = false;
   }
 
   /**
@@ -80,24 +119,31 @@ export class Lender {
     // Waiting requests go first, and a shard with undelivered replies is not idle.
     this.#dispatcher.turn();
     const count = this.#tasks.length;
-    const ports = this.#dispatcher.ports.filter((port) =>
-      this.#tasks.some(({ command }) => command.ports.includes(port)),
+    const borrower = this.#borrower;
+    const wanted = borrower?.beforeLoan() ?? [];
+    this.#borrower = undefined;
+    this.#isTaking = true;
+    const ports = this.#dispatcher.ports.filter(
+      (port) => wanted.includes(port) || this.#tasks.some(({ command }) => command.ports.includes(port)),
     );
-    void this.#loans.take(ports, () => this.#useLoan(ports, count));
+    void this.#loans.take(ports, () => this.#useLoan(ports, count, borrower));
   };
 
-  #useLoan(ports: readonly ShardPort[], count: number): void {
+  #useLoan(ports: readonly ShardPort[], count: number, borrower: Borrower | undefined): void {
     const tasks = this.#tasks;
     for (const { engine } of ports) engine.exports.reviewParts();
     let hasWorked = this.#runSlice(count);
+    if (borrower !== undefined) this.#runBorrower(borrower);
     this.#endLoan(ports);
+    this.#isTaking = false;
+    borrower?.afterLoan();
     if (this.#barriers.length !== 0 && !tasks.some(({ command }) => command.hasJob && command.request.writes)) {
       for (const send of this.#barriers.splice(0)) send();
       hasWorked = true;
     }
     this.#hasLoan = false;
-    if (tasks.length === 0) return;
-    if (hasWorked || tasks.length > count) this.#schedule();
+    if (tasks.length === 0 && this.#borrower === undefined) return;
+    if (hasWorked || tasks.length > count || this.#borrower !== undefined) this.#schedule();
     else this.#retry = setTimeout(this.#schedule, RETRY_MS).unref();
   }
 

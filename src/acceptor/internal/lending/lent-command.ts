@@ -7,13 +7,14 @@
 
 import { FRAME_SIZE } from '../../../engine/layout/batch.js';
 import { ACCEPTOR, HOME_STAYS, PART_LOADING, PART_NO_MEMORY } from '../../../engine/layout/lending.js';
-import { DIRECT_OUT } from '../../../engine/layout/memory.js';
+import { DIRECT_OUT, SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../message/frames.js';
 import type { KeyNote } from '../../../message/notes.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { Engine } from '../../../wasm/engine.js';
 import type { ShardLinks } from '../../../wasm/lending.js';
+import { readWaitRequest, type WaitRequest } from '../../../wasm/waiting.js';
 import { chunksOf } from '../../connection/connection.js';
 import { OOM } from '../../scheduling/gate.js';
 import { type Reference, releaseReferences } from '../../shards/reference.js';
@@ -28,6 +29,17 @@ export interface LentRequest extends Pick<BatchHeader, 'flags' | 'database' | 'p
   /** Each frame has only its own shard's keys. */
   readonly isDivided: boolean;
   readonly writes: boolean;
+  /** It is the attempt of a blocking command. */
+  readonly mayWait?: boolean;
+  /** Although it writes, it must not start any more. */
+  readonly isWithdrawn?: boolean;
+}
+
+/** The `frames` of a request that is not divided. `engine` is the acceptor's. */
+export function partsOf({ exports, bytes }: Engine, frame: number): FramedPart[] {
+  const frames = new Array<FramedPart>(exports.listShards(frame));
+  for (let i = 0; i < frames.length; i++) frames[i] = { shard: bytes[SCRATCH_LIST + i] as number, frame };
+  return frames;
 }
 
 /** `blocked`: an earlier command still needs one of the keys. */
@@ -49,6 +61,8 @@ export class LentCommand implements ShardLinks {
   /** The encoded reply, unless there is an `error`. */
   readonly reply: (Buffer | Reference)[] = [];
   error: string | undefined;
+  /** Set instead of the reply if an attempt has found nothing. */
+  wait: WaitRequest | undefined;
   /** The handler has run and left a job. */
   hasJob = false;
   readonly #acceptor: Engine;
@@ -78,6 +92,7 @@ export class LentCommand implements ShardLinks {
     const parts = this.#parts;
     this.#nowMs = nowMs;
     if (this.request.sender.closed && !this.request.writes) return this.#end();
+    if (!this.hasJob && this.request.isWithdrawn === true) return this.#end();
     for (const { port, address, epoch } of parts) {
       if (address !== 0 && epoch !== port.epoch) return this.fail(`ERR shard ${port.shard} failed and was emptied`);
     }
@@ -113,9 +128,11 @@ export class LentCommand implements ShardLinks {
 
   #run(): Progress {
     const home = this.#parts[0] as Part;
-    const { exports, bytes, halves, unsigned } = home.port.engine;
+    const { exports, bytes, halves, unsigned, view } = home.port.engine;
     const nextHome = exports.runPart(home.address, this.#nowMs);
     if (nextHome !== HOME_STAYS) return this.#runOn(this.#byShard[nextHome] as Part);
+    if (this.request.mayWait === true) this.wait = readWaitRequest(view, unsigned);
+    if (this.wait !== undefined) return this.#end();
     const start = DIRECT_OUT + REPLY_HEADER;
     const end = start + (unsigned[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
     const references = readReferences(home.port, DIRECT_OUT);

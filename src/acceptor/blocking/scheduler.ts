@@ -1,0 +1,240 @@
+/**
+ * Decides which call runs next. New calls start in order of arrival. After each, the waiters of the keys that it has
+ * made ready get their attempts, longest waiter first. Without a log, no call starts on a key that is being served.
+ *
+ * Next: attempts.ts.
+ */
+import { Fifo } from '../../base/fifo.js';
+import { type Answer, NO_REPLY } from '../handler.js';
+import { AGAIN, type AttemptParts, Attempts, type Outcome, WAIT } from './attempts.js';
+import type { Call, WaitedKey } from './call.js';
+import { type SleeperParts, Sleepers } from './sleepers.js';
+import type { WaitedKeys } from './waited-keys.js';
+
+export type SchedulerParts = AttemptParts & SleeperParts;
+
+const SLICE_MS = 0.2;
+/** Waiters of one key that get their turn before other keys and calls do. */
+const BURST = 64;
+/** This many get it even if the slice is over, so that readers see a push together with its pop. */
+const BURST_MIN = 4;
+/** A slice also ends at this many replies, each of which costs a system call. */
+export const REPLIES_PER_SLICE = 64;
+
+export class Scheduler {
+  readonly #server: SchedulerParts;
+  readonly #keys: WaitedKeys;
+  readonly #attempts: Attempts;
+  readonly #sleepers: Sleepers;
+  readonly #onWork: () => void;
+  readonly #arrived = new Fifo<Call>();
+  /** How many of those the next loan may run. A later one's client may have seen a write that the loan precedes. */
+  #admitted = 0;
+  /** Calls that were admitted before, and go first. */
+  readonly #resumed = new Fifo<Call>();
+  readonly #ready = new Fifo<WaitedKey>();
+  /** Calls whose reply can be sent. */
+  readonly finished = new Fifo<Call>();
+  /** The call that is responsible for the signals of the running attempt. */
+  #cause: Call | undefined;
+  /** Turns that the first ready key has had in a row. */
+  #turns = 0;
+  #hasLog = false;
+  /** The last reading of the clock. */
+  #time = 0;
+
+  /** `onWork` is called when there is something to run or to send. */
+  constructor(server: SchedulerParts, keys: WaitedKeys, onWork: () => void) {
+    this.#server = server;
+    this.#keys = keys;
+    this.#onWork = onWork;
+    this.#attempts = new Attempts(server);
+    this.#sleepers = new Sleepers(server, {
+      retry: (call) => this.#resume(call),
+      end: (call, answer) => this.end(call, answer),
+    });
+  }
+
+  get hasWork(): boolean {
+    return this.#arrived.size + this.#resumed.size + this.#ready.size !== 0;
+  }
+
+  add(call: Call): void {
+    this.#arrived.push(call);
+  }
+
+  /** Call when a loan is requested. */
+  admit(): void {
+    this.#admitted = this.#arrived.size;
+  }
+
+  #resume(call: Call): void {
+    this.#resumed.push(call);
+    this.#onWork();
+  }
+
+  /** Gives all waiters of a key a turn. It may be called from within the engine. */
+  readonly signal = (key: WaitedKey): void => {
+    key.cursor = key.first;
+    key.isReady = true;
+    attribute(key, this.#cause);
+    this.#enqueue(key);
+  };
+
+  #enqueue(key: WaitedKey): void {
+    if (key.isQueued) return;
+    key.isQueued = true;
+    this.#ready.push(key);
+    this.#onWork();
+  }
+
+  /** Works for a slice. The shards of all admitted calls must be lent. */
+  run(): void {
+    this.#hasLog = this.#server.replication() !== undefined;
+    this.#time = performance.now();
+    const until = this.#time + SLICE_MS;
+    this.#serveBurst(until);
+    do {
+      let call = this.#resumed.shift();
+      if (call === undefined && this.#admitted !== 0) {
+        this.#admitted--;
+        call = this.#arrived.shift();
+      }
+      if (call !== undefined) this.#start(call);
+      else if (this.#ready.size === 0) return;
+      this.#serveBurst(until);
+    } while (this.#time < until && this.finished.size < REPLIES_PER_SLICE);
+  }
+
+  #start(call: Call): void {
+    const keys = this.#hasLog ? NO_KEYS : this.#keys.of(call.frame);
+    const busy = keys.find(isBusy);
+    if (call.isWithdrawn) this.end(call, NO_REPLY);
+    else if (call.isBlocked && this.#isSuspended(call)) this.#sleepers.sleep(call);
+    else if (busy === undefined) this.#attempt(call, call, keys);
+    else if (busy.deferred === undefined) busy.deferred = [call];
+    else busy.deferred.push(call);
+  }
+
+  /** When this ends, all keys are signalled. */
+  #isSuspended({ writes }: Call): boolean {
+    return this.#server.gate.isLoading || (writes && this.#server.pause.mode !== undefined);
+  }
+
+  #serveBurst(until: number): void {
+    const ready = this.#ready;
+    for (let turns = 0; ready.first !== undefined; turns++) {
+      const key = ready.first;
+      if (turns >= BURST_MIN && this.#time >= until) return;
+      if (++this.#turns === BURST) {
+        this.#turns = 0;
+        ready.push(ready.shift() as WaitedKey);
+        this.#time = performance.now();
+        return;
+      }
+      if (this.#serveNext(key)) continue;
+      ready.shift();
+      this.#turns = 0;
+      key.isQueued = false;
+      if (turns % BURST === BURST - 1) this.#time = performance.now();
+      if (key.cursor === undefined && (this.#hasLog || key.writes === 0)) this.#settle(key);
+    }
+  }
+
+  /** Gives the next waiter its turn. Returns false if there is none, or if it must wait for unfinished writes. */
+  #serveNext(key: WaitedKey): boolean {
+    if (key.cursor === undefined) return false;
+    const { call, next } = key.cursor;
+    // A call that has not been admitted may be the only reason to borrow this key's shard.
+    const type = call.state === 'asleep' ? key.typeIn(call.database) : undefined;
+    const isWanted = type !== undefined && (type === call.type || call.readsGroup) && !this.#isSuspended(call);
+    if (isWanted && call.writes && key.writes !== 0 && key.writes >= this.#capacity(key, call)) return false;
+    key.cursor = type === 0 && key.isOnlyWantedIn(call.database) ? undefined : next;
+    if (call.state === 'running') call.missed = (call.missed ?? new Set()).add(key);
+    if (isWanted) {
+      this.#sleepers.wake(call);
+      this.#attempt(call, key.cause, [key]);
+    }
+    return true;
+  }
+
+  /** How many writes a key may have in flight. The log keeps their order, so there it is one for each element. */
+  #capacity(key: WaitedKey, call: Call): number {
+    return this.#hasLog && !call.readsGroup ? key.elementsIn(call.database) : 1;
+  }
+
+  #settle(key: WaitedKey): void {
+    const { cause, deferred } = key;
+    key.isReady = false;
+    key.cause = undefined;
+    key.deferred = undefined;
+    if (cause !== undefined && --cause.unsettled === 0 && cause.state === 'ended') this.finished.push(cause);
+    if (deferred !== undefined) for (const call of deferred) this.#resumed.push(call);
+  }
+
+  /** If the attempt outlasts the loan, it counts among the `writes` of `keys`. */
+  #attempt(call: Call, cause: Call | undefined, keys: readonly WaitedKey[]): void {
+    const refusal = call.isBlocked || this.#server.gate.isLoading ? this.#sleepers.screen(call) : undefined;
+    call.state = 'running';
+    this.#cause = cause;
+    const outcome = refusal ?? this.#attempts.run(call);
+    this.#cause = undefined;
+    const since = this.#time;
+    this.#time = performance.now();
+    call.micros += (this.#time - since) * 1000;
+    if (outcome instanceof Promise) void this.#await(call, cause, call.writes ? keys : NO_KEYS, outcome);
+    else this.#conclude(call, outcome);
+  }
+
+  async #await(call: Call, cause: Call | undefined, keys: readonly WaitedKey[], run: Promise<Outcome>): Promise<void> {
+    const since = this.#time;
+    const hasLog = this.#hasLog;
+    for (const key of keys) key.writes++;
+    const outcome = await run;
+    if (!hasLog && call.writes) {
+      call.micros += (performance.now() - since) * 1000;
+      for (const key of this.#keys.of(call.frame)) if (key.isReady) attribute(key, cause);
+    }
+    for (const key of keys) {
+      key.writes--;
+      if (key.isReady || key.deferred !== undefined) this.#enqueue(key);
+    }
+    this.#conclude(call, outcome);
+  }
+
+  #conclude(call: Call, outcome: Outcome): void {
+    const { missed } = call;
+    call.missed = undefined;
+    if (outcome === AGAIN && call.lastAnswer === undefined) {
+      call.state = 'queued';
+      this.#resume(call);
+    } else if (outcome === WAIT || outcome === AGAIN) {
+      this.#sleepers.sleep(call);
+      missed?.forEach(this.signal);
+    } else {
+      this.end(call, outcome);
+    }
+  }
+
+  end(call: Call, answer: Answer): void {
+    call.state = 'ended';
+    call.answer = answer;
+    this.#sleepers.forget(call);
+    const rest = this.#keys.leave(call);
+    if (rest !== undefined) void this.#server.slices.run(rest);
+    if (call.unsettled !== 0) return;
+    this.finished.push(call);
+    this.#onWork();
+  }
+}
+
+const NO_KEYS: readonly WaitedKey[] = [];
+
+const isBusy = (key: WaitedKey): boolean => key.isReady || key.writes !== 0;
+
+/** Makes a call's reply wait until the key has been served, so that its client sees the effects. */
+function attribute(key: WaitedKey, cause: Call | undefined): void {
+  if (cause === undefined || key.cause !== undefined) return;
+  key.cause = cause;
+  cause.unsettled++;
+}

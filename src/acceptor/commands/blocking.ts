@@ -1,0 +1,72 @@
+/**
+ * The router's two ways to start a blocking command, or a write to a waited key.
+ *
+ * Next: ../blocking/blocking.ts.
+ */
+import { type Command, commandById } from '../../commands/table.js';
+import { FRAME_COMMAND } from '../../engine/layout/batch.js';
+import { Failure } from '../../message/value.js';
+import type { BlockingParts } from '../blocking/blocking.js';
+import { Call } from '../blocking/call.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { Connection } from '../connection/connection.js';
+import type { Answer, CommandContext } from '../handler.js';
+import { NO_MEMORY } from '../internal/internal-requests.js';
+import type { RequestParts } from '../internal/parts.js';
+import { type AcceptorReply, copyToHeap } from '../turn/acceptor-requests.js';
+
+type Parts = RequestParts & ClientParts & BlockingParts;
+
+/** As an ordinary handler. */
+export async function runAsCall(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, client, connection, command } = context;
+  const { acceptor, internal, blocking } = server;
+  const frame = context.frame ?? internal.writeFrame(command.id, context.args);
+  if (frame === 0) return new Failure(NO_MEMORY);
+  const since = performance.now();
+  connection.watch(true);
+  const call = await new Promise<Call>((end) => blocking.start(new Call(acceptor, client, command, frame, end), false));
+  connection.watch(false);
+  if (context.frame === undefined) acceptor.engine.exports.giveRoom(frame);
+  context.waited = performance.now() - since - call.micros / 1000;
+  return call.answer;
+}
+
+/** Without promises, for a short request that has passed the framer's checks and has none before it. */
+export class QuickCalls {
+  readonly #server: Parts;
+  readonly #conclude: (call: Call) => AcceptorReply;
+
+  /** `conclude` records a call's statistics and encodes its answer. */
+  constructor(server: Parts, conclude: (call: Call) => AcceptorReply) {
+    this.#server = server;
+    this.#conclude = conclude;
+  }
+
+  /** Returns false if the request must take the ordinary way. */
+  take(connection: Connection, frame: number, hasMore: boolean): boolean {
+    const { acceptor, blocking, clients, monitors } = this.#server;
+    const { engine } = acceptor;
+    const command = commandById(engine.halves[(frame + FRAME_COMMAND) >>> 1] as number) as Command;
+    if (!blocking.concerns(command) || monitors.isActive) return false;
+    const client = clients.find(connection);
+    if (client === undefined || client.tracking !== undefined) return false;
+    const copy = copyToHeap(engine, frame);
+    if (copy === 0) return false;
+    client.lastLocal = command;
+    connection.isInCommand = true;
+    connection.watch(true);
+    connection.hold();
+    blocking.start(new Call(acceptor, client, command, copy, this.#end), hasMore);
+    return true;
+  }
+
+  readonly #end = (call: Call): void => {
+    const { sender } = call;
+    sender.reply(this.#conclude(call), call.isMuted);
+    this.#server.acceptor.engine.exports.giveRoom(call.request);
+    sender.endCommand();
+    sender.release();
+    sender.watch(false);
+  };
+}

@@ -1,0 +1,17 @@
+/** The commands that matter to blocked clients (docs/blocking.md). */
+import { COMMANDS, type Command } from './table.js';
+
+const WAITED_GROUPS: readonly string[] = ['list', 'sorted-set', 'geo', 'stream'];
+const STORES_ANY_TYPE: readonly string[] = ['rename', 'renamenx', 'copy', 'move', 'restore', 'sort'];
+
+const BLOCKS = COMMANDS.map(({ flags, place }) => flags.has('blocking') && place === 'shard');
+const FEEDS = COMMANDS.map(({ name, group, flags, place, container }) => {
+  if (!flags.has('write') || place !== 'shard' || container !== undefined || name === 'xack') return false;
+  return WAITED_GROUPS.includes(group) || STORES_ANY_TYPE.includes(name);
+});
+
+/** Whether it can wait for a key. */
+export const blocks = ({ id }: Command): boolean => BLOCKS[id - 1] === true;
+
+/** Whether it is a write that can add or take what a client waits for. */
+export const feeds = ({ id }: Command): boolean => FEEDS[id - 1] === true;

@@ -1,0 +1,36 @@
+/** Looks at a waited key on a lent shard, so that the acceptor makes no attempts in vain. It knows only the hash. */
+import { matches, slotAt, stashed } from "../index/bucket";
+import { hashOf } from "../index/hash";
+import { bucketAt, fingerprintOf, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/segment";
+import { entryOfPrefix, highOf, segmentOf } from "../index/table";
+import { physicalOf, rootOf } from "../keyspace/databases";
+import { keyLength, keyOf, typeOf } from "../keyspace/item";
+import { DESCRIBED_TYPE_BITS } from "../layout/wait";
+import { treeOf } from "../tree/header";
+import { hasTrees, treesOf } from "../value/value";
+
+/** More than there are clients. */
+const COUNT_MAX: u32 = 1 << 24;
+
+/** See DESCRIBED_TYPE_BITS. An expired key counts until it is removed. */
+export function describeKey(logical: u32, low: u32, high: u32): u32 {
+  const segment = segmentOf(entryOfPrefix(rootOf(physicalOf(logical)), low));
+  if (segment == 0) return 0;
+  const hash = <u64>low | (<u64>high << 32);
+  const home = bucketAt(segment, homeIndex(high));
+  let item = findInBucket(home, hash);
+  for (let i = HOME_BUCKETS; item == 0 && stashed(home) != 0 && i < SEGMENT_BUCKETS; i++) {
+    item = findInBucket(bucketAt(segment, i), hash);
+  }
+  if (item == 0) return 0;
+  const count = hasTrees(item) ? min(treeOf(treesOf(item), 0).count, COUNT_MAX) : 0;
+  return typeOf(item) | (count << DESCRIBED_TYPE_BITS);
+}
+
+function findInBucket(bucket: usize, hash: u64): usize {
+  for (let bits = matches(bucket, fingerprintOf(highOf(hash))); bits != 0; bits &= bits - 1) {
+    const item: usize = load<u32>(slotAt(bucket, ctz<u32>(bits)));
+    if (hashOf(keyOf(item), keyLength(item)) == hash) return item;
+  }
+  return 0;
+}
