@@ -22,7 +22,6 @@ export const ABSENT_COMMANDS = {
   transactions: 'discard exec multi unwatch watch',
   scripts:
     'eval eval_ro evalsha evalsha_ro fcall fcall_ro function|delete function|kill function|load function|restore script',
-  SORT: 'sort sort_ro',
   'such conditional changes': 'delex delifeq digest increx msetex',
   'replicas of other servers': 'failover replicaof slaveof',
   'slots that move':

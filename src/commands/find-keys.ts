@@ -109,6 +109,6 @@ function onlyReads(args: readonly Word[]): boolean {
   return true;
 }
 
-function isWord(word: Word | undefined, lower: string): boolean {
+export function isWord(word: Word | undefined, lower: string): boolean {
   return word !== undefined && word.length === lower.length && latin1(word).toLowerCase() === lower;
 }

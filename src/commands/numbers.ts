@@ -23,6 +23,7 @@ lrem ltrim lmove blmove lmovem blmovem rpoplpush brpoplpush
 zadd zincrby zrem zcard zscore zmscore zrank zrevrank zcount zlexcount zrange zrangestore zrevrange
 zrangebyscore zrevrangebyscore zrangebylex zrevrangebylex zremrangebyrank zremrangebyscore zremrangebylex
 zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zrandmember zscan
+sort sort_ro
 `
   .trim()
   .split(/\s+/);

@@ -112,6 +112,8 @@ export interface CommandSpec extends SubcommandSpec {
   readonly slow?: true;
   /** Its first argument is a cursor, which selects the shard. */
   readonly cursor?: true;
+  /** Its BY and GET options name keys beyond `keys` (engine/wire/key-patterns.ts). */
+  readonly keyPatterns?: true;
   readonly deprecated?: { readonly since: string; readonly replacedBy: string };
   /** Not meant for applications. */
   readonly system?: true;

@@ -22,6 +22,7 @@ import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
+import { SORT } from './definitions/sort.js';
 import { SORTED_SETS } from './definitions/sorted-sets.js';
 import { STRINGS } from './definitions/strings.js';
 import { type KeySpec, keyAt } from './key-spec.js';
@@ -65,6 +66,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...SETS,
   ...SORTED_SETS,
   ...KEY_COMMANDS,
+  ...SORT,
   ...CONNECTION,
   CLIENT,
   ...PUBSUB,
@@ -186,7 +188,7 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
     categories: categoriesOf(flags, spec.categories),
     keys,
     place: spec.place ?? 'acceptor',
-    isLent: spec.place === 'shard' && internal === undefined && spec.split === undefined && mayHaveSeveral(keys),
+    isLent: spec.place === 'shard' && internal === undefined && spec.split === undefined && mayHaveSeveral(spec),
     internal: internal !== undefined,
     needs: internal?.needs,
     constant: isOnShard(spec) ? (internal?.constant ?? constantOf(spec.name)) : undefined,
@@ -201,8 +203,8 @@ function constantOf(name: string): string {
   return name.replace(/^_/, '').replace(/[|-]/g, '_').toUpperCase();
 }
 
-function mayHaveSeveral(keys: readonly KeySpec[]): boolean {
-  return keys.length > 1 || keys.some(({ last, counted }) => last !== 0 || counted);
+function mayHaveSeveral({ keys = [], keyPatterns }: CommandSpec): boolean {
+  return keyPatterns === true || keys.length > 1 || keys.some(({ last, counted }) => last !== 0 || counted);
 }
 
 /** Whether the acceptor passes the command to its shards as a frame, without decoding the arguments. */

@@ -102,6 +102,9 @@ export class State {
   heldConnections: u32;
   holdsEveryKey: bool;
   exclusiveJob: usize;
+  /** A bit for each length of the key prefixes that SORTs hold, and whether one of those has begun. */
+  heldPrefixes: u32;
+  readsPatterns: bool;
   startedJob: u32;
   /** Work has finished or been suspended, so waiting batches must be checked again. */
   rescan: u32;

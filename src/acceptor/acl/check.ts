@@ -6,6 +6,7 @@ import { eachKey } from '../../commands/find-keys.js';
 import { keyAccess } from '../../commands/key-spec.js';
 import type { Command } from '../../commands/table.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
+import { optionWithPattern, readsEveryKey } from './key-patterns.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';
 
@@ -16,6 +17,8 @@ export interface Refusal {
   readonly reason: (typeof REASONS)[number] | 'auth';
   /** Name of the command, key or channel, as a latin1 string. */
   readonly object: string;
+  /** The option of SORT that would need to read every key. */
+  readonly option?: string;
 }
 
 interface Found extends Refusal {
@@ -55,13 +58,19 @@ function* refusalByAll(
   args: readonly Word[],
 ): Steps<Refusal | undefined> {
   let worst: Found = { reason: 'command', object: command.needs ?? command.name, place: 0 };
+  let option: string | undefined;
   for (const selector of selectors) {
     const found = yield* refusalBy(selector, command, args);
-    if (found === undefined) return undefined;
+    if (found === undefined) {
+      if (command.spec.keyPatterns !== true || readsEveryKey(selector)) return undefined;
+      option = yield* optionWithPattern(args);
+      if (option === undefined) return undefined;
+      continue;
+    }
     const [weight, known] = [weightOf(found), weightOf(worst)];
     if (weight > known || (weight === known && found.place > worst.place)) worst = found;
   }
-  return { reason: worst.reason, object: worst.object };
+  return option === undefined ? { reason: worst.reason, object: worst.object } : { reason: 'key', object: '*', option };
 }
 
 function weightOf({ reason }: Refusal): number {

@@ -167,6 +167,9 @@ export class Access {
     const off = this.users.disabledName(command);
     if (off !== undefined) return new Failure(`ERR unknown command '${off}': it is off (rename-command)`);
     this.#note(user, refusal, client());
+    if (refusal.option !== undefined) {
+      return new Failure(`ERR ${refusal.option} option of SORT denied due to insufficient ACL permissions.`);
+    }
     return new Failure(`NOPERM ${textOf(refusalText(user, refusal, false))}`);
   }
 

@@ -26,6 +26,7 @@ import {
   memcachedDelete, memcachedDelta, memcachedGet, memcachedRefused, memcachedStore, memcachedText, memcachedTouch,
 } from "../type/memcached/text";
 import { dispatchSet } from "../type/set/dispatch";
+import { sortCommand } from "../type/sort/sort";
 import { decr, decrby, incr, incrby, incrbyfloat } from "../type/string/counter";
 import { get, getdel, getex, mgetPart, strlen } from "../type/string/get";
 import { lcs } from "../type/string/lcs";
@@ -107,6 +108,7 @@ export function dispatch(): void {
     case C.RENAME:
     case C.RENAMENX: rename(); break;
     case C.COPY: copy(); break;
+    case C.SORT: case C.SORT_RO: sortCommand(); break;
     case C.MOVE: move(); break;
     case C.SCAN: scan(); break;
     case C.KEYS: keys(); break;

@@ -8,6 +8,7 @@ import { CANCELLED, EachKeyJob, READY } from "../job/many-keys";
 import { batchOf, entryOfBatch, Suspended } from "../job/suspended";
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from "../layout/batch";
 import { state } from "../state";
+import { hasPatterns } from "../wire/key-patterns";
 import { isKeyWritten, keyArgument, keyHash, nextKey } from "../wire/keys";
 import { ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
@@ -19,7 +20,7 @@ import { isWrite } from "./logged";
 /** Makes all earlier jobs process the frame's keys. Returns false if the frame must wait for them instead. */
 export function settle(frame: usize): bool {
   const s = state();
-  let done = !isWide(frame);
+  let done = !isWide(frame) && !hasPatterns(frame);
   // A frame that becomes such a job itself needs no settling: it runs after the earlier jobs.
   for (let key = keysToHold(frame); key != 0 && done; key = nextKey(frame, key)) {
     const name = keyArgument(key);

@@ -3,22 +3,30 @@
  * needlessly. When work finishes, the filter is rebuilt in arrival order, so waiters resume first come, first served.
  *
  * A *wide* frame has too many keys to hash in one step, and they would fill the filter anyway. It stands for every key.
+ *
+ * A SORT with patterns begins when no key is held. It holds the patterns' prefixes against writes.
  */
+import { Span, spanData, spanLength } from "../base/span";
+import { argData, argLength } from "../command/context";
 import { HOLD } from "../generated/commands";
+import { hashOf } from "../index/hash";
 import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
 import {
-  COMMAND_ANYWHERE, COMMAND_FLAGS, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM,
+  COMMAND_ANYWHERE, COMMAND_FLAGS, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_WRITE,
 } from "../layout/command";
 import { LOCKS, LOCKS_SIZE } from "../layout/memory";
 import { allocateWork } from "../memory/heap";
 import { state } from "../state";
 import { commandEntry } from "../wire/commands";
-import { firstKey, frameKeyCount, KeyCursor, keyHash, keysLeft, nextKey } from "../wire/keys";
+import { hasPatterns } from "../wire/key-patterns";
+import { firstKey, frameKeyCount, keyArgument, KeyCursor, keyHash, keysLeft, nextKey } from "../wire/keys";
 import { KEYS_AT_ONCE } from "./many-keys";
 
 /** From this many keys on, a frame's counter indexes are cached instead of rehashed at each rebuild. */
 const LISTED_MIN: u32 = 8;
 const WIDE_MIN: u32 = 8192;
+/** A longer prefix is cut to this length. */
+const PREFIX_MAX: u32 = 31;
 const COUNTERS: u32 = LOCKS_SIZE / 2;
 
 /** A hash has two counters; their indexes are the halves of the result. With one, every 32,768th key would wait. */
@@ -43,6 +51,8 @@ export function clearFilter(): void {
   s.heldKeys = <u32>(s.exclusiveJob != 0);
   s.heldConnections = 0;
   s.holdsEveryKey = false;
+  s.heldPrefixes = 0;
+  s.readsPatterns = false;
 }
 
 /** A saturated counter cannot be decremented, so it forces a rebuild. */
@@ -95,12 +105,41 @@ export function holdEveryKey(): void {
   state().heldKeys++;
 }
 
-/** Whether the frame must wait, whichever keys it has. */
+function slotOfPrefix(data: usize, length: u32): u32 {
+  return ~slotOf(hashOf(data, length));
+}
+
+export function holdPrefix(prefix: Span): void {
+  const length = min(spanLength(prefix), PREFIX_MAX);
+  state().heldPrefixes |= 1 << length;
+  add(slotOfPrefix(spanData(prefix), length));
+}
+
+function mayChangeHeldPrefix(frame: usize, flags: u32): bool {
+  const s = state();
+  // Even a read would make a many-key job write its key (command/settle.ts).
+  if (s.readsPatterns && s.firstEachKeyJob != 0 && firstKey(frame) != 0) return true;
+  const isHold = load<u16>(frame, FRAME_COMMAND) == HOLD;
+  if ((flags & COMMAND_WRITE) == 0 && !isHold) return false;
+  let key = firstKey(frame);
+  if (key == 0 || keysLeft(key) > KEYS_AT_ONCE) return true;
+  for (; key != 0; key = nextKey(frame, key)) {
+    const name = keyArgument(key);
+    for (let lengths = s.heldPrefixes; lengths != 0 && ctz(lengths) <= argLength(name); lengths &= lengths - 1) {
+      if (has(slotOfPrefix(argData(name), ctz(lengths)))) return true;
+    }
+  }
+  return false;
+}
+
+/** Whether the frame must wait although none of its keys may be held by name. */
 export function waitsForShard(frame: usize): bool {
   const s = state();
   const flags: u32 = load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS);
   if (s.exclusiveJob != 0) return (flags & COMMAND_ANYWHERE) == 0;
-  return s.holdsEveryKey ? firstKey(frame) != 0 : s.heldKeys != s.heldConnections && isWide(frame);
+  if (s.heldPrefixes != 0 && mayChangeHeldPrefix(frame, flags)) return true;
+  if (s.holdsEveryKey) return firstKey(frame) != 0;
+  return s.heldKeys != s.heldConnections && (isWide(frame) || hasPatterns(frame));
 }
 
 export function holdKeys(frame: usize, keys: KeyCursor): void {

@@ -55,7 +55,7 @@ export function isEachKeyJob(job: usize): bool {
 
 /** Whether the job can run a step. On a rescan, a blocked job tries again. */
 export function canStep(job: EachKeyJob, isRescan: bool): bool {
-  if (job.phase == READY || state().exclusiveJob != 0) return false;
+  if (job.phase == READY || state().exclusiveJob != 0 || state().readsPatterns) return false;
   if (job.phase < BEGUN) return true;
   return state().firstEachKeyJob == <u32>changetype<usize>(job) && (job.phase != BLOCKED || isRescan);
 }

@@ -15,10 +15,11 @@ import { STAT_JOBS } from "../layout/stats";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
+import { eachPrefix, hasPatterns } from "../wire/key-patterns";
 import { KeyCursor, writtenKeys } from "../wire/keys";
 import {
-  clearFilter, holdConnection, holdEveryKey, holdKeys, holdListed, isConnectionHeld, isHeld, isListedHeld, isWide,
-  keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
+  clearFilter, holdConnection, holdEveryKey, holdKeys, holdListed, holdPrefix, isConnectionHeld, isHeld, isListedHeld,
+  isWide, keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
 import { endExclusive, freeJob, isHold, isWaitingPart, Job, JOB_LOAD } from "./job";
 import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
@@ -212,6 +213,10 @@ function holdFirstFrame(entry: Suspended): void {
   if (hasPinnedReads(entry)) {
     holdKeys(entry.frame, keys);
     return;
+  }
+  if (hasPatterns(entry.frame)) {
+    eachPrefix(entry.frame, holdPrefix);
+    if (hasBegun(entry)) state().readsPatterns = true;
   }
   if (entry.listed != entry.frame) {
     forgetList(entry);

@@ -2,6 +2,7 @@
 import { KEYS_AT_ONCE } from "../job/many-keys";
 import { FRAME_HASH } from "../layout/batch";
 import { SCRATCH_LIST } from "../layout/memory";
+import { hasPatterns } from "../wire/key-patterns";
 import { firstKey, isKeyWritten, keyArgument, keysLeft, nextKey, writtenKeys } from "../wire/keys";
 import { hashOfArgument, shardOfArgument } from "../wire/sharding";
 import { framer } from "../wire/staging";
@@ -16,7 +17,7 @@ export function listShards(frame: usize): u32 {
   if (first != 0) store<u64>(frame, hashOfArgument(keyArgument(first)), FRAME_HASH);
   // Locating very many keys would take too long, and they are likely to be everywhere.
   const needsAll = keysLeft(first) > KEYS_AT_ONCE;
-  let shards: u64 = needsAll ? u64.MAX_VALUE : 0;
+  let shards: u64 = needsAll || hasPatterns(frame) ? u64.MAX_VALUE : 0;
   let home: u32 = 0;
   for (let key = needsAll ? writtenKeys(frame) : first; key != 0; key = nextKey(frame, key)) {
     const shard = shardOfArgument(f, keyArgument(key));

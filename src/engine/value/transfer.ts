@@ -5,7 +5,7 @@
 import { convertToTrie, putEntry } from "../dict/dict";
 import { Dict, dictSize } from "../dict/header";
 import { freeDict, newDraft } from "../dict/version";
-import { COPY_SLICE, SteppedJob } from "../job/job";
+import { COPY_SLICE } from "../job/job";
 import { BLOB_HEADER, blobData, dropBlob, shareBlob } from "../keyspace/blob";
 import {
   formatItem, HAS_EXPIRY_FIELDS, RAW, SEPARATE, setExpiryField, setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
@@ -21,14 +21,14 @@ import { Located } from "./located";
 import { DictReader, fetchEntry, freeReader, newReader, pinRemoteDict, skipEntry } from "./remote-dict";
 import { FETCH_DONE, FETCH_FAILED, FETCH_MORE, newBlobForCopy } from "./remote-text";
 import { copyTrees, freeTreeReader, newTreeReader, pinRemoteTrees, TreeReader } from "./remote-tree";
-import { makeSpaceForElements } from "./store";
+import { makeSpaceForElements, StoreJob } from "./store";
 import { isTreeType } from "./value";
 
 /** A step of a trie's transfer ends after this many elements, or COPY_SLICE bytes of texts. */
 const ELEMENTS_PER_STEP: u32 = 128;
 
 @unmanaged
-export class TransferJob extends SteppedJob {
+export class TransferJob extends StoreJob {
   expiry: i64;
   flags: u32;
   shard: u32;

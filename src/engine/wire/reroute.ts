@@ -17,6 +17,7 @@ import { SHARDS_MAX } from "../layout/placement";
 import { REROUTE_DONE, REROUTE_NO_MEMORY } from "../layout/reroute";
 import { allocateWork } from "../memory/heap";
 import { commandEntry } from "./commands";
+import { hasPatterns } from "./key-patterns";
 import { firstKey, frameKeyCount, keyArgument, nextKey } from "./keys";
 import { claimFrame, detachParcels, newParcels, Parcels } from "./parcels";
 import { FRAME_MAX } from "./staging";
@@ -108,7 +109,7 @@ function routeFrame(r: Rerouter, frame: usize): usize {
   // `_evict volatile key...` has few keys, and need not be atomic.
   if (command == EVICT) return splitFrame(r, frame, keys, 1);
   // A write without keys is for all shards. The acceptor looks at very many keys in slices.
-  if (keys == 0 || (keys > 1 && size > FRAME_MAX)) return frame;
+  if (keys == 0 || (keys > 1 && size > FRAME_MAX) || hasPatterns(frame)) return frame;
   const first = firstKey(frame);
   const shard = shardOf(r, keyArgument(first));
   for (let k = nextKey(frame, first); k != 0; k = nextKey(frame, k)) {

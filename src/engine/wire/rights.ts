@@ -9,6 +9,7 @@ import {
   PATTERN_HEADER, PATTERN_LENGTH, RIGHTS_FREE, RIGHTS_HEADER, SELECTOR_COMMANDS, SELECTOR_HEADER, SELECTOR_PATTERNS,
 } from "../layout/rights";
 import { commandEntry } from "./commands";
+import { isSort } from "./key-patterns";
 import { accessToKey, keyArgument, KeyCursor, nextKey } from "./keys";
 
 @inline
@@ -26,7 +27,8 @@ export function mayRunOnAnyKeys(connection: usize, id: u32): bool {
 export function mayRun(connection: usize, id: u32, frame: usize, keys: KeyCursor): bool {
   if (mayRunOnAnyKeys(connection, id)) return true;
   const rights: usize = load<u32>(connection, CONN_RIGHTS);
-  if (rights == 0) return false;
+  // The acceptor checks SORT's patterns.
+  if (rights == 0 || isSort(id)) return false;
   let selector = rights + RIGHTS_HEADER;
   for (let left = load<u32>(rights); left != 0; left--) {
     if (hasCommand(selector + SELECTOR_COMMANDS, id) && mayUseKeys(selector, id, frame, keys)) return true;

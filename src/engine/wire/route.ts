@@ -18,6 +18,7 @@ import {
 import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
+import { hasPatterns } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
 import { showToMonitors } from "./monitor";
@@ -26,7 +27,7 @@ import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFram
 import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
-import { FRAME_MAX, framer, Framer, stage } from "./staging";
+import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
@@ -71,6 +72,7 @@ export function routeRequest(connection: usize): u32 {
     if (f.shards > 1) {
       // The acceptor divides this many keys in slices (divide.ts).
       if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, id, LOCAL_SPREAD);
+      if (hasPatterns(frameAt)) return localSealed(connection, id, LOCAL_SPREAD);
       shard = shardOfArgument(f, key);
       if (keysLeft(keys) > 1 && isSpread(f, keys, shard)) {
         // A request too large for a batch may have so many keys that splitting it here would stall other clients.

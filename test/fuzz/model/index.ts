@@ -11,6 +11,7 @@ import { LCS } from './lcs.js';
 import { LISTS } from './lists.js';
 import type { Rules } from './rule.js';
 import { SETS } from './sets.js';
+import { SORT } from './sort.js';
 import { SORTED_SETS } from './sorted-sets.js';
 import { STRINGS } from './strings.js';
 
@@ -24,6 +25,7 @@ export const RULES: Rules = {
   ...LISTS,
   ...SETS,
   ...SORTED_SETS,
+  ...SORT,
   ...EXPIRY,
   ...KEYSPACE,
   ...CONNECTION,

@@ -75,7 +75,7 @@ describe('the command table', () => {
 
   it('has keys within the shortest request', () => {
     for (const { name, arity, keys } of COMMANDS) {
-      for (const spec of keys.filter(isKey))
+      for (const spec of keys.filter((key) => isKey(key) && key.keyword === undefined))
         expect([name, spec.first + Math.max(spec.last, 0) < Math.abs(arity)]).toEqual([name, true]);
     }
   });

@@ -1,0 +1,77 @@
+/** SORT's patterns, errors, permissions and atomicity. list/model.test.ts covers its orders. */
+
+import { describe, expect, it } from 'vitest';
+import { request } from '../../support/resp.js';
+import { runShortSlices } from '../../support/short-slices.js';
+import { Stack } from '../../support/stack.js';
+import { askStrings, expectNoLeak, names, stringsOf } from '../../support/values.js';
+import { play } from './script.js';
+
+describe.each([1, 4])('with %i shards', (shards) => {
+  it('applies patterns and checks options', () =>
+    play(
+      new Stack({ shards }),
+      `ZADD a 1 x 2 y 3 z
+       MSET wx 1e1 wy -inf wx-> arrow
+       HSET hx f 1
+       HSET hy f 2
+       HPEXPIRE hy 5 FIELDS 1 f
+       + 10
+       SORT a BY w* => ["y" "z" "x"]
+       SORT_RO a BY none LIMIT 0 2 GET h*->f GET w*-> GET h* => ["1" "arrow" nil nil nil nil]
+       SORT a BY none DESC GET w* STORE b => 3
+       LRANGE b 0 -1 => ["" "-inf" "1e1"]
+       SORT a LIMIT 0 0 => -ERR One or more scores can't be converted into double
+       SORT a LIMIT 0 x => -ERR value is not an integer or out of range
+       SORT a LIMIT 0 => -ERR syntax error
+       SORT_RO a STORE b => -ERR syntax error
+       SORT a ALPHA "STORE\\u0000" b => -ERR syntax error`,
+    ));
+
+  it('takes long keys and values', async () => {
+    const stack = new Stack({ shards });
+    const elements = names('e'.repeat(40_000), 8);
+    const values = names('v'.repeat(200_000), 8);
+    await stack.askAll(['SADD', 'a', ...elements], ...elements.map((key, i) => ['SET', key, values[7 - i] as string]));
+    expect(await stack.line('SORT a BY * ALPHA GET * STORE b')).toBe(':8\r\n');
+    await stack.askAll(...elements.map((key, i) => (i % 2 === 0 ? ['APPEND', key, '!'] : ['SETRANGE', key, 0, '!'])));
+    expect((await askStrings(stack, 'LRANGE', 'b', 0, -1)).join() === values.join()).toBe(true);
+    await expectNoLeak(stack);
+  });
+
+  it('reads all keys at one moment, and delays only writes that its patterns may see', async () => {
+    const stack = new Stack({ shards, dispatch: 'ring' });
+    await stack.askAll(['RPUSH', 'a', ...Array(30_000).fill('1')], ['SET', 'w1', 'old']);
+    const lines = ['SORT_RO a GET w*', 'GET w1', 'SET other 1', 'SET w1 new', 'FLUSHALL'];
+    const clients = lines.map(() => stack.connect());
+    for (const [i, line] of lines.entries()) {
+      clients[i]?.send(request(...line.split(' ')));
+      await runShortSlices(stack, 6);
+    }
+    expect(clients.map((client) => client.takeBytes().toString('latin1', 0, 20))).toEqual([
+      '',
+      '$3\r\nold\r\n',
+      '+OK\r\n',
+      '',
+      '',
+    ]);
+    await stack.settle();
+    expect(new Set(stringsOf(clients[0]?.takeBytes() as Buffer))).toEqual(new Set(['old']));
+    await expectNoLeak(stack);
+  });
+
+  it.each([
+    ['+sort ~a', 'BY nosort', '*1\r\n$1\r\n1'],
+    ['+sort ~a ~w*', 'BY w*', '-ERR BY option of SORT denied due to insufficient ACL permissions.'],
+    ['+sort ~a %W~*', 'STORE by get w*', '-ERR GET option of SORT denied due to insufficient ACL permissions.'],
+    ['+sort %R~*', 'GET w*', '*1\r\n$1\r\nv'],
+    ['+sort %R~*', 'GET w* STORE b', '-NOPERM No permissions to access a key'],
+  ])('checks a user with %s on %s', async (rules, options, reply) => {
+    const stack = new Stack({ shards });
+    await stack.askAll(['RPUSH', 'a', 1], ['SET', 'w1', 'v']);
+    const client = stack.connectAs('user', rules);
+    client.send(request('SORT', 'a', ...options.split(' ')));
+    await stack.settle();
+    expect(client.takeBytes().toString()).toBe(`${reply}\r\n`);
+  });
+});
