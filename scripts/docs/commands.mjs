@@ -7,6 +7,7 @@ import { cell, code } from './table-cell.mjs';
 const GROUPS = new Map([
   ['string', 'Strings'],
   ['bitmap', 'Bitmaps'],
+  ['hyperloglog', 'HyperLogLog'],
   ['hash', 'Hashes'],
   ['list', 'Lists'],
   ['set', 'Sets'],

@@ -14,7 +14,6 @@ export const ABSENT_COMMANDS = {
     'xrevrange xsetid xtrim',
   'geospatial indexes':
     'geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore',
-  HyperLogLog: 'pfadd pfcount pfdebug pfmerge pfselftest',
   arrays:
     'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan ' +
     'arseek arset',
@@ -22,7 +21,7 @@ export const ABSENT_COMMANDS = {
   transactions: 'discard exec multi unwatch watch',
   scripts:
     'eval eval_ro evalsha evalsha_ro fcall fcall_ro function|delete function|kill function|load function|restore script',
-  'such conditional changes': 'delex delifeq digest increx msetex',
+  'such conditional changes': 'delifeq',
   'replicas of other servers': 'failover replicaof slaveof',
   'slots that move':
     'cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations cluster|migrateslots cluster|migration ' +

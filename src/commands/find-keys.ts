@@ -93,9 +93,14 @@ const VARIABLE: Readonly<Record<string, (args: readonly Word[]) => Flags>> = {
   set: (args) =>
     args.length > SET_ARGS_MAX || args.some((word, i) => i >= 2 && isWord(word, 'get'))
       ? ['RW', 'access', 'update']
-      : ['OW', 'update'],
+      : [args.slice(2).some(isCondition) ? 'RW' : 'OW', 'update'],
+  delex: (args) => [isCondition(args[1]) ? 'RW' : 'RM', 'delete'],
   bitfield: (args) => (onlyReads(args) ? ['RO', 'access'] : ['RW', 'access', 'update']),
 };
+
+function isCondition(word: Word | undefined): boolean {
+  return ['ifeq', 'ifne', 'ifdeq', 'ifdne'].some((condition) => isWord(word, condition));
+}
 
 /** Whether a BITFIELD has only GET operations. A malformed request counts as a write. */
 function onlyReads(args: readonly Word[]): boolean {

@@ -24,6 +24,7 @@ zadd zincrby zrem zcard zscore zmscore zrank zrevrank zcount zlexcount zrange zr
 zrangebyscore zrevrangebyscore zrangebylex zrevrangebylex zremrangebyrank zremrangebyscore zremrangebylex
 zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zrandmember zscan
 sort sort_ro
+delex digest msetex increx pfadd pfcount pfmerge pfdebug pfselftest
 `
   .trim()
   .split(/\s+/);

@@ -60,6 +60,7 @@ export type Group =
   | 'generic'
   | 'string'
   | 'bitmap'
+  | 'hyperloglog'
   | 'hash'
   | 'list'
   | 'sorted-set'

@@ -15,6 +15,7 @@ import { CONNECTION } from './definitions/connection.js';
 import { DIAGNOSTICS } from './definitions/diagnostics.js';
 import { HASH_EXPIRY } from './definitions/hash-expiry.js';
 import { HASHES } from './definitions/hashes.js';
+import { HYPERLOGLOG } from './definitions/hyperloglog.js';
 import { INTERNAL } from './definitions/internal.js';
 import { INTROSPECTION } from './definitions/introspection.js';
 import { KEY_COMMANDS } from './definitions/keys.js';
@@ -60,6 +61,7 @@ export interface Command {
 const ENTRIES: readonly CommandSpec[] = [
   ...STRINGS,
   ...BITS,
+  ...HYPERLOGLOG,
   ...HASHES,
   ...HASH_EXPIRY,
   ...LISTS,

@@ -53,6 +53,7 @@ export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";
 export { closeConnection, openConnection, recordOf, releaseRequest } from "./wire/connections";
 export { listHashes, mayBlock } from "./wait/route";
 export { gather } from "./wire/gather";
+export { frameKeyCount } from "./wire/keys";
 export {
   beginDivision, endDivision, fillShares, locateKeys, makeShares, shareFrame, turnsEnd, turnsOf,
 } from "./wire/divide";

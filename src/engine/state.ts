@@ -136,6 +136,7 @@ export class State {
   zsetListpackEntries: u32;
   zsetListpackValue: u32;
   listListpackSize: i32;
+  hllSparseBytes: u32;
 
   /** The feature level (level.ts); 0: no limit. */
   level: u32;

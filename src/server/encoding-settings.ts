@@ -16,6 +16,7 @@ const OPTIONS = [
   'zset-max-listpack-entries',
   'zset-max-listpack-value',
   'list-max-listpack-size',
+  'hll-sparse-max-bytes',
 ] as const;
 
 export function encodingLimits(config: Config): number[] {

@@ -12,6 +12,7 @@ export interface ShardLinks {
 export interface LendingExports {
   /** Acceptor: lists a frame's shards as bytes at SCRATCH_LIST, its home first. Returns their number. */
   listShards(frame: number): number;
+  frameKeyCount(frame: number): number;
   /** Allocates a part for a frame in the acceptor's memory. `flags` are BATCH_... Returns 0 if out of memory. */
   openPart(
     frame: number,

@@ -44,7 +44,8 @@ const TAKEN = [
     '1+',
     `
     acl deluser, acl setuser, auth, bitcount, bitfield, bitfield_ro, client kill, client tracking, cluster
-    addslots, cluster delslots, config get, del, exists, getex, memory usage, mget, scan, touch, unlink`,
+    addslots, cluster delslots, config get, del, exists, getex, memory usage, mget, pfadd, pfcount, pfmerge, scan,
+    touch, unlink`,
   ],
   [
     '1-2',
@@ -54,8 +55,8 @@ const TAKEN = [
   [
     '2',
     `
-    append, cluster getkeysinslot, decrby, getbit, getset, incrby, incrbyfloat, move, publish, rename, renamenx,
-    setnx, spublish, swapdb, wait`,
+    append, cluster getkeysinslot, decrby, getbit, getset, incrby, incrbyfloat, move, pfdebug, publish, rename,
+    renamenx, setnx, spublish, swapdb, wait`,
   ],
   [
     '2+',

@@ -35,7 +35,14 @@ function randomWrite(random: Random): Word[] {
     () => ['COPY', key(), key(), 'DB', database(), 'REPLACE'],
     // Keeps a trace of a value that later writes replace.
     () => ['COPY', key(), `trace:${random.word()}`],
-    () => ['BITOP', 'XOR', key(), key(), key()],
+    () => ['BITOP', random.pick(['XOR', 'ONE', 'DIFF1']), key(), key(), key(), key()],
+    () => ['MSETEX', 2, key(), value(), key(), value(), random.pick(['NX', 'XX']), 'EX', 10_000],
+    () => ['INCREX', key(), 'UBOUND', 500, 'EX', 10_000, 'ENX'],
+    () => ['SET', key(), value(), 'IFNE', 7],
+    () => ['PFADD', `hll:${set()}`, value(), value()],
+    () => ['PFMERGE', `hll:${set()}`, `hll:${set()}`],
+    // It runs on one replica only, so it must not cache its result.
+    () => ['PFCOUNT', `hll:${set()}`],
     () => ['SADD', set(), member(), member(), member(), member()],
     // Its choice depends on the frame's version.
     () => ['SPOP', set()],
@@ -54,6 +61,7 @@ function largeWrites(id: number): Word[][] {
   const longKey = `${'k'.repeat(40_000)}{${id}}`;
   return [
     ['MSET', ...many.flatMap((key) => [key, id])],
+    ['MSETEX', 1480, ...many.slice(20).flatMap((key) => [key, 'x']), 'XX', 'EX', 10_000],
     ['DEL', ...many.slice(50)],
     ['SET', longKey, 'v'.repeat(1_100_000)],
     ['RENAME', longKey, `large:${id}`],

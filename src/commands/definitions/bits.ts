@@ -34,7 +34,7 @@ export const BITS: readonly CommandSpec[] = [
     name: 'bitop', arity: -4, group: 'bitmap', since: '2.6.0', place: 'shard',
     summary: 'Combines the strings at several keys bit by bit and stores the result at another.',
     complexity: 'O(N), N being the length of all strings together',
-    syntax: '(operation: AND | OR | XOR | NOT) destkey:key key...',
+    syntax: '(operation: AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE) destkey:key key...',
     flags: ['write', 'denyoom'], categories: ['bitmap'],
     keys: [keyAt(2, 'OW', 'update'), keysFrom(3, 'RO', 'access')],
   },

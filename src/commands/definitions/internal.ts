@@ -57,7 +57,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_load', arity: -2 },
   { name: '_reserve', arity: 3 },
   /** What DEBUG DIGEST hashes of a key (engine/serial/digest.ts). */
-  { name: '_digest', arity: 2, keys: [1, 1] },
+  { name: '_digest', arity: 2, keys: [1, 1], constant: 'DEBUG_DIGEST' },
 
   /**
    * An atomic HTTP write through the log: key, guard, change (acceptor/commands/multi-shard/compare-and-set.ts).

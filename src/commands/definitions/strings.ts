@@ -1,5 +1,5 @@
 /** Commands on strings. */
-import { keyAt, keysFrom, keysWithValues, oneKey } from '../key-spec.js';
+import { countedKeys, keyAt, keysFrom, keysWithValues, oneKey } from '../key-spec.js';
 import type { CommandSpec } from '../spec.js';
 
 const O1 = 'O(1)';
@@ -7,6 +7,7 @@ const LENGTH = 'O(N), N being the length of what is returned';
 const EXPIRATION =
   'EX seconds:integer | PX milliseconds:integer | ' +
   'EXAT unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time';
+const CONDITION = 'IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest';
 
 // biome-ignore format: a table
 export const STRINGS: readonly CommandSpec[] = [
@@ -18,7 +19,7 @@ export const STRINGS: readonly CommandSpec[] = [
   {
     name: 'set', arity: -3, group: 'string', since: '1.0.0', place: 'shard',
     summary: 'Stores a string at a key, replacing any value, and clears or sets its expiration.', complexity: O1,
-    syntax: `key value [condition: NX | XX] [GET] [expiration: ${EXPIRATION} | KEEPTTL]`,
+    syntax: `key value [condition: NX | XX | ${CONDITION}] [GET] [expiration: ${EXPIRATION} | KEEPTTL]`,
     flags: ['write', 'denyoom'], categories: ['string'],
     keys: [{ ...keyAt(1, 'RW', 'access', 'update', 'variable_flags'), notes: 'Reads the old value only with `GET`' }],
   },
@@ -79,6 +80,27 @@ export const STRINGS: readonly CommandSpec[] = [
     flags: ['write', 'denyoom'], categories: ['string'], keys: keysWithValues('OW', 'insert'),
   },
   {
+    name: 'msetex', arity: -4, group: 'string', since: '8.4.0', place: 'shard',
+    summary: 'Stores strings at several keys atomically, with one condition and expiration for all.',
+    complexity: 'O(N), N being the number of keys',
+    syntax: `numkeys:integer (data: key value)... [condition: NX | XX] [expiration: ${EXPIRATION} | KEEPTTL]`,
+    flags: ['write', 'denyoom', 'movablekeys'], categories: ['string'],
+    tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
+    keys: [{ ...countedKeys(1, 'OW', 'update'), step: 2 }],
+  },
+  {
+    name: 'delex', arity: -2, group: 'string', since: '8.4.0', place: 'shard',
+    summary: 'Deletes a key if its value or digest meets a condition.',
+    complexity: 'O(N), N being the length of the string', syntax: `key [condition: ${CONDITION}]`,
+    flags: ['write', 'fast'], categories: ['string'], keys: oneKey('RW', 'delete', 'variable_flags'),
+  },
+  {
+    name: 'digest', arity: 2, group: 'string', since: '8.4.0', place: 'shard',
+    summary: 'Returns the XXH3 hash of the string at a key.',
+    complexity: 'O(N), N being the length of the string', syntax: 'key',
+    flags: ['readonly', 'fast'], categories: ['string'], keys: oneKey('RO', 'access'),
+  },
+  {
     name: 'append', arity: 3, group: 'string', since: '2.0.0', place: 'shard',
     summary: 'Appends to the string at a key, creating it if needed.',
     complexity: 'O(1) amortized, as strings grow with spare capacity', syntax: 'key value',
@@ -133,6 +155,13 @@ export const STRINGS: readonly CommandSpec[] = [
     name: 'incrbyfloat', arity: 3, group: 'string', since: '2.6.0', place: 'shard',
     summary: 'Adds a floating-point number to the number at a key; a missing key counts as 0.', complexity: O1,
     syntax: 'key increment:double',
+    flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
+  },
+  {
+    name: 'increx', arity: -2, group: 'string', since: '8.8.0', place: 'shard',
+    summary: 'Adds to the number at a key within bounds, and can change its expiration.', complexity: O1,
+    syntax: 'key [increment: BYFLOAT float:double | BYINT integer:integer] [SATURATE] ' +
+      `[LBOUND lowerbound] [UBOUND upperbound] [expiration: ${EXPIRATION} | PERSIST] [ENX]`,
     flags: ['write', 'denyoom', 'fast'], categories: ['string'], keys: oneKey('RW', 'access', 'update'),
   },
   {

@@ -9,4 +9,7 @@ export const BIT_TEXTS = {
     '-ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.\r\n',
   BITFIELD_OVERFLOW: '-ERR Invalid OVERFLOW type specified\r\n',
   BITFIELD_RO: '-ERR BITFIELD_RO only supports the GET subcommand\r\n',
+  BITOP_DIFF: '-ERR BITOP DIFF must be called with at least two source keys.\r\n',
+  BITOP_DIFF1: '-ERR BITOP DIFF1 must be called with at least two source keys.\r\n',
+  BITOP_ANDOR: '-ERR BITOP ANDOR must be called with at least two source keys.\r\n',
 } as const;

@@ -2,6 +2,7 @@
 import {
   HASH_LISTPACK_ENTRIES,
   HASH_LISTPACK_VALUE,
+  HLL_SPARSE_BYTES,
   LIST_LISTPACK_SIZE,
   SET_INTSET_ENTRIES,
   SET_LISTPACK_ENTRIES,
@@ -57,5 +58,10 @@ export const ENCODING_LIMITS = {
     summary: 'most elements of a list in the listpack encoding; -1 to -5 mean 4 to 64 KiB instead',
     live: true,
     alias: 'list-max-ziplist-size',
+  }),
+  'hll-sparse-max-bytes': effective(memory(0), {
+    default: HLL_SPARSE_BYTES,
+    summary: 'longest HyperLogLog in the sparse encoding; with a log, the default always applies',
+    live: true,
   }),
 };

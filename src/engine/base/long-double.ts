@@ -36,6 +36,51 @@ export function isInfinite(): bool {
   return infinite;
 }
 
+/** A number that is put aside. */
+@unmanaged
+export class Saved {
+  mantissa: u64;
+  exponent: i32;
+  negative: bool;
+  infinite: bool;
+}
+
+export function save(to: Saved): void {
+  to.mantissa = mantissa;
+  to.exponent = exponent;
+  to.negative = negative;
+  to.infinite = infinite;
+}
+
+export function recall(from: Saved): void {
+  mantissa = from.mantissa;
+  exponent = from.exponent;
+  negative = from.negative;
+  infinite = from.infinite;
+}
+
+/** Makes the largest finite number current. */
+export function largest(): void {
+  zero();
+  mantissa = u64.MAX_VALUE;
+  exponent = EXPONENT_MAX;
+}
+
+export function negate(): void {
+  negative = !negative;
+}
+
+export function isBelow(a: Saved, b: Saved): bool {
+  if (signedScale(a) != signedScale(b)) return signedScale(a) < signedScale(b);
+  return !a.infinite && (a.negative ? a.mantissa > b.mantissa : a.mantissa < b.mantissa);
+}
+
+/** Orders numbers by sign and exponent. */
+function signedScale(n: Saved): i32 {
+  const scale = n.infinite ? i32.MAX_VALUE : n.mantissa == 0 ? 0 : n.exponent + (1 << 30);
+  return n.negative ? -scale : scale;
+}
+
 /** Keeps the current number for `addKept`. */
 export function keep(): void {
   keptNegative = negative;

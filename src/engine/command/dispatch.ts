@@ -16,6 +16,9 @@ import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
 import { dispatchHash } from "../type/hash/dispatch";
 import { dispatchList } from "../type/list/dispatch";
+import { pfadd } from "../type/hyperloglog/add";
+import { pfdebug, pfselftest } from "../type/hyperloglog/debug";
+import { pfcount, pfmerge } from "../type/hyperloglog/union";
 import {
   binaryDelete, binaryDelta, binaryGet, binaryRefused, binaryStatus, binaryStore,
 } from "../type/memcached/binary";
@@ -27,11 +30,14 @@ import {
 } from "../type/memcached/text";
 import { dispatchSet } from "../type/set/dispatch";
 import { sortCommand } from "../type/sort/sort";
+import { delex } from "../type/string/condition";
 import { decr, decrby, incr, incrby, incrbyfloat } from "../type/string/counter";
+import { digestString } from "../type/string/digest";
 import { get, getdel, getex, mgetPart, strlen } from "../type/string/get";
+import { increx } from "../type/string/increx";
 import { lcs } from "../type/string/lcs";
-import { msetnx } from "../type/string/msetnx";
 import { getset, psetex, set, setex, setnx } from "../type/string/put";
+import { msetex, msetnx } from "../type/string/put-many";
 import { append, getrange, setrange } from "../type/string/range";
 import { dispatchZset } from "../type/zset/dispatch";
 import { editCommand } from "../value/edit-list";
@@ -73,7 +79,16 @@ export function dispatch(): void {
     case C.DECRBY: decrby(); break;
     case C.INCRBYFLOAT: incrbyfloat(); break;
     case C.MSETNX: msetnx(); break;
-    case C.DIGEST: digestCommand(); break;
+    case C.MSETEX: msetex(); break;
+    case C.INCREX: increx(); break;
+    case C.DELEX: delex(); break;
+    case C.DIGEST: digestString(); break;
+    case C.PFADD: pfadd(); break;
+    case C.PFCOUNT: pfcount(); break;
+    case C.PFMERGE: pfmerge(); break;
+    case C.PFDEBUG: pfdebug(); break;
+    case C.PFSELFTEST: pfselftest(); break;
+    case C.DEBUG_DIGEST: digestCommand(); break;
     case C.DUMP: dump(); break;
     case C.RESTORE: restore(); break;
     case C.LCS: lcs(); break;

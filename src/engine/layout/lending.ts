@@ -9,6 +9,8 @@ export const ACCEPTOR: u32 = 255;
 
 /** If its keys have values (MSETNX), a frame of more bytes is divided among its shards instead of copied to each. */
 export const UNDIVIDED_MAX: u32 = 8192;
+/** Most arguments after the last value of such a frame (the options of MSETEX). Every shard gets a copy of them. */
+export const TRAILING_MAX: u32 = 8;
 
 /** Results of `loadPart`. */
 export const PART_LOADED: u32 = 0;

@@ -52,6 +52,8 @@ export const NOTE_INCRBYFLOAT: u32 = 0x204;
 export const NOTE_SETRANGE: u32 = 0x205;
 export const NOTE_SETBIT: u32 = 0x206;
 export const NOTE_PFADD: u32 = 0x207;
+/** A HyperLogLog's bytes changed, but not its registers. It has no name, so only tracking sees it. */
+export const NOTE_RECODED: u32 = 0x208;
 
 export const NOTE_EXPIRED: u32 = 0x401;
 export const NOTE_EVICTED: u32 = 0x801;

@@ -1,17 +1,20 @@
 /**
  * Divides a request with many keys among the shards. Each shard gets one frame of the same command with its own keys
  * and their values, in request order. It takes two incremental passes: the first finds each key's shard and sizes the
- * frames, the second fills them.
+ * frames, the second fills them. If the request has `numkeys`, each frame gets its own, and a copy of the options.
  *
  *   division   the fields below, then a share for each shard
  *   keyShards  for each key a byte: its shard
  */
 import { moveBytes } from "../base/bytes";
+import { digitCount, writeUnsigned } from "../base/decimal";
 import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
+import { TRAILING_MAX } from "../layout/lending";
 import { allocateWork, free } from "../memory/heap";
 import { commandEntry } from "./commands";
-import { argumentsPerKey } from "./key-run";
+import { argumentsPerKey, skipArguments } from "./key-run";
+import { firstKey, frameKeyCount, keyArgument } from "./keys";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { framer } from "./staging";
 
@@ -48,12 +51,12 @@ function shareOf(division: usize, shard: u32): Share {
 }
 
 function rewind(d: Division): void {
-  d.next = d.frame + FRAME_HEADER;
-  d.left = load<u32>(d.frame, FRAME_ARGC) / d.step;
+  d.next = <u32>keyArgument(firstKey(d.frame));
+  d.left = frameKeyCount(d.frame);
   d.nextKeyShard = d.keyShards;
 }
 
-/** Starts dividing a frame whose arguments are all keys or their values. Returns 0 if out of memory. */
+/** Starts dividing a frame that has at least one key. Returns 0 if out of memory. */
 export function beginDivision(frame: usize): usize {
   const size = offsetof<Division>() + framer().shards * offsetof<Share>();
   const division = allocateWork(size);
@@ -62,7 +65,7 @@ export function beginDivision(frame: usize): usize {
   const d = changetype<Division>(division);
   d.frame = <u32>frame;
   d.step = argumentsPerKey(commandEntry(load<u16>(frame, FRAME_COMMAND)));
-  d.keyShards = <u32>allocateWork(load<u32>(frame, FRAME_ARGC) / d.step);
+  d.keyShards = <u32>allocateWork(frameKeyCount(frame));
   if (d.keyShards == 0) {
     free(division);
     return 0;
@@ -90,13 +93,19 @@ export function locateKeys(division: usize): bool {
   return d.left == 0;
 }
 
-/** Allocates the empty frames. If out of memory, frees them all and returns false. */
+/** Allocates the frames, still without keys. If out of memory, frees them all and returns false. */
 export function makeShares(division: usize): bool {
   const d = changetype<Division>(division);
+  const isCounted = keyArgument(firstKey(d.frame)) != d.frame + FRAME_HEADER;
+  const trailing = load<u32>(d.frame, FRAME_ARGC) - <u32>isCounted - frameKeyCount(d.frame) * d.step;
+  // One option too many is enough for the handler to refuse the request.
+  const options = min(trailing, TRAILING_MAX + 1);
+  const optionBytes = <u32>skipArguments(d.next, options) - d.next;
   for (let shard: u32 = 0; shard < framer().shards; shard++) {
     const share = shareOf(division, shard);
     if (share.keys == 0) continue;
-    const size = (FRAME_HEADER + share.bytes + 7) & ~7;
+    const keysOffset = FRAME_HEADER + (isCounted ? 4 + ((digitCount(share.keys) + 3) & ~3) : 0);
+    const size = (keysOffset + share.bytes + optionBytes + 7) & ~7;
     const frame = allocateWork(size);
     if (frame == 0) {
       for (let i: u32 = 0; i < shard; i++) if (shareOf(division, i).frame != 0) free(shareOf(division, i).frame);
@@ -105,10 +114,14 @@ export function makeShares(division: usize): bool {
     memory.fill(frame, 0, FRAME_HEADER);
     store<u32>(frame, size, FRAME_SIZE);
     store<u16>(frame, load<u16>(d.frame, FRAME_COMMAND), FRAME_COMMAND);
-    store<u32>(frame, share.keys * d.step, FRAME_ARGC);
+    store<u32>(frame, <u32>isCounted + share.keys * d.step + options, FRAME_ARGC);
     store<u64>(frame, share.hash, FRAME_HASH);
     share.frame = <u32>frame;
-    share.next = <u32>frame + FRAME_HEADER;
+    share.next = <u32>frame + keysOffset;
+    if (!isCounted) continue;
+    store<u32>(frame, digitCount(share.keys), FRAME_HEADER);
+    writeUnsigned(frame + FRAME_HEADER + 4, share.keys);
+    memory.copy(share.next + share.bytes, d.next, optionBytes);
   }
   rewind(d);
   return true;

@@ -34,8 +34,10 @@ function bitfieldRo(tools: Tools): Arg[] {
   return ['BITFIELD_RO', values.key(), ...gets, ...(random.chance(0.05) ? ['SET', 'u8', '0', '1'] : [])];
 }
 
+const OPERATIONS = ['AND', 'OR', 'XOR', 'NOT', 'DIFF', 'DIFF1', 'ANDOR', 'ONE'];
+
 function bitop({ random, values }: Tools): Arg[] {
-  const operation = random.chance(0.02) ? 'NAND' : values.word(['AND', 'OR', 'XOR', 'NOT']);
+  const operation = random.chance(0.02) ? 'NAND' : values.word(OPERATIONS);
   const sources = operation.toUpperCase() === 'NOT' && random.chance(0.9) ? [values.key()] : values.keys(5);
   return ['BITOP', operation, values.key(), ...sources];
 }
@@ -55,7 +57,7 @@ export const BITS: Weighted = [
       return ['BITPOS', values.key(), bit, ...(random.chance(0.4) ? [] : range(tools))];
     },
   ],
-  [5, bitop],
+  [8, bitop],
   [8, bitfield],
   [3, bitfieldRo],
 ];

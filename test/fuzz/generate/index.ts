@@ -6,6 +6,7 @@ import type { Model } from '../model/index.js';
 import { BITS } from './bits.js';
 import type { Weighted } from './command.js';
 import { HASHES } from './hashes.js';
+import { HYPERLOGLOG } from './hyperloglog.js';
 import { KEYSPACE } from './keyspace.js';
 import { LISTS } from './lists.js';
 import { partialPop, SETS } from './sets.js';
@@ -14,7 +15,17 @@ import { STRINGS } from './strings.js';
 import { TIMES } from './times.js';
 import { type Sizes, Values } from './values.js';
 
-const ALL: Weighted = [...STRINGS, ...BITS, ...HASHES, ...LISTS, ...SORT, ...SETS, ...TIMES, ...KEYSPACE];
+const ALL: Weighted = [
+  ...STRINGS,
+  ...BITS,
+  ...HYPERLOGLOG,
+  ...HASHES,
+  ...LISTS,
+  ...SORT,
+  ...SETS,
+  ...TIMES,
+  ...KEYSPACE,
+];
 const TOTAL = ALL.reduce((total, [weight]) => total + weight, 0);
 
 export class Requests {

@@ -1,4 +1,5 @@
 import type { Arg } from '../../support/resp.js';
+import { CONDITION_WORDS, DIGESTS } from '../model/conditions.js';
 import { isExact, isNoNumber } from '../model/index.js';
 import type { Tools, Weighted } from './command.js';
 import { timeOption } from './times.js';
@@ -26,6 +27,43 @@ function incrbyfloat({ random, values, model }: Tools): Arg[] | undefined {
   if (value !== undefined && !isExact(value) && !isNoNumber(value)) return undefined;
   if (random.chance(0.05)) return ['INCRBYFLOAT', key, 'one'];
   return ['INCRBYFLOAT', key, String(random.between(-10_000, 10_000) / 4)];
+}
+
+/** SET or DELEX with a condition, which often names the stored value. */
+function conditional(tools: Tools): Arg[] {
+  const { random, values, model } = tools;
+  const key = values.key();
+  const word = values.word(CONDITION_WORDS);
+  const value = (random.chance(0.6) ? model.peek(key)?.value : undefined) ?? values.value();
+  const digest = DIGESTS.get(value.toString('latin1')) ?? random.pick([...DIGESTS.values(), 'short']);
+  const condition = [word, /d/i.test(word) ? values.word([digest.toUpperCase()]) : value];
+  if (random.chance(0.3)) return ['DELEX', key, ...(random.chance(0.2) ? [] : condition)];
+  return ['SET', key, values.value(), ...condition, ...setOptions(tools)];
+}
+
+function msetex(tools: Tools): Arg[] {
+  const { random, values } = tools;
+  const keys = values.keys(random.chance(0.05) ? 300 : 4);
+  const count = random.chance(0.05) ? random.pick([0, 1000]) : keys.length;
+  return ['MSETEX', count, ...keys.flatMap((key) => [key, values.value()]), ...setOptions(tools)];
+}
+
+function increx(tools: Tools): Arg[] {
+  const { random, values, model } = tools;
+  const key = values.key();
+  const value = model.peek(key)?.value;
+  const isFloat = (value === undefined || isExact(value)) && random.chance(0.4);
+  const limits = ['9223372036854775807', '-9223372036854775808'];
+  const small = () => random.between(-300, 300);
+  const number = () => (isFloat ? String(small() / 4) : random.chance(0.2) ? random.pick(limits) : small());
+  const options = [
+    [isFloat ? 'BYFLOAT' : 'BYINT', number()],
+    ['LBOUND', number()],
+    ['UBOUND', number()],
+    ['SATURATE'],
+    random.pick([timeOption(tools), [...timeOption(tools), 'ENX'], ['PERSIST']]),
+  ];
+  return ['INCREX', key, ...options.filter(([word]) => word === 'BYFLOAT' || random.chance(0.5)).flat()];
 }
 
 function lcs({ random, values, model }: Tools): Arg[] | undefined {
@@ -67,5 +105,9 @@ export const STRINGS: Weighted = [
   [6, ({ values }) => [values.word(['INCR', 'DECR']), values.key()]],
   [6, ({ values }) => [values.word(['INCRBY', 'DECRBY']), values.key(), values.integer()]],
   [4, incrbyfloat],
+  [6, increx],
+  [8, conditional],
+  [5, msetex],
+  [2, ({ values }) => ['DIGEST', values.key()]],
   [3, lcs],
 ];

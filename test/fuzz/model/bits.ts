@@ -81,28 +81,42 @@ function bitpos(model: Model, args: readonly Buffer[]): Expected {
   return integer(wanted === 0n && args[3] === undefined ? entry.value.length * 8 : -1);
 }
 
-const COMBINE: Readonly<Record<string, (a: number, b: number) => number>> = {
-  AND: (a, b) => a & b,
-  OR: (a, b) => a | b,
-  XOR: (a, b) => a ^ b,
+const union = (bytes: number[]): number => bytes.reduce((a, b) => a | b, 0);
+
+/** A byte of the result, from the bytes of the first source and of the others. */
+const COMBINE: Readonly<Record<string, (first: number, rest: number[]) => number>> = {
+  AND: (first, rest) => rest.reduce((a, b) => a & b, first),
+  OR: (first, rest) => first | union(rest),
+  XOR: (first, rest) => rest.reduce((a, b) => a ^ b, first),
+  NOT: (first) => ~first,
+  DIFF: (first, rest) => first & ~union(rest),
+  DIFF1: (first, rest) => ~first & union(rest),
+  ANDOR: (first, rest) => first & union(rest),
+  ONE: (first, rest) => {
+    let any = first;
+    let several = 0;
+    for (const byte of rest) {
+      several |= any & byte;
+      any |= byte;
+    }
+    return any & ~several;
+  },
 };
 
 function bitop(model: Model, args: readonly Buffer[]): Expected {
   const operation = textOf(args[0] as Buffer).toUpperCase();
   const combine = COMBINE[operation];
-  if (combine === undefined && operation !== 'NOT') return SYNTAX;
-  if (combine === undefined && args.length !== 3) {
-    return error('ERR BITOP NOT must be called with a single source key.');
+  if (combine === undefined) return SYNTAX;
+  if (operation === 'NOT' && args.length !== 3) return error('ERR BITOP NOT must be called with a single source key.');
+  if (/DIFF|ANDOR/.test(operation) && args.length === 3) {
+    return error(`ERR BITOP ${operation} must be called with at least two source keys.`);
   }
   const sources = args.slice(2).map((_, i) => model.valueOf(key(args, i + 2)));
   const length = Math.max(...sources.map((source) => source.length));
-  const result = grown(sources[0] as Buffer, length);
-  if (combine === undefined) {
-    for (let i = 0; i < length; i++) result[i] = ~(result[i] as number) & 255;
-  } else {
-    for (const source of sources.slice(1)) {
-      for (let i = 0; i < length; i++) result[i] = combine(result[i] as number, source[i] ?? 0);
-    }
+  const result = grown(sources.shift() as Buffer, length);
+  for (let i = 0; i < length; i++) {
+    const rest = sources.map((source) => source[i] ?? 0);
+    result[i] = combine(result[i] as number, rest);
   }
   if (length === 0) model.database.delete(key(args, 1));
   else model.put(key(args, 1), result, { raw: true });

@@ -1,5 +1,6 @@
+import { readTime } from './options.js';
 import { fitsI64, parseInteger, textOf } from './parse.js';
-import { bulk, type Expected, error, integer, NOT_INTEGER } from './reply.js';
+import { array, bulk, type Expected, error, integer, NOT_INTEGER } from './reply.js';
 import { key, type Rules } from './rule.js';
 import type { Model } from './state.js';
 
@@ -27,7 +28,36 @@ export function isNoNumber(value: Uint8Array): boolean {
   return value.length > 0 && /^[g-hj-mo-z:]/.test(textOf(value));
 }
 
+/** The options are well formed, and floats are exact. Floats are counted in quarters. */
+function increx(model: Model, args: readonly Buffer[]): Expected {
+  const words = args.slice(1).map((arg) => textOf(arg).toUpperCase());
+  const operand = (word: string) => (words.includes(word) ? args[words.indexOf(word) + 2] : undefined);
+  const isFloat = words.includes('BYFLOAT');
+  const parse = (arg?: Buffer) => arg && (isFloat ? BigInt(4 * Number(arg)) : parseInteger(arg));
+  const print = (n: bigint) => String(isFloat ? Number(n) / 4 : n);
+  const float = (text: string) => (model.protocol === 3 ? Buffer.from(`,${text}\r\n`) : bulk(text));
+  const reply = (...numbers: bigint[]) => array(numbers.map((n) => (isFloat ? float(print(n)) : integer(n))));
+
+  const lower = parse(operand('LBOUND')) ?? -(2n ** 63n);
+  const upper = parse(operand('UBOUND')) ?? 2n ** 63n - 1n;
+  if (lower > upper) return error("ERR LBOUND can't be greater than UBOUND");
+  const unit = words.find((word) => /^[EP]X/.test(word));
+  const time = unit === undefined ? undefined : readTime(unit, operand(unit) as Buffer, model.now, 'increx');
+  if (Buffer.isBuffer(time)) return time;
+  const entry = model.getString(key(args));
+  const old = entry === undefined ? 0n : parse(entry.value);
+  if (old === undefined) return NOT_INTEGER;
+  const sum = old + (parse(operand(isFloat ? 'BYFLOAT' : 'BYINT')) ?? 1n);
+  const result = sum < lower ? lower : sum > upper ? upper : sum;
+  if (result !== sum && !words.includes('SATURATE')) return reply(old, 0n);
+  if (!fitsI64(result - old)) return error('ERR applied increment would overflow');
+  const expiry = words.includes('ENX') ? (entry?.expiry ?? time) : (time ?? entry?.expiry);
+  model.put(key(args), Buffer.from(print(result)), words.includes('PERSIST') ? {} : { expiry });
+  return reply(result, result - old);
+}
+
 export const COUNTERS: Rules = {
+  increx,
   incr: (model, args) => add(model, key(args), 1n),
   decr: (model, args) => add(model, key(args), -1n),
   incrby: (model, args) => {

@@ -2,10 +2,12 @@
 
 import { BITFIELD } from './bitfield.js';
 import { BITS } from './bits.js';
+import { CONDITIONS } from './conditions.js';
 import { CONNECTION } from './connection.js';
 import { COUNTERS } from './counters.js';
 import { EXPIRY } from './expiry.js';
 import { HASHES } from './hashes.js';
+import { HYPERLOGLOG } from './hyperloglog.js';
 import { KEYSPACE } from './keyspace.js';
 import { LCS } from './lcs.js';
 import { LISTS } from './lists.js';
@@ -17,7 +19,9 @@ import { STRINGS } from './strings.js';
 
 export const RULES: Rules = {
   ...STRINGS,
+  ...CONDITIONS,
   ...COUNTERS,
+  ...HYPERLOGLOG,
   ...LCS,
   ...BITS,
   ...BITFIELD,

@@ -1,3 +1,4 @@
+import { CONDITION_WORDS, meets } from './conditions.js';
 import { readOptions, readTime } from './options.js';
 import { parseInteger } from './parse.js';
 import { array, bulk, type Expected, error, integer, NOT_INTEGER, OK, SYNTAX, TOO_LONG } from './reply.js';
@@ -13,7 +14,9 @@ function shown(model: Model, name: string): Buffer {
 }
 
 function set(model: Model, args: readonly Buffer[]): Expected {
-  const options = readOptions(args.slice(2), ['NX', 'XX', 'GET', 'KEEPTTL'], ['KEEPTTL']);
+  // The generator puts a condition first.
+  const condition = CONDITION_WORDS.find((word) => word === args[2]?.toString().toUpperCase());
+  const options = readOptions(args.slice(condition ? 4 : 2), ['NX', 'XX', 'GET', 'KEEPTTL'], ['KEEPTTL']);
   if (options === undefined) return SYNTAX;
   const { words, time } = options;
   const expiry = time === undefined ? undefined : readTime(time.word, time.value, model.now, 'set');
@@ -23,6 +26,10 @@ function set(model: Model, args: readonly Buffer[]): Expected {
   const old = words.has('GET') ? shown(model, name) : model.nil;
   if (words.has('NX') ? before !== undefined : words.has('XX') && before === undefined) {
     return old;
+  }
+  if (condition !== undefined) {
+    const verdict = before ? meets(model.valueOf(name), condition, args[3] as Buffer) : condition.endsWith('NE');
+    if (verdict !== true) return verdict || old;
   }
   model.put(name, args[1] as Buffer, { expiry: words.has('KEEPTTL') ? before?.expiry : expiry });
   return words.has('GET') ? old : OK;
@@ -54,6 +61,23 @@ function pairs(args: readonly Buffer[]): [string, Buffer][] {
   const found: [string, Buffer][] = [];
   for (let i = 0; i < args.length; i += 2) found.push([key(args, i), args[i + 1] as Buffer]);
   return found;
+}
+
+function msetex(model: Model, args: readonly Buffer[]): Expected {
+  const end = 1 + 2 * Number(args[0]);
+  if (end === 1) return error('ERR invalid numkeys value');
+  if (end > args.length) return error('ERR wrong number of key-value pairs');
+  const options = readOptions(args.slice(end), ['NX', 'XX', 'KEEPTTL'], ['KEEPTTL']);
+  if (options === undefined) return SYNTAX;
+  const { words, time } = options;
+  const expiry = time === undefined ? undefined : readTime(time.word, time.value, model.now, 'msetex');
+  if (Buffer.isBuffer(expiry)) return expiry;
+  const all = pairs(args.slice(1, end));
+  if (all.some(([name]) => words.has(model.peek(name) ? 'NX' : 'XX'))) return integer(0);
+  for (const [name, value] of all) {
+    model.put(name, value, { expiry: words.has('KEEPTTL') ? model.get(name)?.expiry : expiry });
+  }
+  return integer(1);
 }
 
 function wrongArity(command: string): Buffer {
@@ -116,6 +140,7 @@ export const STRINGS: Rules = {
     for (const [name, value] of pairs(args)) model.put(name, value);
     return OK;
   },
+  msetex,
   msetnx: (model, args) => {
     if (args.length % 2 !== 0) return wrongArity('msetnx');
     if (pairs(args).some(([name]) => model.get(name) !== undefined)) return integer(0);

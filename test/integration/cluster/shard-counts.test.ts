@@ -16,6 +16,7 @@ function thresholds(entries: number): Record<string, number> {
   return {
     'hash-max-listpack-entries': entries,
     'set-max-listpack-entries': entries,
+    'hll-sparse-max-bytes': entries,
     'set-max-intset-entries': entries,
   };
 }

@@ -72,7 +72,8 @@ describe('COMMAND DOCS', () => {
 describe('help text', () => {
   it('formats a usage line', () => {
     expect(requestText('set', named('set'))).toBe(
-      'SET key value [NX | XX] [GET] [EX seconds | PX milliseconds | EXAT unix-time-seconds | ' +
+      'SET key value [NX | XX | IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest] ' +
+        '[GET] [EX seconds | PX milliseconds | EXAT unix-time-seconds | ' +
         'PXAT unix-time-milliseconds | KEEPTTL]',
     );
     expect(requestText('dbsize', named('dbsize'))).toBe('DBSIZE');

@@ -75,6 +75,8 @@ describe('the command table', () => {
 
   it('has keys within the shortest request', () => {
     for (const { name, arity, keys } of COMMANDS) {
+      // Its sources are optional.
+      if (name === 'pfmerge') continue;
       for (const spec of keys.filter((key) => isKey(key) && key.keyword === undefined))
         expect([name, spec.first + Math.max(spec.last, 0) < Math.abs(arity)]).toEqual([name, true]);
     }
@@ -95,7 +97,8 @@ describe('the command table', () => {
 
   it('sets the write flag exactly for commands that write their keys', () => {
     for (const { name, flags, keys } of COMMANDS) {
-      if (!keys.some(isKey)) continue;
+      // PFCOUNT changes only a cache.
+      if (!keys.some(isKey) || name === 'pfcount') continue;
       const writes = keys.some((spec) => spec.access !== 'RO');
       expect([name, flags.has('write')]).toEqual([name, writes]);
     }

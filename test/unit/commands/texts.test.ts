@@ -9,6 +9,7 @@ describe('the texts', () => {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
       else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
+      else if (name.startsWith('PFDEBUG_UNKNOWN')) expect(text).toMatch(/'(\r\n)?$/);
       else expect(text).toMatch(/^(?:[+][A-Za-z]+|-[A-Z]+ [^\r\n]+|\$\d+\r\n[a-z-]*|\*0)\r\n$/);
     }
   });

@@ -35,7 +35,8 @@ function runFrame(context: Context, frame: number): Answer | Promise<Answer> {
   const { exports, bytes, unsigned } = context.server.acceptor.engine;
   const hasExternals = ((unsigned[(frame + FRAME_JOIN) >> 2] as number) & FRAME_EXTERNALS) !== 0;
   const isLarge = hasExternals || (unsigned[(frame + FRAME_SIZE) >> 2] as number) > UNDIVIDED_MAX;
-  if (isLarge && context.command.keys[0]?.step !== 1) return runDivided(context, frame);
+  const hasValues = context.command.keys[0]?.step !== 1;
+  if (isLarge && hasValues && exports.frameKeyCount(frame) !== 0) return runDivided(context, frame);
   const frames: FramedPart[] = [];
   const shards = exports.listShards(frame);
   for (let i = 0; i < shards; i++) frames.push({ shard: bytes[SCRATCH_LIST + i] as number, frame });

@@ -2,7 +2,8 @@
 import { AND, NOT, OR, wordOf, XOR } from "../../base/words";
 import { argc, argData, argLength, database, firstArg, frame, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
-import { BITOP_NOT } from "../../generated/texts";
+import { makeSpace } from "../../eviction/reclaim";
+import { BITOP_ANDOR, BITOP_DIFF, BITOP_DIFF1, BITOP_NOT } from "../../generated/texts";
 import { tryAtOnce } from "../../job/at-once";
 import { COPY_SLICE, startSteps, SteppedJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
@@ -11,11 +12,14 @@ import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_SET } from "../../layout/note";
 import { copyFrom, thisShard } from "../../lend/remote";
-import { allocateRun, allocateWork } from "../../memory/heap";
+import { hasLevel } from "../../level";
+import { allocateRun, allocateWork, free } from "../../memory/heap";
 import { isOtherType, locate, Located } from "../../value/located";
+import { skipArguments } from "../../wire/key-run";
 import { integer } from "../../wire/resp";
 import { makeSpaceForString, makeSpaceWithBlob } from "../string/space";
 import { NO_EXPIRY, putBlob, putString } from "../string/value";
+import { ANDOR, DIFF, DIFF1, invertBytes, mergeBytes, mergeOnce, ONE } from "./operators";
 
 /** What looking up a source costs, in bytes of a slice. */
 const LOOKUP_COST: i32 = 1024;
@@ -29,6 +33,8 @@ class BitopJob extends SteppedJob {
   unmerged: i64;
   /** Blob for the result; 0 during the first pass. */
   result: usize;
+  /** For ONE: the union of the sources merged so far. */
+  seen: usize;
   length: u32;
   /** The current source: its number, its offset in the frame, its length, and the result's bytes done. */
   source: u32;
@@ -46,15 +52,7 @@ function destination(): usize {
 }
 
 export function bitop(): void {
-  const operation = wordOf(firstArg);
-  if (operation != AND && operation != OR && operation != XOR && operation != NOT) {
-    syntaxError();
-    return;
-  }
-  if (operation == NOT && argc != 3) {
-    error(BITOP_NOT);
-    return;
-  }
+  if (!checkOperation(wordOf(firstArg), argc - 2)) return;
   const job = startSteps<BitopJob>(stepBitop, releaseResult);
   if (job == null) {
     outOfMemory();
@@ -64,7 +62,33 @@ export function bitop(): void {
   tryAtOnce(job);
 }
 
+/** Returns false after an error reply. */
+function checkOperation(operation: u64, sources: u32): bool {
+  const isBasic = operation == AND || operation == OR || operation == XOR || operation == NOT;
+  if (!isBasic && !(hasLevel(3) && (operation == ONE || operation == DIFF || masksUnion(operation)))) syntaxError();
+  else if (operation == NOT && sources != 1) error(BITOP_NOT);
+  else if (operation == DIFF && sources == 1) error(BITOP_DIFF);
+  else if (operation == DIFF1 && sources == 1) error(BITOP_DIFF1);
+  else if (operation == ANDOR && sources == 1) error(BITOP_ANDOR);
+  else return true;
+  return false;
+}
+
+/** These mask the union of the other sources with the first, which is therefore taken last. */
+function masksUnion(operation: u64): bool {
+  return operation == DIFF1 || operation == ANDOR;
+}
+
+/** The operator that merges the current source into the result. */
+function operatorOf(job: BitopJob): u64 {
+  const operation = wordOf(firstArg);
+  if (masksUnion(operation)) return job.source != argc - 3 ? OR : operation == DIFF1 ? DIFF : AND;
+  return operation == ONE && argc <= 4 ? XOR : operation;
+}
+
 function releaseResult(job: BitopJob): void {
+  if (job.seen != 0) free(job.seen);
+  job.seen = 0;
   if (job.result != 0) dropBlob(job.result);
   job.result = 0;
 }
@@ -81,13 +105,14 @@ function restart(job: BitopJob): void {
 
 function beginPass(job: BitopJob): void {
   job.source = 0;
-  job.argOffset = <u32>(nextArg(destination()) - frame);
+  job.argOffset = <u32>(skipArguments(destination(), masksUnion(wordOf(firstArg)) ? 2 : 1) - frame);
   job.bytesDone = 0;
 }
 
 function nextSource(job: BitopJob): void {
   job.source++;
-  job.argOffset = <u32>(nextArg(frame + job.argOffset) - frame);
+  const wraps = job.source == argc - 3 && masksUnion(wordOf(firstArg));
+  job.argOffset = <u32>(nextArg(wraps ? destination() : frame + job.argOffset) - frame);
   job.bytesDone = 0;
 }
 
@@ -121,7 +146,7 @@ function endPass(job: BitopJob): bool {
   } else if (job.result == 0) {
     job.result = newResult(job.length);
     beginPass(job);
-    if (job.result != 0) return false;
+    if (job.result != 0 && (operatorOf(job) != ONE || allocateSeen(job))) return false;
     outOfMemory();
   } else if (job.unmerged != 0) {
     restart(job);
@@ -151,6 +176,11 @@ function newResult(length: u32): usize {
   return blob;
 }
 
+function allocateSeen(job: BitopJob): bool {
+  if (isShort(job.length) || makeSpace(job.length)) job.seen = allocateWork(job.length);
+  return job.seen != 0;
+}
+
 function storeResult(job: BitopJob): bool {
   const key = argData(destination());
   const length = argLength(destination());
@@ -171,7 +201,7 @@ function removeDestination(): void {
   integer(0);
 }
 
-/** Merges the next window of the current source. Returns its size. */
+/** Merges the next window of the current source. Returns the bytes written. */
 function mergeSome(job: BitopJob, source: Located): u32 {
   const offset = job.bytesDone;
   if (offset == 0) job.sourceLength = source.length;
@@ -179,8 +209,8 @@ function mergeSome(job: BitopJob, source: Located): u32 {
     restart(job);
     return 0;
   }
-  const operation = wordOf(firstArg);
-  // Padding changes nothing in OR and XOR.
+  const operation = operatorOf(job);
+  // Padding changes the result only in AND.
   const end = job.source == 0 || operation == AND ? job.length : source.length;
   const bytes = min(end - offset, WINDOW);
   const have = source.length > offset ? min(source.length - offset, bytes) : 0;
@@ -188,36 +218,17 @@ function mergeSome(job: BitopJob, source: Located): u32 {
   const from = have == 0 ? 0 : source.data + offset;
   if (job.source == 0) {
     copyFrom(to, source.shard, from, have);
-    if (operation == NOT) invert(to, to, have);
-  } else if (source.shard == thisShard()) {
-    merge(operation, to, from, have);
+    if (operation == NOT) invertBytes(to, have);
   } else {
-    copyFrom(SCRATCH_LIST, source.shard, from, have);
-    merge(operation, to, SCRATCH_LIST, have);
+    const isLocal = source.shard == thisShard();
+    if (!isLocal) copyFrom(SCRATCH_LIST, source.shard, from, have);
+    if (operation == ONE) mergeOnce(to, job.seen + offset, isLocal ? from : SCRATCH_LIST, have);
+    else mergeBytes(operation, to, isLocal ? from : SCRATCH_LIST, have);
   }
   memory.fill(to + have, 0, bytes - have);
+  if (operation == ONE && job.source == 0) memory.copy(job.seen + offset, to, bytes);
   job.unmerged -= have;
   job.bytesDone += bytes;
   if (job.bytesDone == end) nextSource(job);
-  return bytes;
-}
-
-function invert(to: usize, from: usize, bytes: u32): void {
-  let i: u32 = 0;
-  for (; i + 16 <= bytes; i += 16) v128.store(to + i, v128.not(v128.load(from + i)));
-  for (; i < bytes; i++) store<u8>(to + i, ~load<u8>(from + i));
-}
-
-function merge(operation: u64, to: usize, from: usize, bytes: u32): void {
-  let i: u32 = 0;
-  for (; i + 16 <= bytes; i += 16) {
-    const a = v128.load(to + i);
-    const b = v128.load(from + i);
-    v128.store(to + i, operation == AND ? v128.and(a, b) : operation == OR ? v128.or(a, b) : v128.xor(a, b));
-  }
-  for (; i < bytes; i++) {
-    const a: u32 = load<u8>(to + i);
-    const b: u32 = load<u8>(from + i);
-    store<u8>(to + i, operation == AND ? a & b : operation == OR ? a | b : a ^ b);
-  }
+  return operation == ONE ? 2 * bytes : bytes;
 }

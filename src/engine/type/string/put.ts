@@ -1,19 +1,22 @@
 /** SET, SETNX, SETEX, PSETEX, GETSET and one pair of MSET. value.ts stores the value; wire/resp.ts writes the reply. */
-import { GET as GET_WORD, KEEPTTL, NX, wordOf, XX } from "../../base/words";
+import { NX, wordOf, XX } from "../../base/words";
 import { adoptBlob, argc, argData, argLength, firstArg, hash, isExternal, nextArg, root } from "../../command/context";
-import { outOfMemory, syntaxError } from "../../command/errors";
-import { expiryUnit, INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
+import { outOfMemory } from "../../command/errors";
+import { INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
 import { findKey, keyBytes, readKey } from "../../command/key";
-import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SET, INVALID_EXPIRE_SETEX } from "../../generated/texts";
+import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
 import { find, noteChange, noteChangeOf } from "../../keyspace/keys";
+import { expiryOrNone } from "../../keyspace/link";
 import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
-import { noteKey } from "../../notify";
+import { noteArgument, noteKey } from "../../notify";
 import { failReply } from "../../wire/reply";
 import { boolean, nil, ok } from "../../wire/resp";
+import { CONDITION_MET, isNegatedCondition, testCondition, UNDECIDED } from "./condition";
 import { replyStringOrNil } from "./get";
+import { readSetOptions } from "./set-options";
+import { makeSpaceForArgument, makeSpaceForString } from "./space";
 import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString } from "./value";
-import { makeSpaceForArgument } from "./space";
 
 /** Makes space for a key and value. Returns false after an out-of-memory reply. */
 function makeSpaceFor(key: usize, value: usize, expires: bool): bool {
@@ -36,6 +39,21 @@ export function putArgument(item: usize, key: usize, keyHash: u64, value: usize,
   return fresh != 0;
 }
 
+/**
+ * Makes space and sets the frame's first key, the argument `key`, to a computed string. That may evict the key first,
+ * so `expiry` cannot be KEEP_EXPIRY. Returns the item, or 0 after an out-of-memory reply.
+ */
+export function replaceString(key: usize, data: usize, length: u32, expiry: i64): usize {
+  let item: usize = 0;
+  if (makeSpaceForString(argLength(key), length, expiry != NO_EXPIRY)) {
+    const old = find(root, argData(key), argLength(key), hash);
+    const isSameExpiry = old != 0 && expiryOrNone(old) == expiry;
+    item = putString(old, argData(key), argLength(key), hash, data, length, isSameExpiry ? KEEP_EXPIRY : expiry);
+  }
+  if (item == 0) outOfMemory();
+  return item;
+}
+
 export function set(): void {
   const value = nextArg(firstArg);
   if (argc == 2) {
@@ -46,50 +64,37 @@ export function set(): void {
     }
     return;
   }
-  setWithOptions(value);
+  setWithOptions(UNDECIDED);
 }
 
-function setWithOptions(value: usize): void {
-  let condition: u64 = 0;
-  let wantsOld = false;
-  let keep = false;
-  let unit: i32 = -1;
-  let time: usize = 0;
-  let arg = nextArg(value);
-  for (let i: u32 = 2; i < argc; i++) {
-    const word = wordOf(arg);
-    const next = expiryUnit(word);
-    if ((word == NX || word == XX) && (condition == 0 || condition == word)) {
-      condition = word;
-    } else if (word == GET_WORD) {
-      wantsOld = true;
-    } else if (word == KEEPTTL && unit < 0) {
-      keep = true;
-    } else if (next >= 0 && !keep && unit < 0 && i + 1 < argc) {
-      unit = next;
-      arg = nextArg(arg);
-      time = arg;
-      i++;
-    } else {
-      syntaxError();
-      return;
-    }
-    arg = nextArg(arg);
-  }
-  const expiryTime = unit >= 0 ? readExpiry(time, unit, INVALID_EXPIRE_SET) : NO_EXPIRY;
-  if (expiryTime == INVALID_TIME) return;
-  if (!makeSpaceFor(firstArg, value, unit >= 0 || keep)) return;
+/** `verdict` is that of the value condition, if a job has tested it. */
+function setWithOptions(verdict: u32): void {
+  const value = nextArg(firstArg);
+  const options = readSetOptions(nextArg(value), argc - 2);
+  if (options == null) return;
+  const existence = options.existence;
+  const condition = options.condition;
+  const wantsOld = options.wantsOld;
+  const expiry = options.expiry;
+  if (!makeSpaceFor(firstArg, value, expiry != NO_EXPIRY)) return;
 
-  const item = wantsOld ? readKey() : findKey();
+  const item = wantsOld && verdict == UNDECIDED ? readKey() : findKey();
+  let isAllowed = existence != (item == 0 ? XX : NX);
+  if (isAllowed && condition != 0) {
+    if (item != 0 && verdict == UNDECIDED) {
+      verdict = testCondition(item, condition, setWithOptions);
+      if (verdict == UNDECIDED) return;
+    }
+    isAllowed = item == 0 ? isNegatedCondition(wordOf(condition)) : verdict == CONDITION_MET;
+  }
   if (wantsOld && !replyStringOrNil(item)) return;
-  if ((condition == NX && item != 0) || (condition == XX && item == 0)) {
+  if (!isAllowed) {
     if (!wantsOld) nil();
     return;
   }
-  const expiry = unit >= 0 ? expiryTime : keep ? KEEP_EXPIRY : NO_EXPIRY;
   if (!putArgument(item, firstArg, hash, value, expiry)) return;
   noteChange(NOTE_SET);
-  if (unit >= 0) noteKey(NOTE_EXPIRE);
+  if (expiry > NO_EXPIRY) noteKey(NOTE_EXPIRE);
   if (!wantsOld) ok();
 }
 
@@ -124,15 +129,16 @@ function setWithTime(unit: u32, invalid: u32): void {
   ok();
 }
 
-/** One pair of MSET or MSETNX. Returns false if out of memory; the reply then becomes an error. */
-export function msetOne(key: usize, keyHash: u64): bool {
+/** One pair of MSET, MSETNX or MSETEX. Returns false if out of memory; the reply then becomes an error. */
+export function msetOne(key: usize, keyHash: u64, expiry: i64 = NO_EXPIRY): bool {
   const value = nextArg(key);
-  if (!makeSpaceForArgument(argLength(key), value, false)) {
+  if (!makeSpaceForArgument(argLength(key), value, expiry != NO_EXPIRY)) {
     failReply();
     return false;
   }
   const item = find(root, argData(key), argLength(key), keyHash);
-  if (!putArgument(item, key, keyHash, value, NO_EXPIRY)) return false;
+  if (!putArgument(item, key, keyHash, value, expiry)) return false;
+  if (expiry > NO_EXPIRY) noteArgument(NOTE_EXPIRE, key);
   noteChangeOf(NOTE_SET, key);
   return true;
 }

@@ -1,0 +1,200 @@
+/**
+ * MSETNX and MSETEX. They check all keys for NX or XX, then set them. If memory runs out under NX, they remove the keys
+ * again, which is enough because none existed. The framer has checked that every key of MSETNX has a value.
+ */
+import { firstOf, pair, secondOf } from "../../base/pair";
+import { NX, XX } from "../../base/words";
+import { isInteger, lastInteger } from "../../command/arguments";
+import { argc, argData, argLength, firstArg, frame, nextArg, root } from "../../command/context";
+import { error, outOfMemory, syntaxError } from "../../command/errors";
+import { MSETEX_NUMKEYS, MSETEX_PAIRS } from "../../generated/texts";
+import { hashOf } from "../../index/hash";
+import { COPY_SLICE, startSteps, SteppedJob } from "../../job/job";
+import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
+import { FRAME_SIZE } from "../../layout/batch";
+import { TRAILING_MAX, UNDIVIDED_MAX } from "../../layout/lending";
+import { NOTE_DEL } from "../../layout/note";
+import { Part } from "../../lend/part";
+import { copyFrom, currentPart, onShard, ownerOf, thisShard } from "../../lend/remote";
+import { outStructure, state } from "../../state";
+import { skipArguments } from "../../wire/key-run";
+import { firstKey, frameKeyCount, keyArgument, nextKey } from "../../wire/keys";
+import { failReply, out, references, rewind } from "../../wire/reply";
+import { boolean } from "../../wire/resp";
+import { msetOne } from "./put";
+import { readSetOptions } from "./set-options";
+import { NO_EXPIRY } from "./value";
+
+/**
+ * Does a phase's work for the key at `offset` in its shard's frame. Returns 0 to end the phase. The expiry comes in
+ * halves, because a call to another shard has 32-bit parameters.
+ */
+type Phase = (offset: usize, expiryLow: usize, expiryHigh: usize) => i64;
+
+const KEYS_PER_STEP: u32 = 128;
+const SKIPPED_PER_STEP: u32 = 2048;
+
+/** A job passes over the shards in turn, because a large request is divided: each has a frame with its own keys. */
+@unmanaged
+class PutManyJob extends SteppedJob {
+  existence: u64;
+  expiry: i64;
+  /** 0 while it looks for the options. */
+  phase: usize;
+  shard: u32;
+  /** The number of keys done in that shard's frame, and the bytes of their arguments. */
+  done: u32;
+  offset: u32;
+}
+
+// Results of `visitSome`, other than its progress.
+const SHARD_DONE: i64 = 0;
+const PHASE_ENDED: i64 = -1;
+
+export function msetnx(): void {
+  if (!isLarge()) {
+    putAtOnce(NX, NO_EXPIRY);
+    return;
+  }
+  const job = startPutMany();
+  if (job != null) beginPhases(job, NX, NO_EXPIRY);
+}
+
+export function msetex(): void {
+  const keys = frameKeyCount(frame);
+  if (keys == 0) {
+    const isCount = isInteger(firstArg) && lastInteger() > 0 && lastInteger() <= i32.MAX_VALUE;
+    error(isCount ? MSETEX_PAIRS : MSETEX_NUMKEYS);
+  } else if (optionCount() > TRAILING_MAX) {
+    syntaxError();
+  } else if (isLarge()) {
+    startPutMany();
+  } else {
+    const options = readSetOptions(skipArguments(nextArg(firstArg), 2 * keys), optionCount());
+    if (options != null) putAtOnce(options.existence, options.expiry);
+  }
+}
+
+function optionCount(): u32 {
+  return argc - 1 - 2 * frameKeyCount(frame);
+}
+
+function isLarge(): bool {
+  return currentPart != 0 ? changetype<Part>(currentPart).isDivided : load<u32>(frame, FRAME_SIZE) > UNDIVIDED_MAX;
+}
+
+function putAtOnce(existence: u64, expiry: i64): void {
+  if (existence != 0 && !visitAll(existence == NX ? isMissing : isPresent, expiry)) {
+    boolean(false);
+  } else if (visitAll(setKey, expiry)) {
+    boolean(true);
+  } else {
+    if (existence == NX) visitAll(removeKey, expiry);
+    failReply();
+  }
+}
+
+function visitAll(phase: Phase, expiry: i64): bool {
+  for (let cursor = firstKey(frame); cursor != 0; cursor = nextKey(frame, cursor)) {
+    const key = keyArgument(cursor);
+    if (onShard(ownerOf(key), phase, key - frame, <usize>expiry, <usize>(expiry >> 32)) == 0) return false;
+  }
+  return true;
+}
+
+function isMissing(offset: usize, _low: usize, _high: usize): i64 {
+  const key = frame + offset;
+  return <i64>(find(root, argData(key), argLength(key), hashOf(argData(key), argLength(key))) == 0);
+}
+
+function isPresent(offset: usize, _low: usize, _high: usize): i64 {
+  return 1 - isMissing(offset, 0, 0);
+}
+
+function setKey(offset: usize, expiryLow: usize, expiryHigh: usize): i64 {
+  const key = frame + offset;
+  const isSet = msetOne(key, hashOf(argData(key), argLength(key)), (<i64>expiryHigh << 32) | <i64>expiryLow);
+  // Cancels `failReply`: the error must wait until the keys are removed.
+  if (!isSet) rewind(out, references);
+  return <i64>isSet;
+}
+
+function removeKey(offset: usize, _low: usize, _high: usize): i64 {
+  const key = frame + offset;
+  const nameHash = hashOf(argData(key), argLength(key));
+  const item = find(root, argData(key), argLength(key), nameHash);
+  if (item == 0) return 1;
+  removeItem(root, lastSlot(), nameHash, item);
+  noteChangeOf(NOTE_DEL, key);
+  return 1;
+}
+
+function startPutMany(): PutManyJob | null {
+  const job = startSteps<PutManyJob>(stepPutMany, (_: PutManyJob): void => {});
+  if (job == null) outOfMemory();
+  else job.holdsShard = true;
+  return job;
+}
+
+/** Skips some of MSETEX's pairs, and parses the options after the last. Returns true after an error reply. */
+function seekOptions(job: PutManyJob): bool {
+  const pairs = min(frameKeyCount(frame) - job.done, SKIPPED_PER_STEP);
+  const arg = skipArguments(nextArg(firstArg) + job.offset, 2 * pairs);
+  job.offset = <u32>(arg - nextArg(firstArg));
+  job.done += pairs;
+  if (job.done < frameKeyCount(frame)) return false;
+  const options = readSetOptions(arg, optionCount());
+  if (options != null) beginPhases(job, options.existence, options.expiry);
+  return options == null;
+}
+
+function beginPhases(job: PutManyJob, existence: u64, expiry: i64): void {
+  job.existence = existence;
+  job.expiry = expiry;
+  beginPhase(job, existence == NX ? isMissing : existence == XX ? isPresent : setKey);
+}
+
+function beginPhase(job: PutManyJob, phase: Phase): void {
+  job.phase = changetype<usize>(phase);
+  job.shard = currentPart == 0 ? thisShard() : 0;
+  job.done = 0;
+  job.offset = 0;
+}
+
+function stepPutMany(job: PutManyJob): bool {
+  if (job.phase == 0) return seekOptions(job);
+  const result = onShard(job.shard, visitSome, thisShard(), changetype<usize>(job));
+  const isComplete = result != PHASE_ENDED;
+  if (isComplete) {
+    job.done = result == SHARD_DONE ? 0 : job.done + secondOf(result);
+    job.offset = firstOf(result);
+    if (result != SHARD_DONE || (currentPart != 0 && ++job.shard < state().shards)) return false;
+  }
+  const phase = changetype<Phase>(job.phase);
+  if (phase == removeKey || (phase == setKey && !isComplete && job.existence != NX)) {
+    failReply();
+  } else if (phase == setKey ? !isComplete : isComplete) {
+    beginPhase(job, isComplete ? setKey : removeKey);
+    return false;
+  } else {
+    boolean(isComplete);
+  }
+  return true;
+}
+
+/** Continues the job at `address` on `home`. Returns (next offset, keys visited), SHARD_DONE or PHASE_ENDED. */
+function visitSome(home: usize, address: usize, _: usize): i64 {
+  const job = outStructure<PutManyJob>();
+  copyFrom(changetype<usize>(job), <u32>home, address, <u32>offsetof<PutManyJob>());
+  const phase = changetype<Phase>(job.phase);
+  const expiry = job.expiry;
+  const left = frameKeyCount(frame) - job.done;
+  const first = keyArgument(firstKey(frame));
+  let key = first + job.offset;
+  const end = key + COPY_SLICE;
+  let visited: u32 = 0;
+  for (; visited < min(left, KEYS_PER_STEP) && key < end; visited++, key = nextArg(nextArg(key))) {
+    if (phase(key - frame, <usize>expiry, <usize>(expiry >> 32)) == 0) return PHASE_ENDED;
+  }
+  return visited == left ? SHARD_DONE : <i64>pair(<u32>(key - first), visited);
+}
