@@ -45,6 +45,16 @@ describe.each([1, 4])('with %i shards', (shards) => {
     expect(await shown(monitor, all.length)).toEqual(all.map(quoted));
   });
 
+  it('shows a blocking command once', async () => {
+    const [monitor, client] = await pair();
+    const popped = client.call('BLPOP', 'q1', 'q2', 0);
+    expect(await shown(monitor, 1)).toEqual([quoted('blpop q1 q2 0')]);
+    await (await open()).call('LPUSH', 'q2', 'job');
+    expect(await popped).toEqual(['q2', 'job']);
+    await client.call('PING');
+    expect(await shown(monitor, 2)).toEqual(['lpush q2 job', 'ping'].map(quoted));
+  });
+
   it('hides secrets, administration and refused requests', async () => {
     const [monitor, client] = await pair();
     client.send('acl setuser u on >secret +ping\r\nnosuch secret\r\nget\r\nhello 2 AUTH u x\r\nauth u secret\r\n');

@@ -50,9 +50,11 @@ it.each([{ shards: 1 }, { shards: 4, appendonly: true }])('sends snapshots durin
 });
 
 it('reports a snapshot that failed, and refuses a replica', async () => {
-  const { dir, client } = await start();
+  const { dir, port, client } = await start();
   rmSync(dir, { recursive: true });
-  expect(await client.call('SYNC')).toMatch(/^-ERR .*ENOENT/);
+  const socket = connect(port, '127.0.0.1');
+  socket.write('SYNC\r\nQUIT\r\n');
+  expect((await socket.toArray()).join('')).toMatch(/^\n*-ERR .*ENOENT/);
   expect(await client.call('REPLCONF', 'no', 1)).toBe('-ERR Unrecognized REPLCONF option: no');
   expect(await client.call('PSYNC', '?', -1)).toMatch(/cannot have Redis replicas/);
   expect(await client.call('REPLCONF', 'listening-port', 1)).toBe('OK');

@@ -35,7 +35,7 @@ export class Lag {
     const bytes = (this.#ahead.at(-1)?.offset ?? this.#applied) - this.#applied;
     const behind = `${humanBytes(bytes)} behind`;
     const ms = now - this.#reached;
-    if (ms >= SECOND && bytes === 0) return ['catching up', 'a server is slow to answer'];
+    if (ms >= SECOND && bytes === 0) return ['catching up', 'waiting for replies'];
     if (ms >= SECOND) return ['catching up', Number.isFinite(ms) ? `${behind}, ${Math.round(ms / SECOND)} s` : behind];
     if (bytes === 0 && this.#reached - this.#lastWrite >= SECOND) {
       return ['safe to switch', 'the source gets no writes, and all are copied. Press Ctrl-C to finish'];
