@@ -206,8 +206,8 @@ export class State {
   /** Bytes of the largest of those tries so far, and the part of `snapshotPages` that is for nodes. */
   largestPinned: u32;
   keptNodePages: u32;
-  /** snapshot/fill.ts: the draft of the key whose parts are arriving, or 0. */
-  loadedDraft: usize;
+  /** snapshot/fill.ts: the Builder of the key whose parts are arriving, or 0. */
+  loadedBuilder: usize;
   /** snapshot/overdraft.ts: the part of `snapshotPages` that is for loading. */
   overdraftPages: u32;
 }

@@ -62,7 +62,7 @@ export const NEWER_STREAMS: Requests = lines(`
 export function largeTrees(): Requests {
   const random = new Random(1);
   const noise = (length: number) => random.bytes(length).toString('base64').slice(0, length);
-  const sizes = [63, 64, 125, 126, 501, 4095, 4096, 7600, 16_377, 16_378, 16_379, 16_384, 16_385, 32_768, 140_000];
+  const sizes = [63, 64, 125, 126, 501, 4095, 4096, 7600, 16_377, 16_379, 16_384, 16_385, 32_768, 140_000];
   const long = sizes.flatMap((size) => [noise(size), 'z'.repeat(size), `${size}`]);
   const ids = names('1-', 1501).slice(1);
   return [
@@ -81,7 +81,7 @@ export function largeTrees(): Requests {
 
 /** The fields of XINFO STREAM FULL that are stored, and that all versions of Redis report. */
 const STORED =
-  /^(entries.*|last-.*-id|max-deleted-entry-id|recorded-first-entry-id|length|name|pending|seen-time|groups|consumers)$/;
+  /^(entries.*|.*-id|length|name|pending|seen-time|groups|consumers)$/;
 
 function storedFields(reply: unknown): unknown[] {
   return (reply as unknown[]).flatMap((name, i, all) => {

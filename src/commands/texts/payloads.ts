@@ -9,11 +9,11 @@ export const PAYLOAD_TEXTS = {
   INVALID_FREQ: '-ERR Invalid FREQ value, must be >= 0 and <= 255\r\n',
   WRONG_PAYLOAD: '-ERR DUMP payload version or checksum are wrong\r\n',
   DUPLICATE_ELEMENT: '-ERR it is damaged: a hash or set has an element twice\r\n',
+  INCONSISTENT_STREAM: "-ERR it is damaged: a stream's IDs, counters or groups contradict each other\r\n",
   BAD_PAYLOAD: '-ERR Bad data format\r\n',
   DUMP_TOO_LARGE: '-ERR the value is too large for DUMP\r\n',
   NO_SETS: NO_TYPE('a set whose members expire'),
   NO_HASHES: NO_TYPE('a hash with a template or with nested hashes'),
   NEWER_TYPE: '-FEATURELEVEL the type of this value needs a higher feature level\r\n',
-  NO_STREAMS: NO_TYPE('a stream'),
   NO_MODULES: NO_TYPE("a module's value"),
 } as const;

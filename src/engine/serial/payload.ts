@@ -3,7 +3,7 @@
  *
  *   u8 type | value | u16 version of the format | u64 checksum of all before
  */
-import { BAD_PAYLOAD, NO_HASHES, NO_MODULES, NO_SETS, NO_STREAMS } from "../generated/texts";
+import { BAD_PAYLOAD, NO_HASHES, NO_MODULES, NO_SETS } from "../generated/texts";
 import { RDB_FOOTER, RDB_KEY_META } from "../layout/rdb";
 import { crc64 } from "../snapshot/rdb/crc64";
 import { openChunk, readByte } from "../snapshot/rdb/read";
@@ -34,7 +34,6 @@ export function problemOfType(type: u32): u32 {
   switch (type) {
     case 34: case 35: return NO_SETS;
     case 23: case 29: case 31: return NO_HASHES;
-    case 15: case 19: case 21: case 26: case 27: return NO_STREAMS;
     case 6: case 7: return NO_MODULES;
     default: return BAD_PAYLOAD;
   }

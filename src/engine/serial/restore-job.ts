@@ -6,7 +6,7 @@ import { SteppedJob } from "../job/job";
 import { blobData } from "../keyspace/blob";
 import { SCRATCH_LIST } from "../layout/memory";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
-import { addToDraft } from "../snapshot/build";
+import { addToDraft, Builder, freeBuilder, isBuildComplete } from "../snapshot/build";
 import { openContainer } from "../snapshot/rdb/container";
 import { inputIsCorrupt, isStopped, readPosition } from "../snapshot/rdb/read";
 import {
@@ -14,7 +14,6 @@ import {
 } from "../snapshot/rdb/reader";
 import { StoredString } from "../snapshot/rdb/stored-string";
 import { readNext } from "../snapshot/rdb/value-reader";
-import { freeVersion } from "../value/any-version";
 import {
   dropUnpacked, RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY, unpackedSpan, unpackIfLong, unpackSome,
 } from "./unpack";
@@ -25,8 +24,8 @@ const ELEMENT_COST: i32 = 384;
 
 @unmanaged
 export class RestoreJob extends SteppedJob {
-  /** From `beginBuild`; 0 for a string. */
-  draft: usize;
+  /** Null for a string. */
+  builder: Builder | null;
   /** A block of its own. A string is its `storedValue`. */
   reader: ValueReader;
   /** Checksum of the first `summed` bytes of the payload. */
@@ -48,8 +47,8 @@ export function resetRestore(job: RestoreJob): void {
   dropUnpacked(storedBody(job.reader));
   dropUnpacked(storedName(job.reader));
   dropUnpacked(storedValue(job.reader));
-  freeVersion(job.draft);
-  job.draft = 0;
+  freeBuilder(job.builder);
+  job.builder = null;
   job.at = 0;
   job.pending = READ_OTHER;
 }
@@ -58,13 +57,16 @@ export function resetRestore(job: RestoreJob): void {
 export function restoreElements(job: RestoreJob): u32 {
   const reader = job.reader;
   const body = storedBody(reader);
+  const builder = changetype<Builder>(job.builder);
   for (let budget = STEP_COST; budget > 0; budget -= ELEMENT_COST) {
     if (job.pending == READ_OTHER) {
       job.pending = readNext(reader);
       if (job.pending == READ_BODY) dropUnpacked(body);
     }
     if (isStopped()) return RESTORE_CORRUPT;
-    if (job.pending == READ_END) return job.hasElements && readPosition() == job.end ? RESTORE_DONE : RESTORE_CORRUPT;
+    if (job.pending == READ_END) {
+      return job.hasElements && readPosition() == job.end && isBuildComplete(builder) ? RESTORE_DONE : RESTORE_CORRUPT;
+    }
     let outcome = RESTORE_DONE;
     if (job.pending == READ_BODY) {
       outcome = openBody(reader, body);
@@ -72,7 +74,7 @@ export function restoreElements(job: RestoreJob): u32 {
     } else if (job.pending == READ_ELEMENT) {
       const expiry = toEngineTime(reader.expiry);
       job.hasElements = true;
-      if (expiry > now) outcome = addElement(reader, job.draft, expiry);
+      if (expiry > now) outcome = addElement(reader, builder, expiry);
       budget -= storedName(reader).length + storedValue(reader).length;
     }
     if (outcome != RESTORE_DONE) return outcome;
@@ -88,14 +90,14 @@ function openBody(reader: ValueReader, body: StoredString): u32 {
   return inputIsCorrupt() ? RESTORE_CORRUPT : RESTORE_DONE;
 }
 
-function addElement(reader: ValueReader, draft: usize, expiry: i64): u32 {
+function addElement(reader: ValueReader, builder: Builder, expiry: i64): u32 {
   let outcome = unpackIfLong(storedName(reader));
   if (outcome == RESTORE_DONE) outcome = unpackIfLong(storedValue(reader));
   if (outcome != RESTORE_DONE) return outcome;
   const name = unpackedSpan(storedName(reader), SCRATCH_LIST);
   const value = unpackedSpan(storedValue(reader), SCRATCH_LIST + SLAB_BLOCK_MAX);
   if (inputIsCorrupt()) return RESTORE_CORRUPT;
-  const result = addToDraft(draft, name, value, expiry, (size: u32): bool => makeSpace(size));
+  const result = addToDraft(builder, name, value, expiry, (size: u32): bool => makeSpace(size));
   dropUnpacked(storedName(reader));
   dropUnpacked(storedValue(reader));
   return result == ADDED ? RESTORE_DONE : result == EXISTED ? RESTORE_CORRUPT : RESTORE_NO_MEMORY;

@@ -16,7 +16,7 @@ import { NOTE_DEL, NOTE_RESTORE } from "../layout/note";
 import { RDB_FOOTER, RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
 import { hasLevel, levelOfRdbType } from "../level";
 import { allocateWork, free } from "../memory/heap";
-import { beginBuild, storeBuilt } from "../snapshot/build";
+import { newBuilder, storeBuilt } from "../snapshot/build";
 import { crc64 } from "../snapshot/rdb/crc64";
 import { inputIsCorrupt, openChunk, readPosition, readStored } from "../snapshot/rdb/read";
 import { storedValue, VALUE_READER_SIZE, ValueReader } from "../snapshot/rdb/reader";
@@ -66,7 +66,7 @@ function stepRestore(job: RestoreJob): bool {
   if (job.at != 0) openChunk(job.at, job.end);
   else if (!sumSome(job)) return false;
   else if (!openPayload(job)) return true;
-  let outcome = job.draft == 0 ? unpackIfLong(storedValue(job.reader)) : restoreElements(job);
+  let outcome = job.builder == null ? unpackIfLong(storedValue(job.reader)) : restoreElements(job);
   if (outcome == RESTORE_MORE) {
     job.at = readPosition();
     // Suspending moves the frame, into which the reader points.
@@ -102,9 +102,9 @@ function openPayload(job: RestoreJob): bool {
   const isValkey = <u32>load<u16>(job.end) >= RDB_VERSION_VALKEY;
   if (typeOfRdbType(type, isValkey) == 0) return refuse(problemOfType(type));
   if (!openValue(job.reader, type, isValkey)) return refuse(BAD_PAYLOAD);
-  job.draft = beginBuild(job.reader.type);
-  if (job.draft == 0) outOfMemory();
-  return job.draft != 0;
+  job.builder = newBuilder(job.reader.type);
+  if (job.builder == null) outOfMemory();
+  return job.builder != null;
 }
 
 function refuse(reason: u32): bool {
@@ -114,14 +114,14 @@ function refuse(reason: u32): bool {
 
 /** Stores the finished value. Returns RESTORE_..., and has replied if that is RESTORE_DONE. */
 function storeRestored(job: RestoreJob): u32 {
-  const draft = job.draft;
+  const builder = job.builder;
   const stored = storedValue(job.reader);
   const expires = job.expiry != NO_EXPIRY;
-  const hasSpace = draft != 0
+  const hasSpace = builder != null
     ? makeSpaceForElements(1)
     : makeSpaceForString(keyBytes(), stored.blob == 0 ? stored.length : 4, expires);
   if (!hasSpace) return RESTORE_NO_MEMORY;
-  const bytes = draft == 0 ? unpackedSpan(stored, SCRATCH_LIST) : EMPTY_SPAN;
+  const bytes = builder == null ? unpackedSpan(stored, SCRATCH_LIST) : EMPTY_SPAN;
   if (inputIsCorrupt()) return RESTORE_CORRUPT;
   readRestoreOptions();
   const old = findKey();
@@ -130,7 +130,7 @@ function storeRestored(job: RestoreJob): u32 {
     error(BUSY_KEY);
     return RESTORE_DONE;
   }
-  if ((!expires || job.expiry > now) && (draft == 0 || !isEmptyVersion(draft))) {
+  if ((!expires || job.expiry > now) && (builder == null || !isEmptyVersion(builder.draft))) {
     if (!putRestored(job, old, bytes)) return RESTORE_NO_MEMORY;
     restoreUse(findEvenIfExpired(root, keyData(), keyBytes(), hash));
     noteChange(NOTE_RESTORE);
@@ -144,8 +144,8 @@ function storeRestored(job: RestoreJob): u32 {
 
 /** `bytes` is the value if it is a string. */
 function putRestored(job: RestoreJob, old: usize, bytes: Span): bool {
-  const draft = job.draft;
-  if (draft != 0) return storeBuilt(old, argSpan(firstArg), hash, draft, job.expiry);
+  const builder = job.builder;
+  if (builder != null) return storeBuilt(old, argSpan(firstArg), hash, builder.draft, job.expiry);
   const stored = storedValue(job.reader);
   if (stored.blob == 0) {
     return putString(old, keyData(), keyBytes(), hash, spanData(bytes), spanLength(bytes), job.expiry) != 0;

@@ -1,31 +1,70 @@
 /** Builds a draft of any type from the elements (layout/snapshot.ts) of a file or a DUMP payload. */
 import { isBlobSpan, Span, spanData, spanLength } from "../base/span";
 import { putInDict } from "../dict/dict";
-import { ADDED, asTrie, Dict, isTrie, NOT_ALLOCATED } from "../dict/header";
+import { ADDED, asTrie, Dict, EXISTED, isTrie, NOT_ALLOCATED } from "../dict/header";
 import { newDraft } from "../dict/version";
-import { TYPE_LIST, TYPE_ZSET } from "../keyspace/item";
+import { TYPE_LIST, TYPE_STREAM, TYPE_ZSET } from "../keyspace/item";
 import { PAGE } from "../layout/memory";
+import { allocateWork, free } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { SLAB_BLOCK_MAX, SLAB_SIZE } from "../memory/slab";
+import { hasTreeFailed, setTreeFailed } from "../tree/change";
 import { TreeValue } from "../tree/header";
 import { newTrees } from "../tree/version";
 import { elementsOf, listFormat, pushElement } from "../type/list/list";
+import {
+  addConsumer, addGroup, addOwned, addPending, addReleased, addString, beginEntry, isStreamComplete, newStreamBuilder,
+  setCounters, StreamBuilder,
+} from "../type/stream/store/build";
+import { entriesAddedUpTo } from "../type/stream/store/progress";
+import { Stream, streamFormat } from "../type/stream/store/stream";
 import { putMember } from "../type/zset/change";
 import { zsetFormat } from "../type/zset/record";
-import { isDictType, versionType } from "../value/any-version";
+import { freeVersion, isDictType, versionType } from "../value/any-version";
 import { storeDict, storeTrees } from "../value/store";
+import {
+  FACT_CONSUMER, FACT_COUNTERS, FACT_ENTRY, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_UNCOUNTED_GROUP, StreamFact,
+} from "./rdb/stream/fact";
 
-/** An empty draft, to be freed with `freeVersion`. 0 if out of memory. */
-export function beginBuild(type: u32): usize {
+@unmanaged
+export class Builder {
+  /** A Dict or TreeValue. */
+  draft: usize;
+  stream: StreamBuilder | null;
+}
+
+/** Null if out of memory. */
+export function newBuilder(type: u32): Builder | null {
+  const builder = changetype<Builder | null>(allocateWork(<u32>offsetof<Builder>()));
+  if (builder == null) return null;
+  builder.draft = emptyDraftOf(type);
+  builder.stream = type == TYPE_STREAM ? newStreamBuilder(changetype<Stream>(builder.draft)) : null;
+  if (builder.draft != 0 && (type != TYPE_STREAM || builder.stream != null)) return builder;
+  freeBuilder(builder);
+  return null;
+}
+
+function emptyDraftOf(type: u32): usize {
   if (isDictType(type)) return changetype<usize>(newDraft(type, null));
-  return changetype<usize>(newTrees(type == TYPE_LIST ? listFormat() : zsetFormat()));
+  const format = type == TYPE_LIST ? listFormat() : type == TYPE_ZSET ? zsetFormat() : streamFormat();
+  return changetype<usize>(newTrees(format));
+}
+
+export function freeBuilder(builder: Builder | null): void {
+  if (builder == null) return;
+  freeVersion(builder.draft);
+  if (builder.stream != null) free(changetype<usize>(builder.stream));
+  free(changetype<usize>(builder));
 }
 
 /**
  * `findSpace` works like `makeSpace`, and may evict or move any item. Returns ADDED, NOT_ALLOCATED, or EXISTED if the
  * element contradicts an earlier one.
  */
-export function addToDraft(draft: usize, name: Span, value: Span, expiry: i64, findSpace: (size: u32) => bool): i32 {
+export function addToDraft(
+  builder: Builder, name: Span, value: Span, expiry: i64, findSpace: (size: u32) => bool,
+): i32 {
+  const draft = builder.draft;
   const type = versionType(draft);
   const dict = changetype<Dict>(draft);
   const copied = copiedBytes(name) + copiedBytes(value);
@@ -37,7 +76,31 @@ export function addToDraft(draft: usize, name: Span, value: Span, expiry: i64, f
   if (isDictType(type)) return putInDict(dict, name, value, expiry);
   const trees = changetype<TreeValue>(draft);
   if (type == TYPE_ZSET) return putMember(trees, value, load<f64>(spanData(name)));
-  return pushElement(elementsOf(trees), true, value) ? ADDED : NOT_ALLOCATED;
+  if (type == TYPE_LIST) return pushElement(elementsOf(trees), true, value) ? ADDED : NOT_ALLOCATED;
+  setTreeFailed(false);
+  const isValid = addToStream(changetype<StreamBuilder>(builder.stream), name, value);
+  return hasTreeFailed ? NOT_ALLOCATED : isValid ? ADDED : EXISTED;
+}
+
+function addToStream(b: StreamBuilder, name: Span, value: Span): bool {
+  if (spanLength(name) == 0) return addString(b, value);
+  const fact = changetype<StreamFact>(spanData(name));
+  switch (fact.kind) {
+    case FACT_ENTRY: return beginEntry(b, fact.id, <u32>fact.count);
+    case FACT_COUNTERS: return setCounters(b, fact.id, fact.deletedId, fact.count);
+    case FACT_GROUP: return addGroup(b, value, fact.id, fact.count);
+    case FACT_UNCOUNTED_GROUP: return addGroup(b, value, fact.id, entriesAddedUpTo(b.stream, fact.id));
+    case FACT_PENDING: return addPending(b, fact.id, fact.time, fact.count);
+    case FACT_CONSUMER: return addConsumer(b, value, fact.time, fact.activeTime);
+    case FACT_OWNED: return addOwned(b, fact.id);
+    default: return addReleased(b, fact.id);
+  }
+}
+
+/** Whether the value may end here. */
+export function isBuildComplete(builder: Builder): bool {
+  const stream = builder.stream;
+  return stream == null || isStreamComplete(stream);
 }
 
 @inline

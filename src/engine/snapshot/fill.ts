@@ -11,7 +11,7 @@ import {
 } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { ADDED, EXISTED, NOT_ALLOCATED } from "../dict/header";
-import { DUPLICATE_ELEMENT } from "../generated/texts";
+import { DUPLICATE_ELEMENT, INCONSISTENT_STREAM } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
@@ -19,7 +19,7 @@ import { physicalOf, rootOf } from "../keyspace/databases";
 import { noteCas, setExtension } from "../keyspace/extension";
 import {
   EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
-  setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
+  setInlineLength, TYPE_MASK, TYPE_STREAM, TYPE_STRING, valueField,
 } from "../keyspace/item";
 import { findEvenIfExpired } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
@@ -30,9 +30,9 @@ import {
 } from "../layout/snapshot";
 import { allocateItem, allocateRun } from "../memory/heap";
 import { state } from "../state";
-import { freeVersion, versionSize } from "../value/any-version";
+import { versionSize } from "../value/any-version";
 import { integer, ok } from "../wire/resp";
-import { addToDraft, beginBuild, storeBuilt } from "./build";
+import { addToDraft, Builder, freeBuilder, isBuildComplete, newBuilder, storeBuilt } from "./build";
 import { endOverdraft, makeLoadSpace } from "./overdraft";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
@@ -72,19 +72,20 @@ function loadPart(record: usize, value: usize): bool {
   const s = state();
   if (!hasFlag(record, SNAPSHOT_NOT_FIRST)) {
     discardParts();
-    s.loadedDraft = beginBuild(recordType(record));
+    s.loadedBuilder = changetype<usize>(newBuilder(recordType(record)));
   }
-  const draft = s.loadedDraft;
-  let result = draft == 0 ? NOT_ALLOCATED : ADDED;
+  const builder = changetype<Builder>(s.loadedBuilder);
+  let result = s.loadedBuilder == 0 ? NOT_ALLOCATED : ADDED;
   const end = partEnd(record);
   for (let element = recordValue(record); element < end && result == ADDED; element = elementAfter(record, element)) {
     const bytes = value == 0 ? elementValue(element) : argSpan(value);
-    result = addToDraft(draft, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
+    result = addToDraft(builder, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
   }
   if (result == ADDED && hasFlag(record, SNAPSHOT_NOT_LAST)) return true;
-  const isStored = result == ADDED && storeParts(record, draft);
+  if (result == ADDED && !isBuildComplete(builder)) result = EXISTED;
+  const isStored = result == ADDED && storeParts(record, builder.draft);
   discardParts();
-  if (result == EXISTED) error(DUPLICATE_ELEMENT);
+  if (result == EXISTED) error(recordType(record) == TYPE_STREAM ? INCONSISTENT_STREAM : DUPLICATE_ELEMENT);
   else if (!isStored) outOfMemory();
   return isStored;
 }
@@ -102,8 +103,8 @@ function storeParts(record: usize, draft: usize): bool {
 }
 
 function discardParts(): void {
-  freeVersion(state().loadedDraft);
-  state().loadedDraft = 0;
+  freeBuilder(changetype<Builder | null>(state().loadedBuilder));
+  state().loadedBuilder = 0;
 }
 
 /** `_reserve database keys`: presizes a database's index. */

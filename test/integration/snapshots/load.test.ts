@@ -63,9 +63,11 @@ it('serves the loaded data to a client that connects during startup', async () =
 
 it('refuses unsupported types unless rdb-unknown-types is skip', async () => {
   const dir = directoryWith(fixture('redis-7.0-all-types.rdb'));
-  await expect(begin({ dir })).rejects.toThrow(/dump.rdb can't be loaded: it has 1 stream.*--rdb-unknown-types skip/);
+  await expect(begin({ dir })).rejects.toThrow(
+    /dump.rdb can't be loaded: it has 1 function library.*--rdb-unknown-types skip/,
+  );
   const { client, log } = await begin({ dir, rdbUnknownTypes: 'skip' });
-  expect(log.join()).toContain('Not loaded: 1 stream, 1 function library');
+  expect(log.join()).toContain('Not loaded: 1 function library');
   expect(await client.call('GET', 'short')).toBe('abc');
 });
 

@@ -75,11 +75,11 @@ it('imports nothing from a file with unsupported types, unless --skip-unknown is
   const server = await start();
   const refused = await run('import', ALL_TYPES, '--url', server.url);
   expect(refused.code).toBe(1);
-  expect(refused.text).toContain('has 1 stream, 1 function library');
+  expect(refused.text).toContain('has 1 function library');
   expect(await server.client().call('DBSIZE')).toBe(0);
   const skipped = await run('import', ALL_TYPES, '--url', server.url, '--skip-unknown');
-  expect(skipped.text).toContain('; left out: 1 stream');
-  expect(await server.client().call('DBSIZE')).toBe(18);
+  expect(skipped.text).toContain('; left out: 1 function library');
+  expect(await server.client().call('DBSIZE')).toBe(19);
 });
 
 it('reports errors in one line, and keeps the old file if an export fails', async () => {

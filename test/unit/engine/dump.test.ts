@@ -1,17 +1,14 @@
 /** DUMP, RESTORE and DEBUG DIGEST of values of any size. */
 import { expect, it } from 'vitest';
 import { dict, LATER, largeDicts, linesOf, payload, requestsFor, smallDicts } from '../../support/dicts.js';
+import { dump } from '../../support/payloads.js';
 import { Random } from '../../support/random.js';
-import { bulkBytes, request } from '../../support/resp.js';
+import { request } from '../../support/resp.js';
 import { snapshotOf } from '../../support/snapshot-reader.js';
 import { Stack } from '../../support/stack.js';
 import { askStrings, expectNoLeak, names } from '../../support/values.js';
 
 const OK = '+OK\r\n';
-
-async function dump(stack: Stack, key: string | Buffer): Promise<Buffer> {
-  return bulkBytes(Buffer.from(await stack.ask('DUMP', key), 'latin1'));
-}
 
 it('restores what it dumps, with the same digest in another form and on other shards', async () => {
   const keys = [...smallDicts(true), ...largeDicts(true)];

@@ -74,6 +74,16 @@ export function readEntry(c: Container, entry: StoredString): void {
   c.entries++;
 }
 
+/** Reads an entry of a listpack that has been read before. Returns the address of the next. */
+export function readEntryAgain(c: Container, from: usize, entry: StoredString): usize {
+  const unread = c.at;
+  c.at = from;
+  readListpackEntry(c, entry);
+  const next = c.at;
+  c.at = unread;
+  return next;
+}
+
 function readListpackEntry(c: Container, entry: StoredString): void {
   const start = c.at;
   const code = takeByte(c);

@@ -8,6 +8,7 @@
 import { TYPE_STREAM } from "../../keyspace/item";
 import { RDB_OUTPUT, RDB_OUTPUT_SIZE, RDB_WRITER } from "../../layout/memory";
 import { SNAPSHOT_NODES, SNAPSHOT_SIZE } from "../../layout/snapshot";
+import { KEY_AREA_SIZE, setKeyArea } from "../../type/stream/store/codec";
 import { hasFlag, recordType, recordValue, recordVersion } from "./record";
 import { beginWriter, surveySome, writeSome } from "./value-writer";
 import { ValueWriter, WRITER_STEP_BYTES } from "./writer";
@@ -25,7 +26,7 @@ export class Fragment {
   isOmitted: bool;
 }
 
-/** The records to encode. Stored at the end of RDB_OUTPUT. */
+/** The records to encode. */
 @unmanaged
 class NodeTask {
   ahead: i64;
@@ -35,7 +36,9 @@ class NodeTask {
   isInValue: bool;
 }
 
-const TASK: u32 = RDB_OUTPUT + RDB_OUTPUT_SIZE - 32;
+/** RDB_OUTPUT ends with the task, and with this thread's space for the keys that it searches in a stream. */
+const KEY_AREA: u32 = RDB_OUTPUT + RDB_OUTPUT_SIZE - KEY_AREA_SIZE;
+const TASK: u32 = KEY_AREA - 32;
 
 @inline
 export function recordWriter(): ValueWriter {
@@ -64,6 +67,7 @@ export function beginNodes(from: usize, end: usize, aheadMs: f64, compresses: bo
 /** Writes the next fragments at RDB_OUTPUT, and returns their end. */
 export function encodeNodes(): usize {
   const task = changetype<NodeTask>(TASK);
+  setKeyArea(KEY_AREA);
   let to: usize = RDB_OUTPUT;
   while (task.record < task.end && to + offsetof<Fragment>() + WRITER_STEP_BYTES <= TASK) {
     if (hasFlag(task.record, SNAPSHOT_NODES)) to = writeFragment(task, changetype<Fragment>(to));

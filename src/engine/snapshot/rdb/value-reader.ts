@@ -4,7 +4,7 @@
  */
 import { parseDouble } from "../../base/parse-double";
 import { NEVER } from "../../dict/entry";
-import { TYPE_SET, TYPE_ZSET } from "../../keyspace/item";
+import { TYPE_SET, TYPE_STREAM, TYPE_ZSET } from "../../keyspace/item";
 import {
   RDB_HASH_EXPIRING, RDB_HASH_LISTPACK_EXPIRING, RDB_QUICKLIST, RDB_QUICKLIST_2, RDB_ZSET, RDB_ZSET_TEXT,
 } from "../../layout/rdb";
@@ -18,6 +18,7 @@ import {
 } from "./reader";
 import { LAST_COMMON } from "./skip";
 import { digitsOf, setStored } from "./stored-string";
+import { openStreamReader, readInStream, StreamReader } from "./stream/stream-reader";
 import { containerOf, typeOfRdbType } from "./types";
 
 /** Redis keeps 48 bits of a field's expiry. */
@@ -40,7 +41,8 @@ export function openValue(reader: ValueReader, rdbType: u32, isValkey: bool): bo
   setStored(storedName(reader), 0, 0);
   setStored(storedValue(reader), 0, 0);
   if (rdbType == RDB_HASH_EXPIRING || rdbType == RDB_HASH_LISTPACK_EXPIRING) reader.earliest = readInt64();
-  const hasNodes = rdbType == RDB_QUICKLIST || rdbType == RDB_QUICKLIST_2;
+  if (reader.type == TYPE_STREAM) openStreamReader(changetype<StreamReader>(reader));
+  const hasNodes = reader.type == TYPE_STREAM || rdbType == RDB_QUICKLIST || rdbType == RDB_QUICKLIST_2;
   reader.left = hasNodes || reader.kind == NO_CONTAINER ? readPlainLength() : 1;
   return !isStopped();
 }
@@ -48,6 +50,7 @@ export function openValue(reader: ValueReader, rdbType: u32, isValkey: bool): bo
 /** Takes constant time. Returns READ_..., which means nothing if the input was short or corrupt. */
 export function readNext(reader: ValueReader): u32 {
   reader.expiry = NEVER;
+  if (reader.type == TYPE_STREAM) return readInStream(changetype<StreamReader>(reader));
   if (reader.isInContainer && hasEntry(reader)) {
     readContainedElement(reader);
     return READ_ELEMENT;

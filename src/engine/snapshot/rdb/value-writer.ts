@@ -6,10 +6,11 @@
  *   RDB_ZSET            count | member, f64 score ...
  *   RDB_HASH            count | field, value ...
  *   RDB_HASH_EXPIRING   i64 earliest expiry | count | (expiry - earliest + 1, or 0), field, value ...
+ *   streams             stream/format.ts
  */
 import { spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
-import { TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_ZSET } from "../../keyspace/item";
+import { TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_STREAM, TYPE_ZSET } from "../../keyspace/item";
 import { RDB_WRITER_SIZE } from "../../layout/memory";
 import { RDB_HASH, RDB_LIST, RDB_SET, RDB_STREAM, RDB_ZSET } from "../../layout/rdb";
 import { SCORE_SIZE } from "../../layout/snapshot";
@@ -20,6 +21,7 @@ import { recordMember, recordScore } from "../../type/zset/record";
 import { isDictType } from "../../value/any-version";
 import { surveyDict, writeDictElements } from "./dict-writer";
 import { beginElementHash, mixWord } from "./digest";
+import { StreamWriter, surveyStream, writeStreamElements } from "./stream/stream-writer";
 import { writeInt64, writeLength } from "./write";
 import { endElement, ValueWriter, writePiece, WRITER_PIECE, WRITTEN_PER_STEP } from "./writer";
 
@@ -46,6 +48,7 @@ function plainRdbType(type: u32): u32 {
 /** One step of the survey. Returns true when it is complete. */
 export function surveySome(writer: ValueWriter): bool {
   if (isDictType(writer.type)) return surveyDict(writer);
+  if (writer.type == TYPE_STREAM) return surveyStream(changetype<StreamWriter>(writer));
   writer.live = orderedTreeOf(writer).count;
   return true;
 }
@@ -54,6 +57,7 @@ export function surveySome(writer: ValueWriter): bool {
 export function writeSome(writer: ValueWriter, to: usize): usize {
   if (!writer.hasBegun) to = writeValueHead(writer, to);
   writer.hasBegun = true;
+  if (writer.type == TYPE_STREAM) return writeStreamElements(changetype<StreamWriter>(writer), to);
   return isDictType(writer.type) ? writeDictElements(writer, to) : writeTreeElements(writer, to);
 }
 

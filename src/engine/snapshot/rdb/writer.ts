@@ -19,7 +19,7 @@ export class ValueWriter {
   type: u32;
   /** Elements that have expired at this time are omitted. */
   time: i64;
-  /** Milliseconds to subtract from the times written. */
+  /** Milliseconds to subtract from expiry times. */
   ahead: i64;
   /** Without compression, the output depends only on the value. */
   compresses: bool;
@@ -43,7 +43,7 @@ export class ValueWriter {
   isDone: bool;
 }
 
-/** Goes back to the first byte, keeping the survey. A writer has RDB_WRITER_SIZE bytes, for the fields of subclasses. */
+/** Goes back to the first byte, keeping the survey. A writer has RDB_WRITER_SIZE bytes, enough for any subclass. */
 export function rewindWriter(writer: ValueWriter): void {
   const kept = offsetof<ValueWriter>("sum");
   memory.fill(changetype<usize>(writer) + kept, 0, RDB_WRITER_SIZE - kept);

@@ -88,41 +88,17 @@ describe('the decoder', () => {
   it('skips and counts unsupported types', () => {
     for (const chunkBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { chunkBytes });
-      expect(keys).toHaveLength(19);
-      const expected = { stream: 1, 'function library': 1 };
+      expect(keys).toHaveLength(20);
+      const expected = { 'function library': 1 };
       expect(decoder.skipped).toEqual(expected);
     }
   });
 
-  it.each([
-    // A node, length and ids, and a consumer group with one pending message.
-    [
-      'a stream of Redis 7.2',
-      21,
-      `01 0161 0162 ${'01'.repeat(8)} 01 0167 010101 01 ${'00'.repeat(24)} 01 01 0163 ${'00'.repeat(16)} 01 ${'00'.repeat(16)}`,
-      'stream',
-    ],
-    [
-      "a module's value",
-      7,
-      '81 0000000000000001 02 05 05 03616263 03 00000000 04 0000000000000000 01 07 00',
-      'module value',
-    ],
-  ])('skips %s', (_, type, value, name) => {
-    const { keys, decoder } = decodeFile(engine, fileWith(type, value));
-    expect(decoder.skipped).toEqual({ [name]: 1 });
-    expect(texts(keys)).toEqual(['b=c']);
-  });
-
   const TIME = '0011223344556677';
-  const ID = '00112233445566778899aabbccddeeff';
-  // Entries, ids, and a consumer group with one pending message.
-  const STREAM = `01 0161 0162 ${'01'.repeat(8)} 01 0167 010101 01 ${ID}${TIME} 01 01 0163 ${TIME}${TIME} 01 ${ID}`;
-  const PRODUCERS = '4064 4064 01 0170 02 0169 0101 016a 0102 03 04';
+  const MODULE = '81 0000000000000001 02 05 05 03616263 03 00000000 04 0000000000000000 01 07 00';
 
   it.each([
-    ['a stream of Redis 8.6', 'REDIS0013', 26, `${STREAM} ${PRODUCERS}`, 'stream'],
-    ['a stream of Redis 8.8', 'REDIS0014', 27, `${STREAM} 01 ${ID} ${PRODUCERS}`, 'stream'],
+    ["a module's value", 'REDIS0011', 7, MODULE, 'module value'],
     ['an array', 'REDIS0014', 28, `04 00 00 00 0161 01 01 ${TIME} 02 02 ${TIME} 4300 03 0162`, 'array'],
     ['an array that was added to', 'REDIS0014', 28, '01 01 05 00 00 0161', 'array'],
     ['a hash with a template, in one string', 'REDIS0015', 30, '03616263', 'templated hash'],

@@ -3,20 +3,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { RdbError } from '../../../../src/snapshot/rdb/decoder.js';
 import { dict, LATER, largeDicts, linesOf, payload, smallDicts } from '../../../support/dicts.js';
+import { expectDamageHandled, fileOf } from '../../../support/payloads.js';
 import { codecEngine, decodeFile, encodeFile } from '../../../support/snapshot.js';
 import { snapshotOf } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';
-import { expectNoLeak } from '../../../support/values.js';
 
 const engine = codecEngine();
 const VALKEY = 80;
-
-/** A file without a checksum whose key `k` has the value of a payload. */
-function fileOf(dump: Buffer): Buffer {
-  const signature = dump.at(-10) === VALKEY ? 'VALKEY080' : 'REDIS0012';
-  const parts = [signature, dump.subarray(0, 1), '\x01k', dump.subarray(1, -10), [0xff], Buffer.alloc(8)];
-  return Buffer.concat(parts.map((part) => Buffer.from(part)));
-}
 
 it.each([
   ['redis-7.0', false],
@@ -108,24 +101,7 @@ describe.each([
     expect(linesOf(await snapshotOf(stack))).toEqual(linesOf([expected]));
   });
 
-  it('is refused if cut off, and never traps or leaks with a flipped bit', async () => {
-    const stack = new Stack();
-    for (let at = 1; at < intact.length - 10; at++) {
-      const cut = Buffer.concat([intact.subarray(0, at), intact.subarray(-10)]);
-      expect(await stack.ask('RESTORE', 'cut', 0, cut), `${at} bytes`).toBe('-ERR Bad data format\r\n');
-      for (let bit = 0; bit < 8; bit++) {
-        const flipped = Buffer.from(intact);
-        flipped[at] = (flipped[at] as number) ^ (1 << bit);
-        expect(await stack.ask('RESTORE', 'k', 0, flipped, 'REPLACE')).toMatch(/^(\+OK|-ERR Bad data format)/);
-        try {
-          decodeFile(engine, fileOf(flipped));
-        } catch (error) {
-          expect(error, `byte ${at}, bit ${bit}`).toBeInstanceOf(RdbError);
-        }
-      }
-    }
-    await expectNoLeak(stack);
-  });
+  it('is refused or valid when damaged', () => expectDamageHandled(engine, intact));
 });
 
 it.each([

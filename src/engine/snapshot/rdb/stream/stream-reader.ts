@@ -1,0 +1,155 @@
+/**
+ * Reads a stream (format.ts) as facts (fact.ts). Whether they agree with each other is for the builder to check.
+ * Idempotent producers are read and dropped.
+ */
+import { RDB_STREAM_ACTIVITY, RDB_STREAM_COUNTERS, RDB_STREAM_NACKS, RDB_STREAM_PRODUCERS } from "../../../layout/rdb";
+import { Id, makeId, zeroId } from "../../../type/stream/store/id";
+import { expectValid, isStopped, readBytes, readInt64, readPlainLength, readStored } from "../read";
+import { READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, READER_FIELDS_SIZE, storedSpare, storedValue } from "../reader";
+import { setStored } from "../stored-string";
+import {
+  FACT_CONSUMER, FACT_COUNTERS, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_RELEASED, FACT_SIZE, FACT_UNCOUNTED_GROUP,
+} from "./fact";
+import { loadRawId, RAW_ID_SIZE } from "./format";
+import { beginFact, beginNode, NodeReader, readInNode } from "./node-reader";
+
+/** Values of `stage`: the repetition that is being read. */
+const IN_NODES: u32 = 0;
+const IN_GROUPS: u32 = 1;
+const IN_PENDING: u32 = 2;
+const IN_CONSUMERS: u32 = 3;
+const IN_OWNED: u32 = 4;
+const IN_RELEASED: u32 = 5;
+const IN_PRODUCERS: u32 = 6;
+const IN_PRODUCED: u32 = 7;
+const AT_END: u32 = 8;
+
+@unmanaged
+export class StreamReader extends NodeReader {
+  /** What `left` will be when the repetition within a group or producer has ended; that within a consumer. */
+  outerLeft: u64;
+  consumersLeft: u64;
+  stage: u32;
+}
+
+/** The caller puts the number of nodes in `left`. */
+export function openStreamReader(reader: StreamReader): void {
+  if (offsetof<StreamReader>() + FACT_SIZE > READER_FIELDS_SIZE) ERROR("The fields exceed READER_FIELDS_SIZE.");
+  reader.stage = IN_NODES;
+  reader.length = 0;
+}
+
+/** `readNext` for a stream. */
+export function readInStream(reader: StreamReader): u32 {
+  setStored(storedValue(reader), 0, 0);
+  if (reader.isInContainer) return readInNode(reader);
+  const stage = reader.stage;
+  const left = reader.left;
+  const result = left == 0 ? readAfterRepetition(reader) : readRepeated(reader);
+  if (isStopped()) {
+    // All else is written again when the call is repeated.
+    reader.stage = stage;
+    reader.left = left;
+  }
+  return result;
+}
+
+function enter(reader: StreamReader, stage: u32, repetitions: u64): void {
+  reader.stage = stage;
+  reader.left = repetitions;
+}
+
+function readRepeated(reader: StreamReader): u32 {
+  reader.left--;
+  switch (reader.stage) {
+    case IN_NODES: beginNode(reader); return READ_BODY;
+    case IN_GROUPS: readGroupHead(reader); return READ_ELEMENT;
+    case IN_PENDING: readPendingEntry(reader); return READ_ELEMENT;
+    case IN_CONSUMERS: readConsumerHead(reader); return READ_ELEMENT;
+    case IN_OWNED: beginFact(reader, FACT_OWNED, readRawId()); return READ_ELEMENT;
+    case IN_RELEASED: beginFact(reader, FACT_RELEASED, readRawId()); return READ_ELEMENT;
+    case IN_PRODUCERS:
+      readStored(storedSpare(reader));
+      reader.outerLeft = reader.left;
+      enter(reader, IN_PRODUCED, readPlainLength());
+      return READ_OTHER;
+    default:
+      readStored(storedSpare(reader));
+      skipTwoNumbers();
+      return READ_OTHER;
+  }
+}
+
+function readAfterRepetition(reader: StreamReader): u32 {
+  switch (reader.stage) {
+    case IN_NODES: readCounters(reader); return READ_ELEMENT;
+    case IN_PENDING: enter(reader, IN_CONSUMERS, readPlainLength()); break;
+    case IN_OWNED: enter(reader, IN_CONSUMERS, reader.consumersLeft); break;
+    case IN_CONSUMERS: enter(reader, IN_RELEASED, reader.rdbType >= RDB_STREAM_NACKS ? readPlainLength() : 0); break;
+    case IN_RELEASED: enter(reader, IN_GROUPS, reader.outerLeft); break;
+    case IN_GROUPS:
+      if (reader.rdbType < RDB_STREAM_PRODUCERS) return READ_END;
+      skipTwoNumbers();
+      enter(reader, IN_PRODUCERS, readPlainLength());
+      break;
+    case IN_PRODUCED: enter(reader, IN_PRODUCERS, reader.outerLeft); break;
+    case IN_PRODUCERS:
+      skipTwoNumbers();
+      enter(reader, AT_END, 0);
+      break;
+    default: return READ_END;
+  }
+  return READ_OTHER;
+}
+
+function readCounters(reader: StreamReader): void {
+  expectValid(readPlainLength() == reader.length);
+  const fact = beginFact(reader, FACT_COUNTERS, readIdHalves());
+  fact.count = reader.length;
+  if (reader.rdbType >= RDB_STREAM_COUNTERS) {
+    // The first id follows from the entries.
+    skipTwoNumbers();
+    fact.deletedId = readIdHalves();
+    fact.count = readPlainLength();
+  }
+  enter(reader, IN_GROUPS, readPlainLength());
+}
+
+function readGroupHead(reader: StreamReader): void {
+  const isCounted = reader.rdbType >= RDB_STREAM_COUNTERS;
+  readStored(storedValue(reader));
+  const fact = beginFact(reader, isCounted ? FACT_GROUP : FACT_UNCOUNTED_GROUP, readIdHalves());
+  if (isCounted) fact.count = readPlainLength();
+  reader.outerLeft = reader.left;
+  enter(reader, IN_PENDING, readPlainLength());
+}
+
+function readPendingEntry(reader: StreamReader): void {
+  const fact = beginFact(reader, FACT_PENDING, readRawId());
+  fact.time = readInt64();
+  fact.count = readPlainLength();
+}
+
+function readConsumerHead(reader: StreamReader): void {
+  readStored(storedValue(reader));
+  const fact = beginFact(reader, FACT_CONSUMER, zeroId());
+  fact.time = readInt64();
+  fact.activeTime = reader.rdbType >= RDB_STREAM_ACTIVITY ? readInt64() : fact.time;
+  reader.consumersLeft = reader.left;
+  enter(reader, IN_OWNED, readPlainLength());
+}
+
+function readIdHalves(): Id {
+  const ms = readPlainLength();
+  return makeId(ms, readPlainLength());
+}
+
+function readRawId(): Id {
+  const from = readBytes(RAW_ID_SIZE);
+  return from == 0 ? zeroId() : loadRawId(from);
+}
+
+function skipTwoNumbers(): void {
+  readPlainLength();
+  readPlainLength();
+}
