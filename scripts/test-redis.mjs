@@ -176,7 +176,7 @@ async function runUnit(suite, unit) {
     '60',
     '--durable',
   ];
-  args.push('--tags', '-needs:repl -needs:save -needs:reset -needs:pfdebug', '--single', unit);
+  args.push('--tags', '-needs:repl -needs:save -needs:reset', '--single', unit);
   if (isTls) args.push('--tls');
   for (const name of settings.skip ?? []) args.push('--skiptest', name);
   for (const name of settings.only ?? []) args.push('--only', name);

@@ -77,7 +77,9 @@ describe('help text', () => {
         'PXAT unix-time-milliseconds | KEEPTTL]',
     );
     expect(requestText('dbsize', named('dbsize'))).toBe('DBSIZE');
-    expect(requestText('bitop', named('bitop'))).toBe('BITOP <AND | OR | XOR | NOT> destkey key [key ...]');
+    expect(requestText('bitop', named('bitop'))).toBe(
+      'BITOP <AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE> destkey key [key ...]',
+    );
   });
 
   it('lists subcommands for HELP', () => {
