@@ -8,12 +8,9 @@
  * container does exist here.
  */
 export const ABSENT_COMMANDS = {
-  'sorted sets': 'zdiff zdiffstore zinter zintercard zinterstore zunion zunionstore',
   streams:
     'xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xinfo xlen xnack xpending xrange xread xreadgroup ' +
     'xrevrange xsetid xtrim',
-  'geospatial indexes':
-    'geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore',
   arrays:
     'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan ' +
     'arseek arset',

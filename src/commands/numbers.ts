@@ -25,6 +25,8 @@ zrangebyscore zrevrangebyscore zrangebylex zrevrangebylex zremrangebyrank zremra
 zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zrandmember zscan
 sort sort_ro
 delex digest msetex increx pfadd pfcount pfmerge pfdebug pfselftest
+zunion zunionstore zinter zinterstore zintercard zdiff zdiffstore geoadd geopos geohash geodist geosearch
+geosearchstore georadius georadius_ro georadiusbymember georadiusbymember_ro
 `
   .trim()
   .split(/\s+/);

@@ -64,6 +64,7 @@ export type Group =
   | 'hash'
   | 'list'
   | 'sorted-set'
+  | 'geo'
   | 'set'
   | 'stream'
   | 'connection'

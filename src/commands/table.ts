@@ -13,6 +13,7 @@ import { CLIENT } from './definitions/client.js';
 import { CLUSTER } from './definitions/cluster.js';
 import { CONNECTION } from './definitions/connection.js';
 import { DIAGNOSTICS } from './definitions/diagnostics.js';
+import { GEO } from './definitions/geo.js';
 import { HASH_EXPIRY } from './definitions/hash-expiry.js';
 import { HASHES } from './definitions/hashes.js';
 import { HYPERLOGLOG } from './definitions/hyperloglog.js';
@@ -24,6 +25,7 @@ import { PUBSUB } from './definitions/pubsub.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
 import { SORT } from './definitions/sort.js';
+import { SORTED_SET_ALGEBRA } from './definitions/sorted-set-algebra.js';
 import { SORTED_SETS } from './definitions/sorted-sets.js';
 import { STRINGS } from './definitions/strings.js';
 import { type KeySpec, keyAt } from './key-spec.js';
@@ -67,6 +69,8 @@ const ENTRIES: readonly CommandSpec[] = [
   ...LISTS,
   ...SETS,
   ...SORTED_SETS,
+  ...SORTED_SET_ALGEBRA,
+  ...GEO,
   ...KEY_COMMANDS,
   ...SORT,
   ...CONNECTION,

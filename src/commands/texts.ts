@@ -2,6 +2,7 @@
  * The engine's constant replies, numbered by position (generated/texts.ts has a constant for each). Error texts are
  * Redis's, because clients and tests compare them. Those of one data type are in texts/.
  */
+
 import { TEXTS_SIZE } from '../engine/layout/memory.js';
 import { asciiBytes } from './ascii.js';
 import { BIT_TEXTS } from './texts/bits.js';
@@ -12,6 +13,7 @@ import { LIST_TEXTS } from './texts/lists.js';
 import { MEMCACHED_TEXTS } from './texts/memcached.js';
 import { PAYLOAD_TEXTS } from './texts/payloads.js';
 import { SET_TEXTS } from './texts/sets.js';
+import { SORTED_SET_ALGEBRA_TEXTS } from './texts/sorted-set-algebra.js';
 import { SORTED_SET_TEXTS } from './texts/sorted-sets.js';
 import { STREAM_TEXTS } from './texts/streams.js';
 import { STRING_TEXTS } from './texts/strings.js';
@@ -84,6 +86,7 @@ export const TEXTS = {
   ...SET_TEXTS,
   ...LIST_TEXTS,
   ...SORTED_SET_TEXTS,
+  ...SORTED_SET_ALGEBRA_TEXTS,
   ...GEO_TEXTS,
   ...STREAM_TEXTS,
   ...BLOCKING_TEXTS,

@@ -11,6 +11,10 @@ import { moveBytes } from "./bytes";
 /** Orders the values of two entries with equal keys: negative if `a` comes first. After 0, the lower value does. */
 export type TieBreak = (a: u64, b: u64) => i32;
 
+export function leaveTie(_: u64, __: u64): i32 {
+  return 0;
+}
+
 const RUN_ENTRIES: u32 = 256;
 /** An Entry and a Run have 16 bytes each. */
 const SIZE_SHIFT: u32 = 4;

@@ -70,7 +70,7 @@ export const XOR: u64 = 0x726f78;
 export const XX: u64 = 0x7878;
 
 /** Compares an argument with a word of 9 to 16 letters, given as its first 8 and its last 8. */
-function hasEnds(arg: usize, length: u32, first: u64, last: u64): bool {
+export function hasEnds(arg: usize, length: u32, first: u64, last: u64): bool {
   const lowerCase: u64 = 0x2020202020202020;
   return argLength(arg) == length && (load<u64>(argData(arg)) | lowerCase) == first
     && (load<u64>(argData(arg) + length - 8) | lowerCase) == last;

@@ -14,11 +14,12 @@ import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
+import { dispatchGeo } from "../type/geo/dispatch";
 import { dispatchHash } from "../type/hash/dispatch";
-import { dispatchList } from "../type/list/dispatch";
 import { pfadd } from "../type/hyperloglog/add";
 import { pfdebug, pfselftest } from "../type/hyperloglog/debug";
 import { pfcount, pfmerge } from "../type/hyperloglog/union";
+import { dispatchList } from "../type/list/dispatch";
 import {
   binaryDelete, binaryDelta, binaryGet, binaryRefused, binaryStatus, binaryStore,
 } from "../type/memcached/binary";
@@ -186,7 +187,7 @@ export function dispatch(): void {
     case C.MC_BINARY_DELETE: binaryDelete(); break;
     case C.MC_BINARY_DELTA: binaryDelta(); break;
     case C.MC_BINARY_STATUS: binaryStatus(); break;
-    default: if (!dispatchHash() && !dispatchList() && !dispatchSet() && !dispatchZset()) unreachable();
+    default: if (!dispatchHash() && !dispatchList() && !dispatchSet() && !dispatchZset() && !dispatchGeo()) unreachable();
   }
 }
 

@@ -11,6 +11,7 @@ import { Dict } from "../../dict/header";
 import { LIMIT_NEGATIVE, NUMKEYS_NOT_POSITIVE, NUMKEYS_TOO_LARGE } from "../../generated/texts";
 import { isAtOnce, tryAtOnce } from "../../job/at-once";
 import { cancelStartedJob, startSteps } from "../../job/job";
+import { setStepBudget, stepBudget } from "../../job/step-budget";
 import { TYPE_SET } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
 import { NO_EXPIRY } from "../../keyspace/link";
@@ -26,9 +27,7 @@ import {
   TO_COUNT, TO_REPLY, TO_STORE, UNION,
 } from "./combine";
 import { replyMembers } from "./read";
-import {
-  closeSource, openSource, setStepBudget, Source, SOURCE_MISSING, SOURCE_NOT_ALLOCATED, SOURCE_WRONG_TYPE, stepBudget,
-} from "./source";
+import { closeSource, openSource, Source, SOURCE_MISSING, SOURCE_NOT_ALLOCATED, SOURCE_WRONG_TYPE } from "./source";
 
 // Phases. All take steps, since a command may have a million keys.
 const OPENING: u8 = 0;

@@ -11,12 +11,13 @@ import { entryName } from "../../dict/entry";
 import { Dict, INTSET } from "../../dict/header";
 import { freeDict } from "../../dict/version";
 import { mayReply } from "../../job/at-once";
+import { spend, stepBudget } from "../../job/step-budget";
 import { replySpan } from "../../value/read";
 import { FETCH_DONE, FETCH_MORE } from "../../value/remote-text";
 import { DraftJob } from "../../value/store";
 import { setHeader } from "../../wire/resp";
 import {
-  currentMember, fetchMember, rewindSource, searchCost, shareSource, skipMember, Source, sourceHas, spend, stepBudget,
+  currentMember, fetchMember, rewindSource, searchCost, shareSource, skipMember, Source, sourceHas,
 } from "./source";
 
 export const INTERSECTION: u8 = 0;

@@ -9,11 +9,12 @@ import { findEntry } from "../../dict/dict";
 import { Dict, HASHTABLE, isTrie } from "../../dict/header";
 import { isInTable, newLookupTable } from "../../dict/lookup-table";
 import { cloneDict, releaseDict } from "../../dict/version";
+import { spend } from "../../job/step-budget";
 import { TYPE_SET } from "../../keyspace/item";
 import { copyFrom, thisShard } from "../../lend/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
-import { isOtherType, locate } from "../../value/located";
+import { isOtherType, locate, Located } from "../../value/located";
 import { REPLY_BUDGET } from "../../value/read";
 import {
   DictReader, fetchEntry, freeReader, newReader, pinRemoteDict, remoteTrieHas, skipEntry,
@@ -47,18 +48,6 @@ export class Source {
   rank: u32;
 }
 
-/** What the running step may still spend. */
-export let stepBudget: i32 = 0;
-
-export function setStepBudget(budget: i32): void {
-  stepBudget = budget;
-}
-
-@inline
-export function spend(cost: i32): void {
-  stepBudget -= cost;
-}
-
 /** The cost of finding a name. A change costs a small multiple. */
 @inline
 export function searchCost(dict: Dict, name: Span): i32 {
@@ -74,7 +63,11 @@ export function openSource(key: usize): usize {
   spend(OPEN_COST + argLength(key));
   const value = locate(key, true);
   if (value.item == 0) return SOURCE_MISSING;
-  if (isOtherType(value, TYPE_SET)) return SOURCE_WRONG_TYPE;
+  return isOtherType(value, TYPE_SET) ? SOURCE_WRONG_TYPE : pinSource(value);
+}
+
+/** Returns the address of a Source for a set, or SOURCE_NOT_ALLOCATED. */
+export function pinSource(value: Located): usize {
   const isRemote = needsTransfer(value);
   const remote = isRemote ? pinRemoteDict(value.shard, value.data) : 0;
   const block = isRemote && remote == 0 ? 0 : allocateWork(<u32>offsetof<Source>() + value.length);

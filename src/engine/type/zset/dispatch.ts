@@ -2,6 +2,7 @@
 import { command } from "../../command/context";
 import { NOTE_ZREMRANGEBYLEX, NOTE_ZREMRANGEBYRANK, NOTE_ZREMRANGEBYSCORE } from "../../layout/note";
 import { zadd, zincrby } from "./add";
+import { dispatchSortedSetAlgebra } from "./algebra/commands";
 import { zcard, zmscore, zrank, zscore } from "./lookup";
 import { bzpop, zmpop, zpop } from "./pop";
 import { BY_LEX, BY_OPTIONS, BY_RANK, BY_SCORE, zcount, zrange } from "./range";
@@ -43,7 +44,7 @@ export function dispatchZset(): bool {
     case C.BZMPOP: zmpop(true); break;
     case C.ZRANDMEMBER: zrandmember(); break;
     case C.ZSCAN: zscan(); break;
-    default: return false;
+    default: return dispatchSortedSetAlgebra();
   }
   return true;
 }

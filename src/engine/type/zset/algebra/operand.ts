@@ -1,0 +1,99 @@
+/** An operand is a pinned sorted set, or a set whose members all have the score 1. It is walked at most once. */
+import { Span, spanLength } from "../../../base/span";
+import { entryName } from "../../../dict/entry";
+import { spend } from "../../../job/step-budget";
+import { TYPE_SET } from "../../../keyspace/item";
+import { allocateWork, free } from "../../../memory/heap";
+import { setTreeFailed } from "../../../tree/change";
+import { NO_PLACE } from "../../../tree/record";
+import { isOtherType, Located } from "../../../value/located";
+import { REPLY_BUDGET } from "../../../value/read";
+import { FETCH_DONE, FETCH_FAILED } from "../../../value/remote-text";
+import {
+  closeSource, currentMember, fetchMember, pinSource, rewindSource, skipMember, Source, SOURCE_NOT_ALLOCATED, sourceHas,
+} from "../../set/source";
+import { endReading, fetchRank, isLocal, pinnedScore, PinnedSet, pinSet, unpinSet } from "../pinned";
+import { recordMember, recordScore } from "../record";
+
+/** Costs in the unit of REPLY_BUDGET: opening or closing an operand, and a lookup beside the member's bytes. */
+export const OPERAND_COST: i32 = 512;
+const LOOKUP_COST: i32 = 384;
+
+@unmanaged
+export class Operand extends PinnedSet {
+  weight: f64;
+  /** The member that `fetchOperand` has fetched, and its score. */
+  member: Span;
+  score: f64;
+  rank: u32;
+  /** Null for a sorted set. Otherwise `size` is the only inherited field in use. */
+  source: Source | null;
+  /** Its position among the keys. Missing keys have no operand. */
+  position: u32;
+  /** The lists in the order of the keys, and in the order of evaluation. */
+  next: Operand | null;
+  following: Operand | null;
+}
+
+/** Pins a set or sorted set. Null if out of memory. */
+export function openOperand(located: Located, position: u32): Operand | null {
+  const block = allocateWork(<u32>offsetof<Operand>());
+  if (block == 0) return null;
+  memory.fill(block, 0, offsetof<Operand>());
+  const operand = changetype<Operand>(block);
+  operand.weight = 1;
+  operand.position = position;
+  if (isOtherType(located, TYPE_SET) ? pinSet(operand, located) : pinPlainSet(operand, located)) return operand;
+  free(block);
+  return null;
+}
+
+function pinPlainSet(operand: Operand, located: Located): bool {
+  const address = pinSource(located);
+  if (address == SOURCE_NOT_ALLOCATED) return false;
+  const source = changetype<Source>(address);
+  rewindSource(source);
+  operand.source = source;
+  operand.size = source.count;
+  return true;
+}
+
+export function closeOperand(operand: Operand): void {
+  spend(OPERAND_COST);
+  const source = operand.source;
+  if (source != null) closeSource(source);
+  else unpinSet(operand);
+  free(changetype<usize>(operand));
+}
+
+/** NaN if the member is missing. */
+export function scoreInOperand(operand: Operand, member: Span): f64 {
+  const source = operand.source;
+  if (source != null) return sourceHas(source, member) ? 1 : NaN;
+  spend((isLocal(operand) ? LOOKUP_COST : 2 * LOOKUP_COST) + min<i32>(spanLength(member), REPLY_BUDGET));
+  return pinnedScore(operand, member);
+}
+
+/** Sets `member` and `score` to those of `rank`. Returns false if the step must end first, or has failed. */
+export function fetchOperand(operand: Operand): bool {
+  const source = operand.source;
+  if (source != null) {
+    const fetched = fetchMember(source);
+    if (fetched == FETCH_FAILED) setTreeFailed(true);
+    if (fetched != FETCH_DONE) return false;
+    operand.member = entryName(currentMember(source));
+    operand.score = 1;
+  } else {
+    const place = fetchRank(operand, operand.rank);
+    if (place == NO_PLACE) return false;
+    operand.member = recordMember(place);
+    operand.score = recordScore(place);
+  }
+  return true;
+}
+
+export function advanceOperand(operand: Operand): void {
+  const source = operand.source;
+  if (source != null) skipMember(source);
+  if (++operand.rank == operand.size) endReading(operand);
+}
