@@ -7,7 +7,7 @@ import { nextArg } from "../command/context";
 import { asTrie, isTrie } from "../dict/header";
 import { keepLoads, LOOKUPS_MAX, prefetchPacked, prefetchQueued, queueLookup } from "../dict/prefetch";
 import { physicalOf, rootOf } from "../keyspace/databases";
-import { flagsOf, TYPE_MASK, TYPE_STRING } from "../keyspace/item";
+import { flagsOf, TYPE_MASK, TYPE_STRING, TYPE_ZSET, typeOf } from "../keyspace/item";
 import {
   BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_ARGC, FRAME_HASH,
   FRAME_HEADER, FRAME_SIZE,
@@ -15,7 +15,8 @@ import {
 import { SCRATCH_UPCOMING } from "../layout/memory";
 import { RING_PAD } from "../layout/ring";
 import { entryOf, pageOf } from "../memory/pages";
-import { dictOf, isDict } from "../value/value";
+import { prefetchMembers, queueMember } from "../type/zset/prefetch";
+import { dictOf, isDict, treesOf } from "../value/value";
 import { matches, slotAt, usedSlots } from "./bucket";
 import { bucketAt, fingerprintOf, homeIndex } from "./segment";
 import { entryOfPrefix, highOf, Root, segmentOf } from "./table";
@@ -60,11 +61,13 @@ function prefetchUpcoming(end: usize): void {
   if ((types & TYPE_MASK) <= TYPE_STRING) return;
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) queueElement(load<u32>(at, 4), load<u32>(at));
   prefetchQueued();
+  prefetchMembers();
 }
 
 /** In most commands on a hash or set, the second argument names an element. */
 @inline
 function queueElement(item: usize, request: usize): void {
+  if (typeOf(item) == TYPE_ZSET) queueMember(treesOf(item), request);
   if (!isDict(item)) return;
   const dict = dictOf(item);
   if (!isTrie(dict)) prefetchPacked(dict);

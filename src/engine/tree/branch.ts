@@ -10,6 +10,7 @@ import { allocateNode, NODE_TREE_BRANCH, nodeAt } from "../memory/node";
 import { recordsIn } from "./leaf";
 import { placeIn, prefixAt } from "./record";
 
+/** `slotOfRank` and `recount` are unrolled for this many slots. */
 export const FANOUT: u32 = 31;
 const ENDS: u32 = 16;
 const CHILDREN: u32 = ENDS + FANOUT * 4;
@@ -66,13 +67,21 @@ export function firstPrefix(node: usize): u64 {
 @inline
 export function slotOfRank(branch: usize, rank: u32): u32 {
   if (rank == 0) return 0;
-  let slot: u32 = 0;
-  for (let slots = childrenIn(branch); slots > 1; ) {
-    const half = slots >> 1;
-    slot += half & -<i32>(load<u32>(branch + ((slot + half) << 2), ENDS - 4) <= rank);
-    slots -= half;
-  }
-  return slot;
+  const last = childrenIn(branch) - 1;
+  if (rank >= recordsBefore(branch, last)) return last;
+  const ranks = i32x4.splat(rank);
+  return ctz(endsAbove(branch, ranks) | (endsAbove(branch + 64, ranks) << 16));
+}
+
+/** A bit for each of 16 slots that ends after the rank. The bits of unused slots are arbitrary. */
+@inline
+function endsAbove(at: usize, ranks: v128): u32 {
+  return i8x16.bitmask(i8x16.narrow_i16x8_s(eightEndsAbove(at, ranks), eightEndsAbove(at + 32, ranks)));
+}
+
+@inline
+function eightEndsAbove(at: usize, ranks: v128): v128 {
+  return i16x8.narrow_i32x4_s(i32x4.gt_s(v128.load(at, ENDS), ranks), i32x4.gt_s(v128.load(at, ENDS + 16), ranks));
 }
 
 /** In a sorted tree: the last child whose prefix is less than this one, or else the first. */
@@ -90,10 +99,26 @@ export function slotBelowPrefix(branch: usize, prefix: u64): u32 {
 /** Call when the number of records in a child has changed. */
 @inline
 export function recount(branch: usize, slot: u32, change: i32): void {
-  const end = branch + ENDS + (childrenIn(branch) << 2);
-  let at = branch + ENDS + (slot << 2);
-  for (; at + 16 <= end; at += 16) v128.store(at, i32x4.add(v128.load(at), i32x4.splat(change)));
-  for (; at < end; at += 4) store<i32>(at, load<i32>(at) + change);
+  if (slot + 1 == childrenIn(branch)) {
+    store<i32>(branch + (slot << 2), load<i32>(branch + (slot << 2), ENDS) + change, ENDS);
+    return;
+  }
+  // Masks instead of a loop, whose length the CPU could not predict.
+  const before = i32x4.splat(slot - 1);
+  const changes = i32x4.splat(change);
+  addToEnds(branch, i32x4(0, 1, 2, 3), before, changes);
+  addToEnds(branch + 16, i32x4(4, 5, 6, 7), before, changes);
+  addToEnds(branch + 32, i32x4(8, 9, 10, 11), before, changes);
+  addToEnds(branch + 48, i32x4(12, 13, 14, 15), before, changes);
+  addToEnds(branch + 64, i32x4(16, 17, 18, 19), before, changes);
+  addToEnds(branch + 80, i32x4(20, 21, 22, 23), before, changes);
+  addToEnds(branch + 96, i32x4(24, 25, 26, 27), before, changes);
+  addToEnds(branch + 112, i32x4(28, 29, 30, -1), before, changes);
+}
+
+@inline
+function addToEnds(at: usize, slots: v128, before: v128, changes: v128): void {
+  v128.store(at, i32x4.add(v128.load(at, ENDS), v128.and(changes, i32x4.gt_s(slots, before))), ENDS);
 }
 
 /** A branch without children, or 0. */

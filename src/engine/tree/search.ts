@@ -5,7 +5,7 @@ import { childrenIn, isTreeBranch, recordsBefore, slotPrefix, subtreeAt } from "
 import { placeOfRank } from "./cursor";
 import { Tree } from "./header";
 import { recordsIn } from "./leaf";
-import { inlineAt, NO_PLACE, Place, placeIn, prefixAt, sortPrefix, textAt } from "./record";
+import { inlineAt, NO_PLACE, Place, placeIn, prefixAt, sortPrefix, tailAt, textAt } from "./record";
 
 /** The first record that is at least the key; that is greater; that is greater and does not begin with the key. */
 export const AT_KEY: u32 = 0;
@@ -61,17 +61,31 @@ function beginsBefore(node: usize): bool {
 @inline
 function searchRecords(leaf: usize, prefix: u64): u32 {
   let low: u32 = 0;
-  for (let high = recordsIn(leaf); low < high; ) {
-    const middle = (low + high) >> 1;
-    const other = prefixAt(placeIn(leaf, middle));
-    if (other == prefix ? isBefore(placeIn(leaf, middle)) : other < prefix) low = middle + 1;
-    else high = middle;
+  for (let positions = recordsIn(leaf) + 1; positions > 1; ) {
+    const half = positions >> 1;
+    const place = placeIn(leaf, low + half - 1);
+    const other = prefixAt(place);
+    low += half & -<i32>(other == prefix ? isBefore(place) : other < prefix);
+    positions -= half;
   }
   return low;
 }
 
+/** The record has the key's `sortPrefix`. If that is the whole head, only the tails can differ. */
+@inline
 function isBefore(place: Place): bool {
-  return compareRecord(place, keyHead, keyTail) < <i32>keyBound;
+  const hasSameHead = spanLength(keyHead) == 8 && spanLength(inlineAt(place)) >= 8 && textAt(place) == EMPTY_SPAN;
+  const order = hasSameHead ? compareTails(tailAt(place, 8), keyTail) : compareRecord(place, keyHead, keyTail);
+  return order < <i32>keyBound;
+}
+
+/** Like `compareRecord`, for two plain strings. */
+@inline
+export function compareTails(own: Span, key: Span): i32 {
+  const order = compareBytes(spanData(own), spanData(key), min(spanLength(own), spanLength(key)));
+  // Computed without a branch, which a search could not predict.
+  if (order != 0) return (order >> 31) | 2;
+  return <i32>(spanLength(own) > spanLength(key)) - <i32>(spanLength(own) < spanLength(key));
 }
 
 /** -1 if the record sorts before the key, 0 if it is equal, 1 if it is longer and begins with the key, else 2. */

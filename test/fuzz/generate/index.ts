@@ -11,6 +11,7 @@ import { KEYSPACE } from './keyspace.js';
 import { LISTS } from './lists.js';
 import { partialPop, SETS } from './sets.js';
 import { SORT } from './sort.js';
+import { SORTED_SETS } from './sorted-sets.js';
 import { STRINGS } from './strings.js';
 import { TIMES } from './times.js';
 import { type Sizes, Values } from './values.js';
@@ -23,6 +24,7 @@ const ALL: Weighted = [
   ...LISTS,
   ...SORT,
   ...SETS,
+  ...SORTED_SETS,
   ...TIMES,
   ...KEYSPACE,
 ];

@@ -50,19 +50,35 @@ export function seekHash(index: Tree, memberHash: u32): u32 {
   let high = u32.MAX_VALUE;
   while (isTreeBranch(node)) {
     const slot = slotBelowPrefix(node, <u64>memberHash << 32);
-    if (slot != 0) low = <u32>(slotPrefix(node, slot) >> 32);
-    if (slot + 1 < childrenIn(node)) high = <u32>(slotPrefix(node, slot + 1) >> 32);
+    low = hashAtBorder(node, slot, low);
+    high = hashAtBorder(node, slot + 1, high);
     rank += recordsBefore(node, slot);
     node = subtreeAt(node, slot);
   }
-  // Hashes are uniform, so interpolation ends up a few entries from the target.
-  const entries = recordsIn(node);
-  const first = headAt(placeIn(node, 0));
-  let i = <u32>(<u64>(memberHash - low) * entries / (<u64>(high - low) + 1));
-  while (i != 0 && bswap<u32>(load<u32>(first + (i - 1) * ENTRY_BYTES)) >= memberHash) i--;
-  while (i < entries && bswap<u32>(load<u32>(first + i * ENTRY_BYTES)) < memberHash) i++;
-  soughtEntry = i < entries ? placeIn(node, i) : placeOfRank(index, rank + i);
+  const i = correctGuess(node, memberHash, guessEntry(node, memberHash, low, high));
+  soughtEntry = i < recordsIn(node) ? placeIn(node, i) : placeOfRank(index, rank + i);
   return rank + i;
+}
+
+/** The hash between a child and the one before it; `outer` at both ends of the branch. */
+@inline
+export function hashAtBorder(branch: usize, slot: u32, outer: u32): u32 {
+  return select<u32>(<u32>(slotPrefix(branch, slot) >> 32), outer, slot - 1 < childrenIn(branch) - 1);
+}
+
+/** Hashes are uniform, so interpolation ends up a few entries from the target. */
+@inline
+export function guessEntry(leaf: usize, memberHash: u32, low: u32, high: u32): u32 {
+  return <u32>(<u64>(memberHash - low) * recordsIn(leaf) / (<u64>(high - low) + 1));
+}
+
+/** The leaf's first position with at least this hash. */
+@inline
+export function correctGuess(leaf: usize, memberHash: u32, i: u32): u32 {
+  const first = headAt(placeIn(leaf, 0));
+  while (i != 0 && bswap<u32>(load<u32>(first + (i - 1) * ENTRY_BYTES)) >= memberHash) i--;
+  while (i < recordsIn(leaf) && bswap<u32>(load<u32>(first + i * ENTRY_BYTES)) < memberHash) i++;
+  return i;
 }
 
 /** The rank of the first such entry, which must exist. */

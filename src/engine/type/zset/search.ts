@@ -1,12 +1,13 @@
 /** Finds the members of a sorted set by name, by score and in lexical order. */
-import { EMPTY_SPAN, equalSpans, span, Span } from "../../base/span";
+import { EMPTY_SPAN, equalSpans, Span, span, spanData, spanLength } from "../../base/span";
 import { hashOfName } from "../../dict/header";
 import { SCRATCH_SCORE } from "../../layout/memory";
 import { firstPrefix } from "../../tree/branch";
 import { placeOfRank, stepPlace } from "../../tree/cursor";
 import { Tree, TreeValue } from "../../tree/header";
-import { headAt, NO_PLACE } from "../../tree/record";
-import { AFTER_KEY, AT_KEY, compareRecord, foundPlace, searchTree } from "../../tree/search";
+import { recordOffset, recordsIn } from "../../tree/leaf";
+import { leafOfPlace, NO_PLACE, placeIn, RECORD_INLINE_MAX } from "../../tree/record";
+import { AFTER_KEY, AT_KEY, compareTails, foundPlace, searchTree } from "../../tree/search";
 import { indexedCode, indexedHash, seekHash, soughtEntry } from "./hash-index";
 import {
   decodeScore, encodeScore, hashIndexOf, membersOf, recordCode, recordMember, recordScore, SCORE_BYTES,
@@ -43,12 +44,22 @@ export function findScore(zset: TreeValue, member: Span): f64 {
   return NaN;
 }
 
+/** Compares the last bytes first, because members often have a common prefix. */
 function findWithoutIndex(members: Tree, member: Span): f64 {
-  let rank: u32 = 0;
-  for (let place = placeOfRank(members, 0); place != NO_PLACE; place = stepPlace(members, place, 1, ++rank)) {
-    if (!equalSpans(recordMember(place), member)) continue;
-    foundRank = rank;
-    return recordScore(place);
+  const length = spanLength(member);
+  const isInline = SCORE_BYTES + length <= RECORD_INLINE_MAX;
+  const mask: u64 = length == 0 || !isInline ? 0 : u64.MAX_VALUE << <u64>(64 - 8 * min<u32>(length, 8));
+  const ending = mask == 0 ? 0 : load<u64>(spanData(member) + length - 8) & mask;
+  for (let rank: u32 = 0; rank < members.count; ) {
+    const leaf = leafOfPlace(placeOfRank(members, rank));
+    const records = recordsIn(leaf);
+    for (let i: u32 = 0; i < records; i++) {
+      if ((load<u64>(leaf + recordOffset(leaf, i + 1) - 8) & mask) != ending) continue;
+      if (!equalSpans(recordMember(placeIn(leaf, i)), member)) continue;
+      foundRank = rank + i;
+      return recordScore(placeIn(leaf, i));
+    }
+    rank += records;
   }
   return NaN;
 }
@@ -71,8 +82,7 @@ export function rankOfName(zset: TreeValue, name: Span, isAfter: bool): u32 {
   let low: u32 = 0;
   for (let high = members.count; low < high; ) {
     const middle = (low + high) >> 1;
-    const place = placeOfRank(members, middle);
-    if (compareRecord(place, span(headAt(place), SCORE_BYTES), name) < <i32>bound) low = middle + 1;
+    if (compareTails(recordMember(placeOfRank(members, middle)), name) < <i32>bound) low = middle + 1;
     else high = middle;
   }
   return low;
