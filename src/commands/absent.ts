@@ -8,9 +8,7 @@
  * container does exist here.
  */
 export const ABSENT_COMMANDS = {
-  streams:
-    'xack xackdel xadd xautoclaim xcfgset xclaim xdel xdelex xgroup xidmprecord xinfo xlen xnack xpending xrange xread xreadgroup ' +
-    'xrevrange xsetid xtrim',
+  'idempotent producers': 'xcfgset xidmprecord',
   arrays:
     'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan ' +
     'arseek arset',

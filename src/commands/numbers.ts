@@ -27,6 +27,9 @@ sort sort_ro
 delex digest msetex increx pfadd pfcount pfmerge pfdebug pfselftest
 zunion zunionstore zinter zinterstore zintercard zdiff zdiffstore geoadd geopos geohash geodist geosearch
 geosearchstore georadius georadius_ro georadiusbymember georadiusbymember_ro
+xadd xlen xrange xrevrange xread xtrim xdel xdelex xsetid xreadgroup xack xackdel xnack xpending xclaim xautoclaim
+xgroup|create xgroup|setid xgroup|destroy xgroup|createconsumer xgroup|delconsumer xinfo|stream xinfo|groups
+xinfo|consumers
 `
   .trim()
   .split(/\s+/);

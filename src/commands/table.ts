@@ -27,6 +27,7 @@ import { SETS } from './definitions/sets.js';
 import { SORT } from './definitions/sort.js';
 import { SORTED_SET_ALGEBRA } from './definitions/sorted-set-algebra.js';
 import { SORTED_SETS } from './definitions/sorted-sets.js';
+import { STREAMS } from './definitions/streams.js';
 import { STRINGS } from './definitions/strings.js';
 import { type KeySpec, keyAt } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
@@ -71,6 +72,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...SORTED_SETS,
   ...SORTED_SET_ALGEBRA,
   ...GEO,
+  ...STREAMS,
   ...KEY_COMMANDS,
   ...SORT,
   ...CONNECTION,

@@ -137,6 +137,7 @@ export class State {
   zsetListpackValue: u32;
   listListpackSize: i32;
   hllSparseBytes: u32;
+  streamNodeEntries: u32;
 
   /** The feature level (level.ts); 0: no limit. */
   level: u32;

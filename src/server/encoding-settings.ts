@@ -17,6 +17,7 @@ const OPTIONS = [
   'zset-max-listpack-value',
   'list-max-listpack-size',
   'hll-sparse-max-bytes',
+  'stream-node-max-entries',
 ] as const;
 
 export function encodingLimits(config: Config): number[] {

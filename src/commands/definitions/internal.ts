@@ -33,7 +33,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_fail', arity: -1 },
   /** Passes a changed option to the engine. */
   { name: '_config', arity: -2 },
-  { name: '_encodings', arity: 9 },
+  { name: '_encodings', arity: 11 },
   /** DEBUG SET-ACTIVE-EXPIRE: turns background expiry off (0) or on (1). */
   { name: '_active-expire', arity: 2 },
   /** Eviction through the log: pick victims, then evict them (acceptor/replicated/evictor.ts). */

@@ -20,6 +20,7 @@ export const STREAM_TEXTS = {
   XADD_ZERO_ID: error('The ID specified in XADD must be greater than 0-0'),
   XADD_OLD_ID: error('The ID specified in XADD is equal or smaller than the target stream top item'),
   XADD_EXHAUSTED: error('The stream has exhausted the last possible ID, unable to add more items'),
+  XADD_TOO_LARGE: error('Elements are too large to be stored'),
   XADD_IDEMPOTENT: error('ringshard has no idempotent producers (IDMP, IDMPAUTO)'),
   XTRIM_TWO_STRATEGIES: error('syntax error, MAXLEN and MINID options at the same time are not compatible'),
   XTRIM_NO_STRATEGY: error('syntax error, XTRIM must be called with a trimming strategy'),

@@ -7,6 +7,7 @@ import {
   SET_INTSET_ENTRIES,
   SET_LISTPACK_ENTRIES,
   SET_LISTPACK_VALUE,
+  STREAM_NODE_ENTRIES,
   ZSET_LISTPACK_ENTRIES,
   ZSET_LISTPACK_VALUE,
 } from '../../engine/layout/encoding.js';
@@ -62,6 +63,11 @@ export const ENCODING_LIMITS = {
   'hll-sparse-max-bytes': effective(memory(0), {
     default: HLL_SPARSE_BYTES,
     summary: 'longest HyperLogLog in the sparse encoding; with a log, the default always applies',
+    live: true,
+  }),
+  'stream-node-max-entries': effective(integer(0, LONG_MAX), {
+    default: STREAM_NODE_ENTRIES,
+    summary: 'entries that approximate trimming removes at a time; always 100 with a log',
     live: true,
   }),
 };

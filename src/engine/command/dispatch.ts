@@ -31,6 +31,7 @@ import {
 } from "../type/memcached/text";
 import { dispatchSet } from "../type/set/dispatch";
 import { sortCommand } from "../type/sort/sort";
+import { dispatchStream } from "../type/stream/dispatch";
 import { delex } from "../type/string/condition";
 import { decr, decrby, incr, incrby, incrbyfloat } from "../type/string/counter";
 import { digestString } from "../type/string/digest";
@@ -187,7 +188,9 @@ export function dispatch(): void {
     case C.MC_BINARY_DELETE: binaryDelete(); break;
     case C.MC_BINARY_DELTA: binaryDelta(); break;
     case C.MC_BINARY_STATUS: binaryStatus(); break;
-    default: if (!dispatchHash() && !dispatchList() && !dispatchSet() && !dispatchZset() && !dispatchGeo()) unreachable();
+    default:
+      if (dispatchHash() || dispatchList() || dispatchSet() || dispatchZset()) break;
+      if (!dispatchStream() && !dispatchGeo()) unreachable();
   }
 }
 

@@ -115,10 +115,16 @@ export function cancelStartedJob(): void {
   state().startedJob = 0;
 }
 
-function allocateJob(kind: u32): usize {
+/** A block of JOB_SIZE zeros, or 0. */
+export function allocateZeroedJob(): usize {
   const block = allocateWork(JOB_SIZE);
+  if (block != 0) for (let i: u32 = 0; i < JOB_SIZE; i += 16) v128.store(block + i, i64x2.splat(0));
+  return block;
+}
+
+function allocateJob(kind: u32): usize {
+  const block = allocateZeroedJob();
   if (block == 0) return 0;
-  memory.fill(block, 0, JOB_SIZE);
   const job = changetype<Job>(block);
   job.kind = kind;
   job.since = state().nowMs;

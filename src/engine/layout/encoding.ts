@@ -14,3 +14,4 @@ export const ZSET_LISTPACK_VALUE: u32 = 64;
 export const LIST_LISTPACK_SIZE: i32 = -2;
 /** Bytes of a sparse HyperLogLog. Logged writes always use it, so it must not change. */
 export const HLL_SPARSE_BYTES: u32 = 3000;
+export const STREAM_NODE_ENTRIES: u32 = 100;

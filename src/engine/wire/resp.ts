@@ -148,19 +148,23 @@ export function text(id: u32): void {
 }
 
 /** Longest part of an argument that an error shows. */
-const NAMED_MAX: u32 = 128;
+export const NAMED_MAX: u32 = 128;
 
 /** Writes an unterminated constant text, an argument and CR LF. CR and LF in the argument become spaces. */
 export function textNaming(id: u32, data: usize, length: u32): void {
-  length = min(length, NAMED_MAX);
   const entry = TEXTS + (id << 2);
   const bytes: u32 = load<u16>(entry, 2);
-  if (!ensureSpace(bytes + length + 2)) return;
+  if (!ensureSpace(bytes + NAMED_MAX + 2)) return;
   copyBytes(out, TEXTS + load<u16>(entry), bytes);
-  const to = out + bytes;
+  moveOut(crlf(writeNamed(out + bytes, data, length)));
+}
+
+/** Returns the end. */
+export function writeNamed(to: usize, data: usize, length: u32): usize {
+  length = min(length, NAMED_MAX);
   for (let i: u32 = 0; i < length; i++) {
     const c = load<u8>(data + i);
     store<u8>(to + i, c == 0x0d || c == 0x0a ? 0x20 : c);
   }
-  moveOut(crlf(to + length));
+  return to + length;
 }

@@ -12,6 +12,7 @@ import { LISTS } from './lists.js';
 import { partialPop, SETS } from './sets.js';
 import { SORT } from './sort.js';
 import { SORTED_SETS } from './sorted-sets.js';
+import { STREAMS } from './streams.js';
 import { STRINGS } from './strings.js';
 import { TIMES } from './times.js';
 import { type Sizes, Values } from './values.js';
@@ -26,6 +27,7 @@ const ALL: Weighted = [
   ...SETS,
   ...SORTED_SETS,
   ...TIMES,
+  ...STREAMS,
   ...KEYSPACE,
 ];
 const TOTAL = ALL.reduce((total, [weight]) => total + weight, 0);

@@ -15,6 +15,7 @@ import type { Rules } from './rule.js';
 import { SETS } from './sets.js';
 import { SORT } from './sort.js';
 import { SORTED_SETS } from './sorted-sets.js';
+import { STREAMS } from './streams/index.js';
 import { STRINGS } from './strings.js';
 
 export const RULES: Rules = {
@@ -31,6 +32,7 @@ export const RULES: Rules = {
   ...SORTED_SETS,
   ...SORT,
   ...EXPIRY,
+  ...STREAMS,
   ...KEYSPACE,
   ...CONNECTION,
 };

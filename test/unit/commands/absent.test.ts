@@ -20,7 +20,7 @@ it('knows every command of Redis and Valkey', () => {
 
 it.each([
   ['VADD', 'vector sets'],
-  ['xinfo|stream', 'streams'],
+  ['script|load', 'scripts'],
   ['function|load', 'scripts'],
   ['function|nix', undefined],
   ['JSON.SET', 'JSON documents over this protocol'],

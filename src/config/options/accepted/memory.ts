@@ -10,7 +10,6 @@ const NO_LIMIT: MemoryOrPercent = { bytes: 0 };
 export const ENCODING = {
   'list-compress-depth': accepted(integer(0, INT_MAX), 0),
   'stream-node-max-bytes': accepted(memory(0), 4096),
-  'stream-node-max-entries': accepted(integer(0, LONG_MAX), 100),
   'maxmemory-samples': accepted(integer(1, INT_MAX), 5),
   'maxmemory-eviction-tenacity': accepted(integer(0, 100), 10),
   'maxmemory-clients': accepted(memoryOrPercent(), NO_LIMIT),

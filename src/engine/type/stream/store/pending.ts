@@ -89,6 +89,13 @@ export function ownedId(s: Stream, rank: u32): Id {
   return decodeId(s);
 }
 
+/** `readPending` for a rank of the owned tree. */
+export function readOwned(s: Stream, group: u64, rank: u32): Id {
+  const id = ownedId(s, rank);
+  findPending(s, group, id);
+  return id;
+}
+
 function queueKey(s: Stream, group: u64, owner: u64, stamp: u64, id: Id): void {
   groupKey(group);
   keyNumber(<u64>(owner != RELEASED));
