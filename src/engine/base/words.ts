@@ -1,7 +1,7 @@
 /** Option words of up to 8 letters as numbers, in lower case: comparing one is comparing two integers. */
 import { argData, argLength, isExternal } from "../command/context";
 
-/** Packs an argument into a word; 0 if it is longer than 8 bytes or has a NUL. */
+/** Packs an argument into a word; 0 if it is longer than 8 bytes. Trailing NULs are lost, also in stored logs. */
 export function wordOf(arg: usize): u64 {
   const length = argLength(arg);
   if (length == 0 || length > 8 || isExternal(arg)) return 0;
@@ -9,7 +9,6 @@ export function wordOf(arg: usize): u64 {
   let word: u64 = 0;
   for (let i: u32 = 0; i < length; i++) {
     let c: u64 = load<u8>(data + i);
-    if (c == 0) return 0;
     if (c - 0x41 < 26) c |= 0x20;
     word |= c << (<u64>i << 3);
   }

@@ -2,7 +2,7 @@
 import { Span } from "../../../base/span";
 import { COUNT, wordOf } from "../../../base/words";
 import { lastInteger } from "../../../command/arguments";
-import { argc, command, frame } from "../../../command/context";
+import { argc, argData, argLength, command, frame } from "../../../command/context";
 import { XREADGROUP } from "../../../generated/commands";
 import {
   SYNTAX, XREAD_CLAIM, XREAD_GROUP, XREAD_NOACK, XREAD_UNBALANCED, XREADGROUP_INVALID_IDLE, XREADGROUP_NEGATIVE_IDLE,
@@ -60,7 +60,10 @@ export function takeReadOptions(request: ReadRequest): bool {
   request.most = u32.MAX_VALUE;
   while (true) {
     if (request.argsLeft == 0) return reject(SYNTAX);
-    const word = wordOf(takeArg(request));
+    const option = takeArg(request);
+    const word = wordOf(option);
+    // Routing and ACL have found the keys by exact words.
+    if (word == 0 || load<u8>(argData(option) + argLength(option) - 1) == 0) return reject(SYNTAX);
     if (word == STREAMS && request.argsLeft != 0) break;
     if (!takeOption(request, word, hasGroup)) return false;
   }
