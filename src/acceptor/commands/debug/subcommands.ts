@@ -98,7 +98,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('protocol', [1, 1], '<type>', 'Return a reply of a type: string, integer, double, bignum, null, array, set, ' +
     'map, attrib, push, verbatim, true, false.',
     ({ server, connection }, [type = '']) => protocolReply(type, server.acceptor.records.protocol(connection))),
-  entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is encoded as a quicklist.',
+  entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is stored as a quicklist.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
   entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
   entry('reload', [0, 0], '', 'Save the RDB file and load it again. Not with a log.', reload),
