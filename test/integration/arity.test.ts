@@ -86,6 +86,18 @@ const TAKEN = [
   ['3', 'hincrby, hincrbyfloat, hsetnx, smove'],
   ['4+', 'hexpiretime, hgetdel, hgetex, hpersist, hpexpiretime, hpttl, httl'],
   ['5+', 'hexpire, hexpireat, hpexpire, hpexpireat, hsetex'],
+  // Lists and SORT.
+  ['1', 'llen'],
+  ['1-2', 'lpop, rpop'],
+  ['1+', 'sort, sort_ro'],
+  ['2', 'lindex, rpoplpush'],
+  ['2+', 'blpop, brpop, lpos, lpush, lpushx, rpush, rpushx'],
+  ['3', 'brpoplpush, lrange, lrem, lset, ltrim'],
+  ['3+', 'lmpop'],
+  ['4', 'linsert, lmove'],
+  ['4+', 'blmpop, lmovem'],
+  ['5', 'blmove'],
+  ['5+', 'blmovem'],
 ] as const;
 /** Enough: every command that accepts five arguments also accepts more. */
 const MOST = 5;
