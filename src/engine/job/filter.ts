@@ -119,8 +119,8 @@ function mayChangeHeldPrefix(frame: usize, flags: u32): bool {
   const s = state();
   // Even a read would make a many-key job write its key (command/settle.ts).
   if (s.readsPatterns && s.firstEachKeyJob != 0 && firstKey(frame) != 0) return true;
-  const isHold = load<u16>(frame, FRAME_COMMAND) == HOLD;
-  if ((flags & COMMAND_WRITE) == 0 && !isHold) return false;
+  // The write that follows a `_hold` waits for nothing.
+  if ((flags & COMMAND_WRITE) == 0 && load<u16>(frame, FRAME_COMMAND) != HOLD) return false;
   let key = firstKey(frame);
   if (key == 0 || keysLeft(key) > KEYS_AT_ONCE) return true;
   for (; key != 0; key = nextKey(frame, key)) {

@@ -30,10 +30,9 @@ export const CLASS_LIST: u32 = 512;
 export const CLASS_ZSET: u32 = 1024;
 /** t */
 export const CLASS_STREAM: u32 = 2048;
+export const CLASS_TYPES: u32 = CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_LIST + CLASS_ZSET + CLASS_STREAM;
 /** A: every class of event that changes a key. */
-export const CLASS_CHANGES: u32 =
-  CLASS_GENERIC + CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_LIST + CLASS_ZSET + CLASS_STREAM +
-  CLASS_EXPIRED + CLASS_EVICTED;
+export const CLASS_CHANGES: u32 = CLASS_GENERIC + CLASS_TYPES + CLASS_EXPIRED + CLASS_EVICTED;
 
 export const NOTE_DEL: u32 = 0x101;
 export const NOTE_EXPIRE: u32 = 0x102;

@@ -1,4 +1,4 @@
-/** Reads a pinned list, sorted set or stream on any shard (lend/remote.ts). From another one it fetches a leaf at a time. */
+/** Reads a pinned list, sorted set or stream on any shard (lend/remote.ts). From another one it fetches leaves. */
 import { firstOf, Pair, pair, secondOf } from "../base/pair";
 import { spanLength } from "../base/span";
 import { dropText } from "../dict/text";

@@ -60,9 +60,10 @@ function addResult(job: SortJob, value: Span): void {
 
 export function storeSorted(job: SortJob): void {
   const key = frame + job.destination;
-  const length = elementsOf(job.result).count;
+  const list = changetype<TreeValue>(job.result);
+  const length = elementsOf(list).count;
   const existed = locate(key, false).item != 0;
-  if (!storeResult<TreeValue>(job, argSpan(key), hashOfKey(key), changetype<TreeValue>(job.result), NO_EXPIRY, storeTrees)) {
+  if (!storeResult<TreeValue>(job, argSpan(key), hashOfKey(key), list, NO_EXPIRY, storeTrees)) {
     failReply();
     return;
   }
