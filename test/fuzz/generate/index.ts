@@ -5,12 +5,14 @@ import { type Arg, bytesOf } from '../../support/resp.js';
 import type { Model } from '../model/index.js';
 import { BITS } from './bits.js';
 import type { Weighted } from './command.js';
+import { GEO } from './geo.js';
 import { HASHES } from './hashes.js';
 import { HYPERLOGLOG } from './hyperloglog.js';
 import { KEYSPACE } from './keyspace.js';
 import { LISTS } from './lists.js';
 import { partialPop, SETS } from './sets.js';
 import { SORT } from './sort.js';
+import { SORTED_SET_ALGEBRA } from './sorted-set-algebra.js';
 import { SORTED_SETS } from './sorted-sets.js';
 import { STREAMS } from './streams.js';
 import { STRINGS } from './strings.js';
@@ -26,6 +28,8 @@ const ALL: Weighted = [
   ...SORT,
   ...SETS,
   ...SORTED_SETS,
+  ...SORTED_SET_ALGEBRA,
+  ...GEO,
   ...TIMES,
   ...STREAMS,
   ...KEYSPACE,

@@ -6,6 +6,7 @@ import { CONDITIONS } from './conditions.js';
 import { CONNECTION } from './connection.js';
 import { COUNTERS } from './counters.js';
 import { EXPIRY } from './expiry.js';
+import { GEO } from './geo.js';
 import { HASHES } from './hashes.js';
 import { HYPERLOGLOG } from './hyperloglog.js';
 import { KEYSPACE } from './keyspace.js';
@@ -14,6 +15,7 @@ import { LISTS } from './lists.js';
 import type { Rules } from './rule.js';
 import { SETS } from './sets.js';
 import { SORT } from './sort.js';
+import { SORTED_SET_ALGEBRA } from './sorted-set-algebra.js';
 import { SORTED_SETS } from './sorted-sets.js';
 import { STREAMS } from './streams/index.js';
 import { STRINGS } from './strings.js';
@@ -30,6 +32,8 @@ export const RULES: Rules = {
   ...LISTS,
   ...SETS,
   ...SORTED_SETS,
+  ...SORTED_SET_ALGEBRA,
+  ...GEO,
   ...SORT,
   ...EXPIRY,
   ...STREAMS,

@@ -1,6 +1,8 @@
-/** What the fuzzer's model of geo commands leaves out: errors, the order of cells, STOREDIST, and long searches. */
+/** Geo commands against the model, and what it leaves out: errors, the order of cells, STOREDIST, long searches. */
 
 import { describe, expect, it } from 'vitest';
+import { playFocused } from '../../fuzz/focused.js';
+import { GEO } from '../../fuzz/generate/geo.js';
 import { request } from '../../support/resp.js';
 import { runShortSlices } from '../../support/short-slices.js';
 import { Stack } from '../../support/stack.js';
@@ -11,6 +13,10 @@ const COMPASS = '3 47 c 3 47.9 n 3 45.1 s 5.7 46 e -0.1 46 w 5.7 47.9 ne -0.1 47
 const AROUND = 'FROMLONLAT 2.8 46.5 BYRADIUS 300 km';
 
 describe.each([1, 4])('with %i shards', (shards) => {
+  it('matches the model', { timeout: 60_000 }, () =>
+    playFocused(GEO, { keys: 8, valueMax: 0, elements: 1500 }, { shards, seed: shards, dispatch: 'auto', rounds: 400 }),
+  );
+
   async function withCompass() {
     const stack = new Stack({ shards });
     await stack.line(`GEOADD a ${COMPASS}`);

@@ -1,6 +1,9 @@
 /** ZUNION, ZINTER and ZDIFF: errors, cost, and long commands amid other clients. */
 
 import { describe, expect, it } from 'vitest';
+import { playFocused } from '../../../fuzz/focused.js';
+import { keyed, namesFor } from '../../../fuzz/generate/elements.js';
+import { SORTED_SET_ALGEBRA } from '../../../fuzz/generate/sorted-set-algebra.js';
 import { request } from '../../../support/resp.js';
 import { runShortSlices } from '../../../support/short-slices.js';
 import { Stack } from '../../../support/stack.js';
@@ -22,6 +25,13 @@ function send(stack: Stack, line: string): () => string {
 }
 
 describe.each([1, 4])('with %i shards', (shards) => {
+  it('matches the model', { timeout: 60_000 }, () => {
+    const zadd = keyed('zset', ['ZADD'], (tools, key) => scored(namesFor(tools, key)));
+    const generators = [...SORTED_SET_ALGEBRA, [8, zadd], [3, keyed('set', ['SADD'], namesFor)]] as const;
+    const options = { shards, seed: shards, dispatch: 'auto', rounds: 600 } as const;
+    return playFocused(generators, { keys: 12, valueMax: 0, elements: 1500 }, options);
+  });
+
   it('refuses bad requests and keeps the destination', async () => {
     const stack = new Stack({ shards });
     await stack.askAll(['ZADD', 'a', 1, 'm'], ['SET', 'b', 'kept']);
