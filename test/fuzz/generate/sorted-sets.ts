@@ -76,14 +76,14 @@ function ranges(order: Order): Weighted {
   ];
 }
 
-/** A blocking form is chosen only if it will not wait. */
-function popFromAny(tools: Tools): Arg[] {
+/** With an exact model, it chooses a blocking form whenever that will not wait. */
+export function popFromAny(tools: Tools, isModelExact = false): Arg[] {
   const { random, values, model } = tools;
   const missing = values.keys(4).filter((key) => model.peek(key) === undefined);
   const keys = [...missing, keyOf(tools, 'zset'), ...sometimes(tools, values.key())];
   const end = random.pick(['MIN', 'MAX']);
   const rest = [keys.length, ...keys, end, ...sometimes(tools, 'COUNT', values.elementCount())];
-  if (random.chance(0.5) || keys.every((key) => model.peek(key) === undefined)) return ['ZMPOP', ...rest];
+  if (!isModelExact || keys.every((key) => model.peek(key) === undefined)) return ['ZMPOP', ...rest];
   return random.chance(0.5) ? ['BZMPOP', 0, ...rest] : [`BZPOP${end}`, ...keys, 0];
 }
 

@@ -56,7 +56,8 @@ export function queueMember(zset: TreeValue, request: usize): void {
   lookup.members = membersOf(zset).root;
   if (id == C.ZPOPMIN || id == C.ZPOPMAX) {
     // Guess that the lookups before it are such pops too.
-    lookup.member = recordMember(placeOfRank(membersOf(zset), id == C.ZPOPMIN ? lookups : zsetSize(zset) - 1 - lookups));
+    const rank = id == C.ZPOPMIN ? lookups : zsetSize(zset) - 1 - lookups;
+    lookup.member = recordMember(placeOfRank(membersOf(zset), rank));
     lookup.members = 0;
   } else if (id == C.ZADD || id == C.ZINCRBY) {
     // An even number of arguments has an option.

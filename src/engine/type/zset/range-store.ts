@@ -1,38 +1,37 @@
 /** ZRANGESTORE. It runs on the destination's shard, and copies from a pinned version of the source on any shard. */
 import { firstOf, Pair, secondOf } from "../../base/pair";
-import { spanLength } from "../../base/span";
-import { argSpan, firstArg, hash, nextArg } from "../../command/context";
+import { firstArg, nextArg } from "../../command/context";
 import { outOfMemory, wrongType } from "../../command/errors";
-import { findKey } from "../../command/key";
 import { tryAtOnce } from "../../job/at-once";
 import { cancelStartedJob, startSteps } from "../../job/job";
 import { TYPE_ZSET } from "../../keyspace/item";
-import { noteChange } from "../../keyspace/keys";
 import { SCRATCH_SCORE } from "../../layout/memory";
-import { NOTE_DEL, NOTE_ZRANGESTORE } from "../../layout/note";
-import { copyFrom, onShard, thisShard } from "../../lend/remote";
+import { NOTE_ZRANGESTORE } from "../../layout/note";
+import { copyFrom, onShard } from "../../lend/remote";
 import { hasTreeFailed } from "../../tree/change";
 import { TreeValue } from "../../tree/header";
-import { pinTrees } from "../../tree/version";
-import { WRITE_EMPTIED, WRITE_FAILED } from "../../value/edit";
-import { isOtherType, locate } from "../../value/located";
+import { NO_PLACE } from "../../tree/record";
+import { isOtherType, locate, Located } from "../../value/located";
 import { REPLY_BUDGET } from "../../value/read";
-import { FETCH_FAILED, FETCH_MORE } from "../../value/remote-text";
-import {
-  fetchRecord, freeTreeReader, newTreeReader, pinRemoteTrees, seekRecord, TreeReader,
-} from "../../value/remote-tree";
 import { makeSpaceForElements } from "../../value/store";
-import { beginTreeDraft, beginTreeStep, endTreeWrite, releaseTreeJob, TreeJob } from "../../value/tree-jobs";
-import { failReply } from "../../wire/reply";
-import { integer } from "../../wire/resp";
-import { CHANGE_COST, putMember } from "./change";
+import { beginTreeDraft, beginTreeStep, releaseTreeJob, TreeJob } from "../../value/tree-jobs";
+import { putMember } from "./change";
+import { fetchRank, PinnedSet, pinSet, unpinSet } from "./pinned";
 import { BY_OPTIONS, Range, ranksOfRange, readRange } from "./range";
-import { recordMember, recordScore, zsetFormat, zsetSize } from "./record";
+import { recordMember, recordScore, zsetFormat } from "./record";
+import { buildCost, storeMembers } from "./result";
 
+/** The source, a PinnedSet, follows these fields. */
 @unmanaged
 class RangeStoreJob extends TreeJob {
-  reader: TreeReader | null;
-  left: u32;
+  /** The ranks that are still to be copied. */
+  rank: u32;
+  end: u32;
+}
+
+@inline
+function sourceOf(job: RangeStoreJob): PinnedSet {
+  return changetype<PinnedSet>(changetype<usize>(job) + offsetof<RangeStoreJob>());
 }
 
 export function zrangestore(): void {
@@ -47,18 +46,17 @@ export function zrangestore(): void {
     return;
   }
   const job = startSteps<RangeStoreJob>(step, release);
-  if (job == null || !beginTreeDraft(job, 0, zsetFormat()) || !openRange(job, source.shard, source.data)) {
+  if (job == null || !beginTreeDraft(job, 0, zsetFormat()) || !openRange(job, source)) {
     cancelStartedJob();
     outOfMemory();
     return;
   }
   job.pinsReads = true;
-  job.existed = findKey() != 0;
   tryAtOnce(job);
 }
 
 function release(job: RangeStoreJob): void {
-  freeTreeReader(job.reader);
+  unpinSet(sourceOf(job));
   releaseTreeJob(job);
 }
 
@@ -72,43 +70,29 @@ function findRanks(zset: usize, _: usize, __: usize): i64 {
   return 0;
 }
 
-/** `zset` is 0 for a missing key. Returns false if out of memory. */
-function openRange(job: RangeStoreJob, shard: u32, zset: usize): bool {
-  if (zset == 0) return true;
-  if (shard == thisShard()) job.pinned = pinTrees(changetype<TreeValue>(zset));
-  const pinned = shard == thisShard() ? changetype<usize>(job.pinned) : pinRemoteTrees(shard, zset);
-  if (pinned == 0) return false;
-  const reader = newTreeReader(shard, pinned, 0);
-  if (reader == null) return false;
-  onShard(shard, findRanks, pinned);
-  copyFrom(SCRATCH_SCORE, shard, SCRATCH_SCORE, sizeof<Pair>());
+/** Returns false if out of memory. */
+function openRange(job: RangeStoreJob, located: Located): bool {
+  if (located.item == 0) return true;
+  const source = sourceOf(job);
+  if (!pinSet(source, located)) return false;
+  onShard(source.shard, findRanks, source.value);
+  copyFrom(SCRATCH_SCORE, source.shard, SCRATCH_SCORE, sizeof<Pair>());
   const ranks = load<Pair>(SCRATCH_SCORE);
-  seekRecord(reader, firstOf(ranks));
-  job.reader = reader;
-  job.left = secondOf(ranks);
+  job.rank = firstOf(ranks);
+  job.end = job.rank + secondOf(ranks);
   return true;
 }
 
 function step(job: RangeStoreJob): bool {
   const draft = changetype<TreeValue>(job.draft);
-  const reader = changetype<TreeReader>(job.reader);
   beginTreeStep(true);
-  for (let budget = REPLY_BUDGET; job.left != 0 && !hasTreeFailed; job.left--) {
-    const fetched = budget > 0 ? fetchRecord(reader) : FETCH_MORE;
-    if (fetched == FETCH_MORE) return false;
-    if (fetched == FETCH_FAILED) {
-      failReply();
-      return true;
-    }
-    const member = recordMember(reader.place);
-    putMember(draft, member, recordScore(reader.place));
-    budget -= CHANGE_COST + spanLength(member);
-    seekRecord(reader, reader.rank + 1);
+  for (let budget = REPLY_BUDGET; job.rank < job.end && budget > 0 && !hasTreeFailed; job.rank++) {
+    const place = fetchRank(sourceOf(job), job.rank);
+    if (place == NO_PLACE) break;
+    putMember(draft, recordMember(place), recordScore(place));
+    budget -= buildCost(draft, recordMember(place));
   }
-  const outcome = endTreeWrite(job, argSpan(firstArg), hash);
-  if (outcome == WRITE_FAILED) return true;
-  if (outcome == WRITE_EMPTIED) noteChange(NOTE_DEL);
-  else if (zsetSize(draft) != 0) noteChange(NOTE_ZRANGESTORE);
-  integer(zsetSize(draft));
+  if (job.rank < job.end && !hasTreeFailed) return false;
+  storeMembers(job, firstArg, NOTE_ZRANGESTORE);
   return true;
 }

@@ -1,6 +1,8 @@
 /** Only the fuzzer's sorted set commands, on few keys, so that sets grow large and share nodes. */
+
 import { expect, it } from 'vitest';
-import { SORTED_SETS } from '../../../fuzz/generate/sorted-sets.js';
+import type { Weighted } from '../../../fuzz/generate/command.js';
+import { popFromAny, SORTED_SETS } from '../../../fuzz/generate/sorted-sets.js';
 import { Values } from '../../../fuzz/generate/values.js';
 import { Model, RULES } from '../../../fuzz/model/index.js';
 import { Random } from '../../../support/random.js';
@@ -9,7 +11,8 @@ import { Stack } from '../../../support/stack.js';
 import { expectNoLeak } from '../../../support/values.js';
 
 const STEPS = 1200;
-const GENERATORS = SORTED_SETS.flatMap(([weight, generate]) => Array.from({ length: weight }, () => generate));
+const WEIGHTED: Weighted = [...SORTED_SETS, [3, (tools) => popFromAny(tools, true)]];
+const GENERATORS = WEIGHTED.flatMap(([weight, generate]) => Array.from({ length: weight }, () => generate));
 
 it.each([
   [1, 'direct', 2],
