@@ -7,6 +7,8 @@
 /** Measured sizes in bytes from which `fill` is faster, for equal and for different alignment. */
 const FILL_ALIGNED = 4096;
 const FILL_MISALIGNED = 256;
+/** Up to this size, a loop over the bytes costs less than a view. */
+const LOOPED_MAX = 64;
 
 /** Copies `length` bytes from offset `start` of one array to offset `at` of another. */
 export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: number, length: number): void {
@@ -19,7 +21,8 @@ export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: n
 /** Copies the bytes from `start` to `end` into a new Buffer. */
 export function copyOf(from: Uint8Array, start: number, end: number): Buffer {
   const copy = Buffer.allocUnsafe(end - start);
-  copyBytes(copy, 0, from, start, end - start);
+  if (copy.length > LOOPED_MAX) copyBytes(copy, 0, from, start, copy.length);
+  else for (let i = 0; i < copy.length; i++) copy[i] = from[start + i] as number;
   return copy;
 }
 

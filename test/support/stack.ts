@@ -4,7 +4,6 @@
  */
 
 import { setImmediate as untilImmediate } from 'node:timers/promises';
-import type { Blocking } from '../../src/acceptor/blocking/blocking.js';
 import type { Access } from '../../src/acceptor/clients/access.js';
 import type { Clients } from '../../src/acceptor/clients/clients.js';
 import type { Redirects } from '../../src/acceptor/cluster/redirects.js';
@@ -21,7 +20,7 @@ import { CONN_AUTHENTICATED } from '../../src/engine/layout/connection.js';
 import { Logger } from '../../src/logger/index.js';
 import type { ConsensusStatus } from '../../src/message/consensus.js';
 import { makeMemories } from '../../src/server/memories.js';
-import { wire } from '../../src/server/wiring/index.js';
+import { type ServerParts, wire } from '../../src/server/wiring/index.js';
 import { DutyCycle } from '../../src/shard/duty-cycle.js';
 import type { Engine, HashKey } from '../../src/wasm/engine.js';
 import { compileEngine } from './engine.js';
@@ -38,6 +37,7 @@ const ROUNDS_MAX = 20_000;
 
 export interface StackOptions extends ConfigOptions {
   readonly clock?: FakeClock;
+  readonly connections?: number;
   /** The core count that the dispatcher assumes. */
   readonly cores?: number;
   /** Slow log threshold in microseconds. Below 1000, commands run one per engine call. */
@@ -62,13 +62,14 @@ export class Stack {
   readonly clients: TestClient[] = [];
   readonly redirects: Redirects;
   readonly gate: Gate;
-  readonly blocking: Blocking;
+  readonly parts: ServerParts;
   readonly stats: CommandStats;
   readonly #known: Clients;
   readonly #asker: TestClient;
 
   constructor({
     clock = new FakeClock(),
+    connections = CAPACITY.connections,
     cores = 8,
     slowFrom = -1,
     hashKey = KEY,
@@ -78,7 +79,7 @@ export class Stack {
     const { now } = clock;
     const config = new LiveConfig(configOf({ shards: 1, dispatch: 'direct', maxmemory: '256mb', ...options }).config);
     const module = compileEngine();
-    const memories = makeMemories(module, config, hashKey, now(), CAPACITY);
+    const memories = makeMemories(module, config, hashKey, now(), { ...CAPACITY, connections });
     const log = new Logger({ level: 'nothing', write: () => {} });
     const { parts } = wire({
       environment: { config, log, now, toWallClock: (at) => at, elapsed: now },
@@ -119,7 +120,7 @@ export class Stack {
     this.longChanges = parts.longChanges;
     this.redirects = parts.redirects;
     this.gate = parts.gate;
-    this.blocking = parts.blocking;
+    this.parts = parts;
     this.stats = parts.stats;
     this.#asker = this.connect();
   }
@@ -195,7 +196,7 @@ export class Stack {
   }
 
   get isBusy(): boolean {
-    if (this.dispatcher.awaited.count !== 0 || this.blocking.isBusy) return true;
+    if (this.dispatcher.awaited.count !== 0 || this.parts.blocking.isBusy) return true;
     return this.clients.some((client) => isBusy(client));
   }
 

@@ -14,7 +14,7 @@ import { NO_MEMORY } from '../internal/internal-requests.js';
 import { type LentCommand, partsOf } from '../internal/lending/lent-command.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
-import type { Call, WaitedKey } from './call.js';
+import type { Call, Place } from './call.js';
 import { fixedFrame } from './fixed-frame.js';
 
 export type AttemptParts = RequestParts & SchedulingParts & Pick<ClusterParts, 'replication'>;
@@ -25,8 +25,8 @@ export const WAIT = Symbol('wait');
 export const AGAIN = Symbol('again');
 export type Outcome = Answer | typeof WAIT | typeof AGAIN;
 
-/** A larger request is logged as a local change, which copies it in steps. */
-const BATCHED_MAX = 8192;
+/** A larger request is copied to the log in steps, so the next waiter's may overtake it. */
+const SHORT_MAX = 8192;
 
 export class Attempts {
   readonly #server: AttemptParts;
@@ -35,9 +35,10 @@ export class Attempts {
     this.#server = server;
   }
 
-  run(call: Call): Outcome | Promise<Outcome> {
+  /** `served` is the place whose turn it is, if any. */
+  run(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
     const { lender, longChanges, replication } = this.#server;
-    if (call.writes && replication() !== undefined) return this.#runLogged(call);
+    if (call.writes && replication() !== undefined) return this.#runLogged(call, served);
     const ended = call.writes ? longChanges.makeNow(() => lender.run(call)) : lender.run(call);
     return ended instanceof Promise ? ended.then((lent) => this.#outcomeOf(call, lent)) : this.#outcomeOf(call, ended);
   }
@@ -56,10 +57,10 @@ export class Attempts {
     return WAIT;
   }
 
-  #runLogged(call: Call): Outcome | Promise<Outcome> {
+  #runLogged(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
     // Even a futile XREADGROUP creates its consumer, or notes that it was seen.
     const needsProbe = call.mayWait && (call.readsGroup ? call.wasLogged : call.deadline === undefined);
-    if (!needsProbe) return this.#propose(call);
+    if (!needsProbe) return this.#propose(call, served);
     const { sender, frames, flags, protocol, readsGroup } = call;
     const database = readsGroup ? call.database : EMPTY_DATABASE;
     const request = { sender, frames, flags, protocol, database, isDivided: false, writes: false, mayWait: true };
@@ -70,49 +71,61 @@ export class Attempts {
 
   #afterProbe(call: Call, probe: LentCommand, isInLoan: boolean): Outcome | Promise<Outcome> {
     const outcome = this.#outcomeOf(call, probe);
-    const mayTake = call.readsGroup ? isNull(outcome) : outcome === WAIT && (!isInLoan || findsValue(call));
-    return mayTake && !call.isWithdrawn ? this.#propose(call) : outcome;
+    if (call.isWithdrawn || !(call.readsGroup ? isNull(outcome) : outcome === WAIT)) return outcome;
+    if (call.readsGroup || !isInLoan || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
+    const place = choosePlace(call);
+    return place === undefined ? WAIT : this.#propose(call, place);
   }
 
-  async #propose(call: Call): Promise<Outcome> {
+  /** A pop from several shards is narrowed to the key of `place`, because the whole log would wait for it. */
+  async #propose(call: Call, place?: Place): Promise<Outcome> {
     const { acceptor, internal, replication } = this.#server;
     const { bytes, unsigned } = acceptor.engine;
     const { command, frame, frames } = call;
     const log = replication();
     if (log === undefined) return AGAIN;
     call.wasLogged = true;
-    call.isOwedAttempt = false;
-    const shard = frames.length === 1 ? frames[0]?.shard : undefined;
-    let answer: Answer;
-    if (
-      shard !== undefined &&
-      (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= BATCHED_MAX &&
-      isWhole(bytes, frame)
-    ) {
-      const propose = (batch: Uint8Array): void => log.lane.proposeOwn(shard, batch);
-      const result = await internal.callThroughLog(shard, command.id, readFrame(bytes, frame).args, call, propose);
-      answer = new Pieces(result.pieces);
+    let shard = frames.length === 1 ? frames[0]?.shard : undefined;
+    const isShort = (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
+    let args = isShort ? readFrame(bytes, frame).args : undefined;
+    if (shard === undefined && args !== undefined && place !== undefined && call.keyCount > 1) {
+      shard = place.key.port.shard;
+      args = withOneKey(args, place);
     } else {
-      answer = await log.run(command, frame, call);
+      call.isOwedAttempt = false;
+    }
+    let answer: Answer;
+    if (shard !== undefined && args !== undefined) {
+      const propose = (batch: Uint8Array): void => log.lane.proposeOwn(shard, batch);
+      answer = new Pieces((await internal.callThroughLog(shard, command.id, args, call, propose)).pieces);
+    } else {
+      answer = await log.run(command, args ?? frame, call);
     }
     if (!call.mayWait || !isNull(answer)) return answer;
     return call.readsGroup ? AGAIN : WAIT;
   }
 }
 
-/** Whether one of a new call's keys may have a value that is not owed to earlier waiters. */
-function findsValue(call: Call): boolean {
-  let seen = 0;
+/** A new call's first key with a value that is not owed to earlier waiters. Others with values count as missed. */
+function choosePlace(call: Call): Place | undefined {
+  let chosen: Place | undefined;
   for (let place = call.places; place !== undefined; place = place.sibling) {
-    if (++seen > HASHES_PER_STEP) return true;
-    const key: WaitedKey = place.key;
-    const type = key.typeIn(call.database);
+    const type = place.key.typeIn(call.database);
     if (type === 0) continue;
-    if (type !== call.type || key.cursor === undefined) return true;
+    const isFree = type !== call.type || place.key.cursor === undefined;
+    const passed = isFree ? chosen : place;
+    if (isFree) chosen = place;
+    if (passed === undefined) continue;
     call.isOwedAttempt = true;
-    call.missed = (call.missed ?? new Set()).add(key);
+    call.missed = (call.missed ?? new Set()).add(passed.key);
   }
-  return false;
+  return chosen;
+}
+
+/** The arguments are `key... timeout` or `timeout numkeys key... options`. */
+function withOneKey(args: readonly Uint8Array[], { call, index }: Place): readonly Uint8Array[] {
+  const head = call.command.keys[0]?.counted ? [args[0] as Uint8Array, Buffer.from('1')] : [];
+  return [...head, args[head.length + index] as Uint8Array, ...args.slice(head.length + call.keyCount)];
 }
 
 function isNull(outcome: Outcome): boolean {

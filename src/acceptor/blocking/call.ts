@@ -42,14 +42,16 @@ export class Call implements LentRequest {
   answer: Answer = NO_REPLY;
   /** Time spent in attempts. */
   micros = 0;
+  /** The place for its last key, and the number of keys, including repeated ones. */
   places: Place | undefined;
+  keyCount = 0;
   /** Keys that were served while it was running. Its attempt may have come too early for them. */
   missed: Set<WaitedKey> | undefined;
   /** Keys that it has made ready and that are still being served. Its reply waits for them. */
   unsettled = 0;
   /** An attempt has gone through the log. */
   wasLogged = false;
-  /** It has left elements to earlier waiters without an attempt, so it may not simply time out. */
+  /** It has seen a value and made no attempt on it, so it may not simply time out. */
   isOwedAttempt = false;
 
   /** On the clock of `performance.now`. The deadline is undefined until an attempt has waited. */
@@ -92,7 +94,9 @@ export class Call implements LentRequest {
 export interface Place {
   readonly call: Call;
   readonly key: WaitedKey;
-  /** The call's place in another line. */
+  /** The key's position among the call's keys. */
+  readonly index: number;
+  /** The call's place for the key before. */
   readonly sibling: Place | undefined;
   previous: Place | undefined;
   next: Place | undefined;
@@ -146,8 +150,8 @@ export class WaitedKey {
     return this.waiters[database] === this.#length && (this.groupReaders[database] ?? 0) === 0;
   }
 
-  append(call: Call): void {
-    const place: Place = { call, key: this, sibling: call.places, previous: this.last, next: undefined };
+  append(call: Call, index: number): void {
+    const place: Place = { call, key: this, index, sibling: call.places, previous: this.last, next: undefined };
     if (this.last === undefined) this.first = place;
     else this.last.next = place;
     this.last = place;

@@ -7,7 +7,7 @@
 import { Fifo } from '../../base/fifo.js';
 import { type Answer, NO_REPLY } from '../handler.js';
 import { AGAIN, type AttemptParts, Attempts, type Outcome, WAIT } from './attempts.js';
-import type { Call, WaitedKey } from './call.js';
+import type { Call, Place, WaitedKey } from './call.js';
 import { type SleeperParts, Sleepers } from './sleepers.js';
 import type { WaitedKeys } from './waited-keys.js';
 
@@ -39,6 +39,8 @@ export class Scheduler {
   #cause: Call | undefined;
   /** Turns that the first ready key has had in a row. */
   #turns = 0;
+  /** Attempts that have outlasted their loan. */
+  #unfinished = 0;
   #hasLog = false;
   /** The last reading of the clock. */
   #time = 0;
@@ -107,11 +109,11 @@ export class Scheduler {
   }
 
   #start(call: Call): void {
-    const keys = this.#hasLog ? NO_KEYS : this.#keys.of(call.frame);
-    const busy = keys.find(isBusy);
+    const mayBeBusy = !this.#hasLog && this.#ready.size + this.#unfinished !== 0;
+    const busy = mayBeBusy ? this.#keys.of(call.frame).find(isBusy) : undefined;
     if (call.isWithdrawn) this.end(call, NO_REPLY);
     else if (call.isBlocked && this.#isSuspended(call)) this.#sleepers.sleep(call);
-    else if (busy === undefined) this.#attempt(call, call, keys);
+    else if (busy === undefined) this.#attempt(call, undefined);
     else if (busy.deferred === undefined) busy.deferred = [call];
     else busy.deferred.push(call);
   }
@@ -143,9 +145,10 @@ export class Scheduler {
 
   /** Gives the next waiter its turn. Returns false if there is none, or if it must wait for unfinished writes. */
   #serveNext(key: WaitedKey): boolean {
-    if (key.cursor === undefined) return false;
-    const { call, next } = key.cursor;
-    // A call that has not been admitted may be the only reason to borrow this key's shard.
+    const place = key.cursor;
+    if (place === undefined) return false;
+    const { call, next } = place;
+    // Only a sleeping call proves that the key's shard is in this loan.
     const type = call.state === 'asleep' ? key.typeIn(call.database) : undefined;
     const isWanted = type !== undefined && (type === call.type || call.readsGroup) && !this.#isSuspended(call);
     if (isWanted && call.writes && key.writes !== 0 && key.writes >= this.#capacity(key, call)) return false;
@@ -153,7 +156,7 @@ export class Scheduler {
     if (call.state === 'running') call.missed = (call.missed ?? new Set()).add(key);
     if (isWanted) {
       this.#sleepers.wake(call);
-      this.#attempt(call, key.cause, [key]);
+      this.#attempt(call, place);
     }
     return true;
   }
@@ -172,25 +175,36 @@ export class Scheduler {
     if (deferred !== undefined) for (const call of deferred) this.#resumed.push(call);
   }
 
-  /** If the attempt outlasts the loan, it counts among the `writes` of `keys`. */
-  #attempt(call: Call, cause: Call | undefined, keys: readonly WaitedKey[]): void {
+  /** `served` is the place whose turn it is, if any. */
+  #attempt(call: Call, served: Place | undefined): void {
+    const cause = served === undefined ? call : served.key.cause;
     const refusal = call.isBlocked || this.#server.gate.isLoading ? this.#sleepers.screen(call) : undefined;
     call.state = 'running';
     this.#cause = cause;
-    const outcome = refusal ?? this.#attempts.run(call);
+    const outcome = refusal ?? this.#attempts.run(call, served);
     this.#cause = undefined;
     const since = this.#time;
     this.#time = performance.now();
     call.micros += (this.#time - since) * 1000;
-    if (outcome instanceof Promise) void this.#await(call, cause, call.writes ? keys : NO_KEYS, outcome);
+    if (outcome instanceof Promise) void this.#await(call, cause, this.#writtenBy(call, served), outcome);
     else this.#conclude(call, outcome);
+  }
+
+  /** The keys among whose `writes` an unfinished attempt counts. */
+  #writtenBy(call: Call, served: Place | undefined): readonly WaitedKey[] {
+    if (!call.writes) return [];
+    if (served !== undefined) return [served.key];
+    // New readers of one group would otherwise hold up the waiters of all others.
+    return this.#hasLog && call.readsGroup ? [] : this.#keys.of(call.frame);
   }
 
   async #await(call: Call, cause: Call | undefined, keys: readonly WaitedKey[], run: Promise<Outcome>): Promise<void> {
     const since = this.#time;
     const hasLog = this.#hasLog;
     for (const key of keys) key.writes++;
+    this.#unfinished++;
     const outcome = await run;
+    this.#unfinished--;
     if (!hasLog && call.writes) {
       call.micros += (performance.now() - since) * 1000;
       for (const key of this.#keys.of(call.frame)) if (key.isReady) attribute(key, cause);
@@ -227,8 +241,6 @@ export class Scheduler {
     this.#onWork();
   }
 }
-
-const NO_KEYS: readonly WaitedKey[] = [];
 
 const isBusy = (key: WaitedKey): boolean => key.isReady || key.writes !== 0;
 

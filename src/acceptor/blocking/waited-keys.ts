@@ -76,8 +76,9 @@ export class WaitedKeys {
     const sources = call.command.keys.length > 1 ? 1 : count;
     for (let at = listed(0); at < listed(sources); at += LISTED_HASH_SIZE >> 2) {
       const key = this.#keyFor(words[at] as number, words[at + 1] as number, words[at + 2] as number);
+      const index = call.keyCount++;
       if (key.last?.call === call) continue;
-      key.append(call);
+      key.append(call, index);
       this.#count(key, call, 1);
     }
     const end = listed(count);

@@ -119,7 +119,8 @@ export class Connection {
 
   release(): void {
     if (--this.#holds !== 0) return;
-    if (!this.closed && !this.#ending) this.socket.resume();
+    const mayBePaused = this.#watches === 0 || this.input !== undefined;
+    if (mayBePaused && !this.closed && !this.#ending) this.socket.resume();
     this.onReleased?.();
   }
 
@@ -323,6 +324,7 @@ export function memcachedError(error: Buffer): Buffer {
 
 /** Splits a payload at its references. The text is copied, because its memory will be reused. */
 export function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
+  if (references.length === 0 && end > start) return [copyOf(from, start, end)];
   const pieces: (Buffer | Reference)[] = [];
   let at = start;
   for (const reference of references) {

@@ -103,6 +103,11 @@ export class Output {
 
   /** Sends chunks in order, combining short ones into one write. */
   writeAll(pieces: readonly (Buffer | Reference)[]): void {
+    const only = pieces.length === 1 ? pieces[0] : undefined;
+    if (only instanceof Uint8Array) {
+      this.writeBuffer(only);
+      return;
+    }
     let group: (Buffer | Reference)[] = [];
     let bytes = 0;
     let textBytes = 0;

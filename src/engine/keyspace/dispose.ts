@@ -6,7 +6,6 @@ import { free } from "../memory/heap";
 import { countUnowned } from "../snapshot/allowance";
 import { preserve } from "../snapshot/copy-on-write";
 import { dropValue, outsideBytes } from "../value/value";
-import { signalRemoval } from "../wait/signal";
 import { flagsOf, TYPE_STRING, typeOf, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
@@ -16,10 +15,7 @@ export function disposeItem(root: Root, item: usize): void {
     root.volatileKeys--;
   }
   dequeueIfQueued(item);
-  if (typeOf(item) != TYPE_STRING) {
-    countUnowned(outsideBytes(item));
-    signalRemoval(item);
-  }
+  if (typeOf(item) != TYPE_STRING) countUnowned(outsideBytes(item));
   dropValue(item);
   free(item);
 }

@@ -10,6 +10,7 @@ import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
 import { count, countMany } from "../stats";
 import { dictOf, hasExpired } from "../value/value";
+import { hasWaitedKeys, signalRemoval } from "../wait/signal";
 import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";
 import {
@@ -96,6 +97,7 @@ export function touch(item: usize): void {
 
 /** Removes a key from the index and frees its item. */
 export function removeItem(root: Root, at: usize, keyHash: u64, item: usize): void {
+  if (hasWaitedKeys()) signalRemoval(item, keyHash);
   remove(root, at, keyHash);
   disposeItem(root, item);
 }

@@ -6,7 +6,7 @@ import { NOTE_NEW } from "../layout/note";
 import { allocateItemWithReserve, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
 import { dropValue, shareValue } from "../value/value";
-import { hasWaitedKeys, signalHash } from "../wait/signal";
+import { hasWaitedKeys, signalStore } from "../wait/signal";
 import { disposeItem } from "./dispose";
 import {
   databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead, RAW, SEPARATE,
@@ -21,6 +21,7 @@ export const NO_EXPIRY: i64 = 0;
  * index cannot grow, frees `fresh` and returns false; a string's blob stays the caller's.
  */
 export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry: i64): bool {
+  if (hasWaitedKeys()) signalStore(old, fresh, hash);
   if (old != 0) {
     const flags = flagsOf(old);
     store<u32>(lastSlot(), <u32>fresh);
@@ -39,7 +40,6 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
     noteNewItem(fresh, hash);
     if (wanted(NOTE_NEW)) noteBytes(NOTE_NEW, databaseOf(fresh), keyOf(fresh), keyLength(fresh));
   }
-  if (hasWaitedKeys() && typeOf(fresh) != TYPE_STRING) signalHash(hash);
   return true;
 }
 

@@ -118,7 +118,7 @@ function stepSearch(search: Search): bool {
     budget -= KEY_COST + argLength(key);
     search.keyOffset = <u32>(nextArg(key) - frame);
   }
-  if (search.timeoutMs != NOT_BLOCKING) waitFor(search.type, search.timeoutMs);
+  if (search.timeoutMs != NOT_BLOCKING) waitFor(search.timeoutMs);
   nilArray();
   return true;
 }

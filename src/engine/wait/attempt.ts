@@ -51,16 +51,10 @@ export function resetAttempt(): void {
   store<u32>(WAITS + ATTEMPT_FIXES, 0);
 }
 
-/** Reports that there is nothing to take. */
-export function waitFor(type: u32, timeoutMs: i64): void {
+/** Reports that there is nothing to take. The keys and the type to wait for follow from the command table. */
+export function waitFor(timeoutMs: i64): void {
   store<f64>(WAITS + ATTEMPT_TIMEOUT, <f64>timeoutMs);
 }
-
-export function waitForFirstKey(type: u32, timeoutMs: i64): void {
-  waitFor(type, timeoutMs);
-}
-
-export function wakeOnRemoval(): void {}
 
 /** Asks for another attempt after this time at the latest, even if no key changes. */
 export function retryAfter(ms: i64): void {

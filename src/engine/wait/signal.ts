@@ -1,7 +1,8 @@
 /** Tells the acceptor that a key has changed for which clients may be waiting. A needless signal does no harm. */
-import { argData, argLength } from "../command/context";
+import { argData, argLength, command } from "../command/context";
+import { XREADGROUP } from "../generated/commands";
 import { hashOf } from "../index/hash";
-import { keyLength, keyOf, TYPE_STREAM, typeOf } from "../keyspace/item";
+import { TYPE_STREAM, TYPE_STRING, typeOf } from "../keyspace/item";
 import { WAITS } from "../layout/memory";
 import { FILTER_BITS, NOTE_ALL_READY, NOTE_READY, SIGNALLED_HASH, WAIT_FILTER, WAITED_KEYS } from "../layout/wait";
 import { emitNote } from "../notify";
@@ -17,7 +18,7 @@ export function mayBeWaited(hash: u64): bool {
   return ((<u32>load<u8>(WAITS + WAIT_FILTER + (bit >> 3)) >> (bit & 7)) & 1) != 0;
 }
 
-export function signalHash(hash: u64): void {
+function signalHash(hash: u64): void {
   if (!mayBeWaited(hash)) return;
   store<u64>(WAITS + SIGNALLED_HASH, hash);
   emitNote(NOTE_READY, 0, WAITS + SIGNALLED_HASH, 8, 0);
@@ -30,8 +31,16 @@ export function signalKey(key: usize): void {
 }
 
 /** A reader of a consumer group gets an error when its stream is gone. */
-export function signalRemoval(item: usize): void {
-  if (typeOf(item) == TYPE_STREAM && hasWaitedKeys()) signalHash(hashOf(keyOf(item), keyLength(item)));
+export function signalRemoval(item: usize, hash: u64): void {
+  if (typeOf(item) == TYPE_STREAM) signalHash(hash);
+}
+
+/** `old` is the item that `fresh` replaces, or 0. */
+export function signalStore(old: usize, fresh: usize, hash: u64): void {
+  // A long XREADGROUP stores a new version even if it finds nothing. It would wake itself forever.
+  if (command == XREADGROUP) return;
+  if (typeOf(fresh) != TYPE_STRING) signalHash(hash);
+  else if (old != 0) signalRemoval(old, hash);
 }
 
 /** For a change of whole databases. */

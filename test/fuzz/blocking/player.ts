@@ -57,7 +57,7 @@ class Player {
   async end(): Promise<void> {
     for (const { client } of this.#users) this.#stack.disconnect(client);
     await expectNoLeak(this.#stack);
-    assert(this.#stack.blocking.keys.isEmpty);
+    assert(this.#stack.parts.blocking.keys.isEmpty);
     assert.equal(this.#stack.engine.exports.usedBytes(), this.#bytesAtStart, 'frames have leaked');
   }
 

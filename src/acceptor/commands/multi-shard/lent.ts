@@ -6,11 +6,10 @@
 import { BATCH_LOGGED, BATCH_NO_TOUCH, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
 import { UNDIVIDED_MAX } from '../../../engine/layout/lending.js';
-import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../message/value.js';
 import { type Answer, type CommandContext, Pieces } from '../../handler.js';
 import { type FramedPart, NO_MEMORY } from '../../internal/internal-requests.js';
-import type { LentCommand } from '../../internal/lending/lent-command.js';
+import { type LentCommand, partsOf } from '../../internal/lending/lent-command.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import { Division } from './division.js';
@@ -32,15 +31,12 @@ function run(context: Context): Answer | Promise<Answer> {
 }
 
 function runFrame(context: Context, frame: number): Answer | Promise<Answer> {
-  const { exports, bytes, unsigned } = context.server.acceptor.engine;
+  const { exports, unsigned } = context.server.acceptor.engine;
   const hasExternals = ((unsigned[(frame + FRAME_JOIN) >> 2] as number) & FRAME_EXTERNALS) !== 0;
   const isLarge = hasExternals || (unsigned[(frame + FRAME_SIZE) >> 2] as number) > UNDIVIDED_MAX;
   const hasValues = context.command.keys[0]?.step !== 1;
   if (isLarge && hasValues && exports.frameKeyCount(frame) !== 0) return runDivided(context, frame);
-  const frames: FramedPart[] = [];
-  const shards = exports.listShards(frame);
-  for (let i = 0; i < shards; i++) frames.push({ shard: bytes[SCRATCH_LIST + i] as number, frame });
-  return lend(context, frames, false);
+  return lend(context, partsOf(context.server.acceptor.engine, frame), false);
 }
 
 async function runDivided(context: Context, frame: number): Promise<Answer> {

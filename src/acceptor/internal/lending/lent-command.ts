@@ -57,9 +57,9 @@ const MINUS = 0x2d;
 
 export class LentCommand implements ShardLinks {
   readonly request: LentRequest;
-  readonly ports: ShardPort[] = [];
+  readonly ports: ShardPort[];
   /** The encoded reply, unless there is an `error`. */
-  readonly reply: (Buffer | Reference)[] = [];
+  reply: (Buffer | Reference)[] = [];
   error: string | undefined;
   /** Set instead of the reply if an attempt has found nothing. */
   wait: WaitRequest | undefined;
@@ -67,7 +67,7 @@ export class LentCommand implements ShardLinks {
   hasJob = false;
   readonly #acceptor: Engine;
   readonly #notes: KeyNote[];
-  readonly #parts: Part[] = [];
+  readonly #parts: Part[];
   readonly #byShard: (Part | undefined)[];
   /** Number of parts that have their whole frame. */
   #loaded = 0;
@@ -79,10 +79,14 @@ export class LentCommand implements ShardLinks {
     this.#acceptor = acceptor;
     this.request = request;
     this.#byShard = new Array(ports.length);
+    // Sized in advance: the first push would allocate space for 17 elements.
+    this.ports = new Array(request.frames.length);
+    this.#parts = new Array(request.frames.length);
+    let index = 0;
     for (const { shard, frame } of request.frames) {
       const part = { port: ports[shard] as ShardPort, frame, address: 0, epoch: 0 };
-      this.ports.push(part.port);
-      this.#parts.push(part);
+      this.ports[index] = part.port;
+      this.#parts[index++] = part;
       this.#byShard[shard] = part;
     }
   }
@@ -138,8 +142,9 @@ export class LentCommand implements ShardLinks {
     const references = readReferences(home.port, DIRECT_OUT);
     // The error of a job replaces the elements that it has written.
     if (this.hasJob && end > start && bytes[start] === MINUS) releaseReferences(this.reply.splice(0));
-    for (const chunk of chunksOf({ shard: home.port.shard, from: bytes, start, end, references }))
-      this.reply.push(chunk);
+    const chunks = chunksOf({ shard: home.port.shard, from: bytes, start, end, references });
+    if (this.reply.length === 0) this.reply = chunks;
+    else for (const chunk of chunks) this.reply.push(chunk);
     if (((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0) return this.#end();
     this.hasJob = true;
     const pinsReads = exports.pinsReads(home.address) !== 0;

@@ -15,7 +15,7 @@ import { replySpan } from "../../value/read";
 import { makeSpaceForElements } from "../../value/store";
 import { closeTrees, openTrees } from "../../value/tree-edit";
 import { treesOf } from "../../value/value";
-import { readTimeoutSeconds, waitForFirstKey } from "../../wait/attempt";
+import { readTimeoutSeconds, waitFor } from "../../wait/attempt";
 import { skipArguments } from "../../wire/key-run";
 import { array, nil, nilArray } from "../../wire/resp";
 import { dropFromEnd, elementAt, elementsOf, listFormat, pushElement, rankOfEnd } from "./list";
@@ -77,7 +77,7 @@ function moveElements(how: u32, least: u32, most: u32, timeoutMs: i64): void {
   if (length < 0) {
     wrongType();
   } else if (length < <i64>least) {
-    if (timeoutMs != NOT_BLOCKING) waitForFirstKey(TYPE_LIST, timeoutMs);
+    if (timeoutMs != NOT_BLOCKING) waitFor(timeoutMs);
     if ((how & AS_ARRAY) != 0) nilArray();
     else nil();
   } else if (most != 1 || !moveOne(how)) {

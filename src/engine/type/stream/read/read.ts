@@ -7,13 +7,12 @@ import { spanData, spanLength } from "../../../base/span";
 import { argLength, argSpan, frame, frameVersion, nextArg, protocol } from "../../../command/context";
 import { OK, OUT_OF_MEMORY, XREADGROUP_NO_GROUP } from "../../../generated/texts";
 import { isAtOnce } from "../../../job/at-once";
-import { TYPE_STREAM } from "../../../keyspace/item";
 import { PROTOCOL_RESP3 } from "../../../layout/batch";
 import { ownerOf, thisShard } from "../../../lend/remote";
 import { state } from "../../../state";
 import { hasTreeFailed } from "../../../tree/change";
 import { clearTree } from "../../../tree/version";
-import { fixArgument, retryAfter, waitFor, wakeOnRemoval } from "../../../wait/attempt";
+import { fixArgument, retryAfter, waitFor } from "../../../wait/attempt";
 import { failReply } from "../../../wire/reply";
 import { array, map, nilArray } from "../../../wire/resp";
 import { zeroId } from "../store/id";
@@ -21,7 +20,7 @@ import { replyName, textOfId } from "../task/output";
 import { DOLLAR, errorShowing, peekArg, PLUS, symbolOf, takeArg } from "../task/parse";
 import { appendResult, firstResult, readResult, resultsOf, secondResult } from "../task/results";
 import { ARGS_PER_PHASE, releaseTask } from "../task/run";
-import { beginReply, spendBudget, goTo, keyOfTask } from "../task/task";
+import { beginReply, goTo, keyOfTask, spendBudget } from "../task/task";
 import { NOT_GIVEN, ReadRequest, takeReadOptions } from "./request";
 import { checkKey, freeReader, runReader, runReaderReply, visit } from "./visit";
 
@@ -133,9 +132,8 @@ function wait(request: ReadRequest): void {
     const id = textOfId(readResult(request, rank));
     fixArgument(frame + <u32>firstResult, spanData(id), spanLength(id));
   }
-  if (request.groupOffset != 0) wakeOnRemoval();
   if (request.untilIdle != 0) retryAfter(request.untilIdle);
-  waitFor(TYPE_STREAM, request.timeout);
+  waitFor(request.timeout);
 }
 
 function replyStreams(request: ReadRequest): void {
