@@ -39,10 +39,10 @@ const SCANNED: u8 = 1;
 const EMITTING: u8 = 2;
 
 /** Costs beside a member's bytes, in the unit of REPLY_BUDGET. */
-const CANDIDATE_COST: i32 = 48;
+const CANDIDATE_COST: i32 = 64;
 const SORT_COST: i32 = 48;
 const EMIT_COST: i32 = 192;
-const DETAIL_COST: i32 = 64;
+const DETAIL_COST: i32 = 128;
 
 @unmanaged
 class SearchJob extends TreeJob {

@@ -21,7 +21,7 @@ import { decodeScore, encodeScore, hashIndexOf, membersOf, recordMember, zsetSiz
 import * as C from "../../generated/commands";
 
 /** A smaller set is probably in the cache. */
-const PREFETCHED_MIN: u32 = 32 * 1024;
+export const PREFETCHED_MIN: u32 = 32 * 1024;
 
 @unmanaged
 class Lookup {
@@ -70,6 +70,20 @@ export function queueMember(zset: TreeValue, request: usize): void {
   } else {
     return;
   }
+  enqueue(zset, lookup, id);
+}
+
+/** Like `queueMember`, for a job that will add `amount` to the member's score. With NaN it will only read. */
+export function queueIncrement(zset: TreeValue, member: Span, amount: f64): void {
+  const lookup = lookupAt(lookups);
+  lookup.members = membersOf(zset).root;
+  lookup.member = member;
+  lookup.number = amount;
+  enqueue(zset, lookup, C.ZINCRBY);
+}
+
+@inline
+function enqueue(zset: TreeValue, lookup: Lookup, id: u32): void {
   if (spanLength(lookup.member) > RECORD_INLINE_MAX) return;
   lookup.command = id;
   lookup.hash = hashOfName(lookup.member);

@@ -12,7 +12,7 @@
  * of passes may change it, except by swapping the two sides of one addition.
  */
 import { pair } from "../../../base/pair";
-import { Span, span, spanData } from "../../../base/span";
+import { span, Span, spanData } from "../../../base/span";
 import { advance, cursorEntry, END, seek } from "../../../dict/cursor";
 import { findEntry, putInDict } from "../../../dict/dict";
 import { entryName, entryValue, NEVER } from "../../../dict/entry";
@@ -32,6 +32,7 @@ import { addMissing, CHANGE_COST, DRAFT_CHANGE_COST, removeMember, rescoreFound 
 import { isLocal } from "../pinned";
 import { buildCost } from "../result";
 import { findScore } from "../search";
+import { lookAhead, lookAheadInTotals } from "./lookahead";
 import { advanceOperand, fetchOperand, Operand, scoreInOperand } from "./operand";
 
 export const AGGREGATE_SUM: u8 = 0;
@@ -146,6 +147,7 @@ function endPass(job: Evaluation): void {
 function takeMember(job: Evaluation, operand: Operand): bool {
   const score = zeroIfNaN(weighted(job, operand, operand.score));
   if (job.pass == PROBING) return probe(job, operand, score);
+  if (job.pass != TOTALLING) lookAhead(operand, job.draft, job.pass == ADDING ? operand.weight : NaN);
   if (job.pass == TOTALLING) addToTotals(job, operand.member, score);
   else if (job.pass == ADDING) addToResult(job, operand.member, score);
   else removeMember(draftToChange(job, operand.member), operand.member);
@@ -156,7 +158,10 @@ function probe(job: Evaluation, operand: Operand, ownScore: f64): bool {
   const member = operand.member;
   const intersects = job.operation == INTERSECTION;
   if (job.probed == null) {
-    job.probed = operand.following;
+    const second = operand.following;
+    if (second != null && isLocal(second)) lookAhead(operand, changetype<TreeValue | null>(second.value), NaN);
+    lookAhead(operand, job.draft, NaN);
+    job.probed = second;
     job.score = ownScore;
   }
   for (let other = job.probed; other != null; other = job.probed) {
@@ -197,6 +202,7 @@ function addTotals(job: Evaluation): void {
   const totals = changetype<Dict>(job.totals);
   let cursor = seek(totals, job.totalsAdded);
   for (; cursor != END && stepBudget > 0 && !hasTreeFailed; cursor = advance(totals, cursor, ++job.totalsAdded)) {
+    lookAheadInTotals(totals, cursor, job.totalsAdded, changetype<TreeValue>(job.draft));
     const entry = cursorEntry(cursor);
     addToResult(job, entryName(entry), load<f64>(spanData(entryValue(entry))));
   }

@@ -17,7 +17,7 @@ import { recordMember, recordScore } from "../record";
 
 /** Costs in the unit of REPLY_BUDGET: opening or closing an operand, and a lookup beside the member's bytes. */
 export const OPERAND_COST: i32 = 512;
-const LOOKUP_COST: i32 = 384;
+const LOOKUP_COST: i32 = 512;
 
 @unmanaged
 export class Operand extends PinnedSet {
@@ -26,7 +26,7 @@ export class Operand extends PinnedSet {
   member: Span;
   score: f64;
   rank: u32;
-  /** Null for a sorted set. Otherwise `size` is the only inherited field in use. */
+  /** Null for a sorted set. Otherwise all inherited fields but `size` are 0. */
   source: Source | null;
   /** Its position among the keys. Missing keys have no operand. */
   position: u32;
