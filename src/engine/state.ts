@@ -105,6 +105,8 @@ export class State {
   /** A bit for each length of the key prefixes that SORTs hold, and whether one of those has begun. */
   heldPrefixes: u32;
   readsPatterns: bool;
+  /** A command over several shards is unfinished here, so a flush must wait. */
+  holdsFlushes: bool;
   startedJob: u32;
   /** Work has finished or been suspended, so waiting batches must be checked again. */
   rescan: u32;

@@ -9,12 +9,13 @@ import { hashOf } from "../index/hash";
 import { flagBusyKeys, isKeyBusy } from "../job/busy-keys";
 import { JOB_EACH_KEY, startJob } from "../job/job";
 import {
-  BEGUN, BLOCKED, CANCELLED, dequeueJob, EachKeyJob, enqueueJob, FAILED, INDEXING, KEYS_AT_ONCE, READY, STARTED,
-  UNINDEXED,
-} from "../job/many-keys";
-import {
   addKey, entryAt, hasFlag, isPending, KeyTable, newKeyTable, offsetOf, SETTLED, unlinkPending, WAS_BUSY,
 } from "../job/key-table";
+import {
+  BEGUN, BLOCKED, CANCELLED, dequeueJob, EachKeyJob, enqueueJob, FAILED, INDEXING, KEYS_AT_ONCE, READY, STARTED,
+  UNINDEXED, YIELDING,
+} from "../job/many-keys";
+import { mustYield } from "../job/precedence";
 import { entryOfBatch } from "../job/suspended";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE } from "../keyspace/item";
@@ -85,6 +86,10 @@ export function stepEachKey(job: EachKeyJob): bool {
     indexSomeKeys(job);
     return false;
   }
+  if (job.phase == YIELDING) {
+    begin(job);
+    return false;
+  }
   if (job.phase == READY) return false;
   if (job.phase == CANCELLED) ok();
   else if (job.phase == FAILED) failReply();
@@ -143,10 +148,12 @@ function indexSomeKeys(job: EachKeyJob): void {
 export function begin(job: EachKeyJob): void {
   if (job.keyTable == 0) {
     job.phase = UNINDEXED;
-    return;
+  } else if (mustYield(job)) {
+    job.phase = YIELDING;
+  } else {
+    flagBusyKeys(job.keyTable, entryOfBatch(job.batch).frame);
+    enqueueJob(job);
   }
-  flagBusyKeys(job.keyTable, entryOfBatch(job.batch).frame);
-  enqueueJob(job);
 }
 
 function stepBegun(job: EachKeyJob): bool {

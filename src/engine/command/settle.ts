@@ -2,10 +2,10 @@
  * Keeps many-key jobs (each-key.ts) atomic. Before a command runs, each job that logically precedes it processes the
  * keys that they have in common.
  */
-import { isWide, keysToHold } from "../job/filter";
+import { isFlush, isWide, keysToHold } from "../job/filter";
 import { JOB_EACH_KEY } from "../job/job";
 import { CANCELLED, EachKeyJob, READY } from "../job/many-keys";
-import { batchOf, entryOfBatch, Suspended } from "../job/suspended";
+import { appendEntry, batchOf, entryBefore, entryOfBatch, hold, Suspended, unlinkEntry } from "../job/suspended";
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from "../layout/batch";
 import { state } from "../state";
 import { hasPatterns } from "../wire/key-patterns";
@@ -20,7 +20,7 @@ import { isWrite } from "./logged";
 /** Makes all earlier jobs process the frame's keys. Returns false if the frame must wait for them instead. */
 export function settle(frame: usize): bool {
   const s = state();
-  let done = !isWide(frame) && !hasPatterns(frame);
+  let done = !isWide(frame) && !hasPatterns(frame) && !isFlush(frame);
   // A frame that becomes such a job itself needs no settling: it runs after the earlier jobs.
   for (let key = keysToHold(frame); key != 0 && done; key = nextKey(frame, key)) {
     const name = keyArgument(key);
@@ -61,10 +61,19 @@ export function goCommand(): void {
     }
     const job = changetype<EachKeyJob>(entry.job);
     if (job.kind != JOB_EACH_KEY || job.phase != READY) continue;
-    if (lastInteger() != 0) begin(job);
+    if (lastInteger() != 0) beginInLine(entry, job);
     else job.phase = CANCELLED;
     s.running = 1;
     break;
   }
   ok();
+}
+
+/** The job takes the place of `_go` in the order of requests, which is the same on all its shards. */
+function beginInLine(entry: Suspended, job: EachKeyJob): void {
+  unlinkEntry(entry, entryBefore(entry));
+  entry.next = 0;
+  appendEntry(entry);
+  begin(job);
+  hold(entry);
 }

@@ -8,7 +8,7 @@
  */
 import { Span, spanData, spanLength } from "../base/span";
 import { argData, argLength } from "../command/context";
-import { HOLD } from "../generated/commands";
+import { FLUSHALL, FLUSHDB, HOLD, SWAPDB } from "../generated/commands";
 import { hashOf } from "../index/hash";
 import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
 import {
@@ -53,6 +53,7 @@ export function clearFilter(): void {
   s.holdsEveryKey = false;
   s.heldPrefixes = 0;
   s.readsPatterns = false;
+  s.holdsFlushes = false;
 }
 
 /** A saturated counter cannot be decremented, so it forces a rebuild. */
@@ -105,6 +106,17 @@ export function holdEveryKey(): void {
   state().heldKeys++;
 }
 
+/** Whether the frame changes whole databases. */
+export function isFlush(frame: usize): bool {
+  const id: u32 = load<u16>(frame, FRAME_COMMAND);
+  return id == FLUSHALL || id == FLUSHDB || id == SWAPDB;
+}
+
+export function holdFlushes(): void {
+  state().holdsFlushes = true;
+  state().heldKeys++;
+}
+
 function slotOfPrefix(data: usize, length: u32): u32 {
   return ~slotOf(hashOf(data, length));
 }
@@ -138,6 +150,7 @@ export function waitsForShard(frame: usize): bool {
   const flags: u32 = load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS);
   if (s.exclusiveJob != 0) return (flags & COMMAND_ANYWHERE) == 0;
   if (s.heldPrefixes != 0 && mayChangeHeldPrefix(frame, flags)) return true;
+  if (isFlush(frame)) return s.holdsFlushes;
   if (s.holdsEveryKey) return firstKey(frame) != 0;
   return s.heldKeys != s.heldConnections && (isWide(frame) || hasPatterns(frame));
 }

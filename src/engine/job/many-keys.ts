@@ -23,11 +23,13 @@ export const INDEXING: u32 = 2;
 export const READY: u32 = 3;
 /** The acceptor has cancelled it before it began. */
 export const CANCELLED: u32 = 4;
-export const BEGUN: u32 = 5;
+/** Would begin, but must not overtake a waiting command (precedence.ts). */
+export const YIELDING: u32 = 5;
+export const BEGUN: u32 = 6;
 /** Another job is working on its next key. */
-export const BLOCKED: u32 = 6;
+export const BLOCKED: u32 = 7;
 /** A write ran out of memory. */
-export const FAILED: u32 = 7;
+export const FAILED: u32 = 8;
 
 @unmanaged
 export class EachKeyJob extends Job {
@@ -56,7 +58,7 @@ export function isEachKeyJob(job: usize): bool {
 /** Whether the job can run a step. On a rescan, a blocked job tries again. */
 export function canStep(job: EachKeyJob, isRescan: bool): bool {
   if (job.phase == READY || state().exclusiveJob != 0 || state().readsPatterns) return false;
-  if (job.phase < BEGUN) return true;
+  if (job.phase < BEGUN) return job.phase != YIELDING || isRescan;
   return state().firstEachKeyJob == <u32>changetype<usize>(job) && (job.phase != BLOCKED || isRescan);
 }
 

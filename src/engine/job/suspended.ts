@@ -5,11 +5,11 @@
  *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list | bool abandoned
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
-import { isLogged } from "../command/logged";
+import { isLogged, isWrite } from "../command/logged";
 import { MGET_PART } from "../generated/commands";
 import {
-  BATCH_CONNECTION, BATCH_FLAGS, BATCH_GATHER, BATCH_HEADER, BATCH_SIZE, FRAME_COMMAND, FRAME_JOIN, FRAME_SIZE,
-  JOIN_NONE,
+  BATCH_CONNECTION, BATCH_FLAGS, BATCH_GATHER, BATCH_HEADER, BATCH_SIZE, BATCH_TOGETHER, FRAME_COMMAND, FRAME_JOIN,
+  FRAME_SIZE, JOIN_NONE,
 } from "../layout/batch";
 import { STAT_JOBS } from "../layout/stats";
 import { allocateWork, free } from "../memory/heap";
@@ -18,11 +18,11 @@ import { count } from "../stats";
 import { eachPrefix, hasPatterns } from "../wire/key-patterns";
 import { KeyCursor, writtenKeys } from "../wire/keys";
 import {
-  clearFilter, holdConnection, holdEveryKey, holdKeys, holdListed, holdPrefix, isConnectionHeld, isHeld, isListedHeld,
-  isWide, keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
+  clearFilter, holdConnection, holdEveryKey, holdFlushes, holdKeys, holdListed, holdPrefix, isConnectionHeld, isFlush,
+  isHeld, isListedHeld, isWide, keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
-import { endExclusive, freeJob, isHold, isWaitingPart, Job, JOB_LOAD } from "./job";
-import { dequeueJob, EachKeyJob, isEachKeyJob } from "./many-keys";
+import { endExclusive, freeJob, isHold, isWaitingPart, Job, JOB_LOAD, JOB_PART } from "./job";
+import { dequeueJob, EachKeyJob, isEachKeyJob, YIELDING } from "./many-keys";
 
 @unmanaged
 export class Suspended {
@@ -138,6 +138,12 @@ export function unlinkEntry(entry: Suspended, previous: u32): void {
   entry.listed = 0;
 }
 
+export function entryBefore(entry: Suspended): u32 {
+  let previous: u32 = 0;
+  for (let at = state().suspendedHead; at != changetype<u32>(entry); at = changetype<Suspended>(at).next) previous = at;
+  return previous;
+}
+
 /** Removes the entry of this batch, if it has one. */
 export function forgetSuspended(batch: usize): void {
   let previous: u32 = 0;
@@ -198,13 +204,37 @@ export function hold(entry: Suspended, hasFirstFrame: bool = false): void {
 
 /** Other shards may have run their parts of a split request (wire/split.ts), so nothing may overtake those here. */
 function holdSplitRequests(entry: Suspended): void {
-  if ((<u32>load<u8>(batchOf(entry), BATCH_FLAGS) & BATCH_GATHER) == 0) return;
+  if (!hasBatchFlag(entry, BATCH_GATHER)) return;
   let frame: usize = entry.frame;
+  let hasParts = isSplitPart(frame);
   for (let left = entry.frames; left > 1; left--) {
     frame += load<u32>(frame, FRAME_SIZE);
-    const isPart = load<u16>(frame, FRAME_JOIN) != JOIN_NONE || load<u16>(frame, FRAME_COMMAND) == MGET_PART;
-    if (isPart) holdKeys(frame, keysToHold(frame));
+    if (!isSplitPart(frame)) continue;
+    hasParts = true;
+    holdKeys(frame, keysToHold(frame));
   }
+  if (hasParts) holdFlushes();
+}
+
+@inline
+export function hasBatchFlag(entry: Suspended, flag: u32): bool {
+  return (<u32>load<u8>(batchOf(entry), BATCH_FLAGS) & flag) != 0;
+}
+
+@inline
+export function isSplitPart(frame: usize): bool {
+  return load<u16>(frame, FRAME_JOIN) != JOIN_NONE || load<u16>(frame, FRAME_COMMAND) == MGET_PART;
+}
+
+/** Whether it is a waiting flush or divided command. Other shards have run theirs, so nothing may overtake it. */
+export function isBarrier(entry: Suspended): bool {
+  if (entry.job == 0) {
+    // A client's own flush concerns one shard. It is a barrier only so that many-key jobs cannot starve it.
+    const isOfAllShards = load<u32>(batchOf(entry), BATCH_CONNECTION) == NO_CONNECTION;
+    return isFlush(entry.frame) && (isOfAllShards || state().firstEachKeyJob != 0);
+  }
+  const isYielding = isEachKeyJob(entry.job) && changetype<EachKeyJob>(entry.job).phase == YIELDING;
+  return isYielding && hasBatchFlag(entry, BATCH_TOGETHER);
 }
 
 function holdFirstFrame(entry: Suspended): void {
@@ -230,7 +260,11 @@ function holdFirstFrame(entry: Suspended): void {
 /** The holds that concern more than the frame's own keys. */
 function holdShard(entry: Suspended): void {
   const job = changetype<Job>(entry.job);
-  if (!hasBegun(entry)) {
+  if (isWaitingPart(entry.job) || (entry.job != 0 && job.kind == JOB_PART && isWrite(entry.frame))) holdFlushes();
+  if (isBarrier(entry)) {
+    holdEveryKey();
+    holdFlushes();
+  } else if (!hasBegun(entry)) {
     if (isWide(entry.frame)) holdEveryKey();
   } else if (job.pinsReads) {
     endExclusive(entry.job);

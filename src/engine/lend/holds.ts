@@ -5,8 +5,8 @@
 import { holdEveryKey } from "../job/filter";
 import { endExclusive, isHold, isWaitingPart, JOB_PART } from "../job/job";
 import {
-  appendEntry, batchOf, entryOfBatch, hasBegun, hold, isAnyHeld, mustWait, prependEntry, resetFilter, Suspended,
-  unlinkEntry,
+  appendEntry, batchOf, entryBefore, entryOfBatch, hasBegun, hold, isAnyHeld, mustWait, prependEntry, resetFilter,
+  Suspended, unlinkEntry,
 } from "../job/suspended";
 import { BATCH_CONNECTION } from "../layout/batch";
 import { state } from "../state";
@@ -69,12 +69,6 @@ function rebuildFilter(): bool {
     hold(entry, hasBegun(entry));
   }
   return hasBatches;
-}
-
-function entryBefore(entry: Suspended): u32 {
-  let previous: u32 = 0;
-  for (let at = state().suspendedHead; at != changetype<u32>(entry); at = changetype<Suspended>(at).next) previous = at;
-  return previous;
 }
 
 function isUnanswered(entry: Suspended): bool {
