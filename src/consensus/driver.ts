@@ -123,6 +123,8 @@ export class Driver {
     });
     this.applier = new Applier({
       ...parts,
+      lock: parts.lane.commitLock,
+      paused: () => parts.post({ type: 'paused' }),
       knownGenesis: () => this.compaction.jobs.genesis,
       origins: this.origins,
       isOwn: ({ origin, boot }) => origin === settings.id && boot === this.#own.boot,

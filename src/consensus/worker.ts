@@ -59,7 +59,7 @@ class ConsensusThread implements ThreadControl {
   readonly #rounds = new Rounds({
     bell: new Doorbell(this.#lane.words, this.#lane.bell),
     work: () => this.#work(),
-    hasMore: () => this.#hasProposals(),
+    hasMore: () => this.#hasProposals() || this.#lane.commitLock.isOwed,
     untilNext: () => this.#driver.untilNext(),
     monotonic: monotonicMs,
   });

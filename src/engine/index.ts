@@ -269,9 +269,9 @@ export function replyCount(): u32 {
   return framer().index;
 }
 
-/** Whether some of those replies are elements of a split array. */
-export function hasArrays(): u32 {
-  return framer().hasArrays;
+/** The flags (COMMAND_...) of the requests that were split by key. */
+export function splitFlags(): u32 {
+  return framer().splitFlags;
 }
 
 export function touchedCount(): u32 {

@@ -1,6 +1,5 @@
 /** Builds a LOG_BATCHES entry (log-entry.ts): batches grouped by shard. The consensus thread fills in the header. */
 import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE } from '../engine/layout/batch.js';
-import { PLACES_MAX } from './commit.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_BATCHES, SECTION_BYTES, SECTION_HEADER, SECTION_SHARD } from './log-entry.js';
 
 export class EntryWriter {
@@ -30,12 +29,7 @@ export class EntryWriter {
     return this.length === ENTRY_HEADER;
   }
 
-  /** Whether the shard's section has reached the maximum number of batches. */
-  isFull(shard: number): boolean {
-    return shard === this.#shard && this.#place === PLACES_MAX;
-  }
-
-  /** Adds the batch at byte offset `start` of `from`. Batches for the same shard must be added consecutively. */
+  /** Adds the batch at byte offset `start` of `from`. Add a shard's batches, at most PLACES_MAX, in a row. */
   add(shard: number, from: Uint8Array, start: number, size: number): void {
     if (shard !== this.#shard) this.#begin(shard);
     this.#bytes.set(from.subarray(start, start + size), this.length);

@@ -117,6 +117,11 @@ interface ShardHeld {
   readonly type: 'shard-held';
 }
 
+/** The commit lock (ring/commit-lock.ts) has passed to the acceptor. */
+interface Paused {
+  readonly type: 'paused';
+}
+
 /** The peer port is open, or this node has no peers. */
 interface Listening {
   readonly type: 'listening';
@@ -163,6 +168,7 @@ export type FromConsensus =
   | WaitResult
   | GenesisNext
   | ShardHeld
+  | Paused
   | ConsensusStatus
   | Listening
   | Recovered

@@ -1,12 +1,13 @@
 /**
  * The log lane's memory, shared by acceptor and consensus thread: the proposal ring, the consensus thread's doorbell,
- * and the deadlines until which this node may answer reads by itself.
+ * the commit lock, and the deadlines until which this node may answer reads by itself.
  *
  *   0      words, each in a cache line of its own
  *   4096   proposal ring
  */
 
 import { monotonicMs } from './clocks.js';
+import { CommitLock } from './commit-lock.js';
 import { Flag } from './flag.js';
 import type { RingMemory } from './ring.js';
 
@@ -17,6 +18,7 @@ const LEASE_UNTIL = 192;
 const SPACE_WANTED = 320;
 const FRESH_UNTIL = 384;
 const BEHIND = 448;
+const COMMIT_LOCK = 512;
 const DATA = 4096;
 const MIB = 1024 * 1024;
 /** Size of the proposal ring: enough for several turns of a busy acceptor. */
@@ -43,6 +45,7 @@ export class LaneMemory {
    * is not enough for a read.
    */
   readonly behind: Flag;
+  readonly commitLock: CommitLock;
   readonly #leaseUntil: Flag;
   readonly #freshUntil: Flag;
 
@@ -58,6 +61,7 @@ export class LaneMemory {
     };
     this.roomWanted = new Flag(this.words, SPACE_WANTED);
     this.behind = new Flag(this.words, BEHIND);
+    this.commitLock = new CommitLock(this.words, COMMIT_LOCK);
     this.#leaseUntil = new Flag(this.words, LEASE_UNTIL);
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
   }
@@ -74,7 +78,7 @@ export class LaneMemory {
 
   /** Acceptor: whether the shards and their commit rings are known to hold every committed write right now. */
   hasLease(): boolean {
-    return isInFuture(this.#leaseUntil) && this.behind.get() === 0;
+    return isInFuture(this.#leaseUntil) && this.behind.get() === 0 && !this.commitLock.isApplying;
   }
 
   /** Acceptor: whether the data is within the staleness limit right now. */

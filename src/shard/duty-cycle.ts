@@ -232,10 +232,14 @@ export class DutyCycle {
 
   #drainCommits(): boolean {
     const worked = this.#drain(this.#commits);
+    this.#reportCommitsDone();
+    return worked;
+  }
+
+  #reportCommitsDone(): void {
     if (this.#commitsDone.get() >>> 0 !== this.#commits.position && this.#engine.exports.suspendedLogged() === 0) {
       this.#commitsDone.set(this.#commits.position | 0);
     }
-    return worked;
   }
 
   /** Runs a ring's batches, for at most one slice if long work is waiting. Returns false if nothing ran. */
@@ -302,9 +306,12 @@ export class DutyCycle {
     this.#notes.send();
     // Keep ownership until all notes are sent, or a borrower's would overtake them.
     if (this.#notes.hasBacklog) this.#isReplyRingFull = true;
-    if (this.#replies.publish()) this.#ringAcceptor();
+    const hasReplies = this.#replies.publish();
     this.#requests.release();
     this.#commits.release();
+    this.#reportCommitsDone();
+    // Last, because reads in the acceptor may be waiting for these positions.
+    if (hasReplies) this.#ringAcceptor();
   }
 
   /** Continues suspended batches for one slice. Returns false if all of them are blocked. */

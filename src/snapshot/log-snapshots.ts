@@ -193,7 +193,7 @@ export class LogSnapshots {
       void log.recovered().then(() => gate.set({ isLoading: false }));
     }
     // Reads that have already been allowed are answered from the old data.
-    while (log.lane.reads.hasAllowed) await after(POLL_MS);
+    while (log.lane.reads.hasAllowed || !log.lane.pause.isIdle) await after(POLL_MS);
     await this.#options.snapshots.empty();
     tracking.invalidateAll();
   }

@@ -234,8 +234,8 @@ export interface EngineExports extends LendingExports, BudgetExports, CodecExpor
   stagedWrites(): number;
   /** Number of replies that the exchange expects. */
   replyCount(): number;
-  /** Whether some of those replies are parts of an array. */
-  hasArrays(): number;
+  /** The flags (COMMAND_...) of the requests that were split by key. */
+  splitFlags(): number;
   /** Number of shards that got frames. */
   touchedCount(): number;
   /** Bit mask of those shards, for shards 0 to 31. */

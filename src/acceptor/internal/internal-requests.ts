@@ -163,9 +163,12 @@ export class InternalRequests {
       calls.map(({ ready, result }) => Promise.race([ready.then(() => true), result.then(() => false)])),
     );
     const begins = !areReady.includes(false);
+    const pause = options.logged === true ? undefined : this.#dispatcher.log?.pause;
+    if (pause !== undefined) await pause.enter();
     for (const [i, { exchange }] of calls.entries()) {
       if (areReady[i]) this.#go((parts[i] as FramedPart).shard, exchange, begins, options);
     }
+    pause?.leave();
     return results;
   }
 

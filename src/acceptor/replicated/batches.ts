@@ -1,7 +1,10 @@
 /** Iterates over consecutive batches (engine/layout/batch.ts) in a log entry, a buffer or a staging area. */
+
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from '../../engine/layout/batch.js';
+import { PLACES_MAX } from '../../message/commit.js';
 import { eachBatch } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
+import type { DeferredBatch } from '../connection/exchange.js';
 
 /** Calls `visit` with each batch's connection and exchange id. */
 export function eachSender(
@@ -32,4 +35,28 @@ export function takeBatches(
     kept += size;
   });
   exports.cutArea(shard, kept);
+}
+
+/**
+ * Distributes batches over log entries, each sorted by shard. An exchange stays in one entry, or a reader could see
+ * half of its MSET.
+ */
+export function entriesOf(batches: readonly DeferredBatch[]): DeferredBatch[][] {
+  const byShard = (entry: readonly DeferredBatch[]) => [...entry].sort((a, b) => a.shard - b.shard);
+  if (batches.length <= PLACES_MAX) return [byShard(batches)];
+  const sent: { readonly batch: DeferredBatch; readonly connection: number; readonly exchange: number }[] = [];
+  for (const batch of batches) {
+    eachSender(batch.bytes, 0, batch.bytes.byteLength, (connection, exchange) =>
+      sent.push({ batch, connection, exchange }),
+    );
+  }
+  sent.sort((a, b) => a.connection - b.connection || (a.exchange - b.exchange) | 0);
+  const entries: DeferredBatch[][] = [];
+  let exchanges = 0;
+  for (const [i, { batch, connection, exchange }] of sent.entries()) {
+    const isFirst = connection !== sent[i - 1]?.connection || exchange !== sent[i - 1]?.exchange;
+    if (isFirst && exchanges++ % PLACES_MAX === 0) entries.push([]);
+    entries.at(-1)?.push(batch);
+  }
+  return entries.map(byShard);
 }

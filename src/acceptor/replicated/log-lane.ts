@@ -6,10 +6,11 @@
  * A shard does not order its request ring against its commit ring, so two rules keep a connection's requests in order.
  * While one of them is in the log, all later ones go there too. And a write waits for earlier reads to be answered.
  *
- * Next: proposals.ts. Reads without a lease go to staged-reads.ts.
+ * Next: proposals.ts. Reads go to staged-reads.ts.
  */
 
 import { BATCH_HEADER, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE, JOIN_NONE } from '../../engine/layout/batch.js';
+import { PLACES_MAX } from '../../message/commit.js';
 import type { Refused, ToConsensus } from '../../message/consensus.js';
 import { EntryWriter } from '../../message/entry-writer.js';
 import { writeBatchHeader } from '../../message/frames.js';
@@ -23,8 +24,9 @@ import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { LargeWrite, LogRoute } from '../turn/log-route.js';
 import type { StagedExchanges } from '../turn/staged-exchanges.js';
-import { eachSender, takeBatches } from './batches.js';
+import { eachSender, entriesOf, takeBatches } from './batches.js';
 import { copyArguments } from './frame-copy.js';
+import { LogPause } from './log-pause.js';
 import { ParkedReads } from './parked-reads.js';
 import { Proposals } from './proposals.js';
 import { StagedReads } from './staged-reads.js';
@@ -46,6 +48,8 @@ export interface LogLaneOptions {
   readonly holdUntilRoom: (connection: Connection) => void;
   /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
+  /** Runs batches on an idle shard, or else writes them to its request ring. */
+  readonly send: (port: ShardPort, batches: Uint8Array) => void;
   /** Runs a dispatcher turn. */
   readonly turn: () => void;
   /** Like `fail`, for an internal request. */
@@ -55,6 +59,7 @@ export interface LogLaneOptions {
 export class LogLane implements LogRoute {
   readonly proposals: Proposals;
   readonly reads: ParkedReads;
+  readonly pause: LogPause;
   readonly #stagedReads: StagedReads;
   readonly #options: LogLaneOptions;
   /** Entries proposed, and batches in them, for INFO. */
@@ -73,7 +78,8 @@ export class LogLane implements LogRoute {
       ask: (number) => this.proposals.askRead(number),
       hasLease: () => options.lane.hasLease(),
     });
-    this.#stagedReads = new StagedReads({ ...options, parked: this.reads });
+    this.pause = new LogPause(options);
+    this.#stagedReads = new StagedReads({ ...options, parked: this.reads, pause: this.pause });
   }
 
   /** Whether reads may start now, without a read index. */
@@ -97,6 +103,10 @@ export class LogLane implements LogRoute {
     return this.reads.isEmpty && (this.hasLease() || (connection.readsStale && this.isFresh()));
   }
 
+  waitsForPause(connection: Connection): boolean {
+    return this.#stagedReads.waitsForPause(connection);
+  }
+
   /** Whether this node's data is recent enough for READONLY clients. */
   isFresh(): boolean {
     return this.#options.lane.isFresh();
@@ -115,7 +125,7 @@ export class LogLane implements LogRoute {
       connection.defers = connection.exchanges.length > connection.logged || connection.deferred.length !== 0;
     }
     if (any) {
-      this.#takeBatches();
+      this.#takeBatches(staged.count <= PLACES_MAX);
       for (let i = 0; i < staged.count; i++) {
         const { connection } = staged.at(i);
         connection.goesToLog = false;
@@ -124,23 +134,24 @@ export class LogLane implements LogRoute {
       }
     }
     if (!this.reads.isEmpty || !this.hasLease()) this.#stagedReads.park(staged, this.isFresh());
+    else this.#stagedReads.admit(staged);
   }
 
-  /** Writes the batches of connections marked `goesToLog` into an entry. */
-  #takeBatches(): void {
+  /** Writes the batches of connections marked `goesToLog` into an entry, or into several unless it `fits`. */
+  #takeBatches(fits: boolean): void {
     const { engine, ports } = this.#options;
     const { areaNext, areaStart } = engine.exports;
     let bytes = 0;
     for (const { shard } of ports) bytes += (areaNext(shard) >>> 0) - (areaStart(shard) >>> 0);
     const overflow: DeferredBatch[] = [];
     this.proposals.writeEntry(EntryWriter.bound(bytes, ports.length), (writer) => {
-      for (const { shard } of ports) this.#takeArea(shard, writer, overflow);
+      for (const { shard } of ports) this.#takeArea(shard, fits ? writer : undefined, overflow);
       if (!writer.isEmpty) this.entries++;
     });
     if (overflow.length !== 0) this.#propose(overflow);
   }
 
-  #takeArea(shard: number, writer: EntryWriter, overflow: DeferredBatch[]): void {
+  #takeArea(shard: number, writer: EntryWriter | undefined, overflow: DeferredBatch[]): void {
     const { engine, connection: find } = this.#options;
     const { bytes } = engine;
     takeBatches(engine, shard, (id, at, size) => {
@@ -150,7 +161,7 @@ export class LogLane implements LogRoute {
       this.unanswered += size;
       connection.logBytes += size;
       if (connection.defers) connection.deferred.push({ shard, bytes: bytes.slice(at, at + size) });
-      else if (writer.isFull(shard)) overflow.push({ shard, bytes: bytes.slice(at, at + size) });
+      else if (writer === undefined) overflow.push({ shard, bytes: bytes.slice(at, at + size) });
       else writer.add(shard, bytes, at, size);
       return true;
     });
@@ -167,6 +178,8 @@ export class LogLane implements LogRoute {
 
   /** Publishes this turn's proposals. */
   endTurn(): void {
+    this.#stagedReads.endTurn();
+    this.pause.advance();
     this.onTurn?.();
     this.proposals.publish();
   }
@@ -212,18 +225,12 @@ export class LogLane implements LogRoute {
 
   /** Proposes batches as one entry, or as several if they don't fit. */
   #propose(batches: readonly DeferredBatch[]): void {
-    let rest = [...batches].sort((a, b) => a.shard - b.shard);
-    while (rest.length !== 0) {
-      const bytes = rest.reduce((sum, batch) => sum + batch.bytes.byteLength, 0);
-      const left: DeferredBatch[] = [];
+    for (const entry of entriesOf(batches)) {
+      const size = entry.reduce((sum, batch) => sum + batch.bytes.byteLength, 0);
       this.entries++;
-      this.proposals.writeEntry(EntryWriter.bound(bytes, rest.length), (writer) => {
-        for (const batch of rest) {
-          if (writer.isFull(batch.shard)) left.push(batch);
-          else writer.add(batch.shard, batch.bytes, 0, batch.bytes.byteLength);
-        }
+      this.proposals.writeEntry(EntryWriter.bound(size, entry.length), (writer) => {
+        for (const { shard, bytes } of entry) writer.add(shard, bytes, 0, bytes.byteLength);
       });
-      rest = left;
     }
   }
 

@@ -87,6 +87,7 @@ export class Replication {
       fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
       refused: (batches, error) => noteRefused(server.stats, batches, error),
       holdUntilRoom: (connection) => dispatcher.holdUntilRoom(connection),
+      send: (port, batches) => dispatcher.sendShort(port, batches, true),
       turn: dispatcher.turn,
       runCommitted: dispatcher.runCommitted,
       failInternal: (exchange, error) => server.internal.failExchange(exchange, error),
@@ -135,7 +136,7 @@ export class Replication {
   /** Whether nothing waits for the log and the shards have applied all of it. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
-    return lane.reads.isEmpty && !evictor.isBusy && !lane.proposals.hasBacklog && lane.catchUp();
+    return lane.reads.isEmpty && lane.pause.isIdle && !evictor.isBusy && !lane.proposals.hasBacklog && lane.catchUp();
   }
 
   /** Replaces the previous log in the directory with this one. Resolves to an error text, or undefined. */
@@ -255,6 +256,9 @@ export class Replication {
         break;
       case 'reads':
         this.lane.reads.allow(message);
+        break;
+      case 'paused':
+        this.#options.server.dispatcher.turn();
         break;
       case 'reads-refused':
         this.lane.reads.refuse(message.number, message.error);

@@ -115,6 +115,16 @@ export class ShardPort implements ShardView {
     return this.#requests.isDrained() ? 0 : this.#requests.used;
   }
 
+  /** The request ring's position after all that was sent, except the backlog. */
+  get sentPosition(): number {
+    return this.#requests.position;
+  }
+
+  /** Whether the requests before that position have run or are suspended. */
+  hasTaken(position: number): boolean {
+    return this.queuedBytes <= (this.sentPosition - position) >>> 0;
+  }
+
   /** Bytes that wait for space in the request ring. */
   get backlogBytes(): number {
     return this.#backlog.reduce((sum, { byteLength }) => sum + byteLength, 0);

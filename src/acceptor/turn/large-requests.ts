@@ -40,11 +40,11 @@ export class LargeRequests {
       connection.waitingFrame = 0;
       this.#sendByReference(connection, frame, shard, muted);
     };
-    if (connection.logged === 0) {
+    if (connection.logged === 0 && log?.waitsForPause(connection) !== true) {
       send();
       return;
     }
-    // Wait for the logged requests: a shard does not order its request ring against its commit ring.
+    // Its earlier requests are not in the request ring, so this one could overtake them.
     connection.waitingFrame = frame;
     connection.whenIdle(send);
   }

@@ -12,10 +12,24 @@ export interface LargeWrite {
   readonly exchange: Exchange;
 }
 
+/** Keeps all shards at the same log entry while a read of several shards begins (replicated/log-pause.ts). */
+export interface Pause {
+  /** Returns false if the reader would have to wait. */
+  tryEnter(): boolean;
+  /** Readers enter in the order of their calls. */
+  enter(): Promise<void>;
+  /** Call when the read has run or has been sent to the shards. */
+  leave(): void;
+  /** Enters, calls `send` and leaves without waiting for its result. */
+  during<T>(send: () => Promise<T>): Promise<T>;
+}
+
 export interface LogRoute {
+  readonly pause: Pause;
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
   readonly reads: { park(reads: readonly [], settle: (error: string | undefined) => void): void };
   mayRead(connection: Connection): boolean;
+  waitsForPause(connection: Connection): boolean;
   takeTurn(staged: StagedExchanges): void;
   proposeLarge(connection: Connection, write: LargeWrite): void;
   noteEnded(connection: Connection, exchange: Exchange): void;

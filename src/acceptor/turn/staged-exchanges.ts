@@ -3,6 +3,7 @@
  * its replies. Most are answered within the turn and in order, so only the others are opened.
  */
 
+import { COMMAND_SPLIT_ARRAY } from '../../engine/layout/command.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import { Exchange } from '../connection/exchange.js';
@@ -18,10 +19,12 @@ export interface StagedExchange {
   low: number;
   high: number;
   hasArrays: boolean;
+  /** One of its requests was split over several shards. */
+  hasSplit: boolean;
   /** Some of its requests change data. */
   changes: boolean;
   isLogged: boolean;
-  /** Its reads wait for a read index. */
+  /** Its reads wait for a read index or a pause of the log. */
   isParked: boolean;
 }
 
@@ -64,7 +67,9 @@ export class StagedExchanges {
     } else {
       entry.low = exports.touchedLow();
       entry.high = exports.touchedHigh();
-      entry.hasArrays ||= exports.hasArrays() !== 0;
+      const splitFlags = exports.splitFlags();
+      entry.hasSplit = splitFlags !== 0;
+      entry.hasArrays ||= (splitFlags & COMMAND_SPLIT_ARRAY) !== 0;
     }
     return entry;
   }
@@ -78,6 +83,7 @@ export class StagedExchanges {
       low: 0,
       high: 0,
       hasArrays: false,
+      hasSplit: false,
       changes: false,
       isLogged: false,
       isParked: false,

@@ -21,6 +21,7 @@ import {
 } from '../../message/log-entry.js';
 import type { Entry } from '../../raft/entry.js';
 import { ENTRY_COMMANDS } from '../../raft/entry.js';
+import type { CommitLock } from '../../ring/commit-lock.js';
 import type { Origins } from './origins.js';
 import type { Rerouter, Rerouting } from './rerouter.js';
 import type { ShardCommits } from './shard-commits.js';
@@ -35,6 +36,9 @@ export interface ApplierOptions {
   readonly shards: readonly ShardCommits[];
   readonly rerouter: Pick<Rerouter, 'route'>;
   readonly origins: Origins;
+  readonly lock: CommitLock;
+  /** Called when the lock passes to the acceptor, which has waited for it. */
+  readonly paused: () => void;
   /** The log's genesis, from its entry or a snapshot. Known before any entry with an origin is applied. */
   readonly knownGenesis: () => Genesis | undefined;
   /** Asks for another step() as soon as other work has had a turn. */
@@ -141,21 +145,34 @@ export class Applier {
   /** Dispatches as many entries as possible. */
   step(): void {
     const before = this.index;
-    if (this.#rerouting !== undefined && this.#localIndex === 0) this.#reroute(this.#rerouting);
-    while (this.#head < this.#queue.length && this.#mayContinue()) {
-      this.#apply(this.#queue[this.#head++] as Entry);
+    const { lock, shards } = this.#options;
+    const rerouting = this.#localIndex === 0 ? this.#rerouting : undefined;
+    if ((rerouting !== undefined || this.#mayContinue() || lock.isOwed) && lock.tryApply()) {
+      if (rerouting !== undefined) this.#reroute(rerouting);
+      while (this.#mayContinue()) this.#apply(this.#queue[this.#head++] as Entry);
+      // Unlock before waking anyone: a woken thread may take this one's core.
+      for (const shard of shards) shard.flush();
+      this.#unlock();
     }
     if (this.#head * 2 >= this.#queue.length) {
       this.#queue.splice(0, this.#head);
       this.#head = 0;
     }
-    for (const shard of this.#options.shards) shard.publish(!this.mayDelayWake || this.#isAwaited);
+    for (const shard of shards) shard.publish(!this.mayDelayWake || this.#isAwaited);
+    this.#unlock();
     this.#isAwaited = false;
     if (this.#localIndex !== 0 && !this.#isLocalBegun) this.#maybeBeginLocal();
     if (this.index !== before) this.#options.applied(this.index);
   }
 
+  /** Keeps the lock while part of an entry is in a backlog. */
+  #unlock(): void {
+    const { lock, shards, paused } = this.#options;
+    if (lock.isApplying && !shards.some((shard) => shard.hasBacklog) && lock.endApply()) paused();
+  }
+
   #mayContinue(): boolean {
+    if (this.#head === this.#queue.length) return false;
     return this.#isBetweenEntries && !this.#isHeld && this.budget > 0 && !this.#areShardsFull();
   }
 

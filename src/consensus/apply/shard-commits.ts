@@ -184,13 +184,19 @@ export class ShardCommits {
     this.#backlogBytes += waiting.bytes.byteLength;
   }
 
-  /** Publishes as much as fits into the ring. Wakes the shard if `isAwaited` or if it is falling behind. */
-  publish(isAwaited = true): void {
+  /** Publishes as much as fits into the ring, and wakes no thread. */
+  flush(): void {
     if (this.#isHeld) return;
     while (this.#backlog.length !== 0 && this.#put(this.#backlog[0] as Waiting)) {
       this.#backlogBytes -= (this.#backlog.shift() as Waiting).bytes.byteLength;
     }
     this.#needsWake = this.#ring.publish() || this.#needsWake;
+  }
+
+  /** Flushes, and wakes the shard if `isAwaited` or if it is falling behind. */
+  publish(isAwaited = true): void {
+    if (this.#isHeld) return;
+    this.flush();
     const isLong = this.hasBacklog || this.#unfinishedBytes > UNFINISHED_MAX;
     if (this.#needsWake && (isAwaited || isLong)) {
       // A shard that is awake polls the ring itself.

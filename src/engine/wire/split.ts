@@ -26,10 +26,8 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
   const join: u32 = asArray ? JOIN_NONE : (flags & COMMAND_SPLIT_SUM) != 0 ? JOIN_SUM : JOIN_OK;
   // The request itself occupies the first half of the build buffer.
   const frame: usize = f.build + FRAME_MAX;
-  if (asArray) {
-    f.hasArrays = 1;
-    stageHeader(f, frame, keys);
-  }
+  f.splitFlags |= flags;
+  if (asArray) stageHeader(f, frame, keys);
   for (let i: u32 = 0; i < keys; i++) {
     const hash = hashOfArgument(key);
     const shard = shardOfArgument(f, key);

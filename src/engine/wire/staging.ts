@@ -46,8 +46,8 @@ export class Framer {
   touchedCount: u32;
   /** Replies of the exchange so far. */
   index: u32;
-  /** Set if some replies are elements of a split array. */
-  hasArrays: u32;
+  /** The flags (COMMAND_...) of all requests that were split by key. */
+  splitFlags: u32;
   /** The exchange's number. */
   exchange: u32;
   /** Set when a staging area or the exchange is full. */
@@ -129,7 +129,7 @@ export function beginFraming(connection: usize, id: u32): Framer {
   f.written = 0;
   f.touchedCount = 0;
   f.index = 0;
-  f.hasArrays = 0;
+  f.splitFlags = 0;
   f.full = 0;
   return f;
 }

@@ -27,7 +27,13 @@ function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
   const options = optionsOf(context);
   const send = () =>
     Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
-  return command.flags.has('write') ? server.lender.betweenWrites(send) : send();
+  if (!command.flags.has('write')) {
+    const pause = server.ports.length === 1 ? undefined : server.dispatcher.log?.pause;
+    return pause === undefined ? send() : pause.during(send);
+  }
+  const write = () => server.lender.betweenWrites(send);
+  // It may have to wait on some shards only, and a snapshot must not start then.
+  return context.isLogged === true ? write() : server.longChanges.make(write);
 }
 
 /** Returns the reply common to all shards, or the first error. */

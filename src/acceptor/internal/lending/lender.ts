@@ -4,10 +4,12 @@
  *
  * Next: loans.ts, then lent-command.ts.
  */
+import { EMPTY_DATABASE } from '../../../engine/layout/wait.js';
 import type { KeyNote } from '../../../message/notes.js';
 import type { Engine } from '../../../wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { Dispatcher } from '../../turn/dispatcher.js';
+import type { Pause } from '../../turn/log-route.js';
 import type { InternalRequests } from '../internal-requests.js';
 import { LentCommand, type LentRequest, type Progress } from './lent-command.js';
 import { Loans } from './loans.js';
@@ -50,6 +52,8 @@ export class Lender {
   #retry: NodeJS.Timeout | undefined;
   /** Callers of `betweenWrites`. No write starts while there are any. */
   readonly #barriers: (() => void)[] = [];
+  /** Reads that have asked for a pause of the log, and whether they have entered it. */
+  readonly #pausing = new Map<LentCommand, boolean>();
 
   /** `engine` is the acceptor's. */
   constructor(engine: Engine, dispatcher: Dispatcher, internal: InternalRequests, now: () => number) {
@@ -167,6 +171,33 @@ export class Lender {
 
   #advance(command: LentCommand): Progress {
     if (this.#barriers.length !== 0 && command.request.writes && !command.hasJob) return 'blocked';
+    const pause = this.#dispatcher.log?.pause;
+    return pause !== undefined && needsPause(command) ? this.#stepInPause(command, pause) : this.#step(command);
+  }
+
+  /** Loans go on while a read waits for its pause: a logged write may need a key that another command holds. */
+  #stepInPause(command: LentCommand, pause: Pause): Progress {
+    const hasEntered = this.#pausing.get(command);
+    if (hasEntered === false) return 'blocked';
+    if (hasEntered === undefined && !pause.tryEnter()) {
+      this.#pausing.set(command, false);
+      void pause.enter().then(() => {
+        this.#pausing.set(command, true);
+        this.#schedule();
+      });
+      return 'blocked';
+    }
+    const progress = this.#step(command);
+    if (progress === 'ended' || command.isPlaced) {
+      this.#pausing.delete(command);
+      pause.leave();
+    } else {
+      this.#pausing.set(command, true);
+    }
+    return progress;
+  }
+
+  #step(command: LentCommand): Progress {
     for (const { engine } of command.ports) engine.links = command;
     try {
       return command.advance(this.#now());
@@ -193,4 +224,9 @@ export class Lender {
     this.#loans.giveBack(ports);
     if (this.#notes.length !== 0) ports[0]?.onKeyNotes?.(this.#notes.splice(0));
   }
+}
+
+/** A write from the log runs alone, and a probe of the empty database sees no data. */
+function needsPause({ request, ports, isPlaced }: LentCommand): boolean {
+  return !request.writes && ports.length > 1 && !isPlaced && request.database !== EMPTY_DATABASE;
 }

@@ -91,6 +91,11 @@ export class LentCommand implements ShardLinks {
     }
   }
 
+  /** It has started or waits in line, so later commands on its keys follow it. */
+  get isPlaced(): boolean {
+    return this.#loaded === this.#parts.length;
+  }
+
   /** Does one step. All its shards must be lent. */
   advance(nowMs: number): Progress {
     const parts = this.#parts;

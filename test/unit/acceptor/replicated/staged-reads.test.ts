@@ -1,9 +1,12 @@
 /** Reads that need a read index are parked outside the staging areas. Other requests proceed. */
+
 import { beforeEach, expect, it } from 'vitest';
 import type { LogLane } from '../../../../src/acceptor/replicated/log-lane.js';
+import { LogPause } from '../../../../src/acceptor/replicated/log-pause.js';
 import { ParkedReads } from '../../../../src/acceptor/replicated/parked-reads.js';
 import { noteRefused } from '../../../../src/acceptor/replicated/refused-requests.js';
 import { StagedReads } from '../../../../src/acceptor/replicated/staged-reads.js';
+import { LaneMemory, reserveLane } from '../../../../src/ring/lane-memory.js';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import type { TestClient } from '../../../support/test-client.js';
@@ -30,6 +33,8 @@ beforeEach(async () => {
     engine,
     ports,
     parked,
+    pause: new LogPause({ ports, lane: new LaneMemory(reserveLane()), turn: dispatcher.turn }),
+    send: (port, batches) => dispatcher.sendShort(port, batches, true),
     connection: (id) => acceptor.connections[id],
     fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
     refused: (batches, error) => noteRefused(stack.stats, batches, error),

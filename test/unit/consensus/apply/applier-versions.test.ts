@@ -1,9 +1,11 @@
 /** Entries from older versions are applied. Those from newer versions are refused before they run. */
+
 import { describe, expect, it } from 'vitest';
 import { Applier } from '../../../../src/consensus/apply/applier.js';
 import { Origins } from '../../../../src/consensus/apply/origins.js';
 import { ENTRY_FORMAT, ENTRY_HEADER, LOG_LEVEL, LOG_LOCAL, writeEntryHead } from '../../../../src/message/log-entry.js';
 import { ENTRY_COMMANDS, type Entry } from '../../../../src/raft/entry.js';
+import { CommitLock } from '../../../../src/ring/commit-lock.js';
 
 function applier(made: number[]): Applier {
   return new Applier({
@@ -11,6 +13,8 @@ function applier(made: number[]): Applier {
     origins: new Origins(),
     rerouter: { *route() {} },
     knownGenesis: () => ({ clusterId: '', hashKey: [1n, 2n], shards: 1, databases: 16, level: 1 }),
+    lock: new CommitLock(new Int32Array(1), 0),
+    paused: () => {},
     wake: () => {},
     isOwn: () => false,
     ownApplied: () => false,

@@ -16,6 +16,7 @@ import {
   writeEntryHead,
 } from '../../../../src/message/log-entry.js';
 import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry } from '../../../../src/raft/entry.js';
+import { CommitLock } from '../../../../src/ring/commit-lock.js';
 
 const BYTES = 16;
 
@@ -31,6 +32,7 @@ class FakeShard {
   push(_: Uint8Array, start: number, end: number, isSilent: boolean): void {
     this.seen.push(`${end - start} bytes${isSilent ? ', silent' : ''}`);
   }
+  flush(): void {}
   publish(isAwaited: boolean): void {
     this.seen.push(isAwaited ? 'ring' : 'show');
   }
@@ -60,6 +62,8 @@ beforeEach(() => {
       },
     },
     knownGenesis: () => ({ clusterId: '', hashKey: [1n, 2n], shards: 2, databases: 7, level: 1 }),
+    lock: new CommitLock(new Int32Array(1), 0),
+    paused: () => {},
     wake: () => {},
     isOwn: ({ origin }) => origin === 'a',
     ownApplied: () => true,
