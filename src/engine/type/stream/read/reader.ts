@@ -93,7 +93,6 @@ function deliverAgain(reader: Reader): void {
   const id = readOwned(s, group.number, reader.rank++);
   if (findStreamEntry(s, id) != NO_RANK) {
     putPending(s, group, id, pendingOwner, reader.time, oneMoreDelivery(pendingDeliveries));
-    reader.total++;
   }
   appendResult(reader, id);
   goTo(reader, deliverAgain);
@@ -136,11 +135,13 @@ function readNew(reader: Reader): void {
   const s = reader.stream;
   const chosen = reader.resultCount;
   reader.firstNew = entryRank(s, groupOfTask(reader).lastId, true);
-  reader.total = chosen + loopOver(reader, ranksBetween(reader.firstNew, streamLength(s)), reader.request.most - chosen);
+  const fresh = loopOver(reader, ranksBetween(reader.firstNew, streamLength(s)), reader.request.most - chosen);
+  // As in Redis, a delivery counts as one change.
+  reader.total = <u32>((chosen | fresh) != 0);
   if (isFrozen && reader.total == 0 && reader.hasConsumer) {
     if (idleSince(reader, consumerAt(s, reader.consumer).seenTime) < SEEN_TIME_LAG_MS) return;
   }
-  change(reader, <u64>reader.total + chosen, beginDelivering, offerDelivered);
+  change(reader, <u64>chosen * 2 + fresh, beginDelivering, offerDelivered);
 }
 
 function beginDelivering(reader: Reader): void {
