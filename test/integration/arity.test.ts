@@ -98,6 +98,12 @@ const TAKEN = [
   ['4+', 'blmpop, lmovem'],
   ['5', 'blmove'],
   ['5+', 'blmovem'],
+  // Sorted-set algebra and geo.
+  ['1+', 'geohash, geopos'],
+  ['2+', 'zdiff, zinter, zintercard, zunion'],
+  ['3+', 'geodist, zdiffstore, zinterstore, zunionstore'],
+  ['4+', 'geoadd, georadiusbymember, georadiusbymember_ro'],
+  ['5+', 'georadius, georadius_ro'],
 ] as const;
 /** Enough: every command that accepts five arguments also accepts more. */
 const MOST = 5;
