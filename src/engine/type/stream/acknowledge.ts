@@ -64,8 +64,9 @@ function takeOptions(task: ReleaseTask): void {
       return errorShowing(XNACK_UNKNOWN_OPTION, option, option);
     }
   }
-  if (task.ids == 0) error(XNACK_NO_IDS);
-  else if (rewindIds(task)) changeStream(task, task.ids, releaseNext, (done: ReleaseTask): void => replyTotal(done));
+  if (task.ids == 0) return error(XNACK_NO_IDS);
+  if (!rewindIds(task)) return;
+  changeStream(task, <u64>task.ids * 2, releaseNext, (done: ReleaseTask): void => replyTotal(done));
 }
 
 function releaseNext(task: ReleaseTask): void {

@@ -36,6 +36,7 @@ function wholeNodes({ entries, entriesAdded, firstId }: Stream, wanted: number):
 }
 
 function trim(stream: Stream, options: readonly string[]): number {
+  if (options.length === 0) return 0;
   const words = options.filter((word) => word !== '~' && word !== '=');
   const minId = operand(words, 'MINID');
   const ids = stream.ids.filter((id) => minId === undefined || id < idOf(minId));

@@ -48,12 +48,15 @@ export function decodeFrom(at: usize): void {
   decodeAt = at;
 }
 
+@inline
 export function decodeNumber(): u64 {
-  const at = decodeAt;
-  const first: u32 = load<u8>(at);
+  const first: u32 = load<u8>(decodeAt++);
+  return first < 0x80 ? <u64>first : decodeLongNumber(decodeAt - 1, first);
+}
+
+function decodeLongNumber(at: usize, first: u32): u64 {
   const bytes = clz(~(first << 24)) + 1;
   decodeAt = at + bytes;
-  if (bytes == 1) return first;
   if (bytes == 9) return bswap<u64>(load<u64>(at, 1));
   return (bswap<u64>(load<u64>(at)) << <u64>bytes) >> <u64>(64 - 7 * bytes);
 }

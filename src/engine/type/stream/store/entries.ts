@@ -102,6 +102,7 @@ export function isLargeEntry(reader: EntryReader): bool {
   return reader.names == 0;
 }
 
+@inline
 export function nextString(reader: EntryReader, s: Stream): Span {
   const i = reader.taken++;
   if (isLargeEntry(reader)) return partAt(s, reader.firstPart + i);

@@ -19,9 +19,34 @@ const STRING_COST: u32 = 24;
 const PART_COST: u32 = 96;
 const CRLF: u16 = 0x0a0d;
 
+/** Neighbouring IDs differ only in the last digits of their milliseconds, so the digits before those are remembered. */
+const LOW_MS: u64 = 10000;
+let knownHigh: u64 = 0;
+let firstDigits: u64 = 0;
+let laterDigits: u64 = 0;
+let knownLength: u32 = 0;
+
+@inline
+function writeMs(to: usize, ms: u64): usize {
+  const high = ms / LOW_MS;
+  if (high == 0) return writeUnsigned(to, ms);
+  if (high != knownHigh) {
+    knownHigh = high;
+    knownLength = <u32>(writeUnsigned(to, high) - to);
+    firstDigits = load<u64>(to);
+    laterDigits = load<u64>(to, 8);
+  }
+  store<u64>(to, firstDigits);
+  store<u64>(to, laterDigits, 8);
+  const low = <u32>(ms - high * LOW_MS);
+  const digits = (low / 1000) | ((low / 100 % 10) << 8) | ((low / 10 % 10) << 16) | ((low % 10) << 24);
+  store<u32>(to + knownLength, digits | 0x30303030);
+  return to + knownLength + 4;
+}
+
 /** Valid until the next call. */
 export function textOfId(id: Id): Span {
-  const dash = writeUnsigned(SCRATCH_TEXT, msOf(id));
+  const dash = writeMs(SCRATCH_TEXT, msOf(id));
   store<u8>(dash, 0x2d);
   return span(SCRATCH_TEXT, <u32>writeUnsigned(dash + 1, seqOf(id)) - SCRATCH_TEXT);
 }

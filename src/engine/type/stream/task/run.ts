@@ -35,8 +35,9 @@ import {
   StreamTask,
 } from "./task";
 
-/** A phase searches or changes a few trees, or passes over ARGS_PER_PHASE arguments. */
+/** A phase searches a few trees or passes over ARGS_PER_PHASE arguments. During a change, it also writes. */
 const PHASE_COST: u32 = 384;
+const CHANGE_COST: u32 = 896;
 export const ARGS_PER_PHASE: u32 = 64;
 /** The most records that change for one element. */
 const RECORDS_PER_ELEMENT: u32 = 6;
@@ -88,7 +89,7 @@ export function advanceTask(task: StreamTask): bool {
 function runPhase(task: StreamTask): void {
   const phase = changetype<(task: StreamTask) => void>(task.phase);
   task.phase = 0;
-  spendBudget(PHASE_COST);
+  spendBudget(task.afterChange == 0 ? PHASE_COST : CHANGE_COST);
   phase(task);
 }
 
