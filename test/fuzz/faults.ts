@@ -3,8 +3,10 @@
  * faults. During a fault, rival clients work on shared keys in another database, and must each get all their replies.
  * A fault may remove only the keys that it is entitled to, and only whole.
  */
+
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
+import { commandByName } from '../../src/commands/table.js';
 import type { Supervisor } from '../../src/server/supervisor.js';
 import { Random } from '../support/random.js';
 import { request } from '../support/resp.js';
@@ -117,7 +119,7 @@ export class FaultPlayer {
     const clients = Array.from({ length: RIVALS }, () => stack.connect());
     for (const client of clients) {
       const rival = new Speaker({ client, model: this.#rivalModel, requests: this.#requests });
-      client.send(Buffer.concat([request('SELECT', 1), rival.askLast(), rival.ask(BURST - 2, isPrivate)]));
+      client.send(Buffer.concat([request('SELECT', 1), rival.askLast(), rival.ask(BURST - 2, suitsRival)]));
     }
     for (let steps = random.below(random.pick([4, 30])); steps > 0; steps--) {
       stack.dispatcher.turn();
@@ -134,6 +136,11 @@ export class FaultPlayer {
       stack.disconnect(client);
     }
   }
+}
+
+/** The rivals' model is only approximate, so a blocking command might wait for ever. */
+function suitsRival(words: readonly Buffer[]): boolean {
+  return isPrivate(words) && commandByName(String(words[0]))?.flags.has('blocking') !== true;
 }
 
 /** Like `play`, with faults. */

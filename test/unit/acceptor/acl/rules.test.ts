@@ -105,10 +105,10 @@ describe('commands', () => {
   });
 
   it('rules for unsupported commands are kept but have no effect', () => {
-    const rules = '+@all -@admin -sort -xinfo|stream -json.set -@search -@array';
+    const rules = '+@all -@admin -vadd -xinfo|stream -json.set -@search -@array';
     expect(commandsOf(userOf(rules))).toBe(rules);
     expect(commandsOf(userOf('+hget +xinfo|stream +select|0'))).toBe('-@all +hget +xinfo|stream +select|0');
-    expect(userOf('on ~* &* +@all -sort').isUnrestricted).toBe(true);
+    expect(userOf('on ~* &* +@all -vadd').isUnrestricted).toBe(true);
   });
 
   it("Valkey's alldbs is accepted, and its database restrictions are rejected", () => {

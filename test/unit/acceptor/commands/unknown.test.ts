@@ -17,7 +17,7 @@ it("names the unsupported feature after Redis's standard error text", () => {
   const begin = (name: string) => `ERR unknown command '${name}', with args beginning with: `;
   expect(errorFor('NIX', 'a')).toBe(`${begin('NIX')}'a' `);
   expect(lines).toEqual([]);
-  expect(errorFor('lset', 'h', 'f')).toBe(`${begin('lset')}'h' 'f' (ringshard has no lists: see docs/protocol.md)`);
+  expect(errorFor('arset', 'h', 'f')).toBe(`${begin('arset')}'h' 'f' (ringshard has no arrays: see docs/protocol.md)`);
   expect(errorFor('BF.ADD')).toBe(`${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/protocol.md)`);
   const container = commandByName('function');
   if (container === undefined) throw new Error('no FUNCTION');
@@ -29,9 +29,9 @@ it("names the unsupported feature after Redis's standard error text", () => {
 
 it('logs each unsupported command once', () => {
   lines.length = 0;
-  for (const name of ['GEOADD', 'geoadd', 'XADD', 'GEOADD']) errorFor(name);
+  for (const name of ['VADD', 'vadd', 'SENTINEL', 'VADD']) errorFor(name);
   expect(lines.map((line) => line.replace(/.* # /, ''))).toEqual([
-    'A client wants GEOADD, but ringshard has no geospatial indexes: see docs/protocol.md\n',
-    'A client wants XADD, but ringshard has no streams: see docs/protocol.md\n',
+    'A client wants VADD, but ringshard has no vector sets: see docs/protocol.md\n',
+    'A client wants SENTINEL, but ringshard has no Sentinel: see docs/protocol.md\n',
   ]);
 });
