@@ -1,11 +1,11 @@
 /**
  * Fuzzes ringshard against a simple model (test/fuzz). Modes: one client (`model`), concurrent clients (`crowd`), the
  * same with a durable server or a cluster that is stopped or killed (`restarts`, `cluster`), evictions and failing
- * shards (`faults`), and random input to the memcached framers (`memcached`). Stops at the first mismatch and prints
- * how to reproduce it.
+ * shards (`faults`), blocked clients (`blocking`), and random input to the memcached framers (`memcached`). Stops at
+ * the first mismatch and prints how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|blocking|faults|restarts|cluster|memcached] [--seconds 60] [--seed N] [--shards N]
- *     [--dispatch auto|direct|ring] [--rounds N]
+ *   npm run fuzz -- [--what model|crowd|blocking|faults|restarts|cluster|memcached] [--seconds 60] [--seed N]
+ *     [--shards N] [--dispatch auto|direct|ring] [--rounds N]
  *
  * With both `--seed` and `--rounds`, it replays that one run. Otherwise it tries consecutive seeds until the time is
  * up.

@@ -86,7 +86,7 @@ describe.each([{ dispatch: 'ring' }, { appendonly: 'yes' }] as Record<string, st
     expect(await run('LPOP a')).toBe('1');
   });
 
-  it('notices values that are swapped, restored or stored into place', async () => {
+  it('notices values that are swapped, moved, restored or stored into place', async () => {
     const replies = [await waiter('BLPOP a 0'), await waiter('BLPOP d 0'), await waiter('BZPOPMIN x 0')];
     for (const line of ['RPUSH l 1', 'COPY l a DB 1', 'ZADD z 5 m', 'ZRANGESTORE x z 0 -1']) await run(line);
     admin.send('DUMP l\r\n');
@@ -94,6 +94,9 @@ describe.each([{ dispatch: 'ring' }, { appendonly: 'yes' }] as Record<string, st
     expect([await replies[2]?.(), await replies[1]?.()].join()).toBe('x,m,5,d,1');
     await run('SWAPDB 0 1');
     expect(await replies[0]?.()).toEqual(['a', '1']);
+    const moved = await waiter('BLPOP l 0');
+    for (const line of ['SELECT 1', 'MOVE l 0']) await run(line);
+    expect(await moved()).toEqual(['l', '1']);
   });
 
   it('gives a new entry to all readers, and to one consumer of each group', async () => {
@@ -113,7 +116,7 @@ describe.each([{ dispatch: 'ring' }, { appendonly: 'yes' }] as Record<string, st
     expect(String(await run('XREADGROUP GROUP h 3 COUNT 1 BLOCK 0 CLAIM 60 STREAMS a >'))).toMatch(/^a,2-0,f,new,/);
   });
 
-  it.each(['DEL a', 'FLUSHALL', 'SWAPDB 0 1', 'PEXPIRE a 1', 'XGROUP DESTROY a g', 'SET a text'])(
+  it.each(['DEL a', 'FLUSHALL', 'SWAPDB 0 1', 'MOVE a 1', 'PEXPIRE a 1', 'XGROUP DESTROY a g', 'SET a text'])(
     'ends the wait of a consumer after %s',
     async (line) => {
       await run('XGROUP CREATE a g $ MKSTREAM');

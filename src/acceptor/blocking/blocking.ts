@@ -1,5 +1,5 @@
 /**
- * The entry to blocking commands (docs/blocking.md). The framer passes them to the acceptor, and also the writes to keys
+ * The entry to blocking commands (docs/blocking.md). The framer passes them to the acceptor, and the writes to keys
  * that clients wait for (engine/wait/route.ts). The calls of one turn share a loan of their shards, and are answered
  * after it.
  *

@@ -1,6 +1,6 @@
 /**
- * The data of blocking. A *call* is a blocking command or a write to a waited key, from its arrival to its reply. A call
- * that may wait has a *place* in the line of each of its keys.
+ * The data of blocking. A *call* is a blocking command or a write to a waited key, from its arrival to its reply. A
+ * call that may wait has a *place* in the line of each of its keys.
  */
 import { feeds } from '../../commands/blocking.js';
 import type { Command } from '../../commands/table.js';

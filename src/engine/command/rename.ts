@@ -11,6 +11,7 @@ import { find, lastSlot, noteChange } from "../keyspace/keys";
 import { NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW } from "../layout/note";
 import { noteBytes } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
+import { signalKey } from "../wait/signal";
 import { boolean, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, command, database, firstArg, hash, logicalDatabase, nextArg, root } from "./context";
@@ -100,6 +101,7 @@ export function move(): void {
     targetRoot.expiringHashes++;
   }
   noteBytes(NOTE_NEW, target, argData(firstArg), argLength(firstArg));
+  signalKey(firstArg);
   noteChange(NOTE_MOVE_FROM);
   noteBytes(NOTE_MOVE_TO, target, argData(firstArg), argLength(firstArg));
   boolean(true);

@@ -15,7 +15,7 @@ const BLOCK: u64 = 0x6b636f6c62;
 const GROUP: u64 = 0x70756f7267;
 const STREAMS: u64 = 0x736d6165727473;
 
-/** For a frame with COMMAND_BLOCKING or COMMAND_FEEDS: whether it may block, or writes a key that a client waits for. */
+/** For a frame with COMMAND_BLOCKING or COMMAND_FEEDS: whether it may block, or writes a waited key. */
 export function concernsWaiters(frame: usize): bool {
   if (mayBlock(frame)) return true;
   if (!hasWaitedKeys() || load<u32>(WAITS + HAS_LOG) != 0) return false;

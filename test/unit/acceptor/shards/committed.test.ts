@@ -36,7 +36,7 @@ beforeEach(() => {
 
 /** Commits an entry with one command, and returns its reply as text. */
 async function commit(command: string, ...args: Uint8Array[]): Promise<string> {
-  const reply = await stack.internal.callThroughLog(0, commandId(command), args, 0, (batch) => {
+  const reply = await stack.internal.callThroughLog(0, commandId(command), args, {}, (batch) => {
     commits.mark({ index: ++index, timeMs: stack.clock.now(), aheadMs: 0, databases: 16 });
     commits.push(batch, 0, batch.byteLength, false);
     commits.publish();
