@@ -7,6 +7,7 @@ import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { dict, LATER, requestsFor, smallDicts } from '../../support/dicts.js';
+import { NEWER_STREAMS, SMALL_TREES } from '../../support/saved-trees.js';
 import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -42,12 +43,14 @@ it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async
   const writer = await open(leader);
   const sets = [dict('set', 'some', names('', 100)), dict('set', 'many', names('m', 5000))];
   for (const words of [...smallDicts(true), ...sets].flatMap(requestsFor)) await writer.callWith(words);
+  for (const words of [...SMALL_TREES, ...NEWER_STREAMS]) await writer.callWith(words);
   await outrun(leader, log.last);
   away.start();
   await away.ready();
   await cluster().settle();
   await compareContents(cluster().nodes);
   expect(await ask(away, 'GET', 'gone')).toBeNull();
+  expect(await ask(away, 'XLEN', 'groups')).toBe(7);
   expect(await ask(away, 'SCARD', 'many')).toBe(5000);
   expect(await ask(away, 'HPEXPIRETIME', 'expiring', 'FIELDS', '1', 'soon')).toEqual([LATER]);
   expect((await statusOf(leader)).snapshots.sentBytes).toBeGreaterThan(0);

@@ -15,8 +15,7 @@ const ALL = [...COMMON, ...NEWER_STREAMS];
 
 /** Runs the requests, and returns the contents. */
 async function fill(client: RawClient, requests: readonly Word[][]): ReturnType<typeof fetchTrees> {
-  for (const words of requests)
-    if (!String(words[0]).startsWith('X')) expect(String(await client.callWith(words))).not.toMatch(/^-/);
+  for (const words of requests) expect(String(await client.callWith(words))).not.toMatch(/^-/);
   return fetchTrees(client);
 }
 
@@ -58,7 +57,7 @@ it('loads its own file when it is full and may not evict', async () => {
     [
       ['RPUSH', i],
       ['ZADD', i],
-      ['RPUSH', i],
+      ['XADD', i, '*'],
     ][i % 3] as Word[];
   let keys = 0;
   while (!String(await client.call(...writeOf(keys), ...pairs)).startsWith('-OOM')) keys++;
@@ -72,7 +71,9 @@ for (const program of PEERS) {
     const theirs = newDirectory();
     const peer = await startPeer(program, theirs, '--sanitize-dump-payload', 'yes', '--list-compress-depth', '1');
     const isOlder = String(await peer.client.call('XNACK')).includes('unknown command');
-    const expected = await fill(peer.client, isOlder ? COMMON : ALL);
+    // The versions pack a string of this length differently.
+    const disputed = ['XADD', 'released', '*', 'f', 'z'.repeat(16_378)];
+    const expected = await fill(peer.client, [...(isOlder ? COMMON : ALL), disputed]);
     await peer.client.call('SAVE');
     const ours = newDirectory(readFileSync(fileIn(theirs)));
     const { client, url } = await start({ dir: ours, shards: 4 });
