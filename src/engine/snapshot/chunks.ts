@@ -163,12 +163,10 @@ function releaseContents(address: usize): void {
 }
 
 function releaseValues(record: usize, end: usize): void {
+  state().releasedBytes += pinnedBytesOf(record, end);
   while (record < end) {
     if (hasFlag(record, SNAPSHOT_BLOB)) dropBlob(load<u32>(recordValue(record)));
-    if (hasFlag(record, SNAPSHOT_NODES)) {
-      state().releasedBytes += versionNodeBytes(recordVersion(record));
-      releaseVersion(recordVersion(record));
-    }
+    if (hasFlag(record, SNAPSHOT_NODES)) releaseVersion(recordVersion(record));
     record += load<u32>(record, SNAPSHOT_SIZE);
   }
 }

@@ -30,6 +30,8 @@ export class Fragment {
 @unmanaged
 class NodeTask {
   ahead: i64;
+  /** Stored only so that the loads, which serve as a prefetch, are not optimised away. */
+  pinnedBytes: u64;
   record: usize;
   end: usize;
   compresses: bool;
@@ -58,6 +60,7 @@ export function beginRecordValue(record: usize, aheadMs: i64, compresses: bool):
 export function beginNodes(from: usize, end: usize, aheadMs: f64, compresses: bool): void {
   const task = changetype<NodeTask>(TASK);
   task.ahead = <i64>aheadMs;
+  task.pinnedBytes = pinnedBytesOf(from, end);
   task.record = from;
   task.end = end;
   task.compresses = compresses;

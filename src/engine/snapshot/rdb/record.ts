@@ -49,6 +49,15 @@ export function recordVersion(record: usize): usize {
   return recordValue(record) + SNAPSHOT_VERSION;
 }
 
+/** Memory of the nodes that records have pinned. This loads the roots of trees, with overlapping cache misses. */
+export function pinnedBytesOf(record: usize, end: usize): u64 {
+  let bytes: u64 = 0;
+  for (; record < end; record += load<u32>(record, SNAPSHOT_SIZE)) {
+    if (hasFlag(record, SNAPSHOT_NODES)) bytes += versionNodeBytes(recordVersion(record));
+  }
+  return bytes;
+}
+
 /** End of a part's elements, which start at `recordValue`. */
 export function partEnd(record: usize): usize {
   return recordValue(record) + load<u32>(record, SNAPSHOT_VALUE_BYTES);
