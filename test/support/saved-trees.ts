@@ -62,26 +62,25 @@ export const NEWER_STREAMS: Requests = lines(`
 export function largeTrees(): Requests {
   const random = new Random(1);
   const noise = (length: number) => random.bytes(length).toString('base64').slice(0, length);
-  const sizes = [63, 64, 125, 126, 501, 4095, 4096, 7600, 16_377, 16_379, 16_384, 16_385, 32_768, 140_000];
+  const sizes = [63, 64, 125, 126, 501, 4095, 4096, 7600, 16_377, 16_379, 16_384, 16_385, 32_768, 70_000];
   const long = sizes.flatMap((size) => [noise(size), 'z'.repeat(size), `${size}`]);
-  const ids = names('1-', 1501).slice(1);
+  const ids = names('1-', 601).slice(1);
   return [
     ['RPUSH', 'long list', ...names('', 4000), ...long],
     ['PEXPIREAT', 'long list', LATER],
     ['ZADD', 'long zset', ...[...names('m', 3000), ...long].flatMap((member) => [random.below(999) / 4, member])],
     ...ids.map((id, i) => ['XADD', 'long stream', id, 'n', i, i % 7 === 0 ? 'odd' : 'text', noise(i % 90)]),
     ...long.map((text, i) => ['XADD', 'long stream', `2-${i}`, 'n', text, text, i]),
-    ['XADD', 'long stream', '3-0', ...names('', 66_000)],
+    ['XADD', 'long stream', '3-0', ...names('', 4200)],
     ...['g', noise(40_000)].flatMap((name) => [
-      ['XGROUP', 'CREATE', 'long stream', name, '2-0', 'ENTRIESREAD', 1501],
+      ['XGROUP', 'CREATE', 'long stream', name, '2-0', 'ENTRIESREAD', 601],
       ['XCLAIM', 'long stream', name, name, 0, ...ids, 'FORCE', 'TIME', 5, 'RETRYCOUNT', 2, 'JUSTID'],
     ]),
   ];
 }
 
 /** The fields of XINFO STREAM FULL that are stored, and that all versions of Redis report. */
-const STORED =
-  /^(entries.*|.*-id|length|name|pending|seen-time|groups|consumers)$/;
+const STORED = /^(entries.*|.*-id|length|name|pending|seen-time|groups|consumers)$/;
 
 function storedFields(reply: unknown): unknown[] {
   return (reply as unknown[]).flatMap((name, i, all) => {

@@ -7,9 +7,9 @@ import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { SNAPSHOT_BLOB, SNAPSHOT_CHUNK_HEADER, SNAPSHOT_NODES, SNAPSHOT_SIZE } from "../layout/snapshot";
 import { allocateRun, free, sizeOf } from "../memory/heap";
 import { state } from "../state";
-import { releaseVersion, versionNodeBytes } from "../value/any-version";
+import { releaseVersion } from "../value/any-version";
 import { isAllowed, raiseLimits, updatePeak } from "./allowance";
-import { hasFlag, recordValue, recordVersion } from "./rdb/record";
+import { hasFlag, pinnedBytesOf, recordValue, recordVersion } from "./rdb/record";
 
 /** Size of a chunk, including its header. A larger record gets its own chunk. */
 const CHUNK_SIZE: u32 = 64 * 1024;

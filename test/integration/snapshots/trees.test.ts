@@ -3,7 +3,8 @@ import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { isInstalled } from '../../support/load/real-servers.js';
-import type { RawClient, Word } from '../../support/raw-client.js';
+import { type RawClient, request, type Word } from '../../support/raw-client.js';
+import { ReplyError } from '../../support/reply-reader.js';
 import { fetchTrees, largeTrees, NEWER_STREAMS, SMALL_TREES } from '../../support/saved-trees.js';
 import { copyByDump, fileIn, PEERS, transfer, useSavingServers } from '../../support/saving-servers.js';
 import { names } from '../../support/values.js';
@@ -15,7 +16,8 @@ const ALL = [...COMMON, ...NEWER_STREAMS];
 
 /** Runs the requests, and returns the contents. */
 async function fill(client: RawClient, requests: readonly Word[][]): ReturnType<typeof fetchTrees> {
-  for (const words of requests) expect(String(await client.callWith(words))).not.toMatch(/^-/);
+  client.send(Buffer.concat(requests.map((words) => request(...words))));
+  expect((await client.replies(requests.length)).filter((reply) => reply instanceof ReplyError)).toEqual([]);
   return fetchTrees(client);
 }
 

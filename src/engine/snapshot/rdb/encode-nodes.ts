@@ -9,7 +9,7 @@ import { TYPE_STREAM } from "../../keyspace/item";
 import { RDB_OUTPUT, RDB_OUTPUT_SIZE, RDB_WRITER } from "../../layout/memory";
 import { SNAPSHOT_NODES, SNAPSHOT_SIZE } from "../../layout/snapshot";
 import { KEY_AREA_SIZE, setKeyArea } from "../../type/stream/store/codec";
-import { hasFlag, recordType, recordValue, recordVersion } from "./record";
+import { hasFlag, pinnedBytesOf, recordType, recordValue, recordVersion } from "./record";
 import { beginWriter, surveySome, writeSome } from "./value-writer";
 import { ValueWriter, WRITER_STEP_BYTES } from "./writer";
 

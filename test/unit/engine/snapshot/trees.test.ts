@@ -36,7 +36,7 @@ it('has a digest that stays the same in all releases, and shows every change', a
   const stack = new Stack({ enableDebugCommand: 'yes' });
   await stack.askAll(...SMALL_TREES, ...NEWER_STREAMS);
   const digests = [await stack.line('DEBUG DIGEST')];
-  expect(digests).toEqual(['+PINNED\r\n']);
+  expect(digests).toEqual(['+09cb530b0e78161d4cbcc7497309cce7088419ab\r\n']);
   for (const change of [
     'RPOPLPUSH list list',
     'ZINCRBY skiplist 0.5 m4',
