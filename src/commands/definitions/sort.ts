@@ -24,6 +24,7 @@ export const SORT: readonly CommandSpec[] = [
   {
     name: 'sort_ro', arity: -2, group: 'generic', since: '7.0.0', place: 'shard', keyPatterns: true,
     summary: 'Like SORT without STORE, so that it counts as a read.', complexity: COMPLEXITY, syntax: OPTIONS,
-    flags: ['readonly'], categories: ['set', 'sortedset', 'list', 'dangerous'], keys: oneKey('RO', 'access'),
+    flags: ['readonly', 'movablekeys'], categories: ['set', 'sortedset', 'list', 'dangerous'],
+    keys: oneKey('RO', 'access'),
   },
 ];
