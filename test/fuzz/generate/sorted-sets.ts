@@ -13,7 +13,7 @@ function stored({ model }: Tools, key: string): readonly Scored[] {
   return tree instanceof SortedSet ? tree.members : [];
 }
 
-function sometimes({ random }: Tools, ...words: Arg[]): Arg[] {
+function sometimes<Words extends Arg[]>({ random }: Tools, ...words: Words): Words[number][] {
   return random.chance(0.4) ? words : [];
 }
 

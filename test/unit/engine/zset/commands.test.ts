@@ -97,7 +97,7 @@ it('emits events and counts changes', async () => {
     ['ZREMRANGEBYLEX a - [m1', 1, 'zremrangebylex a'],
     ['ZREMRANGEBYRANK a 0 299', 300, 'zremrangebyrank a'],
     ['ZPOPMIN a 0', 0, ''],
-    ['BZPOPMIN b a 0', 1, 'zpopmin a'],
+    ['ZMPOP 2 b a MIN', 1, 'zpopmin a'],
     ['ZMPOP 2 b a MAX COUNT 1000', 697, 'zpopmax a,del a'],
   ] as const) {
     await stack.line(line);
