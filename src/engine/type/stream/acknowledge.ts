@@ -9,11 +9,11 @@ import { integer } from "../../wire/resp";
 import { findStreamEntry, NO_RANK } from "./store/entries";
 import { findPending, pendingDeliveries, putPending, RELEASED, removePending } from "./store/pending";
 import { IdListTask, rewindIds, scanCountedIds, scanIds, takeListedId } from "./task/id-list";
-import { findGroup, openGroup } from "./task/members";
+import { findGroup, openGroup, REWRITE_COST } from "./task/members";
 import { replyTotal } from "./task/output";
 import { errorShowing, takeArg, takeAtLeast } from "./task/parse";
 import { changeStream, openStream } from "./task/run";
-import { goTo, groupOfTask } from "./task/task";
+import { goTo, groupOfTask, spendBudget } from "./task/task";
 import { FATAL, FORCE, IDS, isRetryCount, SILENT } from "./words";
 
 export function xack(task: IdListTask): void {
@@ -77,6 +77,7 @@ function releaseNext(task: ReleaseTask): void {
   if (isPending || (task.isForced && findStreamEntry(s, id) != NO_RANK)) {
     const counted: i64 = isPending ? max<i64>(pendingDeliveries - <i64>task.isSilent, 0) : 0;
     putPending(s, group, id, RELEASED, task.time, task.deliveries < 0 ? counted : task.deliveries);
+    spendBudget(REWRITE_COST);
     task.total++;
     task.wakesReaders = true;
   }

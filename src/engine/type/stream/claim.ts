@@ -15,13 +15,13 @@ import { Id, isOlder, maxId } from "./store/id";
 import { findPending, pendingDeliveries, pendingRank, readPending, removePending } from "./store/pending";
 import { IdListTask, rewindIds, scanIds, takeListedId } from "./task/id-list";
 import {
-  consumerArg, findConsumer, giveEntry, isPendingIdle, oneMoreDelivery, openGroup, seeConsumer,
+  consumerArg, findConsumer, giveEntry, isPendingIdle, oneMoreDelivery, openGroup, REWRITE_COST, seeConsumer,
 } from "./task/members";
 import { replyId, sendEntryWithId } from "./task/output";
 import { errorShowing, lastCount, parsedId, readIdBound, takeArg, takeId, takeInteger } from "./task/parse";
 import { appendResult, insertResult, readResult } from "./task/results";
 import { changeStream } from "./task/run";
-import { beginReply, goTo, groupOfTask, loopOver, ranksBetween } from "./task/task";
+import { beginReply, goTo, groupOfTask, loopOver, ranksBetween, spendBudget } from "./task/task";
 import { FORCE, IDLE, isRetryCount, JUSTID, LASTID, TIME } from "./words";
 
 const DEFAULT_COUNT: u32 = 100;
@@ -155,6 +155,7 @@ function claim(task: ClaimTask, id: Id, deliveries: i64): void {
   if (task.deliveries >= 0) deliveries = task.deliveries;
   else if (!task.isJustId) deliveries = oneMoreDelivery(deliveries);
   giveEntry(task, id, task.deliveryTime, deliveries);
+  spendBudget(REWRITE_COST);
   insertResult(task, task.claimed++, id);
   task.total++;
 }

@@ -16,12 +16,14 @@ import {
 } from "../store/pending";
 import { advanceGroup } from "../store/progress";
 import { streamLength } from "../store/stream";
-import { findConsumer, findGroup, giveEntry, idleSince, oneMoreDelivery, seeConsumer } from "../task/members";
+import {
+  findConsumer, findGroup, giveEntry, idleSince, oneMoreDelivery, REWRITE_COST, seeConsumer,
+} from "../task/members";
 import { replyEntryRange, sendEntryWithId } from "../task/output";
 import { DOLLAR, isId, parsedId, peekArg, symbolOf } from "../task/parse";
 import { appendResult, firstResult, readResult, secondResult } from "../task/results";
 import { changeStream } from "../task/run";
-import { consumerNumber, goTo, groupOfTask, loopOver, ranksBetween, StreamTask } from "../task/task";
+import { consumerNumber, goTo, groupOfTask, loopOver, ranksBetween, spendBudget, StreamTask } from "../task/task";
 import { NOT_GIVEN, ReadRequest } from "./request";
 
 /** A probe asks for a write once the consumer's `seenTime` is this old, so that a polling consumer does not look dead. */
@@ -93,6 +95,7 @@ function deliverAgain(reader: Reader): void {
   const id = readOwned(s, group.number, reader.rank++);
   if (findStreamEntry(s, id) != NO_RANK) {
     putPending(s, group, id, pendingOwner, reader.time, oneMoreDelivery(pendingDeliveries));
+    spendBudget(REWRITE_COST);
   }
   appendResult(reader, id);
   goTo(reader, deliverAgain);
@@ -153,6 +156,7 @@ function claimNext(reader: Reader): void {
   if (reader.claimed == reader.resultCount) return deliverNext(reader);
   const id = readResult(reader, reader.claimed++);
   giveEntry(reader, id, reader.time, oneMoreDelivery(secondResult));
+  spendBudget(REWRITE_COST);
   goTo(reader, claimNext);
 }
 

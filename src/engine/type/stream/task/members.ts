@@ -9,6 +9,9 @@ import { errorShowing } from "./parse";
 import { openStream } from "./run";
 import { groupOfTask, StreamTask } from "./task";
 
+/** The further cost of a phase that rewrites a pending entry, and so moves its index records. */
+export const REWRITE_COST: u32 = 1024;
+
 export function findGroup(task: StreamTask, name: usize): bool {
   task.group = searchGroup(task.stream, argSpan(name));
   return wasNameFound;
