@@ -68,6 +68,20 @@ function largeWrites(id: number): Word[][] {
   ];
 }
 
+/** Writes that read the clock, and a trim that must ignore this node's option. */
+function streamWrites(group: number): Word[][] {
+  const keys = ['stream:a', 'stream:b', 'stream:c'];
+  const read = `XREADGROUP GROUP ${group} c COUNT 3 CLAIM 0 STREAMS ${keys.join(' ')} > > >`;
+  return [
+    'CONFIG SET stream-node-max-entries 7',
+    ...keys.map((key) => `XGROUP CREATE ${key} ${group} $ MKSTREAM`),
+    ...Array.from({ length: 180 }, (_, i) => `XADD ${keys[i % 3]} MAXLEN ~ 10 * f ${i}`),
+    read,
+    `XAUTOCLAIM stream:a ${group} d 0 - COUNT 1`,
+    read,
+  ].map((line) => line.split(' '));
+}
+
 async function pipeline(port: number, requests: readonly Word[][]): Promise<unknown[]> {
   const client = await RawClient.open(port);
   try {
@@ -94,7 +108,7 @@ export async function writeMixed(ports: Ports, random: Random): Promise<void> {
   await Promise.all([...[0, 0, 1].map(writes), largeWrites(random.word())].map((all) => pipeline(ports.client, all)));
   const stores = Array.from({ length: 20 }, (_, i) => `set ${random.pick(KEYS)} ${i} 0 1\r\n7\r\n`);
   await askMemcached(ports.memcached, stores);
-  await pipeline(ports.client, writes(0).slice(0, 20));
+  await pipeline(ports.client, [...writes(0).slice(0, 20), ...streamWrites(random.word())]);
 }
 
 /** Writes hashes and sets while their fields expire. Returns when no more fields are about to. */

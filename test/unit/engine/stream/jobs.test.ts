@@ -50,19 +50,22 @@ it('a long read delays no writer, and shows the stream as it was', async () => {
   }
 });
 
-it.each([1, 4])('a long delivery is seen whole, and an abandoned read leaks nothing, with %i shards', async (shards) => {
-  const stack = await withStream(shards);
-  const keys = stack.keyOfEach();
-  for (const key of keys) await stack.ask('COPY', 's', key);
-  const from = (id: string) => `STREAMS ${keys.join(' ')} ${keys.map(() => id).join(' ')}`;
-  stack.disconnect(await begin(stack, `XREAD ${from('0')}`));
-  await begin(stack, `XREADGROUP GROUP g c ${from('>')}`);
-  for (const key of keys.toReversed()) expect(await pendingIn(stack, key)).toBe(SIZE);
-  await begin(stack, 'XREADGROUP GROUP g c STREAMS s >');
-  await stack.line('FLUSHALL');
-  expect(await stack.line('DBSIZE')).toBe(':0\r\n');
-  await expectNoLeak(stack);
-});
+it.each([1, 4])(
+  'a long delivery is seen whole, and an abandoned read leaks nothing, with %i shards',
+  async (shards) => {
+    const stack = await withStream(shards);
+    const keys = stack.keyOfEach();
+    for (const key of keys) await stack.ask('COPY', 's', key);
+    const from = (id: string) => `STREAMS ${keys.join(' ')} ${keys.map(() => id).join(' ')}`;
+    stack.disconnect(await begin(stack, `XREAD ${from('0')}`));
+    await begin(stack, `XREADGROUP GROUP g c ${from('>')}`);
+    for (const key of keys.toReversed()) expect(await pendingIn(stack, key)).toBe(SIZE);
+    await begin(stack, 'XREADGROUP GROUP g c STREAMS s >');
+    await stack.line('FLUSHALL');
+    expect(await stack.line('DBSIZE')).toBe(':0\r\n');
+    await expectNoLeak(stack);
+  },
+);
 
 it('with full memory, delivers all or nothing, and can be drained', async () => {
   const stack = await withStream();
