@@ -4,9 +4,11 @@ import type { Unit } from '../support/format.js';
 import { Random } from '../support/requests.js';
 import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
-import type { RunningServer } from '../support/servers.js';
-import { type Context, OURS } from './context.js';
+import { type RunningServer, type ServerCommand, withServers } from '../support/servers.js';
+import { type Context, OURS, selected } from './context.js';
+import type { Fill } from './data.js';
 import { type Batch, batchesOf, drive, type Expected } from './drive.js';
+import type { WorkloadName } from './options.js';
 
 export const CONNECTIONS = 50;
 export const PIPELINES = [16, 1] as const;
@@ -14,7 +16,13 @@ export const PIPELINES = [16, 1] as const;
 const CLIENT_BOUND = 0.9;
 
 export interface Workload {
-  readonly name: string;
+  readonly name: WorkloadName;
+  /** Runs once per server, even if workloads share it. */
+  readonly fill?: Fill;
+  /** The earlier workload that adds what this one removes. */
+  readonly needs?: WorkloadName;
+  /** Sent once per request, at the same time, over as many other connections. */
+  readonly producer?: { readonly request: string[]; readonly reply: Expected };
   /** Every workload gets the same `random` sequence. `serial` never repeats if `isFresh`. */
   readonly request: (random: Random, serial: number) => string[];
   readonly reply: Expected;
@@ -29,9 +37,9 @@ interface Comparison {
   readonly title: string;
   /** Each round runs them in this order. */
   readonly workloads: readonly Workload[];
-  /** Requests per run, with and without a pipeline. */
-  readonly pipelined: number;
-  readonly single: number;
+  /** Requests per run, with and without a pipeline. Omit one to skip those runs. */
+  readonly pipelined?: number;
+  readonly single?: number;
 }
 
 interface Run {
@@ -41,18 +49,34 @@ interface Run {
   readonly round: number;
 }
 
-export async function compare(context: Context, servers: readonly RunningServer[], what: Comparison): Promise<void> {
+/** Starts and fills the servers, and measures the selected workloads. */
+export async function compare(context: Context, commands: readonly ServerCommand[], what: Comparison): Promise<void> {
+  const workloads = selected(context, what.workloads);
+  if (workloads.length === 0) return;
+  await withServers(commands, async (servers) => {
+    for (const fill of new Set(workloads.map((workload) => workload.fill))) {
+      await Promise.all(servers.map((server) => fill?.(server)));
+    }
+    await runRounds(context, servers, { ...what, workloads });
+  });
+}
+
+async function runRounds(context: Context, servers: readonly RunningServer[], what: Comparison): Promise<void> {
   let serial = 0;
   for (const depth of PIPELINES) {
+    const requests = depth === 1 ? what.single : what.pipelined;
+    if (requests === undefined) continue;
     const encoded = new Map<Workload, Batch[]>();
     // Round -1 is a shorter warm-up.
     for (let round = -1; round < context.options.rounds; round++) {
-      const count = Math.ceil((depth === 1 ? what.single : what.pipelined) / (round < 0 ? 4 : 1));
+      const count = Math.ceil(requests / (round < 0 ? 4 : 1));
       for (const workload of what.workloads) {
-        const { request, isFresh } = workload;
+        const { request, reply, isFresh } = workload;
         const random = new Random(1);
         // Encoding ahead leaves the client only its system calls during the run.
-        const batches = encoded.get(workload) ?? [...batchesOf(count, depth, (i) => request(random, serial + i))];
+        const batches = encoded.get(workload) ?? [
+          ...batchesOf(count, depth, (i) => request(random, serial + i), reply),
+        ];
         if (round >= 0 && !isFresh) encoded.set(workload, batches);
         await runOnEach(context, servers, what, { workload, batches, depth, round });
       }
@@ -68,16 +92,28 @@ async function runOnEach(
   what: Comparison,
   run: Run,
 ): Promise<void> {
-  const { name, reply, peerShare = 1 } = run.workload;
+  const { name, peerShare = 1 } = run.workload;
   for (const server of rotated(servers, run.round + 1)) {
     const batches =
       server.name === OURS ? run.batches : run.batches.slice(0, Math.ceil(run.batches.length * peerShare));
     if (batches.length === 0) continue;
-    const outcome = await drive(server, batches, reply, CONNECTIONS).catch((error: Error) => {
+    const outcome = await runOn(server, { ...run, batches }).catch((error: Error) => {
       throw new Error(`${name}, ${server.name}: ${error.message}`);
     });
     if (run.round >= 0) record(context, what, run, server.name, outcome);
   }
+}
+
+async function runOn(server: RunningServer, { workload: { reply, producer }, batches, depth }: Run): Promise<Outcome> {
+  if (producer === undefined) return drive(server, batches, reply, CONNECTIONS);
+  const count = batches.reduce((sum, { requests }) => sum + requests, 0);
+  const produced = [...batchesOf(count, depth, () => producer.request)];
+  // The consumers' outcome covers both sides: they finish last, and CPU time is taken per process.
+  const [outcome] = await Promise.all([
+    drive(server, batches, reply, CONNECTIONS),
+    drive(server, produced, producer.reply, CONNECTIONS),
+  ]);
+  return outcome;
 }
 
 function record(

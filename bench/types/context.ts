@@ -3,7 +3,7 @@ import type { Column } from '../support/comparison.js';
 import type { Metrics } from '../support/metrics.js';
 import { withClient } from '../support/resp-client.js';
 import { MAIN, type RunningServer, ringshardCommand, type ServerCommand } from '../support/servers.js';
-import type { Options } from './options.js';
+import type { Options, WorkloadName } from './options.js';
 
 export const OURS = 'ringshard';
 export const PEER = 'redis';
@@ -22,6 +22,15 @@ export interface Context {
   readonly contestants: readonly ServerCommand[];
   /** The other build's entry point. */
   readonly baseline: string | undefined;
+}
+
+/** The workloads that `--workloads` names, and those that they need. */
+export function selected<T extends { readonly name: WorkloadName; readonly needs?: WorkloadName }>(
+  { options }: Context,
+  workloads: readonly T[],
+): T[] {
+  const named = workloads.filter(({ name }) => options.workloads.includes(name));
+  return workloads.filter((one) => named.some(({ name, needs }) => one.name === name || one.name === needs));
 }
 
 export function ourCommand(shards: number, nodeOptions: readonly string[] = []): ServerCommand {

@@ -7,10 +7,14 @@ export const VALUE = valueText(64);
 export const VALUE_REPLY = `$${VALUE.length}\r\n${VALUE}\r\n`;
 export const OK = '+OK\r\n';
 export const ONE = ':1\r\n';
+export const INTEGER = /:[1-9]\d*\r\n/;
 /** Elements of a small key. */
 export const SMALL = 10;
-const BATCH_ELEMENTS = 500;
-const CONNECTIONS = 4;
+export const BATCH_ELEMENTS = 500;
+export const FILL_CONNECTIONS = 4;
+
+/** Stores the data of a workload. */
+export type Fill = (server: RunningServer) => Promise<void>;
 
 /** `keys` hashes or sets, named `<prefix>0` and so on, of `size` elements each. */
 export interface Collections {
@@ -36,7 +40,14 @@ export function stringKey(index: number): string {
 
 export async function storeStrings(server: RunningServer, count: number): Promise<void> {
   const batches = batchesOf(count, BATCH_ELEMENTS, (i) => ['SET', stringKey(i), VALUE]);
-  await drive(server, batches, OK, CONNECTIONS);
+  await drive(server, batches, OK, FILL_CONNECTIONS);
+}
+
+/** A divisor of `size`, so that all requests have the same reply. */
+export function elementsPerRequest(size: number): number {
+  let each = Math.min(size, 100);
+  while (size % each !== 0) each--;
+  return each;
 }
 
 /** Writes every element once. The replies must confirm that all of them are `state`. */
@@ -45,9 +56,7 @@ export async function store(
   { prefix, keys, size, nameBytes, value, first = 0 }: Collections,
   state: 'new' | 'existing' = 'new',
 ): Promise<void> {
-  // A divisor of the size, so that all requests have the same reply.
-  let each = Math.min(size, 100);
-  while (size % each !== 0) each--;
+  const each = elementsPerRequest(size);
   const request = (i: number): string[] => {
     const args = [value === undefined ? 'SADD' : 'HSET', prefix + Math.floor((i * each) / size)];
     for (let n = 0; n < each; n++) {
@@ -57,5 +66,5 @@ export async function store(
     return args;
   };
   const batches = batchesOf((keys * size) / each, Math.ceil(BATCH_ELEMENTS / each), request);
-  await drive(server, batches, `:${state === 'new' ? each : 0}\r\n`, CONNECTIONS);
+  await drive(server, batches, `:${state === 'new' ? each : 0}\r\n`, FILL_CONNECTIONS);
 }

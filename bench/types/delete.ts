@@ -12,6 +12,7 @@ const WATCH_MS = 1000;
 const GIVE_UP_MS = 60_000;
 
 export async function measureDelete({ options, metrics }: Context): Promise<void> {
+  if (!options.workloads.includes('DEL')) return;
   if (process.platform !== 'linux') return printProgress("a thread's CPU time needs Linux: skipping it");
   const size = options.elements * 10;
   const group = `DEL of a set of ${countText(size, 'member')}: CPU time of the longest step`;

@@ -5,6 +5,7 @@ import { RunMeter } from '../server/generator/meter.js';
 import { deferred } from '../server/generator/run.js';
 import { encodeRequest } from '../support/requests.js';
 import type { RunningServer } from '../support/servers.js';
+import { MatchingConnection } from './matching-connection.js';
 
 /** Replies that are too short show only as silence. */
 const SILENCE_LIMIT_MS = 60_000;
@@ -12,19 +13,73 @@ const SILENCE_LIMIT_MS = 60_000;
 export interface Batch {
   readonly bytes: Buffer;
   readonly requests: number;
+  /** The exact replies, if they depend on the requests. */
+  readonly replies: Buffer | undefined;
 }
 
-/** The exact reply to every request, or its type and length if its content varies. */
-export type Expected = string | { readonly type: '$' | '*'; readonly bytes: number };
+type ReplyType = ConnectionOptions['firstByte'];
+
+export type Expected =
+  /** The exact reply to every request. */
+  | string
+  /** The exact reply to request `i`. `batchesOf` needs it too. */
+  | { readonly type: ReplyType; readonly to: (request: string[], i: number) => string }
+  /** Its content varies. */
+  | { readonly type: ReplyType; readonly bytes: number }
+  /** Its length varies too. */
+  | RegExp;
 
 /** Encodes requests 0 to `count - 1` on demand, `depth` to a batch. */
-export function* batchesOf(count: number, depth: number, request: (i: number) => string[]): Iterable<Batch> {
+export function* batchesOf(
+  count: number,
+  depth: number,
+  request: (i: number) => string[],
+  reply?: Expected,
+): Iterable<Batch> {
+  const replyTo = typeof reply === 'object' && 'to' in reply ? reply.to : undefined;
   for (let from = 0; from < count; from += depth) {
     const requests = Math.min(depth, count - from);
     let text = '';
-    for (let i = 0; i < requests; i++) text += encodeRequest(request(from + i));
-    yield { bytes: Buffer.from(text, 'latin1'), requests };
+    let replies = '';
+    for (let i = from; i < from + requests; i++) {
+      const args = request(i);
+      text += encodeRequest(args);
+      if (replyTo !== undefined) replies += replyTo(args, i);
+    }
+    yield { bytes: Buffer.from(text, 'latin1'), requests, replies: replyTo && Buffer.from(replies, 'latin1') };
   }
+}
+
+/** Opens connections that, once started, send the `next` batch whenever their last one has been answered. */
+async function openLoops(
+  port: number,
+  count: number,
+  reply: Expected,
+  next: () => Batch | undefined,
+  onError: (error: Error) => void,
+): Promise<{ start(): void; close(): void }[]> {
+  if (reply instanceof RegExp) {
+    const send = (connection: MatchingConnection): void => {
+      const batch = next();
+      if (batch !== undefined) connection.send(batch.bytes, batch.requests);
+    };
+    const opening = Array.from({ length: count }, () => new MatchingConnection(port, reply, send, onError).opened());
+    return (await Promise.all(opening)).map((one) => ({ start: () => send(one), close: () => one.close() }));
+  }
+  const isConstant = typeof reply === 'string';
+  let repeated = Buffer.from(isConstant ? reply : '');
+  const send = (connection: Connection): void => {
+    const batch = next();
+    if (batch === undefined) return;
+    const { bytes, requests, replies } = batch;
+    if (isConstant) {
+      if (repeated.length < requests * reply.length) repeated = Buffer.from(reply.repeat(requests));
+      connection.send(bytes, requests * reply.length, repeated);
+    } else connection.send(bytes, 'bytes' in reply ? requests * reply.bytes : (replies as Buffer).length, replies);
+  };
+  const firstByte = isConstant ? (reply[0] as ReplyType) : reply.type;
+  const pool = await openConnections(count, { port, firstByte, onAnswered: send, onError });
+  return pool.map((one) => ({ start: () => send(one), close: () => one.close() }));
 }
 
 /** Sends every batch once, with one in flight per connection. Rejects on a wrong reply. */
@@ -35,24 +90,15 @@ export async function drive(
   connections: number,
 ): Promise<Outcome> {
   const { promise, resolve, reject } = deferred<void>();
-  const isExact = typeof reply === 'string';
-  const replyBytes = isExact ? reply.length : reply.bytes;
-  const firstByte = isExact ? (reply[0] as ConnectionOptions['firstByte']) : reply.type;
   const source = batches[Symbol.iterator]();
-  let expected: Buffer | undefined;
   let active = connections;
-  const send = (connection: Connection): void => {
-    const next = source.next();
-    if (next.done) {
-      if (--active === 0) resolve();
-      return;
-    }
-    const { bytes, requests } = next.value;
-    if (isExact && (expected?.length ?? 0) < requests * replyBytes) expected = Buffer.from(reply.repeat(requests));
-    meter.count(requests);
-    connection.send(bytes, requests * replyBytes, expected);
+  const next = (): Batch | undefined => {
+    const batch: Batch | undefined = source.next().value;
+    if (batch !== undefined) meter.count(batch.requests);
+    else if (--active === 0) resolve();
+    return batch;
   };
-  const pool = await openConnections(connections, { port, firstByte, onAnswered: send, onError: reject });
+  const pool = await openLoops(port, connections, reply, next, reject);
   const meter = new RunMeter(pid);
   let seen = 0;
   const watchdog = setInterval(() => {
@@ -60,7 +106,7 @@ export async function drive(
     seen = meter.requests;
   }, SILENCE_LIMIT_MS);
   try {
-    for (const connection of pool) send(connection);
+    for (const connection of pool) connection.start();
     await promise;
     return meter.end();
   } finally {
@@ -73,7 +119,7 @@ export async function drive(
 export function call(server: RunningServer, line: string, reply: Expected): Promise<Outcome> {
   return drive(
     server,
-    batchesOf(1, 1, () => line.split(' ')),
+    batchesOf(1, 1, () => line.split(' '), reply),
     reply,
     1,
   );

@@ -1,7 +1,6 @@
-/** `npm run bench:types`: hashes and sets against Redis and against their targets. See `--help`. */
+/** `npm run bench:types`: the data types against Redis and against their targets. See `--help`. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { comparisonTables } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { UsageError } from '../support/options.js';
@@ -9,7 +8,6 @@ import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand } from '../support/servers.js';
-import { alignedTable } from '../support/table.js';
 import { judge, targetTable } from '../support/targets.js';
 import { CONNECTIONS } from './compare.js';
 import { COLUMNS, type Context, ourCommand, PEER } from './context.js';
@@ -17,6 +15,7 @@ import { measureDelete } from './delete.js';
 import { measureLong } from './long.js';
 import { measureMemory } from './memory.js';
 import { COMMAND_LINE, PARTS } from './options.js';
+import { measureOrdered, measureQueue, measureRanges } from './ordered.js';
 import { measureSave } from './save.js';
 import { measureShards } from './shards.js';
 import { targetsOf } from './targets.js';
@@ -28,34 +27,32 @@ const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
   small: (context) => measureCollections(context, 'small'),
   large: (context) => measureCollections(context, 'large'),
   strings: measureStrings,
-  memory: measureMemory,
-  long: measureLong,
+  memory: (context) => measureMemory(context, 'memory'),
+  long: (context) => measureLong(context, 'long'),
   delete: measureDelete,
   shards: measureShards,
   save: measureSave,
+  'ordered-small': (context) => measureOrdered(context, 'ordered-small'),
+  'ordered-large': (context) => measureOrdered(context, 'ordered-large'),
+  ranges: measureRanges,
+  queue: measureQueue,
+  'ordered-memory': (context) => measureMemory(context, 'ordered-memory'),
+  'ordered-long': (context) => measureLong(context, 'ordered-long'),
 };
 
 const NOTES = [
   'Throughput: fields of 16 B, values and members of 64 B. All reads hit, HMGET reads 10 fields, HSET overwrites, SADD adds new members, and SPOP removes as many. GET reads as many strings as there are elements.',
-  'Replies are compared byte by byte; those of SPOP, HGETALL and SMEMBERS by type and length.',
+  'Ordered types: pushed values of 64 B, other elements and members of 16 B, integer scores, stream entries of two fields. ZADD adds new members and ZPOPMIN removes as many; ZADD-update gives a member another score. LINDEX reads the middle hundredth of its list. Ten consumers hold the pending entries, read 100 at a time.',
+  'Replies are compared byte by byte; those of SPOP, HGETALL and SMEMBERS by type and length; those of pushes, ZPOPMIN, ZINCRBY and XADD with a pattern.',
   'A GET beside long commands is timed from when it was due, so its wait can span several of them.',
   'A baseline that does not choose shards by slot has both keys of about one COPY in four on the same shard.',
 ];
 
-/** Measures a part and prints its tables as progress. */
 async function runPart(context: Context, part: Part): Promise<void> {
-  const { metrics } = context;
-  const known = metrics.all().length;
   const began = performance.now();
   printProgress(`${part} `);
-  await metrics.attempt(part, () => MEASURE[part](context));
-  printProgress(` ${Math.round((performance.now() - began) / 1000)} s\n\n`);
-  const added = metrics.all().slice(known);
-  const targets = targetsOf(metrics).filter(({ figure }) => added.some(({ id }) => id === figure));
-  if (targets.length === 0) return;
-  for (const { heading, rows } of [...comparisonTables(added, COLUMNS), targetTable(judge(metrics, targets, PEER))]) {
-    printProgress(`${heading}\n${alignedTable(rows)}\n\n`);
-  }
+  await context.metrics.attempt(part, () => MEASURE[part](context));
+  printProgress(` ${Math.round((performance.now() - began) / 1000)} s\n`);
 }
 
 await runBenchmark(COMMAND_LINE, async (options) => {
@@ -67,16 +64,17 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const contestants = [...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]), ourCommand(shards)];
   const metrics = new Metrics();
   for (const part of PARTS) if (only.includes(part)) await runPart({ options, metrics, contestants, baseline }, part);
+  if (metrics.isEmpty) throw new UsageError('--only and --workloads select nothing to measure');
   const targets = judge(metrics, targetsOf(metrics), PEER);
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} (DEL: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a tenth without a pipeline, a fifth over shards); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
+      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a tenth without a pipeline, a fifth over shards, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
       peers,
       metrics,
       columns: COLUMNS,
       notes: NOTES,
-      tables: [targetTable(targets)],
+      tables: [targetTable(targets.filter(({ figure }) => metrics.get(figure) !== undefined))],
       more: { targets },
     },
     options,

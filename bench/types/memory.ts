@@ -1,44 +1,83 @@
-/** Memory of hashes and sets, from the growth of a fresh server when filled. */
+/** Memory of each type, from the growth of a fresh server when filled. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { countText } from '../support/format.js';
 import { residentBytes } from '../support/process-stats.js';
 import { valueText } from '../support/requests.js';
 import { type RunningServer, withServer } from '../support/servers.js';
-import { type Context, infoNumber } from './context.js';
-import { type Collections, OK, SMALL, store, VALUE } from './data.js';
-import { call } from './drive.js';
+import { type Context, infoNumber, selected } from './context.js';
+import { FILL_CONNECTIONS, SMALL, store, VALUE } from './data.js';
+import { batchesOf, drive } from './drive.js';
+import type { WorkloadName } from './options.js';
+import { makePending, type Shape, storeLists, storeSortedSets, storeStreams } from './ordered-data.js';
 
 /** Time for allocators and garbage collectors to settle. */
 const SETTLE_MS = 700;
-const WARM_TIMES = 200;
+const WARM_FILLS = 200;
+const WARM_REQUESTS = 100_000;
 
-export async function measureMemory(context: Context): Promise<void> {
-  const { elements } = context.options;
-  const large = { prefix: 'key:', keys: 1, size: elements, nameBytes: 16 };
-  const cases: Record<string, Collections> = {
-    hash: { ...large, value: VALUE },
-    set: large,
-    'small-hashes': {
-      prefix: 'key:',
-      keys: Math.ceil(elements / SMALL),
-      size: SMALL,
-      nameBytes: 8,
-      value: valueText(20),
-    },
+type Store = (server: RunningServer, shape: Shape) => Promise<void>;
+
+interface Case extends Shape {
+  readonly name: WorkloadName;
+  /** Describes the elements. */
+  readonly content: string;
+  /** Stores what belongs in the first reading. */
+  readonly prepare?: Store;
+  readonly fill: Store;
+}
+
+function casesOf(elements: number): Record<'memory' | 'ordered-memory', Case[]> {
+  const large = { prefix: 'key:', keys: 1, size: elements };
+  const tenth = Math.ceil(elements / SMALL);
+  const storing =
+    (element: { nameBytes: number; value?: string }): Store =>
+    (server, shape) =>
+      store(server, { ...shape, ...element });
+  return {
+    memory: [
+      { ...large, name: 'hash', content: 'fields (16 + 64 B)', fill: storing({ nameBytes: 16, value: VALUE }) },
+      { ...large, name: 'set', content: 'members (16 B)', fill: storing({ nameBytes: 16 }) },
+      {
+        ...large,
+        name: 'small-hashes',
+        keys: tenth,
+        size: SMALL,
+        content: 'fields (8 + 20 B)',
+        fill: storing({ nameBytes: 8, value: valueText(20) }),
+      },
+    ],
+    'ordered-memory': [
+      { ...large, name: 'zset', content: 'members with scores (16 B)', fill: storeSortedSets },
+      { ...large, name: 'list', content: 'list elements (16 B)', fill: storeLists },
+      { ...large, name: 'stream', content: 'entries (values of 8 and 16 B)', fill: storeStreams },
+      { ...large, name: 'pending', size: tenth, content: 'pending entries', prepare: storeStreams, fill: makePending },
+    ],
   };
-  for (const [name, data] of Object.entries(cases)) {
-    for (const command of context.contestants)
-      await withServer(command, (server) => measure(context, server, name, data));
+}
+
+export async function measureMemory(context: Context, part: 'memory' | 'ordered-memory'): Promise<void> {
+  for (const data of selected(context, casesOf(context.options.elements)[part])) {
+    for (const command of context.contestants) await withServer(command, (server) => measure(context, server, data));
   }
 }
 
-async function measure(
-  { options, metrics }: Context,
-  server: RunningServer,
-  name: string,
-  data: Collections,
-): Promise<void> {
-  const { keys, size, nameBytes, value } = data;
+/** Brings fixed costs into the first reading. It never holds more than 1,000 elements, as the fill reuses their pages. */
+async function warmUp(server: RunningServer, data: Case, isSmoke: boolean): Promise<void> {
+  // Compiled code and buffers.
+  const sample = { prefix: 'sample:', keys: Math.min(data.keys, 100), size: Math.min(data.size, 1000) };
+  const removal = [...batchesOf(sample.keys, sample.keys, (i) => ['DEL', sample.prefix + i])];
+  for (let i = 0; i < (isSmoke ? 2 : WARM_FILLS); i++) {
+    await data.prepare?.(server, sample);
+    await data.fill(server, sample);
+    await drive(server, removal, ':1\r\n', 1);
+  }
+  // V8's young generation becomes resident as garbage passes through it, and the server makes garbage per batch.
+  const misses = batchesOf(isSmoke ? 20 : WARM_REQUESTS, 1, (i) => ['GET', `missing:${i}`]);
+  await drive(server, misses, '$-1\r\n', FILL_CONNECTIONS);
+}
+
+async function measure({ options, metrics }: Context, server: RunningServer, data: Case): Promise<void> {
+  const { name, keys, size, content } = data;
   const read = async () => {
     await sleep(options.smoke ? 0 : SETTLE_MS);
     return {
@@ -46,19 +85,13 @@ async function measure(
       resident: residentBytes(server.pid) ?? Number.NaN,
     };
   };
-  // Rewrite a small sample, so that the first reading includes compiled code and buffers.
-  const sample = { ...data, keys: Math.min(keys, 100), size: Math.min(size, 1000) };
-  for (let i = 0; i < (options.smoke ? 2 : WARM_TIMES); i++) await store(server, sample, i === 0 ? 'new' : 'existing');
-  await call(server, 'FLUSHALL', OK);
+  await warmUp(server, data, options.smoke);
+  await data.prepare?.(server, data);
   const before = await read();
-  await store(server, data);
+  await data.fill(server, data);
   const after = await read();
-  const content =
-    value === undefined
-      ? `${countText(size, 'member')} (${nameBytes} B)`
-      : `${countText(size, 'field')} (${nameBytes} + ${value.length} B)`;
   for (const quantity of ['resident', 'used_memory'] as const) {
-    const label = `${countText(keys, 'key')} of ${content}, ${quantity}`;
+    const label = `${countText(keys, 'key')} of ${size.toLocaleString('en-US')} ${content}, ${quantity}`;
     const metric = { id: `memory/${name}/${quantity}`, group: 'Memory growth', label, unit: 'bytes' } as const;
     metrics.add(metric, server.name, 0, after[quantity] - before[quantity]);
   }

@@ -1,22 +1,45 @@
 /** The command line of bench:types. */
 import { commandLine, type OptionsOf } from '../support/options.js';
 
-export const PARTS = ['small', 'large', 'strings', 'memory', 'long', 'delete', 'shards', 'save'] as const;
+export const PARTS = [
+  ...(['small', 'large', 'strings', 'memory', 'long', 'delete', 'shards', 'save'] as const),
+  ...(['ordered-small', 'ordered-large', 'ranges', 'queue', 'ordered-memory', 'ordered-long'] as const),
+];
+
+const WORKLOADS = [
+  ...(['GET', 'SET', 'HSET', 'HGET', 'HMGET', 'SISMEMBER', 'SADD', 'SPOP', 'COPY', 'MSETNX', 'SMOVE'] as const),
+  ...(['LPUSH', 'RPUSH', 'LPOP', 'RPOP', 'ZADD', 'ZADD-update', 'ZPOPMIN', 'ZINCRBY', 'XADD'] as const),
+  ...(['ZRANK', 'LINDEX', 'LRANGE-100', 'LRANGE-300', 'LRANGE-600', 'ZRANGE-100', 'XRANGE-100', 'BRPOP'] as const),
+  ...(['HGETALL', 'SMEMBERS', 'SUNIONSTORE', 'LRANGE', 'ZRANGEBYSCORE', 'SORT', 'ZUNIONSTORE'] as const),
+  ...(['DEL', 'BGSAVE', 'hash', 'set', 'small-hashes', 'zset', 'list', 'stream', 'pending'] as const),
+];
+
+export type WorkloadName = (typeof WORKLOADS)[number];
 
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:types',
     about:
-      'Hashes and sets against redis-server and their targets: throughput on small keys and on one large key, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build.',
-    example: '--only small,strings --baseline ../previous-release',
+      'Hashes, sets and the ordered types (lists, sorted sets, streams) against redis-server and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build.',
+    example: '--only ordered-large --workloads ZRANK,LINDEX --no-redis',
   },
   {
     only: { kind: 'names', help: 'parts', of: PARTS },
-    rounds: { kind: 'whole', help: 'rounds; delete has at most 3, memory and save have 1', default: 5, smoke: 1 },
+    workloads: {
+      kind: 'names',
+      help: 'workloads within the parts (lower case: memory); a pop also runs its push',
+      of: WORKLOADS,
+    },
+    rounds: {
+      kind: 'whole',
+      help: 'rounds; delete and ordered-long have at most 3, memory and save have 1',
+      default: 5,
+      smoke: 1,
+    },
     requests: { kind: 'whole', help: 'requests per run; a tenth without a pipeline', default: 200_000, smoke: 1000 },
     elements: {
       kind: 'whole',
-      help: 'fields or members in a data set; delete takes 10 times as many, save 11 times',
+      help: 'elements in a data set; delete takes 10 times as many, save 11 times',
       default: 1_000_000,
       smoke: 2000,
     },

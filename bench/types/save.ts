@@ -14,6 +14,7 @@ const POLL_MS = 20;
 const GIVE_UP_MS = 120_000;
 
 export async function measureSave({ options, metrics }: Context): Promise<void> {
+  if (!options.workloads.includes('BGSAVE')) return;
   const keys = Math.ceil((options.elements * 11) / FIELDS);
   const hashes = { prefix: 'hash:', keys, size: FIELDS, nameBytes: 16, value: VALUE };
   await withServer(ourCommand(options.shards, ['--import', STALL_DISK]), async (server) => {

@@ -1,6 +1,5 @@
 /** CPU time of commands whose two keys are on different shards. */
 import { shardOfSlot, slotOf } from '../support/built.js';
-import { withServers } from '../support/servers.js';
 import { compare, type Workload } from './compare.js';
 import { buildCommands, type Context } from './context.js';
 import { elementName, ONE, storeStrings, stringKey, VALUE } from './data.js';
@@ -20,6 +19,7 @@ const FRESH = { reply: ONE, isFresh: true, peerShare: 0 };
 const WORKLOADS: readonly Workload[] = [
   {
     name: 'COPY',
+    fill: (server) => storeStrings(server, SOURCES),
     request: (random) => ['COPY', ...pairOf(stringKey(random.below(SOURCES))), 'REPLACE'],
     reply: ONE,
     peerShare: 0.2,
@@ -27,20 +27,22 @@ const WORKLOADS: readonly Workload[] = [
   { name: 'MSETNX', request: (_, i) => ['MSETNX', ...pairOf(`new:${i}`).flatMap((key) => [key, VALUE])], ...FRESH },
   // Supplies the members that SMOVE takes, and shows the cost of a command on one shard.
   { name: 'SADD', request: (_, i) => ['SADD', `set:${i % SOURCES}`, elementName(i, 16)], ...FRESH },
-  { name: 'SMOVE', request: (_, i) => ['SMOVE', ...pairOf(`set:${i % SOURCES}`), elementName(i, 16)], ...FRESH },
+  {
+    name: 'SMOVE',
+    needs: 'SADD',
+    request: (_, i) => ['SMOVE', ...pairOf(`set:${i % SOURCES}`), elementName(i, 16)],
+    ...FRESH,
+  },
 ];
 
 export async function measureShards(context: Context): Promise<void> {
   const { requests } = context.options;
-  await withServers(buildCommands(context, SHARDS), async (servers) => {
-    for (const server of servers) await storeStrings(server, SOURCES);
-    const title = `Keys on two of ${SHARDS} shards (SADD: on one)`;
-    await compare(context, servers, {
-      id: 'shards',
-      title,
-      workloads: WORKLOADS,
-      pipelined: requests / 5,
-      single: requests / 10,
-    });
+  const title = `Keys on two of ${SHARDS} shards (SADD: on one)`;
+  await compare(context, buildCommands(context, SHARDS), {
+    id: 'shards',
+    title,
+    workloads: WORKLOADS,
+    pipelined: requests / 5,
+    single: requests / 10,
   });
 }

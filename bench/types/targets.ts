@@ -14,11 +14,14 @@ function target(text: string, figure: string, limits: Limits, peer = PEER): Targ
 }
 
 /** Without a pipeline, system calls dominate, so the required level is GET's ratio in the same run. */
+function getRatio(metrics: Metrics, part: string): number {
+  const get = metrics.get(`${part}/GET-p1/per-second`)?.samples;
+  return spreadOf(ratios(get?.[OURS] ?? [], get?.[PEER] ?? []))?.median ?? 1;
+}
+
 function collectionTargets(metrics: Metrics, shape: string, text: string): Target[] {
-  const get = metrics.get(`${shape}/GET-p1/per-second`)?.samples;
-  const getRatio = spreadOf(ratios(get?.[OURS] ?? [], get?.[PEER] ?? []))?.median ?? 1;
   return PIPELINES.flatMap((depth) => {
-    const limits = depth === 1 ? timesFaster(getRatio, 1.1) : timesFaster(1.5, 2);
+    const limits = depth === 1 ? timesFaster(getRatio(metrics, shape), 1.1) : timesFaster(1.5, 2);
     return ['HSET', 'HGET', 'HMGET', 'SISMEMBER', 'SADD', 'SPOP'].map((name) =>
       target(`${name}, ${text}, pipeline ${depth}`, `${shape}/${name}-p${depth}/per-second`, limits),
     );
@@ -41,6 +44,26 @@ function shardTargets(depth: number): Target[] {
   );
 }
 
+function orderedTargets(metrics: Metrics): Target[] {
+  const speeds = (part: string, text: string, names: string[], limits: Limits, depth = 16): Target[] =>
+    names.map((name) => target(`${name}, ${text}, pipeline ${depth}`, `${part}/${name}-p${depth}/per-second`, limits));
+  const updates = ['LPUSH', 'RPUSH', 'LPOP', 'RPOP', 'ZPOPMIN', 'ZINCRBY', 'XADD'];
+  const ranges = ['LRANGE-100', 'LRANGE-300', 'LRANGE-600', 'ZRANGE-100', 'XRANGE-100'];
+  return [
+    ...speeds('ordered-small', 'small keys', [...updates, 'ZADD', 'ZADD-update'], timesFaster(1.5, 2)),
+    ...speeds('ordered-large', 'one large key', updates, timesFaster(1.5, 2)),
+    ...speeds('ordered-large', 'one large key', ['ZADD', 'ZADD-update', 'ZRANK'], timesFaster(2, 3)),
+    ...speeds('ordered-large', 'one large key', ['LINDEX'], timesFaster(20, 100)),
+    ...PIPELINES.flatMap((depth) => speeds('ranges', 'one key', ranges, timesFaster(1.2, 1.5), depth)),
+    target('jobs through a queue', 'queue/BRPOP-p1/per-second', timesFaster(getRatio(metrics, 'queue'), 1.2)),
+    target('resident memory, large sorted set', 'memory/zset/resident', shareOf(0.45, 0.35)),
+    target('resident memory, large list', 'memory/list/resident', shareOf(1.05, 1)),
+    target('resident memory, large stream', 'memory/stream/resident', shareOf(0.95, 0.85)),
+    target('resident memory, pending entries', 'memory/pending/resident', shareOf(0.2, 0.12)),
+    target('GET p99.9 beside long commands of ordered types', 'ordered-long/loop/p999', shareOf(1 / 20, 1 / 100)),
+  ];
+}
+
 export function targetsOf(metrics: Metrics): Target[] {
   return [
     ...collectionTargets(metrics, 'small', 'small keys'),
@@ -53,5 +76,6 @@ export function targetsOf(metrics: Metrics): Target[] {
     target('DEL of a large set: longest step (us)', 'delete/any', below(1000, 300)),
     ...PIPELINES.flatMap(shardTargets),
     target('resident growth during a save (% of the data)', 'save/resident', below(110, 100)),
+    ...orderedTargets(metrics),
   ];
 }
