@@ -5,6 +5,7 @@
  * Storage is cells of 64 bytes, numbered from 1. An entry is a cell, and a long name continues in further cells. Cell n
  * also has the head of bucket n, since there are never more buckets than cells. Removed cells are reused.
  */
+import { ChunkPool } from './chunk-pool.js';
 
 /** An entry's cell, valid until it is removed. 0 means none. */
 export type Entry = number;
@@ -30,20 +31,28 @@ const CHUNK_BITS = 10;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 /** Longer names stay strings: hashing and copying them by the character would take too long. */
 const NAME_MAX = 1024;
+/** The LENGTH of a name that is kept as a string. */
+const AS_STRING = -1;
 
 export class NameTable {
   readonly #seed: number;
+  readonly #quickNames: number;
+  readonly #pool = new ChunkPool(CELL_WORDS << CHUNK_BITS);
   readonly #words: Int32Array[] = [];
   readonly #bytes: Uint8Array[] = [];
-  readonly #longEntries = new Map<string, Entry>();
-  readonly #longNames = new Map<Entry, string>();
+  readonly #stringEntries = new Map<string, Entry>();
+  readonly #strings = new Map<Entry, string>();
   #cells = 0;
   #free = 0;
   #buckets = 1;
   #size = 0;
 
-  /** `seed` must be random if clients choose the names. */
-  constructor(seed: number) {
+  /**
+   * `seed` must be random if clients choose the names. Up to `quickNames` names stay strings in a `Map`, which finds
+   * them faster.
+   */
+  constructor(seed: number, quickNames = 0) {
+    this.#quickNames = quickNames;
     this.#seed = seed;
     this.#allocate();
   }
@@ -56,9 +65,15 @@ export class NameTable {
     return this.#get(0, NEWER);
   }
 
+  /** The entry that was added after this one. */
+  newer(entry: Entry): Entry {
+    return this.#get(entry, NEWER);
+  }
+
   find(name: string): Entry {
-    if (this.#size === 0) return 0;
-    if (name.length > NAME_MAX) return this.#longEntries.get(name) ?? 0;
+    const strings = this.#stringEntries;
+    const found = strings.size === 0 ? 0 : (strings.get(name) ?? 0);
+    if (found !== 0 || strings.size === this.#size || name.length > NAME_MAX) return found;
     const hash = hashOf(name, this.#seed);
     let entry = this.#get(this.#bucketOf(hash), BUCKET);
     while (entry !== 0 && !(this.#get(entry, HASH) === hash && this.#isNamed(entry, name)))
@@ -67,27 +82,29 @@ export class NameTable {
   }
 
   /** The name must be new. Values are non-negative safe integers. */
-  add(name: string, value: number): void {
+  add(name: string, value: number): Entry {
     const entry = this.#allocate();
-    this.#set(entry, LENGTH, name.length);
+    const staysString = name.length > NAME_MAX || this.#strings.size < this.#quickNames;
+    this.#set(entry, LENGTH, staysString ? AS_STRING : name.length);
     this.setValue(entry, value);
     this.#link(this.#get(0, OLDER), entry);
     this.#link(entry, 0);
-    if (name.length > NAME_MAX) {
-      this.#longEntries.set(name, entry);
-      this.#longNames.set(entry, name);
+    if (staysString) {
+      this.#stringEntries.set(name, entry);
+      this.#strings.set(entry, name);
     } else {
       this.#writeName(entry, name);
       this.#set(entry, HASH, hashOf(name, this.#seed));
       this.#chain(entry);
     }
     if (++this.#size > this.#buckets) this.#split();
+    return entry;
   }
 
   remove(entry: Entry): void {
-    if (this.#get(entry, LENGTH) > NAME_MAX) {
-      this.#longEntries.delete(this.name(entry));
-      this.#longNames.delete(entry);
+    if (this.#get(entry, LENGTH) === AS_STRING) {
+      this.#stringEntries.delete(this.name(entry));
+      this.#strings.delete(entry);
     } else {
       this.#unchain(entry);
     }
@@ -101,9 +118,10 @@ export class NameTable {
 
   /** Removes all entries and releases their memory. */
   clear(): void {
-    this.#longEntries.clear();
-    this.#longNames.clear();
-    this.#words.length = this.#bytes.length = 0;
+    this.#stringEntries.clear();
+    this.#strings.clear();
+    this.#pool.release(this.#words.splice(0));
+    this.#bytes.length = 0;
     this.#cells = this.#free = this.#size = 0;
     this.#buckets = 1;
     this.#allocate();
@@ -120,7 +138,7 @@ export class NameTable {
 
   name(entry: Entry): string {
     const length = this.#get(entry, LENGTH);
-    if (length > NAME_MAX) return this.#longNames.get(entry) as string;
+    if (length === AS_STRING) return this.#strings.get(entry) as string;
     const codes: number[] = [];
     for (let cell = entry, at = NAME_START; cell !== 0; cell = this.#get(cell, MORE), at = MORE_START) {
       const bytes = this.#chunkOf(cell);
@@ -192,7 +210,7 @@ export class NameTable {
       return cell;
     }
     if ((this.#cells & CHUNK_MASK) === 0) {
-      const words = new Int32Array(CELL_WORDS << CHUNK_BITS);
+      const words = this.#pool.take();
       this.#words.push(words);
       this.#bytes.push(new Uint8Array(words.buffer));
     }
@@ -210,6 +228,11 @@ export class NameTable {
   #chunkOf(cell: number): Uint8Array {
     return this.#bytes[cell >> CHUNK_BITS] as Uint8Array;
   }
+}
+
+/** A name for an entry of one table and a number, for use in another table. */
+export function pairOf(entry: Entry, number: number): string {
+  return String.fromCharCode(entry & 255, (entry >> 8) & 255, (entry >> 16) & 255, entry >> 24) + number;
 }
 
 /** A cell's byte offset in its chunk. */

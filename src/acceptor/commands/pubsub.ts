@@ -15,6 +15,7 @@ import type { Name } from '../pubsub/delivery.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { TopicKind } from '../pubsub/registry.js';
 import { RespSubscriber } from '../pubsub/resp-subscriber.js';
+import type { OwnTopics } from '../pubsub/topics.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
 import { wrongArguments } from './arguments.js';
@@ -101,6 +102,11 @@ function subscribing(kind: TopicKind): Handler<Parts> {
   });
 }
 
+/** The caller must unsubscribe from each name. A disconnect between two slices removes names too. */
+function* eachOldest(own: OwnTopics): Generator<Name, void> {
+  for (let name = own.oldest; name !== undefined; name = own.oldest) yield name;
+}
+
 /** Without arguments, the handler removes all subscriptions of this kind. */
 function unsubscribing(kind: TopicKind): Handler<Parts> {
   return inSlices<Parts>(function* (context) {
@@ -108,7 +114,7 @@ function unsubscribing(kind: TopicKind): Handler<Parts> {
     const subscriber = subscriberOf(context);
     const own = subscriber.subscriptions[kind];
     if (args.length === 0 && own.size === 0) subscriber.confirm(command.name, null, countOf(subscriber, kind));
-    for (const given of args.length === 0 ? own.keys() : args) {
+    for (const given of args.length === 0 ? eachOldest(own) : args) {
       const name = typeof given === 'string' ? given : nameOf(given);
       server.pubsub.unsubscribe(subscriber, kind, name);
       subscriber.confirm(command.name, name, countOf(subscriber, kind));

@@ -10,25 +10,17 @@ import type { Slab, Text } from '../connection/slab.js';
 import type { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';
 
-export type MessageKind = 'message' | 'pmessage' | 'smessage';
+type MessageKind = 'message' | 'pmessage' | 'smessage';
 
 /** A channel or pattern name as latin1: one character per byte. */
 export type Name = string;
 
-/** The encoded prefix before the payload, per protocol. */
-export interface Heads {
-  readonly resp2: Buffer;
-  readonly resp3: Buffer;
-}
-
-export function headsOf(kind: MessageKind, ...names: readonly Name[]): Heads {
-  const words = [kind, ...names].map((word) => `$${word.length}\r\n${word}\r\n`).join('');
-  const count = names.length + 2;
-  return {
-    resp2: Buffer.from(`*${count}\r\n${words}`, 'latin1'),
-    resp3: Buffer.from(`>${count}\r\n${words}`, 'latin1'),
-  };
-}
+/** What follows a message's first byte, up to its names. */
+const MESSAGE = Buffer.from('3\r\n$7\r\nmessage\r\n');
+const PMESSAGE = Buffer.from('4\r\n$8\r\npmessage\r\n');
+const SMESSAGE = Buffer.from('3\r\n$8\r\nsmessage\r\n');
+const ARRAY = 0x2a;
+const PUSH = 0x3e;
 
 /** A custom message encoder, such as for Server-Sent Events. */
 export type MessageEncoder = (delivery: Delivery) => Buffer;
@@ -48,7 +40,6 @@ export class Delivery {
   channel: Name = '';
   /** Set for a pmessage only. */
   pattern: Name | undefined;
-  #heads: Heads | undefined;
   #run: MessageRun | undefined;
   #from: Uint8Array = NOTHING;
   #start = 0;
@@ -69,11 +60,10 @@ export class Delivery {
   }
 
   /** Starts a new message with the current payload. */
-  as(kind: MessageKind, channel: Name, pattern: Name | undefined, heads: Heads): this {
+  as(kind: MessageKind, channel: Name, pattern?: Name): this {
     this.kind = kind;
     this.channel = channel;
     this.pattern = pattern;
-    this.#heads = heads;
     this.#run = undefined;
     this.#encoded2.end = 0;
     this.#encoded3.end = 0;
@@ -109,8 +99,7 @@ export class Delivery {
     const encoded = isResp3 ? this.#encoded3 : this.#encoded2;
     if (encoded.end !== 0) return encoded;
     if (this.#run !== undefined) return this.#copy(this.#run, isResp3, encoded);
-    const { resp2, resp3 } = this.#heads as Heads;
-    return isResp3 ? this.#write(resp3, this.#posts.resp3, encoded) : this.#write(resp2, this.#posts.resp2, encoded);
+    return isResp3 ? this.#write(PUSH, this.#posts.resp3, encoded) : this.#write(ARRAY, this.#posts.resp2, encoded);
   }
 
   #copy(run: MessageRun, isResp3: boolean, encoded: EncodedRange): Text {
@@ -123,12 +112,18 @@ export class Delivery {
     return encoded;
   }
 
-  #write(head: Buffer, slab: Slab, encoded: EncodedRange): Text {
+  #write(mark: number, slab: Slab, encoded: EncodedRange): Text {
+    const { kind, channel, pattern } = this;
+    const head = kind === 'message' ? MESSAGE : kind === 'pmessage' ? PMESSAGE : SMESSAGE;
     const length = this.#end - this.#start;
-    const line = lengthLine(length);
-    const { bytes, start, end } = slab.begin(head.length + line.length + length + 2);
-    const lineAt = copy(head, 0, head.length, bytes, start);
-    const at = copy(line, 0, line.length, bytes, lineAt);
+    const names = bulkBytes(channel.length) + (pattern === undefined ? 0 : bulkBytes(pattern.length));
+    const { bytes, start, end } = slab.begin(1 + head.length + names + bulkBytes(length));
+    bytes[start] = mark;
+    bytes.set(head, start + 1);
+    let at = start + 1 + head.length;
+    if (pattern !== undefined) at = writeBulk(pattern, bytes, at);
+    at = writeBulk(channel, bytes, at);
+    at = writeLength(length, bytes, at);
     copy(this.#from, this.#start, this.#end, bytes, at);
     bytes[end - 2] = 0x0d;
     bytes[end - 1] = 0x0a;
@@ -142,15 +137,38 @@ export class Delivery {
 /** Up to this length, a byte loop is faster than a call. */
 const LOOP_MAX = 96;
 
-/** Returns the end offset in `to`. */
-function copy(from: Uint8Array, start: number, end: number, to: Buffer, at: number): number {
+function copy(from: Uint8Array, start: number, end: number, to: Buffer, at: number): void {
   if (end - start > LOOP_MAX) to.set(from.subarray(start, end), at);
   else for (let i = start, j = at; i < end; i++, j++) to[j] = from[i] as number;
-  return at + end - start;
 }
 
-const LENGTH_LINES: readonly Buffer[] = Array.from({ length: 1024 }, (_, n) => Buffer.from(`$${n}\r\n`));
+function digitsOf(length: number): number {
+  let digits = 1;
+  for (let limit = 10; length >= limit; limit *= 10) digits++;
+  return digits;
+}
 
-function lengthLine(length: number): Buffer {
-  return LENGTH_LINES[length] ?? Buffer.from(`$${length}\r\n`);
+function bulkBytes(length: number): number {
+  return digitsOf(length) + length + 5;
+}
+
+/** Writes a bulk string's first line. Returns the end offset in `to`. */
+function writeLength(length: number, to: Buffer, start: number): number {
+  const last = start + digitsOf(length);
+  to[start] = 0x24;
+  for (let at = last, rest = length; at > start; at--, rest = (rest / 10) | 0) to[at] = 0x30 + (rest % 10);
+  to[last + 1] = 0x0d;
+  to[last + 2] = 0x0a;
+  return last + 3;
+}
+
+/** Returns the end offset in `to`. */
+function writeBulk(name: Name, to: Buffer, start: number): number {
+  const { length } = name;
+  const at = writeLength(length, to, start);
+  if (length > LOOP_MAX) to.write(name, at, 'latin1');
+  else for (let i = 0; i < length; i++) to[at + i] = name.charCodeAt(i);
+  to[at + length] = 0x0d;
+  to[at + length + 1] = 0x0a;
+  return at + length + 2;
 }

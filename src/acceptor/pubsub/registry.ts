@@ -2,33 +2,23 @@
  * The subscription registry, which fans a message out to its subscribers. A topic is a channel, a pattern or a shard
  * channel. Each subscriber also lists its own topics, so that it can be removed from them on disconnect.
  *
- * Next: resp-subscriber.ts, or http/channels for HTTP subscribers.
+ * Next: topics.ts, then resp-subscriber.ts, or http/channels for HTTP subscribers.
  */
+
 import { matchesGlob } from '../../base/glob.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
-import { Delivery, type Heads, headsOf, type MessageKind, type Name } from './delivery.js';
+import { Delivery, type Name } from './delivery.js';
 import type { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';
+import { OwnTopics, type Receiver, Topics } from './topics.js';
 
 export type TopicKind = 'channel' | 'pattern' | 'shard';
 
-/** A topic exists only while it has subscribers. */
-export interface Topic {
-  readonly name: Name;
-  readonly subscribers: Set<Subscriber>;
-  /** Number of subscribers that need messages one at a time. */
-  unbatched: number;
-  /** The encoded message prefix. Undefined for a pattern, where it depends on the channel. */
-  readonly heads: Heads | undefined;
-}
-
-type Topics = Map<Name, Topic>;
-
 /** One subscriber's topics, in subscription order. */
 export class Subscriptions {
-  readonly channel: Topics = new Map();
-  readonly pattern: Topics = new Map();
-  readonly shard: Topics = new Map();
+  readonly channel = new OwnTopics();
+  readonly pattern = new OwnTopics();
+  readonly shard = new OwnTopics();
 
   get size(): number {
     return this.channel.size + this.pattern.size + this.shard.size;
@@ -36,12 +26,8 @@ export class Subscriptions {
 }
 
 /** A receiver of messages, usually a connection. */
-export interface Subscriber {
+export interface Subscriber extends Receiver {
   readonly subscriptions: Subscriptions;
-  /** Accepts several messages as one encoded text. */
-  readonly takesSeveral?: boolean;
-  /** Called synchronously for each message. `delivery` is valid only during the call. Must not subscribe or throw. */
-  take(delivery: Delivery): void;
 }
 
 /** The registry's interface for commands and other protocols. */
@@ -64,10 +50,8 @@ export interface PubSub {
   subscribersOf(kind: TopicKind, name: Name): number;
 }
 
-const KINDS: Readonly<Record<TopicKind, MessageKind>> = { channel: 'message', pattern: 'pmessage', shard: 'smessage' };
-
 export class PubSubRegistry implements PubSub {
-  readonly #topics: Readonly<Record<TopicKind, Topics>> = { channel: new Map(), pattern: new Map(), shard: new Map() };
+  readonly #topics = { channel: new Topics(), pattern: new Topics(), shard: new Topics() } as const;
   readonly #delivery: Delivery;
 
   constructor(posts: Posts) {
@@ -77,28 +61,15 @@ export class PubSubRegistry implements PubSub {
   subscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean {
     const own = subscriber.subscriptions[kind];
     if (own.has(name)) return false;
-    const topics = this.#topics[kind];
-    let topic = topics.get(name);
-    if (topic === undefined) {
-      const heads = kind === 'pattern' ? undefined : headsOf(KINDS[kind], name);
-      topic = { name, subscribers: new Set(), unbatched: 0, heads };
-      topics.set(name, topic);
-    }
-    topic.subscribers.add(subscriber);
-    if (subscriber.takesSeveral !== true) topic.unbatched++;
-    own.set(name, topic);
+    this.#topics[kind].add(subscriber, own, name);
     return true;
   }
 
   unsubscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean {
     const own = subscriber.subscriptions[kind];
-    const topic = own.get(name);
-    if (topic === undefined) return false;
-    own.delete(name);
-    topic.subscribers.delete(subscriber);
-    if (subscriber.takesSeveral !== true) topic.unbatched--;
-    if (topic.subscribers.size === 0) this.#topics[kind].delete(name);
-    return true;
+    const link = this.#topics[kind].linkOf(own, name);
+    if (link !== 0) this.#topics[kind].remove(own, link);
+    return link !== 0;
   }
 
   unsubscribeAll(subscriber: Subscriber): void {
@@ -107,56 +78,44 @@ export class PubSubRegistry implements PubSub {
 
   *endAll(subscriber: Subscriber): Steps<void> {
     for (const kind of ['channel', 'pattern', 'shard'] as const) {
-      for (const name of subscriber.subscriptions[kind].keys()) {
-        this.unsubscribe(subscriber, kind, name);
+      const own = subscriber.subscriptions[kind];
+      while (own.size !== 0) {
+        this.#topics[kind].remove(own, own.firstLink);
         yield;
       }
     }
   }
 
   publish(channel: Name, from: Uint8Array, start: number, end: number): number {
+    const { channel: channels, pattern: patterns } = this.#topics;
     this.#delivery.setPayload(from, start, end);
-    const topic = this.#topics.channel.get(channel);
-    const direct = topic === undefined ? 0 : this.#deliver(topic, 'message', channel);
-    return this.#topics.pattern.size === 0 ? direct : direct + this.#deliverToPatterns(channel);
+    const topic = channels.find(channel);
+    const direct = topic === 0 ? 0 : channels.deliver(topic, this.#delivery.as('message', channel));
+    return patterns.size === 0 ? direct : direct + patterns.sum(this.#deliverIfMatching, channel);
   }
 
+  readonly #deliverIfMatching = (topic: number, pattern: Name, channel: Name): number => {
+    if (!matchesGlob(pattern, channel)) return 0;
+    return this.#topics.pattern.deliver(topic, this.#delivery.as('pmessage', channel, pattern));
+  };
+
   publishRun(channel: Name, run: MessageRun): number | undefined {
-    if (this.#topics.pattern.size !== 0) return undefined;
-    const topic = this.#topics.channel.get(channel);
-    if (topic === undefined) return 0;
-    if (topic.unbatched !== 0) return undefined;
-    const delivery = this.#delivery.ofRun(run);
-    for (const subscriber of topic.subscribers) subscriber.take(delivery);
-    return topic.subscribers.size;
+    const { channel: channels, pattern: patterns } = this.#topics;
+    if (patterns.size !== 0) return undefined;
+    const topic = channels.find(channel);
+    if (topic === 0) return 0;
+    return channels.takesSeveral(topic) ? channels.deliver(topic, this.#delivery.ofRun(run)) : undefined;
   }
 
   publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number {
-    const topic = this.#topics.shard.get(channel);
-    if (topic === undefined) return 0;
+    const topic = this.#topics.shard.find(channel);
+    if (topic === 0) return 0;
     this.#delivery.setPayload(from, start, end);
-    return this.#deliver(topic, 'smessage', channel);
-  }
-
-  #deliver({ subscribers, heads }: Topic, kind: MessageKind, channel: Name): number {
-    const delivery = this.#delivery.as(kind, channel, undefined, heads as Heads);
-    for (const subscriber of subscribers) subscriber.take(delivery);
-    return subscribers.size;
-  }
-
-  #deliverToPatterns(channel: Name): number {
-    let receivers = 0;
-    for (const { name: pattern, subscribers } of this.#topics.pattern.values()) {
-      if (!matchesGlob(pattern, channel)) continue;
-      const delivery = this.#delivery.as('pmessage', channel, pattern, headsOf('pmessage', pattern, channel));
-      for (const subscriber of subscribers) subscriber.take(delivery);
-      receivers += subscribers.size;
-    }
-    return receivers;
+    return this.#topics.shard.deliver(topic, this.#delivery.as('smessage', channel));
   }
 
   names(kind: TopicKind): IterableIterator<Name> {
-    return this.#topics[kind].keys();
+    return this.#topics[kind].names();
   }
 
   count(kind: TopicKind): number {
@@ -164,6 +123,7 @@ export class PubSubRegistry implements PubSub {
   }
 
   subscribersOf(kind: TopicKind, name: Name): number {
-    return this.#topics[kind].get(name)?.subscribers.size ?? 0;
+    const topics = this.#topics[kind];
+    return topics.subscribers(topics.find(name));
   }
 }

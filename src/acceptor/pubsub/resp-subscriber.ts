@@ -4,7 +4,6 @@
  * Next: posts.ts, which decides when to flush.
  */
 import type { Connection } from '../connection/connection.js';
-import { wholeOf } from '../connection/slab.js';
 import type { Delivery, Name } from './delivery.js';
 import type { Posts } from './posts.js';
 import { type Subscriber, Subscriptions } from './registry.js';
@@ -31,8 +30,11 @@ export class RespSubscriber implements Subscriber {
     const mark = this.isResp3 ? '>' : '*';
     const none = this.isResp3 ? '_' : '$-1';
     const encodedName = name === null ? none : `$${name.length}\r\n${name}`;
-    const bytes = Buffer.from(`${mark}3\r\n$${event.length}\r\n${event}\r\n${encodedName}\r\n:${count}\r\n`, 'latin1');
-    this.#connection.post(wholeOf(bytes), this.#posts);
+    // V8 caches the strings of plain number conversions, and so they would pile up in its old generation.
+    const text = `${mark}3\r\n$${event.length}\r\n${event}\r\n${encodedName}\r\n:${count.toFixed()}\r\n`;
+    const slab = (this.isResp3 ? this.#posts.resp3 : this.#posts.resp2).begin(text.length);
+    slab.bytes.write(text, slab.start, 'latin1');
+    this.#connection.post(slab, this.#posts);
     this.#posts.hurry();
   }
 }

@@ -1,6 +1,6 @@
 /** Maps keys to the ids of clients that may have cached them. Ids of closed clients stay until the key is removed. */
 import { randomInt } from 'node:crypto';
-import { type Entry, NameTable } from '../../base/name-table.js';
+import { type Entry, NameTable, pairOf } from '../../base/name-table.js';
 import type { Name } from '../pubsub/delivery.js';
 
 export class TrackingTable {
@@ -61,8 +61,4 @@ export class TrackingTable {
     this.#links.clear();
     this.items = 0;
   }
-}
-
-function pairOf(entry: Entry, client: number): string {
-  return String.fromCharCode(entry & 255, (entry >> 8) & 255, (entry >> 16) & 255, entry >> 24) + client;
 }

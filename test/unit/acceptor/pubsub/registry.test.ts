@@ -5,6 +5,7 @@ import { Slab } from '../../../../src/acceptor/connection/slab.js';
 import type { Delivery } from '../../../../src/acceptor/pubsub/delivery.js';
 import { Posts } from '../../../../src/acceptor/pubsub/posts.js';
 import { PubSubRegistry, type Subscriber, Subscriptions } from '../../../../src/acceptor/pubsub/registry.js';
+import { Random } from '../../../support/random.js';
 
 class Listener implements Subscriber {
   readonly subscriptions = new Subscriptions();
@@ -79,6 +80,58 @@ describe('the registry of subscriptions', () => {
     expect(b.subscriptions.size).toBe(0);
     expect([pubsub.count('pattern'), pubsub.count('channel')]).toEqual([0, 0]);
     expect([...pubsub.names('channel')]).toEqual([]);
+  });
+
+  it.each([
+    [5, 20],
+    [12_000, 3],
+  ])('agrees with a model for %i channels and %i subscribers', (channels, subscribers) => {
+    const random = new Random(channels);
+    const { pubsub, say } = registry();
+    const all = Array.from({ length: subscribers }, () => ({ listener: new Listener(), names: new Set<string>() }));
+    // The second round reuses the memory of the first.
+    for (let round = 0; round < 2; round++) {
+      for (let i = 0; i < channels + 1000; i++) {
+        const { listener, names } = all[random.word() % subscribers] as (typeof all)[number];
+        const number = random.word() % channels;
+        const name = `${number}`.padEnd(number % 120, '\xe9');
+        const isRemoval = names.delete(name);
+        if (!isRemoval) names.add(name);
+        const hasChanged = pubsub[isRemoval ? 'unsubscribe' : 'subscribe'](listener, 'channel', name);
+        say(name, '');
+        const text = `*3\r\n$7\r\nmessage\r\n$${name.length}\r\n${name}\r\n$0\r\n\r\n`;
+        const heard = all.map((one) => one.listener.texts.splice(0)[0]?.toString('latin1'));
+        expect(hasChanged && heard.join()).toBe(all.map((one) => (one.names.has(name) ? text : '')).join());
+      }
+      expect([...pubsub.names('channel')].sort()).toEqual([...new Set(all.flatMap(({ names }) => [...names]))].sort());
+      for (const { listener, names } of all) {
+        expect([...listener.subscriptions.channel.keys()]).toEqual([...names]);
+        pubsub.unsubscribeAll(listener);
+        names.clear();
+      }
+      expect(pubsub.count('channel')).toBe(0);
+    }
+  });
+
+  it.each([2, 20])('goes on if one of %i receivers is dropped by its message', (count) => {
+    const { pubsub, say } = registry();
+    const [dropped, ...others] = Array.from({ length: count }, () => new Listener()) as [Listener, ...Listener[]];
+    dropped.take = () => pubsub.unsubscribeAll(dropped);
+    for (const pattern of ['*', 'c*']) pubsub.subscribe(dropped, 'pattern', pattern);
+    for (const other of others) for (const pattern of ['*', '?']) pubsub.subscribe(other, 'pattern', pattern);
+    say('c', 'hi');
+    for (const { heard } of others) expect(heard).toEqual(['pmessage * c hi', 'pmessage ? c hi']);
+  });
+
+  it('lists the topics that stay while others come and go', () => {
+    const { pubsub } = registry();
+    const listener = new Listener();
+    for (const name of 'abc') pubsub.subscribe(listener, 'channel', name);
+    const names = pubsub.names('channel');
+    names.next();
+    for (const name of 'ab') pubsub.unsubscribe(listener, 'channel', name);
+    pubsub.subscribe(listener, 'channel', 'd');
+    expect([...names]).toEqual(['c', 'd']);
   });
 });
 

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { User } from '../../../../src/acceptor/acl/user.js';
-import { Delivery, headsOf } from '../../../../src/acceptor/pubsub/delivery.js';
+import { Delivery } from '../../../../src/acceptor/pubsub/delivery.js';
 import { Posts } from '../../../../src/acceptor/pubsub/posts.js';
 import { asDocument, asEvent, asEventOfDocument } from '../../../../src/http/channels/forms.js';
 import { Tickets } from '../../../../src/http/channels/tickets.js';
@@ -11,7 +11,7 @@ import { Tickets } from '../../../../src/http/channels/tickets.js';
 function deliveryOf(payload: Uint8Array, channel = 'c', pattern?: string): Delivery {
   const delivery = new Delivery(new Posts());
   delivery.setPayload(payload, 0, payload.length);
-  return delivery.as(pattern === undefined ? 'message' : 'pmessage', channel, pattern, headsOf('message', channel));
+  return delivery.as(pattern === undefined ? 'message' : 'pmessage', channel, pattern);
 }
 
 /** Parses an event as a browser does, following the HTML standard. */
@@ -54,7 +54,7 @@ describe('a message as an event', () => {
     const first = delivery.encodeWith(asEvent);
     expect(delivery.encodeWith(asEvent)).toBe(first);
     expect(delivery.encodeWith(asDocument)).not.toBe(first);
-    delivery.as('message', 'd', undefined, headsOf('message', 'd'));
+    delivery.as('message', 'd');
     expect(JSON.parse(delivery.encodeWith(asDocument).toString()).channel).toBe('d');
   });
 });
