@@ -62,7 +62,7 @@ const SNAPSHOT_PAUSE_MS = 1;
 /** Longest sleep while the shard is lent. The acceptor rings at its return if requests wait. */
 const LENT_PAUSE_MS = 1;
 /** A slice of a job also ends at this many key notes, which the acceptor must handle in one go. */
-const NOTES_PER_SLICE = 256;
+const NOTES_PER_SLICE = 128;
 
 export interface Clock {
   /** Milliseconds since 1970. */

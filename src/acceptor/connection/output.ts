@@ -39,6 +39,8 @@ export class Output {
   #keepsSlab = false;
   #ending = false;
   #pumping = false;
+  /** Bytes that count against the next run of the pump, which may be in the iteration that wrote them. */
+  #writtenAhead = 0;
   /** Callbacks of `whenDrained`. */
   #onDrained: (() => void)[] = [];
 
@@ -113,13 +115,14 @@ export class Output {
     let textBytes = 0;
     for (const piece of pieces) {
       // The kernel may accept megabytes at once, so leave the rest of a long text to the pump.
-      const isDeferred = Buffer.isBuffer(piece) && textBytes >= PUMP_MAX;
+      const isDeferred = Buffer.isBuffer(piece) && textBytes >= CHUNK_BYTES;
       if (isDeferred || bytes + piece.length > WRITE_MAX) {
         this.#writeGroup(group);
         group = [];
         bytes = 0;
       }
       if (isDeferred) {
+        if (this.#waiting.length === 0) this.#writtenAhead = textBytes;
         this.#enqueue(piece, piece.length);
         this.#pumpLater();
         continue;
@@ -207,7 +210,8 @@ export class Output {
   /** Moves queued output to the socket, until its buffer is full or this iteration's budget is spent. */
   readonly #pump = (): void => {
     this.#pumping = false;
-    const enough = this.#waitingBytes - PUMP_MAX;
+    const enough = this.#waitingBytes - PUMP_MAX + this.#writtenAhead;
+    this.#writtenAhead = 0;
     while (this.#waiting.length !== 0 && this.#socket.writableLength < CHUNK_BYTES) {
       if (this.#waitingBytes < enough) {
         this.#pumpLater();

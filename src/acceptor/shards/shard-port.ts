@@ -256,9 +256,9 @@ export class ShardPort implements ShardView {
 
   /**
    * Like `drain`, but stops once `noteBytes` of key notes have been delivered. A shard writes notes faster than the
-   * acceptor handles them. The notes that follow a reply are still delivered with it.
+   * acceptor handles them. The notes that follow a reply are still delivered with it. Returns the unused bytes.
    */
-  drainSome(deliver: Deliver, noteBytes: number): void {
+  drainSome(deliver: Deliver, noteBytes: number): number {
     const { unsigned } = this.engine;
     let any = false;
     let followsReply = false;
@@ -276,6 +276,7 @@ export class ShardPort implements ShardView {
       this.#replies.release();
     }
     this.#endDrain(any);
+    return noteBytes;
   }
 
   #endDrain(hasFreed: boolean): void {

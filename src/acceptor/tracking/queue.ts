@@ -4,27 +4,30 @@
  */
 import type { Answering, Connection } from '../connection/connection.js';
 
-const MESSAGES_PER_CHUNK = 512;
+const CHUNK_BYTES = 32 * 1024;
 
 /** Consecutive messages that wait for the same reply. */
 interface Run {
   readonly after: Answering;
   readonly chunks: Buffer[];
-  /** The messages that follow the chunks. Never empty. */
-  readonly recent: Buffer[];
+  /** The messages that follow the chunks, as latin1. Never empty. */
+  recent: string;
 }
 
 export class InvalidationQueue {
   readonly #runs: Run[] = [];
 
-  add(message: Buffer, after: Answering): void {
+  add(message: string, after: Answering): void {
     const run = this.#runs.at(-1);
     if (run?.after !== after) {
-      this.#runs.push({ after, chunks: [], recent: [message] });
+      this.#runs.push({ after, chunks: [], recent: message });
       return;
     }
-    if (run.recent.length === MESSAGES_PER_CHUNK) run.chunks.push(Buffer.concat(run.recent.splice(0)));
-    run.recent.push(message);
+    if (run.recent.length >= CHUNK_BYTES) {
+      run.chunks.push(Buffer.from(run.recent, 'latin1'));
+      run.recent = '';
+    }
+    run.recent += message;
   }
 
   /** Removes and returns the oldest run, if its reply has been sent. */

@@ -37,6 +37,7 @@ export interface TrackingOptions {
 /** About 1 GB. */
 const KEYS_MAX = 16_000_000;
 const KEYS_PER_STEP = 64;
+const SHORT_KEY = 32;
 
 export class Tracking implements NoteReader {
   readonly #options: TrackingOptions;
@@ -161,7 +162,7 @@ export class Tracking implements NoteReader {
       if (!this.#options.isResp3(client)) continue;
       // Unlike posts, a long reply is written over several event-loop iterations.
       if (run.chunks.length !== 0 && !connection.endsAfterReply) connection.reply(run.chunks, false);
-      for (const message of run.recent) this.#post(client, message);
+      this.#post(client, run.recent);
     }
   }
 
@@ -181,11 +182,13 @@ export class Tracking implements NoteReader {
     if (isResp3 || target.isSubscribed) this.#post(target, invalidationText(keys, isResp3));
   }
 
-  #post({ connection }: Client, bytes: Buffer): void {
-    connection.post(wholeOf(bytes), this.#options.posts);
+  #post({ connection }: Client, text: string): void {
+    connection.post(wholeOf(Buffer.from(text, 'latin1')), this.#options.posts);
   }
 }
 
 export function nameOf(key: Uint8Array): Name {
+  // A view and a native call cost more than a short key's characters.
+  if (key.length <= SHORT_KEY) return Reflect.apply(String.fromCharCode, undefined, key);
   return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }

@@ -29,8 +29,8 @@ export type Dispatch = 'auto' | 'direct' | 'ring';
  */
 const AUTO_RING_BYTES = 64 * 1024;
 const AUTO_RING_CORES = 3;
-/** A turn stops draining a ring after this many bytes of key notes, about 250 of them. */
-const NOTE_BYTES = 8 * 1024;
+/** A turn stops draining the rings after this many bytes of key notes, about 130 of them. */
+const NOTE_BYTES = 4 * 1024;
 
 export interface DispatcherOptions {
   readonly engine: Engine;
@@ -58,6 +58,8 @@ export class Dispatcher {
   readonly #volume = new TurnVolume();
   readonly #deliver: ReplyDelivery['deliver'];
   #scheduled = false;
+  /** The rings take turns at being drained first. */
+  #lastDrained = 0;
   #feeds: (() => void)[] = [];
   /** Connections held until the rings have space. */
   #waitingForSpace: Connection[] = [];
@@ -262,15 +264,21 @@ export class Dispatcher {
 
   /** Delivers the replies in all rings, and releases connections that waited for space. `isBounded`: see NOTE_BYTES. */
   drain(isBounded = false): void {
-    for (const port of this.ports) {
-      if (isBounded) port.drainSome(this.#deliver, NOTE_BYTES);
-      else port.drain(this.#deliver);
-    }
+    if (isBounded) this.#drainSome();
+    else for (const port of this.ports) port.drain(this.#deliver);
     if (this.#waitingForSpace.length === 0) return;
     if (this.ports.some((port) => port.hasBacklog) || this.log?.proposals.hasBacklog === true) return;
     const waiting = this.#waitingForSpace;
     this.#waitingForSpace = [];
     for (const connection of waiting) connection.release();
+  }
+
+  #drainSome(): void {
+    const { ports } = this;
+    for (let left = ports.length, noteBytes = NOTE_BYTES; left > 0 && noteBytes > 0; left--) {
+      this.#lastDrained = (this.#lastDrained + 1) % ports.length;
+      noteBytes = (ports[this.#lastDrained] as ShardPort).drainSome(this.#deliver, noteBytes);
+    }
   }
 
   /** Replaces a shard's outstanding replies to a connection with an error, in all exchanges or in `only`. */

@@ -37,7 +37,7 @@ import { enterHeader } from "./enter";
 import { outOfMemory } from "./errors";
 
 /** A step ends after this many keys or value bytes. */
-const KEYS_PER_STEP: u32 = 256;
+const KEYS_PER_STEP: u32 = 128;
 const BYTES_PER_STEP: u32 = 128 * 1024;
 /** Keys added to the key table per step. */
 const INDEXED_PER_STEP: u32 = 1024;
