@@ -5,9 +5,11 @@
  *
  * Next: scheduler.ts.
  */
+
 import { blocks, feeds } from '../../commands/blocking.js';
 import type { Command } from '../../commands/table.js';
-import { NOTE_ALL_READY } from '../../engine/layout/wait.js';
+import { WAITS } from '../../engine/layout/memory.js';
+import { NOTE_ALL_READY, STAGES_WRITES } from '../../engine/layout/wait.js';
 import { Failure } from '../../message/value.js';
 import type { Borrower } from '../internal/lending/lender.js';
 import type { Steps } from '../scheduling/slices.js';
@@ -90,6 +92,7 @@ export class Blocking implements Borrower {
 
   /** Any key may have changed. */
   signalAll(): void {
+    this.#updateFramer();
     if (!this.keys.isEmpty) void this.#server.slices.run(this.keys.forEach(this.#scheduler.signal));
   }
 
@@ -108,6 +111,7 @@ export class Blocking implements Borrower {
   };
 
   beforeLoan(): readonly ShardPort[] {
+    this.#updateFramer();
     this.#scheduler.admit();
     return this.#server.ports.filter(({ shard }) => this.#calls[shard] !== 0);
   }
@@ -131,11 +135,21 @@ export class Blocking implements Borrower {
       if (call.frame !== call.request) acceptor.engine.exports.giveRoom(call.frame);
       call.onEnd(call);
     }
+    this.#updateFramer();
     if (this.#isListening === this.keys.isEmpty) {
       this.#isListening = !this.#isListening;
       dispatcher.awaited.listen('waited keys', this.#isListening);
     }
     this.#schedule();
+  }
+
+  /**
+   * Not done when a call arrives: writes that are staged before its loan run before its first attempt anyway. So the
+   * producers of a queue that is never empty keep the ordinary way.
+   */
+  #updateFramer(): void {
+    const { acceptor, replication } = this.#server;
+    acceptor.engine.unsigned[(WAITS + STAGES_WRITES) >> 2] = this.keys.isEmpty || replication() !== undefined ? 1 : 0;
   }
 
   #count({ frames }: Call, change: number): void {

@@ -5,8 +5,6 @@
 
 import { setTimeout as after } from 'node:timers/promises';
 import type { Command } from '../../commands/table.js';
-import { WAITS } from '../../engine/layout/memory.js';
-import { HAS_LOG } from '../../engine/layout/wait.js';
 import type {
   AdminAction,
   AdminOutcome,
@@ -117,17 +115,15 @@ export class Replication {
 
   /** Routes writes through the log from now on. No write may be in flight. */
   attach(): void {
-    const { acceptor, dispatcher } = this.#options.server;
-    acceptor.engine.unsigned[(WAITS + HAS_LOG) >> 2] = 1;
+    const { dispatcher } = this.#options.server;
     dispatcher.log = this.lane;
     dispatcher.awaited.listen('log');
   }
 
   /** Undoes `attach`. No request may be waiting for the log. */
   detach(): void {
-    const { acceptor, dispatcher, gate } = this.#options.server;
+    const { dispatcher, gate } = this.#options.server;
     this.evictor.stop();
-    acceptor.engine.unsigned[(WAITS + HAS_LOG) >> 2] = 0;
     dispatcher.log = undefined;
     dispatcher.awaited.listen('log', false);
     gate.set({ isFull: false, isBroken: false });

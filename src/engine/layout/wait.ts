@@ -7,8 +7,8 @@
 
 /** u32: the number of waited keys. While it is 0, nothing looks at the filter. */
 export const WAITED_KEYS: u32 = 0;
-/** u32, in the acceptor's memory: 1 while writes go through the log. */
-export const HAS_LOG: u32 = 4;
+/** u32, in the acceptor's memory: 1 while writes to waited keys are staged like others. */
+export const STAGES_WRITES: u32 = 4;
 /** u64: the hash that a NOTE_READY has in place of a key. */
 export const SIGNALLED_HASH: u32 = 64;
 /**

@@ -4,7 +4,7 @@ import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/batch";
 import { COMMAND_BLOCKING, COMMAND_FLAGS, COMMAND_KEYS, KEYS_AFTER_KEYWORD } from "../layout/command";
 import { SCRATCH_LIST, WAITS } from "../layout/memory";
-import { HAS_LOG, HASHES_PER_STEP, LISTED_HASH_SIZE } from "../layout/wait";
+import { STAGES_WRITES, HASHES_PER_STEP, LISTED_HASH_SIZE } from "../layout/wait";
 import { commandEntry } from "../wire/commands";
 import { firstKey, keyArgument, KeyCursor, keysLeft, nextKey, writtenKeys } from "../wire/keys";
 import { hashOfArgument, shardOfArgument } from "../wire/sharding";
@@ -18,7 +18,7 @@ const STREAMS: u64 = 0x736d6165727473;
 /** For a frame with COMMAND_BLOCKING or COMMAND_FEEDS: whether it may block, or writes a waited key. */
 export function concernsWaiters(frame: usize): bool {
   if (mayBlock(frame)) return true;
-  if (!hasWaitedKeys() || load<u32>(WAITS + HAS_LOG) != 0) return false;
+  if (!hasWaitedKeys() || load<u32>(WAITS + STAGES_WRITES) != 0) return false;
   let key = writtenKeys(frame);
   if (keysLeft(key) > HASHES_PER_STEP) return true;
   for (; key != 0; key = nextKey(frame, key)) {

@@ -10,6 +10,7 @@ import { dict, LATER, requestsFor, smallDicts } from '../../support/dicts.js';
 import { NEWER_STREAMS, SMALL_TREES } from '../../support/saved-trees.js';
 import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
+import { block } from '../../support/waiters.js';
 
 const TIMEOUT_MS = 120_000;
 /** Fills a log segment in a few writes. */
@@ -68,8 +69,10 @@ it('a partitioned node serves no stale data while it catches up', { timeout: TIM
   await ask(leader, 'SET', 'changed', 'before');
   await cluster().settle();
   const { log } = await statusOf(away);
+  const popped = await block(await open(away), await open(away), 'BLPOP queue 0');
   for (const link of cluster().around(away.id)) link.hold();
   await ask(leader, 'SET', 'changed', 'after');
+  await ask(leader, 'RPUSH', 'queue', 'job');
   await outrun(leader, log.last);
   for (const link of cluster().around(away.id)) link.clear();
   // Reads return the new value or an error, never the old value.
@@ -79,6 +82,7 @@ it('a partitioned node serves no stale data while it catches up', { timeout: TIM
     if (answer !== 'after') expect(answer).toMatch(/^-(LOADING|CLUSTERDOWN)/);
     return answer === 'after';
   }, TIMEOUT_MS);
+  expect(await popped()).toEqual(['queue', 'job']);
   await cluster().settle();
   await compareContents(cluster().nodes);
 });
