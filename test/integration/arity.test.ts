@@ -86,6 +86,16 @@ const TAKEN = [
   ['3', 'hincrby, hincrbyfloat, hsetnx, smove'],
   ['4+', 'hexpiretime, hgetdel, hgetex, hpersist, hpexpiretime, hpttl, httl'],
   ['5+', 'hexpire, hexpireat, hpexpire, hpexpireat, hsetex'],
+  // Streams.
+  ['0', 'xgroup help, xinfo help'],
+  ['1', 'xinfo groups, xlen'],
+  ['2', 'xgroup destroy, xinfo consumers'],
+  ['2+', 'xdel, xpending, xsetid'],
+  ['3', 'xgroup createconsumer, xgroup delconsumer'],
+  ['3+', 'xack, xrange, xread, xrevrange, xtrim'],
+  ['4+', 'xdelex'],
+  ['5+', 'xackdel, xautoclaim, xclaim'],
+  ['6+', 'xnack, xreadgroup'],
   // Lists and SORT.
   ['1', 'llen'],
   ['1-2', 'lpop, rpop'],

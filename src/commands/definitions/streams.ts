@@ -76,7 +76,8 @@ export const STREAMS: readonly CommandSpec[] = [
     ...STREAM, name: 'xreadgroup', arity: -7, since: '5.0.0',
     summary: 'Delivers new or pending entries to a consumer, or waits for one.',
     complexity: 'O(log N) for each entry returned',
-    syntax: `GROUP (group-block: group consumer) ${READ_OPTIONS} [CLAIM min-idle-time:integer] [NOACK] ${STREAMS_AND_IDS}`,
+    syntax: `GROUP (group-block: group consumer) ${READ_OPTIONS} [CLAIM min-idle-time:integer] ` +
+      `[NOACK] ${STREAMS_AND_IDS}`,
     // Redis calls the keys RO. Here that would mean that they are not written.
     flags: ['write', 'blocking', 'movablekeys'], keys: streamKeys('RW'),
   },

@@ -1,6 +1,6 @@
 /**
- * XTRIM, and the trimming of XADD. With `~`, Redis removes only whole nodes. Leaves differ between replicas, so a *node*
- * here is computed from what a snapshot keeps. Stored logs depend on these rules and constants.
+ * XTRIM, and the trimming of XADD. With `~`, Redis removes only whole nodes. Leaves differ between replicas, so a
+ * *node* here is computed from what a snapshot keeps. Stored logs depend on these rules and constants.
  */
 import { spanLength } from "../../base/span";
 import { LIMIT, wordOf } from "../../base/words";
@@ -53,7 +53,7 @@ export class TrimTask extends RemovalTask {
 }
 
 // Results of `takeTrimOption`.
-export const OPTION_TAKEN: u32 = 0;
+const OPTION_TAKEN: u32 = 0;
 export const OPTION_REJECTED: u32 = 1;
 export const OPTION_UNKNOWN: u32 = 2;
 

@@ -69,7 +69,7 @@ it('trims approximately by nodes, which are smaller for heavy entries', async ()
 });
 
 it('emits events', async () => {
-  const stack = new Stack({ shards: 4, dispatch: 'ring' });
+  const stack = new Stack({ shards: 4 });
   const [a, b] = stack.keyOfEach();
   const listener = stack.connect();
   listener.send(request('PSUBSCRIBE', '*'));
@@ -91,7 +91,13 @@ it('emits events', async () => {
     [`XGROUP DESTROY ${a} g`, 'xgroup-destroy'],
   ] as const) {
     await stack.line(line);
-    const heard = listener.takeReplies().map((message) => stringsOf(message)[2]?.split(':')[1]);
+    // A reply makes the messages before it leave.
+    listener.send(request('PING'));
+    await stack.settle();
+    const heard = listener
+      .takeReplies()
+      .slice(0, -1)
+      .map((message) => stringsOf(message)[2]?.split(':')[1]);
     expect(heard.join(), line).toBe(events);
   }
 });

@@ -81,8 +81,9 @@ describe.each(SETUPS)('streams with seed $seed, $shards shards, $dispatch dispat
 
   it('reply as the model does to commands that take many steps', async () => {
     const pair = new Pair(options);
-    const ids = (from: number, count: number) => Array.from({ length: count }, (_, i) => from + i).join(' ');
-    await pair.lines(...names('f', 1300).map((field, i) => `XADD s ${i + 1} ${field} ${'v'.repeat(i % 90)}`));
+    // V8 hashes only the low 64 bits of a BigInt, so the model is slow unless sequence numbers differ.
+    const ids = (from: number, count: number) => Array.from({ length: count }, (_, i) => `1-${from + i}`).join(' ');
+    await pair.lines(...names('f', 1300).map((field, i) => `XADD s 1-${i + 1} ${field} ${'v'.repeat(i % 90)}`));
     await pair.lines('XGROUP CREATE s g 0', 'XGROUP CREATE s h 0', 'XREADGROUP GROUP h a COUNT 900 STREAMS s >');
     for (const line of [
       `XADD s * ${ids(0, 3000)}`,
@@ -101,7 +102,7 @@ describe.each(SETUPS)('streams with seed $seed, $shards shards, $dispatch dispat
       'XAUTOCLAIM s h b 0 - COUNT 500',
       'XGROUP DELCONSUMER s g c',
       'XTRIM s MAXLEN 1000 ACKED',
-      'XTRIM s MINID 500 ACKED',
+      'XTRIM s MINID 1-500 ACKED',
       'XADD s MAXLEN 700 ACKED * f v',
       'XADD s MAXLEN 300 DELREF * f v',
       'XGROUP DESTROY s g',

@@ -26,7 +26,7 @@ import { changeStream } from "../task/run";
 import { consumerNumber, goTo, groupOfTask, loopOver, ranksBetween, spendBudget, StreamTask } from "../task/task";
 import { NOT_GIVEN, ReadRequest } from "./request";
 
-/** A probe asks for a write once the consumer's `seenTime` is this old, so that a polling consumer does not look dead. */
+/** A probe asks for a write once the consumer's `seenTime` is this old, or a polling consumer would look dead. */
 const SEEN_TIME_LAG_MS: i64 = 5000;
 
 @unmanaged

@@ -1,4 +1,4 @@
-/** What a task has found out for its reply, which it can write only after the commit: a list of an ID and two numbers. */
+/** What a task keeps for its reply, which it can write only after the commit: rows of an ID and two numbers. */
 import { EMPTY_SPAN } from "../../../base/span";
 import { insertRecord } from "../../../tree/change";
 import { Tree } from "../../../tree/header";

@@ -1,7 +1,7 @@
 /**
  * Every stream command is a task: a chain of *phases*, each a function that does a bounded piece of work and names the
- * next one. A phase that names none ends the chain, as after an error reply. So one implementation serves short and long
- * requests: run.ts goes on for as long as the step's budget lasts, and most commands end without being suspended.
+ * next one. A phase that names none ends the chain, as after an error reply. So one implementation serves short and
+ * long requests: run.ts goes on while the step's budget lasts, and most commands end without being suspended.
  */
 import { firstOf, Pair, pair, secondOf } from "../../../base/pair";
 import { frame } from "../../../command/context";
@@ -63,7 +63,7 @@ export class StreamTask extends TreeJob {
 
 /** What the running step may still spend, in the units of REPLY_BUDGET. */
 export let taskBudget: i32 = 0;
-/** Whether output may take memory beyond the reply area. Not once a change is committed or part of the reply is sent. */
+/** Whether output may take memory beyond the reply area. Not after a commit, or once part of the reply is sent. */
 let maySpill: bool = false;
 
 export function beginTaskStep(budget: i32, allowsSpill: bool): void {
