@@ -12,6 +12,8 @@ const GROUPS = new Map([
   ['list', 'Lists'],
   ['set', 'Sets'],
   ['sorted-set', 'Sorted sets'],
+  ['geo', 'Geo'],
+  ['stream', 'Streams'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],
   ['cluster', 'Cluster'],

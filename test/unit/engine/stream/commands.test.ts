@@ -69,35 +69,28 @@ it('trims approximately by nodes, which are smaller for heavy entries', async ()
 });
 
 it('emits events', async () => {
-  const stack = new Stack({ shards: 4 });
-  const [a, b] = stack.keyOfEach();
+  const stack = new Stack({ dispatch: 'ring' });
   const listener = stack.connect();
   listener.send(request('PSUBSCRIBE', '*'));
   await stack.line('CONFIG SET notify-keyspace-events Egt');
   listener.takeReplies();
   for (const [line, events] of [
-    [`XADD ${a} NOMKSTREAM 1 f v`, ''],
-    [`XADD ${a} MAXLEN 1 1 f v`, 'xadd'],
-    [`XADD ${a} MAXLEN 1 2 f v`, 'xadd,xtrim'],
-    [`XGROUP CREATE ${a} g 0`, 'xgroup-create'],
-    [`XGROUP CREATE ${b} g 0 MKSTREAM`, 'xgroup-create'],
-    [`XREADGROUP GROUP g c STREAMS ${a} ${b} > >`, 'xgroup-createconsumer,xgroup-createconsumer'],
-    [`XCLAIM ${a} g c 0 2`, ''],
-    [`XDELEX ${a} ACKED IDS 1 2`, ''],
-    [`XACKDEL ${a} g IDS 1 2`, 'xdel'],
-    [`XSETID ${a} 9`, 'xsetid'],
-    [`XGROUP SETID ${a} g $`, 'xgroup-setid'],
-    [`XGROUP DELCONSUMER ${a} g c`, 'xgroup-delconsumer'],
-    [`XGROUP DESTROY ${a} g`, 'xgroup-destroy'],
+    ['XADD a NOMKSTREAM 1 f v', ''],
+    ['XADD a MAXLEN 1 1 f v', 'xadd'],
+    ['XADD a MAXLEN 1 2 f v', 'xadd,xtrim'],
+    ['XGROUP CREATE a g 0', 'xgroup-create'],
+    ['XGROUP CREATE b g 0 MKSTREAM', 'xgroup-create'],
+    ['XREADGROUP GROUP g c STREAMS a b > >', 'xgroup-createconsumer,xgroup-createconsumer'],
+    ['XCLAIM a g c 0 2', ''],
+    ['XDELEX a ACKED IDS 1 2', ''],
+    ['XACKDEL a g IDS 1 2', 'xdel'],
+    ['XSETID a 9', 'xsetid'],
+    ['XGROUP SETID a g $', 'xgroup-setid'],
+    ['XGROUP DELCONSUMER a g c', 'xgroup-delconsumer'],
+    ['XGROUP DESTROY a g', 'xgroup-destroy'],
   ] as const) {
     await stack.line(line);
-    // A reply makes the messages before it leave.
-    listener.send(request('PING'));
-    await stack.settle();
-    const heard = listener
-      .takeReplies()
-      .slice(0, -1)
-      .map((message) => stringsOf(message)[2]?.split(':')[1]);
+    const heard = listener.takeReplies().map((message) => stringsOf(message)[2]?.split(':')[1]);
     expect(heard.join(), line).toBe(events);
   }
 });
