@@ -26,6 +26,11 @@ function slotOf(a: u64, b: u64, c: u64): u32 {
   return <u32>(h >> 53);
 }
 
+@inline
+function idAt(slot: u32): u32 {
+  return load<u16>(TABLE + (slot << 1));
+}
+
 /** Entry of a command, 0 when there is none of that name. */
 export function findCommand(name: usize, length: u32): usize {
   if (length > COMMAND_NAME_MAX) return 0;
@@ -34,7 +39,7 @@ export function findCommand(name: usize, length: u32): usize {
   const c = word(name + 16, length - 16);
   let slot = slotOf(a, b, c);
   while (true) {
-    const id: u32 = load<u16>(TABLE + (slot << 1));
+    const id = idAt(slot);
     if (id == 0) return 0;
     const entry = commandEntry(id);
     if (load<u64>(entry) == a && load<u64>(entry, 8) == b && load<u64>(entry, 16) == c) return entry;
@@ -42,12 +47,12 @@ export function findCommand(name: usize, length: u32): usize {
   }
 }
 
-/** Indexes the entry that the host has written at `commandEntry(id)`. */
+/** Indexes the entry that the host has written at `commandEntry(id)`. A new thread may do that again. */
 export function defineCommand(id: u32): void {
   assert(id > 0 && id < COMMAND_MAX);
   const entry = commandEntry(id);
   let slot = slotOf(load<u64>(entry), load<u64>(entry, 8), load<u64>(entry, 16));
-  while (load<u16>(TABLE + (slot << 1)) != 0) slot = (slot + 1) & (BUCKETS - 1);
+  while (idAt(slot) != 0 && idAt(slot) != id) slot = (slot + 1) & (BUCKETS - 1);
   store<u16>(TABLE + (slot << 1), id);
   assert(load<u16>(entry, COMMAND_ID) == id);
 }
