@@ -15,8 +15,10 @@ import {
 import { SCRATCH_UPCOMING } from "../layout/memory";
 import { RING_PAD } from "../layout/ring";
 import { entryOf, pageOf } from "../memory/pages";
+import { treeOf } from "../tree/header";
+import { prefetchRoots, queueRoot } from "../tree/prefetch";
 import { prefetchMembers, queueMember } from "../type/zset/prefetch";
-import { dictOf, isDict, treesOf } from "../value/value";
+import { dictOf, hasTrees, isDict, treesOf } from "../value/value";
 import { matches, slotAt, usedSlots } from "./bucket";
 import { bucketAt, fingerprintOf, homeIndex } from "./segment";
 import { entryOfPrefix, highOf, Root, segmentOf } from "./table";
@@ -60,6 +62,7 @@ function prefetchUpcoming(end: usize): void {
   keepLoads(sum);
   if ((types & TYPE_MASK) <= TYPE_STRING) return;
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) queueElement(load<u32>(at, 4), load<u32>(at));
+  prefetchRoots();
   prefetchQueued();
   prefetchMembers();
 }
@@ -67,6 +70,7 @@ function prefetchUpcoming(end: usize): void {
 /** In most commands on a hash or set, the second argument names an element. */
 @inline
 function queueElement(item: usize, request: usize): void {
+  if (hasTrees(item)) queueRoot(treeOf(treesOf(item), 0));
   if (typeOf(item) == TYPE_ZSET) queueMember(treesOf(item), request);
   if (!isDict(item)) return;
   const dict = dictOf(item);

@@ -54,7 +54,7 @@ export function leafSizeFor(bytes: u32): u32 {
   return (bytes + step - 1) & ~(step - 1);
 }
 
-/** Loads the lines of a node that is about to be copied, so that their cache misses overlap. Returns a dummy. */
+/** Loads a node's cache lines, so that their misses overlap. Pass the result to `keepLoads`. */
 export function touchLines(node: usize, bytes: u32): u32 {
   let sum: u32 = 0;
   for (let at: u32 = 64; at < bytes; at += 64) sum += load<u32>(node + at);
