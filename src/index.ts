@@ -3,8 +3,27 @@ export { type Reply, ReplyError } from './acceptor/in-process/reply-parser.js';
 export type { Word } from './acceptor/in-process/request-writer.js';
 export { type Config, ConfigError, type ConfigOptions } from './config/index.js';
 export type { Client, ClientOptions, ScanOptions, SetOptions } from './embed/client.js';
+export type { BlockingOptions } from './embed/connection.js';
 export { type Clock, type CreateServerOptions, createServer, type EmbeddedServer } from './embed/create-server.js';
+export type {
+  Claimed,
+  ConsumerInfo,
+  GroupInfo,
+  GroupReadOptions,
+  PendingEntry,
+  PendingOptions,
+} from './embed/group-methods.js';
 export type { FieldExpireOptions, HashGetOptions, HashSetOptions } from './embed/hash-methods.js';
+export type { ListEnd, PositionOptions } from './embed/list-methods.js';
+export type { Bound, CombineOptions, RangeOptions, Scored, ScoreOptions, Scores } from './embed/sorted-set-methods.js';
 export type { Span } from './embed/span.js';
-export type { Key, MatchOptions, Pairs, Value } from './embed/words.js';
+export type {
+  AddOptions,
+  EntryRange,
+  ReadEntry,
+  ReadOptions,
+  StreamEntry,
+  TrimOptions,
+} from './embed/stream-methods.js';
+export type { Key, Keys, MatchOptions, Pairs, Value, WaitOptions } from './embed/words.js';
 export { VERSION } from './version.js';

@@ -1,6 +1,6 @@
 /** The client of an embedded server. This file has the methods for strings and keys; it inherits the others. */
 import type { Word } from '../acceptor/in-process/request-writer.js';
-import { SetMethods } from './set-methods.js';
+import { GroupMethods } from './group-methods.js';
 import { msOf, type Span } from './span.js';
 import {
   type ExpiryOptions,
@@ -28,7 +28,7 @@ export interface ScanOptions extends MatchOptions {
   readonly type?: string;
 }
 
-export class Client extends SetMethods {
+export class Client extends GroupMethods {
   get(key: Key): Promise<string | null> {
     return this.call('GET', key);
   }

@@ -1,15 +1,21 @@
 /** The base class of the embedded client: runs any command. Each subclass adds the methods of one data type. */
 import type { Reply } from '../acceptor/in-process/reply-parser.js';
 import type { Word } from '../acceptor/in-process/request-writer.js';
-import type { MatchOptions } from './words.js';
+import type { MatchOptions, WaitOptions } from './words.js';
 
-/** The transport: an in-process client (acceptor/in-process/client.ts). */
+/** See transport.ts. */
 interface Caller {
   call(words: readonly Word[], wantsBytes?: boolean): Promise<Reply>;
+  wait(words: readonly Word[] | Promise<readonly Word[]>, wantsBytes: boolean, signal?: AbortSignal): Promise<Reply>;
   ready(): Promise<void>;
   readonly pending: number;
   readonly isClosed: boolean;
   close(): Promise<void>;
+}
+
+export interface BlockingOptions extends Pick<WaitOptions, 'signal'> {
+  /** Returns strings as `Buffer`s. */
+  readonly bytes?: boolean;
 }
 
 export class Connection implements AsyncDisposable {
@@ -29,6 +35,11 @@ export class Connection implements AsyncDisposable {
     return this.#client.call(words, true) as Promise<T>;
   }
 
+  /** Runs a command that may wait for keys, such as BLMOVEM, without delaying other calls. See `WaitOptions`. */
+  callBlocking<T extends Reply = Reply>(words: readonly Word[], options: BlockingOptions = {}): Promise<T | null> {
+    return this.#client.wait(words, options.bytes === true, options.signal) as Promise<T | null>;
+  }
+
   /** Backpressure: resolves when there is capacity for more calls, which is at once unless many are pending. */
   ready(): Promise<void> {
     return this.#client.ready();
@@ -43,7 +54,7 @@ export class Connection implements AsyncDisposable {
     return this.#client.isClosed;
   }
 
-  /** Closes the connection once all calls have been answered. */
+  /** Ends all waits for keys, and closes the client once all calls have been answered. */
   close(): Promise<void> {
     return this.#client.close();
   }
@@ -55,6 +66,11 @@ export class Connection implements AsyncDisposable {
   /** Like `call`, for commands that may have more words than fit on the stack. */
   protected callWords<T extends Reply = Reply>(words: readonly Word[]): Promise<T> {
     return this.#client.call(words) as Promise<T>;
+  }
+
+  /** Like `callBlocking`, for words that depend on earlier replies. */
+  protected wait(words: Promise<readonly Word[]>, signal: AbortSignal | undefined): Promise<Reply> {
+    return this.#client.wait(words, false, signal);
   }
 
   /** Yields each reply of a scan. The cursor goes after `head`. */

@@ -2,7 +2,7 @@
  * `createServer`: a server inside a program or a test. It installs no signal handlers, never exits the process, and
  * prints nothing by default.
  */
-import { InProcessClient } from '../acceptor/in-process/client.js';
+
 import {
   ANY,
   type Config,
@@ -18,6 +18,7 @@ import { type Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { KeepAlive } from './keep-alive.js';
 import { msOf, type Span } from './span.js';
+import { Transport } from './transport.js';
 
 /**
  * The command line's options in camelCase: `maxmemoryPolicy`, `httpPort`. Values are typed, or strings as on the
@@ -163,7 +164,7 @@ class Embedded implements EmbeddedServer {
   client(options: ClientOptions = {}): Client {
     if (this.#server.parts.isStopping()) throw new Error('the server is closed');
     const onBusy = (isBusy: boolean) => this.#alive.need(isBusy);
-    return new Client(new InProcessClient(this.#server.parts, { ...options, onBusy }));
+    return new Client(new Transport(this.#server.parts, { ...options, onBusy }));
   }
 
   async close(): Promise<void> {

@@ -13,7 +13,10 @@ import { Problem } from './problem.js';
 import { SERVER, type Target } from './target.js';
 
 export const METHODS = 'GET, HEAD, PUT, POST, DELETE, PATCH, OPTIONS';
-const EXPOSED = 'ETag, Location, Content-Range, Accept-Ranges, Ringshard-TTL, Ringshard-Type';
+const EXPOSED = [
+  'ETag, Location, Link, Content-Range, Accept-Ranges',
+  'Ringshard-TTL, Ringshard-Type, Ringshard-Length, Ringshard-Entry',
+].join(', ');
 const PREFLIGHT_SECONDS = '600';
 const PUBLIC_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', '/healthz']);
 const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);

@@ -41,6 +41,7 @@ export class Sleepers {
     // As in Redis, a client that has closed its sending side counts as gone.
     const hasLeft = client.isGone || (sender.ended && sender.socket.inProcess !== true);
     if (hasLeft && !client.isGone) sender.endAfterReply();
+    if (!client.mayBlock) this.#interrupt(call, 'timeout');
     if (hasLeft || call.lastAnswer !== undefined) {
       this.#events.end(call, call.lastAnswer ?? NO_REPLY);
       return;

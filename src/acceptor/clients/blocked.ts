@@ -78,6 +78,12 @@ export class Blocked {
     return this.#waiting.get(client)?.[0]?.reason !== 'pause' && this.end(client, how);
   }
 
+  /** Ends a client's wait for keys as a timeout would, and also those that it has requested but not yet begun. */
+  forbid(client: Client): void {
+    client.mayBlock = false;
+    if (this.#waiting.get(client)?.[0]?.reason === 'keys') this.end(client, 'timeout');
+  }
+
   /** Unblocks all clients blocked for `reason`, oldest first. */
   endAll(reason: BlockReason): void {
     const clients = [...this.#waiting].filter(([, [first]]) => first?.reason === reason).map(([client]) => client);

@@ -12,9 +12,10 @@ import { type Reply, ReplyError, ReplyParser } from './reply-parser.js';
 import { RequestWriter, type Word } from './request-writer.js';
 
 interface Call {
-  readonly resolve: (reply: Reply) => void;
-  readonly reject: (error: Error) => void;
+  resolve: (reply: Reply) => void;
+  reject: (error: Error) => void;
   readonly wantsBytes: boolean;
+  answered?: Promise<void>;
 }
 
 export interface InProcessClientOptions {
@@ -164,6 +165,18 @@ export class InProcessClient {
   ready(): Promise<void> {
     if (!this.#isFull || this.isClosed) return Promise.resolve();
     return new Promise((resolve) => this.#onDrained.push(resolve));
+  }
+
+  /** Resolves when the calls made so far have been answered or have failed. */
+  protected answered(): Promise<void> {
+    const last = this.#calls.at(-1);
+    if (last === undefined) return Promise.resolve();
+    last.answered ??= new Promise((done) => {
+      const { resolve, reject } = last;
+      last.resolve = (reply) => done(resolve(reply));
+      last.reject = (error) => done(reject(error));
+    });
+    return last.answered;
   }
 
   #drained(): void {

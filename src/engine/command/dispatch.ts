@@ -42,7 +42,7 @@ import { getset, psetex, set, setex, setnx } from "../type/string/put";
 import { msetex, msetnx } from "../type/string/put-many";
 import { append, getrange, setrange } from "../type/string/range";
 import { dispatchZset } from "../type/zset/dispatch";
-import { editCommand } from "../value/edit-list";
+import { editCommand } from "../type/edit/command";
 import { array, bulk, integer, text } from "../wire/resp";
 import { activeExpireCommand, configCommand } from "./configure";
 import { argc, argData, argLength, command, firstArg } from "./context";

@@ -2,6 +2,7 @@
 
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
+import { collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
@@ -17,8 +18,6 @@ import { writeElements } from './element-replies.js';
 import { BatchEnvelope, Operation } from './schemas.js';
 
 type BatchOperation = z.infer<typeof Operation>;
-
-const READS = { string: 'GET', hash: 'HGETALL', set: 'SMEMBERS' } as const;
 
 /** Runs the operations in `body` and returns the response body. */
 export async function runBatch(
@@ -68,7 +67,10 @@ function* requestsOf(operations: readonly BatchOperation[], encoding: Encoding):
 
 function wordsOf(operation: BatchOperation, encoding: Encoding): Word[] {
   const key = wordOf(operation.key, encoding);
-  if (operation.op === 'get') return [READS[operation.type], key];
+  if (operation.op === 'get') {
+    const type = collectionTypeOf(operation.type);
+    return type === undefined ? ['GET', key] : [type.read.name, key, ...type.all];
+  }
   if (operation.op === 'delete') return ['DEL', key];
   const { value, ttl, onlyIf } = operation;
   const words: Word[] = ['SET', key, wordOf(value, encoding)];
@@ -90,20 +92,22 @@ function* responseOf(
       text.error(outcome.reason);
       return;
     }
-    const { op } = operations[i] as BatchOperation;
+    const operation = operations[i] as BatchOperation;
+    const { op } = operation;
     if (op !== 'get') {
       text.add(JSON.stringify(op === 'set' ? { set: outcome.value !== null } : { deleted: outcome.value === 1 }));
       return;
     }
     text.add('{"value":');
-    yield* writeValue(text, outcome.value, encoding);
+    yield* writeValue(text, operation.type, outcome.value, encoding);
     text.add('}');
   });
   text.add('}');
   return text;
 }
 
-function writeValue(text: JsonText, value: Reply, encoding: Encoding): Steps<void> {
-  if (!(value instanceof Map || value instanceof Set)) return text.reply(value, encoding);
-  return writeElements(text, value.size === 0 ? null : value, encoding);
+function writeValue(text: JsonText, type: string, value: Reply, encoding: Encoding): Steps<void> {
+  if (type === 'string') return text.reply(value, encoding);
+  const size = Array.isArray(value) ? value.length : (value as Set<Reply>).size;
+  return writeElements(text, size === 0 ? null : value, encoding, type);
 }

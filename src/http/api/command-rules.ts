@@ -1,4 +1,7 @@
-/** Which commands are allowed over HTTP. Requests share connections, so none may block one or change its state. */
+/**
+ * Which commands are allowed over HTTP. Requests share connections, so none may block one or change its state. BLPOP
+ * and its like are allowed, because the server's own clients get null instead of waiting (`Client.mayBlock`).
+ */
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
@@ -45,7 +48,7 @@ export function checkCommand(words: readonly Word[], mayWrite: boolean): void {
   const sub = container?.subcommands.size ? subcommandByName(container, keywordOf(words[1])) : undefined;
   const command = sub ?? container;
   const names = [name, ...(sub === undefined ? [] : [sub.name])];
-  if (names.some((known) => CONNECTION_COMMANDS.has(known)) || command?.flags.has('blocking')) {
+  if (names.some((known) => CONNECTION_COMMANDS.has(known))) {
     throw new Problem(
       422,
       `${names.at(-1)?.replace('|', ' ')} is about a connection, and HTTP requests have none of their own`,

@@ -13,9 +13,7 @@ const Key = z.string().openapi({
 });
 const ValueQuery = z.object({
   db: Database,
-  encoding: Encoding.unwrap()
-    .optional()
-    .openapi({ description: 'Only for hashes and sets: how elements are written.' }),
+  encoding: Encoding.unwrap().optional().openapi({ description: 'Not for strings: how elements are written.' }),
 });
 const WriteQuery = ValueQuery.extend({
   type: ValueType,
@@ -23,6 +21,16 @@ const WriteQuery = ValueQuery.extend({
     .string()
     .optional()
     .openapi({ description: 'Seconds, a duration such as 500ms or 1h, or keep (unchanged).', example: '1h' }),
+});
+const PatchQuery = WriteQuery.extend({
+  type: ValueType.unwrap().optional().openapi({ description: 'The expected type. A missing collection is created.' }),
+});
+const ReadQuery = ValueQuery.extend({
+  offset: z.int().optional().openapi({ description: 'list, zset: elements to skip; if negative, from the end.' }),
+  limit: z.int().min(1).optional().openapi({ description: 'list, zset, stream: the most elements to return.' }),
+  min: z.string().optional().openapi({ description: 'zset, stream: the lowest score or ID; exclusive after (.' }),
+  max: z.string().optional().openapi({ description: 'zset, stream: the highest score or ID; exclusive after (.' }),
+  order: z.enum(['asc', 'desc']).optional().openapi({ description: 'zset, stream: by score or ID.' }),
 });
 const DatabaseQuery = z.object({ db: Database });
 const params = z.object({ key: Key });
@@ -38,9 +46,27 @@ const ReadHeaders = IfMatch.extend({
 
 const ETAG = { ETag: { description: 'A hash of the value.', schema: { type: 'string' } } } as const;
 
+const WRITTEN = {
+  ...ETAG,
+  'Ringshard-Entry': { description: 'The ID of the last stream entry added.', schema: { type: 'string' } },
+} as const;
+
+const FORMS =
+  'A hash is an object, a set or list an array of strings, a zset an array of {"member", "score"}, ' +
+  'and a stream an array of {"id", "fields"}.';
+const PATCHES =
+  'A document, hash or zset takes a merge patch; null removes. A set takes {"add": [], "remove": []}. ' +
+  'A list takes {"set": {"0": "a"}, "remove": [], "prepend": [], "append": [], "trim": [0, 99]}. ' +
+  'A stream takes {"remove": ["1-0"], "append": [{"fields": {"a": "b"}}], "maxLength": 1000}.';
+
 const READ = {
   ...ETAG,
-  'Ringshard-Type': { description: 'hash or set; absent for a string.', schema: { type: 'string' } },
+  'Ringshard-Type': {
+    description: 'hash, set, list, zset or stream; absent for a string.',
+    schema: { type: 'string' },
+  },
+  'Ringshard-Length': { description: 'Elements in the whole collection.', schema: { type: 'integer' } },
+  Link: { description: 'The next page, as rel="next".', schema: { type: 'string' } },
   'Ringshard-TTL': { description: 'Seconds until the key expires.', schema: { type: 'number' } },
 } as const;
 
@@ -48,16 +74,16 @@ type Responses = RouteConfig['responses'];
 
 export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegistry'>, problems: Responses): void {
   const value = { required: true, content: VALUE };
-  const done = { 204: { description: 'Done.', headers: ETAG }, ...problems };
+  const done = { 204: { description: 'Done.', headers: WRITTEN }, ...problems };
   const routes: Omit<RouteConfig, 'tags'>[] = [
     {
       method: 'get',
       path: '/v1/keys/{key}',
       summary: 'The value of a key',
-      request: { params, query: ValueQuery, headers: ReadHeaders },
+      request: { params, query: ReadQuery, headers: ReadHeaders },
       responses: {
         200: {
-          description: 'A string as bytes or JSON (Accept), a hash as an object, a set as an array.',
+          description: `A string as bytes or JSON (Accept). ${FORMS}`,
           headers: READ,
           content: VALUE,
         },
@@ -70,35 +96,36 @@ export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegi
       method: 'head',
       path: '/v1/keys/{key}',
       summary: 'Length and tag of the value',
-      request: { params, query: ValueQuery, headers: IfMatch },
+      request: { params, query: ReadQuery, headers: IfMatch },
       responses: { 200: { description: 'The key exists.', headers: READ }, ...problems },
     },
     {
       method: 'put',
       path: '/v1/keys/{key}',
       summary: 'Sets a key',
+      description: `${FORMS} A zset may also be an object of scores. An entry without an id gets one.`,
       request: { params, query: WriteQuery, headers: IfMatch, body: value },
-      responses: { 201: { description: 'The key is new.', headers: ETAG }, ...done },
+      responses: { 201: { description: 'The key is new.', headers: WRITTEN }, ...done },
     },
     {
       method: 'post',
       path: '/v1/keys/{key}',
       summary: 'Sets a key that must be new',
       request: { params, query: WriteQuery, body: value },
-      responses: { 201: { description: 'The key is new.', headers: ETAG }, ...problems },
+      responses: { 201: { description: 'The key is new.', headers: WRITTEN }, ...problems },
     },
     {
       method: 'patch',
       path: '/v1/keys/{key}',
-      summary: 'Changes members of a JSON document, hash or set',
-      description: 'A document or hash takes a merge patch; null removes. A set takes {"add": [], "remove": []}.',
+      summary: 'Changes parts of a JSON document or collection',
+      description: PATCHES,
       request: {
         params,
-        query: ValueQuery,
+        query: PatchQuery,
         headers: IfMatch,
         body: { required: true, content: { [MERGE_PATCH]: { schema: {} } } },
       },
-      responses: done,
+      responses: { 201: { description: 'The key is new.', headers: WRITTEN }, ...done },
     },
     {
       method: 'delete',

@@ -15,11 +15,18 @@ export const ProblemDocument = z
 export const Encoding = z.enum(['utf8', 'base64']).default('utf8').openapi({
   description: 'How keys and values are written in JSON. Bytes that are not valid UTF-8 need base64.',
 });
-export const ValueType = z.enum(['string', 'hash', 'set']).default('string').openapi({
-  description: 'The type of the value. In JSON, a hash is an object and a set is an array.',
+export const ValueType = z.enum(['string', 'hash', 'set', 'list', 'zset', 'stream']).default('string').openapi({
+  description: 'The type of the value. In JSON, a hash is an object and the other collections are arrays.',
 });
+const ScoredMember = z
+  .object({ member: z.string(), score: z.union([z.number(), z.enum(['Infinity', '-Infinity'])]) })
+  .openapi('ScoredMember');
+const Fields = z.record(z.string(), z.string());
+const StreamEntry = z
+  .object({ id: z.string().openapi({ example: '1700000000000-0' }), fields: Fields })
+  .openapi('StreamEntry');
 const FallbackEncoding = z.literal('base64').optional().openapi({
-  description: 'Present if this result is in base64 because a hash or set has bytes that are not UTF-8.',
+  description: 'Present if this result is in base64 because an element has bytes that are not UTF-8.',
 });
 const Ttl = z.union([z.number().positive(), z.string()]).openapi({
   description: 'Time to live: seconds, or a duration such as 500ms, 10s or 1h.',
@@ -60,10 +67,10 @@ export const BatchResponse = z
       z.object({
         encoding: FallbackEncoding,
         value: z
-          .union([z.string(), z.record(z.string(), z.string()), z.array(z.string())])
+          .union([z.string(), Fields, z.array(z.string()), z.array(ScoredMember), z.array(StreamEntry)])
           .nullable()
           .optional()
-          .openapi({ description: 'For get: null if the key does not exist.' }),
+          .openapi({ description: 'For get: null for a missing key or an empty stream.' }),
         set: z.boolean().optional().openapi({ description: 'For set: false if onlyIf was not met.' }),
         deleted: z.boolean().optional().openapi({ description: 'For delete: whether the key existed.' }),
         error: CommandError.optional(),

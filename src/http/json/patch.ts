@@ -18,6 +18,8 @@ export const DELETES = 2;
 
 /** Parallel arrays over all values outside JSON arrays. Index 0 is the root; the others are object members. */
 export interface Patch {
+  /** The patch as it was sent, without the earlier ones of duplicate members. */
+  readonly source: Buffer;
   /** The patch without whitespace and null members. */
   readonly text: Buffer;
   readonly names: Names;
@@ -49,7 +51,7 @@ class PatchReader implements Patch, Visitor {
   readonly firsts = new IntList();
   readonly nexts = new IntList();
   hasDuplicates = false;
-  readonly #bytes: Buffer;
+  readonly source: Buffer;
   readonly #writer: JsonWriter;
   /** Offsets of the names in the input. */
   readonly #inputOffsets = new IntList();
@@ -63,7 +65,7 @@ class PatchReader implements Patch, Visitor {
   #checkpoint: number | undefined;
 
   constructor(bytes: Buffer) {
-    this.#bytes = bytes;
+    this.source = bytes;
     this.#writer = new JsonWriter(bytes.length);
     this.names = new Names(bytes);
     // The root has no name. With NONE as its parent, no lookup finds it.
@@ -112,13 +114,13 @@ class PatchReader implements Patch, Visitor {
 
   name(start: number, end: number): void {
     if (this.#lists.depth !== 0) {
-      this.#writer.name(this.#bytes, start, end);
+      this.#writer.name(this.source, start, end);
       return;
     }
     this.#checkpoint = this.#writer.checkpoint;
     const object = this.#open.last;
     const before = this.#add(object, start, end);
-    this.#writer.name(this.#bytes, start, end);
+    this.#writer.name(this.source, start, end);
     // Skip the comma that may precede the name.
     this.starts.set(this.#next, this.#writer.length - 1 - (end - start));
     if (this.#last.last === NONE) this.firsts.set(object, this.#next);
@@ -126,11 +128,11 @@ class PatchReader implements Patch, Visitor {
     this.#last.last = this.#next;
     if (before === NONE) return;
     this.hasDuplicates = true;
-    markHole(this.#bytes, this.#inputOffsets.get(before), this.#inputOffsets.get(this.nexts.get(before)));
+    markHole(this.source, this.#inputOffsets.get(before), this.#inputOffsets.get(this.nexts.get(before)));
   }
 
   string(start: number, end: number): void {
-    this.#writer.value(this.#bytes, start, end);
+    this.#writer.value(this.source, start, end);
     if (this.#lists.depth !== 0) return;
     this.values.set(this.#next, this.#writer.length - (end - start));
     this.ends.set(this.#next, this.#writer.length);
@@ -138,7 +140,7 @@ class PatchReader implements Patch, Visitor {
 
   scalar(start: number, end: number): void {
     this.string(start, end);
-    if (this.#lists.depth !== 0 || this.#checkpoint === undefined || this.#bytes[start] !== N) return;
+    if (this.#lists.depth !== 0 || this.#checkpoint === undefined || this.source[start] !== N) return;
     this.kinds.set(this.#next, DELETES);
     this.#writer.rewind(this.#checkpoint);
   }

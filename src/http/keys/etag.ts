@@ -2,7 +2,7 @@
 
 import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import type { DictType } from '../../acceptor/commands/multi-shard/dict-types.js';
+import type { CollectionType } from '../../acceptor/commands/multi-shard/collection-types.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';
@@ -42,8 +42,8 @@ export function jsonTagOf(etag: string | undefined): string | undefined {
   return etag?.replace(/"$/, '-json"');
 }
 
-/** The ETag of a hash or set, given the digest of its elements. Undefined if it has none. */
-export function dictTagOf({ name }: DictType, digest: Uint8Array | undefined): string | undefined {
+/** The ETag of a collection, given the digest of its elements. Undefined if it has none. */
+export function collectionTagOf({ name }: CollectionType, digest: Uint8Array | null | undefined): string | undefined {
   return digest?.byteLength ? `"${name}-${Buffer.from(digest).toString('base64url')}"` : undefined;
 }
 

@@ -9,8 +9,9 @@ import { Problem } from '../problem.js';
 import { checkParameters } from '../target.js';
 import { formOf } from './accept.js';
 import { etagInSlices, isNotModified, jsonTagOf, TAGGED_MAX } from './etag.js';
-import { getDict } from './get-dict.js';
+import { getCollection } from './get-collection.js';
 import type { KeyRequest } from './key-request.js';
+import { checkPageParameters, PAGE_PARAMETERS } from './page.js';
 import { requestedEncoding } from './parameters.js';
 import { type ByteRange, rangeOf } from './range.js';
 
@@ -27,7 +28,7 @@ const TRIES = 3;
 
 export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
   const { req, query, client, key } = request;
-  checkParameters(query, 'db', 'encoding');
+  if (query !== undefined) checkParameters(query, 'db', 'encoding', ...PAGE_PARAMETERS);
   const { headers, method } = req;
   const form = formOf(headers.accept);
   if (form === undefined) throw new Problem(406, 'a value can be had as application/octet-stream or application/json');
@@ -37,11 +38,13 @@ export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
       const [length, ttlMs] = await Promise.all([client.call(['STRLEN', key]), client.call(['PTTL', key])]);
       if ((length as number) > TAGGED_MAX) {
         if (form === 'json') throw tooLongForJson();
+        checkPageParameters(query, 'string');
         return sendLong(request, length as number, ttlMs as number);
       }
     }
     const [value, ttlMs] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
     if (value === null) throw notFound();
+    checkPageParameters(query, 'string');
     await send(request, value as Buffer, ttlMs as number, form === 'json', wantsPart);
   } catch (error) {
     return getOtherType(request, error, attempt);
@@ -51,7 +54,7 @@ export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
 /** Continues after reading the key as a string has failed. */
 async function getOtherType(request: KeyRequest, error: unknown, attempt: number): Promise<void> {
   if (!(error instanceof ReplyError) || error.code !== 'WRONGTYPE') throw error;
-  if (await getDict(request, requestedEncoding(request.query))) return;
+  if (await getCollection(request, requestedEncoding(request.query))) return;
   if (attempt === TRIES) throw new Problem(503, 'the type of the key keeps changing', { 'Retry-After': '1' });
   return getKey(request, attempt + 1);
 }

@@ -1,14 +1,15 @@
-/** The query parameters for hashes and sets. Invalid values get 400. */
-import { type DictType, dictTypeOf } from '../../acceptor/commands/multi-shard/dict-types.js';
+/** The query parameters for collections. Invalid values get 400. */
+import { type CollectionType, collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 
 /** `?type=`. Undefined for a string, which is the default. */
-export function requestedType(query: URLSearchParams | undefined): DictType | undefined {
+export function requestedType(query: URLSearchParams | undefined): CollectionType | undefined {
   const name = query?.get('type') ?? 'string';
   if (name === 'string') return undefined;
-  const type = dictTypeOf(name);
-  if (type === undefined) throw new Problem(400, `unknown type '${name}': expected string, hash or set`);
+  const type = collectionTypeOf(name);
+  if (type === undefined)
+    throw new Problem(400, `unknown type '${name}': expected string, hash, set, list, zset or stream`);
   return type;
 }
 
@@ -21,5 +22,5 @@ export function requestedEncoding(query: URLSearchParams | undefined): Encoding 
 
 /** For writes of strings, which would store base64 without decoding it. */
 export function refuseEncoding(query: URLSearchParams | undefined): void {
-  if (query?.has('encoding')) throw new Problem(400, "the parameter 'encoding' applies only to hashes and sets");
+  if (query?.has('encoding')) throw new Problem(400, "the parameter 'encoding' does not apply to a string");
 }

@@ -3,24 +3,24 @@
  * response is written here. ETag conditions go through acceptor/commands/multi-shard/compare-and-set.ts to be atomic.
  */
 
+import { type CollectionType, collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
 import {
   assertAllowed,
   type Change,
   compareAndSet,
   KEEP_EXPIRY,
 } from '../../acceptor/commands/multi-shard/compare-and-set.js';
-import { type DictType, dictTypeOf } from '../../acceptor/commands/multi-shard/dict-types.js';
 import type { Held } from '../../acceptor/commands/multi-shard/hold-keys.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { mediaTypeOf, readBody } from '../body.js';
-import { readEdits } from '../json/edits.js';
+import { readEdits } from '../json/edits/read.js';
 import { walkJson, withoutBom } from '../json/walk.js';
 import { Problem } from '../problem.js';
 import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
-import { conditionOf, dictTagOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
+import { collectionTagOf, conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
 import { notFound } from './get.js';
 import type { KeyRequest } from './key-request.js';
 import { locationHeader } from './location.js';
@@ -38,7 +38,7 @@ export async function putKey(request: KeyRequest): Promise<void> {
   const type = requestedType(query);
   if (type !== undefined) {
     const check = (held: Held) => checkConditions(request.context.server, held, ifMatch, ifNone);
-    return putDict(request, type, hasTags(ifMatch, ifNone), check);
+    return putCollection(request, type, hasTags(ifMatch, ifNone), check);
   }
   const ttl = query?.get('ttl');
   const words = ttlWords(ttl);
@@ -57,7 +57,7 @@ export async function putKey(request: KeyRequest): Promise<void> {
   sendStored(request, existed === 1, headers);
 }
 
-function sendStored(request: KeyRequest, existed: boolean, headers: Record<string, string>): void {
+export function sendStored(request: KeyRequest, existed: boolean, headers: Record<string, string>): void {
   if (existed) sendEmpty(request.res, 204, headers);
   else sendEmpty(request.res, 201, { ...locationHeader(request), ...headers });
 }
@@ -67,10 +67,10 @@ export function hasTags(ifMatch: TagCondition | undefined, ifNone: TagCondition 
   return typeof ifMatch === 'object' || typeof ifNone === 'object';
 }
 
-/** Replaces the key with the hash or set in the body, unless `check` throws. */
-async function putDict(
+/** Replaces the key with the collection in the body, unless `check` throws. */
+async function putCollection(
   request: KeyRequest,
-  type: DictType,
+  type: CollectionType,
   needsTag: boolean,
   check: (held: Held) => void | Promise<void>,
 ): Promise<void> {
@@ -84,13 +84,14 @@ async function putDict(
   const body = await readBody(req, Math.min(httpBodyLimit, httpJsonLimit), server);
   const edits = await server.slices.run(readEdits(body, type, 'value', requestedEncoding(query)));
   let existed = false;
-  await compareAndSet(server, request, needsTag ? 'digest' : 'type', async (held): Promise<Change> => {
+  const reads = needsTag ? 'digest' : 'type';
+  const [, entryId] = await compareAndSet(server, request, reads, async (held): Promise<Change> => {
     await check(held);
     existed = held.type !== 0;
     const expiry = lifetime === undefined ? 0 : server.now() + lifetime;
     return { kind: 'replace', edits, expiry: ttl === 'keep' ? KEEP_EXPIRY : expiry };
   });
-  sendStored(request, existed, {});
+  sendStored(request, existed, entryId === null ? {} : { 'Ringshard-Entry': entryId });
 }
 
 /**
@@ -138,8 +139,8 @@ function expiryOf(ttl: string | null | undefined, held: Held, now: number): numb
 }
 
 function tagOfHeld(server: SchedulingParts, held: Held): ReturnType<typeof etagInSlices> {
-  const type = dictTypeOf(held.type);
-  return type === undefined ? etagInSlices(server, held.value) : dictTagOf(type, held.value);
+  const type = collectionTypeOf(held.type);
+  return type === undefined ? etagInSlices(server, held.value) : collectionTagOf(type, held.value);
 }
 
 /** Throws 412 if the current value does not meet the conditions. */
@@ -169,7 +170,7 @@ export async function createKey(request: KeyRequest): Promise<void> {
   if (conditionOf(req.headers['if-match'], 'If-Match') !== undefined) throw new Problem(412, FAILED);
   const type = requestedType(query);
   if (type !== undefined) {
-    return putDict(request, type, false, (held) => {
+    return putCollection(request, type, false, (held) => {
       if (held.type !== 0) throw alreadyExists(ifNone);
     });
   }

@@ -44,8 +44,10 @@ const SHARD_COLUMNS = [
   'Busy',
 ];
 
+const TEXT_COLUMNS = ['Key', 'Value', 'Command', 'Node', 'Role', 'State', 'Clients', 'Consumer'];
+
 function table(id: string, columns: readonly string[]): string {
-  const isText = (column: string) => ['Key', 'Value', 'Command', 'Node', 'Role', 'State', 'Clients'].includes(column);
+  const isText = (column: string) => TEXT_COLUMNS.includes(column);
   const head = columns.map((column) => `<th scope="col"${isText(column) ? ' class="text"' : ''}>${column}</th>`);
   return `<div class="scroll"><table><thead><tr>${head.join('')}</tr></thead><tbody id="${id}"></tbody></table></div>`;
 }
@@ -62,7 +64,9 @@ const BROWSER = `<div><h2>Keys</h2><section class="card">
 <input id="db" class="db" aria-label="Database" title="Database" type="number" min="0" value="0"><button>Search</button></form>
 <div class="scroll"><ul class="keys" id="keys"></ul></div>
 <p class="buttons"><button id="more" type="button" disabled>More</button><button id="new" type="button" hidden>New string</button>
-<button id="new-hash" type="button" hidden>New hash</button><button id="new-set" type="button" hidden>New set</button></p>
+<button id="new-hash" type="button" hidden>New hash</button><button id="new-set" type="button" hidden>New set</button>
+<button id="new-list" type="button" hidden>New list</button><button id="new-zset" type="button" hidden>New sorted set</button>
+<button id="new-stream" type="button" hidden>New stream</button></p>
 </section></div>`;
 
 const ELEMENTS = `<div id="elements" hidden>
@@ -78,19 +82,34 @@ const ELEMENT = `<form id="element" class="edit" hidden><label>Key <input id="el
 <label>Seconds to live of the field <input id="element-ttl" inputmode="decimal" placeholder="for ever" autocomplete="off"></label>
 <p class="buttons"><button id="element-save">Save</button><button id="element-remove" type="button">Remove</button><button id="element-cancel" type="button">Close</button></p></form>`;
 
+const ORDERED = `<div id="ordered" hidden>
+<form id="ordered-search"><input id="ordered-target" autocomplete="off" autocapitalize="off" spellcheck="false"><button>Go</button>
+<select id="ordered-order" aria-label="Order"><option></option><option></option></select></form>
+${table('ordered-rows', [])}
+<p class="buttons"><button id="ordered-previous" type="button">Previous</button><button id="ordered-next" type="button">Next</button><button id="ordered-refresh" type="button">Refresh</button><span class="muted" id="ordered-range" aria-live="polite"></span></p></div>`;
+
+const ITEM = `<form id="item" class="edit" hidden><h3 id="item-title"></h3><div id="item-inputs"></div>
+<p class="buttons"><button id="item-save">Save</button><button id="item-more" type="button">Add field</button><button id="item-remove" type="button">Remove</button><button id="item-cancel" type="button">Close</button></p></form>`;
+
+const GROUPS = `<div id="groups" hidden><h3>Consumer groups</h3>
+${table('group-rows', ['Group', 'Consumers', 'Pending', 'Lag', 'Last delivered'])}
+<div id="group" hidden><h3 id="group-title"></h3>${table('consumer-rows', ['Consumer', 'Pending', 'Idle'])}
+${table('pending-rows', ['Oldest pending', 'Consumer', 'Idle', 'Deliveries'])}</div>
+<p class="buttons" id="group-actions"><button id="group-add" type="button">Add group</button><button id="group-edit" type="button">Edit group</button></p></div>`;
+
 const VALUE = `<div><h2>Value</h2><section class="card">
 <p class="muted" id="facts" aria-live="polite">Choose a key.</p>
 <fieldset id="views" hidden><legend>Shown as</legend>${views.join('')}</fieldset>
 <pre id="value" tabindex="0" role="region" aria-label="Value"></pre>
-${ELEMENTS}
+${ELEMENTS}${ORDERED}
 <p class="buttons" id="actions" hidden><button id="element-add" type="button"></button><button id="edit-button" type="button">Edit</button><button id="delete" type="button">Delete</button></p>
 <form id="edit" class="edit" hidden><label>Key <input id="edit-key" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
 <label>Value <textarea id="edit-value" rows="8" autocapitalize="off" spellcheck="false"></textarea></label>
 <label class="line"><input id="edit-hex" type="checkbox"> written as hexadecimal bytes</label>
 <label>Seconds to live <input id="edit-ttl" inputmode="decimal" placeholder="for ever" autocomplete="off"></label>
 <p class="buttons"><button>Save</button><button id="cancel" type="button">Cancel</button></p></form>
-${ELEMENT}
-<p id="outcome" role="status"></p></section></div>`;
+${ELEMENT}${ITEM}
+<p id="outcome" role="status"></p>${GROUPS}</section></div>`;
 
 const COMMAND = `<h2>Command</h2>
 <section class="card"><form id="command"><input id="line" aria-label="Command" placeholder="GET key, INFO memory, SLOWLOG GET" autocomplete="off" autocapitalize="off" spellcheck="false">

@@ -53,7 +53,10 @@ textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; background: 
 .edit .buttons { margin: 0; } #outcome { margin: 8px 0 0; color: var(--muted); } #outcome:empty { display: none; }
 td .key { border: 0; background: none; padding: 0; color: var(--blue); text-align: left; overflow-wrap: anywhere; } td .key:hover { text-decoration: underline; }
 td.text { min-width: 9em; } #slow td.text { width: 75%; }
-#elements.set th + th { display: none; } #element-range { align-self: center; }
+#elements.set th + th { display: none; } #element-range, #ordered-range { align-self: center; }
+#ordered td { vertical-align: top; } #ordered td.text { width: 100%; } #ordered time { display: block; } #ordered .field { margin-right: 10px; }
+#groups h3 { margin-top: 16px; } #group .scroll + .scroll { margin-top: 8px; }
+#item-inputs { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 8px; } #item-inputs label:not(.line) { grid-column: 1; }
 [hidden] { display: none !important; }
 footer { height: 30px; }
 `;

@@ -1,36 +1,10 @@
 /** Hashes and sets over HTTP. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { type HttpOptions, type HttpServer, startHttpServer, useHttpServer } from '../../support/http-server.js';
+import { describe, expect, it } from 'vitest';
+import { type HttpOptions, useHttpServer } from '../../support/http-server.js';
+import { requests, start, withLog } from './key-requests.js';
 
-const root = mkdtempSync(join(tmpdir(), 'ringshard-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
-const withLog = (): HttpOptions => ({ appendonly: true, appendfsync: 'no', dir: mkdtempSync(join(root, 'log-')) });
 const fields = (count: number, value: string) =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`f${i}`, value]));
-
-function requests(http: () => HttpServer) {
-  const ask = (method: string, key: string, body?: unknown, headers: Record<string, string> = {}) => {
-    const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-    const text = typeof body === 'string' ? body : JSON.stringify(body);
-    return http().ask(method, `/v1/keys/${key}`, text, { 'Content-Type': type, ...headers });
-  };
-  return {
-    ask,
-    status: async (...args: Parameters<typeof ask>) => (await ask(...args)).status,
-    get: async (key: string) => JSON.parse((await ask('GET', key)).text),
-    header: async (key: string, name: string) => (await ask('HEAD', key)).headers.get(name) as string,
-    run: async (...words: unknown[]) => (await http().json('POST', '/v1/commands', words)).body,
-  };
-}
-
-async function start(options: HttpOptions) {
-  const http = await startHttpServer(options);
-  onTestFinished(() => http.server.close());
-  return { ...requests(() => http), server: http.server };
-}
 
 describe.each<[string, HttpOptions]>([
   ['one shard', { shards: 1 }],
@@ -52,6 +26,11 @@ describe.each<[string, HttpOptions]>([
     expect(await run('HEXPIRETIME', 'h', 'FIELDS', 2, 'a', 'b')).toEqual({ result: [4e9, -1] });
   });
 
+  it('takes the last of duplicate members, and creates a hash by a typed patch', async () => {
+    expect(await status('PATCH', 'd?type=hash', '{"a":1,"b":2,"a":null,"b":3}')).toBe(201);
+    expect(await get('d')).toEqual({ b: '3' });
+  });
+
   it('patches a set, and refuses a malformed body whole', async () => {
     expect([await status('POST', 's?type=set', ['a', 'b', 'a']), await status('POST', 's?type=set', [1])]).toEqual([
       201, 409,
@@ -63,7 +42,7 @@ describe.each<[string, HttpOptions]>([
     for (const body of [{}, ['x'], { a: null }, { a: true }, { a: {} }, '']) {
       expect(await status('PUT', 's?type=hash', body), JSON.stringify(body)).toBe(400);
     }
-    expect(await status('PUT', 's?type=list', [1])).toBe(400);
+    expect(await status('PUT', 's?type=tree', [1])).toBe(400);
     expect([await status('POST', 's:increment'), await status('POST', 's:append', 'x')]).toEqual([409, 409]);
     expect([(await get('s')).sort(), await header('s', 'ringshard-type')]).toEqual([['b', 'c'], 'set']);
     const listed: string[] = [];

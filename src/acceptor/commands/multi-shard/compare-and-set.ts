@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
+import { EDIT_CREATING, EDIT_EXISTING, EDIT_REPLACING } from '../../../engine/layout/edits.js';
 import { Failure } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -12,12 +13,13 @@ import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import type { InProcessClient } from '../../in-process/client.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
+import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Replication } from '../../replicated/replication.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { optionsOf } from '../replies.js';
-import { type DictType, dictTypeOf } from './dict-types.js';
+import { type CollectionType, collectionTypeOf } from './collection-types.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-keys.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & ClusterParts;
@@ -34,19 +36,25 @@ const ATTEMPTS = 32;
 
 export const KEEP_EXPIRY = -1;
 
-/** Edits to a hash or set. `list` has the format of engine/layout/edits.ts. */
+/** Edits to a collection. `list` has the format of engine/layout/edits.ts. */
 export interface Edits {
-  readonly type: DictType;
+  readonly type: CollectionType;
   readonly list: Uint8Array;
-  readonly adds: boolean;
-  readonly removes: boolean;
+  /** The commands that the edits stand for. */
+  readonly commands: readonly Command[];
 }
+
+/** `upsert` is for an ordered type, and holds whether or not the key exists by then. */
+const MODES = { edit: EDIT_EXISTING, replace: EDIT_REPLACING, upsert: EDIT_CREATING } as const;
+
+/** The new digest, after edits that depend on the old one, and the ID of the last stream entry added. */
+export type Outcome = [digest: Uint8Array | null, entryId: string | null];
 
 /** The change to apply to the key. `expiry` is in Unix milliseconds; 0 means none. Edits also take KEEP_EXPIRY. */
 export type Change =
   | { readonly kind: 'delete' }
   | { readonly kind: 'set'; readonly value: Uint8Array; readonly expiry: number | bigint }
-  | { readonly kind: 'edit' | 'replace'; readonly edits: Edits; readonly expiry: number };
+  | { readonly kind: keyof typeof MODES; readonly edits: Edits; readonly expiry: number };
 
 /** A key, and the client that acts on it. */
 export interface KeyAccess {
@@ -55,7 +63,7 @@ export interface KeyAccess {
   readonly key: Uint8Array;
 }
 
-/** What a decision depends on: only the key's type, also a string's value, or also the digest of a hash or set. */
+/** What a decision depends on: only the key's type, also a string's value, or also the digest of a collection. */
 export type Reads = 'type' | 'string' | 'digest';
 
 type Decide = (held: Held) => Promise<Change>;
@@ -72,20 +80,15 @@ function assertGateOpen({ gate }: Parts, command: Command): void {
 }
 
 /**
- * Passes the key's current state to `decide`, which may be slow, and applies the change that it returns. After edits
- * that depend on the digest, resolves to the new one. Rejects with a `ReplyError` on failure.
+ * Passes the key's current state to `decide`, which may be slow, and applies the change that it returns. Rejects
+ * with a `ReplyError` on failure.
  */
-export async function compareAndSet(
-  server: Parts,
-  access: KeyAccess,
-  reads: Reads,
-  decide: Decide,
-): Promise<Uint8Array | undefined> {
+export async function compareAndSet(server: Parts, access: KeyAccess, reads: Reads, decide: Decide): Promise<Outcome> {
   const { pause, replication } = server;
   const { client, database, key } = access;
   if (reads !== 'type') assertAllowed(server, access, GET);
   const decideAllowed: Decide = async (held) => {
-    const type = dictTypeOf(held.type);
+    const type = collectionTypeOf(held.type);
     if (type !== undefined && reads === 'digest') assertAllowed(server, access, type.read);
     const change = await decide(held);
     for (const command of equivalentCommands(change, held)) {
@@ -112,16 +115,15 @@ export async function compareAndSet(
 function equivalentCommands(change: Change, held: Held): readonly Command[] {
   if (change.kind === 'delete') return [DEL];
   if (change.kind === 'set') return [SET];
-  const { type, adds, removes } = change.edits;
-  const commands = removes ? [type.remove] : [];
-  if (adds || !removes) commands.push(type.add);
+  const commands = [...change.edits.commands];
+  if (commands.length === 0) commands.push(change.edits.type.add);
   if (change.kind === 'replace' && held.type !== 0) commands.push(DEL);
   if (change.expiry > 0) commands.push(PEXPIRE);
   return commands;
 }
 
 async function stateOf(held: Held, call: CallOnKey, reads: Reads): Promise<Held> {
-  if (reads !== 'digest' || dictTypeOf(held.type) === undefined) return held;
+  if (reads !== 'digest' || collectionTypeOf(held.type) === undefined) return held;
   return { ...held, value: await elementsDigest(call) };
 }
 
@@ -130,13 +132,15 @@ function argumentsOf(change: Change): readonly Uint8Array[] {
   if (change.kind === 'delete') return [];
   const text = (number: number | bigint) => Buffer.from(String(number));
   if (change.kind === 'set') return [text(change.expiry), change.value];
-  return [change.edits.list, ...[change.edits.type.id, change.kind === 'replace' ? 1 : 0, change.expiry].map(text)];
+  return [change.edits.list, ...[change.edits.type.id, MODES[change.kind], change.expiry].map(text)];
 }
 
-async function apply(call: CallOnKey, args: readonly Uint8Array[], reads: Reads): Promise<Uint8Array | undefined> {
+async function apply(call: CallOnKey, args: readonly Uint8Array[], reads: Reads): Promise<Outcome> {
   const command = args.length === 0 ? DEL.id : args.length === 2 ? PUT : EDIT;
-  await call(command, ...args);
-  return command === EDIT && reads === 'digest' ? elementsDigest(call) : undefined;
+  const { payload, references } = await call(command, ...args);
+  if (command !== EDIT) return [null, null];
+  const reply = parseReply(payload, references);
+  return [reads === 'digest' ? await elementsDigest(call) : null, Buffer.isBuffer(reply) ? reply.toString() : null];
 }
 
 /**
@@ -149,7 +153,7 @@ async function changeThroughLog(
   { client, database, key }: KeyAccess,
   reads: Reads,
   decide: Decide,
-): Promise<Uint8Array | undefined> {
+): Promise<Outcome> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     await log.confirmed().catch((error: Error) => {
       throw new ReplyError(error.message);
@@ -157,12 +161,13 @@ async function changeThroughLog(
     const held = await withHeld(server, key, { database }, (found, call) => stateOf(found, call, reads));
     const change = await decide(held);
     // Concurrent edits without a condition must not conflict.
-    const guarded = reads === 'string' && dictTypeOf(held.type) !== undefined ? 'type' : reads;
-    const args = [key, guardOf(held, guarded), ...argumentsOf(change)];
+    const guarded = reads === 'string' && collectionTypeOf(held.type) !== undefined ? 'type' : reads;
+    const guard = change.kind === 'upsert' ? Buffer.of(0, change.edits.type.id) : guardOf(held, guarded);
+    const args = [key, guard, ...argumentsOf(change)];
     const { connection } = client.identity;
     const answer = await log.change({ server, client: client.identity, connection, command: CHANGE, args, words: [] });
     if (answer instanceof Failure) throw new ReplyError(answer.text);
-    if (answer !== 0) return answer instanceof Uint8Array ? answer : undefined;
+    if (answer !== 0) return answer as Outcome;
   }
   throw new ReplyError('TRYAGAIN the key is changed by others all the time');
 }
@@ -172,15 +177,19 @@ function guardOf({ type, expiry, value }: Held, reads: Reads): Buffer {
   return reads === 'type' ? Buffer.of(type) : createHash('sha256').update(`${type} ${expiry} `).update(value).digest();
 }
 
-/** `_compare-and-set key guard argument...`. Returns 0 if the key does not match, else 1 or its new digest. */
+/**
+ * `_compare-and-set key guard argument...`. A short guard lists the allowed types; two need feature level 3. Returns 0
+ * if the key does not match, else an Outcome.
+ */
 export async function compareAndSetChange(context: CommandContext<Parts>): Promise<Answer> {
   const [key, guard, ...args] = context.args as [Uint8Array, Uint8Array, ...Uint8Array[]];
   const { database, logged } = optionsOf(context);
-  const reads = guard.byteLength === 1 ? 'type' : 'digest';
+  const reads = guard.byteLength <= 2 ? 'type' : 'digest';
   try {
     return await withHeld(context.server, key, { database, logged }, async (held, call) => {
-      if (!guardOf(await stateOf(held, call, reads), reads).equals(guard)) return 0;
-      return (await apply(call, args, reads)) ?? 1;
+      const state = await stateOf(held, call, reads);
+      const matches = reads === 'type' ? guard.includes(state.type) : guardOf(state, reads).equals(guard);
+      return matches ? apply(call, args, reads) : 0;
     });
   } catch (error) {
     if (error instanceof ReplyError) return new Failure(error.message);

@@ -20,7 +20,7 @@ export interface Held {
   readonly type: number;
   /** Unix milliseconds; 0 means none. */
   readonly expiry: number | bigint;
-  /** A string's bytes. For a hash or set it is empty, or the result of `elementsDigest`. */
+  /** A string's bytes. For a collection it is empty, or the result of `elementsDigest`. */
   readonly value: Uint8Array;
 }
 
@@ -48,7 +48,7 @@ export async function withHeld<T>(
   }
 }
 
-/** A hash of the elements of a hash or set, independent of their order. Empty if the key is missing. */
+/** A hash of the elements of a collection. Empty if the key is missing. */
 export async function elementsDigest(call: CallOnKey): Promise<Uint8Array> {
   const { payload, references } = await call(DIGEST);
   const reply = parseReply(payload, references);

@@ -22,7 +22,7 @@ function openEditor(one) {
 }
 function closeEditor() {
   edited = opened = undefined;
-  $('#edit').hidden = $('#element').hidden = true;
+  $('#edit').hidden = $('#element').hidden = $('#item').hidden = true;
   $('#actions').hidden = !mayWrite || chosen === undefined;
   $('#outcome').textContent = '';
   $('#delete').textContent = 'Delete';
@@ -67,7 +67,7 @@ onConfirmed('#delete', async () => {
 function setMayWrite(may) {
   mayWrite = may;
   $('#writes').textContent = may ? 'May write (http-writes).' : 'Reading commands only; option http-writes lets it write.';
-  $('#new').hidden = $('#new-hash').hidden = $('#new-set').hidden = !may;
+  for (const control of document.querySelectorAll('[id^=new], #group-actions')) control.hidden = !may;
   $('#actions').hidden = !may || chosen === undefined || edited !== undefined || opened !== undefined;
 }
 `;

@@ -86,7 +86,7 @@ $('#element').addEventListener('submit', (event) => {
 addShortcuts('#element', '#element-cancel');
 onConfirmed('#element-remove', () => changeElement(removeElement, 'Removed.'));
 $('#element-cancel').addEventListener('click', () => { const { opener } = opened; closeEditor(); opener.focus(); });
-$('#element-add').addEventListener('click', () => openElement(listing));
+$('#element-add').addEventListener('click', () => chosen.type in ORDERED ? openItem(chosen, ORDERED[chosen.type].adding()) : openElement(listing));
 for (const type of Object.keys(COLLECTIONS)) {
   $('#new-' + type).addEventListener('click', () => { showNothing('A new ' + type + '.'); openElement({ type }); });
 }

@@ -68,10 +68,15 @@ function preview(bytes) {
   return text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + '\u2026' : text;
 }
 
-function elementRow(list, element) {
-  const { name, bytes, length, ttl } = element, button = make('button', preview(name));
+function linkButton(text, act) {
+  const button = make('button', text);
   button.className = 'key';
-  button.addEventListener('click', () => openElement(list, element));
+  button.addEventListener('click', act);
+  return button;
+}
+
+function elementRow(list, element) {
+  const { name, bytes, length, ttl } = element, button = linkButton(preview(name), () => openElement(list, element));
   if (list.type === 'set') return row(textCell(button));
   return row(textCell(button), textCell(bytes === undefined ? make('i', WRITE.bytes(length) + ', too long to show') : preview(bytes)), ttl < 0 ? '\u2013' : duration(ttl));
 }

@@ -74,14 +74,17 @@ async function view(key, db, keepsPage = false) {
   closeEditor();
   if (trouble === '') showChosen(one);
   else showNothing(nameOf(key) + trouble);
-  if (chosen?.count !== undefined) await (keepsPage && listing.type === one.type ? showPage(listing.from) : startListing(one, ''));
+  if (chosen?.type in ORDERED) await showOrdered(one, keepsPage);
+  else if (chosen?.count !== undefined) await (keepsPage && listing?.type === one.type ? showPage(listing.from) : startListing(one, ''));
   reveal($('#facts').parentElement);
 }
+
+const kindOf = (type) => COLLECTIONS[type] ?? ORDERED[type];
 
 async function readKey(key, db) {
   const [type, ttl, memory, encoding] = await askBytes([['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key], ['OBJECT', 'ENCODING', key]], db);
   const one = { key, db, type, ttl, memory, encoding: encoding === null ? '' : textOf(fromBase64(encoding)) };
-  if (type in COLLECTIONS) [one.count] = await askBytes([[COLLECTIONS[type].count, key]], db);
+  if (kindOf(type)) [one.count] = await askBytes([[kindOf(type).count, key]], db);
   if (type !== 'string') return one;
   const [length, value, set] = await askBytes([['STRLEN', key], ['GETRANGE', key, 0, SHOWN_BYTES - 1], ['BITCOUNT', key]], db);
   const bytes = fromBase64(value);
@@ -99,17 +102,20 @@ function showNothing(why) {
   chosen = undefined;
   $('#facts').textContent = why;
   $('#value').textContent = '';
-  $('#views').hidden = $('#elements').hidden = $('#actions').hidden = true;
+  $('#views').hidden = $('#elements').hidden = $('#ordered').hidden = $('#groups').hidden = $('#actions').hidden = true;
 }
 
 function showChosen(one) {
   chosen = one;
   const { key, type, ttl, memory, encoding, length, bytes, count } = one;
-  const size = count === undefined ? '' : count.toLocaleString('en-US') + ' ' + COLLECTIONS[type].noun + (count === 1 ? '' : 's');
-  const facts = [nameOf(key), type, encoding, size, length === undefined ? '' : WRITE.bytes(length) + ' long', memory == null ? '' : WRITE.bytes(memory) + ' of memory', ttl < 0 ? 'does not expire' : 'expires in ' + duration(ttl)];
+  const size = count === undefined ? '' : count.toLocaleString('en-US') + ' ' + (count === 1 ? kindOf(type).noun : kindOf(type).noun.replace(/y$/, 'ie') + 's');
+  const facts = [nameOf(key), type, encoding === type ? '' : encoding, size, length === undefined ? '' : WRITE.bytes(length) + ' long', memory == null ? '' : WRITE.bytes(memory) + ' of memory', ttl < 0 ? 'does not expire' : 'expires in ' + duration(ttl)];
   $('#facts').textContent = facts.filter(Boolean).join(' \u00b7 ');
   $('#views').hidden = $('#value').hidden = bytes === undefined;
-  $('#elements').hidden = $('#element-add').hidden = count === undefined;
+  $('#elements').hidden = !(type in COLLECTIONS);
+  $('#ordered').hidden = !(type in ORDERED);
+  $('#groups').hidden = type !== 'stream';
+  $('#element-add').hidden = count === undefined;
   $('#actions').hidden = !mayWrite;
   $('#edit-button').disabled = one.isCut === true;
   $('#edit-button').textContent = bytes === undefined ? 'Edit TTL' : 'Edit';
