@@ -15,8 +15,8 @@ export function isElementCommand([name]: readonly Word[]): boolean {
 }
 
 /**
- * Writes the value of an object's member. The member `encoding` follows if it is not the requested one. With `type`, the
- * reply is a whole value, and gets the form that GET gives it.
+ * Writes the value of an object's member. The member `encoding` follows if it is not the requested one. With `type`,
+ * the reply is a whole value, and gets the form that GET gives it.
  */
 export function* writeElements(text: JsonText, reply: Reply, wanted: Encoding, type?: string): Steps<void> {
   const encoding = wanted === 'utf8' && (yield* isAllText(reply)) ? 'utf8' : 'base64';

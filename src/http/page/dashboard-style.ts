@@ -56,7 +56,7 @@ td.text { min-width: 9em; } #slow td.text { width: 75%; }
 #elements.set th + th { display: none; } #element-range, #ordered-range { align-self: center; }
 #ordered td { vertical-align: top; } #ordered td.text { width: 100%; } #ordered time { display: block; } #ordered .field { margin-right: 10px; }
 #groups h3 { margin-top: 16px; } #group .scroll + .scroll { margin-top: 8px; }
-#item-inputs { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 8px; } #item-inputs label:not(.line) { grid-column: 1; }
+#item-inputs { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 8px; } #item-inputs label:not(.line) { grid-column: 1; } #item-inputs .line { margin-top: 20px; }
 [hidden] { display: none !important; }
 footer { height: 30px; }
 `;

@@ -137,13 +137,13 @@ function removeIfEqual(job: TreeEditJob, value: Span): u32 {
 /** This and the next two return false after an error reply. */
 function applyEdit(job: TreeEditJob, operation: u32, operands: usize, value: Span): bool {
   const draft = draftOf(job);
+  if (<u32>draft.type == TYPE_LIST) return editList(job, operation, operands, value);
+  if (<u32>draft.type == TYPE_STREAM) return editStream(job, operation, operands, value);
   if (operation == EDIT_ZREM) {
     countEdit(job, operation, <u32>removeMember(draft, value));
-  } else if (operation == EDIT_ZADD) {
-    countEdit(job, operation, <u32>(findScore(draft, value) != load<f64>(operands)));
+  } else if (findScore(draft, value) != load<f64>(operands)) {
     putMember(draft, value, load<f64>(operands));
-  } else {
-    return job.builder == null ? editList(job, operation, operands, value) : editStream(job, operation, operands, value);
+    countEdit(job, operation, 1);
   }
   return true;
 }
