@@ -4,7 +4,7 @@ import { afterAll, beforeAll } from 'vitest';
 
 export type HttpOptions = Parameters<typeof createServer>[0];
 
-interface Answer {
+export interface Answer {
   readonly status: number;
   readonly headers: Headers;
   readonly bytes: Buffer;

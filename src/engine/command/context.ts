@@ -44,7 +44,7 @@ export let isFrozen: bool = false;
 
 /** The connection that sent the batch; 0 for the acceptor's own batches. */
 export let connection: u32 = 0;
-/** Suppresses notes: the acceptor reports this batch's changes itself. */
+/** See `suppressNotes`. */
 export let isQuiet: bool = false;
 /** The client uses CLIENT TRACKING. */
 export let isTracked: bool = false;
@@ -88,9 +88,9 @@ export function frameVersion(): u64 {
   return logVersion == 0 ? 0 : logVersion | <u64>load<u16>(frame, FRAME_INDEX);
 }
 
-export function enterSender(sender: u32, quiet: bool, tracked: bool): void {
+export function enterSender(sender: u32, tracked: bool): void {
   connection = sender;
-  isQuiet = quiet;
+  isQuiet = false;
   isTracked = tracked;
 }
 

@@ -1,7 +1,7 @@
 /** Sets up the command context (context.ts) from a batch header. */
 import {
-  BATCH_AHEAD, BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FORCE, BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_PROTOCOL,
-  BATCH_TIME, BATCH_TRACK, BATCH_VERSION,
+  BATCH_AHEAD, BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_PROTOCOL, BATCH_TIME,
+  BATCH_TRACK, BATCH_VERSION,
 } from "../layout/batch";
 import { CLOCK_AHEAD } from "../layout/control";
 import { CONTROL } from "../layout/memory";
@@ -17,5 +17,5 @@ export function enterHeader(batch: usize): void {
   const noTouch = (flags & BATCH_NO_TOUCH) != 0;
   enterBatch(load<u8>(batch, BATCH_DATABASE), load<u8>(batch, BATCH_PROTOCOL), noTouch, time, ahead);
   enterLog(logged ? load<u64>(batch, BATCH_VERSION) : 0, s.replicated != 0 && !logged);
-  enterSender(load<u32>(batch, BATCH_CONNECTION), (flags & BATCH_FORCE) != 0, (flags & BATCH_TRACK) != 0);
+  enterSender(load<u32>(batch, BATCH_CONNECTION), (flags & BATCH_TRACK) != 0);
 }

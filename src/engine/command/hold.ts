@@ -7,8 +7,10 @@ import { Job, JOB_HOLD, startJob } from "../job/job";
 import { release, Suspended } from "../job/suspended";
 import { dropBlob } from "../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
-import { countChange, find, findToRead } from "../keyspace/keys";
+import { find, findToRead, noteChange } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
+import { NOTE_EXPIRE, NOTE_SET } from "../layout/note";
+import { noteKey } from "../notify";
 import { state } from "../state";
 import { putArgument } from "../type/string/put";
 import { makeSpaceForArgument } from "../type/string/space";
@@ -99,8 +101,11 @@ export function putCommand(): void {
     outOfMemory();
     return;
   }
-  if (!putArgument(findKey(), firstArg, hash, value, expiry)) return;
-  countChange();
+  const old = findKey();
+  const oldExpiry = old == 0 ? 0 : expiryOrNone(old);
+  if (!putArgument(old, firstArg, hash, value, expiry)) return;
+  noteChange(NOTE_SET);
+  if (expiry != 0 && expiry != oldExpiry) noteKey(NOTE_EXPIRE);
   ok();
 }
 

@@ -1,6 +1,8 @@
 /** Lists, sorted sets and streams over HTTP. */
-import { describe, expect, it } from 'vitest';
+
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type HttpOptions, useHttpServer } from '../../support/http-server.js';
+import { plain, RawClient } from '../../support/raw-client.js';
 import { requests, start, withLog } from './key-requests.js';
 
 const many = <T>(length: number, make: (i: number) => T) => Array.from({ length }, (_, i) => make(i));
@@ -151,6 +153,31 @@ describe.each<[string, HttpOptions]>([
     expect(await entries).toHaveLength(1);
     expect(await status('PATCH', 'q?type=list', { append: ['last'] })).toBe(201);
     expect(await run('BRPOP', 'r', 'q', 0)).toEqual({ result: ['q', 'last'] });
+  });
+
+  it('emits key events and invalidations for atomic writes of every type', async () => {
+    const listener = await RawClient.open(http().server.port);
+    onTestFinished(() => listener.close());
+    const heard = async (count: number) => (await listener.replies(count)).map((one) => (plain(one) as unknown[])[2]);
+    await run('CONFIG', 'SET', 'notify-keyspace-events', 'KA');
+    const id = (await listener.call('CLIENT', 'ID')) as number;
+    await listener.call('SUBSCRIBE', '__keyspace@0__:n');
+    await ask('PUT', 'n?type=list&ttl=1h', [1, 2]);
+    await ask('PATCH', 'n', { set: { 0: 3 }, remove: [2], prepend: [1], trim: [1, 0] });
+    await ask('PATCH', 'n?type=stream', { append: [{ fields: { a: 1 } }], remove: [1], maxLength: 0 });
+    for (const type of ['zset', 'hash', 'string']) {
+      await ask('PUT', `n?type=${type}`, { a: 1, b: 2 });
+      await ask('PATCH', 'n', { a: null });
+    }
+    await ask('DELETE', 'n', undefined, { 'If-Match': '*' });
+    const events = 'rpush expire lset lrem lpush ltrim del xadd xtrim zadd zrem hset hdel set set del'.split(' ');
+    expect(await heard(events.length)).toEqual(events);
+    await listener.call('SUBSCRIBE', '__redis__:invalidate');
+    const reader = http().server.client();
+    await reader.call('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id);
+    await reader.llen('tracked');
+    await ask('PUT', 'tracked?type=list', [1]);
+    expect(await heard(1)).toEqual([['tracked']]);
   });
 
   it('needs the permissions of the equivalent commands', async () => {
