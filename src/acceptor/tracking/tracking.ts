@@ -11,6 +11,7 @@ import type { KeyNote } from '../../message/notes.js';
 import type { Client } from '../clients/client.js';
 import type { TrackingMode, TrackingState } from '../clients/tracking-state.js';
 import type { Connection } from '../connection/connection.js';
+import type { BlockAllocator } from '../connection/long-text.js';
 import { wholeOf } from '../connection/slab.js';
 import type { NoteReader } from '../key-events/key-notes.js';
 import type { Name } from '../pubsub/delivery.js';
@@ -24,6 +25,7 @@ import { TrackingTable } from './table.js';
 
 export interface TrackingOptions {
   readonly posts: Posts;
+  readonly allocator: BlockAllocator;
   readonly clientOf: (connection: Connection | undefined) => Client | undefined;
   readonly connection: (id: number) => Connection | undefined;
   readonly clientById: (id: number) => Client | undefined;
@@ -68,7 +70,7 @@ export class Tracking implements NoteReader {
   /** Turns tracking on or changes its options. In broadcast mode, existing prefixes are kept. */
   enable(client: Client, mode: TrackingMode, prefixes: readonly Name[]): void {
     const own = client.tracking?.prefixes ?? new Set<Name>();
-    const queue = this.#queues.get(client) ?? new InvalidationQueue();
+    const queue = this.#queues.get(client) ?? new InvalidationQueue(this.#options.allocator);
     this.#queues.set(client, queue);
     client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false };
     for (const prefix of mode.broadcast && prefixes.length === 0 ? [''] : prefixes) {
@@ -86,6 +88,7 @@ export class Tracking implements NoteReader {
     client.tracking = undefined;
     client.connection.onAnswered = undefined;
     this.#clients.delete(client.id);
+    this.#queues.get(client)?.drop();
     this.#queues.delete(client);
     this.#options.onClasses();
   }
@@ -159,9 +162,12 @@ export class Tracking implements NoteReader {
   #sendQueued(client: Client, queue: InvalidationQueue): void {
     const { connection } = client;
     for (let run = queue.takeDue(connection); run !== undefined; run = queue.takeDue(connection)) {
-      if (!this.#options.isResp3(client)) continue;
+      if (!this.#options.isResp3(client) || connection.endsAfterReply) {
+        run.chunks?.drop();
+        continue;
+      }
       // Unlike posts, a long reply is written over several event-loop iterations.
-      if (run.chunks.length !== 0 && !connection.endsAfterReply) connection.reply(run.chunks, false);
+      if (run.chunks !== undefined) connection.reply(run.chunks.end(), false);
       this.#post(client, run.recent);
     }
   }

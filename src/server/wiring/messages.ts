@@ -1,6 +1,7 @@
 /** Builds everything that pushes messages to clients: pub/sub, keyspace notifications and tracking. */
 
 import type { ClientParts } from '../../acceptor/clients/parts.js';
+import { BlockAllocator } from '../../acceptor/connection/long-text.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { KeyNotes } from '../../acceptor/key-events/key-notes.js';
@@ -25,6 +26,7 @@ export function makeMessageParts(
   const notifications = new KeyspaceNotifications(pubsub);
   const tracking = new Tracking({
     posts,
+    allocator: new BlockAllocator(acceptor.engine),
     clientOf: (connection) => clients.find(connection),
     connection: (id) => acceptor.connections[id],
     clientById: (id) => clients.byId(id),
