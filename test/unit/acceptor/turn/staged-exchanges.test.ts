@@ -24,7 +24,7 @@ beforeEach(() => {
     touchedCount: () => touched.length,
     touchedLow: () => maskOf(touched.filter((shard) => shard < 32)),
     touchedHigh: () => maskOf(touched.filter((shard) => shard >= 32)),
-    hasArrays: () => 0,
+    splitFlags: () => 0,
     stagedWrites: () => 1,
   };
   staged = new StagedExchanges({ exports } as unknown as Engine, SHARDS, awaited as AwaitedReplies);
