@@ -32,6 +32,8 @@ it('resumes a stream that breaks at any byte, with whole transactions', () => {
     const stream = new CommandStream(0);
     const first = names(stream.feed(bytes.subarray(0, cut)));
     expect(first).not.toBe('AB');
+    // Otherwise a transaction that lacks only its EXEC at Ctrl-C would count as copied.
+    expect(stream.writes).toBe(first.length);
     expect(first + names(new CommandStream(stream.offset).feed(bytes.subarray(stream.offset)))).toBe('ABCD');
     expect(first + names(stream.feed(bytes.subarray(cut)))).toBe('ABCD');
     expect(stream.offset).toBe(bytes.length);

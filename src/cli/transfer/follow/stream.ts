@@ -36,7 +36,7 @@ export class CommandStream {
   #parsed: number;
   /** The end of what `feed` has returned. It is never inside a transaction, so one can stop or resume here. */
   offset: number;
-  /** Commands so far that change data. */
+  /** How many of the commands that `feed` has returned change data. */
   writes = 0;
   /** The last `feed` had a request for an acknowledgement. */
   wantsAck = false;
@@ -55,7 +55,9 @@ export class CommandStream {
     } catch (cause) {
       throw new Error(`the source's stream is damaged after offset ${this.#parsed}`, { cause });
     }
-    return this.#requests.splice(0, this.#complete);
+    const requests = this.#requests.splice(0, this.#complete);
+    for (const { name } of requests) if (!NO_WRITES.has(name)) this.writes++;
+    return requests;
   }
 
   #take(request: Request): void {
@@ -67,7 +69,6 @@ export class CommandStream {
       this.wantsAck = true;
     } else if (name !== 'PING') {
       this.#requests.push(request);
-      if (!NO_WRITES.has(name)) this.writes++;
     }
     if (this.#isInTransaction) return;
     this.#complete = this.#requests.length;
