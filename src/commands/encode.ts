@@ -18,6 +18,7 @@ import {
   COMMAND_NO_AUTH,
   COMMAND_NOT_LOADING,
   COMMAND_PART,
+  COMMAND_PAUSABLE,
   COMMAND_SLOW,
   COMMAND_SPLIT_ARRAY,
   COMMAND_SPLIT_OK,
@@ -28,6 +29,7 @@ import { asciiBytes } from './ascii.js';
 import { blocks, feeds } from './blocking.js';
 import { encodeKeys } from './encode-keys.js';
 import { levelOfCommand } from './levels.js';
+import { isPausable } from './pausable.js';
 import type { Split } from './spec.js';
 import { COMMANDS, type Command, commandId } from './table.js';
 
@@ -94,6 +96,7 @@ function flagsOf(command: Command): number {
     (place === 'acceptor' ? COMMAND_LOCAL : 0) |
     (place === 'anywhere' ? COMMAND_ANYWHERE : 0) |
     (flags.has('write') ? COMMAND_WRITE : 0) |
+    (isPausable(command) ? COMMAND_PAUSABLE : 0) |
     (flags.has('denyoom') ? COMMAND_DENY_OOM : 0) |
     (flags.has('no_auth') ? COMMAND_NO_AUTH : 0) |
     (place === 'acceptor' || flags.has('loading') ? 0 : COMMAND_NOT_LOADING) |

@@ -5,6 +5,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
+import { isPausable } from '../../commands/pausable.js';
 import { requestText } from '../../commands/replies/command-docs.js';
 import { type Command, commandById, subcommandByName } from '../../commands/table.js';
 import type { Config } from '../../config/index.js';
@@ -349,11 +350,6 @@ function matchesArity({ arity }: Command, words: number): boolean {
 
 function wrongArity(command: Command): Failure {
   return new Failure(`ERR wrong number of arguments for '${command.name}' command`);
-}
-
-/** Whether CLIENT PAUSE WRITE delays the command: it changes data or is propagated to replicas. */
-function isPausable({ name, flags }: Command): boolean {
-  return flags.has('write') || name === 'publish' || name === 'spublish';
 }
 
 function refusedToSubscriber({ name }: Command): Failure {

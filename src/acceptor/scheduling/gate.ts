@@ -9,6 +9,7 @@ import {
   COMMAND_DENY_OOM,
   COMMAND_NEWER,
   COMMAND_NOT_LOADING,
+  COMMAND_PAUSABLE,
   COMMAND_SPLIT_OK,
   COMMAND_SPLIT_SUM,
   COMMAND_WRITE,
@@ -84,7 +85,8 @@ export class Gate {
     this.#state = { ...this.#state, ...change };
     const { isPaused, isLoading, isFull, isUnsaved, isBroken, divertsSplit, level } = this.#state;
     const flags =
-      (isPaused || isUnsaved || isBroken ? COMMAND_WRITE : 0) |
+      (isPaused ? COMMAND_PAUSABLE : 0) |
+      (isUnsaved || isBroken ? COMMAND_WRITE : 0) |
       (isLoading ? COMMAND_NOT_LOADING : 0) |
       (level < NEWEST_LEVEL ? COMMAND_NEWER : 0) |
       (isFull ? COMMAND_DENY_OOM : 0) |

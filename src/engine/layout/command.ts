@@ -74,6 +74,8 @@ export const COMMAND_SLOW: u32 = 256;
 export const COMMAND_CURSOR: u32 = 512;
 /** Refused until all writes acknowledged before the server started have been loaded. */
 export const COMMAND_NOT_LOADING: u32 = 1024;
+/** CLIENT PAUSE WRITE delays it. */
+export const COMMAND_PAUSABLE: u32 = 2048;
 /** See commands/blocking.ts. */
 export const COMMAND_BLOCKING: u32 = 8192;
 export const COMMAND_FEEDS: u32 = 16384;

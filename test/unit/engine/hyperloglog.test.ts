@@ -1,6 +1,9 @@
 /** HyperLogLogs, where the fuzzer does not reach. Digests, counts and replies are Redis 8.8's. */
+
 import { expect, it } from 'vitest';
 import { interrupt, steppingStack } from '../../support/midway.js';
+import { request } from '../../support/resp.js';
+import { runShortSlices } from '../../support/short-slices.js';
 import { Stack } from '../../support/stack.js';
 import { names } from '../../support/values.js';
 import { play } from './script.js';
@@ -94,4 +97,16 @@ it('keeps the old value when memory runs out', async () => {
   await stack.askAll(...names('fill', 800).map((key) => ['SETRANGE', key, 12_300, 'x']));
   expect(await stack.ask('PFADD', 'a', ...names('e', 3000))).toMatch(/^-OOM/);
   await play(stack, 'PFCOUNT a => 1');
+});
+
+it('PFCOUNT waits during a pause of writes, since it changes the string', async () => {
+  const stack = new Stack();
+  await stack.askAll(['PFADD', 'a', 'x'], ['CLIENT', 'PAUSE', 100_000, 'WRITE']);
+  const client = stack.connect();
+  client.send(request('PFCOUNT', 'a'));
+  await runShortSlices(stack, 10);
+  expect(client.takeBytes().toString()).toBe('');
+  await stack.line('CLIENT UNPAUSE');
+  await stack.settle();
+  expect(client.takeBytes().toString()).toBe(':1\r\n');
 });
