@@ -16,7 +16,8 @@ const DEFAULT_COUNT: u32 = 10;
 
 @unmanaged
 export class ScanRequest {
-  fromHash: u32;
+  /** Its low half is a hash. Only ZSCAN uses the high half. */
+  cursor: u64;
   count: u32;
   /** Offset of the pattern in the frame; 0 for none. */
   patternOffset: u32;
@@ -30,7 +31,7 @@ export function readScannedKey(type: u32): usize {
     error(INVALID_CURSOR);
     return 0;
   }
-  const fromHash = <u32>parsedInteger();
+  const cursor = <u64>parsedInteger();
   const item = readKey();
   if (item == 0 || typeOf(item) != type) {
     if (item == 0) replyScanHeader(0, 0);
@@ -38,7 +39,7 @@ export function readScannedKey(type: u32): usize {
     return 0;
   }
   const request = outStructure<ScanRequest>();
-  request.fromHash = fromHash;
+  request.cursor = cursor;
   request.patternOffset = 0;
   request.count = readOptions(request, type == TYPE_HASH);
   return request.count == 0 ? 0 : item;
@@ -73,7 +74,7 @@ function readOptions(request: ScanRequest, isHash: bool): u32 {
   return wanted;
 }
 
-export function replyScanHeader(next: u32, strings: u32): void {
+export function replyScanHeader(next: u64, strings: u32): void {
   array(2);
   bulkInteger(next);
   array(strings);

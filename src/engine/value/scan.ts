@@ -56,7 +56,7 @@ function startScan(dict: Dict, request: ScanRequest): bool {
   job.time = now;
   job.end = dict.count;
   if (isTrie(dict) && dict.encoding == HASHTABLE) {
-    job.from = rankOfHash(asTrie(dict), request.fromHash);
+    job.from = rankOfHash(asTrie(dict), <u32>request.cursor);
     const lastHash = wanted < dict.count - job.from ? cursorHash(seek(dict, job.from + wanted - 1)) : u32.MAX_VALUE;
     if (lastHash != u32.MAX_VALUE) job.end = rankOfHash(asTrie(dict), lastHash + 1);
   }

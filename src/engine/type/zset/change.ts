@@ -82,7 +82,7 @@ export function removeMember(zset: TreeValue, member: Span): bool {
 export function removeRanks(zset: TreeValue, rank: u32, removed: u32): void {
   const members = membersOf(zset);
   const index = hashIndexOf(zset);
-  if (index.count > removed) {
+  if (index.count != 0 && removed != members.count) {
     for (let i: u32 = 0; i < removed; i++) unindexRecord(index, placeOfRank(members, rank + i));
   }
   removeRecords(members, rank, removed);

@@ -16,7 +16,7 @@ import { closeTrees, leaveTrees, openTrees } from "../../value/tree-edit";
 import { failed } from "../../wire/reply";
 import { array, bulk } from "../../wire/resp";
 import { removeRanks } from "./change";
-import { CutJob, cutSome, endCut, isShortCut, noteRemoval, startCut } from "./cut";
+import { CutJob, cutSome, isShortCut, noteRemoval, purgeSome, startCut, storeCut } from "./cut";
 import { zsetFormat, zsetSize } from "./record";
 import { continueRanks, membersHeader, NESTED, replySomeRanks, REVERSED, styleForProtocol, WITH_SCORES } from "./reply";
 
@@ -74,8 +74,9 @@ function beginReply(key: usize, pops: u32, style: u32): void {
 }
 
 function stepPop(job: CutJob): bool {
-  if (job.draft == null) return continueRanks(job);
+  if (job.unpurged != 0) purgeSome(job);
+  if (job.isStored) return job.unpurged == 0 && continueRanks(job);
   if (!cutSome(job)) return false;
   beginReply(frame + job.keyOffset, job.left, job.style);
-  return failed || !endCut(job);
+  return failed || !storeCut(job);
 }

@@ -23,7 +23,7 @@ export function membersOf(zset: TreeValue): Tree {
   return treeOf(zset, 0);
 }
 
-/** It has an entry for every member, or none. */
+/** It is empty, or has an entry for every member. It may also have stale entries of removed members (cut.ts). */
 @inline
 export function hashIndexOf(zset: TreeValue): Tree {
   return treeOf(zset, 1);
@@ -32,6 +32,11 @@ export function hashIndexOf(zset: TreeValue): Tree {
 @inline
 export function zsetSize(zset: TreeValue): u32 {
   return membersOf(zset).count;
+}
+
+@inline
+export function hasStaleEntries(zset: TreeValue): bool {
+  return hashIndexOf(zset).count > zsetSize(zset);
 }
 
 /** A number that sorts like the score. -0 becomes 0, since they must sort as equal. */

@@ -3,35 +3,38 @@ import { firstOf, secondOf } from "../../base/pair";
 import { argc, argLength, argSpan, firstArg, frame, hash, nextArg } from "../../command/context";
 import { findKey } from "../../command/key";
 import { NOTE_ZREM } from "../../layout/note";
-import { hasTreeFailed } from "../../tree/change";
+import { hasTreeFailed, insertRecord, removeRecords } from "../../tree/change";
+import { placeOfRank } from "../../tree/cursor";
 import { TreeValue } from "../../tree/header";
+import { inlineAt, textAt } from "../../tree/record";
+import { newTrees } from "../../tree/version";
 import { ELEMENTS_AT_ONCE } from "../../value/edit";
 import { REPLY_BUDGET } from "../../value/read";
 import { closeTrees, openTrees } from "../../value/tree-edit";
-import { beginTreeStep, endTreeWrite, startTreeWrite, TreeJob } from "../../value/tree-jobs";
+import { beginTreeStep, startTreeWrite } from "../../value/tree-jobs";
 import { integer } from "../../wire/resp";
-import { CHANGE_COST, CHANGES_PER_MEMBER, DRAFT_CHANGE_COST, removeMember, removeRanks } from "./change";
-import { CutJob, cutSome, endCut, isShortCut, noteRemoval, startCut } from "./cut";
+import {
+  CHANGE_COST, CHANGES_PER_MEMBER, DRAFT_CHANGE_COST, dropNeedlessIndex, removeMember, removeRanks,
+} from "./change";
+import { CutJob, cutSome, isShortCut, noteRemoval, prepareCut, purgeSome, startCut, storeCut } from "./cut";
 import { areFewNames } from "./lookup";
 import { ranksOfRange, readRange } from "./range";
-import { zsetFormat, zsetSize } from "./record";
+import { membersOf, zsetFormat, zsetSize } from "./record";
+import { findScore, foundRank } from "./search";
 
+/** It collects the removed records in `pinned`, so that their entries can be purged like those of a range. */
 @unmanaged
-class RemoveJob extends TreeJob {
+class RemoveJob extends CutJob {
   /** Offset of the next member in the frame, and the members from there on. */
   argOffset: u32;
-  left: u32;
-  removed: u32;
+  argsLeft: u32;
 }
 
 export function zrem(): void {
   let arg = nextArg(firstArg);
   let left = argc - 1;
   if (!areFewNames(arg, left, CHANGE_COST)) {
-    const job = startTreeWrite<RemoveJob>(findKey(), zsetFormat(), stepRemove);
-    if (job == null) return;
-    job.argOffset = <u32>(arg - frame);
-    job.left = left;
+    startRemoving();
     return;
   }
   const zset = openTrees(firstArg, hash, zsetFormat(), left * CHANGES_PER_MEMBER, 0);
@@ -41,16 +44,33 @@ export function zrem(): void {
   finish(closeTrees(), NOTE_ZREM, removed);
 }
 
+function startRemoving(): void {
+  const job = startTreeWrite<RemoveJob>(findKey(), zsetFormat(), stepRemove);
+  if (job == null) return;
+  job.argOffset = <u32>(nextArg(firstArg) - frame);
+  job.argsLeft = argc - 1;
+  prepareCut(job, firstArg, NOTE_ZREM, newTrees(zsetFormat()));
+}
+
 function stepRemove(job: RemoveJob): bool {
+  return (job.isStored || removeSome(job)) && storeAndPurge(job);
+}
+
+/** Returns true when `storeCut` is due. */
+function removeSome(job: RemoveJob): bool {
+  const draft = changetype<TreeValue>(job.draft);
   beginTreeStep(false);
-  for (let budget = REPLY_BUDGET; job.left != 0 && !hasTreeFailed; job.left--) {
+  for (let budget = REPLY_BUDGET; job.argsLeft != 0 && !hasTreeFailed; job.argsLeft--) {
     if (budget <= 0) return false;
     const arg = frame + job.argOffset;
-    job.removed += <u32>removeMember(changetype<TreeValue>(job.draft), argSpan(arg));
     budget -= DRAFT_CHANGE_COST + argLength(arg);
     job.argOffset = <u32>(nextArg(arg) - frame);
+    if (isNaN(findScore(draft, argSpan(arg)))) continue;
+    const place = placeOfRank(membersOf(draft), foundRank);
+    insertRecord(membersOf(changetype<TreeValue>(job.pinned)), job.left++, inlineAt(place), textAt(place));
+    removeRecords(membersOf(draft), foundRank, 1);
   }
-  finish(endTreeWrite(job, argSpan(firstArg), hash), NOTE_ZREM, job.removed);
+  dropNeedlessIndex(draft);
   return true;
 }
 
@@ -74,7 +94,14 @@ export function zremrange(by: u32, event: u32): void {
 }
 
 function stepRange(job: CutJob): bool {
-  if (!cutSome(job)) return false;
-  if (endCut(job)) integer(job.left);
+  return (job.isStored || cutSome(job)) && storeAndPurge(job);
+}
+
+/** One step of a job whose draft is complete. Returns true after the reply. */
+function storeAndPurge(job: CutJob): bool {
+  if (job.isStored) purgeSome(job);
+  else if (!storeCut(job)) return true;
+  if (job.unpurged != 0) return false;
+  integer(job.left);
   return true;
 }

@@ -4,7 +4,11 @@
  *
  * An entry of the index leads to the run of members with its score, which are hashed to find the right one. If runs are
  * long, a call instead sweeps the whole set once, and widens its window to make that worthwhile.
+ *
+ * A set that is one long run is scanned by anchors (scan-anchor.ts). If the anchor goes or a second score appears, the
+ * scan starts again by hash, which repeats members but misses none.
  */
+import { firstOf, pair } from "../../base/pair";
 import { EMPTY_SPAN, spanLength } from "../../base/span";
 import { argSpan, frame } from "../../command/context";
 import { hashOfName } from "../../dict/header";
@@ -17,13 +21,14 @@ import { NO_PLACE, Place } from "../../tree/record";
 import { foundPlace } from "../../tree/search";
 import { REPLY_BUDGET } from "../../value/read";
 import { matchesName, readScannedKey, replyScanHeader, ScanRequest } from "../../value/scan-request";
-import { startTreeRead, TreeJob } from "../../value/tree-jobs";
+import { startTreeRead } from "../../value/tree-jobs";
 import { treesOf } from "../../value/value";
 import { bulkDouble } from "../../wire/resp";
 import { indexedCode, indexedHash, rankOfEntry, seekHash } from "./hash-index";
 import { FIND_COST } from "./lookup";
-import { decodeScore, hashIndexOf, membersOf, recordMember, recordScore, zsetSize } from "./record";
+import { decodeScore, hashIndexOf, hasStaleEntries, membersOf, recordMember, recordScore, zsetSize } from "./record";
 import { replyMember, SCORE_COST } from "./reply";
+import { AnchoredJob, canScanByAnchor, findPage, hasAnchor } from "./scan-anchor";
 import { rankOfScore } from "./search";
 
 /** A call sweeps if the mean length of its runs exceeds this. */
@@ -36,13 +41,13 @@ const SWEEPS_MAX: u32 = 256;
 const VISIT_COST: i32 = 16;
 
 // Phases. With MATCH there are two passes, because the reply begins with the number of matches.
-const PLANNING: u8 = 0;
-const COUNTING: u8 = 1;
-const REPLYING: u8 = 2;
+const ANCHORING: u8 = 0;
+const PLANNING: u8 = 1;
+const COUNTING: u8 = 2;
+const REPLYING: u8 = 3;
 
 @unmanaged
-class ScanJob extends TreeJob {
-  budget: i64;
+class ScanJob extends AnchoredJob {
   /** Visits that the runs seen by PLANNING would take. */
   planned: u64;
   /** The window as ranks in the index, and the next of them. */
@@ -54,10 +59,10 @@ class ScanJob extends TreeJob {
   endRank: u32;
   lowHash: u32;
   highHash: u32;
-  nextCursor: u32;
   matches: u32;
   patternOffset: u32;
   phase: u8;
+  /** It visits the ranks of the page rather than runs. */
   sweeps: bool;
 }
 
@@ -69,39 +74,51 @@ export function zscan(): void {
   const job = startTreeRead<ScanJob>(zset, stepScan);
   if (job == null) return;
   job.patternOffset = request.patternOffset;
-  if (zset.isLarge && hashIndexOf(zset).count != 0) {
-    job.lowHash = request.fromHash;
-    job.entry = job.firstEntry = seekHash(hashIndexOf(zset), job.lowHash);
-    setWindow(job, zset, request.count);
-  } else {
-    setWindow(job, zset, zsetSize(zset));
+  job.count = request.count;
+  job.highHash = u32.MAX_VALUE;
+  const cursor = request.cursor;
+  const isWhole = !zset.isLarge || hashIndexOf(zset).count == 0;
+  if (!isWhole && (hasAnchor(cursor) || <u64>zsetSize(zset) > RUN_MAX) && canScanByAnchor(zset, cursor)) {
+    job.cursor = cursor;
     job.sweeps = true;
+  } else {
+    job.phase = PLANNING;
+    job.pageEnd = zsetSize(zset);
+    job.sweeps = isWhole;
+    if (!isWhole) openWindow(job, hashIndexOf(zset), hasAnchor(cursor) ? 0 : firstOf(cursor));
   }
   tryAtOnce(job);
 }
 
+function openWindow(job: ScanJob, index: Tree, lowHash: u32): void {
+  job.lowHash = lowHash;
+  job.entry = job.firstEntry = seekHash(index, lowHash);
+  endWindow(job, index, job.count);
+}
+
 /** Ends the window after `entries` entries, and all others with the hash of the last one. */
-function setWindow(job: ScanJob, zset: TreeValue, entries: u32): void {
-  const index = hashIndexOf(zset);
-  const isLast = entries >= zsetSize(zset) - job.firstEntry;
+function endWindow(job: ScanJob, index: Tree, entries: u32): void {
+  const isLast = entries >= index.count - job.firstEntry;
   job.highHash = isLast ? u32.MAX_VALUE : indexedHash(placeOfRank(index, job.firstEntry + entries - 1));
-  job.nextCursor = job.highHash + 1;
-  job.endEntry = job.nextCursor == 0 ? zsetSize(zset) : seekHash(index, job.nextCursor);
+  job.cursor = pair(job.highHash + 1, 0);
+  job.endEntry = job.cursor == 0 ? index.count : seekHash(index, firstOf(job.cursor));
 }
 
 function stepScan(job: ScanJob): bool {
   const zset = changetype<TreeValue>(job.pinned);
   job.budget = REPLY_BUDGET;
   // What an unfinished attempt at once has written is gone.
-  if (job.steps == 1 && job.phase == REPLYING) beginPass(job, zset, REPLYING);
-  if (job.phase == PLANNING) {
-    if (!planSome(job, zset)) return false;
-    if (job.patternOffset == 0) job.matches = job.endEntry - job.firstEntry;
-    beginPass(job, zset, job.patternOffset == 0 ? REPLYING : COUNTING);
+  if (job.steps == 1 && job.phase == REPLYING) beginPass(job, REPLYING);
+  if (job.phase < COUNTING) {
+    if (!(job.phase == ANCHORING ? findPage(job, zset) : planSome(job, zset))) return false;
+    const mustCount = job.patternOffset != 0 || hasStaleEntries(zset);
+    const hasWindow = job.endEntry != 0;
+    if (!mustCount) job.matches = hasWindow ? job.endEntry - job.firstEntry : job.pageEnd - job.pageStart;
+    beginPass(job, mustCount ? COUNTING : REPLYING);
   }
   if (job.phase == COUNTING) {
     if (!visitSome(job, zset)) return false;
-    beginPass(job, zset, REPLYING);
+    beginPass(job, REPLYING);
   }
   return job.matches == 0 || visitSome(job, zset);
 }
@@ -114,7 +131,7 @@ function planSome(job: ScanJob, zset: TreeValue): bool {
     openRun(job, zset);
     job.planned += SEARCH_VISITS + job.endRank - job.rank;
     job.sweeps = job.planned > min<u64>(RUN_MAX * entries, zsetSize(zset));
-    if (job.sweeps) setWindow(job, zset, max(entries, zsetSize(zset) / SWEEPS_MAX + 1));
+    if (job.sweeps) endWindow(job, hashIndexOf(zset), max(entries, zsetSize(zset) / SWEEPS_MAX + 1));
   }
   return true;
 }
@@ -123,25 +140,28 @@ function planSome(job: ScanJob, zset: TreeValue): bool {
 function openRun(job: ScanJob, zset: TreeValue): Place {
   const entry = placeOfRank(hashIndexOf(zset), job.entry++);
   const score = decodeScore(indexedCode(entry));
-  job.rank = rankOfScore(zset, score, false);
+  job.budget -= FIND_COST;
+  job.rank = job.endRank = rankOfScore(zset, score, false);
+  // A stale entry may have no run.
+  if (foundPlace == NO_PLACE || recordScore(foundPlace) != score) return entry;
   const next = stepPlace(membersOf(zset), foundPlace, 1, job.rank + 1);
   job.endRank = next != NO_PLACE && recordScore(next) == score ? rankOfScore(zset, score, true) : job.rank + 1;
-  job.budget -= FIND_COST;
   return entry;
 }
 
-function beginPass(job: ScanJob, zset: TreeValue, phase: u8): void {
+function beginPass(job: ScanJob, phase: u8): void {
   job.phase = phase;
   job.entry = job.sweeps ? job.endEntry : job.firstEntry;
-  job.rank = 0;
-  job.endRank = job.sweeps ? zsetSize(zset) : 0;
-  if (phase == REPLYING) replyScanHeader(job.nextCursor, job.matches * 2);
+  job.rank = job.pageStart;
+  job.endRank = job.sweeps ? job.pageEnd : 0;
+  if (phase == REPLYING) replyScanHeader(job.cursor, job.matches * 2);
 }
 
 /** Returns true at the end of the pass. */
 function visitSome(job: ScanJob, zset: TreeValue): bool {
   while (visitRun(job, membersOf(zset))) {
     if (job.entry == job.endEntry) return true;
+    if (job.budget <= 0) break;
     const entry = openRun(job, zset);
     job.lowHash = job.highHash = indexedHash(entry);
     // The first of equal entries has found all their members.

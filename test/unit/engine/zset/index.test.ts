@@ -1,9 +1,9 @@
 /** What depends on the hash index: ZSCAN, and members with equal hashes. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { SCRATCH_TEXT } from '../../../../src/engine/layout/memory.js';
 import { type Arg, bulkBytes, elementsOf } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
-import { expectNoLeak, names, stringsOf } from '../../../support/values.js';
+import { askStrings, expectNoLeak, names, stringsOf } from '../../../support/values.js';
 import { play } from '../script.js';
 
 /** The members that each call of a whole scan returns. */
@@ -36,7 +36,7 @@ it.each([1, 100, 1e9])('returns each lasting member once amid changes, with up t
   await expectNoLeak(stack);
 });
 
-it('honours COUNT, unless very many scores are equal', async () => {
+it('honours COUNT, unless very many members share a few scores', async () => {
   const stack = new Stack();
   const members = names('m', 10_000).sort();
   await add(stack, members, (i) => i);
@@ -45,10 +45,45 @@ it('honours COUNT, unless very many scores are equal', async () => {
     expect(calls[0]).toHaveLength(count);
     expect(calls.flat().sort()).toEqual(members);
   }
-  await add(stack, members, () => 0);
+  await add(stack, members, (i) => i % 2);
   const calls = await scan(stack, ['COUNT', 1]);
   expect(calls.length).toBeLessThanOrEqual(256);
   expect(calls.flat().sort()).toEqual(members);
+});
+
+describe('a scan of a set with one score', () => {
+  const members = names('m', 3000).sort();
+
+  it('honours COUNT and repeats nothing, while ranks shift both ways', async () => {
+    const stack = new Stack();
+    await add(stack, members, () => 0);
+    expect((await scan(stack, ['COUNT', 1])).map(String)).toEqual(members.toReversed());
+    const calls = await scan(stack, ['COUNT', 200, 'MATCH', 'm*'], async (calls) => {
+      if (calls > 10) return;
+      if (calls % 2 === 1) await add(stack, names('a', 500 * calls), () => 0);
+      else await stack.line('ZREMRANGEBYLEX z - (m');
+    });
+    expect(calls.toReversed().flat()).toEqual(members);
+    await expectNoLeak(stack);
+  });
+
+  it.each([
+    ['the next member is removed', 'ZREMRANGEBYRANK z -101 -101'],
+    ['a member moves behind the cursor', 'ZADD z 1 m0'],
+    ['the set becomes small', 'ZREMRANGEBYRANK z 20 -1'],
+  ])('misses nothing if %s', async (_, change) => {
+    const stack = new Stack();
+    await add(stack, members, () => 0);
+    const seen = new Set((await scan(stack, ['COUNT', 100], async (n) => n === 1 && stack.line(change))).flat());
+    expect((await askStrings(stack, 'ZRANGE', 'z', 0, -1)).filter((member) => !seen.has(member))).toEqual([]);
+  });
+
+  it('never stops at a member that shares its hash', async () => {
+    const stack = new Stack();
+    const all = [...withEqualHashes(stack), ...members].sort();
+    await add(stack, all, () => 0);
+    expect(await scan(stack, ['COUNT', members.length])).toEqual([all]);
+  });
 });
 
 function withEqualHashes({ engine }: Stack): [string, string] {
