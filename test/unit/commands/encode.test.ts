@@ -14,6 +14,7 @@ import {
   COMMAND_NAME_MAX,
   COMMAND_NO_AUTH,
   COMMAND_NOT_LOADING,
+  COMMAND_PAUSABLE,
   COMMAND_SLOW,
   COMMAND_SPLIT_ARRAY,
   COMMAND_SPLIT_OK,
@@ -77,7 +78,7 @@ describe('encodeTable', () => {
     expect(fields('set')).toEqual({
       id: commandId('set'),
       arity: -3,
-      flags: COMMAND_WRITE | COMMAND_DENY_OOM | COMMAND_NOT_LOADING,
+      flags: COMMAND_WRITE | COMMAND_PAUSABLE | COMMAND_DENY_OOM | COMMAND_NOT_LOADING,
       keys: [1, 0, 1],
       length: 3,
       part: 0,
@@ -90,12 +91,12 @@ describe('encodeTable', () => {
     expect(fields('client').flags).toBe(COMMAND_LOCAL);
     expect(fields('scan').flags).toBe(COMMAND_CURSOR | COMMAND_NOT_LOADING);
     expect(fields('keys').flags).toBe(COMMAND_SLOW | COMMAND_NOT_LOADING);
-    expect(fields('flushall').flags).toBe(COMMAND_SLOW | COMMAND_WRITE | COMMAND_NOT_LOADING);
+    expect(fields('flushall').flags).toBe(COMMAND_SLOW | COMMAND_WRITE | COMMAND_PAUSABLE | COMMAND_NOT_LOADING);
   });
 
   it('encodes how a multi-shard request is split', () => {
     expect(fields('del')).toMatchObject({
-      flags: COMMAND_WRITE | COMMAND_SPLIT_SUM | COMMAND_NOT_LOADING,
+      flags: COMMAND_WRITE | COMMAND_PAUSABLE | COMMAND_SPLIT_SUM | COMMAND_NOT_LOADING,
       part: commandId('del'),
     });
     expect(fields('exists')).toMatchObject({
@@ -106,7 +107,9 @@ describe('encodeTable', () => {
       flags: COMMAND_SPLIT_ARRAY | COMMAND_NOT_LOADING,
       part: commandId('mget|part'),
     });
-    expect(fields('mset').flags).toBe(COMMAND_WRITE | COMMAND_DENY_OOM | COMMAND_SPLIT_OK | COMMAND_NOT_LOADING);
+    expect(fields('mset').flags).toBe(
+      COMMAND_WRITE | COMMAND_PAUSABLE | COMMAND_DENY_OOM | COMMAND_SPLIT_OK | COMMAND_NOT_LOADING,
+    );
     expect(fields('get').part).toBe(0);
   });
 

@@ -159,7 +159,7 @@ export class PrimaryLink {
     let line = '';
     for await (const part of this.#until('\r\n')) {
       line = (line + part.toString()).trimStart();
-      if (line.length > LINE_BYTES) throw new Error('the source is no Redis server');
+      if (line.length > LINE_BYTES) throw new Error('the source is not a Redis server');
     }
     if (!line.startsWith('-')) return line;
     const message = `the source refuses ${command}: ${line.slice(1)}`;

@@ -171,14 +171,14 @@ function stepPutMany(job: PutManyJob): bool {
     if (result != SHARD_DONE || (currentPart != 0 && ++job.shard < state().shards)) return false;
   }
   const phase = changetype<Phase>(job.phase);
-  if (phase == removeKey || (phase == setKey && !isComplete && job.existence != NX)) {
-    failReply();
-  } else if (phase == setKey ? !isComplete : isComplete) {
-    beginPhase(job, isComplete ? setKey : removeKey);
+  const hasPassedCheck = isComplete && (phase == isMissing || phase == isPresent);
+  const isOutOfMemory = !isComplete && phase == setKey;
+  if (hasPassedCheck || (isOutOfMemory && job.existence == NX)) {
+    beginPhase(job, hasPassedCheck ? setKey : removeKey);
     return false;
-  } else {
-    boolean(isComplete);
   }
+  if (isOutOfMemory || phase == removeKey) failReply();
+  else boolean(isComplete);
   return true;
 }
 

@@ -42,7 +42,7 @@ import { RanksJob } from "./reply";
 export class CutJob extends RanksJob {
   event: u32;
   keyOffset: u32;
-  /** The first so many members of the range still have their entries. */
+  /** How many of them, counted from the first, still have their entries. */
   unpurged: u32;
   isStored: bool;
 }

@@ -40,7 +40,7 @@ const SWEEPS_MAX: u32 = 256;
 /** Cost of hashing a member, beside its bytes, in the unit of REPLY_BUDGET. */
 const VISIT_COST: i32 = 16;
 
-// Phases. With MATCH there are two passes, because the reply begins with the number of matches.
+// Phases. With MATCH or stale entries there are two passes, because the reply begins with its length.
 const ANCHORING: u8 = 0;
 const PLANNING: u8 = 1;
 const COUNTING: u8 = 2;

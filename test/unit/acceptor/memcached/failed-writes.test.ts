@@ -26,6 +26,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     access: { refusal: () => undefined },
     clients: { find: () => undefined },
     pause: {},
+    monitors: { showWords: () => {}, showMemcached: () => {} },
     gate: { refusal: () => gateError },
     longChanges: { make: (change: () => unknown) => change() },
     replication: () => ({ run: async () => answer }),

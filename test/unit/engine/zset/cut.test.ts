@@ -17,7 +17,7 @@ async function withSet(size: number): Promise<Stack> {
 
 async function fill(stack: Stack): Promise<void> {
   await stack.line('CONFIG SET maxmemory 12mb');
-  for (let i = 0; (await stack.ask('SET', i, 'v'.repeat(30_000))) === '+OK\r\n'; i++);
+  while ((await stack.ask('RPUSH', 'filler', ...names('v'.repeat(400), 50))).startsWith(':'));
 }
 
 /** Stale entries count towards COUNT, so with them the scan is not complete. */
@@ -48,7 +48,7 @@ it('leaves stale entries if a shared index cannot be copied, and no command sees
   expect(await stack.line('ZREMRANGEBYRANK z 20000 -1')).toBe(':80000\r\n');
   expect(await isPurged(stack)).toBe(false);
   expect(await stack.line('ZRANK copy m99999')).toBe(':99999\r\n');
-  await stack.line('DEL copy');
+  await stack.line('CONFIG SET maxmemory 64mb');
   expect(await stack.line('ZADD z 20000 m20000')).toBe(':1\r\n');
   const seen: string[] = [];
   for (let cursor = '0', calls = 0; cursor !== '0' || calls === 0; calls++) {
