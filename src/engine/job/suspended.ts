@@ -2,9 +2,10 @@
  * The list of unfinished batches, in arrival order. The first frame of each either has a job, or waits for a held key
  * or for an earlier batch of its connection.
  *
- *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list | bool abandoned
+ *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list | two bools
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
+import { EMPTY_SPAN } from "../base/span";
 import { isLogged, isWrite } from "../command/logged";
 import { MGET_PART } from "../generated/commands";
 import {
@@ -35,6 +36,8 @@ export class Suspended {
   list: u32;
   /** Its client has disconnected (abandon.ts). */
   isAbandoned: bool;
+  /** See `preventStarvation`. */
+  wasOvertaken: bool;
 }
 
 export const SUSPENDED_HEADER: u32 = 32;
@@ -84,6 +87,7 @@ function fillIn(block: usize, batch: usize, bytes: u32, job: u32): Suspended {
   entry.listed = 0;
   entry.list = 0;
   entry.isAbandoned = false;
+  entry.wasOvertaken = false;
   appendEntry(entry);
   return entry;
 }
@@ -245,8 +249,9 @@ function holdFirstFrame(entry: Suspended): void {
     return;
   }
   if (hasPatterns(entry.frame)) {
-    eachPrefix(entry.frame, holdPrefix);
     if (hasBegun(entry)) state().readsPatterns = true;
+    else preventStarvation(entry);
+    eachPrefix(entry.frame, holdPrefix);
   }
   if (entry.listed != entry.frame) {
     forgetList(entry);
@@ -255,6 +260,13 @@ function holdFirstFrame(entry: Suspended): void {
   }
   if (entry.list != 0) holdListed(entry.list);
   else holdKeys(entry.frame, keys);
+}
+
+/** A SORT with patterns waits until no key is held. Once only later commands hold any, further writes wait for it. */
+function preventStarvation(entry: Suspended): void {
+  const s = state();
+  if (s.suspendedHead == changetype<u32>(entry) && s.heldKeys != s.heldConnections) entry.wasOvertaken = true;
+  if (entry.wasOvertaken) holdPrefix(EMPTY_SPAN);
 }
 
 /** The holds that concern more than the frame's own keys. */

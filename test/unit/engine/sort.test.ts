@@ -60,6 +60,24 @@ describe.each([1, 4])('with %i shards', (shards) => {
     await expectNoLeak(stack);
   });
 
+  it('is not starved by overlapping long writes of other keys', async () => {
+    const stack = new Stack({ shards, dispatch: 'ring' });
+    const keys = stack.keyOfEach().flatMap((tag) => names(`{${tag}}`, 2));
+    await stack.askAll(['RPUSH', 'a', 1], ...keys.map((key, i) => ['RPUSH', key, ...names('', 4000 + 1300 * i)]));
+    const writers = keys.map((key) => ({ client: stack.connect(), write: request('SORT', key, 'STORE', key) }));
+    for (const { client, write } of writers) client.send(write);
+    await runShortSlices(stack, 2);
+    const sorter = stack.connect();
+    sorter.send(request('SORT_RO', 'a', 'BY', 'w*'));
+    for (let writes = 0; sorter.takeReplies().length === 0; await runShortSlices(stack, 1)) {
+      for (const { client, write } of writers.filter((writer) => writer.client.takeReplies().length !== 0)) {
+        client.send(write);
+        expect(++writes).toBeLessThan(4 * writers.length);
+      }
+    }
+    await stack.settle();
+  });
+
   it.each([
     ['+sort ~a', 'BY nosort', '*1\r\n$1\r\n1'],
     ['+sort ~a ~w*', 'BY w*', '-ERR BY option of SORT denied due to insufficient ACL permissions.'],
