@@ -1,7 +1,7 @@
 /** Pops from the first of several keys that exists: BLPOP, LMPOP and their like for sorted sets. */
 import { COUNT, wordOf } from "../base/words";
 import { isInteger, lastInteger } from "../command/arguments";
-import { argc, argData, argLength, firstArg, frame, hash, nextArg, root } from "../command/context";
+import { argc, argData, argLength, database, firstArg, frame, hash, nextArg, root } from "../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../command/errors";
 import { COUNT_NOT_POSITIVE, NUMKEYS_NOT_POSITIVE } from "../generated/texts";
 import { hashOf } from "../index/hash";
@@ -34,6 +34,10 @@ class Search extends SteppedJob {
   /** The next key's offset in the frame, and the keys from there on. */
   keyOffset: u32;
   left: u32;
+  /** Their first values, and the physical database that is being searched. */
+  firstOffset: u32;
+  keys: u32;
+  database: u32;
 }
 
 /** `key... timeout` */
@@ -92,9 +96,16 @@ function newSearch(type: u32, pop: Pop, key: usize, keys: u32, timeoutMs: i64): 
   search.type = type;
   search.pop = changetype<usize>(pop);
   search.count = 0;
-  search.keyOffset = <u32>(key - frame);
-  search.left = keys;
+  search.firstOffset = <u32>(key - frame);
+  search.keys = keys;
+  rewindSearch(search);
   return search;
+}
+
+function rewindSearch(search: Search): void {
+  search.keyOffset = search.firstOffset;
+  search.left = search.keys;
+  search.database = database;
 }
 
 function runSearch(search: Search): void {
@@ -106,6 +117,8 @@ function runSearch(search: Search): void {
 }
 
 function stepSearch(search: Search): bool {
+  // Holding the keys does not stop SWAPDB.
+  if (search.database != database) rewindSearch(search);
   for (let budget = SEARCH_BUDGET; search.left != 0; search.left--) {
     if (budget <= 0) return false;
     const key = frame + search.keyOffset;

@@ -68,3 +68,15 @@ it('a swap of databases during a move applies to both lists', async () => {
   const replies = await stack.askAll(['DBSIZE'], ['SELECT', 1], ['LLEN', 'a'], ['LLEN', 'b']);
   expect(replies).toEqual([':0\r\n', '+OK\r\n', ':1\r\n', `:${SIZE - 1}\r\n`]);
 });
+
+it('a pop from many keys sees one database, also during a swap', async () => {
+  const stack = new Stack({ dispatch: 'ring' });
+  await stack.askAll(['RPUSH', 'k0', 'x'], ['MOVE', 'k0', 1], ['RPUSH', 'k2999', 'x']);
+  const pop = ['LMPOP', 3000, ...names('k', 3000), 'LEFT'];
+  const client = stack.connect();
+  client.send(request(...pop));
+  await runShortSlices(stack, 3);
+  expect(stack.isBusy).toBe(true);
+  await stack.line('SWAPDB 0 1');
+  expect(client.takeBytes().toString()).toContain('x');
+});
