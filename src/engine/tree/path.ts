@@ -31,6 +31,8 @@ export function pathSlot(level: u32): u32 {
  */
 export function descend(tree: Tree, rank: u32, covered: u32): usize {
   let node = tree.root;
+  // A node forgets its parent when another version releases it, and compaction cannot move anything below it.
+  if (nodeAt(node).parent == 0) nodeAt(node).parent = changetype<usize>(tree);
   pathDepth = 0;
   while (isTreeBranch(node) && (rank != 0 || recordsBelow(node) > covered)) {
     if (nodeAt(node).references != 1) node = renewNode(tree, node, 0);
