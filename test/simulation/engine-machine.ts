@@ -1,8 +1,9 @@
 /**
- * A state machine that has a real shard beside the registers. Each entry also stands for some hash and set commands,
+ * A state machine that has a real shard beside the registers. Each entry also stands for some writes of elements,
  * which the shard gets through its commit ring. Snapshots carry DUMP payloads. Every start or install takes other
  * encoding thresholds, and the contents after an entry must be the same on every node and in every replay.
  */
+
 import { crc32 } from 'node:zlib';
 import { commandId } from '../../src/commands/table.js';
 import { ShardCommits } from '../../src/consensus/apply/shard-commits.js';
@@ -17,20 +18,29 @@ import { Random } from '../support/random.js';
 import { type Arg, bulkBytes, bytesOf, request } from '../support/resp.js';
 import { Stack } from '../support/stack.js';
 import type { TestClient } from '../support/test-client.js';
+import { TREE_TYPES, treeRead, treeWrite } from '../support/tree-writes.js';
 import { checkValues, stringsOf } from '../support/values.js';
 import { must } from './failure.js';
 import { Machine } from './machine.js';
 
 const NAMES = ['a', 'b', 'c'];
-const KEYS = NAMES.flatMap((name) => [`hash:${name}`, `set:${name}`]);
+const TREE_KEYS = NAMES.flatMap((name) => TREE_TYPES.map((type) => `${type}:${name}`));
+const KEYS = [...NAMES.flatMap((name) => [`hash:${name}`, `set:${name}`]), ...TREE_KEYS];
 const HEADER = { connection: 0, exchange: 0, flags: BATCH_LOGGED, database: 0, protocol: PROTOCOL_RESP2 };
 const STEPS_MAX = 10_000;
-const COMMANDS_PER_ENTRY = 4;
+/** Per entry. */
+const DICT_WRITES = 4;
+const TREE_WRITES = 8;
 
 type Words = readonly Arg[];
 
 function timeOf(index: number): number {
   return 1_700_000_000_000 + 10 * index;
+}
+
+/** XINFO is not answered synchronously. */
+function readOf(key: string): Words {
+  return key.startsWith('stream') ? ['DUMP', key] : treeRead(key);
 }
 
 class Replica {
@@ -44,14 +54,16 @@ class Replica {
     this.#commits = new ShardCommits(0, (this.#stack.shards[0] as Engine).memory, this.#stack.engine, 0);
   }
 
-  /** Runs commands as the log's entry `index`. Each has a key as its first argument. */
+  /** Runs commands as the log's entry `index`. */
   commit(index: number, commands: readonly Words[]): void {
     const { clock } = this.#stack;
     clock.advance(timeOf(index) - clock.now());
     this.#commits.mark({ index, timeMs: clock.now(), aheadMs: 0, databases: 1 });
     for (const [name, ...words] of commands) {
+      const fullName = name === 'XGROUP' ? `${name}|${words.shift()}` : `${name}`;
       const args = words.map(bytesOf);
-      const batch = writeBatch(HEADER, commandId(`${name}`.toLowerCase()), args, this.#hashOf(args[0] as Uint8Array));
+      const key = words.find((word) => typeof word === 'string' && KEYS.includes(word)) as string;
+      const batch = writeBatch(HEADER, commandId(fullName.toLowerCase()), args, this.#hashOf(bytesOf(key)));
       this.#commits.push(batch, 0, batch.length, true);
     }
     this.#commits.publish();
@@ -83,14 +95,15 @@ class Replica {
 
   /** The elements of all keys, in a form that does not depend on their encoding. */
   contents(): string {
-    return NAMES.flatMap((name) => {
+    const dicts = NAMES.flatMap((name) => {
       const hash = `hash:${name}`;
       const members = stringsOf(this.read('SMEMBERS', `set:${name}`)).sort();
       const fields = stringsOf(this.read('HKEYS', hash)).sort();
       if (fields.length === 0) return [members];
       const times = this.read('HPEXPIRETIME', hash, 'FIELDS', fields.length, ...fields);
       return [members, fields, this.read('HMGET', hash, ...fields), times];
-    }).join('\n');
+    });
+    return [...dicts, ...TREE_KEYS.map((key) => crc32(this.read(...readOf(key))))].join('\n');
   }
 }
 
@@ -119,11 +132,14 @@ export class EngineMachine extends Machine {
   override apply(entry: Entry): RegisterOutput {
     const { index, data } = entry;
     const random = new Random(crc32(data, index));
-    const commands = Array.from({ length: COMMANDS_PER_ENTRY }, () => dictWrite(random, NAMES, 300));
+    const commands = [
+      ...Array.from({ length: DICT_WRITES }, () => dictWrite(random, NAMES, 300)),
+      ...Array.from({ length: TREE_WRITES }, () => treeWrite(random, NAMES)),
+    ];
     const replica = this.#load();
     replica.commit(index, commands);
     const contents = replica.contents();
-    must(contents === (this.#contents.get(index) ?? contents), () => `hashes or sets differ after entry ${index}`);
+    must(contents === (this.#contents.get(index) ?? contents), () => `values differ after entry ${index}`);
     this.#contents.set(index, contents);
     return super.apply(entry);
   }

@@ -35,7 +35,7 @@ it('is safe and linearizable for a random seed', () => {
   play(optionsOf(seed, 1000));
 }, 300_000);
 
-it('keeps the hashes and sets of real engines equal', () => {
+it('keeps the values of real engines equal', () => {
   const outcomes = [1, 2].map((seed) => play({ ...optionsOf(seed, OPERATIONS), engine: true }));
   for (const { engineStates, entries } of outcomes) expect(engineStates).toBeGreaterThan(entries / 2);
   expect(outcomes.some(({ installs }) => installs > 0)).toBe(true);

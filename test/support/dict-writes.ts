@@ -6,7 +6,14 @@ type Words = (string | number)[];
 /** Encoding thresholds under which the same value takes different forms. */
 export function anyThresholds(random: Random): Record<string, number> {
   const entries = () => random.pick([0, 8, 512]);
-  return { hashMaxListpackEntries: entries(), setMaxListpackEntries: entries(), setMaxIntsetEntries: entries() };
+  return {
+    hashMaxListpackEntries: entries(),
+    setMaxListpackEntries: entries(),
+    setMaxIntsetEntries: entries(),
+    zsetMaxListpackEntries: entries(),
+    listMaxListpackSize: entries(),
+    streamNodeMaxEntries: entries(),
+  };
 }
 
 /** A write of the keys `hash:NAME` or `set:NAME`. Fields expire within `soonMs` or after hours. */

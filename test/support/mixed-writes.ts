@@ -5,6 +5,7 @@ import { dictWrite } from './dict-writes.js';
 import type { Random } from './random.js';
 import { plain, RawClient, request, type Word } from './raw-client.js';
 import { TextClient } from './text-client.js';
+import { TREE_REFUSAL, TREE_TYPES, treeWrite } from './tree-writes.js';
 import { waitFor } from './wait.js';
 
 export interface Ports {
@@ -88,7 +89,7 @@ async function pipeline(port: number, requests: readonly Word[][]): Promise<unkn
     client.send(Buffer.concat(requests.map((words) => request(...words))));
     const replies = (await client.replies(requests.length)).map(plain);
     const isUnexpected = (reply: unknown) =>
-      /^-(?!\d|ERR no such|ERR value is|ERR source and)[A-Z]{3}/.test(String(reply));
+      /^-(?!\d|ERR value is)[A-Z]{3}/.test(String(reply)) && !TREE_REFUSAL.test(String(reply));
     expect(replies.filter(isUnexpected)).toEqual([]);
     return replies;
   } finally {
@@ -125,6 +126,19 @@ export async function writeDicts(port: number, random: Random): Promise<void> {
   await pipeline(port, [['SET', timer, 1, 'PX', SOON_MS]]);
   // A write judges expiry by the log's time, which all nodes share.
   await waitFor(async () => (await pipeline(port, [['SET', timer, 1, 'XX', 'KEEPTTL']]))[0] === null);
+}
+
+/** Writes lists, sorted sets and streams, partly from the sets of `writeDicts`. */
+export async function writeTrees(port: number, random: Random): Promise<void> {
+  for (let round = 0; round < 3; round++) {
+    const names = KEYS.slice(2 * round, 2 * round + 2).map((key) => `${key}:dict`);
+    const writes = Array.from({ length: 60 }, () => treeWrite(random, names));
+    // Copies keep a difference that later writes would erase.
+    const traces = names.flatMap((name) =>
+      TREE_TYPES.map((type) => ['COPY', `${type}:${name}`, `trace:${random.word()}`]),
+    );
+    await pipeline(port, [...writes, ...traces]);
+  }
 }
 
 /** A digest of all data, and the expiry times, flags and CAS ids of database 0. Needs the DEBUG command. */

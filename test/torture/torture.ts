@@ -3,9 +3,11 @@
  * injects one to three faults in sequence, heals the cluster and checks everything. The seed determines the fault plan
  * but not the outcome, because processes and disks are real.
  */
+
 import { Cluster } from '../support/cluster/cluster.js';
 import { FAULTS, type Fault } from '../support/cluster/faults.js';
 import { unmount } from '../support/cluster/full-disk.js';
+import { Queues } from '../support/cluster/workload/queues.js';
 import { verify } from '../support/cluster/workload/verify.js';
 import { Workload } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
@@ -116,6 +118,7 @@ async function playRound(
     clients,
     keys: KEYS,
     pauseMs: PAUSE_MS,
+    queues: await Queues.create(await cluster.leader(), `${round}:`),
   });
   const ballast = new Ballast(cluster);
   const done: string[] = [];

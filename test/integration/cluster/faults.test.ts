@@ -1,9 +1,11 @@
 /** Injects faults into a cluster of real processes under load. No acknowledged write may be lost. */
+
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
+import { Queues } from '../../support/cluster/workload/queues.js';
 import { verify } from '../../support/cluster/workload/verify.js';
 import { Workload } from '../../support/cluster/workload/workload.js';
 import { sleep, waitFor } from '../../support/wait.js';
@@ -17,8 +19,8 @@ const { cluster, open } = useCluster(3, { shards: 2, 'cluster-write-timeout': 15
 
 async function under(prefix: string, trouble: (cluster: Cluster) => Promise<void>): Promise<void> {
   const whole = cluster();
-  await whole.leader();
-  const workload = new Workload(whole, { seed: SEED, prefix, clients: 6, keys: 2, pauseMs: 20 });
+  const queues = await Queues.create(await whole.leader(), prefix);
+  const workload = new Workload(whole, { seed: SEED, prefix, clients: 6, keys: 2, pauseMs: 20, queues });
   await sleep(A_WHILE_MS);
   await trouble(whole);
   await whole.heal();

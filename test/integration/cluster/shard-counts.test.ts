@@ -5,7 +5,7 @@ import { slotOf } from '../../../src/cluster/slots.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
-import { stateOf, USED_DATABASES, writeDicts, writeMixed } from '../../support/mixed-writes.js';
+import { stateOf, USED_DATABASES, writeDicts, writeMixed, writeTrees } from '../../support/mixed-writes.js';
 import { Random } from '../../support/random.js';
 import { useServers } from '../../support/servers.js';
 
@@ -18,6 +18,9 @@ function thresholds(entries: number): Record<string, number> {
     'set-max-listpack-entries': entries,
     'hll-sparse-max-bytes': entries,
     'set-max-intset-entries': entries,
+    'zset-max-listpack-entries': entries,
+    'list-max-listpack-size': entries,
+    'stream-node-max-entries': entries,
   };
 }
 
@@ -54,6 +57,7 @@ it(`nodes of 1, 2 and 5 shards agree, also after a kill and a snapshot transfer 
     await cluster.settle();
     await Promise.all(nodes.map(({ ports }) => writeMixed(ports, new Random(random.word()))));
     await Promise.all(nodes.map(({ ports }) => writeDicts(ports.client, new Random(random.word()))));
+    await Promise.all(nodes.map(({ ports }) => writeTrees(ports.client, new Random(random.word()))));
     const [first, ...others] = await Promise.all(nodes.map(({ ports }) => stateOf(ports)));
     expect(others).toEqual([first, first]);
     for (const node of nodes) await expectSlotsCounted(node);

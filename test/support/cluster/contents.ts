@@ -1,18 +1,27 @@
 /** Compares the keys, values and expiry times of nodes. */
-import { RawClient } from '../raw-client.js';
+
+import { RawClient, type Word } from '../raw-client.js';
+import { TREE_TYPES, treeRead } from '../tree-writes.js';
 import { waitFor } from '../wait.js';
 import type { ClusterNode } from './node.js';
 
 /** Errors of a node that cannot serve consistent reads right now. A busy machine can cause them at any time. */
 const NOT_NOW = /^-(CLUSTERDOWN|TRYAGAIN|LOADING) /;
 
-async function ask(client: RawClient, ...command: string[]): Promise<unknown> {
+async function ask(client: RawClient, ...command: Word[]): Promise<unknown> {
   let answer: unknown;
   await waitFor(async () => {
     answer = await client.call(...command);
     return !NOT_NOW.test(String(answer));
   });
   return answer;
+}
+
+async function readValue(client: RawClient, key: string): Promise<unknown> {
+  const value = await ask(client, 'GET', key);
+  if (!String(value).startsWith('-WRONGTYPE')) return value;
+  const type = String(await ask(client, 'TYPE', key));
+  return TREE_TYPES.some((name) => name === type) ? ask(client, ...treeRead(key, type)) : type;
 }
 
 /** One line per key, sorted, with its value and expiry time (-1: none). */
@@ -24,7 +33,7 @@ async function contentsOf(node: ClusterNode): Promise<string[]> {
     const keys = (answer as string[]).sort();
     const lines: string[] = [];
     for (const key of keys) {
-      lines.push(`${key} = ${await ask(client, 'GET', key)}, expires ${await ask(client, 'PEXPIRETIME', key)}`);
+      lines.push(`${key} = ${await readValue(client, key)}, expires ${await ask(client, 'PEXPIRETIME', key)}`);
     }
     return lines;
   } finally {

@@ -18,14 +18,18 @@ export class Recorder<Input, Output> {
   readonly nodes: string[] = [];
   readonly counts = { known: 0, unknown: 0, refused: 0 };
 
-  /** Performs and records an operation. Returns whether its outcome is known. */
-  async record(asked: Asked<Input>, perform: () => Promise<Outcome<Output>>): Promise<boolean> {
+  /** Performs and records an operation. Returns whether its outcome is known. Omits outputs that say nothing. */
+  async record(
+    asked: Asked<Input>,
+    perform: () => Promise<Outcome<Output>>,
+    isInformative = (_: Output) => true,
+  ): Promise<boolean> {
     const { node, client, key, input, isRead } = asked;
     const calledAt = performance.now();
     const outcome = await perform();
     const returnedAt = performance.now();
     this.counts[outcome.kind]++;
-    if (outcome.kind === 'known') {
+    if (outcome.kind === 'known' && isInformative(outcome.value)) {
       this.operations.push({ client, key, input, calledAt, returnedAt, output: outcome.value });
       this.nodes.push(node);
     } else if (outcome.kind === 'unknown' && !isRead) {

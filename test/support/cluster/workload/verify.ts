@@ -25,6 +25,7 @@ export async function verify(cluster: Cluster, workload: Workload): Promise<Veri
     ...check(MODELS.registers, registers),
     ...check(MODELS.counters, counters),
     ...check(MODELS.strings, strings),
+    ...((await workload.options.queues?.verify(workload.clients, await cluster.leader())) ?? []),
   ];
   checkTotals(workload);
   await checkNotes(cluster, noted);
@@ -36,7 +37,7 @@ export async function verify(cluster: Cluster, workload: Workload): Promise<Veri
 async function readAll(cluster: Cluster, workload: Workload): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
     const session = new Session(node);
-    const client = workload.options.clients + i;
+    const client = workload.clients + i;
     const answered = [
       ...(await inTurn(workload.keysOf('r'), (key) => workload.readRegister(client, key, session))),
       ...(await inTurn(workload.keysOf('c'), (key) => workload.readCounter(client, key, session))),

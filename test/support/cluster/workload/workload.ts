@@ -2,6 +2,7 @@
  * Clients that run random operations on random nodes, one at a time each, and record the results. They use registers
  * (over all protocols), counters, append-only strings and write-once keys ("notes"). Each workload has its own keys.
  */
+
 import {
   type AppendInput,
   appendString,
@@ -16,6 +17,7 @@ import { sleep } from '../../wait.js';
 import type { Cluster } from '../cluster.js';
 import type { ClusterNode } from '../node.js';
 import { mapped } from './outcome.js';
+import type { Queues } from './queues.js';
 import { Recorder } from './recorder.js';
 import { readRegister, registerOperation } from './register-operations.js';
 import { Session } from './session.js';
@@ -31,6 +33,8 @@ export interface WorkloadOptions {
   readonly pauseMs: number;
   /** The nodes to use. Default: all. */
   readonly nodes?: readonly ClusterNode[];
+  /** If given, as many clients again push and pop. */
+  readonly queues?: Queues;
 }
 
 /** Probability of switching nodes after a successful operation. */
@@ -53,15 +57,21 @@ export class Workload {
   constructor(cluster: Cluster, options: WorkloadOptions) {
     this.options = options;
     this.#nodes = options.nodes ?? cluster.nodes;
-    const clients = Array.from({ length: options.clients }, (_, i) => i);
+    const clients = Array.from({ length: this.clients }, (_, i) => i);
     this.#running = clients.map((client) => this.#run(client, new Random(options.seed + client)));
     // `end` reports any error.
     for (const one of this.#running) one.catch(() => {});
   }
 
+  get clients(): number {
+    return this.options.clients * (this.options.queues === undefined ? 1 : 2);
+  }
+
   /** Outcome counts over all kinds of object. */
   get counts(): { readonly known: number; readonly unknown: number; readonly refused: number } {
-    const all = [this.registers, this.counters, this.strings].map(({ counts }) => counts);
+    const all = [this.registers, this.counters, this.strings, this.options.queues?.recorder].flatMap(
+      (one) => one?.counts ?? [],
+    );
     const sum = (name: 'known' | 'unknown' | 'refused') => all.reduce((total, one) => total + one[name], 0);
     return { known: sum('known'), unknown: sum('unknown'), refused: sum('refused') };
   }
@@ -93,6 +103,8 @@ export class Workload {
   }
 
   async #step(client: number, turn: number, random: Random, session: Session): Promise<boolean> {
+    const { queues, clients } = this.options;
+    if (queues !== undefined && client >= clients) return queues.step(client, turn, random, session);
     const kind = random.below(8);
     if (kind < 4) {
       const key = random.pick(this.keysOf('r'));
