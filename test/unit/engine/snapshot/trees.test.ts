@@ -1,7 +1,10 @@
 /** Snapshots, payloads and digests of lists, sorted sets and streams. The fuzzer changes them during snapshots. */
+
 import { expect, it } from 'vitest';
 import { dump } from '../../../support/payloads.js';
+import { Random } from '../../../support/random.js';
 import type { Arg } from '../../../support/resp.js';
+import { savedStream } from '../../../support/saved-stream.js';
 import { NEWER_STREAMS, SMALL_TREES } from '../../../support/saved-trees.js';
 import { SnapshotReader, snapshotOf } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';
@@ -64,4 +67,13 @@ it.each([0, 1, 2])('keeps the old value if a payload does not fit (key %i)', asy
   expect(await stack.line('GET k')).toBe('$3\r\nold\r\n');
   await expectNoLeak(stack);
   await expectNoLeak(source);
+});
+
+it('stays within its output area when a field name takes most of a stream node', async () => {
+  const stack = new Stack();
+  const random = new Random(1);
+  const fields = names('', 300).map(() => random.bytes(random.below(3) === 0 ? random.below(16_000) : 8000));
+  await stack.askAll(...fields.map((field) => ['XADD', 's', '*', field, '']));
+  const [saved] = (await snapshotOf(stack)).map(({ value }) => savedStream(value));
+  expect(fields.every((field, i) => saved?.entries[i]?.strings[0]?.equals(field))).toBe(true);
 });

@@ -87,7 +87,9 @@ export function entriesInNode(writer: NodeWriter, first: u32): u32 {
     openEntryAt(entry, s, place);
     bytes += ENTRY_BYTES;
     while (entry.taken < entry.strings) {
-      bytes += STRING_BYTES + spanLength(nextString(entry, s));
+      // `packEntry` writes a shared field again, to compare it.
+      const copies: u32 = i == 0 && entry.taken % 2 == 0 ? 2 : 1;
+      bytes += copies * (STRING_BYTES + spanLength(nextString(entry, s)));
       if (bytes > NODE_BYTES_MAX) return i;
     }
   }
