@@ -47,6 +47,8 @@ export class Call implements LentRequest {
   keyCount = 0;
   /** Keys that were served while it was running. Its attempt may have come too early for them. */
   missed: Set<WaitedKey> | undefined;
+  /** The number of the last signal before its last attempt that covered all its keys. */
+  triedAfter = -1;
   /** Keys that it has made ready and that are still being served. Its reply waits for them. */
   unsettled = 0;
   /** An attempt has gone through the log. */
@@ -98,6 +100,8 @@ export interface Place {
   readonly index: number;
   /** The call's place for the key before. */
   readonly sibling: Place | undefined;
+  /** Like the call's `triedAfter`, for an attempt that may have covered only this key. */
+  triedAfter: number;
   previous: Place | undefined;
   next: Place | undefined;
 }
@@ -117,6 +121,8 @@ export class WaitedKey {
   readonly waiters: number[] = [0];
   readonly groupReaders: number[] = [0];
 
+  /** The number of its last signal. */
+  lastSignal = 0;
   /** It has changed, and the waiters from `cursor` on have not had their turn. */
   isReady = false;
   cursor: Place | undefined;
@@ -151,7 +157,15 @@ export class WaitedKey {
   }
 
   append(call: Call, index: number): void {
-    const place: Place = { call, key: this, index, sibling: call.places, previous: this.last, next: undefined };
+    const place: Place = {
+      call,
+      key: this,
+      index,
+      sibling: call.places,
+      triedAfter: -1,
+      previous: this.last,
+      next: undefined,
+    };
     if (this.last === undefined) this.first = place;
     else this.last.next = place;
     this.last = place;

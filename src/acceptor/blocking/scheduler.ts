@@ -4,7 +4,9 @@
  *
  * Next: attempts.ts.
  */
+
 import { Fifo } from '../../base/fifo.js';
+import { WAITS_FOR_STREAM } from '../../engine/layout/wait.js';
 import { type Answer, NO_REPLY } from '../handler.js';
 import { AGAIN, type AttemptParts, Attempts, type Outcome, WAIT } from './attempts.js';
 import type { Call, Place, WaitedKey } from './call.js';
@@ -41,6 +43,8 @@ export class Scheduler {
   #turns = 0;
   /** Attempts that have outlasted their loan. */
   #unfinished = 0;
+  /** Signals so far. They are numbered, so that each causes at most one attempt for each waiter. */
+  #signals = 0;
   #hasLog = false;
   /** The last reading of the clock. */
   #time = 0;
@@ -77,6 +81,12 @@ export class Scheduler {
 
   /** Gives all waiters of a key a turn. It may be called from within the engine. */
   readonly signal = (key: WaitedKey): void => {
+    key.lastSignal = ++this.#signals;
+    this.#makeReady(key);
+  };
+
+  /** Gives a turn to the waiters that have not tried the key since its last signal. */
+  readonly #makeReady = (key: WaitedKey): void => {
     key.cursor = key.first;
     key.isReady = true;
     attribute(key, this.#cause);
@@ -148,6 +158,10 @@ export class Scheduler {
     const place = key.cursor;
     if (place === undefined) return false;
     const { call, next } = place;
+    if (Math.max(call.triedAfter, place.triedAfter) >= key.lastSignal) {
+      key.cursor = next;
+      return true;
+    }
     // Only a sleeping call proves that the key's shard is in this loan.
     const type = call.state === 'asleep' ? key.typeIn(call.database) : undefined;
     const isWanted = type !== undefined && (type === call.type || call.readsGroup) && !this.#isSuspended(call);
@@ -180,6 +194,9 @@ export class Scheduler {
     const cause = served === undefined ? call : served.key.cause;
     const refusal = call.isBlocked || this.#server.gate.isLoading ? this.#sleepers.screen(call) : undefined;
     call.state = 'running';
+    // A logged pop may be narrowed to one key (attempts.ts).
+    if (!this.#hasLog || call.type === WAITS_FOR_STREAM) call.triedAfter = this.#signals;
+    else if (served !== undefined) served.triedAfter = this.#signals;
     this.#cause = cause;
     const outcome = refusal ?? this.#attempts.run(call, served);
     this.#cause = undefined;
@@ -224,7 +241,7 @@ export class Scheduler {
       this.#resume(call);
     } else if (outcome === WAIT || outcome === AGAIN) {
       this.#sleepers.sleep(call);
-      missed?.forEach(this.signal);
+      missed?.forEach(this.#makeReady);
     } else {
       this.end(call, outcome);
     }

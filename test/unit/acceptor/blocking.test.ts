@@ -1,6 +1,6 @@
 /** The cases of blocking that need an exact interleaving or a look inside. Serving order is in fuzz/blocking. */
 import { setImmediate as untilImmediate } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { InProcessClient } from '../../../src/acceptor/in-process/client.js';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
@@ -110,6 +110,19 @@ it('waits for very many keys, and for very long ones', async () => {
   expect([popper, reader, consumer].map(heard)).toEqual(['l8999 1', `${long} 1-0 f v`, 's999 1-0 f v']);
   await expect.poll(() => stack.parts.blocking.keys.isEmpty, { timeout: 60_000 }).toBe(true);
 }, 120_000);
+
+it('makes no attempt that could only see what the last one saw', async () => {
+  const stack = new Stack();
+  const streams = names('s', 250);
+  await stack.askAll(...streams.map((key) => ['XADD', key, 1, 'f', 'v']));
+  const line = `XREAD BLOCK 0 STREAMS ${streams.join(' ')}${' $'.repeat(250)}`;
+  const readers = [await send(stack, line), await send(stack, line)];
+  const attempts = vi.spyOn(stack.parts.lender, 'run');
+  await send(stack, 'SWAPDB 1 2');
+  expect(attempts.mock.calls.length).toBe(2);
+  await send(stack, 'XADD s7 2 f v');
+  expect(readers.map(heard)).toEqual(['s7 2-0 f v', 's7 2-0 f v']);
+});
 
 it("blocks an embedded client, but never one of the server's own", async () => {
   const stack = new Stack();
