@@ -1,19 +1,15 @@
 /** In the acceptor's memory: which requests go to acceptor/blocking instead of a staging area, and their keys. */
-import { wordOf } from "../base/words";
+import { BLOCK, GROUP, STREAMS, wordOf } from "../base/words";
 import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/batch";
 import { COMMAND_BLOCKING, COMMAND_FLAGS, COMMAND_KEYS, KEYS_AFTER_KEYWORD } from "../layout/command";
 import { SCRATCH_LIST, WAITS } from "../layout/memory";
-import { STAGES_WRITES, HASHES_PER_STEP, LISTED_HASH_SIZE } from "../layout/wait";
+import { HASHES_PER_STEP, LISTED_HASH_SIZE, STAGES_WRITES } from "../layout/wait";
 import { commandEntry } from "../wire/commands";
 import { firstKey, keyArgument, KeyCursor, keysLeft, nextKey, writtenKeys } from "../wire/keys";
 import { hashOfArgument, shardOfArgument } from "../wire/sharding";
 import { framer } from "../wire/staging";
 import { hasWaitedKeys, mayBeWaited } from "./signal";
-
-const BLOCK: u64 = 0x6b636f6c62;
-const GROUP: u64 = 0x70756f7267;
-const STREAMS: u64 = 0x736d6165727473;
 
 /** For a frame with COMMAND_BLOCKING or COMMAND_FEEDS: whether it may block, or writes a waited key. */
 export function concernsWaiters(frame: usize): bool {

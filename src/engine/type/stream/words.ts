@@ -2,13 +2,11 @@
 import { hasEnds } from "../../base/words";
 
 export const ACKED: u64 = 0x64656b6361;
-export const BLOCK: u64 = 0x6b636f6c62;
 export const CLAIM: u64 = 0x6d69616c63;
 export const DELREF: u64 = 0x6665726c6564;
 export const FATAL: u64 = 0x6c61746166;
 export const FORCE: u64 = 0x6563726f66;
 export const FULL: u64 = 0x6c6c7566;
-export const GROUP: u64 = 0x70756f7267;
 export const IDLE: u64 = 0x656c6469;
 export const IDMP: u64 = 0x706d6469;
 export const IDMPAUTO: u64 = 0x6f747561706d6469;
@@ -21,7 +19,6 @@ export const MINID: u64 = 0x64696e696d;
 export const MKSTREAM: u64 = 0x6d61657274736b6d;
 export const NOACK: u64 = 0x6b63616f6e;
 export const SILENT: u64 = 0x746e656c6973;
-export const STREAMS: u64 = 0x736d6165727473;
 export const TIME: u64 = 0x656d6974;
 
 export function isEntriesAdded(arg: usize): bool {

@@ -88,3 +88,12 @@ it('with full memory, delivers all or nothing, and can be drained', async () => 
   expect(await stack.line('XADD new 1 f v')).toBe('$3\r\n1-0\r\n');
   await expectNoLeak(stack);
 });
+
+it('does not report OOM for the entry that has filled the memory', async () => {
+  const stack = new Stack({ maxmemory: '8mb' });
+  // It is added in one step, and uses up that step's budget.
+  const strings = names('v'.repeat(300), 120);
+  let added = 0;
+  while (!(await stack.ask('XADD', 's', '*', ...strings)).startsWith('-OOM')) added++;
+  expect(await stack.line('XLEN s')).toBe(`:${added}\r\n`);
+});

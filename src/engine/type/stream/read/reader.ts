@@ -8,7 +8,7 @@ import { pair } from "../../../base/pair";
 import { frame, isFrozen, nextArg } from "../../../command/context";
 import { array, integer } from "../../../wire/resp";
 import { entryIdAt, entryRank, findStreamEntry, NO_RANK } from "../store/entries";
-import { consumerAt, editGroup } from "../store/groups";
+import { editGroup } from "../store/groups";
 import { Id, isSameId, maxId } from "../store/id";
 import {
   enqueuePending, findPending, ownedRank, pendingDeliveries, pendingOf, pendingOwner, pendingTime, putPending, queuedId,
@@ -25,9 +25,6 @@ import { appendResult, firstResult, readResult, secondResult } from "../task/res
 import { changeStream } from "../task/run";
 import { consumerNumber, goTo, groupOfTask, loopOver, ranksBetween, spendBudget, StreamTask } from "../task/task";
 import { NOT_GIVEN, ReadRequest } from "./request";
-
-/** A probe asks for a write once the consumer's `seenTime` is this old, or a polling consumer would look dead. */
-const SEEN_TIME_LAG_MS: i64 = 5000;
 
 @unmanaged
 export class Reader extends StreamTask {
@@ -141,9 +138,7 @@ function readNew(reader: Reader): void {
   const fresh = loopOver(reader, ranksBetween(reader.firstNew, streamLength(s)), reader.request.most - chosen);
   // As in Redis, a delivery counts as one change.
   reader.total = <u32>((chosen | fresh) != 0);
-  if (isFrozen && reader.total == 0 && reader.hasConsumer) {
-    if (idleSince(reader, consumerAt(s, reader.consumer).seenTime) < SEEN_TIME_LAG_MS) return;
-  }
+  if (isFrozen && reader.total == 0 && reader.hasConsumer) return;
   change(reader, <u64>chosen * 2 + fresh, beginDelivering, offerDelivered);
 }
 

@@ -1,6 +1,6 @@
 /** The state and options of XREAD and XREADGROUP. */
 import { Span } from "../../../base/span";
-import { COUNT, wordOf } from "../../../base/words";
+import { BLOCK, COUNT, GROUP, STREAMS, wordOf } from "../../../base/words";
 import { lastInteger } from "../../../command/arguments";
 import { argc, argData, argLength, command, frame } from "../../../command/context";
 import { XREADGROUP } from "../../../generated/commands";
@@ -13,7 +13,7 @@ import { readTimeoutMs } from "../../../wait/attempt";
 import { Id } from "../store/id";
 import { lastLimit, reject, takeArg, takeAtLeast, takeInteger } from "../task/parse";
 import { StreamTask } from "../task/task";
-import { BLOCK, CLAIM, GROUP, NOACK, STREAMS } from "../words";
+import { CLAIM, NOACK } from "../words";
 
 export const NOT_GIVEN: i64 = -1;
 

@@ -133,7 +133,8 @@ export function pinStream(task: StreamTask): bool {
 
 /**
  * Runs the chain that begins with `change`, commits the stream, and goes on with `after`. The chain writes no output,
- * and examines at most `elements` elements. This must be the last call of a phase.
+ * and examines at most `elements` elements. `after` runs whatever budget is left, so it may write only a short reply.
+ * This must be the last call of a phase.
  */
 export function changeStream<T extends StreamTask>(
   task: T, elements: u64, change: (task: T) => void, after: (task: T) => void,
@@ -170,4 +171,6 @@ function committed(task: StreamTask): void {
   task.phase = task.afterChange;
   task.afterChange = 0;
   forbidSpill();
+  // In a later step it could be refused for lack of memory, although the change has been made.
+  runPhase(task);
 }
