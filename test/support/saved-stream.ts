@@ -19,7 +19,18 @@ interface SavedStream {
   readonly groups: SavedGroup[];
 }
 
-const KINDS = ['', 'entry', 'counters', 'group', 'group', 'pending', 'consumer', 'owned', 'released'] as const;
+const KINDS = [
+  '',
+  'entry',
+  'counters',
+  'group',
+  'group',
+  'pending',
+  'consumer',
+  'owned',
+  'released',
+  'active',
+] as const;
 
 export function savedStream(elements: Buffer): SavedStream {
   const stream: SavedStream = { entries: [], lastId: '', maxDeletedId: '', entriesAdded: 0n, groups: [] };
@@ -44,4 +55,6 @@ function addFact(stream: SavedStream, fact: Buffer, name: Buffer): void {
   if (kind === 'consumer') group.consumers.push({ name, seenTime: time, activeTime, owned: [] });
   if (kind === 'owned') group.consumers.at(-1)?.owned.push(id);
   if (kind === 'released') group.released.push(id);
+  if (kind === 'active')
+    Object.assign(groups.flatMap(({ consumers }) => consumers)[Number(count)] as object, { activeTime });
 }

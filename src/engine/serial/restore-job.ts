@@ -31,9 +31,8 @@ export class RestoreJob extends SteppedJob {
   /** Checksum of the first `summed` bytes of the payload. */
   crc: u64;
   summed: u32;
-  /** The unread bytes of the value; 0 until the checksum has been verified. */
+  /** The first unread byte of the value; 0 until the checksum has been verified. */
   at: usize;
-  end: usize;
   /** What has been read but not dealt with: READ_BODY, READ_ELEMENT, or READ_OTHER for nothing. */
   pending: u32;
   /** The payload has an element, perhaps an expired one. */
@@ -65,7 +64,8 @@ export function restoreElements(job: RestoreJob): u32 {
     }
     if (isStopped()) return RESTORE_CORRUPT;
     if (job.pending == READ_END) {
-      return job.hasElements && readPosition() == job.end && isBuildComplete(builder) ? RESTORE_DONE : RESTORE_CORRUPT;
+      const isWhole = job.hasElements && readPosition() == reader.payloadEnd && isBuildComplete(builder);
+      return isWhole ? RESTORE_DONE : RESTORE_CORRUPT;
     }
     let outcome = RESTORE_DONE;
     if (job.pending == READ_BODY) {

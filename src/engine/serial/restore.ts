@@ -63,7 +63,7 @@ function releaseRestore(job: RestoreJob): void {
 }
 
 function stepRestore(job: RestoreJob): bool {
-  if (job.at != 0) openChunk(job.at, job.end);
+  if (job.at != 0) openChunk(job.at, job.reader.payloadEnd);
   else if (!sumSome(job)) return false;
   else if (!openPayload(job)) return true;
   let outcome = job.builder == null ? unpackIfLong(storedValue(job.reader)) : restoreElements(job);
@@ -91,15 +91,15 @@ function sumSome(job: RestoreJob): bool {
 /** Verifies the footer and reads the value's head. Returns false after an error reply. */
 function openPayload(job: RestoreJob): bool {
   const from = argData(payloadArg());
-  job.end = from + argLength(payloadArg()) - RDB_FOOTER;
+  job.reader.payloadEnd = from + argLength(payloadArg()) - RDB_FOOTER;
   // Redis stores 0 if checksums are disabled.
-  const stored = load<u64>(job.end, 2);
+  const stored = load<u64>(job.reader.payloadEnd, 2);
   if (stored != 0 && stored != job.crc) return refuse(WRONG_PAYLOAD);
-  const type = readPayloadType(from, job.end);
+  const type = readPayloadType(from, job.reader.payloadEnd);
   // The gate refuses these too, but a RESTORE that failed under an earlier release must fail again when it is replayed.
   if (!hasLevel(levelOfRdbType(type))) return refuse(NEWER_TYPE);
   if (type == RDB_STRING) return readStored(storedValue(job.reader)) || refuse(BAD_PAYLOAD);
-  const isValkey = <u32>load<u16>(job.end) >= RDB_VERSION_VALKEY;
+  const isValkey = <u32>load<u16>(job.reader.payloadEnd) >= RDB_VERSION_VALKEY;
   if (typeOfRdbType(type, isValkey) == 0) return refuse(problemOfType(type));
   if (!openValue(job.reader, type, isValkey)) return refuse(BAD_PAYLOAD);
   job.builder = newBuilder(job.reader.type);

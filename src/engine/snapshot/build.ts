@@ -14,7 +14,7 @@ import { newTrees } from "../tree/version";
 import { elementsOf, listFormat, pushElement } from "../type/list/list";
 import {
   addConsumer, addGroup, addOwned, addPending, addReleased, addString, beginEntry, isStreamComplete, newStreamBuilder,
-  setCounters, StreamBuilder,
+  setActiveTime, setCounters, StreamBuilder,
 } from "../type/stream/store/build";
 import { entriesAddedUpTo } from "../type/stream/store/progress";
 import { Stream, streamFormat } from "../type/stream/store/stream";
@@ -23,7 +23,8 @@ import { zsetFormat } from "../type/zset/record";
 import { freeVersion, isDictType, versionType } from "../value/any-version";
 import { storeDict, storeTrees } from "../value/store";
 import {
-  FACT_CONSUMER, FACT_COUNTERS, FACT_ENTRY, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_UNCOUNTED_GROUP, StreamFact,
+  FACT_ACTIVE_TIME, FACT_CONSUMER, FACT_COUNTERS, FACT_ENTRY, FACT_GROUP, FACT_OWNED, FACT_PENDING,
+  FACT_UNCOUNTED_GROUP, StreamFact,
 } from "./rdb/stream/fact";
 
 @unmanaged
@@ -93,6 +94,7 @@ function addToStream(b: StreamBuilder, name: Span, value: Span): bool {
     case FACT_PENDING: return addPending(b, fact.id, fact.time, fact.count);
     case FACT_CONSUMER: return addConsumer(b, value, fact.time, fact.activeTime);
     case FACT_OWNED: return addOwned(b, fact.id);
+    case FACT_ACTIVE_TIME: return setActiveTime(b, fact.count, fact.activeTime);
     default: return addReleased(b, fact.id);
   }
 }

@@ -51,6 +51,29 @@ it('imports them from a server and a file, and exports them', async () => {
   expect(await fetchTrees(first.client)).toEqual(expected);
 });
 
+/** Returns the stream's description. The groups and consumers are not created in the order of their names. */
+async function addIdleConsumers(client: RawClient): Promise<unknown> {
+  const requests = ['z', 'empty', 'a'].map((group): Word[] => ['XGROUP', 'CREATE', 's', group, 0, 'MKSTREAM']);
+  for (let i = 0; i < 150; i++) {
+    if (i % 7 === 0) requests.push(['XADD', 's', '*', 'n', i]);
+    requests.push(['XREADGROUP', 'GROUP', i % 3 === 0 ? 'a' : 'z', i, 'STREAMS', 's', '>']);
+  }
+  await fill(client, requests);
+  return client.call('XINFO', 'STREAM', 's', 'FULL');
+}
+
+it('keeps the active times of consumers in files of version 10', async () => {
+  const first = await start({ dir: newDirectory() });
+  const expected = await addIdleConsumers(first.client);
+  const dir = newDirectory();
+  await transfer('export', first.url, fileIn(dir));
+  await (await start({ dir })).client.call('SAVE');
+  expect(readFileSync(fileIn(dir), 'latin1').slice(0, 9)).toBe('REDIS0010');
+  await first.client.call('FLUSHALL');
+  await transfer('import', fileIn(dir), first.url);
+  expect(await first.client.call('XINFO', 'STREAM', 's', 'FULL')).toEqual(expected);
+});
+
 it('loads its own file when it is full and may not evict', async () => {
   const options = { dir: newDirectory(), shards: 1, maxmemory: '8mb' };
   const { server, client } = await start(options);
@@ -69,6 +92,18 @@ it('loads its own file when it is full and may not evict', async () => {
 });
 
 for (const program of PEERS) {
+  it.skipIf(!isInstalled(program))(`gives ${program} a stream with idle consumers`, async () => {
+    const dir = newDirectory();
+    const { client } = await start({ dir });
+    await addIdleConsumers(client);
+    await client.call('SAVE');
+    const peer = await startPeer(program, newDirectory(readFileSync(fileIn(dir))), '--sanitize-dump-payload', 'yes');
+    expect(await fetchTrees(peer.client)).toEqual(await fetchTrees(client));
+    await peer.client.call('FLUSHALL');
+    await copyByDump(client, peer.client);
+    expect(await fetchTrees(peer.client)).toEqual(await fetchTrees(client));
+  });
+
   it.skipIf(!isInstalled(program))(`exchanges files and payloads with ${program}`, async () => {
     const theirs = newDirectory();
     const peer = await startPeer(program, theirs, '--sanitize-dump-payload', 'yes', '--list-compress-depth', '1');

@@ -23,6 +23,8 @@ export class ValueReader extends Container {
   expiry: i64;
   /** The item's type. */
   type: u32;
+  /** The end of the value in a DUMP payload; 0 in a file. */
+  payloadEnd: usize;
   isValkey: bool;
   isInContainer: bool;
 }

@@ -6,7 +6,7 @@
  *   ( )  a length, then that many repetitions
  *   N    the repeat count for the next [ ), which need not follow at once
  *   O    1 and a length, or 0   E an array's element: its kind and a value   T a hash template's number and its length
- *   R    a template's number, whose length counts for the next [ )
+ *   R    a template's number, whose length counts for the next [ )   A a stream's active times, if they follow
  *
  * Since their fork, Redis and Valkey have assigned the same numbers to different types.
  */
@@ -14,6 +14,7 @@ import {
   flagCorrupt, isStopped, openChunk, readByte, readBytes, readPlainLength, readPosition, skipString,
 } from "./read";
 import { codec, LOOPS, TEMPLATES, TEMPLATES_MAX } from "./state";
+import { takeActiveTimesHead } from "./stream/active-times";
 
 const STRING: u16 = 0x53;
 const LENGTH: u16 = 0x4c;
@@ -30,6 +31,7 @@ const OPTION: u16 = 0x4f;
 const ELEMENT: u16 = 0x45;
 const TEMPLATE: u16 = 0x54;
 const REFERENCE: u16 = 0x52;
+const ACTIVE_TIMES: u16 = 0x41;
 
 /** The layout of a value of this RDB type; empty if the type is unknown. */
 export function layoutOf(type: u32): string {
@@ -44,7 +46,7 @@ export function layoutOf(type: u32): string {
     case 9: case 10: case 11: case 12: case 13: case 16: case 17: case 20: return "S";
     case 18: return "(LS)"; // quicklist of listpacks
     case 15: return "(SS)LLL(SLL(IBL)(SB(I)))"; // stream
-    case 19: return "(SS)LLLLLLLL(SLLL(IBL)(SB(I)))";
+    case 19: return "(SS)LLLLLLLL(SLLL(IBL)(SB(I)))A";
     case 21: return "(SS)LLLLLLLL(SLLL(IBL)(SBB(I)))";
     default: return "";
   }
@@ -152,6 +154,7 @@ function stepOver(letter: u16): u64 {
   } else if (letter == ELEMENT) bytes = skipElement();
   else if (letter == TEMPLATE) readTemplate();
   else if (letter == REFERENCE) findTemplate(readPlainLength());
+  else if (letter == ACTIVE_TIMES && takeActiveTimesHead()) bytes = skipString();
   if (!isStopped()) c.step += 2;
   return bytes;
 }

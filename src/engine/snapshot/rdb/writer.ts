@@ -25,6 +25,8 @@ export class ValueWriter {
   compresses: bool;
   /** The digest does not depend on times. It still shows whether an element expires. */
   ignoresTimes: bool;
+  /** From the survey of a stream: a consumer's active time differs from its seen time. */
+  hasActiveTimes: bool;
 
   /** The survey's position, and its results: the elements that are not expired, and their earliest expiry or NEVER. */
   surveyed: u32;

@@ -61,6 +61,8 @@ const COUNTED = `${ENTRIES} 0101 0201 03`;
 const PENDING = `${id(1)} ${time(5)} 02`;
 const RELEASED = `${id(2)} ${time(0)} 01 ${id(3)} ${time(0)} 00`;
 const CONSUMER = `0163 ${time(7)} ${time(6)} 01 ${id(1)}`;
+const OLDER_CONSUMER = `0163 ${time(7)} 01 ${id(1)}`;
+const ACTIVE_TIMES = `fa 16 ${Buffer.from('ringshard-active-times').toString('hex')}`;
 const PRODUCERS = '4064 4064 01 0170 02 0169 0101 016a 0301 02 04';
 /** The start of a stream with one group, up to its pending entries. */
 const GROUP = `${COUNTED} 01 0167 0301 03`;
@@ -85,12 +87,18 @@ describe.each([
   ['an empty stream', '0f 00 00 0500 00', 'last 5-0 deleted 0-0 added 0', [15, 9]],
   [
     'a stream of Redis 7.0',
-    `13 ${GROUP} 01 ${PENDING} 01 0163 ${time(7)} 01 ${id(1)}`,
+    `13 ${GROUP} 01 ${PENDING} 01 ${OLDER_CONSUMER}`,
     ACTIVE.replace('active 6', 'active 7'),
     [19, 10],
   ],
-  ['a stream of Redis 7.2', `15 ${GROUP} 01 ${PENDING} 01 ${CONSUMER}`, ACTIVE, [21, 11]],
-  ['a stream of Redis 8.6', `1a ${GROUP} 01 ${PENDING} 01 ${CONSUMER} ${PRODUCERS}`, ACTIVE, [21, 11]],
+  [
+    'a stream with active times',
+    `13 ${GROUP} 01 ${PENDING} 01 ${OLDER_CONSUMER} ${ACTIVE_TIMES} 08 ${time(6)}`,
+    ACTIVE,
+    [19, 10],
+  ],
+  ['a stream of Redis 7.2', `15 ${GROUP} 01 ${PENDING} 01 ${CONSUMER}`, ACTIVE, [19, 10]],
+  ['a stream of Redis 8.6', `1a ${GROUP} 01 ${PENDING} 01 ${CONSUMER} ${PRODUCERS}`, ACTIVE, [19, 10]],
   [
     'a stream of Redis 8.8',
     `1b ${GROUP} 03 ${PENDING} ${RELEASED} 01 ${CONSUMER} 02 ${id(3)} ${id(2)} ${PRODUCERS}`,
@@ -115,8 +123,15 @@ describe.each([
     expect(Object.values(decodeFile(older, fileOf(intact), { chunkBytes: 1 }).decoder.skipped)).toEqual([1]);
   });
 
-  // The stream of 8.8 has all that the others have.
-  if (!/Redis (5|7|8\.6)/.test(name)) it('is refused or valid when damaged', () => expectDamageHandled(engine, intact));
+  // The stream of 8.8 has all that the others have. One that is cut before its active times is valid.
+  if (!/Redis (5|7|8\.6)|active/.test(name))
+    it('is refused or valid when damaged', () => expectDamageHandled(engine, intact));
+});
+
+it('accepts a count of added entries that has overflowed in Redis', async () => {
+  const stack = new Stack();
+  await stack.ask('RESTORE', 'k', 0, payload(`13 ${ENTRIES} 0101 0201 818000000000000001 00`, 10));
+  expect(String((await snapshotOf(stack)).map(textOf))).toContain(`added ${2n ** 63n - 1n}`);
 });
 
 it('works out how many entries a group of Redis 5 has read', async () => {
@@ -148,6 +163,9 @@ it.each([
   ['a wrong length', `0f 01 ${NODE} 03 0301 00`],
   ['a last ID before the last entry', `0f 01 ${NODE} 02 0201 00`],
   ['a group twice', `0f ${ENTRIES} 02 0167 0301 00 00 0167 0301 00 00`],
+  ['an active time without a consumer', `13 ${GROUP} 00 00 ${ACTIVE_TIMES} 08 ${time(6)}`],
+  ['half an active time', `13 ${GROUP} 01 ${PENDING} 01 ${OLDER_CONSUMER} ${ACTIVE_TIMES} 08 06000000`],
+  ['another field after a stream', `13 ${GROUP} 00 00 fa 0161 00`],
   ['a pending entry twice', `15 ${GROUP} 02 ${PENDING} ${PENDING} 01 ${CONSUMER}`],
   ['a pending entry without an owner', `15 ${GROUP} 01 ${PENDING} 00`],
   ['an owned entry that is not pending', `15 ${GROUP} 00 01 ${CONSUMER}`],

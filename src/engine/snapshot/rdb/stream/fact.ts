@@ -2,7 +2,7 @@
  * A stream as a sequence of elements (layout/snapshot.ts). An element's name is a StreamFact. Only an entry's fields
  * and values have no name; they follow their FACT_ENTRY. The order is that of RDB:
  *
- *   entry ... | counters | (group | pending ... | (consumer | owned ...) ... | released ...) ...
+ *   entry ... | counters | (group | pending ... | (consumer | owned ...) ... | released ...) ... | active time ...
  *
  * Digests are computed from these bytes, so they must never change.
  */
@@ -23,6 +23,8 @@ export const FACT_CONSUMER: u32 = 6;
 /** The `id` of a pending entry that the consumer owns; that XNACK has released. */
 export const FACT_OWNED: u32 = 7;
 export const FACT_RELEASED: u32 = 8;
+/** The `activeTime` of the consumer that `count` others precede in the whole stream (active-times.ts). */
+export const FACT_ACTIVE_TIME: u32 = 9;
 
 /** Unused fields are 0. */
 @unmanaged

@@ -8,7 +8,7 @@
  *   consumer   name | seen time | [21: active time] | { raw id }
  *   node       a raw id as a string | a listpack as a string
  *
- * A node's listpack has
+ * Type 19 may be followed by active times (active-times.ts). A node's listpack has
  *
  *   live entries | deleted entries | { shared field } | 0 | entry ...
  *   entry      flags | its id minus the node's, in two halves | value ... or { field, value } | the count of all these

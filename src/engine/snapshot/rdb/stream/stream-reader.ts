@@ -4,11 +4,13 @@
  */
 import { RDB_STREAM_ACTIVITY, RDB_STREAM_COUNTERS, RDB_STREAM_NACKS, RDB_STREAM_PRODUCERS } from "../../../layout/rdb";
 import { Id, makeId, zeroId } from "../../../type/stream/store/id";
-import { expectValid, isStopped, readBytes, readInt64, readPlainLength, readStored } from "../read";
+import { expectValid, isStopped, readBytes, readInt64, readPlainLength, readPosition, readStored } from "../read";
 import { READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, READER_FIELDS_SIZE, storedSpare, storedValue } from "../reader";
 import { setStored } from "../stored-string";
+import { ACTIVE_TIME_SIZE, takeActiveTimesHead } from "./active-times";
 import {
-  FACT_CONSUMER, FACT_COUNTERS, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_RELEASED, FACT_SIZE, FACT_UNCOUNTED_GROUP,
+  FACT_ACTIVE_TIME, FACT_CONSUMER, FACT_COUNTERS, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_RELEASED, FACT_SIZE,
+  FACT_UNCOUNTED_GROUP,
 } from "./fact";
 import { loadRawId, RAW_ID_SIZE } from "./format";
 import { beginFact, beginNode, NodeReader, readInNode } from "./node-reader";
@@ -22,13 +24,15 @@ const IN_OWNED: u32 = 4;
 const IN_RELEASED: u32 = 5;
 const IN_PRODUCERS: u32 = 6;
 const IN_PRODUCED: u32 = 7;
-const AT_END: u32 = 8;
+const IN_ACTIVE_TIMES: u32 = 8;
+const AT_END: u32 = 9;
 
 @unmanaged
 export class StreamReader extends NodeReader {
   /** What `left` will be when the repetition within a group or producer has ended; that within a consumer. */
   outerLeft: u64;
   consumersLeft: u64;
+  activeTimes: u64;
   stage: u32;
 }
 
@@ -68,6 +72,7 @@ function readRepeated(reader: StreamReader): u32 {
     case IN_CONSUMERS: readConsumerHead(reader); return READ_ELEMENT;
     case IN_OWNED: beginFact(reader, FACT_OWNED, readRawId()); return READ_ELEMENT;
     case IN_RELEASED: beginFact(reader, FACT_RELEASED, readRawId()); return READ_ELEMENT;
+    case IN_ACTIVE_TIMES: readActiveTime(reader); return READ_ELEMENT;
     case IN_PRODUCERS:
       readStored(storedSpare(reader));
       reader.outerLeft = reader.left;
@@ -88,6 +93,7 @@ function readAfterRepetition(reader: StreamReader): u32 {
     case IN_CONSUMERS: enter(reader, IN_RELEASED, reader.rdbType >= RDB_STREAM_NACKS ? readPlainLength() : 0); break;
     case IN_RELEASED: enter(reader, IN_GROUPS, reader.outerLeft); break;
     case IN_GROUPS:
+      if (reader.rdbType == RDB_STREAM_COUNTERS) return lookForActiveTimes(reader);
       if (reader.rdbType < RDB_STREAM_PRODUCERS) return READ_END;
       skipTwoNumbers();
       enter(reader, IN_PRODUCERS, readPlainLength());
@@ -110,7 +116,8 @@ function readCounters(reader: StreamReader): void {
     // The first id follows from the entries.
     skipTwoNumbers();
     fact.deletedId = readIdHalves();
-    fact.count = readPlainLength();
+    // After XSETID, Redis can count beyond the limit at which our counter stops.
+    fact.count = min<u64>(readPlainLength(), i64.MAX_VALUE);
   }
   enter(reader, IN_GROUPS, readPlainLength());
 }
@@ -137,6 +144,20 @@ function readConsumerHead(reader: StreamReader): void {
   fact.activeTime = reader.rdbType >= RDB_STREAM_ACTIVITY ? readInt64() : fact.time;
   reader.consumersLeft = reader.left;
   enter(reader, IN_OWNED, readPlainLength());
+}
+
+function lookForActiveTimes(reader: StreamReader): u32 {
+  const bytes: u64 = readPosition() != reader.payloadEnd && takeActiveTimesHead() ? readPlainLength() : 0;
+  expectValid(bytes % ACTIVE_TIME_SIZE == 0);
+  reader.activeTimes = bytes / ACTIVE_TIME_SIZE;
+  enter(reader, IN_ACTIVE_TIMES, reader.activeTimes);
+  return READ_OTHER;
+}
+
+function readActiveTime(reader: StreamReader): void {
+  const fact = beginFact(reader, FACT_ACTIVE_TIME, zeroId());
+  fact.count = reader.activeTimes - reader.left - 1;
+  fact.activeTime = readInt64();
 }
 
 function readIdHalves(): Id {

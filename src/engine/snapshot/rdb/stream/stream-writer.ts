@@ -13,7 +13,10 @@ import {
 import { consumerTree, metaOf, streamLength } from "../../../type/stream/store/stream";
 import { writeInt64, writeLength, writeLongLength } from "../write";
 import { endElement, writePiece, WRITER_PIECE, WRITTEN_PER_STEP } from "../writer";
-import { FACT_CONSUMER, FACT_COUNTERS, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_RELEASED, StreamFact } from "./fact";
+import { ACTIVE_TIME_SIZE, writeActiveTimesHead } from "./active-times";
+import {
+  FACT_ACTIVE_TIME, FACT_CONSUMER, FACT_COUNTERS, FACT_GROUP, FACT_OWNED, FACT_PENDING, FACT_RELEASED, StreamFact,
+} from "./fact";
 import { writeRawId } from "./format";
 import {
   beginFactHash, continueLongEntry, entriesInNode, hashFact, newFact, NODE_COST, NodeWriter, writeNode,
@@ -27,6 +30,7 @@ const AT_PENDING: u32 = 2;
 const AT_CONSUMER: u32 = 3;
 const AT_OWNED: u32 = 4;
 const AT_RELEASED: u32 = 5;
+const AT_ACTIVE_TIME: u32 = 6;
 
 /** The cost of a group or consumer, whose records must be searched, in elements. */
 const SEARCH_COST: u32 = 8;
@@ -44,6 +48,7 @@ export class StreamWriter extends NodeWriter {
   consumersEnd: u32;
   /** The pending, owned or released entries from `rank` to here are left. */
   endRank: u32;
+  activeTimesWritten: u32;
   stage: u32;
 }
 
@@ -62,7 +67,7 @@ export function surveyStream(writer: StreamWriter): bool {
       writer.live++;
     } else if (at < consumersEnd) {
       const consumer = consumerAt(s, at - entriesEnd);
-      if (consumer.activeTime != consumer.seenTime) writer.rdbType = RDB_STREAM_ACTIVITY;
+      if (consumer.activeTime != consumer.seenTime) writer.hasActiveTimes = true;
     } else if (secondOf(releasedOf(s, groupAt(s, at - consumersEnd).number)) != 0) {
       writer.rdbType = RDB_STREAM_NACKS;
     }
@@ -97,23 +102,33 @@ export function writeStreamElements(writer: StreamWriter, to: usize): usize {
 function writeStructure(writer: StreamWriter, to: usize): usize {
   const s = writtenStream(writer);
   switch (writer.stage) {
-    case AT_PENDING: {
-      const consumers = consumersOf(s, writer.group);
-      writer.consumerRank = firstOf(consumers);
-      writer.consumersEnd = firstOf(consumers) + secondOf(consumers);
+    case AT_PENDING:
       writer.stage = AT_CONSUMER;
-      return writeLength(to, secondOf(consumers));
-    }
+      return writeLength(to, beginConsumers(writer, writer.group));
     case AT_CONSUMER: case AT_OWNED:
       if (writer.consumerRank < writer.consumersEnd) return writeConsumerHead(writer, to);
       if (writer.rdbType == RDB_STREAM_NACKS) return beginIds(writer, to, AT_RELEASED, releasedOf(s, writer.group));
       writer.stage = AT_GROUP;
       return to;
+    case AT_ACTIVE_TIME:
+      if (writer.consumerRank < writer.consumersEnd) return writeActiveTime(writer, to);
+      if (writer.groupRank < groupCount(s)) beginConsumers(writer, groupAt(s, writer.groupRank++).number);
+      else writer.isDone = true;
+      return to;
     default:
       if (writer.groupRank < groupCount(s)) return writeGroupHead(writer, to);
+      if (writer.hasActiveTimes && writer.rdbType < RDB_STREAM_ACTIVITY) return beginActiveTimes(writer, to);
       writer.isDone = true;
       return writer.rdbType == RDB_STREAM_NACKS ? writeNoProducers(to) : to;
   }
+}
+
+/** Returns their number. */
+function beginConsumers(writer: StreamWriter, group: u64): u32 {
+  const consumers = consumersOf(writtenStream(writer), group);
+  writer.consumerRank = firstOf(consumers);
+  writer.consumersEnd = firstOf(consumers) + secondOf(consumers);
+  return secondOf(consumers);
 }
 
 function beginIds(writer: StreamWriter, to: usize, stage: u32, range: Pair): usize {
@@ -162,7 +177,7 @@ function writeConsumerHead(writer: StreamWriter, to: usize): usize {
   const consumer = consumerAt(s, writer.consumerRank);
   const fact = newFact(writer, FACT_CONSUMER, zeroId(), 0);
   fact.time = consumer.seenTime;
-  fact.activeTime = consumer.activeTime;
+  fact.activeTime = writer.rdbType >= RDB_STREAM_ACTIVITY ? consumer.activeTime : consumer.seenTime;
   to = writeFactName(writer, to, fact, consumerName(s, writer.consumerRank));
   if (writer.offset != 0) return to;
   writer.consumerRank++;
@@ -185,6 +200,20 @@ function writeAssignedId(writer: StreamWriter, to: usize): usize {
   const id = isOwned ? ownedId(writtenStream(writer), rank) : queuedId(writtenStream(writer), rank);
   hashFact(writer, newFact(writer, isOwned ? FACT_OWNED : FACT_RELEASED, id, 0));
   return writeRawId(to, id);
+}
+
+function beginActiveTimes(writer: StreamWriter, to: usize): usize {
+  writer.stage = AT_ACTIVE_TIME;
+  writer.groupRank = 0;
+  return writeLength(writeActiveTimesHead(to), consumerTree(writtenStream(writer)).count * ACTIVE_TIME_SIZE);
+}
+
+function writeActiveTime(writer: StreamWriter, to: usize): usize {
+  const fact = newFact(writer, FACT_ACTIVE_TIME, zeroId(), writer.activeTimesWritten++);
+  fact.activeTime = consumerAt(writtenStream(writer), writer.consumerRank++).activeTime;
+  // Even the presence of this fact depends on times.
+  if (!writer.ignoresTimes) hashFact(writer, fact);
+  return writeInt64(to, fact.activeTime);
 }
 
 function writeIdHalves(to: usize, id: Id): usize {

@@ -9,10 +9,12 @@ import { argData, argSpan, nextArg } from "../../../command/context";
 import { allocateWork } from "../../../memory/heap";
 import { hasTreeFailed } from "../../../tree/change";
 import { appendLargeEntry, appendPackedEntry, appendPart, PACKED_WEIGHT_MAX, STRING_WEIGHT } from "./entries";
-import { consumerAt, groupAt, insertConsumer, insertGroup, searchConsumer, searchGroup, wasNameFound } from "./groups";
+import {
+  consumerAt, editConsumer, groupAt, insertConsumer, insertGroup, searchConsumer, searchGroup, wasNameFound,
+} from "./groups";
 import { Id, isOlder } from "./id";
 import { findPending, pendingDeliveries, pendingOwner, pendingTime, putPending, RELEASED, UNASSIGNED } from "./pending";
-import { metaOf, pendingTree, Stream, streamLength } from "./stream";
+import { consumerTree, metaOf, pendingTree, Stream, streamLength } from "./stream";
 
 /** The current entry's strings follow it as a frame's arguments, until the entry is complete or proves large. */
 @unmanaged
@@ -116,6 +118,13 @@ function assign(b: StreamBuilder, id: Id, owner: u64): bool {
   if (!findPending(b.stream, group.number, id) || pendingOwner != UNASSIGNED) return false;
   putPending(b.stream, group, id, owner, pendingTime, pendingDeliveries);
   b.unassigned--;
+  return true;
+}
+
+/** `rank` counts the consumers of all groups: by group in the order of `addGroup`, then by name. */
+export function setActiveTime(b: StreamBuilder, rank: u64, time: i64): bool {
+  if (rank >= consumerTree(b.stream).count) return false;
+  editConsumer(b.stream, <u32>rank).activeTime = time;
   return true;
 }
 
