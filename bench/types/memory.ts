@@ -61,7 +61,7 @@ export async function measureMemory(context: Context, part: 'memory' | 'ordered-
   }
 }
 
-/** Brings fixed costs into the first reading. It never holds more than 1,000 elements, as the fill reuses their pages. */
+/** Brings fixed costs into the first reading. It holds at most 1,000 elements, as the fill reuses their pages. */
 async function warmUp(server: RunningServer, data: Case, isSmoke: boolean): Promise<void> {
   // Compiled code and buffers.
   const sample = { prefix: 'sample:', keys: Math.min(data.keys, 100), size: Math.min(data.size, 1000) };

@@ -10,7 +10,7 @@ import { allocateZeroed } from "./base";
 import { Connection, ENTRY_SIZE, Entry, entryAt } from "./connection";
 import { FAIL_TIMEOUT } from "./layout";
 import { readMemcached } from "./wire/memcached";
-import { write } from "./flow";
+import { write } from "./send";
 import { lose } from "./settle";
 import { now, timeout } from "./run";
 

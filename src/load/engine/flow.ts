@@ -1,26 +1,25 @@
-/** Starts requests (open loop: on schedule; closed loop: when a connection is idle) and serialises them. */
+/** Starts requests (open loop: on schedule; closed loop: when a connection is idle) and assigns connections. */
 import {
-  COUNTED, Connection, connectionAt, connectionCount, Entry, entryAt, MEASURED, PRELOAD, push, SECOND, inFlight,
+  COUNTED, Connection, connectionAt, connectionCount, Entry, MEASURED, PRELOAD, push, inFlight,
 } from "./connection";
 import { allocateZeroed, randomBelow } from "./base";
+import { hasJobs, POP, PUSH, requestsPerDraw, roleFor, roleOf } from "./jobs";
 import {
   cursor as sequence, drawKey, setCursor, insertedFrom, isSequential, keyAt, newKey, recordInsert, partitionSize,
 } from "./keys/draw";
 import { nodeOfKey } from "./keys/slot";
+import { FAIL_TIMEOUT, HISTOGRAM_LATENESS, KIND_INSERT, KIND_SCAN } from "./layout";
+import { drawOperation, kindOf, scanOf } from "./operation";
+import { keyBytes, keyLength } from "./program";
+import { record } from "./recorder";
 import {
-  COUNT_BYTES_SENT, COUNT_SENT, FAIL_TIMEOUT, HISTOGRAM_LATENESS, KIND_INSERT, KIND_SCAN,
-} from "./layout";
-import { drawOperation, kindOf, lengthOf, programOf, maxBytesOf, scanOf } from "./operation";
-import { keyBytes, keyLength, runProgram } from "./program";
-import { add, record } from "./recorder";
-import {
-  refundRequest, isClustered, isMeasured, isOpenLoop, isStopped, isVerified, now, pipeline, preloadOperation,
-  requestsLeft, takeRequest, timeout,
+  refundRequests, isClustered, isMeasured, isOpenLoop, isStopped, now, pipeline, preloadOperation,
+  requestsLeft, takeRequests, timeout,
 } from "./run";
 import { advanceSchedule, nextArrival } from "./schedule";
-import { hasCapacity, isReading, isWriting, lose, setFull, capacitySince } from "./settle";
-import { beginWrite, floorOf } from "./verify";
-import { isWaitingFull, countUnsent, takeWaiting, requeue, waitingCount } from "./waiting";
+import { countSent } from "./send";
+import { hasCapacity, lose, setFull, capacitySince } from "./settle";
+import { isWaitingFull, isWaitingHalfFull, countUnsent, takeWaiting, requeue, waitingCount } from "./waiting";
 
 /** Cluster: how many keys of other nodes are skipped before the search for a key of this node stops. */
 const TRIES: u32 = 512;
@@ -32,7 +31,7 @@ let cursors: usize = 0;
 let insertCursors: usize = 0;
 let preloading: bool = false;
 
-/** Per node: the last pass over the waiting queue that found it full. The rest of that pass skips the search. */
+/** Per node and role: the last pass over the waiting queue that found it full. That pass searches no further. */
 let fullNodes: usize = 0;
 let pass: u32 = 0;
 
@@ -43,7 +42,7 @@ export let dirtyCount: u32 = 0;
 export function initFlow(): void {
   cursors = allocateZeroed(NODES_MAX * 8);
   insertCursors = allocateZeroed(NODES_MAX * 8);
-  fullNodes = allocateZeroed(NODES_MAX * 4);
+  fullNodes = allocateZeroed(NODES_MAX * 2 * 4);
   dirty = allocateZeroed(connectionCount * 4);
 }
 
@@ -80,7 +79,7 @@ const ANY_NODE: u32 = u32.MAX_VALUE;
 
 /** Draws the operation and key of a new request. An insert gets a key that belongs to `node`. */
 function draw(e: Entry, intended: f64, node: u32): void {
-  const operation = drawOperation();
+  const operation = hasJobs ? POP : drawOperation();
   const kind = kindOf(operation);
   e.operation = <u8>operation;
   e.intended = intended;
@@ -89,7 +88,7 @@ function draw(e: Entry, intended: f64, node: u32): void {
   e.flags = 0;
   if (isMeasured(intended)) {
     e.flags = MEASURED;
-    takeRequest();
+    takeRequests(requestsPerDraw());
   }
 }
 
@@ -115,7 +114,7 @@ export function fill(c: Connection): bool {
   let capacity = pipeline;
   for (let waiting = waitingCount(); waiting != 0 && capacity != 0; waiting--) {
     const e = takeWaiting();
-    if (!isFor(c, e.key)) {
+    if (!isFor(c, e.key) || roleFor(e) != roleOf(c)) {
       requeue(e);
       continue;
     }
@@ -123,7 +122,7 @@ export function fill(c: Connection): bool {
     capacity--;
   }
   if (preloading) fillPreload(c, capacity);
-  else fillDrawn(c, capacity);
+  else if (roleOf(c) != PUSH) fillDrawn(c, capacity);
   return c.sent != c.tail;
 }
 
@@ -148,7 +147,7 @@ function fillWithNodeKeys(c: Connection, capacity: u32): void {
       continue;
     }
     c.tail--;
-    if ((e.flags & MEASURED) != 0) refundRequest();
+    if ((e.flags & MEASURED) != 0) refundRequests(requestsPerDraw());
     if (--tries == 0) return;
   }
 }
@@ -171,12 +170,20 @@ function fillPreload(c: Connection, capacity: u32): void {
   store<u64>(at, index);
 }
 
+@inline
+function canTake(c: Connection, node: u32, role: u32): bool {
+  return c.isOpen && !c.isBlocked && inFlight(c) < pipeline && (!isClustered || c.node == node) && roleOf(c) == role;
+}
+
 /** Finds a connection with pipeline capacity, round-robin. Returns null if there is none. */
-function findConnection(node: u32): Connection | null {
+function findConnection(node: u32, role: u32 = 0): Connection | null {
+  // Keep the pushes for one pipeline of pops in one write.
+  const last = connectionAt(cursor);
+  if (role == PUSH && last.isDirty && canTake(last, node, role)) return last;
   for (let i: u32 = 0; i < connectionCount; i++) {
     if (++cursor >= connectionCount) cursor = 0;
     const c = connectionAt(cursor);
-    if (c.isOpen && !c.isBlocked && inFlight(c) < pipeline && (!isClustered || c.node == node)) return c;
+    if (canTake(c, node, role)) return c;
   }
   return null;
 }
@@ -186,6 +193,7 @@ export function begin(): u32 {
   assignWaiting();
   while (nextArrival <= now && !isStopped && requestsLeft > 0) {
     if (isClustered ? !beginRouted() : !beginNext()) break;
+    for (let n = requestsPerDraw(); n != 0; n--) advanceSchedule();
   }
   return dirtyCount;
 }
@@ -201,7 +209,6 @@ function beginNext(): bool {
   // Time spent waiting for a free connection does not count as generator lateness.
   if ((e.flags & MEASURED) != 0) record(0, HISTOGRAM_LATENESS, now - Math.max(nextArrival, capacitySince));
   setDirty(c);
-  advanceSchedule();
   return true;
 }
 
@@ -209,7 +216,8 @@ let drawn: Entry = changetype<Entry>(0);
 
 /** Cluster: routes by key. A request for a full node is queued, so that it does not block those for other nodes. */
 function beginRouted(): bool {
-  if (isWaitingFull()) return false;
+  // Half of the queue is reserved for the pushes of pops in flight.
+  if (hasJobs ? isWaitingHalfFull() : isWaitingFull()) return false;
   if (changetype<usize>(drawn) == 0) drawn = changetype<Entry>(allocateZeroed(offsetof<Entry>()));
   draw(drawn, nextArrival, ANY_NODE);
   const c = findConnection(nodeOf(drawn.key));
@@ -220,23 +228,25 @@ function beginRouted(): bool {
     if ((drawn.flags & MEASURED) != 0) record(0, HISTOGRAM_LATENESS, now - nextArrival);
     setDirty(c);
   }
-  advanceSchedule();
   return true;
 }
 
-function assignWaiting(): void {
+/** Gives waiting requests to connections with capacity. Returns the number of dirty connections. */
+export function assignWaiting(): u32 {
   pass++;
   for (let waiting = waitingCount(); waiting != 0; waiting--) {
     const e = takeWaiting();
     const node = isClustered ? nodeOf(e.key) : 0;
-    const full = fullNodes + <usize>(node << 2);
+    const full = fullNodes + <usize>((node * 2 + roleFor(e)) << 2);
     let c: Connection | null = null;
-    if (load<u32>(full) != pass) c = findConnection(node);
+    if (load<u32>(full) != pass) c = findConnection(node, roleFor(e));
     if (c == null) store<u32>(full, pass);
     if (c != null) {
       memory.copy(changetype<usize>(push(c)), changetype<usize>(e), offsetof<Entry>());
       setDirty(c);
     } else if (e.intended + timeout < now && (e.flags & PRELOAD) == 0) {
+      // The push of a pop that was never written.
+      if (hasJobs && e.operation == POP && e.flags == MEASURED) countUnsent(1);
       e.sent = e.intended;
       countSent(e);
       lose(connectionAt(0), e, FAIL_TIMEOUT);
@@ -244,49 +254,15 @@ function assignWaiting(): void {
       requeue(e);
     }
   }
-}
-
-/** After the run: drops waiting requests that were never sent, and assigns connections to retries (e.g. MOVED). */
-export function drain(): u32 {
-  for (let waiting = waitingCount(); waiting != 0; waiting--) {
-    const e = takeWaiting();
-    if ((e.flags & COUNTED) != 0) requeue(e);
-    else if (isOpenLoop && (e.flags & MEASURED) != 0) countUnsent();
-  }
-  assignWaiting();
   return dirtyCount;
 }
 
-/** Writes as many queued requests as fit between `out` and `end`. Returns the end address. */
-export function build(c: Connection, out: usize, end: usize): usize {
-  while (c.sent != c.tail) {
-    const e = entryAt(c, c.sent);
-    if (out + maxBytesOf(e.operation) > end) break;
-    out = write(e, out);
-    c.sent++;
+/** After the run: drops waiting requests that were never sent, except pushes. Assigns those and retries (MOVED). */
+export function drain(): u32 {
+  for (let waiting = waitingCount(); waiting != 0; waiting--) {
+    const e = takeWaiting();
+    if ((e.flags & COUNTED) != 0 || roleFor(e) == PUSH) requeue(e);
+    else if (isOpenLoop && (e.flags & MEASURED) != 0) countUnsent(requestsPerDraw());
   }
-  return out;
-}
-
-function countSent(e: Entry): void {
-  if ((e.flags & (COUNTED | MEASURED)) == MEASURED) add(e.operation, COUNT_SENT, 1);
-  e.flags |= COUNTED;
-}
-
-/** Writes one request, stamps its send time and counts it as sent. Returns the end address. */
-export function write(e: Entry, out: usize): usize {
-  const second = (e.flags & SECOND) != 0;
-  const operation: u32 = e.operation;
-  e.sent = now;
-  if (isVerified) {
-    if (isReading(e)) {
-      e.baseVersion = floorOf(e.key);
-    } else if (isWriting(e)) {
-      beginWrite(e);
-    }
-  }
-  const after = runProgram(programOf(operation, second), lengthOf(operation, second), out, e.key, e.version, e.scan);
-  countSent(e);
-  if ((e.flags & MEASURED) != 0) add(operation, COUNT_BYTES_SENT, <f64>(after - out));
-  return after;
+  return assignWaiting();
 }

@@ -3,7 +3,7 @@
  * (worker/) reads sockets into this memory and writes from it; times are microseconds since the run began.
  *
  *   begin / fill    requests become due and get a connection (flow.ts, schedule.ts)
- *   build           their bytes are written (operation.ts, program.ts, keys/, values.ts)
+ *   build           their bytes are written (send.ts, operation.ts, program.ts, keys/, values.ts)
  *   received        replies are read (wire/), settled and counted (settle.ts, verify.ts, recorder.ts)
  */
 import { allocate, seedRandom } from "./base";
@@ -15,12 +15,13 @@ import {
   receiveReply, strangeCount,
 } from "./datagram";
 import {
-  begin as beginDue, build as buildRequests, clearDirty, dirtyAt, drain as drainWaiting, fill as fillClosed, initFlow,
+  begin as beginDue, clearDirty, dirtyAt, drain as drainWaiting, fill as fillClosed, initFlow,
 } from "./flow";
 import { FAIL_TIMEOUT, PROTOCOL_DATAGRAM, PROTOCOL_HTTP, PROTOCOL_MEMCACHED } from "./layout";
 import { initRecorder } from "./recorder";
 import { isOpenLoop, isStopped, now, protocol, requestsLeft, setNow, stop, timeout } from "./run";
 import { endSchedule, nextArrival } from "./schedule";
+import { build as buildRequests } from "./send";
 import { lose, setHasCapacity, preloaded } from "./settle";
 import { checked } from "./verify";
 import { initWaiting, unsent, requeue, waitingCount } from "./waiting";
@@ -29,7 +30,8 @@ import { readMemcached } from "./wire/memcached";
 import { readResp } from "./wire/resp";
 
 export { allocate, seedRandom } from "./base";
-export { endPreload, startPreload } from "./flow";
+export { assignWaiting, endPreload, startPreload } from "./flow";
+export { useJobs } from "./jobs";
 export { drawKey, initKeys } from "./keys/draw";
 export { scramble } from "./keys/scramble";
 export { slotOf, slotTable } from "./keys/slot";

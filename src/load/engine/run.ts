@@ -54,12 +54,12 @@ export function isMeasured(time: f64): bool {
   return time >= measureFrom && time < measureTo;
 }
 
-export function takeRequest(): void {
-  requestsLeft--;
+export function takeRequests(count: u32): void {
+  requestsLeft -= count;
 }
 
-export function refundRequest(): void {
-  requestsLeft++;
+export function refundRequests(count: u32): void {
+  requestsLeft += count;
 }
 
 /** Host callback for a failed request. `kind` is a FAIL_... code; `text` is the server's reply or the key. */

@@ -1,6 +1,6 @@
 /**
  * Queue of requests that are due but have no connection: their cluster node is full, they were redirected, or their
- * connection broke before they were written.
+ * connection broke before they were written. The pushes of jobs.ts start here too.
  */
 import { allocate } from "./base";
 import { ENTRY_SIZE, Entry } from "./connection";
@@ -29,16 +29,20 @@ export function isWaitingFull(): bool {
   return tail - head == capacity;
 }
 
+export function isWaitingHalfFull(): bool {
+  return tail - head >= capacity / 2;
+}
+
 export function requeue(e: Entry): void {
   if (isWaitingFull()) {
-    countUnsent();
+    countUnsent(1);
     return;
   }
   memory.copy(changetype<usize>(at(tail++)), changetype<usize>(e), offsetof<Entry>());
 }
 
-export function countUnsent(): void {
-  unsent++;
+export function countUnsent(requests: u32): void {
+  unsent += requests;
 }
 
 function at(number: u32): Entry {

@@ -12,6 +12,7 @@ import {
 import type { Plan } from '../plan/plan.js';
 import { KEYS_PATH } from '../plan/target-url.js';
 import { MAX_VALUE_BYTES } from '../plan/template.js';
+import { leastConnections, TYPED_WORKLOADS } from '../plan/typed-workloads.js';
 import { UsageError } from '../plan/usage-error.js';
 import { sizeRange } from '../plan/value-sizes.js';
 import type { Workload } from '../plan/workload.js';
@@ -37,7 +38,8 @@ export function checkPlan(plan: Plan, values: CommonValues): void {
   const { length } = plan.workload.operations;
   if (length > MAX_OPERATIONS)
     throw new UsageError(`${length} different commands are too many: at most ${MAX_OPERATIONS}`);
-  checkHashes(plan, values);
+  checkTyped(plan, values);
+  if (plan.workload.isQueue) checkQueue(plan);
   checkKeys(plan);
   checkVerify(plan, values);
   checkValues(plan, values);
@@ -45,17 +47,30 @@ export function checkPlan(plan: Plan, values: CommonValues): void {
   if (plan.target.cluster) checkCluster(plan);
 }
 
-function checkHashes({ target, workload, preload }: Plan, values: CommonValues): void {
-  if (workload.fields === undefined) {
-    if (values.fields !== undefined) throw new UsageError('--fields is for --workload hash: give both');
-    return;
+function checkQueue({ workload, connections, threads, preload }: Plan): void {
+  if (preload) throw new UsageError('--workload queue starts with empty queues: leave out --preload');
+  const least = threads * leastConnections(workload);
+  if (connections < least) {
+    throw new UsageError(`each thread needs a producer and a consumer: give at least ${least} --connections`);
   }
+}
+
+function checkTyped({ target, workload, preload }: Plan, values: CommonValues): void {
+  const { workload: name = '', fields, members } = values;
+  if (fields !== undefined && name !== 'hash') throw new UsageError('--fields is for --workload hash: give both');
+  if (members !== undefined && name !== 'leaderboard') {
+    throw new UsageError('--members is for --workload leaderboard: give both');
+  }
+  const type = TYPED_WORKLOADS.get(name);
+  if (type === undefined) return;
   if (target.protocol !== 'redis') {
-    throw new UsageError(`${target.protocol} has no hash commands: --workload hash needs a redis:// or rediss:// URL`);
+    throw new UsageError(
+      `${target.protocol} has no ${type} commands: --workload ${name} needs a redis:// or rediss:// URL`,
+    );
   }
-  if (workload.verify) throw new UsageError('--verify checks only strings, not --workload hash');
-  if (workload.ttl !== undefined) throw new UsageError('--ttl applies only to strings, not to --workload hash');
-  if (preload && workload.fields * sizeRange(workload.values).most > MAX_VALUE_BYTES) {
+  if (workload.verify) throw new UsageError(`--verify checks only strings, not --workload ${name}`);
+  if (workload.ttl !== undefined) throw new UsageError(`--ttl applies only to strings, not to --workload ${name}`);
+  if (preload && (workload.fields ?? 0) * sizeRange(workload.values).most > MAX_VALUE_BYTES) {
     throw new UsageError(
       `a preloaded hash holds at most ${MAX_VALUE_BYTES} bytes: give fewer --fields or a smaller --value-size`,
     );

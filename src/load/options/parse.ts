@@ -1,5 +1,7 @@
 /** Parses the arguments of `ringshard load` into a LoadRequest. Reads files only through the environment. */
+
 import type { Plan } from '../plan/plan.js';
+import { leastConnections } from '../plan/typed-workloads.js';
 import { UsageError } from '../plan/usage-error.js';
 import { checkPlan } from './check.js';
 import { type GivenOption, readCommandLine } from './command-line.js';
@@ -66,10 +68,13 @@ function parseSweep(args: readonly string[], environment: LoadEnvironment): Load
   const line = readCommandLine(SWEEP_TEXT, SWEEP_GROUPS, args);
   if (line.kind === 'help') return line;
   const values = valuesOf<SweepValues>(line.options);
-  const connections = values.connections ?? DEFAULT_SCALING;
+  const common = commonOf(line.operands[0], values, line.options, environment);
+  const least = leastConnections(common.workload);
+  const connections = values.connections ?? DEFAULT_SCALING.filter((count) => count >= least);
+  if (Math.min(...connections) < least)
+    throw new UsageError(`this workload needs ${least} --connections in every step`);
   const most = Math.max(...connections);
   const stepSeconds = values.step ?? DEFAULT_STEP_SECONDS;
-  const common = commonOf(line.operands[0], values, line.options, environment);
   const plan: Plan = {
     ...common,
     load: { kind: 'open', arrivals: values.arrivals ?? 'poisson', phases: [] },

@@ -1,11 +1,17 @@
 /** Builds the Workload (operations, keys, values) from the options. */
 
 import { readCommand, uniqueNames } from '../plan/command.js';
-import { DEFAULT_FIELDS, HASH_WORKLOAD, hashPreset } from '../plan/hash-workload.js';
 import { readMixFile } from '../plan/mix-file.js';
 import { mixOf, PRESETS, type Preset, testNames, testOf } from '../plan/presets.js';
 import type { Target } from '../plan/target.js';
 import { hasKey, parseWord } from '../plan/template.js';
+import {
+  DEFAULT_FIELDS,
+  DEFAULT_MEMBERS,
+  hashPreset,
+  leaderboardPreset,
+  queuePreset,
+} from '../plan/typed-workloads.js';
 import { UsageError } from '../plan/usage-error.js';
 import type { Operation, Workload } from '../plan/workload.js';
 import type { GivenOption } from './command-line.js';
@@ -35,12 +41,14 @@ export function workloadOf(
   const verify = values.verify === true;
   const workload: Workload = {
     operations: preset.operations,
-    keys: values.keys ?? DEFAULT_KEYS,
+    keys: values.keys ?? preset.keys ?? DEFAULT_KEYS,
     keyPrefix: values.keyPrefix ?? preset.keyPrefix ?? 'key:',
     keyDigits: values.keyDigits ?? DEFAULT_DIGITS,
     distribution: values.distribution ?? preset.distribution ?? { kind: 'uniform' },
     values: values.values ?? preset.values ?? { kind: 'fixed', bytes: DEFAULT_BYTES },
     ...(preset.fields === undefined ? {} : { fields: preset.fields }),
+    ...(preset.members === undefined ? {} : { members: preset.members }),
+    ...(preset.isQueue ? { isQueue: true } : {}),
     ...(values.ttl === undefined ? {} : { ttl: values.ttl }),
     verify,
     allowMisses: values.allowMisses === true,
@@ -70,7 +78,9 @@ function operationsOf(
   if (values.tests !== undefined) return { operations: testsOf(values.tests, target) };
   if (values.ratio !== undefined) return { operations: mixOf(values.ratio.sets, values.ratio.gets) };
   if (values.workload === undefined && isFixedPath(target)) return { operations: [getOf(target.path)] };
-  if (values.workload === HASH_WORKLOAD) return hashPreset(values.fields ?? DEFAULT_FIELDS);
+  if (values.workload === 'hash') return hashPreset(values.fields ?? DEFAULT_FIELDS);
+  if (values.workload === 'leaderboard') return leaderboardPreset(values.members ?? DEFAULT_MEMBERS);
+  if (values.workload === 'queue') return queuePreset();
   return PRESETS.get(values.workload ?? 'mixed') as Preset;
 }
 

@@ -71,8 +71,9 @@ function describeOperations(operations: readonly Operation[]): string {
 }
 
 /** `zipf 0.99 over 1,000,000 keys` */
-function describeKeys({ distribution, keys, fields }: Workload): string {
-  const each = fields === undefined ? '' : ` of ${numberText(fields)} ${fields === 1 ? 'field' : 'fields'}`;
+function describeKeys({ distribution, keys, fields, members }: Workload): string {
+  const [size, noun] = members === undefined ? [fields, 'field'] : [members, 'member'];
+  const each = size === undefined ? '' : ` of ${numberText(size)} ${noun}${size === 1 ? '' : 's'}`;
   return `${distributionText(distribution)} over ${numberText(keys)} ${keys === 1 ? 'key' : 'keys'}${each}`;
 }
 
@@ -99,6 +100,7 @@ function usesKeys({ workload, preload }: Plan): boolean {
 
 /** Whether any request carries a value. A `{value:100}` counts too, although its size is not drawn. */
 function usesValues({ workload, preload }: Plan): boolean {
+  if (workload.members !== undefined) return false;
   return preload || workload.operations.some(({ kind, words = [] }) => WRITING.has(kind) || words.some(hasValue));
 }
 

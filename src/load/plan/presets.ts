@@ -8,6 +8,9 @@ export interface Preset {
   readonly distribution?: KeyDistribution;
   readonly values?: ValueSizes;
   readonly fields?: number;
+  readonly members?: number;
+  readonly isQueue?: boolean;
+  readonly keys?: number;
   readonly keyPrefix?: string;
   readonly preload?: boolean;
 }

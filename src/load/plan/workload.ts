@@ -74,6 +74,10 @@ export interface Workload {
   readonly values: ValueSizes;
   /** Fields per key, if the keys are hashes. */
   readonly fields?: number;
+  /** Members per key, if the keys are sorted sets. */
+  readonly members?: number;
+  /** The operations are a blocking pop and the push that serves it, on separate connections. */
+  readonly isQueue?: boolean;
   /** TTL of written values in seconds, if any. */
   readonly ttl?: number;
   readonly verify: boolean;

@@ -1,7 +1,9 @@
 /** Coordinates a run on the main thread: probe the server, start the workers, preload, measure, build the result. */
+
 import { openFilesLimit } from '../../files/open-files.js';
 import { settingsOf } from '../plan/describe.js';
 import type { Plan } from '../plan/plan.js';
+import { leastConnections } from '../plan/typed-workloads.js';
 import { describeMachine } from '../result/machine.js';
 import { evaluate } from '../result/objectives.js';
 import type { LoadResult } from '../result/result.js';
@@ -310,8 +312,10 @@ class Run {
 }
 
 /** Every thread needs a connection to every node. */
-function checkConnections({ connections, threads }: Plan, { nodes }: Topology): void {
-  if (Math.floor(connections / threads) >= nodes.length) return;
+function checkConnections({ connections, threads, workload }: Plan, { nodes }: Topology): void {
+  const least = nodes.length * leastConnections(workload);
+  if (Math.floor(connections / threads) >= least) return;
+  const count = least === nodes.length ? 'as many' : least;
   const each = threads === 1 ? '' : ' for each thread';
-  throw new CannotRun(`the cluster has ${nodes.length} nodes: give at least as many --connections${each}`);
+  throw new CannotRun(`the cluster has ${nodes.length} nodes: give at least ${count} --connections${each}`);
 }

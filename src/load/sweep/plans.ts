@@ -1,6 +1,8 @@
 /** Derives the plan of each sweep step from the user's plan. */
+
 import { openLoopPipeline } from '../plan/limits.js';
 import type { Load, Objective, Plan } from '../plan/plan.js';
+import { leastConnections } from '../plan/typed-workloads.js';
 
 /** Limits of a step's warm-up, in seconds and as a share of the step. Enough to connect and let queues settle. */
 const WARMUP_MAX = 1;
@@ -8,7 +10,7 @@ const WARMUP_SHARE = 0.25;
 
 /** A closed loop with the plan's pipeline depth. It only measures, so it has no objectives. */
 export function closedStep(plan: Plan, connections: number, seconds: number): Plan {
-  const threads = Math.min(plan.threads, connections);
+  const threads = Math.min(plan.threads, Math.floor(connections / leastConnections(plan.workload)));
   return { ...stepOf(plan, seconds), load: { kind: 'closed' }, connections, threads, objectives: [] };
 }
 

@@ -144,6 +144,7 @@ export class Generator implements LinkPoolOwner {
     // Start no requests after the end: they would not be measured.
     const hasMore = now < this.#measureTo ? exports.fill(link.number, now) : exports.hasUnbuilt(link.number);
     if (hasMore !== 0) link.flush();
+    this.#pool.sendPushes();
   }
 
   onReceived(link: Link): void {
@@ -154,6 +155,7 @@ export class Generator implements LinkPoolOwner {
       this.#beginDrain(this.#lastReply);
     }
     if (this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop)) this.#fill(link, this.#lastReply);
+    else if (this.#task.plan.workload.isQueue) this.#pool.sendPushes();
     // The second half of a read-modify-write.
     else if (this.#engine.exports.hasUnbuilt(link.number) !== 0) link.flush();
   }
@@ -185,6 +187,7 @@ export class Generator implements LinkPoolOwner {
     const now = this.time();
     const count = exports.begin(now);
     this.#pool.flushDirty(count);
+    this.#pool.sendPushes();
     if (count > 0 || !this.#wasIdle) this.#stalls.addBusy(now - this.#lastTurn);
     this.#wasIdle = true;
     this.#lastTurn = now;

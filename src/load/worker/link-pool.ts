@@ -45,6 +45,7 @@ export class LinkPool implements LinkOwner {
   readonly #links: Link[] = [];
   readonly #open = new Set<number>();
   readonly #tried = new Set<number>();
+  readonly #hasJobs: boolean;
   #topology: Topology;
   #movedAt = Number.NEGATIVE_INFINITY;
 
@@ -52,7 +53,8 @@ export class LinkPool implements LinkOwner {
     this.#options = options;
     this.#topology = options.task.topology;
     this.#slots = new SlotMap(options.engine);
-    this.#slots.set(this.#topology.slots);
+    this.#hasJobs = options.task.plan.workload.isQueue === true;
+    this.setTopology(this.#topology);
   }
 
   get openCount(): number {
@@ -92,6 +94,7 @@ export class LinkPool implements LinkOwner {
   setTopology(topology: Topology): void {
     this.#topology = topology;
     this.#slots.set(topology.slots);
+    if (this.#hasJobs) this.#options.engine.exports.useJobs(topology.nodes.length);
     for (const link of this.#links) {
       const node = this.#nodeOf(link.number);
       if (link instanceof TcpLink) link.moveTo(node, topology.nodes[node] as Address);
@@ -109,6 +112,11 @@ export class LinkPool implements LinkOwner {
     const { exports } = this.#options.engine;
     for (let i = 0; i < count; i++) this.#links[exports.dirty(i)]?.flush();
     exports.forgetDirty();
+  }
+
+  /** Queue workload: sends the pushes for the pops that have been written. */
+  sendPushes(): void {
+    if (this.#hasJobs) this.flushDirty(this.#options.engine.exports.assignWaiting());
   }
 
   close(): void {

@@ -56,6 +56,8 @@ export interface LoadEngineExports {
   begin(time: number): number;
   drain(time: number): number;
   dirty(i: number): number;
+  assignWaiting(): number;
+  useJobs(nodes: number): void;
   forgetDirty(): void;
   build(connection: number, out: number, capacity: number): number;
   hasUnbuilt(connection: number): number;

@@ -35,9 +35,9 @@ import {
   PROTOCOL_MEMCACHED,
   PROTOCOL_RESP,
 } from '../engine/layout.js';
-import { hashPreload } from '../plan/hash-workload.js';
 import type { Phase, Plan } from '../plan/plan.js';
 import type { Target } from '../plan/target.js';
+import { preloadCommand } from '../plan/typed-workloads.js';
 import { sizeRange } from '../plan/value-sizes.js';
 import type { KeyDistribution, Operation, OperationKind, ValueSizes, Workload } from '../plan/workload.js';
 import type { LoadEngine } from './load-engine.js';
@@ -186,9 +186,10 @@ function wireOf({ target, workload }: Plan, nowSeconds: number): Wire {
   return memcachedWire(workload.ttl, nowSeconds);
 }
 
-function preloadOf({ fields }: Workload): Operation {
-  if (fields === undefined) return { name: 'preload', kind: 'write', weight: 0 };
-  return { name: 'preload', kind: 'command', weight: 0, words: hashPreload(fields) };
+function preloadOf(workload: Workload): Operation {
+  const words = preloadCommand(workload);
+  if (words === undefined) return { name: 'preload', kind: 'write', weight: 0 };
+  return { name: 'preload', kind: 'command', weight: 0, words };
 }
 
 /** Writes the operation table. Returns the upper bound of a request's size. */

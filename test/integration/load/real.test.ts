@@ -85,6 +85,9 @@ describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is
     const result = await load(url, '-c', 6, '-T', 2, '-r', 500, '-n', 2000, '--verify', '-P', 4);
     expectGood(result);
     expect(result.verification).toMatchObject({ passed: true });
+    for (const loop of ['--pipeline=4', '--rate=5000']) {
+      expectGood(await load(url, '--workload', 'queue', '-c', 6, '-r', 20, '-n', 400, loop));
+    }
     const args = [url, '-c', 6, '-r', 500, '--rate', 2000, '--timeout', '300ms'];
     const broken = await loadWhile(args, async (seen) => {
       await waitFor(() => seen.succeeded > 0);

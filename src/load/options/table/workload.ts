@@ -1,9 +1,9 @@
 /** Workload options: operations, keys, values. */
 
 import { readDistribution } from '../../plan/distribution.js';
-import { DEFAULT_FIELDS, HASH_WORKLOAD, MAX_FIELDS } from '../../plan/hash-workload.js';
 import { PRESETS } from '../../plan/presets.js';
 import { readCount, readDuration, readWeight } from '../../plan/quantity.js';
+import { DEFAULT_FIELDS, DEFAULT_MEMBERS, MAX_ELEMENTS, TYPED_WORKLOADS } from '../../plan/typed-workloads.js';
 import { UsageError } from '../../plan/usage-error.js';
 import { readValueSizes } from '../../plan/value-sizes.js';
 import { flag, listOf, repeatable, single } from '../option.js';
@@ -18,7 +18,7 @@ export const OPERATIONS = {
     {
       names: ['workload'],
       argument: '<name>',
-      summary: `${[...PRESETS.keys()].slice(0, 3).join(', ')}, hash (HGET, HSET, HGETALL), or YCSB's ycsb-a to ycsb-f (values of 1000 bytes, zipf:0.99, preloaded)`,
+      summary: `${[...PRESETS.keys()].slice(0, 3).join(', ')}, hash (HGET, HSET, HGETALL), leaderboard (ZINCRBY, ZREVRANK, ZREVRANGE), queue (LPUSH, BRPOP), or YCSB's ycsb-a to ycsb-f (values of 1000 bytes, zipf:0.99, preloaded)`,
       default: 'mixed: half get, half set',
     },
     readPreset,
@@ -30,7 +30,16 @@ export const OPERATIONS = {
       summary: 'with --workload hash: fields per hash',
       default: String(DEFAULT_FIELDS),
     },
-    (text) => readCount(text, 1, MAX_FIELDS),
+    (text) => readCount(text, 1, MAX_ELEMENTS),
+  ),
+  members: single(
+    {
+      names: ['members'],
+      argument: '<n>',
+      summary: 'with --workload leaderboard: members per sorted set',
+      default: String(DEFAULT_MEMBERS),
+    },
+    (text) => readCount(text, 1, MAX_ELEMENTS),
   ),
   ratio: single(
     {
@@ -87,7 +96,7 @@ export const KEYS = {
       short: 'r',
       argument: '<n>',
       summary: 'number of keys',
-      default: '100k',
+      default: '100k; 100 leaderboards; 1 queue',
     },
     (text) => readCount(text, 1, MAX_KEYS),
   ),
@@ -106,7 +115,7 @@ export const KEYS = {
       names: ['key-prefix'],
       argument: '<text>',
       summary: 'text before the key number',
-      default: 'key:, or hash: for hashes',
+      default: 'key:, or by workload hash:, board:, queue:',
     },
     readPrefix,
   ),
@@ -116,9 +125,9 @@ export const KEYS = {
   ),
   preload: flag({
     names: ['preload'],
-    summary: 'store every key once before the run; the default with YCSB, hash and --verify',
+    summary: 'store every key once before the run; the default with YCSB, hash, leaderboard and --verify',
   }),
-  noPreload: flag({ names: ['no-preload'], summary: 'skip the preload, even with YCSB or hash' }),
+  noPreload: flag({ names: ['no-preload'], summary: 'skip the preload, even where it is the default' }),
 };
 
 export const VALUES = {
@@ -140,7 +149,7 @@ export const VALUES = {
 
 function readPreset(text: string): string {
   const name = text.toLowerCase();
-  const names = [...PRESETS.keys(), HASH_WORKLOAD];
+  const names = [...PRESETS.keys(), ...TYPED_WORKLOADS.keys()];
   if (!names.includes(name)) throw new UsageError(`expected ${listOf(names)}`);
   return name;
 }
