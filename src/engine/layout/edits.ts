@@ -10,14 +10,15 @@ export const EDIT_VALUE_BYTES: u32 = 4;
 export const EDIT_HEADER: u32 = 8;
 export const EDIT_REMOVES: u32 = 0xffffffff;
 
-// Modes of `_edit`: what the edits apply to.
+/* Modes of `_edit`: what the edits apply to. */
+/** The value that the key has. */
 export const EDIT_EXISTING: u32 = 0;
 /** An empty value, which replaces the key's. */
 export const EDIT_REPLACING: u32 = 1;
 /** The key's value, or an empty one if it is missing. Not for hashes and sets. */
 export const EDIT_CREATING: u32 = 2;
 
-// For a list, sorted set or stream, the name is one of these operations as a byte, then its operands of 8 bytes each.
+/* For a list, sorted set or stream, the name is an operation as a byte, then its operands of 8 bytes each. */
 /** Operand: the index. */
 export const EDIT_LSET: u32 = 0;
 /** Removes all elements that equal the value. */

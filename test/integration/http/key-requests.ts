@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, onTestFinished } from 'vitest';
-import { type HttpOptions, type HttpServer, startHttpServer } from '../../support/http-server.js';
+import { type Answer, type HttpOptions, type HttpServer, startHttpServer } from '../../support/http-server.js';
 
 const root = mkdtempSync(join(tmpdir(), 'ringshard-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -14,7 +14,7 @@ export const withLog = (): HttpOptions => ({
 });
 
 export function requests(http: () => HttpServer) {
-  const ask = (method: string, key: string, body?: unknown, headers: Record<string, string> = {}) => {
+  const ask = (method: string, key: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> => {
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     const text = typeof body === 'string' ? body : JSON.stringify(body);
     return http().ask(method, `/v1/keys/${key}`, text, { 'Content-Type': type, ...headers });
