@@ -6,10 +6,10 @@ import { freeNode, nodeAt } from "../memory/node";
 import { appendSubtrees, childrenIn, FANOUT, insertSubtree, isTreeBranch, newTreeBranch, subtreeAt } from "./branch";
 import { Tree } from "./header";
 import {
-  capacityOf, EMPTY_LEAF_BYTES, prependRecords, RECORDS_MAX, recordsIn, TREE_LEAF_MAX, usedInLeaf,
+  bytesOfRecords, capacityOf, EMPTY_LEAF_BYTES, prependRecords, RECORDS_MAX, recordsIn, TREE_LEAF_MAX, usedInLeaf,
 } from "./leaf";
 import { copyOfPart, freeTreeNode, releaseCopied } from "./nodes";
-import { ascend, pathBranch, pathDepth, pathSlot, renewNode, replaceSubtrees, setRoot } from "./path";
+import { ascend, pathBranch, pathDepth, pathRank, pathSlot, renewNode, replaceSubtrees, setRoot } from "./path";
 
 /** Where a record is being inserted. A split at an end of the tree leaves full nodes behind. */
 export const INSIDE: u32 = 0;
@@ -29,12 +29,20 @@ export function splitOnce(tree: Tree, node: usize, where: u32): bool {
   while (pathDepth != 0 && !canAddSibling()) node = ascend();
   if (pathDepth == 0) return addLevel(tree);
   const end: u32 = nodeAt(node).count;
-  const middle = where == AT_FRONT ? 1 : where == AT_BACK ? end - 1 : end >> 1;
+  const middle = where == AT_FRONT ? 1 : where == AT_BACK ? end - 1 : middleOf(node);
   const left = copyOfPart(node, 0, middle, 0);
   const right = left == 0 ? 0 : copyOfPart(node, middle, end, 0);
   if (right != 0) replaceSubtrees(tree, pathSlot(pathDepth - 1), 1, left, right);
   else if (left != 0) freeTreeNode(left);
   return right != 0;
+}
+
+/** Ascending insertions never return to a leaf's left half, so it should not spill into a larger size class. */
+function middleOf(node: usize): u32 {
+  let middle = <u32>nodeAt(node).count >> 1;
+  if (isTreeBranch(node) || pathRank < middle) return middle;
+  while (EMPTY_LEAF_BYTES + bytesOfRecords(node, 0, middle) > TREE_LEAF_MAX / 2) middle--;
+  return middle;
 }
 
 function addLevel(tree: Tree): bool {
