@@ -116,6 +116,22 @@ describe.each([{ dispatch: 'ring' }, { appendonly: 'yes' }] as Record<string, st
     expect(String(await run('XREADGROUP GROUP h 3 COUNT 1 BLOCK 0 CLAIM 60 STREAMS a >'))).toMatch(/^a,2-0,f,new,/);
   });
 
+  it.runIf(mode.appendonly)('does not let one group wait for the commits of another', async () => {
+    for (const key of ['a', 'x']) for (const group of ['g', 'h']) await run(`XGROUP CREATE ${key} ${group} 0 MKSTREAM`);
+    for (const id of [1, 2, 3]) await run(`XADD x ${id} f v`);
+    const waiters = [];
+    for (const name of ['g 1', 'g 2', 'g 3', 'h 1'])
+      waiters.push(await waiter(`XREADGROUP GROUP ${name} COUNT 1 BLOCK 0 STREAMS a >`));
+    await run('RENAME x a');
+    const replies = await Promise.all(waiters.map((reply) => reply()));
+    expect(replies.map(String)).toEqual([1, 2, 3, 1].map((id) => `a,${id}-0,f,v`));
+    const seen =
+      String(await run('XINFO STREAM a FULL'))
+        .match(/(?<=seen-time,)\d+/g)
+        ?.map(Number) ?? [];
+    expect(seen[3]).toBeLessThanOrEqual(seen[1] as number);
+  });
+
   it.each(['DEL a', 'FLUSHALL', 'SWAPDB 0 1', 'MOVE a 1', 'PEXPIRE a 1', 'XGROUP DESTROY a g', 'SET a text'])(
     'ends the wait of a consumer after %s',
     async (line) => {

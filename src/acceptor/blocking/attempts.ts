@@ -4,6 +4,7 @@
  * With a log, a write is proposed as an ordinary command, which replies null instead of waiting. So replicas know
  * nothing of waiters. A *probe*, a read-only run on this node, tells the timeout and spares the log futile attempts.
  */
+
 import { FRAME_SIZE } from '../../engine/layout/batch.js';
 import { EMPTY_DATABASE, HASHES_PER_STEP } from '../../engine/layout/wait.js';
 import { isWhole, readFrame } from '../../message/frames.js';
@@ -14,6 +15,7 @@ import { NO_MEMORY } from '../internal/internal-requests.js';
 import { type LentCommand, partsOf } from '../internal/lending/lent-command.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
+import { nameOf } from '../tracking/tracking.js';
 import type { Call, Place } from './call.js';
 import { fixedFrame } from './fixed-frame.js';
 
@@ -88,6 +90,7 @@ export class Attempts {
     let shard = frames.length === 1 ? frames[0]?.shard : undefined;
     const isShort = (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
     let args = isShort ? readFrame(bytes, frame).args : undefined;
+    if (call.readsGroup) call.group ??= groupIn(args ?? []);
     if (shard === undefined && args !== undefined && place !== undefined && call.keyCount > 1) {
       shard = place.key.port.shard;
       args = withOneKey(args, place);
@@ -126,6 +129,11 @@ function choosePlace(call: Call): Place | undefined {
 function withOneKey(args: readonly Uint8Array[], { call, index }: Place): readonly Uint8Array[] {
   const head = call.command.keys[0]?.counted ? [args[0] as Uint8Array, Buffer.from('1')] : [];
   return [...head, args[head.length + index] as Uint8Array, ...args.slice(head.length + call.keyCount)];
+}
+
+function groupIn(args: readonly Uint8Array[]): string {
+  const name = args[args.findIndex((arg) => nameOf(arg).toLowerCase() === 'group') + 1];
+  return name === undefined ? '' : nameOf(name);
 }
 
 function isNull(outcome: Outcome): boolean {

@@ -53,6 +53,8 @@ export class Call implements LentRequest {
   unsettled = 0;
   /** An attempt has gone through the log. */
   wasLogged = false;
+  /** XREADGROUP's group, once `wasLogged`; empty for a long request. It only decides who waits for whom. */
+  group: string | undefined;
   /** It has seen a value and made no attempt on it, so it may not simply time out. */
   isOwedAttempt = false;
 
@@ -130,6 +132,8 @@ export class WaitedKey {
   isQueued = false;
   /** Writes and attempts on it that outlast a loan. */
   writes = 0;
+  /** With a log: the consumer groups in which a waiter's attempt is unfinished. These do not count as `writes`. */
+  busyGroups: Set<Call['group']> | undefined;
   /** The call that has made it ready. */
   cause: Call | undefined;
   /** Calls that start when it has been served. */

@@ -158,7 +158,7 @@ export class Scheduler {
     const place = key.cursor;
     if (place === undefined) return false;
     const { call, next } = place;
-    if (Math.max(call.triedAfter, place.triedAfter) >= key.lastSignal) {
+    if (Math.max(call.triedAfter, place.triedAfter) >= key.lastSignal || key.busyGroups?.has(call.group)) {
       key.cursor = next;
       return true;
     }
@@ -177,7 +177,7 @@ export class Scheduler {
 
   /** How many writes a key may have in flight. The log keeps their order, so there it is one for each element. */
   #capacity(key: WaitedKey, call: Call): number {
-    return this.#hasLog && !call.readsGroup ? key.elementsIn(call.database) : 1;
+    return this.#hasLog ? key.elementsIn(call.database) : 1;
   }
 
   #settle(key: WaitedKey): void {
@@ -203,16 +203,23 @@ export class Scheduler {
     const since = this.#time;
     this.#time = performance.now();
     call.micros += (this.#time - since) * 1000;
-    if (outcome instanceof Promise) void this.#await(call, cause, this.#writtenBy(call, served), outcome);
-    else this.#conclude(call, outcome);
+    if (!(outcome instanceof Promise)) this.#conclude(call, outcome);
+    else if (this.#hasLog && call.readsGroup) void this.#awaitConsumer(call, served?.key, outcome);
+    else void this.#await(call, cause, this.#writtenBy(call, served), outcome);
+  }
+
+  /** The group's other waiters are passed over meanwhile, since this one may take all entries. */
+  async #awaitConsumer(call: Call, key: WaitedKey | undefined, run: Promise<Outcome>): Promise<void> {
+    if (key !== undefined) key.busyGroups = (key.busyGroups ?? new Set()).add(call.group);
+    const outcome = await run;
+    if (key?.busyGroups?.delete(call.group)) this.#makeReady(key);
+    this.#conclude(call, outcome);
   }
 
   /** The keys among whose `writes` an unfinished attempt counts. */
   #writtenBy(call: Call, served: Place | undefined): readonly WaitedKey[] {
     if (!call.writes) return [];
-    if (served !== undefined) return [served.key];
-    // New readers of one group would otherwise hold up the waiters of all others.
-    return this.#hasLog && call.readsGroup ? [] : this.#keys.of(call.frame);
+    return served === undefined ? this.#keys.of(call.frame) : [served.key];
   }
 
   async #await(call: Call, cause: Call | undefined, keys: readonly WaitedKey[], run: Promise<Outcome>): Promise<void> {
