@@ -93,3 +93,12 @@ describe.each([1, 4])('with %i shards', (shards) => {
     expect(client.takeBytes().toString()).toBe(`${reply}\r\n`);
   });
 });
+
+it.each(['GET w*', 'BY w* ALPHA'])('refuses a %s that multiplies a value beyond any memory', async (options) => {
+  const stack = new Stack();
+  await stack.askAll(['RPUSH', 'a', ...Array(5000).fill(1)], ['SET', 'w1', 'v'.repeat(1024 ** 2)]);
+  // With a log, an OOM error would be fatal.
+  expect(await stack.line(`SORT a ${options} STORE a`)).toMatch(/^-ERR .* exceed 1 GiB/);
+  expect(await stack.line('LINDEX a 0')).toBe('$1\r\n1\r\n');
+  await expectNoLeak(stack);
+});

@@ -1,6 +1,6 @@
 /** The state of a SORT, and the walk over its source: a list, set or sorted set that is pinned on this shard. */
 import { Sorter } from "../../base/sort";
-import { Span } from "../../base/span";
+import { Span, spanLength } from "../../base/span";
 import { frame } from "../../command/context";
 import { advance, cursorEntry, seek } from "../../dict/cursor";
 import { entryName } from "../../dict/entry";
@@ -14,11 +14,17 @@ import { FETCH_DONE, FETCH_FAILED } from "../../value/remote-text";
 import { TransferJob } from "../../value/transfer";
 import { elementsOf } from "../list/list";
 import { recordMember } from "../zset/record";
-import { Lookup, lookUp, lookupCost } from "./lookup";
+import { foundValue, lookUp, Lookup, lookupCost } from "./lookup";
 
 /** A step ends at this cost, which is roughly in nanoseconds. */
 const STEP_COST: i32 = 150_000;
 const ELEMENT_COST: i32 = 64;
+/**
+ * Patterns can multiply little data beyond any memory, and a logged write that runs out of memory stops every node.
+ * All replicas reach this limit alike.
+ */
+const FOUND_BYTES_MAX: u64 = 1 << 30;
+const FOUND_OVERHEAD: u32 = 16;
 
 @unmanaged
 export class SortJob extends TransferJob {
@@ -52,6 +58,7 @@ export class SortJob extends TransferJob {
   weights: TreeValue | null;
   sorter: Sorter | null;
   lookup: Lookup | null;
+  foundBytes: u64;
   /** The element to which the GETs are being applied. */
   element: Span;
   /** A list. Unless it is for STORE, each record has a head of one byte: 0 for nil. */
@@ -114,6 +121,12 @@ export function applyPattern(job: SortJob, pattern: u32, element: Span): bool {
   const fetched = lookUp(changetype<Lookup>(job.lookup), frame + pattern, element);
   charge(lookupCost(frame + pattern, element));
   if (fetched == FETCH_FAILED) setTreeFailed(true);
-  if (fetched != FETCH_DONE) endStep();
-  return fetched == FETCH_DONE;
+  if (fetched == FETCH_DONE) job.foundBytes += FOUND_OVERHEAD + spanLength(foundValue);
+  const isUsable = fetched == FETCH_DONE && !hasFoundTooMuch(job);
+  if (!isUsable) endStep();
+  return isUsable;
+}
+
+export function hasFoundTooMuch(job: SortJob): bool {
+  return job.foundBytes > FOUND_BYTES_MAX;
 }

@@ -7,7 +7,7 @@ import { argc, command, firstArg, frame, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { freeDict, pinDict } from "../../dict/version";
 import { SORT } from "../../generated/commands";
-import { SORT_NOT_NUMBERS } from "../../generated/texts";
+import { SORT_NOT_NUMBERS, SORT_TOO_LARGE } from "../../generated/texts";
 import { tryAtOnce } from "../../job/at-once";
 import { keepTime, startSteps } from "../../job/job";
 import { TYPE_LIST, TYPE_SET, TYPE_ZSET } from "../../keyspace/item";
@@ -20,7 +20,7 @@ import { beginTreeStep } from "../../value/tree-jobs";
 import { dictOf, hasTrees, treesOf } from "../../value/value";
 import { failed, failReply } from "../../wire/reply";
 import { listFormat } from "../list/list";
-import { beginWalk, endStep, mayGoOn, renewBudget, SortJob, sourceSize } from "./job";
+import { beginWalk, endStep, hasFoundTooMuch, mayGoOn, renewBudget, SortJob, sourceSize } from "./job";
 import { freeLookup, newLookup } from "./lookup";
 import { parseOption } from "./options";
 import { addWeights, beginOrder, useOrderOf, weighElement } from "./order";
@@ -68,6 +68,10 @@ function stepSort(job: SortJob): bool {
   else setTreeFailed(false);
   while (job.phase != ENDED && mayGoOn() && !failed) job.phase = runPhase(job);
   if (hasTreeFailed) failReply();
+  if (hasFoundTooMuch(job)) {
+    error(SORT_TOO_LARGE);
+    return true;
+  }
   const looksUp = job.phase <= COLLECTING && (job.firstGet != 0 || (job.phase <= WEIGHING && job.by != 0));
   job.pinsReads = job.phase != PARSING && !looksUp;
   return job.phase == ENDED || failed;
