@@ -13,9 +13,11 @@ import { editGroup, insertGroup, removeConsumer, removeGroup, UNKNOWN_COUNT } fr
 import { Id } from "./store/id";
 import { ownedBy, ownedId, removePending } from "./store/pending";
 import { metaOf } from "./store/stream";
-import { consumerArg, findConsumer, findGroup, groupArg, requireGroup, seeConsumer } from "./task/members";
+import {
+  consumerArg, findConsumer, findGroup, groupArg, openExisting, requireGroup, seeConsumer,
+} from "./task/members";
 import { replyTotal } from "./task/output";
-import { DOLLAR, isExtremeId, isId, parsedId, reject, symbolOf, takeArg, takeAtLeast } from "./task/parse";
+import { DOLLAR, isExtremeId, isId, parsedId, symbolOf, takeArg, takeAtLeast } from "./task/parse";
 import { changeStream, openStream } from "./task/run";
 import { consumerNumber, goTo, groupOfTask, loopOver, StreamTask } from "./task/task";
 import { isEntriesRead, MKSTREAM } from "./words";
@@ -24,11 +26,6 @@ import { isEntriesRead, MKSTREAM } from "./words";
 export class PositionTask extends StreamTask {
   entriesRead: i64;
   lastId: Id;
-}
-
-/** Returns false after an error reply. */
-function openExisting(task: StreamTask): bool {
-  return openStream(task) && (task.existed || reject(XGROUP_NO_KEY));
 }
 
 /** XGROUP CREATE and XGROUP SETID. */
@@ -47,7 +44,7 @@ export function xgroupPosition(task: PositionTask): void {
     else if (takeAtLeast(task, UNKNOWN_COUNT, XGROUP_NEGATIVE_READ)) task.entriesRead = lastInteger();
     else return;
   }
-  if (!(createsKey ? openStream(task) : openExisting(task)) || !(creates || requireGroup(task))) return;
+  if (!(createsKey ? openStream(task) : openExisting(task, XGROUP_NO_KEY)) || !(creates || requireGroup(task))) return;
   if (hasTooMany) return error(badSyntax);
   if (symbolOf(id) == DOLLAR) task.lastId = metaOf(task.stream).lastId;
   else if (isId(id) || (!creates && isExtremeId(id))) task.lastId = parsedId();
@@ -71,7 +68,7 @@ function moveGroup(task: PositionTask): void {
 }
 
 export function xgroupDestroy(task: StreamTask): void {
-  if (!openExisting(task)) return;
+  if (!openExisting(task, XGROUP_NO_KEY)) return;
   if (findGroup(task, groupArg())) changeStream(task, 1, destroyGroup, replyTotal);
   else integer(0);
 }
@@ -84,7 +81,7 @@ function destroyGroup(task: StreamTask): void {
 }
 
 export function xgroupCreateConsumer(task: StreamTask): void {
-  if (!openExisting(task) || !requireGroup(task)) return;
+  if (!openExisting(task, XGROUP_NO_KEY) || !requireGroup(task)) return;
   if (findConsumer(task, consumerArg())) integer(0);
   else changeStream(task, 0, createConsumer, replyTotal);
 }
@@ -95,7 +92,7 @@ function createConsumer(task: StreamTask): void {
 }
 
 export function xgroupDeleteConsumer(task: StreamTask): void {
-  if (!openExisting(task) || !requireGroup(task)) return;
+  if (!openExisting(task, XGROUP_NO_KEY) || !requireGroup(task)) return;
   if (!findConsumer(task, consumerArg())) return integer(0);
   task.total = loopOver(task, ownedBy(task.stream, groupOfTask(task).number, consumerNumber(task)));
   task.note = NOTE_XGROUP_DELCONSUMER;

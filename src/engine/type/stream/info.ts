@@ -25,10 +25,9 @@ import {
 } from "./store/pending";
 import { entriesPassed } from "./store/progress";
 import { metaOf, Stream, streamLength } from "./store/stream";
-import { idleSince, requireGroup } from "./task/members";
+import { idleSince, openExisting, requireGroup } from "./task/members";
 import { replyEntryRange, replyId, replyName, sendEntries } from "./task/output";
-import { lastLimit, reject, takeArg, takeInteger } from "./task/parse";
-import { openStream } from "./task/run";
+import { lastLimit, takeArg, takeInteger } from "./task/parse";
 import { beginReply, goTo, groupOfTask, loopOver, spendBudget, StreamTask } from "./task/task";
 import { FULL } from "./words";
 
@@ -43,10 +42,6 @@ export class InfoTask extends StreamTask {
   /** The longest list of entries or pending entries. */
   most: u32;
   consumersEnd: u32;
-}
-
-function openExisting(task: InfoTask): bool {
-  return openStream(task) && (task.existed || reject(NO_SUCH_KEY));
 }
 
 function numberField(label: u32, n: i64): void {
@@ -79,7 +74,7 @@ function progressFields(s: Stream, group: Group): void {
 }
 
 export function xinfoGroups(task: InfoTask): void {
-  if (openExisting(task)) beginReply(task, listGroups);
+  if (openExisting(task, NO_SUCH_KEY)) beginReply(task, listGroups);
 }
 
 function listGroups(task: InfoTask): void {
@@ -100,7 +95,7 @@ function describeGroup(task: InfoTask): void {
 }
 
 export function xinfoConsumers(task: InfoTask): void {
-  if (openExisting(task) && requireGroup(task)) beginReply(task, listConsumers);
+  if (openExisting(task, NO_SUCH_KEY) && requireGroup(task)) beginReply(task, listConsumers);
 }
 
 function listConsumers(task: InfoTask): void {
@@ -123,7 +118,7 @@ function describeConsumer(task: InfoTask): void {
 }
 
 export function xinfoStream(task: InfoTask): void {
-  if (!openExisting(task)) return;
+  if (!openExisting(task, NO_SUCH_KEY)) return;
   if (task.argsLeft == 0) return beginReply(task, describeStream);
   if (wordOf(takeArg(task)) != FULL) return error(XINFO_STREAM_SYNTAX);
   task.most = DEFAULT_COUNT;

@@ -20,7 +20,7 @@ export const FACT_UNCOUNTED_GROUP: u32 = 4;
 export const FACT_PENDING: u32 = 5;
 /** The `time` last seen, and `activeTime`. The element's value is the name. */
 export const FACT_CONSUMER: u32 = 6;
-/** The `id` of a pending entry that the consumer owns; that XNACK has released. */
+/** The `id` of a pending entry that the consumer owns, or that XNACK has released. */
 export const FACT_OWNED: u32 = 7;
 export const FACT_RELEASED: u32 = 8;
 /** The `activeTime` of the consumer that `count` others precede in the whole stream (active-times.ts). */

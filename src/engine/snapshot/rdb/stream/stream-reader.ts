@@ -29,7 +29,7 @@ const AT_END: u32 = 9;
 
 @unmanaged
 export class StreamReader extends NodeReader {
-  /** What `left` will be when the repetition within a group or producer has ended; that within a consumer. */
+  /** The enclosing repetitions: the groups or producers that are left, and the consumers. */
   outerLeft: u64;
   consumersLeft: u64;
   activeTimes: u64;

@@ -5,7 +5,7 @@ import { NOTE_XGROUP_CREATECONSUMER } from "../../../layout/note";
 import { editConsumer, insertConsumer, searchConsumer, searchGroup, wasNameFound } from "../store/groups";
 import { Id } from "../store/id";
 import { pendingOwner, pendingTime, putPending, RELEASED } from "../store/pending";
-import { errorShowing } from "./parse";
+import { errorShowing, reject } from "./parse";
 import { openStream } from "./run";
 import { groupOfTask, StreamTask } from "./task";
 
@@ -29,6 +29,11 @@ export function groupArg(): usize {
 
 export function consumerArg(): usize {
   return nextArg(groupArg());
+}
+
+/** `openStream`, with an error for a missing key. */
+export function openExisting(task: StreamTask, ifMissing: u32): bool {
+  return openStream(task) && (task.existed || reject(ifMissing));
 }
 
 /** Opens the stream and finds the group. Returns false after an error reply. */
