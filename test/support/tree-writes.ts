@@ -3,7 +3,7 @@ import type { Random } from './random.js';
 
 type Words = (string | number)[];
 
-export interface TreeSizes {
+interface TreeSizes {
   /** Elements in a large command. */
   readonly many: number;
   /** Elements are padded to one of these lengths. */
