@@ -175,7 +175,7 @@ export interface EngineExports extends LendingExports, BudgetExports, CodecExpor
   garbageKeys(): number;
 
   // Shard: for tests.
-  /** Asserts the invariants of hashes and sets. Returns the number of nodes in use. */
+  /** Asserts the invariants of all values. Returns the number of nodes in use. */
   checkValues(): number;
   /** Error of an eviction queue's byte count. NaN if items are not where the policy requires. */
   queueError(isMain: number): number;

@@ -5,23 +5,23 @@ import { lastCommandOf, levelOfCommand, NEWEST_LEVEL } from '../../../src/comman
 import { NUMBERED } from '../../../src/commands/numbers.js';
 import { commandId } from '../../../src/commands/table.js';
 
-/** The released levels. Never edit a row: that level's nodes would be sent commands that they can't run. */
+/** Never edit the row of a released level: its nodes would be sent commands that they can't run. */
 const LEVELS = [
   { level: 1, last: '_go', digest: '56f61a3e3466a7e2' },
   { level: 2, last: '_edit', digest: '2d5bcef5eb862941' },
+  { level: 3, last: 'xinfo|consumers', digest: '88ebdb9506807736' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/adding-a-command.md)', () => {
-  const levels = Array.from({ length: LEVELS.length }, (_, i) => {
+  const levels = Array.from({ length: NEWEST_LEVEL }, (_, i) => {
     const names = NUMBERED.slice(0, lastCommandOf(i + 1));
     const digest = createHash('sha256').update(names.join(' ')).digest('hex').slice(0, 16);
     return { level: i + 1, last: names.at(-1), digest };
   });
   expect(levels).toEqual(LEVELS);
-  expect(lastCommandOf(NEWEST_LEVEL)).toBe(NUMBERED.length);
 });
 
 it('a level ends with its last command, and acceptor commands need none', () => {
-  const ids = [1, commandId('_go'), commandId('_go') + 1, commandId('_edit'), commandId('info')];
-  expect(ids.map(levelOfCommand)).toEqual([1, 1, 2, 2, 1]);
+  const ids = [1, commandId('_go'), commandId('_go') + 1, NUMBERED.length, commandId('info')];
+  expect(ids.map(levelOfCommand)).toEqual([1, 1, 2, NEWEST_LEVEL, 1]);
 });
