@@ -11,6 +11,7 @@ export const LIST_TEXTS = {
     'or use negative to start from the end of the list\r\n',
   LPOS_COUNT_NEGATIVE: "-ERR COUNT can't be negative\r\n",
   LPOS_MAXLEN_NEGATIVE: "-ERR MAXLEN can't be negative\r\n",
+  MOVE_TOO_LARGE: '-ERR the elements to move exceed 512 MiB\r\n',
   SORT_TOO_LARGE: '-ERR the values found by the patterns of SORT exceed 1 GiB\r\n',
   SORT_NOT_NUMBERS: "-ERR One or more scores can't be converted into double\r\n",
 } as const;

@@ -17,7 +17,7 @@ it.each([
 it.each([
   ['a hash with a template', '1d 00', /^-ERR.* a hash/],
   ['a set whose members expire', '23 0000000000000000 01 00 0161', /^-ERR.* a set/],
-  ['a new stream', '1b 00', /^-ERR.* a stream/],
+  ['a truncated stream', '1b 00', /^-ERR Bad data format/],
   ['half of what modules keep of a key', 'f3 02 6b6d6574 02 05 00', /^-ERR Bad data format/],
   ['a type that nobody knows', '3c 00', /^-ERR Bad data format/],
 ])('refuses %s', async (_, body, reason) => {

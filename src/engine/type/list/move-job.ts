@@ -2,16 +2,21 @@
  * Moves any number of elements of any size. They are copied from a pinned source to a draft of the destination. One
  * step then changes both keys, and the reply is read from the draft.
  */
-import { equalSpans, Span, spanLength } from "../../base/span";
+import { equalSpans, span, Span, spanData, spanLength } from "../../base/span";
 import { argSpan, firstArg, hash, nextArg } from "../../command/context";
-import { outOfMemory, wrongType } from "../../command/errors";
+import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey } from "../../command/key";
+import { MOVE_TOO_LARGE } from "../../generated/texts";
 import { isAtOnce, tryAtOnce } from "../../job/at-once";
 import { cancelStartedJob, COPY_SLICE, startSteps } from "../../job/job";
 import { TYPE_LIST } from "../../keyspace/item";
+import { NO_EXPIRY } from "../../keyspace/link";
+import { MIB } from "../../layout/memory";
 import { onShard, ownerOf, thisShard } from "../../lend/remote";
+import { state } from "../../state";
 import { hasTreeFailed, setTreeFailed } from "../../tree/change";
-import { TreeValue } from "../../tree/header";
+import { bytesOfTrees, TreeValue } from "../../tree/header";
+import { RECORD_OVERHEAD } from "../../tree/leaf";
 import { tailAt } from "../../tree/record";
 import { pinTrees } from "../../tree/version";
 import { WRITE_DONE } from "../../value/edit";
@@ -26,7 +31,6 @@ import { closeTrees, openTrees, replaceTrees } from "../../value/tree-edit";
 import { beginTreeDraft, beginTreeStep, endTreeWrite, releaseTreeJob } from "../../value/tree-jobs";
 import { failed, failReply } from "../../wire/reply";
 import { array } from "../../wire/resp";
-import { NO_EXPIRY } from "../../keyspace/link";
 import { dropFromEnd, elementsOf, listFormat, pushElement } from "./list";
 import { notePop, notePush } from "./notes";
 import { RangeJob, replyAtOnce, replyStep } from "./reply";
@@ -40,12 +44,16 @@ export const AS_ARRAY: u32 = 8;
 
 /** An element's cost beside its bytes, in the unit of COPY_SLICE. */
 const ELEMENT_COST: u32 = 128;
+/** For several elements. With a log, running out of memory is fatal, so a move must fit the headroom. */
+const MOVED_BYTES_MAX: u32 = 512 * MIB;
+const SHARED_BYTES_MAX: u64 = 64 * MIB;
 
 @unmanaged
 class MoveJob extends RangeJob {
   how: u32;
   moved: u32;
   uncopied: u32;
+  copiedBytes: u32;
   /** The pinned source, in its shard's memory. */
   source: usize;
   reader: TreeReader | null;
@@ -104,6 +112,10 @@ function stepMove(job: MoveJob): bool {
     beginTreeStep(job.uncopied != 0);
     copySome(job, changetype<TreeReader>(job.reader));
     if (hasTreeFailed) failReply();
+    if (job.moved > 1 && job.copiedBytes > MOVED_BYTES_MAX) {
+      error(MOVE_TOO_LARGE);
+      return true;
+    }
     if (failed || job.uncopied != 0) return failed;
     if ((job.how & AS_ARRAY) != 0) array(job.moved);
     // Suspending the batch can fail, so nothing may change before that.
@@ -120,10 +132,17 @@ function copySome(job: MoveJob, reader: TreeReader): void {
     setTreeFailed(fetched == FETCH_FAILED);
     if (fetched != FETCH_DONE) return;
     const element = tailAt(reader.place, 0);
-    pushElement(elementsOf(job.draft), (job.how & TO_RIGHT) != 0, element);
+    const bytes = mayShare(job) ? element : span(spanData(element), spanLength(element));
+    pushElement(elementsOf(job.draft), (job.how & TO_RIGHT) != 0, bytes);
+    job.copiedBytes += RECORD_OVERHEAD + spanLength(element);
     spent += ELEMENT_COST + spanLength(element);
     seekRecord(reader, readsBackwards(job.how) ? reader.rank - 1 : reader.rank + 1);
   }
+}
+
+/** A blob can be in a list many times. From some size on it is copied, so that the memory limit sees the list grow. */
+function mayShare(job: MoveJob): bool {
+  return <u64>bytesOfTrees(changetype<TreeValue>(job.draft)) < max<u64>(SHARED_BYTES_MAX, state().usedBytes);
 }
 
 /** The source changes last, because that cannot fail once its new version is ready. */
