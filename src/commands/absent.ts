@@ -14,8 +14,7 @@ export const ABSENT_COMMANDS = {
     'arseek arset',
   'vector sets': 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
   transactions: 'discard exec multi unwatch watch',
-  scripts:
-    'eval eval_ro evalsha evalsha_ro fcall fcall_ro function|delete function|kill function|load function|restore script',
+  scripts: 'function|delete function|kill function|load function|restore',
   'such conditional changes': 'delifeq',
   'replicas of other servers': 'failover replicaof slaveof',
   'slots that move':

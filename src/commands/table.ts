@@ -22,6 +22,7 @@ import { INTROSPECTION } from './definitions/introspection.js';
 import { KEY_COMMANDS } from './definitions/keys.js';
 import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
+import { SCRIPTING } from './definitions/scripting.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
 import { SORT } from './definitions/sort.js';
@@ -82,6 +83,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...DIAGNOSTICS,
   ...SERVER,
   ...CLUSTER,
+  ...SCRIPTING,
 ];
 
 /** All commands in the order of their ids: the one with id n is element n - 1. */

@@ -1,0 +1,16 @@
+/** The flags of scripts and functions. The bits are stored in logs. */
+
+export const NO_WRITES = 1;
+export const ALLOW_OOM = 2;
+export const NO_CLUSTER = 8;
+/** A script without a shebang line declares nothing, so its commands are checked only as it calls them. */
+export const UNDECLARED = 32;
+
+/** In the order in which FUNCTION LIST shows them. */
+export const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([
+  ['no-writes', NO_WRITES],
+  ['allow-oom', ALLOW_OOM],
+  ['allow-stale', 4],
+  ['no-cluster', NO_CLUSTER],
+  ['allow-cross-slot-keys', 16],
+]);
