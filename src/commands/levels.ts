@@ -6,7 +6,10 @@
 import { NUMBERED } from './numbers.js';
 
 /** The last command (numbers.ts) of each level from 1 on, except the newest level, which has all the rest. */
-const LAST_COMMANDS: readonly string[] = ['_go', '_edit'];
+const LAST_COMMANDS: readonly string[] = ['_go', '_edit', 'xinfo|consumers'];
+
+/** From this level on, the log may contain transactions, scripts and function libraries. */
+export const UNITS_LEVEL = 4;
 
 export const NEWEST_LEVEL: number = LAST_COMMANDS.length + 1;
 

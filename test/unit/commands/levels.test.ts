@@ -10,6 +10,7 @@ const LEVELS = [
   { level: 1, last: '_go', digest: '56f61a3e3466a7e2' },
   { level: 2, last: '_edit', digest: '2d5bcef5eb862941' },
   { level: 3, last: 'xinfo|consumers', digest: '88ebdb9506807736' },
+  { level: 4, last: 'xinfo|consumers', digest: '88ebdb9506807736' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/adding-a-command.md)', () => {
@@ -22,6 +23,6 @@ it('a released level keeps its commands: open a new level for new ones (docs/add
 });
 
 it('a level ends with its last command, and acceptor commands need none', () => {
-  const ids = [1, commandId('_go'), commandId('_go') + 1, NUMBERED.length, commandId('info')];
-  expect(ids.map(levelOfCommand)).toEqual([1, 1, 2, NEWEST_LEVEL, 1]);
+  const ids = [1, commandId('_go'), commandId('_go') + 1, commandId('xadd'), commandId('info')];
+  expect(ids.map(levelOfCommand)).toEqual([1, 1, 2, 3, 1]);
 });
