@@ -1,0 +1,29 @@
+/** What belongs to the current run. One thread has one run at a time. */
+import { LuaTable, type LuaOpaque } from './table.js';
+
+/** What a program can reach. Runs can share a realm if its tables are read-only. */
+export interface Realm {
+  readonly globals: LuaTable;
+  readonly stringMetatable: LuaTable | undefined;
+}
+
+interface State {
+  /** Counts runs. A library resets its own state, such as a seed, when it sees a new number. */
+  run: number;
+  globals: LuaTable;
+  stringMetatable: LuaTable | undefined;
+  /** What `setfenv(0, t)` set for the running coroutine. */
+  threadGlobals: LuaTable | undefined;
+  coroutine: LuaOpaque | undefined;
+  /** The numbers that `tostring` has shown in place of addresses. */
+  ids: Map<object, number> | undefined;
+}
+
+export const state: State = {
+  run: 0,
+  globals: new LuaTable(),
+  stringMetatable: undefined,
+  threadGlobals: undefined,
+  coroutine: undefined,
+  ids: undefined,
+};

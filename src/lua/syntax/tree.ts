@@ -1,0 +1,99 @@
+/** The syntax tree, with names resolved. A `line` is the line that Lua reports when the node's operation fails. */
+
+export interface Variable {
+  readonly name: string;
+  /** The number of its function's variables that were in scope at its declaration. */
+  readonly slot: number;
+  readonly owner: FunctionBody;
+  /** Whether an inner function uses it. */
+  isCaptured: boolean;
+  /** Whether it is assigned after its declaration. */
+  isAssigned: boolean;
+  /** Whether there is a statement `v = v .. x`. */
+  isAppended: boolean;
+  /** Every value that it is given; undefined for one that is not a single expression. None for a loop counter. */
+  readonly sources: (Expression | undefined)[];
+}
+
+export interface FunctionBody {
+  /** The number of functions around it. */
+  readonly level: number;
+  readonly line: number;
+  readonly parameters: Variable[];
+  readonly upvalues: Set<Variable>;
+  /** The implicit variable `arg` of a function declared with `...`. */
+  arg: Variable | undefined;
+  usesVarargs: boolean;
+  hasCalls: boolean;
+  block: Statement[];
+}
+
+export type ArithmeticOperator = '+' | '-' | '*' | '/' | '%' | '^';
+export type BinaryOperator = ArithmeticOperator | '..' | '==' | '~=' | '<' | '<=' | '>' | '>=' | 'and' | 'or';
+
+/** An item without a key is positional. */
+export interface TableItem {
+  readonly key: Expression | undefined;
+  readonly value: Expression;
+  readonly line: number;
+}
+
+export type Expression =
+  | { kind: 'constant'; value: undefined | boolean | number | string }
+  | { kind: 'varargs' }
+  | { kind: 'variable'; variable: Variable }
+  | { kind: 'global'; name: string; line: number }
+  | { kind: 'index'; object: Expression; key: Expression; line: number }
+  | { kind: 'call'; callee: Expression; method: Method | undefined; args: Expression[]; line: number }
+  | { kind: 'function'; body: FunctionBody }
+  | { kind: 'table'; items: TableItem[] }
+  | { kind: 'parentheses'; inner: Expression }
+  | { kind: 'unary'; operator: '-' | '#' | 'not'; operand: Expression; line: number }
+  | { kind: 'binary'; operator: BinaryOperator; left: Expression; right: Expression; line: number };
+
+export interface Method {
+  readonly name: string;
+  readonly line: number;
+}
+
+export type ExpressionOf<Kind extends Expression['kind']> = Extract<Expression, { kind: Kind }>;
+export type Target = ExpressionOf<'variable' | 'global' | 'index'>;
+
+export interface Branch {
+  readonly condition: Expression;
+  readonly block: Statement[];
+}
+
+export type Statement = { startLine: number } & (
+  | { kind: 'local'; variables: Variable[]; values: Expression[] }
+  | { kind: 'local function'; variable: Variable; body: FunctionBody }
+  | { kind: 'assign'; targets: Target[]; values: Expression[]; line: number }
+  | { kind: 'call'; call: ExpressionOf<'call'> }
+  | { kind: 'do'; block: Statement[] }
+  | { kind: 'if'; branches: Branch[]; otherwise: Statement[] }
+  | { kind: 'while'; condition: Expression; block: Statement[] }
+  | { kind: 'repeat'; block: Statement[]; condition: Expression }
+  | { kind: 'for'; variable: Variable; bounds: [Expression, Expression, Expression]; block: Statement[]; line: number }
+  | { kind: 'for in'; variables: Variable[]; values: Expression[]; block: Statement[]; line: number }
+  | { kind: 'return'; values: Expression[] }
+  | { kind: 'break' }
+);
+
+export type StatementOf<Kind extends Statement['kind']> = Extract<Statement, { kind: Kind }>;
+
+export interface Program {
+  readonly main: FunctionBody;
+  readonly variables: readonly Variable[];
+  readonly globals: ReadonlySet<string>;
+}
+
+/** Whether an expression at the end of a list gives any number of values. */
+export function isMultiple(expression: Expression | undefined): boolean {
+  return expression?.kind === 'call' || expression?.kind === 'varargs';
+}
+
+/** Whether assigning `value` to `variable` has the form `v = v .. x`. */
+export function isAppend(variable: Variable, value: Expression | undefined): boolean {
+  if (value?.kind !== 'binary' || value.operator !== '..') return false;
+  return value.left.kind === 'variable' && value.left.variable === variable;
+}
