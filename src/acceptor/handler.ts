@@ -45,3 +45,9 @@ export type Handler<Parts = object> = (context: CommandContext<Parts>) => Answer
 
 /** Handlers by the full names of their commands, such as `config|get`. */
 export type Handlers<Parts = object> = Readonly<Record<string, Handler<Parts>>>;
+
+/**
+ * Answers a request through turn/unit-replies.ts, or returns false to leave it to the handler. Only its arity and the
+ * login have been checked. The frame is valid during the call.
+ */
+export type QuickHandler = (connection: Connection, frame: number) => boolean;

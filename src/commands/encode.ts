@@ -23,6 +23,7 @@ import {
   COMMAND_SPLIT_ARRAY,
   COMMAND_SPLIT_OK,
   COMMAND_SPLIT_SUM,
+  COMMAND_UNIT,
   COMMAND_WRITE,
 } from '../engine/layout/command.js';
 import { asciiBytes } from './ascii.js';
@@ -45,6 +46,7 @@ export interface EncodedCommand {
  */
 const UNREACHABLE = 0x01;
 
+const UNITS = ['multi', 'eval', 'eval_ro', 'evalsha', 'evalsha_ro', 'fcall', 'fcall_ro'];
 const CASE_BIT = 0x20;
 const SPLIT_FLAGS: Readonly<Record<Split, number>> = {
   sum: COMMAND_SPLIT_SUM,
@@ -101,6 +103,7 @@ function flagsOf(command: Command): number {
     (flags.has('no_auth') ? COMMAND_NO_AUTH : 0) |
     (place === 'acceptor' || flags.has('loading') ? 0 : COMMAND_NOT_LOADING) |
     (levelOfCommand(id) > 1 || name === 'restore' ? COMMAND_NEWER : 0) |
+    (UNITS.includes(name) ? COMMAND_UNIT : 0) |
     (blocks(command) ? COMMAND_BLOCKING : 0) |
     (feeds(command) ? COMMAND_FEEDS : 0) |
     (spec.slow ? COMMAND_SLOW : 0) |

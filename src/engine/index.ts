@@ -48,6 +48,7 @@ export { describeKey } from "./wait/describe";
 export { listShards } from "./lend/shards";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
+export { continuesUnits } from "./wire/units";
 export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";
 export { closeConnection, openConnection, recordOf, releaseRequest } from "./wire/connections";

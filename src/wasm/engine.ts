@@ -12,13 +12,20 @@ import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
 import type { LendingExports, ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
+import type { TransactionExports } from './transactions.js';
 import { isSignal, type OnSignal, type WaitingExports } from './waiting.js';
 
 /**
  * The module's exports. Addresses and sizes are unsigned but are returned signed, so apply `>>> 0`. Booleans are
  * returned as 0 or 1. Times are milliseconds since 1970.
  */
-export interface EngineExports extends LendingExports, BudgetExports, CodecExports, PlacementExports, WaitingExports {
+export interface EngineExports
+  extends LendingExports,
+    BudgetExports,
+    CodecExports,
+    PlacementExports,
+    WaitingExports,
+    TransactionExports {
   // Shard and acceptor memories.
   /** Address of a command's table entry, for the host to fill in. */
   commandEntry(id: number): number;

@@ -7,8 +7,9 @@
 import { performance } from 'node:perf_hooks';
 import { isPausable } from '../../commands/pausable.js';
 import { requestText } from '../../commands/replies/command-docs.js';
-import { type Command, commandById, subcommandByName } from '../../commands/table.js';
+import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../../commands/table.js';
 import type { Config } from '../../config/index.js';
+import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import {
   CONN_SUBSCRIBED,
   LOCAL_ARITY,
@@ -30,7 +31,15 @@ import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../connection/connection.js';
 import { encodeReply } from '../connection/resp.js';
 import type { Environment } from '../environment.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, NO_REPLY, Pieces } from '../handler.js';
+import {
+  type Answer,
+  type CommandContext,
+  type Handler,
+  type Handlers,
+  NO_REPLY,
+  Pieces,
+  type QuickHandler,
+} from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import { QuickPublish } from '../pubsub/quick-publish.js';
@@ -80,6 +89,8 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   readonly #spread: Handler<Parts>;
   readonly #unknown: UnknownCommands;
   readonly #calls: QuickCalls;
+  /** By command id. */
+  readonly #quickHandlers = new Array<QuickHandler | undefined>(COMMANDS.length + 1).fill(undefined);
   #quick: QuickPublish | undefined;
 
   /** `spread` handles engine commands that need more than one shard. */
@@ -105,7 +116,15 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     );
   }
 
+  /** Gives an acceptor command a fast path, which is tried before its handler. */
+  setQuick(name: string, take: QuickHandler): void {
+    this.#quickHandlers[commandId(name)] = take;
+  }
+
   runQuickly(connection: Connection, frame: number): boolean {
+    const take = this.#quickHandlers[this.#server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number];
+    if (take !== undefined) return take(connection, frame);
+    if (connection.units !== 0) return false;
     this.#quick ??= this.#quickPublish();
     return this.#quick.take(connection, frame);
   }

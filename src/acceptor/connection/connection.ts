@@ -46,6 +46,10 @@ export class Connection {
   readsStale = false;
   /** Exchanges that have not ended, oldest first. */
   readonly exchanges: Exchange[] = [];
+  /** How many of them are slots of units (turn/unit-replies.ts). */
+  units = 0;
+  /** Sends the collected replies of units, which precede all further output. */
+  beforeSend: (() => void) | undefined;
   /** Bytes received but not yet framed (pending-input.ts). */
   input: Buffer | undefined;
   /** Number of `hold` calls not yet released. */
@@ -228,6 +232,7 @@ export class Connection {
       if (this.#isSilent()) {
         gatherer.drop(first);
       } else if (first.parts !== undefined) {
+        this.beforeSend?.();
         const pieces = gatherer.finish(first, first.muted ? undefined : this.output);
         if (pieces !== undefined) this.#sendAll(pieces, first.muted);
       }
@@ -237,6 +242,15 @@ export class Connection {
       this.onEnd?.(first);
     }
     this.#becomeIdle();
+  }
+
+  /** Ends the oldest unit, whose reply has been sent. */
+  endUnit(): void {
+    const slot = this.exchanges.shift() as Exchange;
+    this.units--;
+    this.delivered = slot.id;
+    this.onEnd?.(slot);
+    if (this.exchanges.length === 0) this.#becomeIdle();
   }
 
   /** Marks the current acceptor command as answered. */
@@ -272,16 +286,19 @@ export class Connection {
 
   /** Sends a copy of the bytes. */
   sendBytes(from: Uint8Array, start: number, end: number): void {
+    this.beforeSend?.();
     if (!this.#isSilent()) this.output.write(from, start, end - start);
   }
 
   /** Queues a message or short reply until pubsub/posts.ts flushes it, or until the next ordinary write. */
   post(text: Text, posts: { note(connection: Connection): void }): void {
+    this.beforeSend?.();
     if (!this.#isSilent() && this.output.post(text)) posts.note(this);
   }
 
   /** Sends an immutable reply, the last of this turn. Returns false without sending if output is pending. */
   answerAtOnce(reply: Buffer): boolean {
+    this.beforeSend?.();
     return this.#isSilent() || this.output.sendAtOnce(reply);
   }
 
@@ -310,6 +327,7 @@ export class Connection {
 
   #sendAll(pieces: readonly (Buffer | Reference)[], muted: boolean): void {
     if (!muted && !this.#isSilent()) {
+      if (pieces.length !== 0) this.beforeSend?.();
       this.output.writeAll(pieces);
       return;
     }

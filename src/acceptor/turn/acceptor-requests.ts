@@ -28,7 +28,7 @@ export interface AcceptorRequest extends Request {
 /** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
 export interface AcceptorCommands {
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
-  /** Tries a fast path for the request at `frame`, and returns true if answered. No earlier reply is outstanding. */
+  /** Tries a fast path for the request at `frame`, and returns true if taken. Only units may be in flight. */
   runQuickly(connection: Connection, frame: number): boolean;
   /** Likewise for a LOCAL_SPREAD request. If it returns true, it holds the connection until it has answered. */
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
@@ -105,7 +105,9 @@ export class AcceptorRequests {
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     const isShort = reason === LOCAL_SPREAD && !isInHeap;
     if (isNext && isShort && this.#commands.startQuickly(connection, frame, hasMore)) return;
-    const isAnswered = isNext && reason === LOCAL_COMMAND && this.#commands.runQuickly(connection, frame);
+    const followsUnits = connection.units !== 0;
+    const isAnswered =
+      (isNext || followsUnits) && reason === LOCAL_COMMAND && this.#commands.runQuickly(connection, frame);
     const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
     if (isInHeap && request?.frame === undefined) exports.releaseRequest(frame);
     if (request === undefined) return;

@@ -6,6 +6,7 @@
  * Next: dispatcher.ts for staged requests (GET, SET), acceptor-requests.ts for those that the acceptor answers itself
  * (PUBLISH, INFO), large-requests.ts for those too large to stage.
  */
+
 import { performance } from 'node:perf_hooks';
 import {
   CONN_MEMCACHED,
@@ -30,6 +31,7 @@ import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js'
 import type { Dispatcher } from './dispatcher.js';
 import { LargeRequests } from './large-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
+import { UnitReplies } from './unit-replies.js';
 
 export interface AcceptorOptions {
   readonly engine: Engine;
@@ -56,6 +58,7 @@ const UNANSWERED_MAX = 128 * 1024;
 export class Acceptor {
   readonly engine: Engine;
   readonly records: ConnectionRecords;
+  readonly units: UnitReplies;
   readonly pool = new WritePool();
   /** Indexed by connection id. Id 0 is reserved for internal requests. */
   readonly connections: (Connection | undefined)[] = [undefined];
@@ -84,6 +87,7 @@ export class Acceptor {
   constructor({ engine, dispatcher, commands, outputPause, onBroken, abandon }: AcceptorOptions) {
     this.engine = engine;
     this.records = new ConnectionRecords(engine);
+    this.units = new UnitReplies(this.records, dispatcher.awaited);
     this.readBuffer = new Uint8Array(engine.memory.buffer, engine.exports.readBuffer() >>> 0, READ_BYTES);
     this.#dispatcher = dispatcher;
     this.#commands = commands;
@@ -191,7 +195,10 @@ export class Acceptor {
   #frame(connection: Connection, length: number): void {
     this.#framed = connection;
     this.#framedBytes = length;
+    this.units.isFraming = true;
     this.#frameAll(connection, length);
+    this.units.isFraming = false;
+    this.units.flush();
     if (this.#isCorked) connection.socket.uncork?.();
     this.#isCorked = false;
     this.#framed = undefined;
@@ -225,6 +232,11 @@ export class Acceptor {
     this.#stops = 0;
     let at = start;
     for (;;) {
+      if (connection.units !== 0 && at < end && exports.continuesUnits(record, at, end) === 0) {
+        connection.whenIdle(() => {});
+        this.#pendingInput.keep(connection, at - start, length);
+        return;
+      }
       const skipping = connection.skips !== 0;
       const { afterRequest } = connection;
       if (skipping) connection.muted = true;
@@ -267,7 +279,7 @@ export class Acceptor {
   #isLong(connection: Connection, result: number): boolean {
     if (result === FRAMED_FULL) return true;
     if (++this.#stops === 1) this.#firstStop = performance.now();
-    if (this.#stops === CORK_FROM) this.#cork(connection);
+    if (this.#stops >= CORK_FROM && connection.beforeSend === undefined) this.#cork(connection);
     return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
   }
 

@@ -76,6 +76,8 @@ export const COMMAND_CURSOR: u32 = 512;
 export const COMMAND_NOT_LOADING: u32 = 1024;
 /** CLIENT PAUSE WRITE delays it. */
 export const COMMAND_PAUSABLE: u32 = 2048;
+/** Begins a transaction or runs a script. */
+export const COMMAND_UNIT: u32 = 4096;
 /** See commands/blocking.ts. */
 export const COMMAND_BLOCKING: u32 = 8192;
 export const COMMAND_FEEDS: u32 = 16384;

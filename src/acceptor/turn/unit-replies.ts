@@ -1,0 +1,102 @@
+/**
+ * Sends the replies of transactions and scripts. Each stops the framer, so their short replies are collected here and
+ * leave in one write. A unit that must wait gets a slot instead of holding its connection: the units behind it in the
+ * pipeline are then read too, and can share its log entry.
+ */
+import { copyBytes, copyOf } from '../../wasm/copy.js';
+import type { Connection } from '../connection/connection.js';
+import type { ConnectionRecords } from '../connection/connection-records.js';
+import { Exchange } from '../connection/exchange.js';
+import type { Reference } from '../shards/reference.js';
+import type { AwaitedReplies } from './awaited-replies.js';
+
+const BUFFER_BYTES = 32 * 1024;
+/** Up to this size, a loop over the bytes costs less than a view. */
+const LOOPED_MAX = 64;
+
+/** A unit's place in the order of replies. While a connection has slots, it has no other exchanges. */
+export class ReplySlot extends Exchange {
+  reply: readonly (Buffer | Reference)[] | undefined;
+  /** Replies to later requests that were answered at once. */
+  readonly followers: Buffer[] = [];
+
+  /** Only `UnitReplies` ends it. */
+  override get isComplete(): boolean {
+    return false;
+  }
+}
+
+export class UnitReplies {
+  readonly #records: ConnectionRecords;
+  readonly #awaited: AwaitedReplies;
+  readonly #buffer = new Uint8Array(BUFFER_BYTES);
+  #used = 0;
+  /** The connection whose replies are in the buffer. */
+  #owner: Connection | undefined;
+  /** The acceptor is framing a read, and calls `flush` afterwards. */
+  isFraming = false;
+
+  constructor(records: ConnectionRecords, awaited: AwaitedReplies) {
+    this.#records = records;
+    this.#awaited = awaited;
+  }
+
+  /** Answers the current request. Nothing but units may be in flight on the connection. */
+  write(connection: Connection, from: Uint8Array, start: number, end: number): void {
+    if (connection.muted) return;
+    if (connection.units === 0) this.#collect(connection, from, start, end);
+    else (connection.exchanges.at(-1) as ReplySlot).followers.push(copyOf(from, start, end));
+  }
+
+  /** Reserves the current request's place. It must be answered even if the connection closes. */
+  open(connection: Connection): ReplySlot {
+    const slot = new ReplySlot(this.#records.beginExchange(connection), 1, 0, 0, connection.muted);
+    slot.changes = true;
+    connection.units++;
+    connection.exchanges.push(slot);
+    this.#awaited.count++;
+    return slot;
+  }
+
+  answer(connection: Connection, slot: ReplySlot, reply: readonly (Buffer | Reference)[]): void {
+    slot.reply = reply;
+    while (connection.units !== 0) {
+      const first = connection.exchanges[0] as ReplySlot;
+      if (first.reply === undefined) return;
+      const only = first.reply.length === 1 && !first.muted ? first.reply[0] : undefined;
+      if (only instanceof Uint8Array && only.length <= BUFFER_BYTES) this.#collect(connection, only, 0, only.length);
+      else connection.reply(first.reply, first.muted);
+      for (const follower of first.followers) this.#collect(connection, follower, 0, follower.length);
+      connection.endUnit();
+    }
+  }
+
+  #collect(connection: Connection, from: Uint8Array, start: number, end: number): void {
+    const length = end - start;
+    if (length > BUFFER_BYTES) {
+      connection.sendBytes(from, start, end);
+      return;
+    }
+    if (this.#owner !== connection || this.#used + length > BUFFER_BYTES) {
+      this.flush();
+      this.#owner = connection;
+      connection.beforeSend = this.flush;
+      if (!this.isFraming) queueMicrotask(this.flush);
+    }
+    const buffer = this.#buffer;
+    const at = this.#used;
+    if (length > LOOPED_MAX) copyBytes(buffer, at, from, start, length);
+    else for (let i = 0; i < length; i++) buffer[at + i] = from[start + i] as number;
+    this.#used = at + length;
+  }
+
+  readonly flush = (): void => {
+    const owner = this.#owner;
+    if (owner === undefined) return;
+    const used = this.#used;
+    this.#owner = undefined;
+    this.#used = 0;
+    owner.beforeSend = undefined;
+    owner.sendBytes(this.#buffer, 0, used);
+  };
+}
