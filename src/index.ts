@@ -2,7 +2,7 @@
 export { type Reply, ReplyError } from './acceptor/in-process/reply-parser.js';
 export type { Word } from './acceptor/in-process/request-writer.js';
 export { type Config, ConfigError, type ConfigOptions } from './config/index.js';
-export type { Client, ClientOptions, ScanOptions, SetOptions } from './embed/client.js';
+export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
 export type { BlockingOptions } from './embed/connection.js';
 export { type Clock, type CreateServerOptions, createServer, type EmbeddedServer } from './embed/create-server.js';
 export type {
@@ -14,7 +14,9 @@ export type {
   PendingOptions,
 } from './embed/group-methods.js';
 export type { FieldExpireOptions, HashGetOptions, HashSetOptions } from './embed/hash-methods.js';
+export type { ScanOptions, SetOptions } from './embed/key-methods.js';
 export type { ListEnd, PositionOptions } from './embed/list-methods.js';
+export { type Multi, WatchError } from './embed/multi.js';
 export type { Bound, CombineOptions, RangeOptions, Scored, ScoreOptions, Scores } from './embed/sorted-set-methods.js';
 export type { Span } from './embed/span.js';
 export type {

@@ -1,17 +1,10 @@
-/** The client of an embedded server. This file has the methods for strings and keys; it inherits the others. */
+/** The client of an embedded server. This file has its transactions; it inherits the methods of single commands. */
+import type { Reply } from '../acceptor/in-process/reply-parser.js';
 import type { Word } from '../acceptor/in-process/request-writer.js';
-import { GroupMethods } from './group-methods.js';
-import { msOf, type Span } from './span.js';
-import {
-  type ExpiryOptions,
-  expiryWords,
-  type Key,
-  type MatchOptions,
-  type Pairs,
-  pairWords,
-  timeOf,
-  type Value,
-} from './words.js';
+import type { Caller } from './connection.js';
+import { KeyMethods } from './key-methods.js';
+import { createMulti, type Multi, WatchError } from './multi.js';
+import { type Keys, keyWords } from './words.js';
 
 export interface ClientOptions {
   readonly database?: number;
@@ -19,156 +12,51 @@ export interface ClientOptions {
   readonly name?: string;
 }
 
-export interface SetOptions extends ExpiryOptions {
-  /** Sets the key only if it does not exist (`new`), or only if it does (`existing`). */
-  readonly onlyIf?: 'new' | 'existing';
+export interface TransactionOptions {
+  /** Rejects with a `WatchError` after this many conflicts. The default is 1000. */
+  readonly attempts?: number;
 }
 
-export interface ScanOptions extends MatchOptions {
-  readonly type?: string;
+/** See transport.ts. */
+interface Transactor extends Caller {
+  callAtomically(requests: readonly (readonly Word[])[], wantsBytes: boolean): Promise<Reply[] | null>;
+  fork(): Promise<Transactor>;
 }
 
-export class Client extends GroupMethods {
-  get(key: Key): Promise<string | null> {
-    return this.call('GET', key);
+const ATTEMPTS = 1000;
+
+export class Client extends KeyMethods {
+  readonly #transport: Transactor;
+
+  constructor(transport: Transactor) {
+    super(transport);
+    this.#transport = transport;
   }
 
-  getBytes(key: Key): Promise<Buffer | null> {
-    return this.callBytes('GET', key);
+  /** Collects commands that `exec()` then runs atomically. */
+  multi(): Multi {
+    return createMulti((requests, wantsBytes) => this.#transport.callAtomically(requests, wantsBytes));
   }
 
-  /** Whether the value was set: false if `onlyIf` was not met. */
-  async set(key: Key, value: Value, options: SetOptions = {}): Promise<boolean> {
-    return (await this.call('SET', key, value, ...wordsOf(options))) !== null;
+  /**
+   * Watches `keys` and calls `work`, which reads through `tx` and writes with `tx.multi()...exec()`. If a key has
+   * changed by then, nothing is written and `work` is called again. Returns the result of its last call.
+   */
+  async transaction<T>(keys: Keys, work: (tx: Client) => T | Promise<T>, options: TransactionOptions = {}): Promise<T> {
+    const watched = keyWords(keys);
+    // WATCH belongs to a connection, and concurrent transactions must not share theirs.
+    const tx = new Client(await this.#transport.fork());
+    try {
+      for (let left = options.attempts ?? ATTEMPTS; ; left--) {
+        if (watched.length !== 0) await tx.callWords(['WATCH', ...watched]);
+        try {
+          return await work(tx);
+        } catch (error) {
+          if (!(error instanceof WatchError && left > 1)) throw error;
+        }
+      }
+    } finally {
+      await tx.close();
+    }
   }
-
-  /** Sets a value and returns the old one. */
-  getSet(key: Key, value: Value, options: SetOptions = {}): Promise<string | null> {
-    return this.call('SET', key, value, ...wordsOf(options), 'GET');
-  }
-
-  getDel(key: Key): Promise<string | null> {
-    return this.call('GETDEL', key);
-  }
-
-  mget(...keys: Key[]): Promise<(string | null)[]> {
-    return this.call('MGET', ...keys);
-  }
-
-  async mset(values: Pairs): Promise<void> {
-    await this.callWords(['MSET', ...pairWords(values)]);
-  }
-
-  /** Returns the number of keys deleted. */
-  del(...keys: Key[]): Promise<number> {
-    return this.call('DEL', ...keys);
-  }
-
-  /** Counts the keys that exist. A key given twice counts twice. */
-  exists(...keys: Key[]): Promise<number> {
-    return this.call('EXISTS', ...keys);
-  }
-
-  incr(key: Key): Promise<number> {
-    return this.call('INCR', key);
-  }
-
-  incrBy(key: Key, by: number | bigint): Promise<number> {
-    return this.call('INCRBY', key, by);
-  }
-
-  async incrByFloat(key: Key, by: number): Promise<number> {
-    return Number(await this.call('INCRBYFLOAT', key, by));
-  }
-
-  decr(key: Key): Promise<number> {
-    return this.call('DECR', key);
-  }
-
-  decrBy(key: Key, by: number | bigint): Promise<number> {
-    return this.call('DECRBY', key, by);
-  }
-
-  /** The value's new length in bytes. */
-  append(key: Key, value: Value): Promise<number> {
-    return this.call('APPEND', key, value);
-  }
-
-  strlen(key: Key): Promise<number> {
-    return this.call('STRLEN', key);
-  }
-
-  /** The bytes from `start` to `end`, inclusive. Negative offsets count from the end. */
-  getRange(key: Key, start: number, end: number): Promise<string> {
-    return this.call('GETRANGE', key, start, end);
-  }
-
-  setRange(key: Key, offset: number, value: Value): Promise<number> {
-    return this.call('SETRANGE', key, offset, value);
-  }
-
-  /** Returns false if the key does not exist. */
-  async expire(key: Key, ttl: Span): Promise<boolean> {
-    return (await this.call('PEXPIRE', key, msOf(ttl))) === 1;
-  }
-
-  async expireAt(key: Key, at: Date): Promise<boolean> {
-    return (await this.call('PEXPIREAT', key, at.getTime())) === 1;
-  }
-
-  /** Removes the key's expiry. Returns false if it had none. */
-  async persist(key: Key): Promise<boolean> {
-    return (await this.call('PERSIST', key)) === 1;
-  }
-
-  /** Remaining time to live in milliseconds: `Infinity` without an expiry, undefined if the key does not exist. */
-  async ttl(key: Key): Promise<number | undefined> {
-    return timeOf(await this.call<number>('PTTL', key));
-  }
-
-  /** The type of the key's value; `none` if the key does not exist. */
-  type(key: Key): Promise<string> {
-    return this.call('TYPE', key);
-  }
-
-  rename(key: Key, to: Key): Promise<'OK'> {
-    return this.call('RENAME', key, to);
-  }
-
-  keys(pattern = '*'): Promise<string[]> {
-    return this.call('KEYS', pattern);
-  }
-
-  /** Iterates over the keys. A key that exists throughout the iteration is yielded at least once. */
-  async *scan(options: ScanOptions = {}): AsyncGenerator<string, void, undefined> {
-    const type = options.type === undefined ? [] : ['TYPE', options.type];
-    for await (const page of this.scanPages(['SCAN'], options, type)) yield* page;
-  }
-
-  dbSize(): Promise<number> {
-    return this.call('DBSIZE');
-  }
-
-  flushDb(): Promise<'OK'> {
-    return this.call('FLUSHDB');
-  }
-
-  flushAll(): Promise<'OK'> {
-    return this.call('FLUSHALL');
-  }
-
-  ping(): Promise<'PONG'> {
-    return this.call('PING');
-  }
-
-  /** INFO's text, or that of some of its sections. */
-  info(...sections: string[]): Promise<string> {
-    return this.call('INFO', ...sections);
-  }
-}
-
-function wordsOf(options: SetOptions): Word[] {
-  const words = expiryWords(options);
-  if (options.onlyIf !== undefined) words.push(options.onlyIf === 'new' ? 'NX' : 'XX');
-  return words;
 }

@@ -4,7 +4,7 @@ import type { Word } from '../acceptor/in-process/request-writer.js';
 import type { MatchOptions, WaitOptions } from './words.js';
 
 /** See transport.ts. */
-interface Caller {
+export interface Caller {
   call(words: readonly Word[], wantsBytes?: boolean): Promise<Reply>;
   wait(words: readonly Word[] | Promise<readonly Word[]>, wantsBytes: boolean, signal?: AbortSignal): Promise<Reply>;
   ready(): Promise<void>;

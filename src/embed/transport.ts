@@ -7,11 +7,15 @@ import { InProcessClient, type InProcessClientOptions } from '../acceptor/in-pro
 import type { InProcessParts } from '../acceptor/in-process/connection.js';
 import { type Reply, ReplyError } from '../acceptor/in-process/reply-parser.js';
 import type { Word } from '../acceptor/in-process/request-writer.js';
+import { transactionOutcome } from '../acceptor/in-process/transaction.js';
+import { type Command, commandByName } from '../commands/table.js';
 
 type Parts = InProcessParts & ClientParts & { readonly isStopping: () => boolean };
 
 /** Connections kept for later waits. */
 const IDLE_MAX = 8;
+/** Commands that MULTI does not queue. */
+const UNQUEUED: ReadonlySet<string> = new Set(['multi', 'exec', 'discard', 'watch', 'reset', 'quit']);
 
 export class Transport extends InProcessClient {
   readonly #server: Parts;
@@ -64,14 +68,40 @@ export class Transport extends InProcessClient {
     }
   }
 
-  /** A connection with the database and user that the main one has now. */
-  #take(signal: AbortSignal | undefined): InProcessClient {
+  /** Sends MULTI, the requests and EXEC together. Null if a watched key has changed. */
+  async callAtomically(requests: readonly (readonly Word[])[], wantsBytes: boolean): Promise<Reply[] | null> {
+    for (const words of requests) {
+      const problem = this.problemOf(words);
+      if (problem !== undefined) throw problem;
+      if (UNQUEUED.has(String(words[0]).toLowerCase())) throw new TypeError(`${words[0]} cannot be in a transaction`);
+    }
+    // After a refused MULTI, the commands would run one by one.
+    const refusal = this.#server.access.refusal(this.identity.connection, commandByName('multi') as Command, []);
+    if (refusal !== undefined) throw new ReplyError(refusal.text);
+    return transactionOutcome([['MULTI'], ...requests, ['EXEC']].map((words) => this.call(words, wantsBytes)));
+  }
+
+  /** Opens another transport once the earlier calls are answered. The caller closes it. */
+  async fork(): Promise<Transport> {
+    await this.answered();
+    if (this.#isClosing) throw new Error('the client is closed');
+    const other = new Transport(this.#server, this.#options);
+    this.#shareState(other);
+    return other;
+  }
+
+  /** Gives a connection the database and user that the main one has now. */
+  #shareState({ identity: { connection } }: InProcessClient): void {
     const { acceptor, access } = this.#server;
+    const main = this.identity.connection;
+    acceptor.records.setDatabase(connection, acceptor.records.database(main));
+    if (main.user !== undefined) access.attach(connection, main.user);
+  }
+
+  #take(signal: AbortSignal | undefined): InProcessClient {
     while (this.#idle.at(-1)?.isClosed) this.#idle.pop();
     const taken = this.#idle.pop() ?? new InProcessClient(this.#server, this.#options);
-    const main = this.identity.connection;
-    acceptor.records.setDatabase(taken.identity.connection, acceptor.records.database(main));
-    if (main.user !== undefined) access.attach(taken.identity.connection, main.user);
+    this.#shareState(taken);
     taken.identity.mayBlock = true;
     this.#waiting.set(taken, signal);
     if (signal !== undefined) this.#countWait(signal, 1);

@@ -101,7 +101,7 @@ export class InProcessClient {
    * `Buffer`s. Buffers in `words` must not change until the reply arrives.
    */
   call(words: readonly Word[], wantsBytes = false): Promise<Reply> {
-    const problem = this.#problemOf(words);
+    const problem = this.problemOf(words);
     if (problem !== undefined) return Promise.reject(problem);
     return new Promise((resolve, reject) => {
       if (this.#calls.push({ resolve, reject, wantsBytes }) === 1) this.#onBusy?.(true);
@@ -137,7 +137,7 @@ export class InProcessClient {
     queueMicrotask(this.#flush);
   }
 
-  #problemOf(words: readonly Word[]): Error | undefined {
+  protected problemOf(words: readonly Word[]): Error | undefined {
     // Callers may be untyped JavaScript.
     for (const word of words) {
       const type = typeof word;
