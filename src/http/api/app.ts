@@ -82,7 +82,7 @@ const BIGGEST = createRoute({
 const COMMANDS = createRoute({
   method: 'post',
   path: '/v1/commands',
-  summary: 'Runs any command, or several in a row',
+  summary: 'Runs any command, several in a row, or a transaction',
   tags: ['commands'],
   request: {
     query: CommandsQuery,

@@ -18,11 +18,15 @@ const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
     'client|caching',
     'client|no-evict',
     'client|no-touch',
+    'script|debug',
   ],
 ]);
 
 /** Commands that have side effects but neither the `write` nor the `admin` flag. */
-const SIDE_EFFECTS: ReadonlySet<string> = new Set(['publish', 'spublish', 'memory|purge']);
+const SIDE_EFFECTS: ReadonlySet<string> = new Set([
+  ...['publish', 'spublish', 'memory|purge', 'eval', 'evalsha', 'fcall'],
+  ...['script|load', 'script|flush', 'script|kill', 'function|kill'],
+]);
 
 /** The `admin` commands that only read. Any other counts as a change, so a new command is refused by default. */
 const ADMIN_READS: ReadonlySet<string> = new Set([

@@ -4,6 +4,7 @@ import type { User } from '../../acceptor/acl/user.js';
 import { type InProcessClient, WORDS_AT_ONCE } from '../../acceptor/in-process/client.js';
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/in-process/request-writer.js';
+import { transactionOutcome } from '../../acceptor/in-process/transaction.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
 import { documentOf, RawNumber } from '../json/document.js';
@@ -11,8 +12,10 @@ import { type Encoding, JsonText } from '../json/reply-text.js';
 import { wordOf } from '../json/values.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
+import { explain } from '../validation.js';
 import { checkCommand } from './command-rules.js';
 import { isElementCommand, writeElements } from './element-replies.js';
+import { CommandsEnvelope } from './schemas.js';
 
 export interface CommandOptions {
   readonly encoding: Encoding;
@@ -26,12 +29,14 @@ export interface ParsedCommands {
   readonly commands: readonly (readonly JsonWord[])[];
   /** The body was a single command, not an array of commands. */
   readonly isOne: boolean;
+  /** The commands run as one transaction. */
+  readonly isAtomic: boolean;
 }
 
 /** Parses the commands in `body`. Rejects with a Problem that locates the error. */
 export async function readCommands({ server }: HttpContext, body: Buffer): Promise<ParsedCommands> {
-  // One array per command, plus the outer array.
-  const maxContainers = server.config.current.httpBatchLimit + 1;
+  // One array per command, plus the outer array and object.
+  const maxContainers = server.config.current.httpBatchLimit + 2;
   const document = await server.slices.run(documentOf(body, { isExact: true, maxContainers }));
   return server.slices.run(commandsIn(document));
 }
@@ -40,7 +45,7 @@ export async function readCommands({ server }: HttpContext, body: Buffer): Promi
 export async function runCommands(
   context: HttpContext,
   user: User,
-  { commands, isOne }: ParsedCommands,
+  { commands, isOne, isAtomic }: ParsedCommands,
   { encoding, db, mayWrite }: CommandOptions,
 ): Promise<JsonText> {
   const { slices, config } = context.server;
@@ -49,10 +54,12 @@ export async function runCommands(
   const database = databaseOf(db, databases);
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
   const wantsBytes = encoding === 'base64' || requests.some(isElementCommand);
-  const call = (client: InProcessClient) => callAll(context, client, requests, wantsBytes);
-  const settled = requests.some(({ length }) => length > WORDS_AT_ONCE)
-    ? await context.withDedicatedClient(database, user, call)
-    : await call(context.client('commands', database, user));
+  const call = (client: InProcessClient) =>
+    (isAtomic ? callAtomically : callAll)(context, client, requests, wantsBytes);
+  const settled =
+    isAtomic || requests.some(({ length }) => length > WORDS_AT_ONCE)
+      ? await context.withDedicatedClient(database, user, call)
+      : await call(context.client('commands', database, user));
   return slices.run(responseOf(requests, settled, isOne, encoding));
 }
 
@@ -65,13 +72,41 @@ async function callAll(
   return Promise.allSettled(await server.slices.run(client.callEach(commands, wantsBytes)));
 }
 
+/** Rejects with a ReplyError if a command is refused. None has run then. */
+async function callAtomically(
+  { server }: HttpContext,
+  client: InProcessClient,
+  commands: readonly Word[][],
+  wantsBytes: boolean,
+): Promise<readonly PromiseSettledResult<Reply>[]> {
+  // Not pipelined: after a refused MULTI, the commands would run one by one.
+  await client.call(['MULTI']);
+  const sent = await server.slices.run(client.callEach([...commands, ['EXEC']], wantsBytes));
+  return ((await transactionOutcome(sent)) as Reply[]).map((reply) =>
+    reply instanceof ReplyError ? { status: 'rejected', reason: reply } : { status: 'fulfilled', value: reply },
+  );
+}
+
 function* commandsIn(document: unknown): Steps<ParsedCommands> {
-  if (!Array.isArray(document)) throw new Problem(400, 'the document: Invalid input: expected array');
-  if (document.length === 0) throw new Problem(400, 'the document: Too small: expected a command');
-  const isOne = !Array.isArray(document[0]);
-  const commands: readonly unknown[] = isOne ? [document] : document;
+  if (Array.isArray(document)) {
+    if (document.length === 0) throw new Problem(400, 'the document: Too small: expected a command');
+    const isOne = !Array.isArray(document[0]);
+    const commands = yield* checked(isOne ? [document] : document, (i) => (isOne ? '' : `[${i}]`));
+    return { commands, isOne, isAtomic: false };
+  }
+  if (typeof document !== 'object' || document === null || !('commands' in document)) {
+    throw new Problem(400, 'the document: Invalid input: expected array, or an object with "commands"');
+  }
+  const envelope = CommandsEnvelope.safeParse(document);
+  if (!envelope.success) throw new Problem(400, explain(envelope.error));
+  const commands = yield* checked(envelope.data.commands, (i) => `commands[${i}]`);
+  return { commands, isOne: false, isAtomic: envelope.data.atomic };
+}
+
+/** `placeOf` names a command in error messages. */
+function* checked(commands: readonly unknown[], placeOf: (index: number) => string): Steps<JsonWord[][]> {
   for (const [i, words] of commands.entries()) {
-    const place = isOne ? '' : `[${i}]`;
+    const place = placeOf(i);
     if (!Array.isArray(words)) throw new Problem(400, `${place}: Invalid input: expected array`);
     if (words.length === 0) throw new Problem(400, `${place}: Too small: expected the words of a command`);
     for (const [j, word] of words.entries()) {
@@ -79,7 +114,7 @@ function* commandsIn(document: unknown): Steps<ParsedCommands> {
       if (j % 256 === 0) yield;
     }
   }
-  return { commands: commands as JsonWord[][], isOne };
+  return commands as JsonWord[][];
 }
 
 function isWord(word: unknown): word is JsonWord {

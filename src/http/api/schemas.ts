@@ -88,9 +88,15 @@ const CommandWords = z
   .array(Word)
   .min(1)
   .openapi('Command', { example: ['SET', 'greeting', 'hello', 'EX', 60] });
+const Atomic = z.boolean().default(false).openapi({ description: 'Runs the commands as one transaction.' });
+/** The object form of CommandsRequest, with unchecked commands. They are validated separately, in slices. */
+export const CommandsEnvelope = z.strictObject({ atomic: Atomic, commands: z.array(z.unknown()).min(1) });
+const Commands = z.array(CommandWords).min(1);
 export const CommandsRequest = z
-  .union([CommandWords, z.array(CommandWords).min(1)])
-  .openapi('CommandsRequest', { description: 'A command as an array of its words, or an array of several.' });
+  .union([CommandWords, Commands, z.strictObject({ atomic: Atomic, commands: Commands })])
+  .openapi('CommandsRequest', {
+    description: 'A command as an array of its words, an array of several, or an object.',
+  });
 const Reply = z.unknown().openapi({ description: "The reply in JSON. Integers that don't fit a double are strings." });
 const Result = z.union([z.object({ result: Reply, encoding: FallbackEncoding }), z.object({ error: CommandError })]);
 export const CommandsResponse = z.union([Result, z.object({ results: z.array(Result) })]).openapi('CommandsResponse');

@@ -17,13 +17,19 @@ describe.each(['utf8', 'base64'] as const)('with %s arguments', (encoding) => {
     ['ACL SETUSER alice', 403],
     ['CONFIG SET timeout 500', 403],
     ['MEMORY PURGE', 403],
+    ['EVAL return 0', 403],
+    ['EVALSHA abc 0', 403],
+    ['FCALL f 0', 403],
+    ['SCRIPT FLUSH', 403],
+    ['FUNCTION FLUSH', 403],
+    ['SCRIPT DEBUG yes', 422],
     ['CLIENT SETNAME a', 422],
   ])('refuses %s', async (request, status) => {
     expect((await post('/v1/commands', request)).status).toBe(status);
     expect((await post('/dashboard/commands', request)).body).toMatchObject({ error: { code: 'REFUSED' } });
   });
 
-  it.each(['ACL LOG', 'ACL LOG 5', 'CONFIG GET timeout', 'CLIENT LIST', 'SLOWLOG LEN'])(
+  it.each(['ACL LOG', 'ACL LOG 5', 'CONFIG GET timeout', 'CLIENT LIST', 'SLOWLOG LEN', 'EVAL_RO return 0'])(
     'allows %s',
     async (request) => {
       expect((await post('/v1/commands', request)).body).toHaveProperty('result');
