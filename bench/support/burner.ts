@@ -10,7 +10,8 @@ const [work, share] = process.argv.slice(1).map(Number);
 const turn = () => {
   const end = performance.now() + work;
   while (performance.now() < end);
-  setTimeout(turn, work / share - work);
+  if (share === 1) setImmediate(turn);
+  else setTimeout(turn, work / share - work);
 };
 turn();`;
 

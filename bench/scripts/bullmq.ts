@@ -1,0 +1,51 @@
+/** BullMQ from the first job added to the last one completed. The producer and the worker run in this process. */
+import { Queue, Worker } from 'bullmq';
+import { cpuSeconds } from '../support/process-stats.js';
+import { withClient } from '../support/resp-client.js';
+import { type Measurement, measureLoads } from '../support/rounds.js';
+import { type RunningServer, withServers } from '../support/servers.js';
+import type { Context } from './options.js';
+
+const BULK = 1000;
+const CONCURRENCY = 50;
+
+export function measureBullmq({ options: { jobs, rounds }, metrics, contestants }: Context): Promise<void> {
+  return withServers(contestants, async (servers) => {
+    for (const server of servers) await runJobs(server, Math.ceil(jobs / 2));
+    const measure = async (server: RunningServer): Promise<Measurement> => runJobs(server, jobs);
+    await measureLoads(metrics, { rounds, cases: [{ name: 'BullMQ' }], servers, measure });
+  });
+}
+
+async function runJobs({ port, pid }: RunningServer, jobs: number): Promise<Measurement> {
+  await withClient(port, (client) => client.send('FLUSHALL'));
+  const connection = { host: '127.0.0.1', port };
+  const queue = new Queue('bench', { connection });
+  const options = { connection, concurrency: CONCURRENCY, autorun: false };
+  const worker = new Worker('bench', async ({ data }) => data.n, options);
+  try {
+    await Promise.all([queue.waitUntilReady(), worker.waitUntilReady()]);
+    const [began, cpuBefore] = [performance.now(), cpuSeconds(pid)];
+    for (let from = 0; from < jobs; from += BULK) {
+      const length = Math.min(BULK, jobs - from);
+      await queue.addBulk(Array.from({ length }, (_, i) => ({ name: 'job', data: { n: from + i } })));
+    }
+    await work(worker, jobs);
+    const [seconds, cpuAfter] = [(performance.now() - began) / 1000, cpuSeconds(pid)];
+    const completed = await queue.getCompletedCount();
+    if (completed !== jobs) throw new Error(`${completed} of ${jobs} jobs are stored as completed`);
+    return { perSecond: jobs / seconds, cpuUs: cpuAfter && ((cpuAfter - (cpuBefore ?? 0)) * 1e6) / jobs };
+  } finally {
+    await Promise.all([worker.close(), queue.close()]);
+  }
+}
+
+function work(worker: Worker, jobs: number): Promise<void> {
+  let left = jobs;
+  return new Promise((resolve, reject) => {
+    worker.on('completed', () => --left === 0 && resolve());
+    worker.on('failed', (_job, error) => reject(error));
+    worker.on('error', reject);
+    worker.run().catch(reject);
+  });
+}

@@ -1,0 +1,61 @@
+/** `npm run bench:scripts`: scripts and transactions against Redis and against their targets. See `--help`. */
+import { countText } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
+import { findPeers } from '../support/peers.js';
+import { publish } from '../support/report.js';
+import { printProgress, runBenchmark } from '../support/run.js';
+import { redisCommand } from '../support/servers.js';
+import { ratios, spreadOf } from '../support/statistics.js';
+import { below, judge, type Limits, type Target, targetTable, timesFaster } from '../support/targets.js';
+import { COLUMNS, OURS, ourCommand, PEER } from '../types/context.js';
+import { measureBullmq } from './bullmq.js';
+import { measureFirst } from './first.js';
+import { measureLong } from './long.js';
+import { COMMAND_LINE, type Context, PARTS } from './options.js';
+import { measureThroughput } from './throughput.js';
+import { PLAIN_LUA, REQUESTS } from './workloads.js';
+
+const MEASURE: Readonly<Record<(typeof PARTS)[number], (context: Context) => Promise<void>>> = {
+  requests: (context) => measureThroughput(context, REQUESTS),
+  lua: (context) => measureThroughput(context, PLAIN_LUA),
+  bullmq: measureBullmq,
+  first: measureFirst,
+  long: measureLong,
+};
+
+const NOTES = [
+  'EVALSHA has one GET and one SET, MULTI five of each, and calls 500 of each, with values of 64 B. A whole script, transaction or job counts as one request.',
+  'EVALSHA, GET and MULTI use 50 connections, and the longer scripts 4. Replies are compared byte by byte.',
+  'BullMQ adds its jobs 1,000 at a time. Then one worker with concurrency 50 completes them.',
+];
+
+function targetsOf(metrics: Metrics): Target[] {
+  const target = (text: string, figure: string, limits: Limits): Target => ({ text, figure, server: OURS, ...limits });
+  const gets = metrics.get('GET-p1/per-second')?.samples;
+  const getRatio = spreadOf(ratios(gets?.[OURS] ?? [], gets?.[PEER] ?? []))?.median ?? 1;
+  return [
+    target('EVALSHA, pipeline 16', 'EVALSHA-p16/per-second', timesFaster(1.3, 2)),
+    target("EVALSHA, no pipeline (required: GET's ratio)", 'EVALSHA-p1/per-second', timesFaster(getRatio, 1.1)),
+    target('1000 redis.call', 'calls/per-second', timesFaster(1.8, 2.5)),
+    ...PLAIN_LUA.map(({ name }) => target(`Lua: ${name}`, `${name}/per-second`, timesFaster(1, 2))),
+    target('MULTI with 10 commands, pipeline 16', 'MULTI-p16/per-second', timesFaster(1.3, 2)),
+    target('BullMQ', 'BullMQ/per-second', timesFaster(1.1, 1.5)),
+    target('the first EVAL, ms', 'first/ms', below(20, 5)),
+    target('p99.9 beside a long script, as a multiple', 'long/ratio', below(1.5, 1.1)),
+  ];
+}
+
+await runBenchmark(COMMAND_LINE, async (options) => {
+  const { only, rounds, jobs, shards } = options;
+  const peers = findPeers(options.redis ? ['redis-server'] : []);
+  const contestants = [...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]), ourCommand(shards)];
+  const metrics = new Metrics();
+  for (const part of PARTS.filter((one) => only.includes(one))) {
+    printProgress(`${part}\n`);
+    await metrics.attempt(part, () => MEASURE[part]({ options, metrics, contestants }));
+  }
+  const targets = judge(metrics, targetsOf(metrics), PEER);
+  const setup = `${countText(rounds, 'round')} after a warm-up; ${countText(jobs, 'job')}; ${countText(shards, 'shard')}`;
+  const tables = [targetTable(targets.filter(({ figure }) => metrics.get(figure) !== undefined))];
+  publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS, notes: NOTES, tables, more: { targets } }, options);
+});

@@ -1,0 +1,30 @@
+/** The command line of bench:scripts, and the state that its parts share. */
+import type { Metrics } from '../support/metrics.js';
+import { commandLine, type OptionsOf } from '../support/options.js';
+import type { ServerCommand } from '../support/servers.js';
+
+export const PARTS = ['requests', 'lua', 'bullmq', 'first', 'long'] as const;
+
+export const COMMAND_LINE = commandLine(
+  {
+    name: 'bench:scripts',
+    about:
+      'Scripts and transactions against redis-server and their targets: EVALSHA and MULTI, plain Lua, BullMQ, the first EVAL of a process, and other clients beside a long script.',
+    example: '--only requests,bullmq --shards 4',
+  },
+  {
+    only: { kind: 'names', help: 'parts', of: PARTS },
+    rounds: { kind: 'whole', help: 'rounds', default: 5, smoke: 1 },
+    requests: { kind: 'whole', help: 'requests per run; fewer of the slow ones', default: 200_000, smoke: 1000 },
+    jobs: { kind: 'whole', help: 'BullMQ jobs per run', default: 20_000, smoke: 100 },
+    shards: { kind: 'whole', help: 'shards; the part long has at least 2', default: 1 },
+    redis: { kind: 'unless', help: 'do not measure redis-server' },
+  },
+);
+
+export interface Context {
+  readonly options: OptionsOf<typeof COMMAND_LINE>;
+  readonly metrics: Metrics;
+  /** Redis, if it is measured, and this build. */
+  readonly contestants: readonly ServerCommand[];
+}
