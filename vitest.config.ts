@@ -24,7 +24,7 @@ export default defineConfig({
         test: {
           ...LIMITS,
           name: 'outside',
-          include: ['test/{integration,browser,bench,released}/**/*.test.ts'],
+          include: ['test/{integration,ecosystem,browser,bench,released}/**/*.test.ts'],
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },

@@ -3,7 +3,7 @@
  * inlined. Node takes longer to resolve and open hundreds of modules than to run them. The unbundled modules stay in
  * dist for tests and benchmarks.
  */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
@@ -90,3 +90,5 @@ await build({
     },
   ],
 });
+// npm does this for an installed package. Tools that are given a server binary need it in a checkout too.
+chmodSync(join(DIST, 'main.js'), 0o755);

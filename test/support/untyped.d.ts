@@ -35,7 +35,23 @@ declare module 'memjs' {
     close(): void;
   }
   const memjs: {
-    Client: { create(servers: string, options?: { username?: string; password?: string; retries?: number }): Client };
+    Client: {
+      create(
+        servers: string,
+        options?: { username?: string; password?: string; retries?: number; timeout?: number },
+      ): Client;
+    };
   };
   export default memjs;
+}
+
+declare module 'redlock' {
+  interface Lock {
+    extend(ms: number): Promise<Lock>;
+    unlock(): Promise<void>;
+  }
+  export default class Redlock {
+    constructor(clients: readonly unknown[], options: Readonly<Record<string, number>>);
+    lock(resources: readonly string[], ms: number): Promise<Lock>;
+  }
 }

@@ -1,0 +1,81 @@
+/** Runs every library against embedded servers and a cluster of three, and checks the README's list of them. */
+import { readFileSync } from 'node:fs';
+import { Redis } from 'ioredis';
+import { createServer } from 'ringshard';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { Cluster } from '../support/cluster/cluster.js';
+import { compareContents } from '../support/cluster/contents.js';
+import type { ClusterNode } from '../support/cluster/node.js';
+import { steadyPort } from '../support/cluster/steady-port.js';
+import { CACHES } from './libraries/caches.js';
+import { CLIENTS } from './libraries/clients.js';
+import { LIMITS } from './libraries/limits.js';
+import { MESSAGING } from './libraries/messaging.js';
+import { QUEUES } from './libraries/queues.js';
+import type { Library, Target } from './library.js';
+
+const KINDS = {
+  clients: CLIENTS,
+  'job queues': QUEUES,
+  'caches, sessions': CACHES,
+  'rate limits, locks': LIMITS,
+  messaging: MESSAGING,
+};
+const host = '127.0.0.1';
+let target: Target;
+
+function runAll(casesOf: (library: Library) => Library['cases']) {
+  beforeEach(async () => {
+    const client = new Redis(target.first);
+    await client.flushall().finally(() => client.disconnect());
+  });
+  for (const library of Object.values(KINDS).flat()) {
+    for (const [title, run] of Object.entries(casesOf(library))) {
+      it(`${library.packages.join(', ')}: ${title}`, () => run(target));
+    }
+  }
+}
+
+describe.each([1, 4])('an embedded server with %i shards', (shards) => {
+  beforeAll(async () => {
+    const memcachedPort = await steadyPort();
+    const server = await createServer({ shards, memcachedPort });
+    const address = { host, port: server.port };
+    target = { first: address, second: address, memcached: `${host}:${memcachedPort}` };
+    return () => server.close();
+  });
+  runAll(({ cases }) => cases);
+});
+
+describe('a cluster of three', () => {
+  let cluster: Cluster;
+  beforeAll(async () => {
+    cluster = await Cluster.start(3, { shards: 2 }, false);
+    const leader = await cluster.leader();
+    const { ports } = cluster.others(leader.id)[0] as ClusterNode;
+    const [first, second] = [
+      { host, port: leader.ports.client },
+      { host, port: ports.client },
+    ];
+    target = { first, second, memcached: `${host}:${ports.memcached}` };
+    return () => cluster.end();
+  });
+  runAll(({ cases, clusterCases }) => ({ ...cases, ...clusterCases }));
+
+  it('has the same data on every node after the queues have worked', async () => {
+    await Promise.all(QUEUES.map(({ cases }) => Object.values(cases).at(-1)?.(target)));
+    await expect.poll(() => compareContents(cluster.nodes)).toBeGreaterThan(0);
+  });
+});
+
+it("the README's table lists the versions that are tested", () => {
+  const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+  const labelOf = (folder: string) => {
+    const { name, version } = JSON.parse(read(`node_modules/${folder}/package.json`));
+    return `${name} ${/^(0\.)?\d+/.exec(version)?.[0]}`;
+  };
+  const rows = Object.entries(KINDS).map(
+    ([kind, libraries]) => `| ${kind} | ${libraries.flatMap(({ packages }) => packages.map(labelOf)).join(', ')} |`,
+  );
+  expect(/\| works with \|\n.*\n((?:\|.*\n)+)/.exec(read('README.md'))?.[1]?.trimEnd().split('\n')).toEqual(rows);
+});
