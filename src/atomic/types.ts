@@ -49,3 +49,6 @@ export interface ReplySink {
   /** A part of a reply, which it may keep. */
   append(chunk: Buffer | PinnedBytes): void;
 }
+
+/** Long work, which yields between its steps. */
+export type Steps<T = void> = Generator<void, T, void>;

@@ -29,6 +29,22 @@ export function slotOf(key: Uint8Array): number {
   return crc16(close > open + 1 ? key.subarray(open + 1, close) : key) % SLOTS;
 }
 
+/** `slotOf` for a string of one byte per character. */
+export function slotOfText(key: string): number {
+  let crc = 0;
+  for (let i = 0, end = key.length, seeksTag = true; i < end; i++) {
+    const byte = key.charCodeAt(i);
+    crc = ((crc << 8) ^ (TABLE[(crc >> 8) ^ byte] as number)) & 0xffff;
+    if (byte !== OPEN || !seeksTag) continue;
+    seeksTag = false;
+    const close = key.indexOf('}', i);
+    if (close <= i + 1) continue;
+    crc = 0;
+    end = close;
+  }
+  return crc % SLOTS;
+}
+
 export function shardOfSlot(slot: number, shards: number): number {
   return Math.floor(slot / BIN_SLOTS) % shards;
 }

@@ -44,7 +44,7 @@ export function startOf(command: Command, spec: KeySpec): number {
   return spec.first - (command.container === undefined ? 1 : 2);
 }
 
-function spanOf(command: Command, spec: KeySpec, args: readonly Word[]): Span {
+export function spanOf(command: Command, spec: KeySpec, args: readonly Word[]): Span {
   const start = startOf(command, spec);
   if (spec.counted) return countedSpan(spec, args, start);
   return spec.keyword === undefined ? rangeFrom(spec, args, start) : spanAfter(spec.keyword, spec, args, start);

@@ -44,6 +44,9 @@ export { loadPart, openPart } from "./lend/load";
 export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/run";
 export { describeKey } from "./wait/describe";
 
+// A shard's memory during a transaction or a script.
+export * from "./atomic/exports";
+
 // The acceptor's memory.
 export { listShards } from "./lend/shards";
 export { setMonitored } from "./wire/monitor";

@@ -52,6 +52,10 @@ export class State {
   /** snapshot/copy-on-write.ts: IDLE, SAVING or MARKING, and the mark of items that need no saving. */
   snapshotPhase: u32;
   snapshotMark: u32;
+  /** atomic/: 1 while changes go into the undo journal; a unit's overdraft, or 0 outside units; it has an open call. */
+  journaling: u32;
+  unitPages: u32;
+  hasCall: bool;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;

@@ -1,4 +1,5 @@
 /** Increments a shard's counters (layout/stats.ts). */
+import { journalErrorCounter } from "./atomic/records";
 import { STATS } from "./layout/memory";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_ERRORS, STAT_ERRORS_BY_TEXT } from "./layout/stats";
 
@@ -19,6 +20,7 @@ export function countCall(command: u32): void {
 
 @inline
 export function countError(command: u32, text: u32): void {
+  journalErrorCounter(text);
   count(STAT_ERRORS);
   count(STAT_ERRORS_BY_TEXT + (text << 3));
   count(STAT_CALLS + 8 + command * STAT_CALLS_ENTRY);

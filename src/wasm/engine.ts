@@ -6,13 +6,14 @@
 
 import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
-import { MEMORY_PAGES, TEXTS } from '../engine/layout/memory.js';
+import { MEMORY_PAGES, PAGES, TEXTS } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
 import type { LendingExports, ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
 import type { TransactionExports } from './transactions.js';
+import type { UnitExports } from './units.js';
 import { isSignal, type OnSignal, type WaitingExports } from './waiting.js';
 
 /**
@@ -21,6 +22,7 @@ import { isSignal, type OnSignal, type WaitingExports } from './waiting.js';
  */
 export interface EngineExports
   extends LendingExports,
+    UnitExports,
     BudgetExports,
     CodecExports,
     PlacementExports,
@@ -305,9 +307,13 @@ export class Engine {
   unsigned!: Uint32Array;
   halves!: Uint16Array;
   view!: DataView;
+  /** The areas before the page table, for conversions from and to strings. */
+  fixed!: Buffer;
   onNote: OnNote | undefined;
   /** Without it, signals are notes like others. */
   onSignal: OnSignal | undefined;
+  /** Takes the place of both during a transaction or a script. */
+  onUnitNote: OnNote | undefined;
   onMonitored: ((connection: number, frame: number) => void) | undefined;
   /** Set while the shard is lent. */
   links: ShardLinks | undefined;
@@ -322,9 +328,9 @@ export class Engine {
   use(memory: WebAssembly.Memory): void {
     this.memory = memory;
     const note: OnNote = (event, database, key, keyBytes, connection) =>
-      this.onSignal !== undefined && isSignal(event)
+      this.onSignal !== undefined && this.onUnitNote === undefined && isSignal(event)
         ? this.onSignal(event, this.view, key)
-        : this.onNote?.(event, database, key >>> 0, keyBytes >>> 0, connection >>> 0);
+        : (this.onUnitNote ?? this.onNote)?.(event, database, key >>> 0, keyBytes >>> 0, connection >>> 0);
     const callShard: ShardLinks['callShard'] = (shard, task, a, b, c) =>
       (this.links as ShardLinks).callShard(shard, task, a, b, c);
     const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>
@@ -337,6 +343,7 @@ export class Engine {
     this.bytes = new Uint8Array(memory.buffer);
     this.words = new Int32Array(memory.buffer);
     this.unsigned = new Uint32Array(memory.buffer);
+    this.fixed = Buffer.from(memory.buffer, 0, PAGES);
     this.view = new DataView(memory.buffer);
     this.halves = new Uint16Array(memory.buffer);
   }

@@ -1,4 +1,5 @@
 /** DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, RANDOMKEY. */
+import { journalDatabases } from "../atomic/journal";
 import { ASYNC, SYNC, wordOf } from "../base/words";
 import { randomItemOf } from "../eviction/policy";
 import { DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE } from "../generated/texts";
@@ -63,6 +64,7 @@ export function swapdb(): void {
     error(DATABASE_OUT_OF_RANGE);
     return;
   }
+  journalDatabases();
   swap(<u32>a, <u32>b);
   selectDatabase(logicalDatabase);
   signalAll();

@@ -1,4 +1,6 @@
 /** RENAME, RENAMENX, COPY, MOVE. The first three continue in copy-key.ts. */
+import { journalNewKey } from "../atomic/journal";
+import { isJournaling } from "../atomic/records";
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
 import { hasFieldTimer } from "../expiry/field-timer";
@@ -91,6 +93,7 @@ export function move(): void {
   findKey();
   remove(root, lastSlot(), hash);
   preserve(item);
+  if (isJournaling()) journalNewKey(item, target, hash);
   setDatabase(item, target);
   if ((flagsOf(item) & VOLATILE) != 0) {
     root.volatileKeys--;

@@ -79,20 +79,30 @@ function settleBudget(kept: u32 = 0): u32 {
 /** Updates this shard's account. Returns BUDGET_... */
 export function reportBudget(): u32 {
   const s = state();
-  let keys: u32 = 0;
-  for (let i: u32 = 0; i < s.databases; i++) keys += rootOf(physicalOf(i)).keys;
-  const evictsAny = s.policy == POLICY_FIFO || s.policy == POLICY_RANDOM;
-  const hasVictims = s.policy != POLICY_NONE && (evictsAny ? keys : keyWheel().count) != 0;
+  const hasVictims = canEvict();
   const held = charged(max(s.limitPages, s.usedPages));
   let loose = compactablePages(ITEMS) + (s.hasNodes && !s.hasFixedNodes ? compactablePages(NODES) : 0);
   if (hasVictims && loose < held / GAP_SHARE) loose = 0;
   // An estimate: flushed keys are taken to be of average size.
-  if (s.garbageKeys != 0) loose += <u32>(<u64>held * s.garbageKeys / (keys + s.garbageKeys));
+  if (s.garbageKeys != 0) loose += <u32>(<u64>held * s.garbageKeys / (liveKeys() + s.garbageKeys));
   // The size of garbage nodes is unknown. This much bridges the time until they are freed.
   if (s.garbageNodes != 0) loose += s.reservePages;
   s.reportedBytes = s.usedBytes;
   s.reportedVolatile = keyWheel().count != 0;
   return reportPages(held, min(loose, held), hasVictims, <u32>s.victimsUsedAt, nowSeconds());
+}
+
+/** Whether the policy would find a victim. */
+export function canEvict(): bool {
+  const policy = state().policy;
+  const evictsAny = policy == POLICY_FIFO || policy == POLICY_RANDOM;
+  return policy != POLICY_NONE && (evictsAny ? liveKeys() : keyWheel().count) != 0;
+}
+
+function liveKeys(): u32 {
+  let keys: u32 = 0;
+  for (let i: u32 = 0; i < state().databases; i++) keys += rootOf(physicalOf(i)).keys;
+  return keys;
 }
 
 function compactablePages(heap: u32): u32 {

@@ -36,6 +36,8 @@ function reclaim(size: u32): bool {
   if (!canEverAllocate(size)) return false;
   if (freeNodesFor(size)) return true;
   while (freeGarbage()) if (canAllocate(size) || freeNodesFor(size)) return true;
+  // A unit evicts when it ends (atomic/unit.ts).
+  if (state().unitPages != 0) return false;
   if (expireFieldsFor(size)) return true;
   // A replicated shard evicts only through the log (victims.ts).
   if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);

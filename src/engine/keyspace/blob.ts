@@ -8,6 +8,18 @@
 import { free, sizeOf } from "../memory/heap";
 
 export const BLOB_HEADER: u32 = 8;
+/** The undo journal's reference counts this much, so that it can be told from others (atomic/journal.ts). */
+export const JOURNAL_REFERENCE: u32 = 0x80000000;
+
+@inline
+export function blobReferences(blob: usize): u32 {
+  return load<u32>(blob, 4);
+}
+
+@inline
+export function setBlobReferences(blob: usize, references: u32): void {
+  store<u32>(blob, references, 4);
+}
 
 @inline
 export function blobLength(blob: usize): u32 {

@@ -4,7 +4,7 @@
  * so that expiry and eviction can still remove them.
  *
  *   map        logical 0 1 2 ...  ->  physical
- *   root.use   USE_FREE | USE_LIVE | USE_GARBAGE
+ *   root.use   USE_FREE | USE_LIVE | USE_GARBAGE | USE_JOURNALED
  */
 import { Root } from "../index/table";
 import { DATABASES_MAX } from "../layout/placement";
@@ -15,6 +15,8 @@ import { databaseOf } from "./item";
 export const USE_FREE: u32 = 0;
 export const USE_LIVE: u32 = 1;
 export const USE_GARBAGE: u32 = 2;
+/** Flushed, but a rollback may bring it back (atomic/journal.ts). */
+export const USE_JOURNALED: u32 = 3;
 
 @inline
 export function rootOf(physical: u32): Root {

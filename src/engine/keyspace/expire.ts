@@ -3,6 +3,7 @@ import { moveBytes } from "../base/bytes";
 import { now, root } from "../command/context";
 import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
 import { allocateItemWithReserve, free } from "../memory/heap";
+import { preserve } from "../snapshot/copy-on-write";
 import { valueMoved } from "../value/value";
 import { EXPIRY_FIELDS, flagsOf, HAS_EXPIRY_FIELDS, HEADER, itemBytes, setFlags } from "./item";
 import { removeItem, setExpiry } from "./keys";
@@ -34,6 +35,7 @@ function widen(item: usize, slot: usize): usize {
   const size = itemBytes(item);
   const fresh = allocateItemWithReserve(size + EXPIRY_FIELDS);
   if (fresh == 0) return 0;
+  preserve(item);
   dequeueIfQueued(item);
   moveBytes(fresh, item, HEADER);
   moveBytes(fresh + HEADER + EXPIRY_FIELDS, item + HEADER, size - HEADER);

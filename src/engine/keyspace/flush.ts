@@ -1,4 +1,5 @@
 /** Flushes a database in constant time, and frees its keys later, in steps (see databases.ts). */
+import { journalDatabases, journalFlush } from "../atomic/journal";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, emptySegment, itemCount, SEGMENT_BUCKETS } from "../index/segment";
 import { dropTable, entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";
@@ -13,6 +14,7 @@ export function flush(logical: u32): u32 {
   const old = physicalOf(logical);
   const root = rootOf(old);
   const keys = root.keys;
+  journalDatabases();
   root.flushes++;
   if (keys == 0) return 0;
   let fresh = freeDatabase();
@@ -22,11 +24,16 @@ export function flush(logical: u32): u32 {
   }
   rootOf(fresh).use = USE_LIVE;
   store<u8>(DATABASE_MAP + logical, fresh);
-  root.use = USE_GARBAGE;
-  const s = state();
-  s.garbageDatabases++;
-  s.garbageKeys += keys;
+  if (!journalFlush(old, fresh)) discardDatabase(root);
   return keys;
+}
+
+/** For a physical database that is no longer in the map. */
+export function discardDatabase(root: Root): void {
+  root.use = root.directory == 0 ? USE_FREE : USE_GARBAGE;
+  if (root.use == USE_FREE) return;
+  state().garbageDatabases++;
+  state().garbageKeys += root.keys;
 }
 
 function freeDatabase(): u32 {

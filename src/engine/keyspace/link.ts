@@ -1,4 +1,6 @@
 /** Inserts items into the index, and copies items. */
+import { journalNewKey } from "../atomic/journal";
+import { isJournaling } from "../atomic/records";
 import { clock } from "../command/context";
 import { noteNewItem, noteReplacement } from "../eviction/queues";
 import { insert, Root } from "../index/table";
@@ -35,6 +37,7 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
       free(fresh);
       return false;
     }
+    if (isJournaling()) journalNewKey(fresh, databaseOf(fresh), hash);
     setLastSlot(at);
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
     noteNewItem(fresh, hash);

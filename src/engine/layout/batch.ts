@@ -75,6 +75,8 @@ export const JOIN_SUM: u32 = 1;
 /** All OK, or the first error. */
 export const JOIN_OK: u32 = 2;
 
+/** Longer arguments are external: stored outside the frame. */
+export const EXTERNAL_MIN: u32 = 16384;
 export const ARG_EXTERNAL: u32 = 0x40000000;
 export const ARG_LENGTH: u32 = 0x3fffffff;
 

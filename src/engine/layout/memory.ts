@@ -15,6 +15,7 @@
  *            RDB        tables of Redis's file format, and the state of its codec (rdb/)
  *            SLOT_CRC   tables for the slot of a key, built on first use (index/placement.ts)
  *            WAITS      filter of the keys that blocked clients wait for (layout/wait.ts)
+ *            UNIT       the running transaction or script, and its undo journal (layout/unit.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -93,7 +94,10 @@ export const SLOT_CRC_SIZE: u32 = 4 * KIB;
 export const WAITS: u32 = SLOT_CRC + SLOT_CRC_SIZE;
 export const WAITS_SIZE: u32 = 68 * KIB;
 
-export const REQUESTS: u32 = WAITS + WAITS_SIZE;
+export const UNIT: u32 = WAITS + WAITS_SIZE;
+export const UNIT_SIZE: u32 = 32 * KIB;
+
+export const REQUESTS: u32 = UNIT + UNIT_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

@@ -33,6 +33,8 @@ export class Part extends Job {
   nextHome: u32;
   /** The frame has only this shard's keys. */
   isDivided: bool;
+  /** A unit's command that has no other shard (atomic/open-call.ts). */
+  isAlone: bool;
   /** It is in the list of suspended batches, and no earlier one there needs its keys. */
   isListed: bool;
   isNext: bool;

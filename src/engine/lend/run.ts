@@ -3,10 +3,11 @@
  * its job; the other shards serve its calls (remote.ts). The acceptor counts and times the command, and tracks its
  * reads.
  */
-import { enterFrame, frame } from "../command/context";
+import { enterFrame, frame, freeze } from "../command/context";
 import { dispatch } from "../command/dispatch";
 import { outOfMemory } from "../command/errors";
 import { closeRecord, openRecord } from "../command/execute";
+import { isLogged, isWrite } from "../command/logged";
 import { settle } from "../command/settle";
 import { reviewBudget } from "../eviction/budget";
 import { sampleFrames } from "../hot/sample";
@@ -29,18 +30,19 @@ import { dropLoaded } from "./load";
 import { entryOfPart, Part, releaseKept } from "./part";
 import { setCurrentPart, Task } from "./remote";
 
-function enterPart(part: Part, nowMs: i64): void {
+export function enterPart(part: Part, nowMs: i64): void {
   const s = state();
   const entry = entryOfPart(part);
   s.nowMs = nowMs;
   s.currentBatch = <u32>batchOf(entry);
   s.changing = 1;
-  setCurrentPart(changetype<usize>(part));
+  setCurrentPart(part.isAlone ? 0 : changetype<usize>(part));
   openRecord(s.currentBatch, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
   enterFrame(entry.frame);
+  if (s.hasCall && isLogged(s.currentBatch)) freeze(!isWrite(frame));
 }
 
-function leavePart(): void {
+export function leavePart(): void {
   setCurrentPart(0);
   state().currentBatch = 0;
   state().changing = 0;
@@ -109,11 +111,16 @@ export function closePart(part: Part): void {
   enterPart(part, s.nowMs);
   if (s.hotNext > 1) s.hotNext--;
   else if (part.copied == part.bytes && part.argsLeft == 0) sampleFrames(frame, 1);
+  releasePart(part);
+  free(changetype<usize>(part));
+  leavePart();
+  reviewBudget();
+}
+
+/** Frees all that the entered part owns. */
+export function releasePart(part: Part): void {
   if (part.job != 0) freeJob(part.job);
   releaseKept(part);
   unlistPart(part);
   dropLoaded(part);
-  free(changetype<usize>(part));
-  leavePart();
-  reviewBudget();
 }

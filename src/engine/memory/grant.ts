@@ -9,10 +9,20 @@ import { state } from "../state";
 @external("env", "claimPages")
 declare function claimPages(pages: u32, count: u32, usedAt: u32, now: u32): bool;
 
+/** As an allowance beyond the limit: the whole address space. */
+export const ALL_PAGES: u32 = 1 << 20;
+
 /** Whether the limit is at least `pages`, or could be raised to that for a run of `count`. */
 @inline
 export function isGranted(pages: u32, count: u32): bool {
-  return pages <= state().limitPages || (state().sharesBudget && raiseLimit(pages, count));
+  return pages <= state().limitPages || isGrantedAbove(pages, count);
+}
+
+function isGrantedAbove(pages: u32, count: u32): bool {
+  const s = state();
+  if (s.sharesBudget && raiseLimit(pages, count)) return true;
+  // A unit's overdraft (atomic/unit.ts). The end of the address space is left to its journal and its rollback.
+  return pages <= s.limitPages + s.unitPages && (pages <= SHARD_MAX_PAGES || s.unitPages == ALL_PAGES);
 }
 
 function raiseLimit(pages: u32, count: u32): bool {

@@ -12,10 +12,11 @@
  * The limit is hard: no page beyond it is allocated, and pages never allocated are never touched. A shard that
  * shares a budget first tries to have its limit raised (grant.ts).
  */
+import { SHARD_MAX_PAGES } from "../layout/budget";
 import { HEAP, MEMORY_PAGES, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
-import { isGranted, mostPages } from "./grant";
+import { ALL_PAGES, isGranted, mostPages } from "./grant";
 import { touchPages } from "./resident";
 
 export { KIND_MASK, KIND_RUN, KIND_SLAB };
@@ -86,6 +87,8 @@ function mayUse(count: u32, extra: u32): bool {
 function mayGrow(count: u32, extra: u32): bool {
   const top = state().topPage + count;
   if (top > LAST_PAGE) return false;
+  const overdraft = state().unitPages;
+  if (overdraft != 0) return top - FIRST_PAGE <= SHARD_MAX_PAGES + extra || overdraft == ALL_PAGES;
   // A shard that has given pages to others has a heap far larger than its limit. Work in progress must not fail there.
   return extra != 0 ? top - FIRST_PAGE <= mostPages() + extra : isGranted(top - FIRST_PAGE, count);
 }

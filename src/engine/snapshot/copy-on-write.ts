@@ -7,6 +7,8 @@
  *
  * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
+import { journalItem } from "../atomic/journal";
+import { isJournaling } from "../atomic/records";
 import { copyBytes } from "../base/bytes";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
@@ -72,10 +74,15 @@ export function endSnapshot(): void {
   if (s.snapshotPhase == SAVING) s.snapshotPhase = MARKING;
 }
 
-/** Called before an item changes in any way that a snapshot shows, or is freed. */
+/** Called before an item changes in any way that a snapshot shows, or is freed. The undo journal relies on it too. */
 @inline
 export function preserve(item: usize): void {
+  if ((state().snapshotPhase | state().journaling) != 0) keepOldItem(item);
+}
+
+function keepOldItem(item: usize): void {
   if (state().snapshotPhase != IDLE) saveItem(item, true);
+  if (isJournaling()) journalItem(item);
 }
 
 /** Writes an item's record if the snapshot still needs it. `changes`: the item is about to change. */

@@ -12,8 +12,6 @@ import {
 import { allocateWork, extend, free, sizeOf } from "../memory/heap";
 import { buildAt, FRAME_MAX, framer } from "./staging";
 
-/** Longer arguments are external: stored outside the frame. */
-export const EXTERNAL_MIN: u32 = 16384;
 const CHUNK_MAX: u32 = 256 * 1024;
 
 /** The builder's state, shared by all framers: the frame, the next byte to write, and whether it is a heap block. */

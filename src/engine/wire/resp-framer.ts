@@ -7,6 +7,7 @@
  */
 import { copyBytes } from "../base/bytes";
 import { firstOf, secondOf } from "../base/pair";
+import { EXTERNAL_MIN } from "../layout/batch";
 import { COMMAND_ID } from "../layout/command";
 import {
   BROKEN_BIG_BULK_COUNT, BROKEN_BIG_COUNT, BROKEN_BIG_INLINE, BROKEN_BULK_LENGTH, BROKEN_EXPECTED_DOLLAR,
@@ -19,8 +20,8 @@ import { findCommand } from "./commands";
 import { frameInline, INLINE_BROKEN, INLINE_UNFINISHED } from "./inline";
 import { LINE_NEGATIVE, readLine } from "./line";
 import {
-  appendExternal, beginExternal, beginRequest, closeExternal, EXTERNAL_MIN, isExternalOpen, keepRequest, moveWrite,
-  requestKept, reserveArgument, resumeRequest, writeArgument, writeAt,
+  appendExternal, beginExternal, beginRequest, closeExternal, isExternalOpen, keepRequest, moveWrite, requestKept,
+  reserveArgument, resumeRequest, writeArgument, writeAt,
 } from "./request";
 import { routeRequest } from "./route";
 import { beginFraming, closeBatches, framer } from "./staging";

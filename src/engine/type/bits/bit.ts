@@ -1,4 +1,5 @@
 /** SETBIT and GETBIT. */
+import { journalEdit } from "../../atomic/journal";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { isInteger, lastInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, nextArg } from "../../command/context";
@@ -53,6 +54,7 @@ export function setbit(): void {
   const shift = 7 - <u32>(at & 7);
   const old: u32 = load<u8>(address);
   const was = (old >> shift) & 1;
+  journalEdit(item, byte, 1);
   store<u8>(address, (old & ~(1 << shift)) | (bit << shift));
   if (was != bit || stringLength(item) != before) noteChange(NOTE_SETBIT);
   integer(was);

@@ -1,4 +1,5 @@
 /** BITFIELD and BITFIELD_RO: integers of 1 to 64 bits anywhere in a string. */
+import { journalEdit } from "../../atomic/journal";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { FAIL, GET, INCRBY, OVERFLOW, SAT, SET, wordOf, WRAP } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
@@ -115,6 +116,7 @@ export function bitfield(): void {
   while (left != 0) {
     arg = readOperation(op, arg, left);
     left -= op.kind == GET ? 3 : op.kind == OVERFLOW ? 2 : 4;
+    if (op.kind == SET || op.kind == INCRBY) journalEdit(item, <u32>(op.at >> 3), ((<u32>op.at & 7) + op.bits + 7) >> 3);
     if (op.kind == GET) integer(readField(op, data, length));
     else if (op.kind != OVERFLOW && writeField(op, data, length, length != before)) changed = true;
   }

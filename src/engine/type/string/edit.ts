@@ -2,6 +2,7 @@
  * Edits part of a string. The value grows in place if possible, or else moves to a block with spare capacity. Copying
  * or zeroing more than a slice runs as a job.
  */
+import { journalEdit, mayEditBlob } from "../../atomic/journal";
 import { argData, argLength, command, frame, hash } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";
@@ -10,9 +11,7 @@ import { makeSpace } from "../../eviction/reclaim";
 import { APPEND } from "../../generated/commands";
 import { isBeingRead } from "../../job/blob-job";
 import { Job, JOB_EDIT, SLICE, startJob } from "../../job/job";
-import {
-  BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, isShared, setBlobLength,
-} from "../../keyspace/blob";
+import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, setBlobLength } from "../../keyspace/blob";
 import { renewCas } from "../../keyspace/extension";
 import {
   blobOfItem, flagsOf, INLINE_ITEM_MAX, inlineLength, itemBytes, RAW, SEPARATE, setFlags, setInlineLength, valueField,
@@ -22,6 +21,7 @@ import { moveItem } from "../../keyspace/move";
 import { NOTE_APPEND, NOTE_SETRANGE } from "../../layout/note";
 import { allocateRun, extend, sizeOf } from "../../memory/heap";
 import { preserve } from "../../snapshot/copy-on-write";
+import { state } from "../../state";
 import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { makeSpaceForString } from "./space";
@@ -91,7 +91,7 @@ function takesLong(item: usize, old: u32, length: u32): bool {
 function canGrowInPlace(item: usize, length: u32): bool {
   if ((flagsOf(item) & SEPARATE) != 0) {
     const blob = blobOfItem(item);
-    if (isShared(blob)) return false;
+    if (!mayEditBlob(blob)) return false;
     const before = blobCapacity(blob);
     if (length <= before) return true;
     if (!extend(blob, BLOB_HEADER + length)) return false;
@@ -163,6 +163,7 @@ export function writeAt(item: usize, offset: u32, arg: usize): void {
   }
   item = lengthen(item, offset + bytes);
   if (item == 0) return;
+  if (offset < old) journalEdit(item, offset, bytes);
   memory.copy(stringData(item) + offset, argData(arg), bytes);
   noteChange(command == APPEND ? NOTE_APPEND : NOTE_SETRANGE);
   integer(stringLength(item));
@@ -185,7 +186,8 @@ function waitForReaders(item: usize): usize {
 }
 
 function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
-  if (isBeingRead(holder(item), hash)) return waitForReaders(item);
+  // No reader advances during a unit.
+  if (state().unitPages == 0 && isBeingRead(holder(item), hash)) return waitForReaders(item);
   const old: u32 = item == 0 ? 0 : stringLength(item);
   if (length < old) length = old;
   let blob: usize = 0;
@@ -222,6 +224,11 @@ function startEditJob(blob: usize): EditJob | null {
   return startJob<EditJob>(JOB_EDIT);
 }
 
+/** Frees the new value of a job that will not finish. */
+export function abandonEdit(job: EditJob): void {
+  if (job.blob != job.oldHolder) dropBlob(job.blob);
+}
+
 export const EDIT_UNFINISHED: u32 = 0;
 export const EDIT_DONE: u32 = 1;
 /** The job is over, and the caller must run the command again. */
@@ -233,7 +240,7 @@ export function stepEdit(job: EditJob): u32 {
   const item = findKey();
   if (holder(item) != job.oldHolder) {
     // The key expired or was evicted between steps: restart.
-    if (job.blob != job.oldHolder) dropBlob(job.blob);
+    abandonEdit(job);
     return EDIT_RERUN;
   }
   const old: u32 = item == 0 ? 0 : stringLength(item);

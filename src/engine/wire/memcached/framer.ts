@@ -11,7 +11,7 @@ import { copyBytes } from "../../base/bytes";
 import { firstOf, secondOf } from "../../base/pair";
 import { MC_AUTH } from "../../generated/commands";
 import { MC_BAD_AUTH_END, MC_BAD_CHUNK as BAD_CHUNK_TEXT } from "../../generated/texts";
-import { FRAME_HEADER, PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY } from "../../layout/batch";
+import { EXTERNAL_MIN, FRAME_HEADER, PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY } from "../../layout/batch";
 import {
   BROKEN_TOO_LARGE, CONN_ARGC, CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_BITS, CONN_BYTES_LEFT, CONN_COMMAND, CONN_FLAGS,
   CONN_PROTOCOL, CONN_UNDECIDED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_FULL,
@@ -23,8 +23,8 @@ import { free } from "../../memory/heap";
 import { keepCarry, takeCarry } from "../carry";
 import { dropArguments } from "../connections";
 import {
-  appendExternal, beginExternal, closeExternal, EXTERNAL_MIN, forgetKept, frameAt, isExternalOpen, isInHeap,
-  keepRequest, moveWrite, reserveArgument, resumeRequest, writeAt,
+  appendExternal, beginExternal, closeExternal, forgetKept, frameAt, isExternalOpen, isInHeap, keepRequest, moveWrite,
+  reserveArgument, resumeRequest, writeAt,
 } from "../request";
 import { beginFraming, closeBatches, framer } from "../staging";
 import { BINARY_UNFINISHED, binaryHead } from "./binary";

@@ -1,0 +1,131 @@
+/**
+ * Saves data before a script changes it. A key is saved once, as a copy of its item that shares the value's nodes or
+ * blob. Writers copy shared nodes. A blob is still edited in place, after its old bytes have been saved.
+ */
+import { equalBytes, moveBytes } from "../base/bytes";
+import { hashOf } from "../index/hash";
+import { Root } from "../index/table";
+import { blobData, blobLength, blobReferences, isShared, JOURNAL_REFERENCE, setBlobReferences } from "../keyspace/blob";
+import { physicalOf, rootOf, USE_JOURNALED, USE_LIVE } from "../keyspace/databases";
+import {
+  blobOfItem, databaseOf, flagsOf, formatItem, itemBytes, keyLength, keyOf, overhead, SEPARATE, TYPE_STRING, typeOf,
+  valueField,
+} from "../keyspace/item";
+import { DATABASES_MAX } from "../layout/placement";
+import { sizeOf } from "../memory/heap";
+import { DATABASE_COUNT, DATABASE_MAP } from "../state";
+import { cloneVersion } from "../value/any-version";
+import {
+  addRecord, isJournaling, journal, journalBytes, NEW_DATABASES, RangeRecord, RECORD_BLOB, RECORD_KEY, UndoRecord,
+} from "./records";
+
+/** A copy of the item follows. For a missing key it has no type and no value. */
+@unmanaged
+export class KeyRecord extends UndoRecord {
+  /** A digital search tree by the hash's bits: it needs neither resizing nor clearing. */
+  left: usize;
+  right: usize;
+  keyHash: u64;
+  /** Size of the item's block. */
+  blockBytes: u32;
+}
+
+@inline
+export function savedItem(record: KeyRecord): usize {
+  return changetype<usize>(record) + offsetof<KeyRecord>();
+}
+
+/** Call before an item changes or is freed. */
+export function journalItem(item: usize): void {
+  const bytes = itemBytes(item);
+  const saved = addKeyRecord(item, databaseOf(item), hashOf(keyOf(item), keyLength(item)), bytes);
+  if (saved == 0) return;
+  if (typeOf(item) == TYPE_STRING) {
+    moveBytes(saved, item, bytes);
+    if ((flagsOf(item) & SEPARATE) != 0) journalBlob(blobOfItem(item));
+  } else {
+    moveBytes(saved, item, <u32>(valueField(item) - item));
+    cloneVersion(valueField(saved), valueField(item));
+  }
+}
+
+/** Call when an item becomes a new key of a physical database. */
+export function journalNewKey(item: usize, physical: u32, keyHash: u64): void {
+  const saved = addKeyRecord(item, physical, keyHash, overhead(keyLength(item), false));
+  if (saved != 0) formatItem(saved, 0, physical, keyOf(item), keyLength(item), 0);
+}
+
+/** Returns where the copy goes, or 0 if the item's key needs no record. */
+function addKeyRecord(item: usize, physical: u32, keyHash: u64, bytes: u32): usize {
+  if (rootOf(physical).use != USE_LIVE || isNewDatabase(physical)) return 0;
+  let link = changetype<usize>(journal());
+  for (let bits = keyHash; load<usize>(link) != 0; bits >>= 1) {
+    const other = load<KeyRecord>(link);
+    if (other.keyHash == keyHash && isSameKey(savedItem(other), item, physical)) return 0;
+    link = changetype<usize>(other) + ((bits & 1) == 0 ? offsetof<KeyRecord>("left") : offsetof<KeyRecord>("right"));
+  }
+  const record = changetype<KeyRecord>(addRecord(RECORD_KEY, <u32>offsetof<KeyRecord>() + bytes));
+  store<usize>(link, changetype<usize>(record));
+  record.left = 0;
+  record.right = 0;
+  record.keyHash = keyHash;
+  record.blockBytes = sizeOf(item);
+  return savedItem(record);
+}
+
+function isSameKey(saved: usize, item: usize, physical: u32): bool {
+  const length = keyLength(item);
+  return databaseOf(saved) == physical && keyLength(saved) == length && equalBytes(keyOf(saved), keyOf(item), length);
+}
+
+function journalBlob(blob: usize): void {
+  if (isInJournal(blob)) return;
+  setBlobReferences(blob, blobReferences(blob) + JOURNAL_REFERENCE);
+  const record = changetype<RangeRecord>(addRecord(RECORD_BLOB, <u32>offsetof<RangeRecord>()));
+  record.address = blob;
+  record.length = blobLength(blob);
+}
+
+@inline
+function isInJournal(blob: usize): bool {
+  return blobReferences(blob) >= JOURNAL_REFERENCE;
+}
+
+/** Whether a string's blob may change in place. Once the saved ranges outweigh it, a copy is cheaper. */
+export function mayEditBlob(blob: usize): bool {
+  if (!isShared(blob)) return true;
+  return blobReferences(blob) == JOURNAL_REFERENCE + 1 && journal().editedBytes < blobLength(blob);
+}
+
+/** Call before overwriting bytes of a string that `lengthen` has returned. */
+export function journalEdit(item: usize, offset: u32, length: u32): void {
+  if (length == 0 || (flagsOf(item) & SEPARATE) == 0 || !isInJournal(blobOfItem(item))) return;
+  journal().editedBytes += <u32>offsetof<RangeRecord>() + length;
+  journalBytes(blobData(blobOfItem(item)) + offset, length);
+}
+
+/** Call before a flush or a swap. */
+export function journalDatabases(): void {
+  if (!isJournaling() || journal().hasDatabases) return;
+  journal().hasDatabases = true;
+  memory.fill(NEW_DATABASES, 0, DATABASE_COUNT);
+  journalBytes(DATABASE_MAP, DATABASES_MAX);
+  for (let i: u32 = 0; i < DATABASES_MAX; i++) {
+    journalBytes(changetype<usize>(rootOf(physicalOf(i))) + offsetof<Root>("flushes"), 4);
+  }
+}
+
+/** A flush has replaced a physical database. Returns true if the journal keeps the old one. */
+export function journalFlush(old: u32, fresh: u32): bool {
+  if (!isJournaling()) return false;
+  store<bool>(NEW_DATABASES + fresh, true);
+  if (isNewDatabase(old)) return false;
+  rootOf(old).use = USE_JOURNALED;
+  return true;
+}
+
+/** A rollback discards such a database whole, so its keys need no records. */
+@inline
+export function isNewDatabase(physical: u32): bool {
+  return journal().hasDatabases && load<bool>(NEW_DATABASES + physical);
+}

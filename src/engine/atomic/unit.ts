@@ -1,0 +1,125 @@
+/**
+ * A shard's state during a unit, which is a transaction or a script run (src/atomic). Its commands run in one fixed
+ * part (lend/part.ts). A unit must not fail halfway or lose keys, so it overdraws the memory limit and evicts at its end.
+ */
+import { argData, argLength } from "../command/context";
+import { enterLogged, isLogged } from "../command/logged";
+import { settle } from "../command/settle";
+import { canEvict, reviewBudget } from "../eviction/budget";
+import { makeSpace } from "../eviction/reclaim";
+import { hashOf } from "../index/hash";
+import { isHeld } from "../job/filter";
+import { batchOf } from "../job/suspended";
+import { HEADER } from "../keyspace/item";
+import {
+  BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_PROTOCOL, BATCH_VERSION,
+  FRAME_COMMAND, FRAME_HASH, FRAME_INDEX,
+} from "../layout/batch";
+import { DIRECT_OUT, DIRECT_OUT_SIZE, MIB, PAGE, UNIT } from "../layout/memory";
+import { POLICY_NONE } from "../layout/policy";
+import { CONTEXT_PROTOCOL_SHIFT, UNIT_JOURNAL, UNIT_PART } from "../layout/unit";
+import { entryOfPart, Part } from "../lend/part";
+import { canAllocate } from "../memory/heap";
+import { SLAB_SIZE } from "../memory/slab";
+import { state } from "../state";
+import { keyArgument, KeyCursor } from "../wire/keys";
+import { openArea } from "../wire/reply";
+import { isJournaling, journalCallCounters } from "./records";
+
+/** A unit may exceed a shard's limit by 1/OVERDRAFT_SHARE of the budget, or by OVERDRAFT_MIN pages if that is more. */
+const OVERDRAFT_SHARE: u32 = 4;
+const OVERDRAFT_MIN: u32 = 64 * (MIB / PAGE);
+
+@inline
+export function unitPart(): Part {
+  return changetype<Part>(UNIT + UNIT_PART);
+}
+
+@inline
+export function unitBatch(): usize {
+  return batchOf(entryOfPart(unitPart()));
+}
+
+/** `flags` are BATCH_... */
+export function enterUnit(sender: u32, flags: u32, nowMs: f64): void {
+  const s = state();
+  const batch = unitBatch();
+  assert(batch + BATCH_HEADER <= UNIT + UNIT_JOURNAL);
+  s.nowMs = <i64>nowMs;
+  const excess = s.usedPages - min(s.usedPages, s.limitPages);
+  s.unitPages = excess + max(s.targetPages / OVERDRAFT_SHARE, OVERDRAFT_MIN);
+  store<u32>(batch, sender, BATCH_CONNECTION);
+  store<u16>(batch, 1, BATCH_FRAMES);
+  store<u8>(batch, flags, BATCH_FLAGS);
+  if (isLogged(batch)) enterLogged(batch);
+}
+
+export function leaveUnit(mayEvict: bool): void {
+  const s = state();
+  assert(!isJournaling() && !s.hasCall);
+  s.unitPages = 0;
+  if (mayEvict && s.usedPages > s.limitPages && s.policy != POLICY_NONE) makeSpaceAside(HEADER);
+  reviewBudget();
+}
+
+/** Whether a unit may begin to add data: there is space, or eviction can make some afterwards. */
+export function unitHasRoom(): bool {
+  const s = state();
+  const overdraft = s.unitPages;
+  s.unitPages = 0;
+  const hasRoom = s.replicated != 0 || canAllocate(SLAB_SIZE) || canEvict() || makeSpaceAside(SLAB_SIZE);
+  s.unitPages = overdraft;
+  return hasRoom;
+}
+
+/** What this frees is not the unit's doing, so a rollback does not bring it back. */
+function makeSpaceAside(size: u32): bool {
+  const s = state();
+  const journaling = s.journaling;
+  s.changing = 1;
+  s.journaling = 0;
+  const hasSpace = makeSpace(size);
+  s.journaling = journaling;
+  s.changing = 0;
+  return hasSpace;
+}
+
+/** Whether unfinished commands of other clients need any keys. */
+@inline
+export function hasHolds(): bool {
+  return state().heldKeys != state().heldConnections || state().firstEachKeyJob != 0;
+}
+
+/** Lets earlier many-key jobs process the frame's keys, outside the journal. Returns false if it would have to wait. */
+export function claimKeys(own: usize): bool {
+  const s = state();
+  if (isHeld(own)) return false;
+  if (s.firstEachKeyJob == 0) return true;
+  const journaling = s.journaling;
+  s.changing = 1;
+  s.journaling = 0;
+  s.currentBatch = <u32>unitBatch();
+  openArea(DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
+  const isSettled = settle(own);
+  s.currentBatch = 0;
+  s.journaling = journaling;
+  s.changing = 0;
+  return isSettled;
+}
+
+/** Sets the context (layout/unit.ts) of the next commands, and the upper bits of their versions. */
+@inline
+export function setCallContext(context: u32, sequence: u32): void {
+  const batch = unitBatch();
+  store<u8>(batch, context, BATCH_DATABASE);
+  store<u8>(batch, context >> CONTEXT_PROTOCOL_SHIFT, BATCH_PROTOCOL);
+  store<u64>(batch, state().logVersion | <u64>(sequence & 0x0fff0000), BATCH_VERSION);
+}
+
+/** Completes a frame's header. `key` is its first key. */
+@inline
+export function stampFrame(own: usize, key: KeyCursor, sequence: u32): void {
+  store<u16>(own, sequence, FRAME_INDEX);
+  store<u64>(own, key == 0 ? 0 : hashOf(argData(keyArgument(key)), argLength(keyArgument(key))), FRAME_HASH);
+  journalCallCounters(load<u16>(own, FRAME_COMMAND));
+}

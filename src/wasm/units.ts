@@ -1,0 +1,37 @@
+/** The engine's exports for transactions and scripts (engine/atomic). Contexts and results are in layout/unit.ts. */
+export interface UnitExports {
+  /** Freezes the time and suspends eviction. `flags` are BATCH_... */
+  enterUnit(connection: number, flags: number, nowMs: number): void;
+  leaveUnit(mayEvict: boolean): void;
+  /** Whether memory is free, or can be freed by eviction. */
+  unitHasRoom(): number;
+  /** Whether unfinished commands of other clients need any keys. */
+  hasHolds(): number;
+
+  openJournal(): void;
+  closeJournal(rollsBack: boolean): void;
+  /** During a note, 0 also means that the change is another command's, which a rollback leaves in place. */
+  isJournaling(): number;
+
+  /** Runs frames while they are short and belong to this shard. Writes a reply record at DIRECT_OUT. */
+  runCalls(first: number, end: number, context: number, sequence: number, isRouted: number): number;
+
+  /** Opens any other command. Returns the address for its frame, or 0 if out of memory. */
+  openCall(bytes: number): number;
+  /** Writes an external argument. Returns the address for its bytes, or 0 if out of memory. */
+  addExternal(argument: number, length: number): number;
+  /** Whether the frame is a SORT that may read any key. */
+  callHasPatterns(): number;
+  /** Completes the frame. Returns false if a key is held. */
+  prepareCall(context: number, sequence: number): number;
+  /** Updates statistics and tracking. `runPart` follows. */
+  countOpenCall(context: number, isHome: boolean): void;
+  /** The number of keys that the last step of KEYS wrote. */
+  callElements(): number;
+  /** Frees the open command, if there is one. */
+  closeCall(isInterrupted: boolean): void;
+  /** Counts a command as refused for lack of memory. */
+  refuseCall(command: number): void;
+  /** Releases a blob that a reply referred to. */
+  unpinReply(blob: number): void;
+}
