@@ -32,8 +32,12 @@ export function raise(message: string): never {
   throw new LuaError(where(1) + message);
 }
 
+export function checkStringLength(length: number): void {
+  if (length > MAX_STRING_LENGTH) throw new LuaError('not enough memory');
+}
+
 /** Charges a string before it is built, and refuses one that is too long. */
 export function allocateString(length: number): void {
-  if (length > MAX_STRING_LENGTH) throw new LuaError('not enough memory');
+  checkStringLength(length);
   allocate(STRING_BYTES + length);
 }

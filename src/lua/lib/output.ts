@@ -1,0 +1,107 @@
+/**
+ * Builds a string from many small pieces, and charges its memory chunk by chunk. There is one buffer per thread, so no
+ * Lua code may run between `beginOutput` and `endOutput`.
+ */
+import { Buffer } from 'node:buffer';
+import { formatNumber } from '../number/format.js';
+import { allocateString, checkStringLength } from '../runtime/errors.js';
+import { step } from '../runtime/meter.js';
+
+const CHUNK_BYTES = 8192;
+/** Up to this length, a loop copies faster than a call into Node.js. */
+const SHORT = 48;
+/** The cost of converting a number other than a small integer to text. */
+export const CONVERSION_STEPS = 20;
+
+const chunk = Buffer.alloc(CHUNK_BYTES);
+const output = { flushed: '', used: 0 };
+
+export function beginOutput(): void {
+  output.flushed = '';
+  output.used = 0;
+}
+
+export function endOutput(): string {
+  flush();
+  const text = output.flushed;
+  output.flushed = '';
+  return text;
+}
+
+/** Writes the low 8 bits. */
+export function writeByte(byte: number): void {
+  if (output.used === CHUNK_BYTES) flush();
+  chunk[output.used++] = byte;
+}
+
+export function writeText(text: string): void {
+  writeRange(text, 0, text.length);
+}
+
+export function writeRange(text: string, start: number, end: number): void {
+  let { used } = output;
+  if (end - start > SHORT || used > CHUNK_BYTES - SHORT) {
+    writeLong(text.slice(start, end));
+    return;
+  }
+  for (let i = start; i < end; i++) chunk[used++] = text.charCodeAt(i);
+  output.used = used;
+}
+
+/** Writes a text, replacing each byte that has an entry in `escapes`. */
+export function writeEscaped(text: string, escapes: readonly (string | undefined)[]): void {
+  const { length } = text;
+  step(length >> 2);
+  let { used } = output;
+  for (let i = 0; i < length; i++) {
+    const byte = text.charCodeAt(i);
+    const escaped = escapes[byte];
+    if (escaped === undefined && used < CHUNK_BYTES) chunk[used++] = byte;
+    else {
+      output.used = used;
+      step(1);
+      writeText(escaped ?? text.charAt(i));
+      used = output.used;
+    }
+  }
+  output.used = used;
+}
+
+/** `%.{precision}g`. */
+export function writeNumber(x: number, precision: number): void {
+  if ((x | 0) === x && x > 0 && precision >= 10) writeDigits(x | 0);
+  else {
+    step(CONVERSION_STEPS);
+    writeText(formatNumber(x, precision));
+  }
+}
+
+function writeDigits(value: number): void {
+  if (output.used > CHUNK_BYTES - 10) flush();
+  let at = output.used;
+  for (let rest = value; rest > 0; rest = (rest / 10) | 0) at++;
+  output.used = at;
+  for (let rest = value; rest > 0; rest = (rest / 10) | 0) chunk[--at] = 48 + (rest % 10);
+}
+
+/** Joins two strings and charges for the second only: V8 links them, and copies once, when the result is read. */
+export function append(text: string, more: string): string {
+  checkStringLength(text.length + more.length);
+  allocateString(more.length);
+  return text + more;
+}
+
+function writeLong(text: string): void {
+  step(5);
+  if (text.length <= CHUNK_BYTES - output.used) output.used += chunk.write(text, output.used, 'latin1');
+  else {
+    flush();
+    output.flushed = append(output.flushed, text);
+  }
+}
+
+function flush(): void {
+  step(5 + (output.used >> 3));
+  output.flushed = append(output.flushed, chunk.toString('latin1', 0, output.used));
+  output.used = 0;
+}
