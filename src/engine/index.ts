@@ -49,6 +49,8 @@ export * from "./atomic/exports";
 
 // The acceptor's memory.
 export { listShards } from "./lend/shards";
+export { setReserved } from "./wire/reserved";
+export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
 export { continuesUnits } from "./wire/units";

@@ -2,10 +2,11 @@
  * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
  * it works. The acceptor borrows it for a batch while the shard is idle.
  */
-import { OWNER, OWNER_ACCEPTOR, OWNER_LENT, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
+import { OWNER, OWNER_ACCEPTOR, OWNER_KEPT, OWNER_LENT, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
 
 /** Longest sleep of the shard's thread before it checks again whether the borrower has finished. */
 const RECHECK_MS = 5;
+const KEPT_RECHECK_MS = 100;
 
 export class Ownership {
   readonly #words: Int32Array;
@@ -25,7 +26,7 @@ export class Ownership {
       const before = Atomics.compareExchange(this.#words, this.#owner, OWNER_NONE, OWNER_SHARD);
       if (before === OWNER_NONE || before === OWNER_SHARD) return;
       Atomics.store(this.#words, this.#wanted, 1);
-      Atomics.wait(this.#words, this.#owner, before, RECHECK_MS);
+      Atomics.wait(this.#words, this.#owner, before, before === OWNER_KEPT ? KEPT_RECHECK_MS : RECHECK_MS);
       Atomics.store(this.#words, this.#wanted, 0);
     }
   }
@@ -41,8 +42,14 @@ export class Ownership {
     Atomics.store(this.#words, this.#owner, OWNER_LENT);
   }
 
+  /** Passes it from the acceptor to a long unit. */
+  keep(): void {
+    Atomics.store(this.#words, this.#owner, OWNER_KEPT);
+  }
+
+  /** Whether it is lent or kept. */
   get isLent(): boolean {
-    return this.holder() === OWNER_LENT;
+    return this.holder() >= OWNER_LENT;
   }
 
   release(): void {

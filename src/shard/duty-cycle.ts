@@ -15,7 +15,7 @@ import {
   BATCH_REMOTE,
   BATCH_SIZE,
 } from '../engine/layout/batch.js';
-import { ORDER_NONE, ORDER_STOP, ORDER_THROW, ORDER_TRAP } from '../engine/layout/control.js';
+import { ORDER_NONE, ORDER_STOP, ORDER_THROW, ORDER_TRAP, OWNER_KEPT } from '../engine/layout/control.js';
 import { CONTROL, ENDED_FRAME } from '../engine/layout/memory.js';
 import { REPLY_HEADER } from '../engine/layout/reply.js';
 import { isLoanRequest } from '../message/loan-request.js';
@@ -179,7 +179,7 @@ export class DutyCycle {
 
   #sleepWhileLent(): void {
     this.#bell.announce();
-    if (this.#ownership.isLent) this.#bell.wait(LENT_PAUSE_MS);
+    if (this.#ownership.isLent) this.#bell.wait(this.#ownership.holder() === OWNER_KEPT ? TICK_MS : LENT_PAUSE_MS);
     else this.#bell.cancel();
   }
 

@@ -13,6 +13,10 @@ export interface LendingExports {
   /** Acceptor: lists a frame's shards as bytes at SCRATCH_LIST, its home first. Returns their number. */
   listShards(frame: number): number;
   frameKeyCount(frame: number): number;
+  /** Acceptor: sets the shards whose requests the framer parks, and those whose requests it stops with LOCAL_BUSY. */
+  setReserved(low: number, high: number, busyLow: number, busyHigh: number, hasBusy: boolean): void;
+  /** Acceptor: like `frameResp`, for the request that came back with FRAMED_PARKED. Consumes no input. */
+  routeParked(connection: number, id: number, start: number): number;
   /** Allocates a part for a frame in the acceptor's memory. `flags` are BATCH_... Returns 0 if out of memory. */
   openPart(
     frame: number,

@@ -44,6 +44,16 @@ export class Blocking implements Borrower {
     return this.#hasLoan || this.#isSendScheduled;
   }
 
+  /** Whether waiters are about to be served. */
+  get hasReadyKeys(): boolean {
+    return this.#scheduler.hasReadyKeys;
+  }
+
+  /** Serves them before any other request, if their shards are idle. */
+  serveNow(): void {
+    if (this.hasReadyKeys && !this.#server.dispatcher.hasStaged) this.#server.lender.lendNow(this);
+  }
+
   /** Whether a request that has reached the acceptor must become a call. */
   concerns(command: Command): boolean {
     return blocks(command) || (feeds(command) && !this.keys.isEmpty && this.#server.replication() === undefined);

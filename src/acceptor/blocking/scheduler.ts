@@ -8,6 +8,7 @@
 import { Fifo } from '../../base/fifo.js';
 import { WAITS_FOR_STREAM } from '../../engine/layout/wait.js';
 import { type Answer, NO_REPLY } from '../handler.js';
+import type { ShardPort } from '../shards/shard-port.js';
 import { AGAIN, type AttemptParts, Attempts, type Outcome, WAIT } from './attempts.js';
 import type { Call, Place, WaitedKey } from './call.js';
 import { type SleeperParts, Sleepers } from './sleepers.js';
@@ -35,6 +36,7 @@ export class Scheduler {
   /** Calls that were admitted before, and go first. */
   readonly #resumed = new Fifo<Call>();
   readonly #ready = new Fifo<WaitedKey>();
+  readonly #passedOver = new Set<Call>();
   /** Calls whose reply can be sent. */
   readonly finished = new Fifo<Call>();
   /** The call that is responsible for the signals of the running attempt. */
@@ -63,6 +65,10 @@ export class Scheduler {
 
   get hasWork(): boolean {
     return this.#arrived.size + this.#resumed.size + this.#ready.size !== 0;
+  }
+
+  get hasReadyKeys(): boolean {
+    return this.#ready.size !== 0;
   }
 
   add(call: Call): void {
@@ -123,9 +129,31 @@ export class Scheduler {
     const busy = mayBeBusy ? this.#keys.of(call.frame).find(isBusy) : undefined;
     if (call.isWithdrawn) this.end(call, NO_REPLY);
     else if (call.isBlocked && this.#isSuspended(call)) this.#sleepers.sleep(call);
+    else if (!this.#isLent(call)) void this.#whenFree(call).then(() => this.add(call)).then(this.#onWork);
     else if (busy === undefined) this.#attempt(call, undefined);
     else if (busy.deferred === undefined) busy.deferred = [call];
     else busy.deferred.push(call);
+  }
+
+  /** False if a long unit kept one of its shards when the loan was requested, or keeps it now. */
+  #isLent({ frames }: Call): boolean {
+    const { lender, ports } = this.#server;
+    for (const { shard } of frames) if (!lender.has(ports[shard] as ShardPort)) return false;
+    return true;
+  }
+
+  #whenFree({ frames }: Call): Promise<void> {
+    return this.#server.dispatcher.reservations.whenFree(frames);
+  }
+
+  /** Passes over a waiter, which gets an attempt when its shards are free. Until then it can time out. */
+  async #passOver(call: Call): Promise<void> {
+    if (this.#passedOver.has(call)) return;
+    this.#passedOver.add(call);
+    await this.#whenFree(call);
+    this.#passedOver.delete(call);
+    if (call.state === 'ended') return;
+    for (let place = call.places; place !== undefined; place = place.sibling) this.#makeReady(place.key);
   }
 
   /** When this ends, all keys are signalled. */
@@ -159,6 +187,11 @@ export class Scheduler {
     if (place === undefined) return false;
     const { call, next } = place;
     if (Math.max(call.triedAfter, place.triedAfter) >= key.lastSignal || key.busyGroups?.has(call.group)) {
+      key.cursor = next;
+      return true;
+    }
+    if (call.state === 'asleep' && !this.#isLent(call)) {
+      void this.#passOver(call);
       key.cursor = next;
       return true;
     }

@@ -61,6 +61,8 @@ export class ShardPort implements ShardView {
   #backlog: Uint8Array[] = [];
   /** How often the shard has been emptied after a crash. */
   epoch = 0;
+  /** A long unit owns the shard, perhaps on another thread. */
+  isKept = false;
   /** Blobs that have been read and can be unpinned. */
   #readBlobs: number[] = [];
 
@@ -187,10 +189,17 @@ export class ShardPort implements ShardView {
     return batches;
   }
 
+  /** Keeps a borrowed shard until `giveBack`. */
+  keep(): void {
+    this.isKept = true;
+    this.ownership.keep();
+  }
+
   /** Returns a borrowed shard, and wakes its thread if work remains. */
   giveBack(): void {
     const { exports } = this.engine;
     const left = exports.suspendedBatches() !== 0 && exports.wantsRescan() !== 0;
+    this.isKept = false;
     this.ownership.release();
     if (left) this.wake();
   }
@@ -290,7 +299,7 @@ export class ShardPort implements ShardView {
 
   /** Whether committed batches are waiting while the shard's thread sleeps. */
   hasCommitted(): boolean {
-    return !this.committed.isEmpty && this.#bell.hasSleeper;
+    return !this.committed.isEmpty && this.#bell.hasSleeper && !this.isKept;
   }
 
   #flushBacklog(): void {
@@ -311,7 +320,7 @@ export class ShardPort implements ShardView {
   }
 
   wake(): void {
-    if (this.#bell.ring()) this.rings++;
+    if (!this.isKept && this.#bell.ring()) this.rings++;
   }
 
   /** Notes that the bytes a reply referred to have been read. */

@@ -15,6 +15,7 @@ import {
   FRAMED_BROKEN,
   FRAMED_FULL,
   FRAMED_LOCAL,
+  FRAMED_PARKED,
   FRAMED_REMOTE,
   LOCAL_SPREAD,
 } from '../../engine/layout/connection.js';
@@ -30,6 +31,7 @@ import { WritePool } from '../connection/write-pool.js';
 import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';
 import { LargeRequests } from './large-requests.js';
+import { ParkedRequests } from './parked-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
 import { UnitReplies } from './unit-replies.js';
 
@@ -69,6 +71,7 @@ export class Acceptor {
   readonly #commands: AcceptorCommands;
   readonly #requests: AcceptorRequests;
   readonly #large: LargeRequests;
+  readonly #parked: ParkedRequests;
   readonly #pendingInput: PendingInput;
   readonly #outputPause: () => number;
   readonly #onBroken: AcceptorOptions['onBroken'];
@@ -93,6 +96,7 @@ export class Acceptor {
     this.#commands = commands;
     this.#requests = new AcceptorRequests(engine, dispatcher, commands);
     this.#large = new LargeRequests(engine, this.records, dispatcher);
+    this.#parked = new ParkedRequests(dispatcher.reservations);
     this.#pendingInput = new PendingInput({
       readBuffer: this.readBuffer,
       frame: (connection, length) => this.#frame(connection, length),
@@ -164,6 +168,7 @@ export class Acceptor {
     connection.closed = true;
     connection.input = undefined;
     connection.output.abandon();
+    this.#parked.forget(connection);
     // Dispatch its staged requests now, or their replies would go to the next connection with this id.
     if (connection.staged !== 0) this.#dispatcher.turn();
     this.#forgetWhenDone(connection, connection.exchanges.length === 0 ? undefined : this.#abandon(connection));
@@ -240,7 +245,10 @@ export class Acceptor {
       const skipping = connection.skips !== 0;
       const { afterRequest } = connection;
       if (skipping) connection.muted = true;
-      const result = this.#frameSome(connection, record, at, end);
+      const wasParked = this.#parked.has(connection);
+      const result = wasParked
+        ? exports.routeParked(record, connection.id, at)
+        : this.#frameSome(connection, record, at, end);
       if (exports.touchedCount() !== 0) dispatcher.noteStaged(connection);
       if (result === FRAMED_ALL) return;
       at = exports.stoppedAt() >>> 0;
@@ -248,6 +256,12 @@ export class Acceptor {
         this.#endBroken(connection);
         return;
       }
+      if (result === FRAMED_PARKED) {
+        this.#pendingInput.keep(connection, at - start, length);
+        this.#parked.park(connection, exports.stoppedReason());
+        return;
+      }
+      if (wasParked) this.#parked.forget(connection);
       // Each branch dispatches the connection's staged requests first.
       if (result === FRAMED_LOCAL) this.#takeRequest(connection, at < end);
       else if (result === FRAMED_REMOTE)
@@ -256,7 +270,8 @@ export class Acceptor {
       if (skipping) this.#endSkip(connection);
       afterRequest?.();
       if (connection.closed) return;
-      if (this.#isLong(connection, result)) this.#yieldToOthers(connection);
+      // If it yielded after a parked request, a series of long scripts would let only one request pass between two.
+      if (!wasParked && this.#isLong(connection, result)) this.#yieldToOthers(connection);
       if (connection.isHeld || this.#mustPause(connection)) {
         this.#pendingInput.keep(connection, at - start, length);
         return;

@@ -17,6 +17,7 @@ import type { ShardPort } from '../shards/shard-port.js';
 import { AwaitedReplies } from './awaited-replies.js';
 import type { LogRoute } from './log-route.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
+import { Reservations } from './reservations.js';
 import { StagedExchanges } from './staged-exchanges.js';
 import { TurnVolume } from './turn-volume.js';
 
@@ -54,6 +55,7 @@ export class Dispatcher {
   /** The log lane, if there is a log. */
   log: LogRoute | undefined;
   readonly awaited: AwaitedReplies;
+  readonly reservations: Reservations;
   readonly #staged: StagedExchanges;
   readonly #volume = new TurnVolume();
   readonly #deliver: ReplyDelivery['deliver'];
@@ -80,6 +82,7 @@ export class Dispatcher {
       rung: this.turn,
       found: () => this.#schedule(),
     });
+    this.reservations = new Reservations(engine);
     this.#staged = new StagedExchanges(engine, ports.length, this.awaited);
     this.#deliver = new ReplyDelivery({ gatherer, volume: this.#volume, connection, onInternal }).deliver;
   }
@@ -90,6 +93,10 @@ export class Dispatcher {
     this.#volume.noteDue(count);
     if (changes && this.log !== undefined) connection.writes = true;
     this.#schedule();
+  }
+
+  get hasStaged(): boolean {
+    return this.#staged.count !== 0;
   }
 
   /** Ends the turn early if it has grown large. Called after each read is framed. */
@@ -288,6 +295,7 @@ export class Dispatcher {
 
   /** Tells a shard which blobs it can unpin. */
   #sendRead(port: ShardPort): void {
+    if (port.isKept) return;
     const blobs = port.takeRead();
     if (blobs.length !== 0) this.onRead?.(port, blobs);
   }

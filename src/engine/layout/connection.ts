@@ -69,6 +69,8 @@ export const FRAMED_LOCAL: u32 = 2;
 export const FRAMED_REMOTE: u32 = 3;
 /** A protocol error; the connection is closed. */
 export const FRAMED_BROKEN: u32 = 4;
+/** The request waits for the reserved shard in `stoppedReason`. Call `routeParked` before framing more. */
+export const FRAMED_PARKED: u32 = 7;
 
 /** Why a request came back with FRAMED_LOCAL. */
 export const LOCAL_COMMAND: u32 = 0;
@@ -95,3 +97,5 @@ export const BROKEN_QUOTES: u32 = 7;
 export const BROKEN_UNAUTHENTICATED_MULTIBULK: u32 = 8;
 export const BROKEN_UNAUTHENTICATED_BULK: u32 = 9;
 export const BROKEN_TOO_LARGE: u32 = 10;
+/** It needs a shard of an overdue script. */
+export const LOCAL_BUSY: u32 = 12;

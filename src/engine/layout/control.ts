@@ -55,6 +55,8 @@ export const OWNER_SHARD: u32 = 1;
 export const OWNER_ACCEPTOR: u32 = 2;
 /** The acceptor's, for longer than a turn. The shard's thread sleeps meanwhile, instead of waiting for this word. */
 export const OWNER_LENT: u32 = 3;
+/** Like OWNER_LENT, for a long unit. The shard's thread is woken at its end. */
+export const OWNER_KEPT: u32 = 4;
 
 export const ORDER_NONE: u32 = 0;
 /** Finish what is in the ring and return. */

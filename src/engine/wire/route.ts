@@ -12,8 +12,8 @@ import {
 } from "../layout/command";
 import {
   CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_READS_HERE, CONN_REDIRECTED,
-  CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_COMMAND, LOCAL_NO_AUTH,
-  LOCAL_PAUSED, LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
+  CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_BUSY, LOCAL_COMMAND,
+  LOCAL_NO_AUTH, LOCAL_PAUSED, LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
 } from "../layout/connection";
 import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
@@ -24,10 +24,11 @@ import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from
 import { showToMonitors } from "./monitor";
 import { gatherMessage } from "./publish";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
+import { checkReserved } from "./reserved";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
-import { FRAME_MAX, Framer, framer, stage } from "./staging";
+import { FRAME_MAX, framer, Framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
@@ -56,6 +57,10 @@ export function routeRequest(connection: usize): u32 {
   if (isForAcceptor(f, id, flags)) {
     if (gatherMessage(connection, id)) return FRAMED_ALL;
     return local(connection, id, argc - 1, (flags & COMMAND_LOCAL) != 0 ? LOCAL_COMMAND : LOCAL_PAUSED);
+  }
+  if (f.checksReserved) {
+    const result = checkReserved(connection, id, argc - 1);
+    if (result != FRAMED_ALL) return result == FRAMED_LOCAL ? local(connection, id, argc - 1, LOCAL_BUSY) : result;
   }
 
   const size = sealFrame(id, argc - 1);

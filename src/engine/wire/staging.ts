@@ -64,6 +64,11 @@ export class Framer {
   lastAllowed: u32;
   /** Not 0 while a client runs MONITOR. */
   isMonitored: u32;
+  /** wire/reserved.ts */
+  checksReserved: bool;
+  hasBusy: bool;
+  reserved: u64;
+  busy: u64;
   /** wire/connections.ts */
   records: u32;
   readBuffer: u32;

@@ -10,6 +10,7 @@ import type { Engine } from '../../../wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { Dispatcher } from '../../turn/dispatcher.js';
 import type { Pause } from '../../turn/log-route.js';
+import { ShardWaiter } from '../../turn/reservations.js';
 import type { InternalRequests } from '../internal-requests.js';
 import { LentCommand, type LentRequest, type Progress } from './lent-command.js';
 import { Loans } from './loans.js';
@@ -18,6 +19,8 @@ import { Loans } from './loans.js';
 const SLICE_MS = 0.15;
 /** Interval of loans while all commands wait for held keys. */
 const RETRY_MS = 1;
+
+const NONE: readonly never[] = [];
 
 interface Task {
   readonly command: LentCommand;
@@ -28,8 +31,8 @@ interface Task {
 export interface Borrower {
   /** Returns the shards that it needs. */
   beforeLoan(): readonly ShardPort[];
-  /** May call `run` for commands on those shards. */
-  useLoan(): void;
+  /** May call `run` for commands on `ports`. These lack the shards that long units keep. */
+  useLoan(ports: readonly ShardPort[]): void;
   afterLoan(): void;
 }
 
@@ -46,9 +49,11 @@ export class Lender {
   #hasLoan = false;
   /** A loan is requested or in use. */
   #isTaking = false;
-  /** It shares the next loan. */
-  #borrower: Borrower | undefined;
-  #isBorrowerRunning = false;
+  /** They share the next loan. */
+  #borrowers: Borrower[] = [];
+  /** The borrowers and the shards of the loan that borrowers are using now. */
+  #using: readonly Borrower[] = NONE;
+  #lent: readonly ShardPort[] = NONE;
   #retry: NodeJS.Timeout | undefined;
   /** Callers of `betweenWrites`. No write starts while there are any. */
   readonly #barriers: (() => void)[] = [];
@@ -66,7 +71,7 @@ export class Lender {
   /** Returns the command when it has ended. */
   run(request: LentRequest): LentCommand | Promise<LentCommand> {
     const command = new LentCommand(this.#engine, this.#dispatcher.ports, request, this.#notes);
-    if (this.#isBorrowerRunning) {
+    if (command.ports.every(this.has)) {
       if (this.#advance(command) === 'ended') return command;
     } else if (this.#loans.tryTake(command.ports)) {
       const progress = this.#advance(command);
@@ -79,27 +84,42 @@ export class Lender {
     });
   }
 
+  /** Whether a borrower may use the shard now. */
+  readonly has = (port: ShardPort): boolean => !port.isKept && this.#lent.includes(port);
+
   /** Returns false if one of the shards is busy. */
   lendNow(borrower: Borrower): boolean {
-    if (this.#isTaking) return false;
-    const ports = borrower.beforeLoan();
+    if (this.#isTaking || this.#using !== NONE) return false;
+    const ports = borrower.beforeLoan().filter((port) => !port.isKept);
     if (!this.#loans.tryTake(ports)) return false;
-    this.#runBorrower(borrower);
+    this.#runBorrowers([borrower], ports);
     this.#endLoan(ports);
     borrower.afterLoan();
     return true;
   }
 
-  /** There is only one borrower. */
   lendLater(borrower: Borrower): void {
-    this.#borrower = borrower;
+    if (!this.#borrowers.includes(borrower)) this.#borrowers.push(borrower);
     this.#schedule();
   }
 
-  #runBorrower(borrower: Borrower): void {
-    this.#isBorrowerRunning = true;
-    borrower.useLoan();
-    this.#isBorrowerRunning = false;
+  /** Gives a borrower of the current loan another turn, in the middle of another's. */
+  runAgain(borrower: Borrower): void {
+    if (!this.#using.includes(borrower)) return;
+    borrower.useLoan(this.#lent);
+    this.#passNotes();
+  }
+
+  #runBorrowers(borrowers: readonly Borrower[], ports: readonly ShardPort[]): void {
+    this.#using = borrowers;
+    this.#lent = ports;
+    for (const borrower of borrowers) {
+      // A borrower may report notes of its own, which must not overtake these.
+      this.#passNotes();
+      borrower.useLoan(ports);
+    }
+    this.#using = NONE;
+    this.#lent = NONE;
   }
 
   /**
@@ -118,48 +138,60 @@ export class Lender {
     setImmediate(this.#borrow);
   };
 
+  readonly #waiter: ShardWaiter = new ShardWaiter(() => {
+    this.#waiter.detours = 0;
+    this.#schedule();
+  });
+
   /** A command that arrives later needs a later loan: its client may have seen a write that this one precedes. */
   readonly #borrow = (): void => {
     // Waiting requests go first, and a shard with undelivered replies is not idle.
     this.#dispatcher.turn();
     const count = this.#tasks.length;
-    const borrower = this.#borrower;
-    const wanted = borrower?.beforeLoan() ?? [];
-    this.#borrower = undefined;
+    const borrowers = this.#borrowers;
+    const wanted = borrowers.map((borrower) => borrower.beforeLoan());
+    this.#borrowers = [];
     this.#isTaking = true;
     const ports = this.#dispatcher.ports.filter(
-      (port) => wanted.includes(port) || this.#tasks.some(({ command }) => command.ports.includes(port)),
+      (port) => wanted.some((some) => some.includes(port)) || this.#tasks.some(({ command }) => command.ports.includes(port)),
     );
-    void this.#loans.take(ports, () => this.#useLoan(ports, count, borrower));
+    void this.#loans.take(ports, (lent) => this.#useLoan(lent, count, borrowers));
   };
 
-  #useLoan(ports: readonly ShardPort[], count: number, borrower: Borrower | undefined): void {
+  #useLoan(ports: readonly ShardPort[], count: number, borrowers: readonly Borrower[]): void {
     const tasks = this.#tasks;
     for (const { engine } of ports) engine.exports.reviewParts();
-    let hasWorked = this.#runSlice(count);
-    if (borrower !== undefined) this.#runBorrower(borrower);
+    let hasWorked = this.#runSlice(count, ports);
+    this.#runBorrowers(borrowers, ports);
     this.#endLoan(ports);
     this.#isTaking = false;
-    borrower?.afterLoan();
+    for (const borrower of borrowers) borrower.afterLoan();
     if (this.#barriers.length !== 0 && !tasks.some(({ command }) => command.hasJob && command.request.writes)) {
       for (const send of this.#barriers.splice(0)) send();
       hasWorked = true;
     }
     this.#hasLoan = false;
-    if (tasks.length === 0 && this.#borrower === undefined) return;
-    if (hasWorked || tasks.length > count || this.#borrower !== undefined) this.#schedule();
-    else this.#retry = setTimeout(this.#schedule, RETRY_MS).unref();
+    if (tasks.length === 0 && this.#borrowers.length === 0) return;
+    if (hasWorked || tasks.length > count || this.#borrowers.length !== 0) this.#schedule();
+    else this.#retryLater();
+  }
+
+  #retryLater(): void {
+    const kept = this.#tasks.map(({ command }) => command.ports.find((port) => port.isKept));
+    if (kept.includes(undefined)) this.#retry = setTimeout(this.#schedule, RETRY_MS).unref();
+    else for (const port of kept) this.#dispatcher.reservations.wait((port as ShardPort).shard, this.#waiter);
   }
 
   /** Advances the first `count` commands as far as a slice allows. Returns false if all are blocked. */
-  #runSlice(count: number): boolean {
+  #runSlice(count: number, lent: readonly ShardPort[]): boolean {
     const tasks = this.#tasks;
     const until = performance.now() + SLICE_MS;
     let hasWorked = false;
     let visited = 0;
     while (visited < count && (!hasWorked || performance.now() < until)) {
       const task = tasks[visited++] as Task;
-      let progress = this.#advance(task.command);
+      const isLent = task.command.ports.every((port) => lent.includes(port));
+      let progress = isLent ? this.#advance(task.command) : 'blocked';
       hasWorked ||= progress !== 'blocked';
       while (progress === 'running' && performance.now() < until) progress = this.#advance(task.command);
       if (progress === 'ended') task.resolve(task.command);
@@ -222,7 +254,11 @@ export class Lender {
 
   #endLoan(ports: readonly ShardPort[]): void {
     this.#loans.giveBack(ports);
-    if (this.#notes.length !== 0) ports[0]?.onKeyNotes?.(this.#notes.splice(0));
+    this.#passNotes();
+  }
+
+  #passNotes(): void {
+    if (this.#notes.length !== 0) this.#dispatcher.ports[0]?.onKeyNotes?.(this.#notes.splice(0));
   }
 }
 

@@ -28,9 +28,10 @@ export class Loans {
     return true;
   }
 
-  /** Calls `use` when all the shards are lent. Only one call may be outstanding. */
-  async take(ports: readonly ShardPort[], use: () => void): Promise<void> {
+  /** Calls `use` when the shards are lent, except those that a long unit keeps. Only one call may be outstanding. */
+  async take(wanted: readonly ShardPort[], use: (ports: readonly ShardPort[]) => void): Promise<void> {
     for (;;) {
+      const ports = wanted.filter((port) => !port.isKept);
       const requests: Promise<unknown>[] = [];
       for (const port of ports) {
         if (this.#takesIdle && port.tryBorrow(true)) port.ownership.lend();
@@ -38,14 +39,15 @@ export class Loans {
       }
       if (requests.length !== 0) await Promise.all(requests);
       // A shard that failed or moved to a new memory meanwhile has been seized.
-      const lent = ports.filter(({ ownership }) => ownership.isLent);
-      if (lent.length === ports.length) return use();
+      const lent = ports.filter(({ ownership, isKept }) => ownership.isLent && !isKept);
+      if (lent.length === ports.length) return use(ports);
       this.giveBack(lent);
     }
   }
 
   giveBack(ports: readonly ShardPort[]): void {
     for (const port of ports) {
+      if (port.isKept) continue;
       const wasAwaited = port.ownership.isLent;
       port.giveBack();
       // Its thread may have been woken meanwhile, and gone back to sleep.

@@ -6,7 +6,8 @@ import { shardAmong } from "../../index/placement";
 import { FRAME_HASH, FRAME_HEADER, FRAME_INDEX } from "../../layout/batch";
 import { COMMAND_FLAGS } from "../../layout/command";
 import {
-  CONN_ARGC, CONN_COMMAND, CONN_FLAGS, CONN_RESTRICTED, FRAMED_ALL, LOCAL_COMMAND, LOCAL_PAUSED, LOCAL_REFUSED,
+  CONN_ARGC, CONN_COMMAND, CONN_FLAGS, CONN_RESTRICTED, FRAMED_ALL, FRAMED_LOCAL, LOCAL_BUSY, LOCAL_COMMAND,
+  LOCAL_PAUSED, LOCAL_REFUSED,
 } from "../../layout/connection";
 import { MC_MODE, MC_TEXT_OPTIONS } from "../../layout/memcached";
 import { commandEntry } from "../commands";
@@ -15,6 +16,7 @@ import { showToMonitors } from "../monitor";
 import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
+import { checkReserved } from "../reserved";
 import { mayRun } from "../rights";
 import { local, remote } from "../route";
 import { framer, stage } from "../staging";
@@ -56,6 +58,10 @@ export function routeMemcached(connection: usize): u32 {
   }
   const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
   if ((flags & f.paused) != 0) return local(connection, id, argc, LOCAL_PAUSED);
+  if (f.checksReserved) {
+    const result = checkReserved(connection, id, argc);
+    if (result != FRAMED_ALL) return result == FRAMED_LOCAL ? local(connection, id, argc, LOCAL_BUSY) : result;
+  }
   const size = sealFrame(id, argc);
   const fits = fitsBatch(connection, size);
   if (fits && isInHeap()) takeOutOfHeap(connection, size);

@@ -1,0 +1,142 @@
+/** One run of a unit: its shards, its session, and what it releases at its end. The objects are reused. */
+import { Abort } from '../../atomic/abort.js';
+import { recoverShard, Session } from '../../atomic/session.js';
+import type { SessionHost } from '../../atomic/types.js';
+import { ShardSet } from '../../base/shard-set.js';
+import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
+import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
+import type { KeyNote } from '../../message/notes.js';
+import type { Client } from '../clients/client.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { ShardPort } from '../shards/shard-port.js';
+import type { OwnedShards } from './owned-shards.js';
+
+export interface LoanParts extends RequestParts {
+  /** Called after a unit that has flushed. */
+  readonly onFlushed: (command: 'flushdb' | 'flushall') => void;
+}
+
+const NO_NOTES: readonly KeyNote[] = [];
+
+export class Loan implements SessionHost {
+  session: Session;
+  /** What the session has begun with. */
+  readonly settings = { connection: 0, flags: 0, database: 0, protocol: PROTOCOL_RESP2, nowMs: 0 };
+  /** The unit's shards, and those that it has used besides. After an abort, also the one that was missing. */
+  readonly shards = new ShardSet();
+  /** Called between the steps of a long command of a script. */
+  onStep: (() => void) | undefined;
+  readonly #server: LoanParts;
+  /** Undefined once the shards are kept: no others can be borrowed then. */
+  #owned: OwnedShards | undefined;
+  #notes = NO_NOTES;
+  #flushed: Session['flushed'];
+
+  constructor(server: LoanParts) {
+    this.#server = server;
+    this.session = this.#newSession();
+  }
+
+  #newSession(): Session {
+    const engines = this.#server.ports.map(({ engine }) => engine);
+    return new Session(engines, this);
+  }
+
+  get ports(): ShardPort[] {
+    return this.#server.ports.filter(({ shard }) => this.shards.has(shard));
+  }
+
+  /** A unit with scripts inside must not start then: it can neither tell its keys in advance nor be undone. */
+  get hasHeldKeys(): boolean {
+    return this.ports.some(({ engine }) => engine.exports.suspendedBatches() !== 0);
+  }
+
+  begin(owned: OwnedShards, shards: ShardSet, client: Client | undefined, isLogged: boolean, nowMs: number): void {
+    const { settings } = this;
+    const { records } = this.#server.acceptor;
+    const connection = client?.connection;
+    const flags = connection === undefined ? 0 : records.flags(connection);
+    this.#owned = owned;
+    this.shards.clear().addAll(shards);
+    settings.connection = connection?.id ?? 0;
+    settings.database = connection === undefined ? 0 : records.database(connection);
+    settings.protocol = connection === undefined ? PROTOCOL_RESP2 : records.protocol(connection);
+    settings.nowMs = nowMs;
+    settings.flags =
+      (isLogged ? BATCH_LOGGED : 0) |
+      ((flags & CONN_NO_TOUCH_FLAG) === 0 ? 0 : BATCH_NO_TOUCH) |
+      ((flags & CONN_TRACKED) === 0 ? 0 : BATCH_TRACK);
+    this.session.begin(settings);
+  }
+
+  acquire(shard: number): void {
+    if (this.shards.has(shard)) return;
+    if (this.#owned === undefined) throw new Error(`a unit has used shard ${shard} without asking for it`);
+    this.shards.add(shard);
+    if (!this.#owned.take(shard)) throw new Abort('shard');
+  }
+
+  anyShard(): number {
+    if (!this.shards.isEmpty) return this.shards.next(0);
+    return this.#server.ports.find((port) => !port.isKept)?.shard ?? 0;
+  }
+
+  held(): never {
+    throw new Abort('held');
+  }
+
+  step(): void {
+    this.onStep?.();
+  }
+
+  /** Keeps the shards beyond the current loan of the lender. */
+  keep(): void {
+    this.#owned = undefined;
+    for (const port of this.ports) port.keep();
+  }
+
+  /** Leaves the shards, so that another thread's session can use them. */
+  suspend(): void {
+    const { session, settings } = this;
+    settings.database = session.database;
+    settings.protocol = session.protocol;
+    const { flushed } = session;
+    this.defer(session.end(true), flushed);
+  }
+
+  resume(): void {
+    this.session.begin(this.settings);
+  }
+
+  /** Adds a session's results to those that `publish` passes on. */
+  defer(notes: readonly KeyNote[], flushed: Session['flushed']): void {
+    if (notes.length !== 0) this.#notes = this.#notes.length === 0 ? notes : this.#notes.concat(notes);
+    if (flushed !== undefined && this.#flushed !== 'flushall') this.#flushed = flushed;
+  }
+
+  /** After an unexpected error or a thread's death: rolls back, and empties a shard whose engine was interrupted. */
+  recover(error: Error): void {
+    for (const port of this.ports) {
+      const isOwned = this.#owned?.take(port.shard) ?? true;
+      if (!isOwned || recoverShard(port.engine)) continue;
+      this.#server.dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
+    }
+    this.session = this.#newSession();
+    this.resume();
+  }
+
+  end(): void {
+    const { flushed } = this.session;
+    this.defer(this.session.end(), flushed);
+  }
+
+  /** Passes on the unit's key events, invalidations and signals. */
+  publish(): void {
+    const notes = this.#notes;
+    const flushed = this.#flushed;
+    this.#notes = NO_NOTES;
+    this.#flushed = undefined;
+    if (notes.length !== 0) this.#server.ports[0]?.onKeyNotes?.(notes);
+    if (flushed !== undefined) this.#server.onFlushed(flushed);
+  }
+}

@@ -1,0 +1,89 @@
+/** Runs a unit once on shards that are owned, and keeps them for as long as it takes. */
+import { performance } from 'node:perf_hooks';
+import { commandId } from '../../commands/table.js';
+import type { BlockingParts } from '../blocking/blocking.js';
+import type { Environment } from '../environment.js';
+import { Loan, type LoanParts } from './loan.js';
+import type { OwnedShards } from './owned-shards.js';
+import { DONE, type Progress, type Unit } from './unit.js';
+
+export type RunParts = Environment & LoanParts & BlockingParts;
+
+const PING = commandId('ping');
+
+export class Runs {
+  readonly #server: RunParts;
+  #spare: Loan | undefined;
+  /** Milliseconds of synchronous runs. The caller resets it. */
+  spentMs = 0;
+
+  constructor(server: RunParts) {
+    this.#server = server;
+  }
+
+  /** With DONE, the unit has been ended. */
+  run(unit: Unit, owned: OwnedShards): Progress | Promise<Progress> {
+    const { logged } = unit;
+    const loan = this.#spare ?? new Loan(this.#server);
+    const since = performance.now();
+    this.#spare = undefined;
+    let progress: ReturnType<Unit['run']> = DONE;
+    let error: string | undefined;
+    try {
+      if (logged !== undefined) loan.session.sequence = logged.sequence;
+      loan.begin(owned, unit.shards, unit.client, logged !== undefined, logged?.timeMs ?? this.#server.now());
+      progress = unit.run(loan);
+    } catch (thrown) {
+      error = this.#fail(unit, loan, thrown);
+    }
+    const ms = performance.now() - since;
+    this.spentMs += ms;
+    if (typeof progress !== 'number') return this.#keep(unit, loan, progress, since);
+    this.#conclude(unit, loan, progress, error, ms);
+    this.#spare = loan;
+    return progress;
+  }
+
+  async #keep(unit: Unit, loan: Loan, run: Promise<Progress> | Promise<void>, since: number): Promise<Progress> {
+    const { dispatcher, blocking, internal } = this.#server;
+    let progress: Progress = DONE;
+    let error: string | undefined;
+    loan.keep();
+    dispatcher.reservations.add(loan);
+    try {
+      progress = (await run) ?? DONE;
+    } catch (thrown) {
+      error = this.#fail(unit, loan, thrown);
+    }
+    const { ports } = loan;
+    this.#conclude(unit, loan, progress, error, performance.now() - since);
+    for (const port of ports) port.giveBack();
+    dispatcher.reservations.remove(loan);
+    blocking.serveNow();
+    // A request in the ring gives the shard's thread a round for expiry and snapshots before the next long unit.
+    for (const { shard } of ports) void internal.call(shard, PING, []);
+    this.#spare ??= loan;
+    return progress;
+  }
+
+  #conclude(unit: Unit, loan: Loan, progress: Progress, error: string | undefined, ms: number): void {
+    loan.end();
+    if (progress === DONE) {
+      if (unit.logged !== undefined) unit.logged.sequence = loan.session.sequence;
+      unit.end(error, ms * 1000);
+    }
+    loan.publish();
+  }
+
+  /** Returns the error for the client. */
+  #fail(unit: Unit, loan: Loan, thrown: unknown): string {
+    const { log, dispatcher, ports } = this.#server;
+    const error = thrown instanceof Error ? thrown : new Error(JSON.stringify(thrown));
+    log.warning('a transaction or script has failed unexpectedly', { error: error.stack ?? error.message });
+    loan.recover(error);
+    // Other nodes may have applied it, so this one must stop.
+    const [port] = unit.logged === undefined ? [] : ports;
+    if (port !== undefined) dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
+    return `ERR internal error: ${error.message.split(/[\r\n]/, 1)[0]}`;
+  }
+}

@@ -1,0 +1,32 @@
+/** Holds the connections whose request waits for a reserved shard (reservations.ts). */
+import type { Connection } from '../connection/connection.js';
+import { type Reservations, ShardWaiter } from './reservations.js';
+
+const NOTHING = Buffer.alloc(0);
+
+export class ParkedRequests {
+  readonly #reservations: Reservations;
+  readonly #waiters = new Map<Connection, ShardWaiter>();
+
+  constructor(reservations: Reservations) {
+    this.#reservations = reservations;
+  }
+
+  has(connection: Connection): boolean {
+    return this.#waiters.size !== 0 && this.#waiters.has(connection);
+  }
+
+  park(connection: Connection, shard: number): void {
+    const waiter = this.#waiters.get(connection) ?? new ShardWaiter(() => connection.release());
+    this.#waiters.set(connection, waiter);
+    // Pending input, even if empty, is framed at the release and keeps a half-closed connection open.
+    connection.input ??= NOTHING;
+    connection.hold();
+    this.#reservations.wait(shard, waiter);
+  }
+
+  /** Call when the request has been routed, or the connection has closed. */
+  forget(connection: Connection): void {
+    this.#waiters.delete(connection);
+  }
+}
