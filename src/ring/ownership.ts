@@ -2,7 +2,15 @@
  * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
  * it works. The acceptor borrows it for a batch while the shard is idle.
  */
-import { OWNER, OWNER_ACCEPTOR, OWNER_KEPT, OWNER_LENT, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../engine/layout/control.js';
+import {
+  OWNER,
+  OWNER_ACCEPTOR,
+  OWNER_KEPT,
+  OWNER_LENT,
+  OWNER_NONE,
+  OWNER_SHARD,
+  OWNER_WANTED,
+} from '../engine/layout/control.js';
 
 /** Longest sleep of the shard's thread before it checks again whether the borrower has finished. */
 const RECHECK_MS = 5;

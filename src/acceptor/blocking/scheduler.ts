@@ -129,7 +129,10 @@ export class Scheduler {
     const busy = mayBeBusy ? this.#keys.of(call.frame).find(isBusy) : undefined;
     if (call.isWithdrawn) this.end(call, NO_REPLY);
     else if (call.isBlocked && this.#isSuspended(call)) this.#sleepers.sleep(call);
-    else if (!this.#isLent(call)) void this.#whenFree(call).then(() => this.add(call)).then(this.#onWork);
+    else if (!this.#isLent(call))
+      void this.#whenFree(call)
+        .then(() => this.add(call))
+        .then(this.#onWork);
     else if (busy === undefined) this.#attempt(call, undefined);
     else if (busy.deferred === undefined) busy.deferred = [call];
     else busy.deferred.push(call);

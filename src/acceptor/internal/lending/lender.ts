@@ -153,7 +153,8 @@ export class Lender {
     this.#borrowers = [];
     this.#isTaking = true;
     const ports = this.#dispatcher.ports.filter(
-      (port) => wanted.some((some) => some.includes(port)) || this.#tasks.some(({ command }) => command.ports.includes(port)),
+      (port) =>
+        wanted.some((some) => some.includes(port)) || this.#tasks.some(({ command }) => command.ports.includes(port)),
     );
     void this.#loans.take(ports, (lent) => this.#useLoan(lent, count, borrowers));
   };

@@ -1,0 +1,28 @@
+/** What callers give to the ladder (ladder.ts), and what they get back. */
+import type { Failure } from '../../message/value.js';
+import type { ScriptHost, ScriptResult, ScriptRun } from '../../script/run.js';
+import type { Client } from '../clients/client.js';
+import type { Logged } from './unit.js';
+
+/** A probe was stopped before its first write. */
+export const WANTS_WRITE = Symbol('wants to write');
+
+/** Without a result, the script has left no trace. A Failure is BUSY, a kill or a limit. */
+export type ScriptOutcome = ScriptResult | Failure | typeof WANTS_WRITE;
+
+export interface ScriptTask {
+  readonly client: Client | undefined;
+  readonly run: ScriptRun;
+  readonly logged?: Logged | undefined;
+  /** Deterministic limits, in place of `script-max-memory`: `bytes` counts garbage too. */
+  readonly limits?: { readonly steps: number; readonly bytes: number } | undefined;
+  readonly isProbe?: boolean;
+  /** Called on the main thread, wherever the script runs, and again in each rerun. */
+  readonly ask: ScriptHost['ask'];
+}
+
+/** A script that is a unit of its own. */
+export interface ScriptRequest extends ScriptTask {
+  /** Called once, perhaps before `submit` returns. */
+  done(outcome: ScriptOutcome, micros: number): void;
+}
