@@ -1,4 +1,6 @@
 /** Lua 5.1, compiled to JavaScript: what a host uses (docs/lua.md). Libraries import from runtime/ directly. */
+export { baseLibrary, tostring } from './base/library.js';
+export { type Chunk, compile, type DebugHook } from './compile.js';
 export { index } from './runtime/access.js';
 export * from './runtime/arguments.js';
 export { call, protectedCall } from './runtime/calls.js';
@@ -10,3 +12,4 @@ export type { Realm } from './runtime/state.js';
 export { type LuaFunction, type LuaResults, LuaTable, type LuaValue } from './runtime/table.js';
 export * from './runtime/values.js';
 export { watch } from './runtime/watch.js';
+export { LuaSyntaxError } from './syntax/source.js';

@@ -1,25 +1,24 @@
 /** Lua's operators on any values. Compiled code does arithmetic on numbers and compares them by itself. */
-import { numberToString } from '../number/format.js';
+import { pow } from '../number/exponential.js';
 import { callNested, enterNative, locate, typeError } from './calls.js';
 import { allocateString, raise, STRING_BYTES } from './errors.js';
 import { siteAt, stack } from './frames.js';
 import { allocate, step } from './meter.js';
 import { LuaTable, type LuaValue } from './table.js';
-import { first, isTruthy, metamethod, toNumber, typeName } from './values.js';
+import { first, isTruthy, metamethod, numberText, toNumber, typeName } from './values.js';
 
-export const pow = Math.pow;
-
-export function modulo(a: number, b: number): number {
-  return a - Math.floor(a / b) * b;
+export function power(a: number, b: number): number {
+  step(8);
+  return pow(a, b);
 }
 
-export const ARITHMETIC = {
+const ARITHMETIC = {
   __add: (a: number, b: number): number => a + b,
   __sub: (a: number, b: number): number => a - b,
   __mul: (a: number, b: number): number => a * b,
   __div: (a: number, b: number): number => a / b,
-  __mod: modulo,
-  __pow: pow,
+  __mod: (a: number, b: number): number => a - Math.floor(a / b) * b,
+  __pow: power,
   __unm: (a: number): number => -a,
 };
 
@@ -40,12 +39,21 @@ function binaryMetamethod(event: string, action: string, a: LuaValue, b: LuaValu
   return blameFirst ? typeError(action, a, site?.first) : typeError(action, b, site?.second);
 }
 
+const MAX_ROPE_LENGTH = 1024;
+const sink = new Uint8Array(1);
+
+/** Makes V8 copy a long string now, when it is charged, so that a host that measures the heap sees it. */
+function flat(text: string): string {
+  if (text.length > MAX_ROPE_LENGTH) sink[0] = text.charCodeAt(0);
+  return text;
+}
+
 export function concat(a: LuaValue, b: LuaValue, depth: number, site: number): LuaValue {
-  const x = typeof a === 'number' ? numberToString(a) : a;
-  const y = typeof b === 'number' ? numberToString(b) : b;
+  const x = typeof a === 'number' ? numberText(a) : a;
+  const y = typeof b === 'number' ? numberText(b) : b;
   if (typeof x === 'string' && typeof y === 'string') {
     allocateString(x.length + y.length);
-    return x + y;
+    return flat(x + y);
   }
   locate(depth, site);
   return binaryMetamethod('__concat', 'concatenate', a, b, typeof x !== 'string');
@@ -56,7 +64,7 @@ export function concat(a: LuaValue, b: LuaValue, depth: number, site: number): L
  * the whole by `settle` when the variable is next read.
  */
 export function append(a: LuaValue, b: LuaValue, depth: number, site: number): LuaValue {
-  const y = typeof b === 'number' ? numberToString(b) : b;
+  const y = typeof b === 'number' ? numberText(b) : b;
   if (typeof a !== 'string' || typeof y !== 'string' || a.length + y.length > 2 ** 28) {
     return concat(settle(a), b, depth, site);
   }
@@ -65,8 +73,9 @@ export function append(a: LuaValue, b: LuaValue, depth: number, site: number): L
 }
 
 export function settle(value: LuaValue): LuaValue {
-  if (typeof value === 'string') allocate(value.length);
-  return value;
+  if (typeof value !== 'string') return value;
+  allocate(value.length);
+  return flat(value);
 }
 
 export function lengthOf(value: LuaValue, depth: number, site: number): LuaValue {

@@ -1,5 +1,5 @@
 /** What belongs to the current run. One thread has one run at a time. */
-import { LuaTable, type LuaOpaque } from './table.js';
+import { type LuaOpaque, LuaTable } from './table.js';
 
 /** What a program can reach. Runs can share a realm if its tables are read-only. */
 export interface Realm {

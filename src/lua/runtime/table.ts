@@ -45,13 +45,13 @@ export class LuaTable {
   /** While this is 0, a value other than nil in `array` or `values` may be replaced in place by another such. */
   declare guard: number;
   /** The capacity that the array part would have in Lua. No key from 1 to this is in the hash part. */
-  private declare arraySize: number;
+  declare private arraySize: number;
   /** The number of nils in `array`. */
-  private declare holes: number;
+  declare private holes: number;
   /** The capacity of the hash part, or -1 while `keys` is shared with other tables. */
-  private declare hashSize: number;
-  private declare hashHasIndex: boolean;
-  private declare slots: Map<LuaValue, number> | undefined;
+  declare private hashSize: number;
+  declare private hashHasIndex: boolean;
+  declare private slots: Map<LuaValue, number> | undefined;
 
   /** Takes over `array` and `values`. `keys` are distinct strings; it is never changed, so tables can share it. */
   constructor(array: LuaValue[] = EMPTY, keys: LuaValue[] = EMPTY, values: LuaValue[] = EMPTY) {

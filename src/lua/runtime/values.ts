@@ -11,6 +11,7 @@ export const NONE: LuaValue[] = [];
 /** The most values that a native function returns. */
 export const MAX_RESULTS = 8000;
 
+/** Userdata of this class itself stands for the null pointer, as cjson.null does. */
 export class LuaUserdata implements LuaOpaque {
   readonly type = 'userdata';
   metatable: LuaTable | undefined;
@@ -18,6 +19,11 @@ export class LuaUserdata implements LuaOpaque {
 
 export function first(results: LuaResults): LuaValue {
   return Array.isArray(results) ? results[0] : results;
+}
+
+/** The result at a position above 0. */
+export function nth(results: LuaResults, position: number): LuaValue {
+  return Array.isArray(results) ? results[position] : undefined;
 }
 
 export function all(results: LuaResults): LuaValue[] {
@@ -41,10 +47,15 @@ export function toNumber(value: LuaValue): number | undefined {
   return stringToNumber(value);
 }
 
+export function numberText(value: number): string {
+  step(Number.isInteger(value) && Math.abs(value) < 1e14 ? 2 : 30);
+  return numberToString(value);
+}
+
 /** A string, or a number as text. */
 export function toText(value: LuaValue): string | undefined {
   if (typeof value === 'string') return value;
-  return typeof value === 'number' ? numberToString(value) : undefined;
+  return typeof value === 'number' ? numberText(value) : undefined;
 }
 
 export function metatableOf(value: LuaValue): LuaTable | undefined {

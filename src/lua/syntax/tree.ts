@@ -5,14 +5,13 @@ export interface Variable {
   /** The number of its function's variables that were in scope at its declaration. */
   readonly slot: number;
   readonly owner: FunctionBody;
+  isUsed: boolean;
   /** Whether an inner function uses it. */
   isCaptured: boolean;
   /** Whether it is assigned after its declaration. */
   isAssigned: boolean;
   /** Whether there is a statement `v = v .. x`. */
   isAppended: boolean;
-  /** Every value that it is given; undefined for one that is not a single expression. None for a loop counter. */
-  readonly sources: (Expression | undefined)[];
 }
 
 export interface FunctionBody {
@@ -25,6 +24,8 @@ export interface FunctionBody {
   arg: Variable | undefined;
   usesVarargs: boolean;
   hasCalls: boolean;
+  /** What a call costs. */
+  steps: number;
   block: Statement[];
 }
 
@@ -51,7 +52,7 @@ export type Expression =
   | { kind: 'unary'; operator: '-' | '#' | 'not'; operand: Expression; line: number }
   | { kind: 'binary'; operator: BinaryOperator; left: Expression; right: Expression; line: number };
 
-export interface Method {
+interface Method {
   readonly name: string;
   readonly line: number;
 }
@@ -64,6 +65,12 @@ export interface Branch {
   readonly block: Statement[];
 }
 
+export interface Loop {
+  readonly block: Statement[];
+  /** What an iteration costs. */
+  readonly steps: number;
+}
+
 export type Statement = { startLine: number } & (
   | { kind: 'local'; variables: Variable[]; values: Expression[] }
   | { kind: 'local function'; variable: Variable; body: FunctionBody }
@@ -71,10 +78,10 @@ export type Statement = { startLine: number } & (
   | { kind: 'call'; call: ExpressionOf<'call'> }
   | { kind: 'do'; block: Statement[] }
   | { kind: 'if'; branches: Branch[]; otherwise: Statement[] }
-  | { kind: 'while'; condition: Expression; block: Statement[] }
-  | { kind: 'repeat'; block: Statement[]; condition: Expression }
-  | { kind: 'for'; variable: Variable; bounds: [Expression, Expression, Expression]; block: Statement[]; line: number }
-  | { kind: 'for in'; variables: Variable[]; values: Expression[]; block: Statement[]; line: number }
+  | { kind: 'while'; condition: Expression; loop: Loop }
+  | { kind: 'repeat'; loop: Loop; condition: Expression }
+  | { kind: 'for'; variable: Variable; bounds: [Expression, Expression, Expression]; loop: Loop; line: number }
+  | { kind: 'for in'; variables: Variable[]; values: Expression[]; loop: Loop; line: number }
   | { kind: 'return'; values: Expression[] }
   | { kind: 'break' }
 );
@@ -83,7 +90,6 @@ export type StatementOf<Kind extends Statement['kind']> = Extract<Statement, { k
 
 export interface Program {
   readonly main: FunctionBody;
-  readonly variables: readonly Variable[];
   readonly globals: ReadonlySet<string>;
 }
 
@@ -92,8 +98,11 @@ export function isMultiple(expression: Expression | undefined): boolean {
   return expression?.kind === 'call' || expression?.kind === 'varargs';
 }
 
-/** Whether assigning `value` to `variable` has the form `v = v .. x`. */
-export function isAppend(variable: Variable, value: Expression | undefined): boolean {
-  if (value?.kind !== 'binary' || value.operator !== '..') return false;
-  return value.left.kind === 'variable' && value.left.variable === variable;
+/** The `v .. x` of a statement `v = v .. x`. */
+export function appendOf(targets: Target[], values: Expression[]): ExpressionOf<'binary'> | undefined {
+  const target = targets[0];
+  const value = values[0];
+  if (targets.length > 1 || values.length > 1 || target?.kind !== 'variable') return undefined;
+  if (value?.kind !== 'binary' || value.operator !== '..') return undefined;
+  return value.left.kind === 'variable' && value.left.variable === target.variable ? value : undefined;
 }

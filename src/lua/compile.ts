@@ -1,0 +1,51 @@
+/** Turns Lua source into a JavaScript function. */
+import { ChunkData } from './codegen/chunk-data.js';
+import { generate } from './codegen/functions.js';
+import { SUPPORT } from './codegen/support.js';
+import type { Code } from './runtime/frames.js';
+import type { LuaFunction, LuaValue } from './runtime/table.js';
+import { parse } from './syntax/parser.js';
+import { shortSourceOf } from './syntax/source.js';
+
+/** Runs before each statement, and may throw or call Lua. `variables` lists the upvalues, then the locals in scope. */
+export type DebugHook = (line: number, depth: number, variables: () => [string, LuaValue][]) => void;
+
+export interface CompileOptions {
+  /** Assignments to upvalues that were created while `watch.loading` was set will set `watch.changed`. */
+  readonly watched?: boolean;
+  /** Supports coroutines and environments even if the chunk names no global that leads to them. */
+  readonly dynamic?: boolean;
+  readonly debug?: DebugHook | undefined;
+}
+
+/** Compiled code. It holds no state, so any number of runs can use it. */
+export interface Chunk {
+  /** The main function for the current run. */
+  load(): LuaFunction;
+}
+
+/** A script that names none of these cannot reach a coroutine or an environment. */
+const DYNAMIC_GLOBALS = ['coroutine', 'getfenv', 'setfenv', 'load', 'loadstring', '_G'];
+
+const PARAMETERS = `c,K,debug,${Object.keys(SUPPORT)}`;
+
+/** `source` is a byte string, `chunkName` such as `@user_script`. Throws a LuaSyntaxError. Charges nothing. */
+export function compile(source: string, chunkName: string, options: CompileOptions = {}): Chunk {
+  const { main, globals } = parse(source, chunkName);
+  const isDynamic = options.dynamic === true || DYNAMIC_GLOBALS.some((name) => globals.has(name));
+  const data = new ChunkData({
+    isDynamic,
+    isWatched: options.watched === true,
+    isDebugged: options.debug !== undefined,
+  });
+  const creation = generate(data, main);
+  // The parentheses make V8 compile the function at once instead of parsing it twice.
+  const loader = isDynamic ? `return()=>${creation}` : `const main=(${creation});return()=>main`;
+  const link = new Function(PARAMETERS, `"use strict";${data.prologue}${loader}`);
+  const code: Code = { source: chunkName, shortSource: shortSourceOf(chunkName, 60), sites: data.sites };
+  return { load: link(code, data.constants, options.debug && adapt(options.debug), ...Object.values(SUPPORT)) };
+}
+
+function adapt(hook: DebugHook): (line: number, depth: number, names: string[], values: LuaValue[]) => void {
+  return (line, depth, names, values) => hook(line, depth, () => names.map((name, i) => [name, values[i]]));
+}
