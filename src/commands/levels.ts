@@ -29,3 +29,11 @@ export function levelOfCommand(id: number): number {
 export function supportedLevel({ maxFeatureLevel }: { readonly maxFeatureLevel: number }): number {
   return Math.min(maxFeatureLevel || NEWEST_LEVEL, NEWEST_LEVEL);
 }
+
+/** The error for something that needs a higher level than the one in effect. */
+export function levelRefusal(what: string, needed: number, level: number): string {
+  return (
+    `FEATURELEVEL ${what} needs feature level ${needed}, ` +
+    `but level ${level} is in effect: upgrade all nodes, and raise max-feature-level where it is set`
+  );
+}

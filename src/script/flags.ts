@@ -5,6 +5,8 @@ export const ALLOW_OOM = 2;
 export const NO_CLUSTER = 8;
 /** A script without a shebang line declares nothing, so its commands are checked only as it calls them. */
 export const UNDECLARED = 32;
+/** For SCRIPT LOAD: the run ends after compiling. */
+export const COMPILE_ONLY = 64;
 
 /** In the order in which FUNCTION LIST shows them. */
 export const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([

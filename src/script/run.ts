@@ -19,16 +19,19 @@ export interface ScriptUser {
   readonly selectors: readonly string[];
 }
 
-/** The state of the server that affects a run. Most runs share one such object. */
+/** The state of the server that affects a run. */
 export interface Conditions {
   /** The feature level in effect. */
   readonly level: number;
-  /** The error for writes, if they are refused (MISCONF, MOVED). */
+  /** The error for writes, if they are refused (MISCONF). */
   readonly writeRefusal: string | undefined;
   /** Out of memory: the script's first write must not be one that needs memory. */
   readonly isFull: boolean;
   /** The number of databases that SELECT accepts. */
   readonly databases: number;
+  readonly hasLog: boolean;
+  /** Scripts may call DEBUG PROTOCOL, for tests of the conversions. */
+  readonly allowsDebug: boolean;
 }
 
 /** Everything besides the data, the time and the host's answers that decides what a script does. */
@@ -77,11 +80,14 @@ export type Effect =
 
 /** A script's error reply. */
 export interface ScriptFailure {
+  /** Shortened if long. */
   readonly text: string;
   /** It came from a command, so the error statistics have it already. */
   readonly isCounted: boolean;
-  /** The line at which the error was raised; 0 if it was returned. */
-  readonly line: number;
+  /** The source does not compile. */
+  readonly isInvalid: boolean;
+  /** The text of the line that raised the error, if one did. */
+  readonly sourceLine: string | undefined;
 }
 
 /** The result of a run that was not aborted. Its writes stay, also after a failure. */
@@ -98,10 +104,10 @@ export interface ScriptHost {
   ask(command: Command, args: readonly string[], protocol: number): string;
   /** Called before the run's first write. */
   beforeWrite?(): void;
-  /** Called before each permitted command. Returns an error to refuse it. */
-  refusal?(command: Command, args: readonly string[]): string | undefined;
-  /** If not 0, the elements of the command's reply are sorted, in groups of this many. */
-  sortsBy?(command: Command): number;
+  /** Called before a command in deeply nested functions, where a small stack could overflow inside the engine. */
+  beforeDeepCall?(): void;
+  /** Called before this thread compiles a source of this length, which counts no steps. */
+  beforeCompile?(bytes: number): void;
 }
 
 /** Checks a call against a user's rules (acceptor/acl/script-user.ts). */

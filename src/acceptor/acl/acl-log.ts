@@ -6,7 +6,11 @@ const SEARCH_DEPTH = 10;
 /** Maximum gap between denials that share an entry, as in Redis. */
 const SAME_WITHIN_MS = 60_000;
 
+/** Where a denied command came from, if not directly from the client. */
+export type AclContext = 'lua' | 'multi';
+
 export interface AclEvent extends Refusal {
+  readonly context?: AclContext | undefined;
   /** A latin1 string. After a failed login it may not name an existing user. */
   readonly username: string;
   /** A line of CLIENT LIST. */
@@ -61,6 +65,7 @@ export class AclLog {
 function isSame(entry: AclLogEntry, event: AclEvent, now: number): boolean {
   return (
     entry.reason === event.reason &&
+    entry.context === event.context &&
     entry.object === event.object &&
     entry.username === event.username &&
     now - entry.updated <= SAME_WITHIN_MS

@@ -117,3 +117,7 @@ export function refusalText(user: User, { reason, object }: Refusal, inDetail: b
     ? `User ${user.name} has no permissions to access the '${object}' ${reason}`
     : `No permissions to access a ${reason}`;
 }
+
+export function sortDenied(option: string): string {
+  return `ERR ${option} option of SORT denied due to insufficient ACL permissions.`;
+}

@@ -264,6 +264,11 @@ export class Selector {
     return this.allChannels ? '&*' : [...this.#channels].map((pattern) => `&${pattern}`).join(' ');
   }
 
+  /** Like `describe`, for a reader that does not know which commands are disabled. */
+  describeWithDisabled(): string {
+    return [this.describe(), ...this.#disabled.map(({ name }) => `-${name}`)].join(' ');
+  }
+
   describe(): string {
     const channels = this.allChannels ? '&*' : `resetchannels ${this.describeChannels()}`.trimEnd();
     return [this.describeKeys(), channels, this.describeCommands()].filter((part) => part !== '').join(' ');

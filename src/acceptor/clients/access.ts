@@ -7,8 +7,8 @@ import type { Word } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
-import type { AclLog } from '../acl/acl-log.js';
-import { type Refusal, refusalInSteps, refusalOf, refusalText } from '../acl/check.js';
+import type { AclContext, AclLog } from '../acl/acl-log.js';
+import { type Refusal, refusalInSteps, refusalOf, refusalText, sortDenied } from '../acl/check.js';
 import { textOf } from '../acl/latin1.js';
 import { encodeRights } from '../acl/rights.js';
 import type { User } from '../acl/user.js';
@@ -142,16 +142,22 @@ export class Access {
    * Returns an error, and records it in ACL LOG, if the connection's user may not run the command. `args` excludes the
    * command name. Other protocols pass the equivalent command: an HTTP publish passes `publish` and the channel.
    */
-  refusal(connection: Connection, command: Command, args: readonly Word[]): Failure | undefined {
+  refusal(connection: Connection, command: Command, args: readonly Word[], context?: AclContext): Failure | undefined {
     const { user } = connection;
-    return user === undefined ? undefined : this.refusalTo(user, command, args, () => this.#describe(connection));
+    return user && this.refusalTo(user, command, args, () => this.#describe(connection), context);
   }
 
   /** Like `refusal`, for a user without a connection. */
-  refusalTo(user: User, command: Command, args: readonly Word[], client: () => string): Failure | undefined {
+  refusalTo(
+    user: User,
+    command: Command,
+    args: readonly Word[],
+    client: () => string,
+    context?: AclContext,
+  ): Failure | undefined {
     if (user.isUnrestricted) return undefined;
     const refusal = refusalOf(user, command, args);
-    return refusal === undefined ? undefined : this.#refuse(user, command, refusal, client);
+    return refusal === undefined ? undefined : this.#refuse(user, command, refusal, client, context);
   }
 
   /** Like `refusal`, for any number of arguments. The caller must drop the request if the connection has closed. */
@@ -163,17 +169,16 @@ export class Access {
     return this.#refuse(user, command, refusal, () => this.#describe(connection));
   }
 
-  #refuse(user: User, command: Command, refusal: Refusal, client: () => string): Failure {
+  #refuse(user: User, command: Command, refusal: Refusal, client: () => string, context?: AclContext): Failure {
     const off = this.users.disabledName(command);
     if (off !== undefined) return new Failure(`ERR unknown command '${off}': it is off (rename-command)`);
-    this.#note(user, refusal, client());
-    if (refusal.option !== undefined) {
-      return new Failure(`ERR ${refusal.option} option of SORT denied due to insufficient ACL permissions.`);
-    }
+    this.log.add({ ...refusal, context, username: user.name, clientInfo: client() });
+    if (refusal.option !== undefined) return new Failure(sortDenied(refusal.option));
     return new Failure(`NOPERM ${textOf(refusalText(user, refusal, false))}`);
   }
 
-  #note(user: User, refusal: Refusal, clientInfo: string): void {
-    this.log.add({ ...refusal, username: user.name, clientInfo });
+  noteScriptDenial(connection: Connection, username: string, { reason, object }: Refusal): void {
+    const clientInfo = connection.closed ? '' : this.#describe(connection);
+    this.log.add({ reason, object, context: 'lua', username, clientInfo });
   }
 }

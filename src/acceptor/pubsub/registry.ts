@@ -48,6 +48,8 @@ export interface PubSub {
   names(kind: TopicKind): IterableIterator<Name>;
   count(kind: TopicKind): number;
   subscribersOf(kind: TopicKind, name: Name): number;
+  /** What `publish` would return. */
+  receiversOf(channel: Name): number;
 }
 
 export class PubSubRegistry implements PubSub {
@@ -120,6 +122,13 @@ export class PubSubRegistry implements PubSub {
 
   count(kind: TopicKind): number {
     return this.#topics[kind].size;
+  }
+
+  receiversOf(channel: Name): number {
+    const patterns = this.#topics.pattern;
+    const matching = (topic: number, pattern: Name) =>
+      matchesGlob(pattern, channel) ? patterns.subscribers(topic) : 0;
+    return this.subscribersOf('channel', channel) + patterns.sum(matching, channel);
   }
 
   subscribersOf(kind: TopicKind, name: Name): number {

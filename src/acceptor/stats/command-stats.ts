@@ -26,6 +26,9 @@ export interface CommandMetrics {
   readonly histogram: number[];
 }
 
+/** Scripts can invent error codes. Beyond this many, new ones count as ERR. */
+const ERROR_CODES_MAX = 128;
+
 type MetricsByName = Map<string, CommandMetrics>;
 
 function none(): CommandMetrics {
@@ -64,8 +67,8 @@ export class CommandStats {
   }
 
   /** Counts a command that was refused before it began. */
-  noteRejected(command: Command): void {
-    this.#ownMetrics(command).rejected++;
+  noteRejected(command: Command, times = 1): void {
+    this.#ownMetrics(command).rejected += times;
   }
 
   /** Like `noteRejected`, and also counts the error reply. */
@@ -84,8 +87,9 @@ export class CommandStats {
   }
 
   /** Counts an error reply of the acceptor. */
-  noteError(text: string): void {
-    count(this.#errors, errorCode(text), 1);
+  noteError(text: string, times = 1): void {
+    const code = errorCode(text);
+    count(this.#errors, this.#errors.size < ERROR_CODES_MAX || this.#errors.has(code) ? code : 'ERR', times);
   }
 
   #ownMetrics({ name }: Command): CommandMetrics {
@@ -116,6 +120,7 @@ export class CommandStats {
 
   reset(): void {
     this.#metricsBefore = this.#sum();
+    this.#errors.clear();
     this.#errorsBefore = this.#sumErrors();
     if (this.#untrackedSince !== undefined) this.#untrackedSince = this.#sum();
   }
@@ -235,7 +240,7 @@ export function isRefusal(error: string): boolean {
   return /^(?:CLUSTERDOWN|LOADING|MISCONF|OOM|TRYAGAIN) /.test(error);
 }
 
-/** Returns the first word of an error, such as `WRONGTYPE`. */
+/** Returns the first word of an error, such as `WRONGTYPE`, if it can be part of an INFO field's name. */
 function errorCode(text: string): string {
-  return /^\S*/.exec(text)?.[0] ?? 'ERR';
+  return /^[!-~]{1,31}(?= )/.exec(text)?.[0].replace(/[#:]/g, '_') ?? 'ERR';
 }

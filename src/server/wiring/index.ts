@@ -12,6 +12,7 @@ import { HANDLERS } from '../../acceptor/commands/index.js';
 import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
 import { CommandRouter } from '../../acceptor/commands/router.js';
+import { ScriptAnswers } from '../../acceptor/commands/scripts/ask.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
@@ -22,6 +23,7 @@ import type { Replication } from '../../acceptor/replicated/replication.js';
 import { Gate } from '../../acceptor/scheduling/gate.js';
 import { LongChanges } from '../../acceptor/scheduling/long-changes.js';
 import { Slices } from '../../acceptor/scheduling/slices.js';
+import { Scripts } from '../../acceptor/scripts/scripts.js';
 import type { Traffic, UdpCounts } from '../../acceptor/stats/counters.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
 import { Tls } from '../../acceptor/tls/tls.js';
@@ -113,6 +115,10 @@ export function wire(options: WiringOptions): Wiring {
     replication,
     cluster,
     redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
+    scripts: new Scripts(
+      { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, replication },
+      { ask: (...question) => answers.ask(...question), findFunction: () => undefined },
+    ),
     tls: new Tls(environment),
     saves: snapshots.saves,
     loads: snapshots.loads,
@@ -121,6 +127,7 @@ export function wire(options: WiringOptions): Wiring {
   };
 
   const router = new CommandRouter(parts, HANDLERS, spread);
+  const answers = new ScriptAnswers(parts, HANDLERS);
   const memcached = new MemcachedCommands(parts, options.udpCounts);
   const noteSlow = slowCommands({
     ...environment,

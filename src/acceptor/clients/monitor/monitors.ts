@@ -15,6 +15,7 @@ import { lineHead, MonitorLines } from './lines.js';
 import { MEMCACHED_HEAD, memcachedWords } from './memcached-words.js';
 
 type Words = readonly (string | Uint8Array)[];
+type Source = Connection | 'lua';
 
 export class Monitors {
   readonly #acceptor: Acceptor;
@@ -23,7 +24,7 @@ export class Monitors {
   readonly #monitors = new Set<Client>();
   readonly #lines = new MonitorLines();
   /** The start of the last line. Consecutive requests of one connection in one turn share it, and so their time. */
-  #head: { readonly connection: Connection; readonly database: number; readonly bytes: Buffer } | undefined;
+  #head: { readonly source: Source; readonly database: number; readonly bytes: Buffer } | undefined;
 
   constructor(acceptor: Acceptor, clients: Clients, wallClock: () => number) {
     this.#acceptor = acceptor;
@@ -76,6 +77,12 @@ export class Monitors {
     this.#end(this.#add(words));
   }
 
+  showScriptCall(database: number, words: Words): void {
+    if (!this.isActive) return;
+    this.#beginLine('lua', database);
+    this.#end(this.#add(words));
+  }
+
   /** Shows a memcached request on a key. */
   showMemcached(connection: Connection, command: Command, [key, options, ...rest]: readonly Uint8Array[]): void {
     const words = key && options && memcachedWords(command, key, options);
@@ -96,12 +103,15 @@ export class Monitors {
   }
 
   #begin(connection: Connection): void {
-    const database = this.#acceptor.records.database(connection);
+    this.#beginLine(connection, this.#acceptor.records.database(connection));
+  }
+
+  #beginLine(source: Source, database: number): void {
     if (this.#head === undefined) setImmediate(this.#flush);
-    if (this.#head?.connection !== connection || this.#head.database !== database) {
+    if (this.#head?.source !== source || this.#head.database !== database) {
       // UDP has no clients.
-      const address = this.#clients.find(connection)?.address ?? '?:0';
-      this.#head = { connection, database, bytes: lineHead(this.#wallClock(), database, address) };
+      const address = source === 'lua' ? source : (this.#clients.find(source)?.address ?? '?:0');
+      this.#head = { source, database, bytes: lineHead(this.#wallClock(), database, address) };
     }
     this.#lines.begin(this.#head.bytes);
   }
@@ -136,7 +146,7 @@ export class Monitors {
   };
 }
 
-/** Administrative commands may carry secrets. */
+/** Administrative commands may carry secrets. Redis shows those with `skip_monitor` too, only before they run. */
 function isShown({ flags }: Command): boolean {
-  return !flags.has('admin') && !flags.has('skip_monitor');
+  return !flags.has('admin');
 }

@@ -30,12 +30,11 @@ function* log(context: CommandContext<Parts>): Steps<Answer> {
   return yield* arrayOf(context, access.log.newest(count), (entry) => describe(entry, now(), toWallClock));
 }
 
-/** `context` is always `toplevel`, because there are no transactions or scripts yet. */
 function describe(entry: AclLogEntry, now: number, toWallClock: (at: number) => number): Value {
   return new Map<Value, Value>([
     ['count', entry.count],
     ['reason', entry.reason],
-    ['context', 'toplevel'],
+    ['context', entry.context ?? 'toplevel'],
     ['object', bytesOf(entry.object)],
     ['username', bytesOf(entry.username)],
     ['age-seconds', new Double((now - entry.updated) / SECOND)],

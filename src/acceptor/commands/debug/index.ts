@@ -7,11 +7,18 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { wrongArguments } from '../arguments.js';
 import { SUBCOMMANDS } from './subcommands.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & PersistenceParts;
+type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  TrackingParts &
+  PersistenceParts &
+  ScriptParts;
 
 const NOT_ALLOWED = new Failure(
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local ' +

@@ -9,6 +9,7 @@ import type { Answer, CommandContext } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { integerOf } from '../arguments.js';
 import { rewriteConfig } from '../server/config.js';
@@ -18,7 +19,13 @@ import { populate } from './populate.js';
 import { protocolReply } from './protocol.js';
 import { failShard } from './shard.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & PersistenceParts;
+type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  TrackingParts &
+  PersistenceParts &
+  ScriptParts;
 
 /** Runs a subcommand. Returning undefined replies OK. */
 type Run = (
@@ -106,6 +113,8 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
     (context, _, args) => sdslen(context, keyOf(args))),
   entry('set-active-expire', [1, 1], '<0|1>', 'Turn background expiry of keys off or on.', setActiveExpire),
+  entry('set-disable-deny-scripts', [1, 1], '<0|1>', 'Forbid or allow DEBUG PROTOCOL in scripts.',
+    ({ server }, [word]) => { server.scripts.allowsDebug = integerOf(word) !== 0; return undefined; }),
   entry('set-skip-checksum-validation', [1, 1], '<0|1>', 'Has no effect.', accept),
   entry('shard', [2, 3], '<number> <THROW|TRAP> [DIRECT]',
     "Make a shard fail between commands (THROW) or within one (TRAP). DIRECT: on the acceptor's thread.", failShard),

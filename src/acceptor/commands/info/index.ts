@@ -12,6 +12,7 @@ import type { PersistenceParts } from '../../persistence.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { TlsParts } from '../../tls/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
@@ -45,6 +46,7 @@ export type InfoParts = Environment &
   StatsParts &
   BlockingParts &
   ClusterParts &
+  ScriptParts &
   TlsParts &
   PersistenceParts;
 

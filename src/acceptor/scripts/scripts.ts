@@ -1,0 +1,151 @@
+/** The acceptor's part before and after a script: turns a request into a run, and a run's result into a reply. */
+import { type Command, commandByName } from '../../commands/table.js';
+import { Failure } from '../../message/value.js';
+import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../../script/flags.js';
+import type { Code, Conditions, ScriptResult, ScriptRun } from '../../script/run.js';
+import { textOf } from '../acl/latin1.js';
+import { scriptUserOf } from '../acl/script-user.js';
+import type { Client } from '../clients/client.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import type { RequestParts } from '../internal/parts.js';
+import { OOM } from '../scheduling/gate.js';
+import { type CachedScript, ScriptCache } from './cache.js';
+import { type EffectParts, EffectQueue } from './effects.js';
+
+export interface ScriptParts {
+  readonly scripts: Scripts;
+}
+
+/** A script, or a function of a library. */
+export interface Program {
+  readonly code: Code;
+  readonly flags: number;
+  readonly functionName?: string;
+}
+
+export interface ScriptsOptions {
+  /** Answers a script's acceptor command: see `ScriptHost.ask`. */
+  readonly ask: (client: Client, command: Command, args: readonly string[], protocol: number) => string;
+  readonly findFunction: (name: string) => Program | undefined;
+}
+
+type Parts = EffectParts & RequestParts & Omit<ClusterParts, 'redirects'>;
+
+const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');
+/** Stands for all writes that need no memory. */
+const A_WRITE = commandByName('del') as Command;
+const INTEGER = /^(0|-?[1-9]\d{0,18})$/;
+
+export class Scripts {
+  readonly cache: ScriptCache = new ScriptCache();
+  readonly ask: ScriptsOptions['ask'];
+  readonly findFunction: ScriptsOptions['findFunction'];
+  /** DEBUG SET-DISABLE-DENY-SCRIPTS */
+  allowsDebug = false;
+  readonly #server: Parts;
+  readonly #effects: EffectQueue;
+
+  constructor(server: Parts, { ask, findFunction }: ScriptsOptions) {
+    this.#server = server;
+    this.#effects = new EffectQueue(server);
+    this.ask = ask;
+    this.findFunction = findFunction;
+  }
+
+  /** For EVAL, EVALSHA, FCALL and their _RO forms. `words` are the arguments, with one byte per character. */
+  prepare(client: Client, command: Command, words: readonly string[]): ScriptRun | Failure {
+    const [name = '', count = ''] = words;
+    const isCall = command.name.startsWith('fcall');
+    const called = isCall ? this.findFunction(name) : undefined;
+    if (isCall && called === undefined) return new Failure('ERR Function not found');
+    if (!INTEGER.test(count)) {
+      return new Failure(isCall ? 'ERR Bad number of keys provided' : 'ERR value is not an integer or out of range');
+    }
+    const end = 2 + Number(count);
+    if (end > words.length) return new Failure("ERR Number of keys can't be greater than number of args");
+    if (end < 2) return new Failure("ERR Number of keys can't be negative");
+    const program = called ?? this.findScript(name, command.name.startsWith('evalsha'));
+    if (program instanceof Failure) return program;
+    return this.describe(client, program, command.flags.has('readonly'), words.slice(2, end), words.slice(end));
+  }
+
+  /** A new source enters the cache at once, for requests that follow it. It leaves again if it does not compile. */
+  findScript(text: string, isSha: boolean): CachedScript | Failure {
+    const script = isSha ? (this.cache.find(text) ?? NO_SCRIPT) : this.cache.remember(text);
+    if (!(script instanceof Failure)) this.cache.touch(script);
+    return script;
+  }
+
+  /** Returns the run, or the error if the program's flags forbid it now. */
+  describe(
+    { connection }: Client,
+    { code, flags, functionName }: Program,
+    isReadOnly: boolean,
+    keys: readonly string[],
+    args: readonly string[],
+  ): ScriptRun | Failure {
+    const { acceptor, monitors } = this.#server;
+    const conditions = this.#conditions();
+    const refusal = (flags & UNDECLARED) === 0 ? this.#refusal(flags, isReadOnly, conditions) : undefined;
+    if (refusal !== undefined) return new Failure(refusal);
+    return {
+      code,
+      functionName,
+      flags: isReadOnly ? flags | NO_WRITES : flags,
+      keys,
+      args,
+      database: acceptor.records.database(connection),
+      protocol: acceptor.records.protocol(connection),
+      user: scriptUserOf(connection.user),
+      conditions,
+      seed: (Math.random() * 2 ** 30) | 0,
+      isMonitored: monitors.isActive,
+    };
+  }
+
+  /** Performs a committed run's effects and counts its error. Only the node that has the client does this. */
+  release(client: Client, run: ScriptRun, { effects, failure }: ScriptResult): void {
+    if (effects !== undefined) this.#effects.add(client, run, effects);
+    if (failure === undefined) return;
+    const { stats, log } = this.#server;
+    if (failure.isInvalid) this.cache.remove(run.code.sha);
+    if (!failure.isCounted) stats.noteError(failure.text);
+    if (failure.sourceLine !== undefined && log.isEnabled('verbose')) {
+      log.verbose('a script has failed', { error: textOf(failure.text), source: textOf(failure.sourceLine) });
+    }
+  }
+
+  /** Like `release`, and returns the reply. */
+  finish(client: Client, run: ScriptRun, result: ScriptResult): Buffer {
+    this.release(client, run, result);
+    const { reply } = result;
+    return typeof reply === 'string' ? Buffer.from(reply, 'latin1') : Buffer.from(reply.buffer, 0, reply.length);
+  }
+
+  #conditions(): Conditions {
+    const { gate, config, replication } = this.#server;
+    return {
+      level: gate.level,
+      writeRefusal: gate.refusal(A_WRITE),
+      isFull: gate.isFull,
+      databases: config.current.databases,
+      hasLog: replication() !== undefined,
+      allowsDebug: this.allowsDebug,
+    };
+  }
+
+  #refusal(flags: number, isReadOnly: boolean, conditions: Conditions): string | undefined {
+    if ((flags & NO_CLUSTER) !== 0 && this.#server.cluster.isEnabled) {
+      return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
+    }
+    if ((flags & NO_WRITES) !== 0) return undefined;
+    if ((flags & ALLOW_OOM) === 0 && (conditions.hasLog ? conditions.isFull : this.#exceedsMemory())) return OOM;
+    return isReadOnly ? 'ERR Can not execute a script with write flag using *_ro command.' : conditions.writeRefusal;
+  }
+
+  /** Closer to the limit, or with an eviction policy, the shard of the script's first write decides. */
+  #exceedsMemory(): boolean {
+    const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
+    return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes >= maxmemory;
+  }
+}
