@@ -32,6 +32,10 @@ export interface ScriptsOptions {
 type Parts = EffectParts & RequestParts & Omit<ClusterParts, 'redirects'>;
 
 const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');
+const NO_CODE_GENERATION = new Failure(
+  'ERR Lua scripts are compiled to JavaScript, which this process forbids: ' +
+    'start Node.js without --disallow-code-generation-from-strings',
+);
 /** Stands for all writes that need no memory. */
 const A_WRITE = commandByName('del') as Command;
 const INTEGER = /^(0|-?[1-9]\d{0,18})$/;
@@ -44,6 +48,7 @@ export class Scripts {
   allowsDebug = false;
   readonly #server: Parts;
   readonly #effects: EffectQueue;
+  #canCompile: boolean | undefined;
 
   constructor(server: Parts, { ask, findFunction }: ScriptsOptions) {
     this.#server = server;
@@ -84,6 +89,8 @@ export class Scripts {
     keys: readonly string[],
     args: readonly string[],
   ): ScriptRun | Failure {
+    this.#canCompile ??= canCompile();
+    if (!this.#canCompile) return NO_CODE_GENERATION;
     const { acceptor, monitors } = this.#server;
     const conditions = this.#conditions();
     const refusal = (flags & UNDECLARED) === 0 ? this.#refusal(flags, isReadOnly, conditions) : undefined;
@@ -147,5 +154,14 @@ export class Scripts {
   #exceedsMemory(): boolean {
     const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
     return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes >= maxmemory;
+  }
+}
+
+function canCompile(): boolean {
+  try {
+    new Function('');
+    return true;
+  } catch {
+    return false;
   }
 }

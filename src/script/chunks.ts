@@ -1,0 +1,48 @@
+/** This thread's compiled scripts. The oldest are dropped when there are too many, and compiled again on demand. */
+import { type Chunk, compile, LuaSyntaxError } from '../lua/index.js';
+import type { Code, ScriptHost } from './run.js';
+
+const COUNT_MAX = 1000;
+const SOURCE_BYTES_MAX = 8 * 1024 ** 2;
+
+const compiled = new Map<string, { code: Code; readonly chunk: Chunk }>();
+let sourceBytes = 0;
+
+/** Returns the chunk, or the error reply if the source is invalid. */
+export function chunkOf(code: Code, host?: ScriptHost): Chunk | string {
+  const known = compiled.get(code.sha);
+  if (known?.code === code) return known.chunk;
+  // SHA-1 has collisions, and replicas must not differ by what they have cached.
+  if (known?.code.source === code.source) {
+    known.code = code;
+    return known.chunk;
+  }
+  host?.beforeCompile?.(code.source.length);
+  try {
+    return keep(code, compile(withoutShebang(code.source), '@user_script'));
+  } catch (error) {
+    if (error instanceof LuaSyntaxError) return `ERR Error compiling script (new function): ${error.message}`;
+    throw error;
+  }
+}
+
+/** Keeps the line break, and so the line numbers. */
+export function withoutShebang(source: string): string {
+  return source.startsWith('#!') ? source.slice(source.indexOf('\n')) : source;
+}
+
+function keep(code: Code, chunk: Chunk): Chunk {
+  drop(code.sha);
+  for (const sha of compiled.keys()) {
+    if (compiled.size < COUNT_MAX && sourceBytes < SOURCE_BYTES_MAX) break;
+    drop(sha);
+  }
+  compiled.set(code.sha, { code, chunk });
+  sourceBytes += code.source.length;
+  return chunk;
+}
+
+function drop(sha: string): void {
+  sourceBytes -= compiled.get(sha)?.code.source.length ?? 0;
+  compiled.delete(sha);
+}

@@ -1,0 +1,97 @@
+/**
+ * Runs one script on a session, on any thread (docs/scripts.md). The caller begins the session, and commits it after a
+ * result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it on first use.
+ */
+import { performance } from 'node:perf_hooks';
+import type { Session } from '../atomic/session.js';
+import {
+  beginRun,
+  type Chunk,
+  endRun,
+  first,
+  LuaError,
+  type LuaResults,
+  LuaTable,
+  NONE,
+  protectedCall,
+  type Supervisor,
+  stepsUsed,
+  tableOf,
+} from '../lua/index.js';
+import { libraryHost } from '../lua/lib/host.js';
+import { Calls } from './calls.js';
+import { chunkOf } from './chunks.js';
+import { errorLine, toResp } from './convert/to-resp.js';
+import { raisedFailure, returnedFailure, syntaxFailure } from './failure.js';
+import { ALLOW_OOM, COMPILE_ONLY } from './flags.js';
+import { current, SCRIPT_FIELDS } from './library.js';
+import { createRealm } from './realm.js';
+import type { CheckAccess, ScriptHost, ScriptResult, ScriptRun } from './run.js';
+
+const STEPS_PER_SECOND = 1e8;
+const COMPILED: ScriptResult = { reply: '+OK\r\n', failure: undefined, effects: undefined };
+
+const realm = createRealm({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
+const KEYS_SLOT = realm.globals.slotOf('KEYS');
+const ARGV_SLOT = realm.globals.slotOf('ARGV');
+
+/** `os.clock`. Replicas must read the same time, so with a log it follows the steps. */
+function clock(): number {
+  return current.calls?.run.conditions.hasLog ? stepsUsed() / STEPS_PER_SECOND : performance.now() / 1000;
+}
+
+export function runScript(
+  run: ScriptRun,
+  session: Session,
+  host: ScriptHost,
+  supervisor: Supervisor,
+  checkAccess: CheckAccess,
+): ScriptResult {
+  const chunk = chunkOf(run.code, host);
+  if (typeof chunk === 'string')
+    return { reply: `-${errorLine(chunk)}\r\n`, failure: syntaxFailure(chunk), effects: undefined };
+  if ((run.flags & COMPILE_ONLY) !== 0) return COMPILED;
+  const calls = new Calls(run, session, host, checkAccess);
+  const { database, protocol, allowsOom } = session;
+  session.database = run.database;
+  session.protocol = 2;
+  session.allowsOom = (run.flags & ALLOW_OOM) !== 0;
+  current.calls = calls;
+  libraryHost.seed = run.seed;
+  libraryHost.clock = clock;
+  beginRun(realm, supervisor);
+  try {
+    return resultOf(callScript(chunk, run), calls);
+  } finally {
+    endRun();
+    current.calls = undefined;
+    setArguments(false, false);
+    // A transaction may go on.
+    session.database = database;
+    session.protocol = protocol;
+    session.allowsOom = allowsOom;
+  }
+}
+
+function setArguments(keys: LuaTable | false, args: LuaTable | false): void {
+  const { values } = realm.globals;
+  values[KEYS_SLOT] = keys;
+  values[ARGV_SLOT] = args;
+}
+
+function callScript(chunk: Chunk, { keys, args }: ScriptRun): LuaResults | LuaError {
+  // Copies, because the script may change them and then be run again.
+  setArguments(new LuaTable(keys.slice()), new LuaTable(args.slice()));
+  return protectedCall(chunk.load(), NONE);
+}
+
+function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
+  const { run, session } = calls;
+  const effects = calls.hasEffects ? calls.effects.list : undefined;
+  if (results instanceof LuaError) {
+    const { message, failure } = raisedFailure(results, run);
+    return { reply: toResp(tableOf({ err: message }), false, false), failure, effects };
+  }
+  const value = first(results);
+  return { reply: toResp(value, run.protocol === 3, session.protocol === 3), failure: returnedFailure(value), effects };
+}
