@@ -55,17 +55,10 @@ function* runSplit(call: OpenCall, command: Command, args: readonly Argument[], 
     const shard = shardOf(args[at] as Argument, unit.engines.length);
     if (at === 0 && needsRoom && !unit.hasRoom(shard)) return call.refuse(command, shard);
     if (split === 'ok') reply.clear();
-    const engine = unit.use(shard);
     const flags = at === 0 ? 0 : CONTEXT_UNCOUNTED;
-    const end = writeShortFrame(engine, part.id, args, at, at + width);
-    if (end === 0) {
-      yield* call.run(part, [{ shard, args: args.slice(at, at + width) }], flags);
-    } else {
-      const result = engine.exports.runCalls(DIRECT_IN, end, unit.context | flags, unit.sequence, 1);
-      if (result === CALLS_HELD) unit.host.held(shard);
-      reply.addRecord(shard);
-      work += COPY_STEP / PER_STEP + (end - DIRECT_IN) + (payloadEnd(engine) - PAYLOAD);
-    }
+    const end = writeShortFrame(unit.use(shard), part.id, args, at, at + width);
+    if (end === 0) yield* call.run(part, [{ shard, args: args.slice(at, at + width) }], flags);
+    else work += runKey(call, shard, end, flags);
     if (reply.hasFailed) return;
     if (split === 'sum') sum += reply.takeCount();
     if (work < COPY_STEP) continue;
@@ -73,4 +66,13 @@ function* runSplit(call: OpenCall, command: Command, args: readonly Argument[], 
     yield;
   }
   if (split === 'sum') reply.set(`:${sum}\r\n`);
+}
+
+/** Runs the frame for one key, which never becomes a job. Returns its cost in bytes. */
+function runKey({ unit, reply }: OpenCall, shard: number, end: number, flags: number): number {
+  const engine = unit.use(shard);
+  const result = engine.exports.runCalls(DIRECT_IN, end, unit.context | flags, unit.sequence, 1);
+  if (result === CALLS_HELD) unit.host.held(shard);
+  reply.addRecord(shard);
+  return COPY_STEP / PER_STEP + (end - DIRECT_IN) + (payloadEnd(engine) - PAYLOAD);
 }

@@ -84,13 +84,7 @@ export function lengthOf(arg: Argument): number {
 
 /** Opens a call with a frame of any size. Returns false if out of memory. */
 export function* openLongFrame(engine: Engine, id: number, args: readonly Argument[]): Steps<boolean> {
-  let size = FRAME_HEADER;
-  for (let i = 0; i < args.length; i++) {
-    const length = lengthOf(args[i] as Argument);
-    size += length > EXTERNAL_MIN ? 8 : (length + 7) & ~3;
-    if ((i + 1) % PER_STEP === 0) yield;
-  }
-  size += size % 8;
+  const size = yield* measureFrame(args);
   const frame = size < 2 ** 31 ? engine.exports.openCall(size) >>> 0 : 0;
   if (frame === 0) return false;
   writeHeader(engine, frame, size, id, args.length);
@@ -111,6 +105,16 @@ export function* openLongFrame(engine: Engine, id: number, args: readonly Argume
     yield;
   }
   return true;
+}
+
+function* measureFrame(args: readonly Argument[]): Steps<number> {
+  let size = FRAME_HEADER;
+  for (let i = 0; i < args.length; i++) {
+    const length = lengthOf(args[i] as Argument);
+    size += length > EXTERNAL_MIN ? 8 : (length + 7) & ~3;
+    if ((i + 1) % PER_STEP === 0) yield;
+  }
+  return size + (size % 8);
 }
 
 function* copyLong(engine: Engine, to: number, parts: readonly (string | Uint8Array)[]): Steps {
