@@ -1,0 +1,67 @@
+/**
+ * The entry for running scripts (docs/atomic.md). A script starts on the acceptor. If it is aborted there, it runs
+ * again with more shards, later, or on a script thread.
+ *
+ * Next: scripts/script-unit.ts.
+ */
+import type { Environment } from '../environment.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { Loan } from './loan.js';
+import type { ScriptOutcome, ScriptRequest, ScriptTask } from './script-task.js';
+import type { Inline } from './scripts/inline.js';
+import { outcomeOf } from './scripts/limits.js';
+import { LongScripts } from './scripts/long-scripts.js';
+import { Needs } from './scripts/needs.js';
+import { type LadderParts, ScriptUnit } from './scripts/script-unit.js';
+import { ThreadedRun } from './scripts/threaded-run.js';
+import { ThreadPool } from './thread/pool.js';
+import type { Units } from './units.js';
+
+export class Ladder implements LadderParts {
+  readonly server: Environment & RequestParts;
+  readonly units: Units;
+  readonly threads: ThreadPool;
+  readonly long: LongScripts;
+  readonly needs = new Needs();
+  inline: Inline | undefined;
+
+  constructor(server: Environment & RequestParts, units: Units, module: WebAssembly.Module) {
+    const { acceptor, ports } = server;
+    this.server = server;
+    this.units = units;
+    this.long = new LongScripts(server);
+    this.threads = new ThreadPool(ports.length, () => ({
+      module,
+      acceptor: acceptor.engine.memory,
+      memories: ports.map(({ engine }) => engine.memory),
+    }));
+  }
+
+  /** Loads Lua, which a server without scripts does not need. */
+  async load(): Promise<void> {
+    const loaded = await import('./scripts/inline.js');
+    this.inline ??= new loaded.Inline();
+  }
+
+  submit(request: ScriptRequest): void {
+    this.units.submit(new ScriptUnit(this, request));
+  }
+
+  /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */
+  runInside(loan: Loan, task: ScriptTask): ScriptOutcome | Promise<ScriptOutcome> {
+    if (this.inline === undefined) return this.load().then(() => this.runInside(loan, task));
+    const result = this.inline.run(task, loan, this.server.config.current.scriptMaxMemory);
+    if (result === 'long') return this.#runOnThread(loan, task);
+    return typeof result === 'string' ? outcomeOf(result) : result;
+  }
+
+  async #runOnThread(loan: Loan, task: ScriptTask): Promise<ScriptOutcome> {
+    const script = this.long.begin(task);
+    try {
+      const result = script.error ?? (await new ThreadedRun(this, script, loan).run(this.threads.take(), true));
+      return typeof result === 'string' ? outcomeOf(result) : result;
+    } finally {
+      this.long.end(script);
+    }
+  }
+}

@@ -1,0 +1,40 @@
+/** One run of a script under a journal, on any thread. This module loads Lua, so the acceptor imports it lazily. */
+import { Abort, type AbortReason } from '../../../atomic/abort.js';
+import type { Session } from '../../../atomic/session.js';
+import { bytesUsed, type Supervisor, stepsUsed } from '../../../lua/index.js';
+import type { ScriptHost, ScriptResult } from '../../../script/run.js';
+import { runScript } from '../../../script/runner.js';
+import { checkAccess } from '../../acl/script-user.js';
+import type { ScriptTask } from '../script-task.js';
+import { checkLimits } from './limits.js';
+
+/** Commits and returns the result, or rolls back and returns why. Other errors are bugs, and leave the journal open. */
+export function attempt(
+  { run, limits }: Pick<ScriptTask, 'run' | 'limits'>,
+  session: Session,
+  host: ScriptHost & Supervisor,
+): ScriptResult | AbortReason {
+  const { database, protocol, allowsOom } = session;
+  session.openJournal();
+  try {
+    const result = runScript(run, session, host, host, checkAccess);
+    // Threads check at different intervals, so only the totals are the same on all nodes.
+    if (limits !== undefined) checkLimits(limits, stepsUsed(), bytesUsed());
+    session.commit();
+    return result;
+  } catch (error) {
+    const reason = reasonOf(error);
+    session.rollback();
+    return reason;
+  } finally {
+    session.database = database;
+    session.protocol = protocol;
+    session.allowsOom = allowsOom;
+  }
+}
+
+function reasonOf(error: unknown): AbortReason {
+  if (error instanceof Abort) return error.reason;
+  if (!(error instanceof RangeError)) throw error;
+  return error.message.includes('call stack') ? 'stack' : 'memory';
+}

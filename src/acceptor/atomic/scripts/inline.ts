@@ -1,0 +1,74 @@
+/** Runs scripts on the acceptor, and aborts those that would delay other clients. */
+import { performance } from 'node:perf_hooks';
+import { Abort, type AbortReason } from '../../../atomic/abort.js';
+import type { Command } from '../../../commands/table.js';
+import type { Supervisor } from '../../../lua/index.js';
+import type { ScriptHost, ScriptResult } from '../../../script/run.js';
+import type { Loan } from '../loan.js';
+import type { ScriptTask } from '../script-task.js';
+import { attempt } from './attempt.js';
+
+/** A script is long once it has exceeded both. Time alone would make any script long that V8 has not optimized yet. */
+const BUDGET_STEPS = 60_000;
+const BUDGET_MS = 0.5;
+/** It is also long after this time, because steps do not reflect what a command costs. */
+const SLOW_MS = 3;
+/** What a step of a long command counts for. */
+const JOB_STEPS = 10_000;
+const BYTES_MAX = 4 * 1024 ** 2;
+/** Compiling cannot be interrupted. */
+const SOURCE_MAX = 64 * 1024;
+
+export class Inline implements ScriptHost, Supervisor {
+  readonly interval = 4000;
+  maxBytes = 0;
+  #task: ScriptTask | undefined;
+  /** The time of the first check, so that short scripts read no clock. */
+  #since = 0;
+  #steps = 0;
+  #jobSteps = 0;
+
+  run(task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
+    this.#task = task;
+    this.#since = 0;
+    this.#steps = 0;
+    this.#jobSteps = 0;
+    this.maxBytes = Math.min(BYTES_MAX, maxMemory);
+    loan.onStep = this.#onJobStep;
+    const result = attempt(task, loan.session, this);
+    loan.onStep = undefined;
+    this.#task = undefined;
+    return result === 'stack' ? 'long' : result;
+  }
+
+  check(steps: number, bytes: number): void {
+    // Work is charged before it is done, so a jump announces one long operation.
+    if (bytes > this.maxBytes || steps - this.#steps > BUDGET_STEPS) throw new Abort('long');
+    const now = performance.now();
+    this.#since ||= now;
+    this.#steps = steps;
+    if (now - this.#since > (steps + this.#jobSteps > BUDGET_STEPS ? BUDGET_MS : SLOW_MS)) throw new Abort('long');
+  }
+
+  readonly #onJobStep = (): void => {
+    this.#jobSteps += JOB_STEPS;
+    this.check(this.#steps, 0);
+  };
+
+  ask(command: Command, args: readonly string[], protocol: number): string {
+    return (this.#task as ScriptTask).ask(command, args, protocol);
+  }
+
+  beforeWrite(): void {
+    if (this.#task?.isProbe === true) throw new Abort('write');
+  }
+
+  beforeCompile(bytes: number): void {
+    if (bytes > SOURCE_MAX) throw new Abort('long');
+  }
+
+  /** A stack overflow inside the engine would cost the shard its data. */
+  beforeDeepCall(): void {
+    throw new Abort('long');
+  }
+}

@@ -1,0 +1,56 @@
+/** What the acceptor and a script thread say to each other, and the words that they share. */
+import type { AbortReason } from '../../../atomic/abort.js';
+import type { Unit } from '../../../atomic/types.js';
+import type { KeyNote } from '../../../message/notes.js';
+import { Doorbell } from '../../../ring/doorbell.js';
+import { Flag } from '../../../ring/flag.js';
+import type { ScriptResult } from '../../../script/run.js';
+import type { ScriptTask } from '../script-task.js';
+
+export interface ThreadSetup {
+  readonly module: WebAssembly.Module;
+  /** For the ledger of the memory budget. */
+  readonly acceptor: WebAssembly.Memory;
+  readonly memories: readonly WebAssembly.Memory[];
+}
+
+export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe'> {
+  readonly maxMemory: number;
+  readonly settings: Unit;
+  readonly sequence: number;
+  /** The shards that the thread owns from the start. */
+  readonly shards: readonly number[];
+  readonly anyShard: number;
+  /** The unit goes on after the script. */
+  readonly continues: boolean;
+}
+
+/** The thread sleeps until it has the answer: whether it owns the shard now, or the command's reply. */
+export type Question =
+  | { readonly type: 'shard'; readonly shard: number }
+  | { readonly type: 'command'; readonly command: number; readonly args: readonly string[]; readonly protocol: number };
+
+export interface Done {
+  readonly type: 'done';
+  readonly result: ScriptResult | AbortReason;
+  readonly notes: readonly KeyNote[];
+  readonly flushed: 'flushdb' | 'flushall' | undefined;
+  readonly sequence: number;
+  readonly ms: number;
+}
+
+export type FromThread = { readonly type: 'ready' } | Question | Done;
+
+export class Control {
+  readonly words: Int32Array;
+  readonly answered: Doorbell;
+  readonly isKilled: Flag;
+  readonly hasWritten: Flag;
+
+  constructor(words: Int32Array = new Int32Array(new SharedArrayBuffer(12))) {
+    this.words = words;
+    this.answered = new Doorbell(words, 0);
+    this.isKilled = new Flag(words, 4);
+    this.hasWritten = new Flag(words, 8);
+  }
+}

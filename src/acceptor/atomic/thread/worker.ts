@@ -1,0 +1,109 @@
+/** A script thread. It runs one job at a time, with engines of its own over the memories of the shards. */
+import { getPriority, setPriority } from 'node:os';
+import { performance } from 'node:perf_hooks';
+import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { Abort } from '../../../atomic/abort.js';
+import { Session } from '../../../atomic/session.js';
+import type { SessionHost } from '../../../atomic/types.js';
+import type { Command } from '../../../commands/table.js';
+import type { Supervisor } from '../../../lua/index.js';
+import { BudgetAccount } from '../../../ring/budget.js';
+import type { ScriptHost } from '../../../script/run.js';
+import { Engine } from '../../../wasm/engine.js';
+import { attempt } from '../scripts/attempt.js';
+import { checkLimits } from '../scripts/limits.js';
+import { HeapLimit } from './heap-limit.js';
+import { Control, type Done, type FromThread, type Job, type Question, type ThreadSetup } from './messages.js';
+
+/** How much nicer this thread is than the others, which should get a core at once. */
+const NICENESS = 5;
+
+const port = parentPort as MessagePort;
+const { module, acceptor, memories, words } = workerData as ThreadSetup & { readonly words: Int32Array };
+const engines = memories.map((memory, shard) => new Engine(module, memory, new BudgetAccount(acceptor, shard)));
+const control = new Control(words);
+
+class Host implements SessionHost, ScriptHost, Supervisor {
+  readonly interval = 20_000;
+  readonly #session: Session = new Session(engines, this);
+  readonly #heap = new HeapLimit();
+  #job!: Job;
+
+  run(job: Job): Done {
+    const session = this.#session;
+    const since = performance.now();
+    this.#job = job;
+    this.#heap.begin(job.maxMemory);
+    session.sequence = job.sequence;
+    session.begin(job.settings);
+    const result = attempt(job, session, this);
+    const { flushed, sequence } = session;
+    const notes = session.end(job.continues);
+    return { type: 'done', result, notes, flushed, sequence, ms: performance.now() - since };
+  }
+
+  get maxBytes(): number {
+    return this.#job.limits?.bytes ?? this.#heap.nextCheck;
+  }
+
+  check(steps: number, bytes: number): void {
+    const { limits } = this.#job;
+    this.step();
+    if (limits === undefined) this.#heap.check(bytes);
+    else checkLimits(limits, steps, bytes);
+  }
+
+  step(): void {
+    if (control.isKilled.get() !== 0) throw new Abort('killed');
+  }
+
+  acquire(shard: number): void {
+    if (!this.#job.shards.includes(shard) && askAcceptor({ type: 'shard', shard }) !== true) throw new Abort('shard');
+  }
+
+  anyShard(): number {
+    return this.#job.anyShard;
+  }
+
+  held(): never {
+    throw new Abort('held');
+  }
+
+  ask({ id }: Command, args: readonly string[], protocol: number): string {
+    this.step();
+    return askAcceptor({ type: 'command', command: id, args, protocol }) as string;
+  }
+
+  beforeWrite(): void {
+    if (this.#job.isProbe === true) throw new Abort('write');
+    control.hasWritten.set(1);
+  }
+}
+
+function askAcceptor(question: Question): unknown {
+  port.postMessage(question);
+  for (;;) {
+    control.answered.announce();
+    const received = receiveMessageOnPort(port);
+    if (received !== undefined) return received.message;
+    control.answered.wait(Number.POSITIVE_INFINITY);
+  }
+}
+
+/** Elsewhere than on Linux, a priority applies to the whole process. */
+function lowerPriority(): void {
+  try {
+    if (process.platform === 'linux') setPriority(Math.min(getPriority() + NICENESS, 19));
+  } catch {
+    // A sandbox may forbid it.
+  }
+}
+
+const host = new Host();
+port.on('message', (job: Job) => {
+  const done = host.run(job);
+  const reply = typeof done.result === 'string' ? '' : done.result.reply;
+  port.postMessage(done, typeof reply === 'string' ? [] : [reply.buffer as ArrayBuffer]);
+});
+port.postMessage({ type: 'ready' } satisfies FromThread);
+lowerPriority();
