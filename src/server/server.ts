@@ -36,6 +36,8 @@ const SHORT_FILE_BYTES = 16 * 1024 ** 2;
 const SHORT_FILE_MS = 60_000;
 /** Interval of periodic maintenance. */
 const REVIEW_MS = 100;
+/** For each second of `shutdown-timeout`, running scripts get this long to finish. */
+const SCRIPT_GRACE_MS = 25;
 
 export type { Address } from '../acceptor/lifecycle.js';
 
@@ -349,19 +351,23 @@ export class Server {
   }
 
   async #stop(how: ShutdownOptions): Promise<string | undefined> {
-    await this.#logSwitch.settle();
     const { save, shutdownTimeout } = this.#options.config.current;
+    const { ladder } = this.parts;
+    ladder.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
+    await this.#logSwitch.settle();
     // A save during startup could replace the saved file with partial data.
     const saves = this.#hasStarted && (how.saves ?? save.length !== 0);
     const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;
+      ladder.long.resume();
       const { log } = this.#options;
       log.warning(`Error trying to save the DB, can't exit: ${problem}. SHUTDOWN NOSAVE ends without the data`);
       return problem;
     }
     clearInterval(this.#reviews);
     this.#unwatchBudget();
+    await ladder.close();
     await this.#pool.stop();
     await this.#snapshots.close();
     return problem;

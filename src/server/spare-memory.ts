@@ -9,6 +9,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { UnitParts } from '../acceptor/atomic/parts.js';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
@@ -47,8 +48,8 @@ const SLICE_BYTES = 256 * 1024;
 
 export interface SpareMemoryOptions {
   readonly server: Pick<
-    Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts,
-    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed'
+    Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts & UnitParts,
+    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed' | 'dispatcher' | 'ladder'
   >;
   readonly module: WebAssembly.Module;
   readonly pool: ShardPool;
@@ -162,6 +163,7 @@ export class SpareMemory {
   async #move(port: ShardPort): Promise<boolean> {
     const { pool, memories, clock, server } = this.#options;
     const { shard, engine } = port;
+    if (port.isKept) return false;
     const log = server.replication();
     const memory = reserveMemory();
     await log?.holdShard(shard);
@@ -169,6 +171,7 @@ export class SpareMemory {
       log?.shardMoved(shard, engine.memory);
       return false;
     }
+    while (port.isKept) await server.dispatcher.reservations.whenFree([port]);
     port.ownership.seize();
     const from = engine.bytes;
     const { bytes: to, exports: moved } = new Engine(this.#options.module, memory);
@@ -201,6 +204,7 @@ export class SpareMemory {
     clock.replace(shard + 1, memory);
     this.#oldMemories.push(new WeakRef(engine.memory));
     port.moveTo(memory);
+    server.ladder.threads.retire();
     log?.shardMoved(shard, memory);
     pool.start(shard, true);
     port.ownership.release();

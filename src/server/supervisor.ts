@@ -51,6 +51,10 @@ export class Supervisor {
       return;
     }
     const port = dispatcher.ports[shard] as ShardPort;
+    if (port.isKept) {
+      void dispatcher.reservations.whenFree([port]).then(() => this.onFailure(shard, error));
+      return;
+    }
     port.ownership.seize();
     log.warning('a shard has failed', { shard, error: error.message });
     this.recover(port);

@@ -286,7 +286,9 @@ export class Snapshots {
 
   /** Without a log, requests issued in one tick reach every shard at the same point in the order of requests. */
   async #cut(args: readonly Uint8Array[]): Promise<Readonly<Record<string, string>>> {
-    const { longChanges, replication } = this.#server;
+    const { longChanges, replication, dispatcher, ports } = this.#server;
+    // The cut would wait for a long script anyway, and meanwhile delay writes on other shards.
+    if (!dispatcher.reservations.reserved.isEmpty) await dispatcher.reservations.whenFree(ports);
     const log = replication();
     return log === undefined ? longChanges.between(() => this.#cutNow(args)) : log.cut(args);
   }

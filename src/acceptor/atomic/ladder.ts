@@ -43,6 +43,12 @@ export class Ladder implements LadderParts {
     this.inline ??= new loaded.Inline();
   }
 
+  /** Ends all scripts and threads. The log and the connections must be closed. */
+  async close(): Promise<void> {
+    await this.long.close();
+    this.threads.retire();
+  }
+
   submit(request: ScriptRequest): void {
     this.units.submit(new ScriptUnit(this, request));
   }

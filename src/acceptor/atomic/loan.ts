@@ -114,15 +114,18 @@ export class Loan implements SessionHost {
     if (flushed !== undefined && this.#flushed !== 'flushall') this.#flushed = flushed;
   }
 
-  /** After an unexpected error or a thread's death: rolls back, and empties a shard whose engine was interrupted. */
-  recover(error: Error): void {
+  /** After an unexpected error or a thread's death: rolls back. Returns false if a shard had to be emptied. */
+  recover(error: Error): boolean {
+    let isIntact = true;
     for (const port of this.ports) {
       const isOwned = this.#owned?.take(port.shard) ?? true;
       if (!isOwned || recoverShard(port.engine)) continue;
+      isIntact = false;
       this.#server.dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
     }
     this.session = this.#newSession();
     this.resume();
+    return isIntact;
   }
 
   end(): void {

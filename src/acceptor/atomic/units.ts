@@ -188,7 +188,7 @@ export class Units implements Borrower {
     const isRefused = unit.logged === undefined && reservations.busy.overlaps(unit.shards);
     this.#unreserve(line);
     if (isRefused || unit.mayWait?.() === false) {
-      unit.end(reservations.busyError ?? 'BUSY', 0);
+      unit.end(reservations.busyError, 0);
       return DONE;
     }
     reservations.wait(shard, line);

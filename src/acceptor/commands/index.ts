@@ -24,6 +24,7 @@ import { PUBSUB_HANDLERS } from './pubsub.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
 import { FUNCTION_HANDLERS } from './server/function.js';
+import { KILL_SCRIPT_HANDLERS } from './server/kill-script.js';
 import { LOLWUT_HANDLERS } from './server/lolwut.js';
 import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
@@ -44,6 +45,7 @@ export const HANDLERS: Handlers<InfoParts> = {
   ...DEBUG_HANDLERS,
   ...FUNCTION_HANDLERS,
   ...LATENCY_HANDLERS,
+  ...KILL_SCRIPT_HANDLERS,
   ...LOLWUT_HANDLERS,
   ...MEMORY_HANDLERS,
   ...PUBSUB_HANDLERS,

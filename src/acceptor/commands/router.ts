@@ -13,6 +13,7 @@ import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import {
   CONN_SUBSCRIBED,
   LOCAL_ARITY,
+  LOCAL_BUSY,
   LOCAL_NO_AUTH,
   LOCAL_PAUSED,
   LOCAL_REDIRECTED,
@@ -194,9 +195,11 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     const { reason } = request;
     const command = commandById(request.command);
     if (reason === LOCAL_UNKNOWN || command === undefined) return this.#unknown.command(connection, request.args);
-    if (reason === LOCAL_ARITY || reason === LOCAL_NO_AUTH) this.#server.stats.noteRejected(command);
+    if (reason === LOCAL_ARITY || reason === LOCAL_NO_AUTH || reason === LOCAL_BUSY)
+      this.#server.stats.noteRejected(command);
     if (reason === LOCAL_ARITY) return wrongArity(command);
     if (reason === LOCAL_NO_AUTH) return new Failure('NOAUTH Authentication required.');
+    if (reason === LOCAL_BUSY) return new Failure(this.#server.dispatcher.reservations.busyError);
     const server = this.#server;
     const isAllowed = reason === LOCAL_SPREAD;
     const screening = screenKeys({ server, connection, command, request }, isAllowed);

@@ -4,8 +4,8 @@
  */
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
-import { LOCAL_PAUSED, LOCAL_REFUSED } from '../../engine/layout/connection.js';
-import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
+import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED } from '../../engine/layout/connection.js';
+import { MC_BITS, MC_END, MC_QUIET } from '../../engine/layout/memcached.js';
 import { Failure } from '../../message/value.js';
 import { piecesOf } from '../commands/replies.js';
 import type { Connection } from '../connection/connection.js';
@@ -23,6 +23,7 @@ import { refuseText, textCommand } from './text.js';
 
 const AUTH = commandId('mc|auth');
 const NOT_ALLOWED = 'No permissions';
+const GETS = [commandId('mc|get'), commandId('mc|gat')];
 const LINE = commandId('mc|local');
 
 export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
@@ -51,6 +52,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   #answer(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
     if (request.reason === LOCAL_REFUSED) return this.#refuse(connection, request);
     if (request.reason === LOCAL_PAUSED) return this.#runLater(connection, request);
+    if (request.reason === LOCAL_BUSY) return this.#refuseAsBusy(connection, request);
     const { command, args } = request;
     if (command === AUTH) return [this.#login(connection, args[2] as Uint8Array)];
     if (command !== LINE) return binaryCommand(this.parts, connection, args);
@@ -76,6 +78,16 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     }
     const shard = internal.shardOf(args[0] as Uint8Array);
     return piecesOf(await internal.call(shard, id, args, { protocol })).pieces;
+  }
+
+  #refuseAsBusy(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {
+    const { acceptor, dispatcher } = this.parts.server;
+    const command = commandById(id) as Command;
+    const protocol = acceptor.records.protocol(connection);
+    // The error ends the reply to a `get`, so the client would misread the values of its further keys.
+    const isGet = protocol !== PROTOCOL_MEMCACHED_BINARY && GETS.includes(id);
+    if (isGet && (Buffer.from(args[1] as Uint8Array).readUInt32LE(MC_BITS) & MC_END) === 0) connection.endAfterReply();
+    return refusedReply(dispatcher.reservations.busyError, protocol, command, args);
   }
 
   /** The engine's ACL refusal is final here, because the acceptor sees only one key of a multi-key `get`. */

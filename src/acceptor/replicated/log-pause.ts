@@ -50,7 +50,7 @@ export class LogPause implements Pause {
 
   tryEnter(): boolean {
     if (this.#waiting.length !== 0) return false;
-    if (this.#isOn && this.#lock.isContended) return false;
+    if (this.#isOn && (this.#lock.isContended || !this.#options.ports.every(hasApplied))) return false;
     if (this.#isOn || this.#tryBegin()) this.#readers++;
     else this.#end();
     return this.#isOn;
@@ -134,6 +134,7 @@ export class LogPause implements Pause {
   }
 }
 
-function hasApplied({ committed }: ShardPort): boolean {
-  return committed.isDone;
+/** Nobody reads a shard that a long unit keeps, so the pause need not wait for it. */
+function hasApplied({ committed, isKept }: ShardPort): boolean {
+  return isKept || committed.isDone;
 }

@@ -31,8 +31,8 @@ export class Reservations {
   readonly #waiters = new Map<number, Set<ShardWaiter>>();
   readonly reserved = new ShardSet();
   readonly busy = new ShardSet();
-  /** The error of the oldest busy reservation. */
-  busyError: string | undefined;
+  /** The error of the latest busy reservation. It stays, for refusals that wait behind earlier replies. */
+  busyError = 'BUSY';
   /** A shard whose waiter may be starving, or -1. Long units must wait behind it. */
   contended = -1;
 
@@ -78,13 +78,15 @@ export class Reservations {
   #update(): void {
     const reserved = this.reserved.clear();
     const busy = this.busy.clear();
-    this.busyError = undefined;
+    let hasBusy = false;
     for (const reservation of this.#all) {
       reserved.addAll(reservation.shards);
-      if (reservation.busy !== undefined) busy.addAll(reservation.shards);
-      this.busyError ??= reservation.busy;
+      if (reservation.busy === undefined) continue;
+      busy.addAll(reservation.shards);
+      hasBusy = true;
+      this.busyError = reservation.busy;
     }
-    this.#engine.exports.setReserved(reserved.low, reserved.high, busy.low, busy.high, this.busyError !== undefined);
+    this.#engine.exports.setReserved(reserved.low, reserved.high, busy.low, busy.high, hasBusy);
   }
 
   #wake(shards: ShardSet): void {

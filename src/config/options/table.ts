@@ -21,6 +21,7 @@ import { MONITORING } from './monitoring.js';
 import { NETWORK } from './network.js';
 import type { Option } from './option.js';
 import { PROCESS } from './process.js';
+import { SCRIPTS } from './scripts.js';
 import { SECURITY } from './security.js';
 import { SHARDING } from './sharding.js';
 import { SNAPSHOTS } from './snapshots.js';
@@ -39,6 +40,7 @@ const GROUPS = {
   Cluster: { ...CONSENSUS, ...ANNOUNCE },
   Shards: SHARDING,
   'Client limits': LIMITS,
+  Scripts: SCRIPTS,
   Logging: LOGGING,
   Monitoring: MONITORING,
   Process: PROCESS,
@@ -60,6 +62,7 @@ const OPTIONS = {
   ...CONSENSUS,
   ...ANNOUNCE,
   ...LIMITS,
+  ...SCRIPTS,
   ...LOGGING,
   ...MONITORING,
   ...PROCESS,

@@ -5,10 +5,12 @@
 import { PING } from "../generated/commands";
 import { KEYS_AT_ONCE } from "../job/many-keys";
 import { COMMAND_ANYWHERE, COMMAND_FLAGS } from "../layout/command";
-import { BROKEN_TOO_LARGE, FRAMED_ALL, FRAMED_BROKEN, FRAMED_LOCAL, FRAMED_PARKED } from "../layout/connection";
+import {
+  BROKEN_TOO_LARGE, CONN_FLAGS, CONN_MEMCACHED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_LOCAL, FRAMED_PARKED,
+} from "../layout/connection";
 import { commandEntry } from "./commands";
 import { hasPatterns } from "./key-patterns";
-import { firstKeyBy, keyArgument, keysLeft, nextKey } from "./keys";
+import { firstKeyBy, keyArgument, keysLeft, nextKey, takesKeys } from "./keys";
 import { frameAt, keepRequest, moveWrite, sealFrame, writeAt } from "./request";
 import { shardOfArgument } from "./sharding";
 import { framer } from "./staging";
@@ -32,7 +34,9 @@ export function checkReserved(connection: usize, id: u32, args: u32): u32 {
   // Padding would be taken for an argument if the connection closes.
   moveWrite(end);
   const needed = neededShards(commandEntry(id));
-  if ((needed & f.busy) != 0 || (f.hasBusy && id == PING)) return FRAMED_LOCAL;
+  // memcached's keyless frames are constant replies, which have no error form.
+  const isRefusable = (load<u16>(connection, CONN_FLAGS) & CONN_MEMCACHED) == 0 || takesKeys(commandEntry(id));
+  if (isRefusable && ((needed & f.busy) != 0 || (f.hasBusy && id == PING))) return FRAMED_LOCAL;
   if ((needed & f.reserved) == 0) return FRAMED_ALL;
   f.stoppedReason = <u32>ctz<u64>(needed & f.reserved);
   if (keepRequest(connection)) return FRAMED_PARKED;

@@ -38,6 +38,7 @@ import { makeClientParts } from './clients.js';
 import { makeMessageParts } from './messages.js';
 import { makeRequestParts } from './requests.js';
 import { makeStatsParts } from './stats.js';
+import { makeUnitParts } from './units.js';
 
 /** All groups of parts. Other modules name only the groups that they use. */
 export type ServerParts = InfoParts;
@@ -106,11 +107,13 @@ export function wire(options: WiringOptions): Wiring {
   gate.onResumed = () => blocking.signalAll();
   const cluster = new Cluster({ config, ...lifecycle, replication: options.consensus });
   const snapshots = new Snapshots({ ...core, counters: statsParts.counters, replication }, module);
+  const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const parts: ServerParts = {
     ...core,
     ...clientParts,
     ...messageParts,
     ...statsParts,
+    ...unitParts,
     blocking,
     replication,
     cluster,

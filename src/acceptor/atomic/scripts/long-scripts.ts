@@ -133,6 +133,16 @@ export class LongScripts {
     }, graceMs).unref();
   }
 
+  /** Also ends a script from the log, which runs again at the next start. */
+  async close(): Promise<void> {
+    clearTimeout(this.#stopTimer);
+    this.#isStopping = true;
+    for (const script of this.running) {
+      script.kill(SHUT_DOWN);
+      await script.changed();
+    }
+  }
+
   /** The shutdown has been cancelled. */
   resume(): void {
     clearTimeout(this.#stopTimer);

@@ -6,7 +6,7 @@ import { Control, type Done, type FromThread, type Job, type Question, type Thre
  * The stack fits Lua's deepest recursion. The heap's limit is out of reach, because V8 may abort the whole process
  * there: heap-limit.ts stops a script long before.
  */
-const RESOURCE_LIMITS = { stackSizeMb: 256, maxOldGenerationSizeMb: 32 * 1024 };
+const LIMITS = { stackSizeMb: 256, maxOldGenerationSizeMb: 32 * 1024 };
 
 interface Running {
   readonly answer: (question: Question) => string | Promise<boolean>;
@@ -27,9 +27,9 @@ export class ScriptThread {
   /** `onChange` is called when it has become idle or has ended. */
   constructor(setup: ThreadSetup, onChange: (thread: ScriptThread) => void) {
     this.#onChange = onChange;
-    const options = { workerData: { ...setup, words: this.#control.words }, resourceLimits: RESOURCE_LIMITS };
+    const workerData = { ...setup, words: this.#control.words };
     try {
-      this.#worker = new Worker(new URL('./worker.js', import.meta.url), options);
+      this.#worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, resourceLimits: LIMITS });
     } catch (error) {
       this.#error = error as Error;
       setImmediate(() => this.#ended());

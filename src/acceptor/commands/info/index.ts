@@ -1,6 +1,7 @@
 /** The INFO command and its list of sections. Each section has its own file in this folder. */
 
 import { Verbatim } from '../../../message/value.js';
+import type { UnitParts } from '../../atomic/parts.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -48,6 +49,7 @@ export type InfoParts = Environment &
   ClusterParts &
   ScriptParts &
   TlsParts &
+  UnitParts &
   PersistenceParts;
 
 /** In the order in which Redis shows them. */

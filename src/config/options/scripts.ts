@@ -1,0 +1,20 @@
+/** Options for Lua scripts and functions. */
+
+import { integer, LONG_MAX, memory } from '../types/number.js';
+import { effective } from './option.js';
+
+const MIB = 1024 ** 2;
+
+export const SCRIPTS = {
+  'busy-reply-threshold': effective(integer(0, LONG_MAX), {
+    default: 5000,
+    alias: 'lua-time-limit',
+    summary: "milliseconds after which requests for a running script's shards get BUSY; 0: never",
+    live: true,
+  }),
+  'script-max-memory': effective(memory(8 * MIB, 1024 * MIB), {
+    default: 256 * MIB,
+    summary: 'memory for the Lua values of one script; a script that needs more is rolled back',
+    live: true,
+  }),
+};
