@@ -52,7 +52,17 @@ const FRESH_FIELD = 'ringshard-fresh';
 
 type Parts = Pick<
   Environment & RequestParts & SchedulingParts & StatsParts & ClusterParts,
-  'config' | 'log' | 'ports' | 'internal' | 'counters' | 'gate' | 'longChanges' | 'now' | 'toWallClock' | 'replication'
+  | 'config'
+  | 'log'
+  | 'ports'
+  | 'internal'
+  | 'counters'
+  | 'gate'
+  | 'longChanges'
+  | 'dispatcher'
+  | 'now'
+  | 'toWallClock'
+  | 'replication'
 >;
 
 export class Snapshots {
