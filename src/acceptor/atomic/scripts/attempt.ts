@@ -3,8 +3,6 @@ import { Abort, type AbortReason } from '../../../atomic/abort.js';
 import type { Session } from '../../../atomic/session.js';
 import { bytesUsed, type Supervisor, stepsUsed } from '../../../lua/index.js';
 import type { ScriptHost, ScriptResult } from '../../../script/run.js';
-import { runScript } from '../../../script/runner.js';
-import { checkAccess } from '../../acl/script-user.js';
 import type { ScriptTask } from '../script-task.js';
 import { checkLimits } from './limits.js';
 
@@ -38,3 +36,4 @@ function reasonOf(error: unknown): AbortReason {
   if (!(error instanceof RangeError)) throw error;
   return error.message.includes('call stack') ? 'stack' : 'memory';
 }
+declare const runScript: (...args: unknown[]) => ScriptResult, checkAccess: unknown;
