@@ -19,7 +19,7 @@ export interface LoanParts extends RequestParts {
 const NO_NOTES: readonly KeyNote[] = [];
 
 export class Loan implements SessionHost {
-  session: Session;
+  readonly session: Session;
   /** What the session has begun with. */
   readonly settings = { connection: 0, flags: 0, database: 0, protocol: PROTOCOL_RESP2, nowMs: 0 };
   /** The unit's shards, and those that it has used besides. After an abort, also the one that was missing. */
@@ -34,12 +34,8 @@ export class Loan implements SessionHost {
 
   constructor(server: LoanParts) {
     this.#server = server;
-    this.session = this.#newSession();
-  }
-
-  #newSession(): Session {
-    const engines = this.#server.ports.map(({ engine }) => engine);
-    return new Session(engines, this);
+    const engines = server.ports.map(({ engine }) => engine);
+    this.session = new Session(engines, this);
   }
 
   get ports(): ShardPort[] {
@@ -117,13 +113,14 @@ export class Loan implements SessionHost {
   /** After an unexpected error or a thread's death: rolls back. Returns false if a shard had to be emptied. */
   recover(error: Error): boolean {
     let isIntact = true;
+    this.session.rollback();
+    this.suspend();
     for (const port of this.ports) {
       const isOwned = this.#owned?.take(port.shard) ?? true;
       if (!isOwned || recoverShard(port.engine)) continue;
       isIntact = false;
       this.#server.dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
     }
-    this.session = this.#newSession();
     this.resume();
     return isIntact;
   }

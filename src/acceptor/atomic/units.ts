@@ -34,7 +34,7 @@ export class Units implements Borrower {
   /** The shards for the next loan. */
   readonly #wanted = new ShardSet();
   /** Loans requested so far. */
-  #loans = 0;
+  loans = 0;
   #isRunning = false;
   /** The connection of the last unit that ran at once. */
   #lastSender: number | undefined;
@@ -54,7 +54,7 @@ export class Units implements Borrower {
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
     if (line !== undefined) {
-      line.push(unit, this.#loans);
+      line.push(unit, this.loans);
       this.#want(unit);
     } else if (this.#mayRunNow(unit)) {
       this.#runNow(unit);
@@ -87,7 +87,7 @@ export class Units implements Borrower {
 
   #open(unit: Unit): Line {
     const line = new Line(ownerOf(unit), this.#wake);
-    line.push(unit, this.#loans);
+    line.push(unit, this.loans);
     this.#lines.set(line.owner, line);
     return line;
   }
@@ -98,7 +98,7 @@ export class Units implements Borrower {
   }
 
   readonly #wake = (line: Line): void => {
-    line.readyAfter = this.#loans;
+    line.readyAfter = this.loans;
     this.#want(line.first as Unit);
     this.#ready.push(line);
     this.#askForLoan();
@@ -112,7 +112,7 @@ export class Units implements Borrower {
   }
 
   beforeLoan(): readonly ShardPort[] {
-    this.#loans++;
+    this.loans++;
     this.#pause.admit();
     return this.#server.ports.filter(({ shard }) => this.#wanted.has(shard));
   }
@@ -124,7 +124,7 @@ export class Units implements Borrower {
     this.#runs.spentMs = 0;
     for (let left = ready.size; left > 0 && this.#runs.spentMs < SLICE_MS; left--) {
       const line = ready.shift() as Line;
-      if (line.mayRunIn(this.#loans)) this.#advance(line);
+      if (line.mayRunIn(this.loans)) this.#advance(line);
       else ready.push(line);
     }
     this.#owned.giveBack();
@@ -150,7 +150,7 @@ export class Units implements Borrower {
       }
       if (blocking.hasReadyKeys) lender.runAgain(blocking);
       if (!this.#moveOn(line)) return;
-    } while (this.#runs.spentMs < SLICE_MS && line.mayRunIn(this.#loans));
+    } while (this.#runs.spentMs < SLICE_MS && line.mayRunIn(this.loans));
     this.#wake(line);
   }
 

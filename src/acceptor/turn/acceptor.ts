@@ -242,13 +242,8 @@ export class Acceptor {
         this.#pendingInput.keep(connection, at - start, length);
         return;
       }
-      const skipping = connection.skips !== 0;
-      const { afterRequest } = connection;
-      if (skipping) connection.muted = true;
-      const wasParked = this.#parked.has(connection);
-      const result = wasParked
-        ? exports.routeParked(record, connection.id, at)
-        : this.#frameSome(connection, record, at, end);
+      if (connection.skips !== 0) connection.muted = true;
+      const result = this.#frameSome(connection, record, at, end);
       if (exports.touchedCount() !== 0) dispatcher.noteStaged(connection);
       if (result === FRAMED_ALL) return;
       at = exports.stoppedAt() >>> 0;
@@ -256,27 +251,29 @@ export class Acceptor {
         this.#endBroken(connection);
         return;
       }
-      if (result === FRAMED_PARKED) {
-        this.#pendingInput.keep(connection, at - start, length);
-        this.#parked.park(connection, exports.stoppedReason());
-        return;
-      }
-      if (wasParked) this.#parked.forget(connection);
-      // Each branch dispatches the connection's staged requests first.
-      if (result === FRAMED_LOCAL) this.#takeRequest(connection, at < end);
-      else if (result === FRAMED_REMOTE)
-        this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
-      else dispatcher.turn();
-      if (skipping) this.#endSkip(connection);
-      afterRequest?.();
+      if (result === FRAMED_PARKED) this.#parked.park(connection, exports.stoppedReason());
+      else this.#handleStop(connection, result, at < end);
       if (connection.closed) return;
-      // If it yielded after a parked request, a series of long scripts would let only one request pass between two.
-      if (!wasParked && this.#isLong(connection, result)) this.#yieldToOthers(connection);
       if (connection.isHeld || this.#mustPause(connection)) {
         this.#pendingInput.keep(connection, at - start, length);
         return;
       }
     }
+  }
+
+  #handleStop(connection: Connection, result: number, hasMore: boolean): void {
+    const { exports } = this.engine;
+    const { afterRequest, skips } = connection;
+    const wasParked = this.#parked.forget(connection);
+    // Each branch dispatches the connection's staged requests first.
+    if (result === FRAMED_LOCAL) this.#takeRequest(connection, hasMore);
+    else if (result === FRAMED_REMOTE)
+      this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
+    else this.#dispatcher.turn();
+    if (skips !== 0) this.#endSkip(connection);
+    afterRequest?.();
+    // Yielding after a parked request would let only one request pass between two long scripts.
+    if (!wasParked && !connection.closed && this.#isLong(connection, result)) this.#yieldToOthers(connection);
   }
 
   #takeRequest(connection: Connection, hasMore: boolean): void {
@@ -307,6 +304,7 @@ export class Acceptor {
   /** Frames up to the next request that the engine cannot stage. Returns FRAMED_... */
   #frameSome(connection: Connection, record: number, start: number, end: number): number {
     const { exports } = this.engine;
+    if (this.#parked.has(connection)) return exports.routeParked(record, connection.id, start);
     if (connection.isMemcached) return exports.frameMemcached(record, connection.id, start, end);
     if (!connection.publishes) return exports.frameResp(record, connection.id, start, end);
     const { unsigned } = this.engine;

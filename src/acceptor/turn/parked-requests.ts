@@ -25,8 +25,8 @@ export class ParkedRequests {
     this.#reservations.wait(shard, waiter);
   }
 
-  /** Call when the request has been routed, or the connection has closed. */
-  forget(connection: Connection): void {
-    this.#waiters.delete(connection);
+  /** Call when the request has been routed, or the connection has closed. Returns false if it had none. */
+  forget(connection: Connection): boolean {
+    return this.#waiters.size !== 0 && this.#waiters.delete(connection);
   }
 }

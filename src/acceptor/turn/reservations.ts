@@ -75,6 +75,15 @@ export class Reservations {
     });
   }
 
+  /** For a client's request that bypasses the framer. Resolves when the shard is free, or to the error if it is busy. */
+  async admit(shard: number): Promise<string | undefined> {
+    while (this.reserved.has(shard)) {
+      if (this.busy.has(shard)) return this.busyError;
+      await new Promise<void>((wake) => this.wait(shard, new ShardWaiter(wake)));
+    }
+    return undefined;
+  }
+
   #update(): void {
     const reserved = this.reserved.clear();
     const busy = this.busy.clear();

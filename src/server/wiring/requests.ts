@@ -30,18 +30,18 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
   const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
-  // A borrowed shard reports through its port, a shard's thread through its reply ring.
-  for (const port of ports) {
-    port.onSlow = onSlow;
-    port.engine.onSignal = onSignal;
-    port.onKeyNotes = onKeyNotes;
-  }
-  const onRingNotes = (notes: readonly KeyNote[]): void => {
+  const onNotes = (notes: readonly KeyNote[]): void => {
     for (const { event, key } of notes) {
       if (isSignal(event) && key !== undefined) onSignal(event, new DataView(key.buffer), key.byteOffset);
     }
     onKeyNotes(notes);
   };
+  // A borrowed shard reports through its port, a shard's thread through its reply ring.
+  for (const port of ports) {
+    port.onSlow = onSlow;
+    port.engine.onSignal = onSignal;
+    port.onKeyNotes = onNotes;
+  }
   const dispatcher: Dispatcher = new Dispatcher({
     engine,
     ports,
@@ -53,7 +53,7 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
     onInternal: (reply) => {
       const { exchange, part } = reply;
       if (exchange === SLOW_NOTES) onSlow(readSlowNote(part.from.subarray(part.start, part.end)));
-      else if (exchange === KEY_NOTES) onRingNotes(readNotes(part.from.subarray(part.start, part.end)));
+      else if (exchange === KEY_NOTES) onNotes(readNotes(part.from.subarray(part.start, part.end)));
       else internal.onReply(reply);
     },
   });

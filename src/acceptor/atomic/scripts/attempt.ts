@@ -1,7 +1,7 @@
 /** One run of a script under a journal, on any thread. This module loads Lua, so the acceptor imports it lazily. */
 import { Abort, type AbortReason } from '../../../atomic/abort.js';
 import type { Session } from '../../../atomic/session.js';
-import { bytesUsed, type Supervisor, stepsUsed } from '../../../lua/index.js';
+import { bytesUsed, type Supervisor, startMeter, stepsUsed } from '../../../lua/runtime/meter.js';
 import type { ScriptHost, ScriptResult } from '../../../script/run.js';
 import type { ScriptTask } from '../script-task.js';
 import { checkLimits } from './limits.js';
@@ -12,7 +12,8 @@ export function attempt(
   session: Session,
   host: ScriptHost & Supervisor,
 ): ScriptResult | AbortReason {
-  const { database, protocol, allowsOom } = session;
+  // A script with a syntax error never starts, and would leave the last one's counts.
+  if (limits !== undefined) startMeter(host);
   session.openJournal();
   try {
     const result = runScript(run, session, host, host, checkAccess);
@@ -24,10 +25,6 @@ export function attempt(
     const reason = reasonOf(error);
     session.rollback();
     return reason;
-  } finally {
-    session.database = database;
-    session.protocol = protocol;
-    session.allowsOom = allowsOom;
   }
 }
 

@@ -38,7 +38,10 @@ export class Inline implements ScriptHost, Supervisor {
     const result = attempt(task, loan.session, this);
     loan.onStep = undefined;
     this.#task = undefined;
-    return result === 'stack' ? 'long' : result;
+    if (result !== 'stack') return result;
+    if (loan.ports.some(({ engine }) => engine.exports.isChanging() !== 0))
+      throw new Error('stack overflow in the engine');
+    return 'long';
   }
 
   check(steps: number, bytes: number): void {

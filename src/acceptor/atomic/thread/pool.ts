@@ -11,6 +11,8 @@ export class ThreadPool {
   readonly #max: number;
   readonly #setup: () => ThreadSetup;
   readonly all = new Set<ScriptThread>();
+  /** Jobs so far. */
+  runs = 0;
   /** Each with the timer that ends it. */
   readonly #idle = new Map<ScriptThread, NodeJS.Timeout>();
   readonly #waiting: (() => void)[] = [];
@@ -38,6 +40,7 @@ export class ThreadPool {
     // The most recently used one, so that the others can end.
     const thread = [...this.#idle.keys()].pop() ?? this.#start();
     this.#leaveIdle(thread);
+    this.runs++;
     return thread;
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
+import type { UnitParts } from '../../atomic/parts.js';
 import type { Environment } from '../../environment.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Lifecycle } from '../../lifecycle.js';
@@ -12,15 +13,9 @@ import { FAILURE_REASONS } from '../../tls/failures.js';
 import type { TlsParts } from '../../tls/parts.js';
 import type { Fields, Section } from './section.js';
 
-type Parts = Environment & Lifecycle & RequestParts & TlsParts;
+type Parts = Environment & Lifecycle & RequestParts & TlsParts & UnitParts;
 
-function fields({
-  config,
-  dispatcher,
-  ports,
-  recoveries,
-  tls,
-}: Environment & Lifecycle & RequestParts & TlsParts): Fields {
+function fields({ config, dispatcher, ports, recoveries, tls, units, ladder }: Parts): Fields {
   const { restarts, emptied } = recoveries();
   const { databases, shards } = config.current;
   const stats = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
@@ -35,6 +30,11 @@ function fields({
     direct_commands: sum(({ direct }) => direct),
     ring_commands: sum(({ commands, direct }) => commands - direct),
     outstanding_requests: dispatcher.awaited.count,
+    // Transactions and scripts (docs/atomic.md).
+    unit_loans: units.loans,
+    kept_shards: ports.filter(({ isKept }) => isKept).length,
+    script_threads: ladder.threads.all.size,
+    script_thread_runs: ladder.threads.runs,
     shard_restarts: restarts,
     shards_emptied: emptied,
     // Time that the acceptor's event loop was active.

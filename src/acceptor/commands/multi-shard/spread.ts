@@ -149,5 +149,8 @@ export const spread: Handler<Parts> = (context) => {
     return new Failure(`ERR ${command.name} can't be run on several shards`);
   }
   const shard = key === undefined ? 0 : server.internal.shardOf(key);
-  return server.internal.call(shard, command.id, args, optionsOf(context)).then(piecesOf);
+  const send = () => server.internal.call(shard, command.id, args, optionsOf(context)).then(piecesOf);
+  const { reservations } = server.dispatcher;
+  if (context.isLogged === true || !reservations.reserved.has(shard)) return send();
+  return reservations.admit(shard).then<Answer>((error) => (error === undefined ? send() : new Failure(error)));
 };
