@@ -33,7 +33,10 @@ export const NO_REPLY = Symbol('no reply');
 /** An already encoded reply. Long values are referenced, not copied. */
 export class Pieces {
   readonly pieces: readonly (Buffer | Reference)[];
-  constructor(pieces: readonly (Buffer | Reference)[]) {
+  /** The call counts as failed. The handler has counted the error itself. */
+  readonly isError: boolean;
+  constructor(pieces: readonly (Buffer | Reference)[], isError = false) {
+    this.isError = isError;
     this.pieces = pieces;
   }
 }

@@ -21,6 +21,8 @@ import { HELP_HANDLERS } from './help.js';
 import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
+import { EVAL_HANDLERS } from './scripts/eval.js';
+import { SCRIPT_HANDLERS } from './scripts/script.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
 import { FUNCTION_HANDLERS } from './server/function.js';
@@ -46,6 +48,8 @@ export const HANDLERS: Handlers<InfoParts> = {
   ...FUNCTION_HANDLERS,
   ...LATENCY_HANDLERS,
   ...KILL_SCRIPT_HANDLERS,
+  ...EVAL_HANDLERS,
+  ...SCRIPT_HANDLERS,
   ...LOLWUT_HANDLERS,
   ...MEMORY_HANDLERS,
   ...PUBSUB_HANDLERS,

@@ -8,7 +8,6 @@ import { performance } from 'node:perf_hooks';
 import { isPausable } from '../../commands/pausable.js';
 import { requestText } from '../../commands/replies/command-docs.js';
 import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../../commands/table.js';
-import type { Config } from '../../config/index.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import {
   CONN_SUBSCRIBED,
@@ -26,7 +25,6 @@ import { Failure } from '../../message/value.js';
 import { refusalOf } from '../acl/check.js';
 import type { BlockingParts } from '../blocking/blocking.js';
 import type { Call } from '../blocking/call.js';
-import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../connection/connection.js';
@@ -59,13 +57,8 @@ import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { redact } from './redact.js';
 import { RequestContext } from './request-context.js';
+import { noteTime, reachesSlowThreshold, type SlowWords } from './timing.js';
 import { UnknownCommands } from './unknown.js';
-
-/** A command and its arguments for the slow log. `missing` counts omitted arguments. */
-interface SlowWords {
-  readonly words: readonly (string | Uint8Array)[];
-  readonly missing?: number;
-}
 
 /** The command or subcommand to run, and its arguments without the names. */
 interface Resolved {
@@ -137,7 +130,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #conclude({ command, client, answer, micros, request }: Call): AcceptorReply {
     const failed = answer instanceof Failure;
     if (failed && isRefusal(answer.text)) this.#server.stats.noteRejected(command);
-    else this.#noteTime(command, client, micros, failed, () => this.#wordsOfFrame(request));
+    else noteTime(this.#server, command, client, micros, failed, () => this.#wordsOfFrame(request));
     return this.#encode(client.connection, answer);
   }
 
@@ -160,7 +153,7 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
       mayPublish: ({ user }, command, channel) =>
         user === undefined || user.isUnrestricted || refusalOf(user, command, [channel]) === undefined,
       note: (command, connection, micros, words) =>
-        this.#noteTime(command, clients.of(connection), micros, false, () => ({ words: words() })),
+        noteTime(this.#server, command, clients.of(connection), micros, false, () => ({ words: words() })),
       noteMany: (command, count, micros) => this.#server.stats.note(command, micros, false, count),
       mayBeSlow: (micros) => reachesSlowThreshold(config.current, micros),
     });
@@ -322,13 +315,13 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #note(context: CommandContext<Parts>, start: number, outcome: unknown): void {
     const { command, client } = context;
     if (SHOWN_AFTERWARDS.has(command.name)) showToMonitors(context);
-    const failed = outcome instanceof Error || outcome instanceof Failure;
+    const failed = outcome instanceof Pieces ? outcome.isError : outcome instanceof Error || outcome instanceof Failure;
     if (outcome instanceof Failure && isRefusal(outcome.text)) {
       this.#server.stats.noteRejected(command);
       return;
     }
     const micros = (performance.now() - start - (context.waited ?? 0)) * 1000;
-    this.#noteTime(command, client, micros, failed, () => this.#slowWords(context));
+    noteTime(this.#server, command, client, micros, failed, () => this.#slowWords(context));
   }
 
   #slowWords(context: CommandContext<Parts>): SlowWords {
@@ -343,19 +336,6 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #wordsOfFrame(frame: number): SlowWords {
     const { bytes } = this.#server.acceptor.engine;
     return wordsOfNote({ frame: bytes.slice(frame, frame + SLOW_FRAME_MAX) });
-  }
-
-  #noteTime(command: Command, client: Client, micros: number, failed: boolean, words: () => SlowWords): void {
-    const { stats, slowLog, latency, config, now, toWallClock } = this.#server;
-    stats.note(command, micros, failed);
-    if (!reachesSlowThreshold(config.current, micros)) return;
-    const at = toWallClock(now());
-    latency.noteCommand(command, at, micros);
-    const threshold = config.current.slowlogLogSlowerThan;
-    if (threshold < 0 || micros < threshold || command.flags.has('skip_slowlog')) return;
-    const { address, name } = client;
-    const { words: kept, missing } = words();
-    slowLog.add({ at: Math.floor(at / 1000), micros, address, name }, kept, missing);
   }
 
   #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
@@ -378,10 +358,4 @@ function refusedToSubscriber({ name }: Command): Failure {
   return new Failure(
     `ERR Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
   );
-}
-
-/** Whether the duration reaches the threshold of the slow log or the latency monitor. */
-function reachesSlowThreshold({ slowlogLogSlowerThan, latencyMonitorThreshold }: Config, micros: number): boolean {
-  const isSlow = slowlogLogSlowerThan >= 0 && micros >= slowlogLogSlowerThan;
-  return isSlow || (latencyMonitorThreshold !== 0 && micros >= latencyMonitorThreshold * 1000);
 }

@@ -13,6 +13,8 @@ import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
 import { CommandRouter } from '../../acceptor/commands/router.js';
 import { ScriptAnswers } from '../../acceptor/commands/scripts/ask.js';
+import { RUN_COMMANDS } from '../../acceptor/commands/scripts/eval.js';
+import { QuickScripts } from '../../acceptor/commands/scripts/quick.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
@@ -130,6 +132,8 @@ export function wire(options: WiringOptions): Wiring {
   };
 
   const router = new CommandRouter(parts, HANDLERS, spread);
+  const quickScripts = new QuickScripts(parts);
+  for (const name of RUN_COMMANDS) router.setQuick(name, quickScripts.handlerOf(name));
   const answers = new ScriptAnswers(parts, HANDLERS);
   const memcached = new MemcachedCommands(parts, options.udpCounts);
   const noteSlow = slowCommands({

@@ -1,0 +1,41 @@
+/** Records a finished acceptor command in the statistics, the latency monitor and the slow log. */
+import type { Command } from '../../commands/table.js';
+import type { Config } from '../../config/index.js';
+import type { Client } from '../clients/client.js';
+import type { Environment } from '../environment.js';
+import type { StatsParts } from '../stats/parts.js';
+
+/** A command and its arguments for the slow log. `missing` counts omitted arguments. */
+export interface SlowWords {
+  readonly words: readonly (string | Uint8Array)[];
+  readonly missing?: number;
+}
+
+export function noteTime(
+  server: Environment & StatsParts,
+  command: Command,
+  client: Client,
+  micros: number,
+  failed: boolean,
+  words: () => SlowWords,
+): void {
+  const { stats, slowLog, latency, config, now, toWallClock } = server;
+  stats.note(command, micros, failed);
+  if (!reachesSlowThreshold(config.current, micros)) return;
+  const at = toWallClock(now());
+  latency.noteCommand(command, at, micros);
+  const threshold = config.current.slowlogLogSlowerThan;
+  if (threshold < 0 || micros < threshold || command.flags.has('skip_slowlog')) return;
+  const { address, name } = client;
+  const { words: kept, missing } = words();
+  slowLog.add({ at: Math.floor(at / 1000), micros, address, name }, kept, missing);
+}
+
+/** Whether the duration reaches the threshold of the slow log or the latency monitor. */
+export function reachesSlowThreshold(
+  { slowlogLogSlowerThan, latencyMonitorThreshold }: Config,
+  micros: number,
+): boolean {
+  const isSlow = slowlogLogSlowerThan >= 0 && micros >= slowlogLogSlowerThan;
+  return isSlow || (latencyMonitorThreshold !== 0 && micros >= latencyMonitorThreshold * 1000);
+}
