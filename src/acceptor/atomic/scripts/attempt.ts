@@ -3,6 +3,8 @@ import { Abort, type AbortReason } from '../../../atomic/abort.js';
 import type { Session } from '../../../atomic/session.js';
 import { bytesUsed, type Supervisor, startMeter, stepsUsed } from '../../../lua/runtime/meter.js';
 import type { ScriptHost, ScriptResult } from '../../../script/run.js';
+import { runScript } from '../../../script/runner.js';
+import { checkAccess } from '../../acl/script-user.js';
 import type { ScriptTask } from '../script-task.js';
 import { checkLimits } from './limits.js';
 
@@ -33,4 +35,3 @@ function reasonOf(error: unknown): AbortReason {
   if (!(error instanceof RangeError)) throw error;
   return error.message.includes('call stack') ? 'stack' : 'memory';
 }
-declare const runScript: (...args: unknown[]) => ScriptResult, checkAccess: unknown;
