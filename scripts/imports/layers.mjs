@@ -8,5 +8,5 @@ export const LAYERS = {
     load acceptor snapshot shard http server embed cli index.ts main.ts`,
   'src/acceptor': `
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal pubsub clients
-    handler.ts in-process key-events tracking stats replicated cluster scripts blocking atomic commands memcached sockets`,
+    functions handler.ts in-process key-events tracking stats replicated cluster scripts blocking atomic commands memcached sockets`,
 };

@@ -9,6 +9,14 @@ export interface PersistenceParts {
   readonly logControl: () => LogControl;
 }
 
+/** What a snapshot contains besides keys, as it was at the cut. */
+export interface Cut {
+  /** Aux fields that describe the cut. */
+  readonly aux: Readonly<Record<string, string>>;
+  /** The sources of the function libraries. */
+  readonly libraries: readonly string[];
+}
+
 export interface Saving {
   /** No other save may be running. Rejects with the reason for a failure. */
   save(): Promise<unknown>;

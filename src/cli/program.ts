@@ -57,6 +57,7 @@ function createProgram(): Command {
     .argument('<url>')
     .argument('<file>')
     .description('Write the keys of a running server to a dump.rdb. See: ringshard export --help.');
+  program.command('script').argument('<command>').description('Run a Lua script. See: ringshard script run --help.');
   // Append the default command's help, which is what most users want.
   program.addHelpText('after', () => `\n${serve.helpInformation()}`);
   return program;

@@ -1,6 +1,6 @@
 /**
  * Dispatches the command line to the server (serve.ts) or a tool, loading only the code that is needed. Exit codes: 0
- * success, 1 runtime error, 2 usage error; `load` and `cluster` have more.
+ * success, 1 runtime error, 2 usage error; `load`, `cluster` and `script` have more.
  */
 import nodeModule from 'node:module';
 import { exactArguments } from '../config/text/exact-words.js';
@@ -15,6 +15,7 @@ const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number
   cluster: async (args) => (await import('./cluster/main.js')).runCluster(args),
   import: async (args) => (await import('./transfer/main.js')).runTransfer('import', args),
   export: async (args) => (await import('./transfer/main.js')).runTransfer('export', args),
+  script: async (args) => (await import('./script/main.js')).runScript(args),
 };
 
 /** Node.js 22+ can cache compiled code in the temporary directory (or NODE_COMPILE_CACHE) for a faster next start. */

@@ -14,7 +14,6 @@ export const ABSENT_COMMANDS = {
     'arseek arset',
   'vector sets': 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
   transactions: 'discard exec multi unwatch watch',
-  scripts: 'function|delete function|kill function|load function|restore',
   'such conditional changes': 'delifeq',
   'replicas of other servers': 'failover replicaof slaveof',
   'slots that move':

@@ -5,6 +5,7 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { SteadyClock } from '../base/steady-clock.js';
+import { Crc64 } from '../files/crc64.js';
 import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
@@ -18,7 +19,6 @@ import { Engine } from '../wasm/engine.js';
 import { Rerouter } from './apply/rerouter.js';
 import { ShardCommits } from './apply/shard-commits.js';
 import { Duties } from './cluster/duties.js';
-import { Crc64 } from './compaction/crc64.js';
 import { finishFirstSnapshot, forgetEnds, noteEnd } from './compaction/first-snapshot.js';
 import { takeSaved } from './compaction/take-saved.js';
 import { Driver } from './driver.js';

@@ -2,6 +2,7 @@
  * Runs one script on a session, on any thread (docs/scripts.md). The caller begins the session, and commits it after a
  * result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it on first use.
  */
+
 import { performance } from 'node:perf_hooks';
 import type { Session } from '../atomic/session.js';
 import {
@@ -10,6 +11,7 @@ import {
   endRun,
   first,
   LuaError,
+  type LuaFunction,
   type LuaResults,
   LuaTable,
   NONE,
@@ -17,6 +19,7 @@ import {
   type Supervisor,
   stepsUsed,
   tableOf,
+  watch,
 } from '../lua/index.js';
 import { libraryHost } from '../lua/lib/host.js';
 import { Calls } from './calls.js';
@@ -24,6 +27,8 @@ import { chunkOf } from './chunks.js';
 import { errorLine, toResp } from './convert/to-resp.js';
 import { raisedFailure, returnedFailure, syntaxFailure } from './failure.js';
 import { ALLOW_OOM, COMPILE_ONLY } from './flags.js';
+import { discardState, functionOf } from './functions/instances.js';
+import { functionRealms } from './functions/loading.js';
 import { current, SCRIPT_FIELDS } from './library.js';
 import { createRealm } from './realm.js';
 import type { CheckAccess, ScriptHost, ScriptResult, ScriptRun } from './run.js';
@@ -47,7 +52,8 @@ export function runScript(
   supervisor: Supervisor,
   checkAccess: CheckAccess,
 ): ScriptResult {
-  const chunk = chunkOf(run.code, host);
+  const { code, functionName } = run;
+  const chunk = functionName === undefined ? chunkOf(code, host) : functionOf(code, functionName, host);
   if (typeof chunk === 'string')
     return { reply: `-${errorLine(chunk)}\r\n`, failure: syntaxFailure(chunk), effects: undefined };
   if ((run.flags & COMPILE_ONLY) !== 0) return COMPILED;
@@ -59,11 +65,12 @@ export function runScript(
   current.calls = calls;
   libraryHost.seed = run.seed;
   libraryHost.clock = clock;
-  beginRun(realm, supervisor);
+  beginRun(functionName === undefined ? realm : functionRealms().call, supervisor);
   try {
     return resultOf(callScript(chunk, run), calls);
   } finally {
     endRun();
+    if (watch.changed) discardState(code);
     current.calls = undefined;
     setArguments(false, false);
     // A transaction may go on.
@@ -79,9 +86,12 @@ function setArguments(keys: LuaTable | false, args: LuaTable | false): void {
   values[ARGV_SLOT] = args;
 }
 
-function callScript(chunk: Chunk, { keys, args }: ScriptRun): LuaResults | LuaError {
+function callScript(chunk: Chunk | LuaFunction, { keys, args }: ScriptRun): LuaResults | LuaError {
   // Copies, because the script may change them and then be run again.
-  setArguments(new LuaTable(keys.slice()), new LuaTable(args.slice()));
+  const keyTable = new LuaTable(keys.slice());
+  const argTable = new LuaTable(args.slice());
+  if (typeof chunk === 'function') return protectedCall(chunk, [keyTable, argTable]);
+  setArguments(keyTable, argTable);
   return protectedCall(chunk.load(), NONE);
 }
 

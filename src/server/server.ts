@@ -369,7 +369,7 @@ export class Server {
     this.#unwatchBudget();
     await ladder.close();
     await this.#pool.stop();
-    await this.#snapshots.close();
+    await Promise.all([this.#snapshots.close(), this.parts.libraries.close()]);
     return problem;
   }
 }

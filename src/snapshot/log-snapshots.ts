@@ -6,7 +6,9 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
+import type { FunctionParts } from '../acceptor/functions/libraries.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { Cut } from '../acceptor/persistence.js';
 import { eachSender } from '../acceptor/replicated/batches.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../acceptor/tracking/parts.js';
@@ -29,7 +31,7 @@ import { readHead } from './load/head.js';
 import { assertBegun } from './save/save.js';
 import { type Snapshots, warnOfDuplicates } from './snapshots.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts;
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & FunctionParts;
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
 const POLL_MS = 2;
@@ -109,10 +111,10 @@ export class LogSnapshots {
   }
 
   /**
-   * Starts a snapshot on all shards at the same log position. Returns the aux fields that describe the position.
+   * Starts a snapshot on all shards at the same log position. The aux fields describe that position.
    * `number` identifies the consensus thread's request, if there was one.
    */
-  async cut(args: readonly Uint8Array[], number = --this.#ownNumber): Promise<Readonly<Record<string, string>>> {
+  async cut(args: readonly Uint8Array[], number = --this.#ownNumber): Promise<Cut> {
     const { server, post } = this.#options;
     if (this.#end.signal.aborted) throw new Error('the log has ended');
     const batches: Uint8Array[] = [];
@@ -122,10 +124,13 @@ export class LogSnapshots {
         batches.push(batch);
       }),
     );
-    const made = new Promise<string>((resolve) => this.#cuts.set(number, resolve));
+    // The next message of the consensus thread may change the libraries.
+    const made = new Promise<[string, string[]]>((resolve) =>
+      this.#cuts.set(number, (state) => resolve([state, server.libraries.sources])),
+    );
     post({ type: 'cut', number, batches });
     server.dispatcher.awaited.arm();
-    const state = await made;
+    const [state, libraries] = await made;
     if (state === '') {
       const error = Buffer.from('-ERR the image is not wanted any more\r\n');
       for (const batch of batches) {
@@ -136,7 +141,7 @@ export class LogSnapshots {
     // Such a snapshot would lack writes, and so must not replace them in the log.
     if (server.ports.some(({ engine }) => engine.exports.logFailures() !== 0))
       throw new Error('a shard had no room for a write of the log');
-    return { [STATE_FIELD]: state };
+    return { aux: { [STATE_FIELD]: state }, libraries };
   }
 
   #cutMade({ number, state }: CutMade): void {

@@ -24,7 +24,9 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
+import type { FunctionParts } from '../acceptor/functions/libraries.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { Cut } from '../acceptor/persistence.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../acceptor/stats/parts.js';
 import { supportedLevel } from '../commands/levels.js';
@@ -63,7 +65,8 @@ type Parts = Pick<
   | 'now'
   | 'toWallClock'
   | 'replication'
->;
+> &
+  FunctionParts;
 
 export class Snapshots {
   readonly saves: Saves;
@@ -97,7 +100,7 @@ export class Snapshots {
     this.loads = new Loads(now);
     this.saves = new Saves({
       write: (onProgress, signal) => this.#write(onProgress, signal),
-      changes: () => counters.changes,
+      changes: () => counters.changes + server.libraries.changes,
       keys: () => this.keys,
       extraBytes: () => ({
         now: sum(ports, ({ engine }) => engine.exports.snapshotBytes() >>> 0),
@@ -191,7 +194,8 @@ export class Snapshots {
     const { module, engines, databases } = this.#parts;
     const { hashKey } = engines[0] as Engine;
     const level = supportedLevel(this.#server.config.current);
-    return { module, shards: engines.length, databases, level, hashKey, internal: this.#server.internal };
+    const { internal, libraries } = this.#server;
+    return { module, shards: engines.length, databases, level, hashKey, internal, libraries };
   }
 
   /** Path of the saved file. */
@@ -295,7 +299,7 @@ export class Snapshots {
   }
 
   /** Without a log, requests issued in one tick reach every shard at the same point in the order of requests. */
-  async #cut(args: readonly Uint8Array[]): Promise<Readonly<Record<string, string>>> {
+  async #cut(args: readonly Uint8Array[]): Promise<Cut> {
     const { longChanges, replication, dispatcher, ports } = this.#server;
     // The cut would wait for a long script anyway, and meanwhile delay writes on other shards.
     if (!dispatcher.reservations.reserved.isEmpty) await dispatcher.reservations.whenFree(ports);
@@ -303,10 +307,11 @@ export class Snapshots {
     return log === undefined ? longChanges.between(() => this.#cutNow(args)) : log.cut(args);
   }
 
-  async #cutNow(args: readonly Uint8Array[]): Promise<Readonly<Record<string, string>>> {
-    const { ports, internal } = this.#server;
+  async #cutNow(args: readonly Uint8Array[]): Promise<Cut> {
+    const { ports, internal, libraries } = this.#server;
+    const cut = { aux: {}, libraries: libraries.sources };
     assertBegun(await Promise.all(ports.map(({ shard }) => internal.call(shard, BEGIN_SNAPSHOT, args))));
-    return {};
+    return cut;
   }
 
   /** Number of keys in all databases. */

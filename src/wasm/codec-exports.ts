@@ -73,9 +73,9 @@ export interface CodecExports {
   foundFirst(): number;
   /** Size of the name (AUX) or the record (LONG, FULL). */
   foundFirstBytes(): number;
-  /** The value's address (AUX, LONG) or the number of keys (SIZE). */
+  /** The value's address (AUX, LONG, LIBRARY) or the number of keys (SIZE). */
   foundSecond(): number;
-  /** Size of the value (AUX, LONG). */
+  /** Size of the value (AUX, LONG, LIBRARY). */
   foundSecondBytes(): number;
   /** The record's shard (LONG, FULL). */
   foundShard(): number;

@@ -67,6 +67,6 @@ export function* knownNames(words: readonly string[], find: (name: string) => un
 const OPTION_WORDS_MAX = 2048;
 
 /** Throws if there are too many words to read in one step. */
-export function limitOptions(words: readonly string[]): void {
+export function limitOptions(words: readonly unknown[]): void {
   if (words.length > OPTION_WORDS_MAX) throw new Failure('ERR too many options');
 }

@@ -17,6 +17,8 @@ import { MEMORY_HANDLERS } from './diagnostics/memory.js';
 import { MONITOR_HANDLERS } from './diagnostics/monitor.js';
 import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
+import { FUNCTION_CHANGE_HANDLERS } from './functions/change.js';
+import { FUNCTION_SHOW_HANDLERS } from './functions/show.js';
 import { HELP_HANDLERS } from './help.js';
 import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
@@ -25,8 +27,9 @@ import { EVAL_HANDLERS } from './scripts/eval.js';
 import { SCRIPT_HANDLERS } from './scripts/script.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
-import { FUNCTION_HANDLERS } from './server/function.js';
+
 import { KILL_SCRIPT_HANDLERS } from './server/kill-script.js';
+
 import { LOLWUT_HANDLERS } from './server/lolwut.js';
 import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
@@ -45,7 +48,8 @@ export const HANDLERS: Handlers<InfoParts> = {
   ...HELP_HANDLERS,
   ...ACL_HANDLERS,
   ...DEBUG_HANDLERS,
-  ...FUNCTION_HANDLERS,
+  ...FUNCTION_CHANGE_HANDLERS,
+  ...FUNCTION_SHOW_HANDLERS,
   ...LATENCY_HANDLERS,
   ...KILL_SCRIPT_HANDLERS,
   ...EVAL_HANDLERS,

@@ -22,6 +22,7 @@ import type { ClientParts } from '../clients/parts.js';
 import type { Environment } from '../environment.js';
 import type { Answer, CommandContext } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
+import type { Cut } from '../persistence.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import { CATCH_UP_POLL_MS } from '../shards/committed.js';
@@ -46,7 +47,7 @@ export interface ReplicationOptions {
   /** Adopts a feature level. Returns false if this node cannot, in which case the server stops. */
   readonly level: (level: number) => boolean;
   readonly log: (line: LogLine) => void;
-  readonly cut: (args: readonly Uint8Array[]) => Promise<Readonly<Record<string, string>>>;
+  readonly cut: (args: readonly Uint8Array[]) => Promise<Cut>;
   /** Stops the server after an unrecoverable error. */
   readonly fatal: (reason: string) => void;
 }

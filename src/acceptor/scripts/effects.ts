@@ -23,6 +23,11 @@ interface Pending {
 const AT_ONCE = 128;
 const LOG_LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const;
 
+/** Writes a line of `redis.log`. The field `script` tells it from the server's own lines. */
+export function logScriptLine(log: Environment['log'], script: string, level: number, text: string): void {
+  log[LOG_LEVELS[level] ?? 'warning'](textOf(text), { script });
+}
+
 export class EffectQueue {
   readonly #server: EffectParts;
   readonly #pending = new Fifo<Pending>();
@@ -67,7 +72,7 @@ export class EffectQueue {
         break;
       }
       case 'log':
-        log[LOG_LEVELS[effect.level] ?? 'warning'](textOf(effect.text));
+        logScriptLine(log, run.functionName ?? run.code.sha, effect.level, effect.text);
         break;
       case 'monitor':
         monitors.showScriptCall(effect.database, effect.words);

@@ -1,5 +1,7 @@
 /** Parses server URLs: `redis://[[user]:password@]host[:port]`, or `rediss://` for TLS. */
+
 import { percentDecoded } from '../../config/text/percent.js';
+import { UsageError } from '../../load/plan/usage-error.js';
 
 export interface Address {
   readonly host: string;
@@ -28,6 +30,13 @@ export function readAddress(text: string, password?: string): Address | undefine
     user: decoded(url.username),
     password: password ?? decoded(url.password),
   };
+}
+
+/** Like `readAddress`, but throws a UsageError. */
+export function addressOf(url: string, password?: string): Address {
+  const address = readAddress(url, password);
+  if (address === undefined) throw new UsageError(`'${url}' is no address: expected redis://host:port`);
+  return address;
 }
 
 function decoded(text: string): string {

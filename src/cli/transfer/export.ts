@@ -1,4 +1,4 @@
-/** Writes a server's keys to an RDB file. */
+/** Writes a server's keys and function libraries to an RDB file. */
 
 import { NewFile } from '../../files/new-file.js';
 import { type Element, readElements, writeElements } from '../../snapshot/rdb/elements.js';
@@ -18,6 +18,7 @@ export async function exportKeys(source: ServerSource, path: string, onKeys: (ke
     const engine = new Engine(compileEngine(), reserveMemory());
     const encoder = new Encoder(engine, (piece, position) => file.write(piece, position));
     encoder.begin({ 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) });
+    encoder.addLibraries(await source.libraries());
     const addPart = partCollector(engine, encoder);
     for await (const keys of source.read(newOnly(engine))) {
       const whole = writeRecords(keys.filter(({ type }) => type === undefined));

@@ -13,6 +13,7 @@ export class FileSource implements Source {
   readonly #engine = new Engine(compileEngine(), reserveMemory());
   readonly #bytes: number;
   #read = 0;
+  #libraries: readonly string[] = [];
 
   /** Throws when there is no such file. */
   constructor(path: string) {
@@ -28,7 +29,12 @@ export class FileSource implements Source {
   async countUnsupported(): Promise<Readonly<Record<string, number>>> {
     let decoder: Decoder | undefined;
     for (const [, used] of this.#decode()) decoder = used;
+    this.#libraries = decoder?.libraries ?? [];
     return decoder?.skipped ?? {};
+  }
+
+  async libraries(): Promise<readonly string[]> {
+    return this.#libraries;
   }
 
   *requests(): Generator<Requests> {

@@ -6,17 +6,18 @@
 import { Command, CommanderError } from 'commander';
 import { UsageError } from '../../load/plan/usage-error.js';
 import type { Dialer } from '../../load/worker/dialer.js';
-import { describeCounts } from '../../snapshot/rdb/types.js';
+import { countLibraries, describeCounts } from '../../snapshot/rdb/types.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME } from '../fail.js';
 import { addServerOptions } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
-import { type Address, isAddress, readAddress } from './address.js';
+import { type Address, addressOf, isAddress } from './address.js';
 import { exportKeys } from './export.js';
 import { FileSource } from './file-source.js';
 import { finish, follow } from './follow/follow.js';
 import { StatusLine } from './follow/status.js';
 import { importKeys } from './import.js';
+import { writeLibraries } from './libraries.js';
 import { Link } from './link.js';
 import { Progress } from './progress.js';
 import { ServerSource } from './server-source.js';
@@ -83,7 +84,7 @@ function importCommand(environment: Environment, progress: Progress, report: Rep
     .argument('[target]', 'the destination server; defaults to --url')
     .option('--skip-unknown', 'skip unsupported types, such as those of modules, instead of failing')
     .option('--follow', 'keep copying the writes of a running Redis, until Ctrl-C')
-    .option('--replace', 'with --follow: delete all keys that the destination has')
+    .option('--replace', 'with --follow: delete all keys and functions that the destination has')
     .option('--finish', 'after a killed --follow: restore expiry times; takes only the destination')
     .action((from: string, to: string | undefined, options: Options) =>
       report(async () => {
@@ -109,8 +110,10 @@ function importOnce(from: string, target: Address, options: Options, progress: P
     }
     const link = await Link.open(target, dialer);
     try {
+      const refused = await writeLibraries(link, await source.libraries(), options.skipUnknown === true);
+      const leftOut = describeCounts({ ...others, ...countLibraries(refused) });
       const keys = await importKeys(source, link, (count) => progress.show(count, source.share));
-      return `imported ${progress.summary(keys)}${described === '' ? '' : `; left out: ${described}`}`;
+      return `imported ${progress.summary(keys)}${leftOut === '' ? '' : `; left out: ${leftOut}`}`;
     } finally {
       link.close();
     }
@@ -149,12 +152,6 @@ function exportCommand(environment: Environment, progress: Progress, report: Rep
         });
       }),
     );
-}
-
-function addressOf(url: string, password?: string): Address {
-  const address = readAddress(url, password);
-  if (address === undefined) throw new UsageError(`'${url}' is no address: expected redis://host:port`);
-  return address;
 }
 
 /** `from` is a file path or a server address. */

@@ -5,6 +5,7 @@ import { CODEC_INPUT } from '../../engine/layout/codec.js';
 import { type SnapshotKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { compileEngine } from '../../wasm/load.js';
+import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
 import { expiryOf, GONE, isScanned, type KeyHead, orNull, ServerElements } from './server-elements.js';
 import { type DumpedKey, dumpKeys, isDumped } from './server-payloads.js';
@@ -73,6 +74,10 @@ export class ServerSource implements Source {
       }
     }
     return counts;
+  }
+
+  libraries(): Promise<readonly string[]> {
+    return readLibraries(this.#link);
   }
 
   async *requests(): AsyncGenerator<Requests> {

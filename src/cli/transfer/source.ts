@@ -13,6 +13,8 @@ export interface Requests {
 export interface Source {
   /** Counts the keys of unsupported types, by type name. Scans the whole source. */
   countUnsupported(): Promise<Readonly<Record<string, number>>>;
+  /** The sources of the function libraries. Call after `countUnsupported`. */
+  libraries(): Promise<readonly string[]>;
   /** Yields the requests that create all other keys. */
   requests(): Iterable<Requests> | AsyncIterable<Requests>;
   /** The fraction read so far, from 0 to 1; undefined if unknown. */

@@ -115,9 +115,14 @@ const MODULE = container('module', 'server', '4.0.0', 'modules', [
   },
 ]);
 
-/** There are no functions. Replying as if none were loaded satisfies tools that clean up before they start. */
+const ON_ALL_SHARDS = ['request_policy:all_shards', 'response_policy:all_succeeded'];
+
 // biome-ignore format: a table
 const FUNCTION = container('function', 'scripting', '7.0.0', 'libraries of functions', [
+  {
+    name: 'delete', arity: 3, since: '7.0.0', summary: 'Deletes a library and its functions.', complexity: O1,
+    syntax: 'library-name', flags: ['noscript', 'write'], categories: ['scripting'], tips: ON_ALL_SHARDS,
+  },
   {
     name: 'dump', arity: 2, since: '7.0.0', summary: 'Returns all libraries, serialized.',
     complexity: 'O(N), N being the number of functions', flags: ['noscript'], categories: ['scripting'],
@@ -125,15 +130,29 @@ const FUNCTION = container('function', 'scripting', '7.0.0', 'libraries of funct
   {
     name: 'flush', arity: -2, since: '7.0.0', summary: 'Deletes all libraries.',
     complexity: 'O(N), N being the number of functions', syntax: '[flush-type: ASYNC | SYNC]',
-    flags: ['noscript', 'write'], categories: ['scripting'],
-    tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
+    flags: ['noscript', 'write'], categories: ['scripting'], tips: ON_ALL_SHARDS,
   },
   help('7.0.0', 'scripting'),
+  {
+    name: 'kill', arity: 2, since: '7.0.0', summary: 'Ends the running functions.', complexity: O1,
+    flags: ['noscript', 'allow_busy'], categories: ['scripting'],
+    tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
+  },
   {
     name: 'list', arity: -2, since: '7.0.0', summary: 'Describes the libraries.',
     complexity: 'O(N), N being the number of functions',
     syntax: '[LIBRARYNAME library-name-pattern] [WITHCODE]', flags: ['noscript'], categories: ['scripting'],
     tips: ['nondeterministic_output_order'],
+  },
+  {
+    name: 'load', arity: -3, since: '7.0.0', summary: 'Adds a library and returns its name.',
+    complexity: 'O(N) for N bytes', syntax: '[REPLACE] function-code',
+    flags: ['noscript', 'write', 'denyoom'], categories: ['scripting'], tips: ON_ALL_SHARDS,
+  },
+  {
+    name: 'restore', arity: -3, since: '7.0.0', summary: 'Adds the libraries of a FUNCTION DUMP.',
+    complexity: 'O(N) for N bytes', syntax: 'serialized-value [policy: FLUSH | APPEND | REPLACE]',
+    flags: ['noscript', 'write', 'denyoom'], categories: ['scripting'], tips: ON_ALL_SHARDS,
   },
   {
     name: 'stats', arity: 2, since: '7.0.0', summary: 'Describes the running function and the engines.',

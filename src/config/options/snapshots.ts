@@ -23,8 +23,7 @@ export const SNAPSHOTS = {
   }),
   'rdb-unknown-types': effective(oneOf('refuse', 'skip'), {
     default: 'refuse',
-    summary:
-      'how to treat an RDB file with unsupported types such as functions and module values: `skip` loads the rest',
+    summary: 'how to treat an RDB file with unsupported types such as module values: `skip` loads the rest',
   }),
   'snapshot-memory': effective(memory(0), {
     default: 0,

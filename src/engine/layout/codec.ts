@@ -39,3 +39,5 @@ export const DECODE_SIZE: u32 = 7;
 export const DECODE_UNKNOWN: u32 = 8;
 /** A stream is too large for one RESTORE request. */
 export const DECODE_TOO_LARGE: u32 = 9;
+/** The source of a function library. */
+export const DECODE_LIBRARY: u32 = 10;

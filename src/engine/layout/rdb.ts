@@ -8,6 +8,8 @@
 export const RDB_VERSION_KNOWN: u32 = 11;
 /** The version written unless a value needs a later one. Redis 5 and later can all read it. */
 export const RDB_VERSION_WRITTEN: u32 = 9;
+/** The first version with function libraries, that of Redis 7.0. */
+export const RDB_VERSION_FUNCTIONS: u32 = 10;
 /** Valkey numbers its own versions from here. */
 export const RDB_VERSION_VALKEY: u32 = 80;
 

@@ -3,9 +3,11 @@
 import { join } from 'node:path';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import { FUNCTION_CHANGE_HANDLERS } from '../../acceptor/commands/functions/change.js';
 import { compareAndSetChange } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { FunctionParts } from '../../acceptor/functions/libraries.js';
 import type { Handler } from '../../acceptor/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
@@ -32,7 +34,8 @@ import { announcedAddress } from './announced-address.js';
 import { misfitOf } from './data-fit.js';
 import { fsyncOf } from './stored-data.js';
 
-type Parts = Environment &
+type Parts = FunctionParts &
+  Environment &
   Lifecycle &
   RequestParts &
   SchedulingParts &
@@ -207,7 +210,9 @@ export class Durability {
 }
 
 const localChange: Handler<Parts> = (context) =>
-  context.command.name === '_compare-and-set' ? compareAndSetChange(context) : spread(context);
+  context.command.name === '_compare-and-set'
+    ? compareAndSetChange(context)
+    : (FUNCTION_CHANGE_HANDLERS[context.command.name] ?? spread)(context);
 
 function settingsOf(
   config: Config,

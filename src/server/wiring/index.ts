@@ -16,6 +16,7 @@ import { ScriptAnswers } from '../../acceptor/commands/scripts/ask.js';
 import { RUN_COMMANDS } from '../../acceptor/commands/scripts/eval.js';
 import { QuickScripts } from '../../acceptor/commands/scripts/quick.js';
 import type { Environment } from '../../acceptor/environment.js';
+import { Libraries } from '../../acceptor/functions/libraries.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
@@ -108,7 +109,8 @@ export function wire(options: WiringOptions): Wiring {
   const blocking = new Blocking({ ...core, ...clientParts, ...messageParts, replication });
   gate.onResumed = () => blocking.signalAll();
   const cluster = new Cluster({ config, ...lifecycle, replication: options.consensus });
-  const snapshots = new Snapshots({ ...core, counters: statsParts.counters, replication }, module);
+  const libraries = new Libraries();
+  const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const parts: ServerParts = {
     ...core,
@@ -122,9 +124,10 @@ export function wire(options: WiringOptions): Wiring {
     redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
     scripts: new Scripts(
       { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, replication },
-      { ask: (...question) => answers.ask(...question), findFunction: () => undefined },
+      { ask: (...question) => answers.ask(...question), findFunction: (name) => libraries.find(name) },
     ),
     tls: new Tls(environment),
+    libraries,
     saves: snapshots.saves,
     loads: snapshots.loads,
     withSnapshot: downloads(config, (path, signal) => snapshots.takeTemporary(path, signal)),

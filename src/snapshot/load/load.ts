@@ -6,11 +6,11 @@
 
 import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
-import { NEWEST_LEVEL } from '../../commands/levels.js';
+import { NEWEST_LEVEL, UNITS_LEVEL } from '../../commands/levels.js';
 import { commandId } from '../../commands/table.js';
 import { type HashKey, reserveMemory } from '../../wasm/engine.js';
 import type { SnapshotFile } from '../file.js';
-import { describeCounts } from '../rdb/types.js';
+import { countLibraries, describeCounts } from '../rdb/types.js';
 import type { FromLoader, LoadProgress, LoadTask, Range, ToLoader } from './messages.js';
 
 const LOAD = commandId('_load');
@@ -37,11 +37,13 @@ export interface LoadParts {
   readonly hashKey: HashKey;
   /** Runs commands on a shard (acceptor/internal/internal-requests.ts). */
   readonly internal: Internal;
+  /** The function libraries (acceptor/functions/libraries.ts). */
+  readonly libraries: { restore(source: string): Promise<string | undefined>; clear(): void };
 }
 
 export interface LoadOptions {
   readonly path: string;
-  /** Whether values of unsupported types (functions, modules and so on) fail the load or are skipped. */
+  /** Whether values of unsupported types (modules and so on) fail the load or are skipped. */
   readonly unknownTypes: 'refuse' | 'skip';
   /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
   readonly now: number;
@@ -77,7 +79,9 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
   const { path, unknownTypes } = options;
   const began = performance.now();
   try {
-    const { bytes, keys: records, duplicates, digest, aux, skipped, expired } = await runLoader(parts, options);
+    const done = await runLoader(parts, options);
+    const { bytes, keys: records, duplicates, digest, aux, expired } = done;
+    const skipped = { ...done.skipped, ...countLibraries(await loadLibraries(parts, options, done.libraries)) };
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
       const why = parts.level < NEWEST_LEVEL ? `that max-feature-level ${parts.level} lacks` : 'that are not here yet';
@@ -91,8 +95,23 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
   }
 }
 
-/** Empties all shards, bypassing the log. */
-export async function emptyShards({ shards, internal }: LoadParts): Promise<void> {
+/** Resolves to the number of libraries that were skipped. */
+async function loadLibraries(parts: LoadParts, options: LoadOptions, sources: readonly string[]): Promise<number> {
+  if (parts.level < UNITS_LEVEL) return sources.length;
+  let skipped = 0;
+  for (const source of sources) {
+    const problem = await parts.libraries.restore(source);
+    if (problem === undefined) continue;
+    if (options.unknownTypes === 'refuse')
+      throw new Error(`a function library fails: ${problem}; --rdb-unknown-types skip loads the rest`);
+    skipped++;
+  }
+  return skipped;
+}
+
+/** Removes all keys and function libraries, bypassing the log. */
+export async function emptyShards({ shards, internal, libraries }: LoadParts): Promise<void> {
+  libraries.clear();
   await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, FLUSHALL, [])));
 }
 

@@ -45,6 +45,7 @@ export type FromLoader =
       readonly expired: number;
       readonly digest: string;
       readonly aux: Readonly<Record<string, Uint8Array>>;
+      readonly libraries: readonly string[];
       readonly skipped: Readonly<Record<string, number>>;
     }
   | { readonly type: 'failed'; readonly message: string };

@@ -156,10 +156,10 @@ async function load(task: LoadTask): Promise<void> {
     if (end > from) buffers.send(shard, { from, end });
   }
   await buffers.drained();
-  const { bytes, keys, expired, digest, aux, skipped } = decoder;
+  const { bytes, keys, expired, digest, aux, libraries, skipped } = decoder;
   const duplicates = buffers.replaced;
   if (duplicates !== 0) await resolveDuplicates(engine, task, keys, (...record) => buffers.sendAlone(...record));
-  post({ type: 'done', bytes, keys, duplicates, expired, digest, aux, skipped });
+  post({ type: 'done', bytes, keys, duplicates, expired, digest, aux, libraries, skipped });
 }
 
 load(workerData as LoadTask).then(

@@ -2,6 +2,7 @@
  * Decodes an RDB file into snapshot records (engine/layout/snapshot.ts), in one caller-supplied buffer per shard.
  * `next` decodes until the caller has to act. The file is known to be intact only once `next` returns `end`.
  */
+
 import {
   CODEC_INPUT,
   CODEC_VALUE,
@@ -10,6 +11,7 @@ import {
   DECODE_DATABASE,
   DECODE_END,
   DECODE_FULL,
+  DECODE_LIBRARY,
   DECODE_LONG,
   DECODE_MORE,
   DECODE_SIZE,
@@ -18,6 +20,7 @@ import {
 } from '../../engine/layout/codec.js';
 import { RDB_VERSION_KNOWN } from '../../engine/layout/rdb.js';
 import type { Engine, HashKey } from '../../wasm/engine.js';
+import { digestOf } from './digest.js';
 import { countSkipped } from './types.js';
 
 /** The file cannot be decoded. The message is one line. */
@@ -75,6 +78,8 @@ export class Decoder {
   /** Offset in the file of `#end`. */
   #bytes = 0;
   #version = 0;
+  /** The sources of the function libraries so far, with one byte per character. */
+  readonly libraries: string[] = [];
 
   /** `engine` must have a memory that only the codec uses. */
   constructor(engine: Engine, read: ReadMore, options: DecoderOptions) {
@@ -97,7 +102,7 @@ export class Decoder {
   }
 
   get digest(): string {
-    return BigInt.asUintN(64, this.#engine.exports.codecDigest()).toString(16).padStart(16, '0');
+    return digestOf(this.#engine, this.libraries);
   }
 
   /** The file's aux fields (metadata). */
@@ -150,6 +155,9 @@ export class Decoder {
           break;
         case DECODE_AUX:
           this.#addAux();
+          break;
+        case DECODE_LIBRARY:
+          this.#addLibrary();
           break;
         case DECODE_FULL:
           return { type: 'full', shard: exports.foundShard(), bytes: exports.foundFirstBytes() >>> 0 };
@@ -226,6 +234,12 @@ export class Decoder {
     const second = exports.foundSecond() >>> 0;
     const name = Buffer.from(bytes.slice(first, first + exports.foundFirstBytes())).toString('latin1');
     this.#aux[name] = bytes.slice(second, second + exports.foundSecondBytes());
+  }
+
+  #addLibrary(): void {
+    const { bytes, exports } = this.#engine;
+    const source = Buffer.from(bytes.buffer, exports.foundSecond() >>> 0, exports.foundSecondBytes());
+    this.libraries.push(source.toString('latin1'));
   }
 
   #finish(): void {

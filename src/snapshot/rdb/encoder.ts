@@ -5,7 +5,13 @@
 
 import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../engine/layout/codec.js';
 import { RDB_OUTPUT } from '../../engine/layout/memory.js';
-import { RDB_EOF, RDB_VERSION_WRITTEN } from '../../engine/layout/rdb.js';
+import {
+  RDB_EOF,
+  RDB_FUNCTION2,
+  RDB_LENGTH_32,
+  RDB_VERSION_FUNCTIONS,
+  RDB_VERSION_WRITTEN,
+} from '../../engine/layout/rdb.js';
 import {
   SNAPSHOT_EXTENDED,
   SNAPSHOT_EXTENSION,
@@ -17,6 +23,7 @@ import {
   SNAPSHOT_VALUE_BYTES,
 } from '../../engine/layout/snapshot.js';
 import type { Engine } from '../../wasm/engine.js';
+import { digestOf } from './digest.js';
 
 /** Receives a chunk of the file, which is valid only during the call. With `position`, it replaces earlier bytes. */
 export type WriteChunk = (chunk: Uint8Array, position?: number) => void;
@@ -50,6 +57,7 @@ export class Encoder {
   readonly #write: WriteChunk | undefined;
   #bytes = 0;
   #ahead = 0;
+  #libraries: readonly string[] = [];
   /** End of the collected output. It is flushed before a public method returns. */
   #out = OUTPUT;
 
@@ -70,7 +78,7 @@ export class Encoder {
 
   /** 16 hexadecimal digits, the same for the same data. */
   get digest(): string {
-    return BigInt.asUintN(64, this.#engine.exports.codecDigest()).toString(16).padStart(16, '0');
+    return digestOf(this.#engine, this.#libraries);
   }
 
   /** Writes the signature and the aux fields. `ahead` milliseconds will be subtracted from expiry times. */
@@ -93,6 +101,23 @@ export class Encoder {
     bytes.set(name, INPUT);
     bytes.set(value, VALUE);
     this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
+  }
+
+  /** Writes the sources of the function libraries. Call at most once, before the first key. */
+  addLibraries(sources: readonly string[]): void {
+    const { exports, bytes } = this.#engine;
+    this.#libraries = sources;
+    if (this.#write === undefined) return;
+    for (const source of sources) {
+      const record = Buffer.concat([
+        Buffer.of(RDB_FUNCTION2, RDB_LENGTH_32, 0, 0, 0, 0),
+        Buffer.from(source, 'latin1'),
+      ]);
+      record.writeUInt32BE(source.length, 2);
+      bytes.set(record, OUTPUT);
+      exports.addToCrc(OUTPUT, record.length);
+      this.#emit(OUTPUT, OUTPUT + record.length);
+    }
   }
 
   /** Encodes the records between two offsets of `source`. Calls `check`, which may throw, within long values. */
@@ -178,7 +203,8 @@ export class Encoder {
   end(): void {
     if (this.#write === undefined) return;
     const { exports, bytes } = this.#engine;
-    if (exports.codecVersion() !== RDB_VERSION_WRITTEN) this.#raiseVersion(exports.codecVersion());
+    const version = Math.max(exports.codecVersion(), this.#libraries.length === 0 ? 0 : RDB_VERSION_FUNCTIONS);
+    if (version !== RDB_VERSION_WRITTEN) this.#raiseVersion(version);
     bytes[OUTPUT] = RDB_EOF;
     exports.addToCrc(OUTPUT, 1);
     new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);

@@ -1,5 +1,5 @@
 /** Names of the RDB types that may be skipped, by type number. A lower feature level skips more of them. */
-import { RDB_FUNCTION2, RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
+import { RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
 
 const NAMES: Readonly<Record<number, string>> = {
   1: 'list',
@@ -32,7 +32,6 @@ const NAMES: Readonly<Record<number, string>> = {
   32: 'templated hash',
   34: 'expiring-member set',
   35: 'expiring-member set',
-  [RDB_FUNCTION2]: 'function library',
   [RDB_MODULE_AUX]: 'module field',
   [RDB_SLOT_IMPORT]: 'unfinished slot migration',
 };
@@ -44,6 +43,11 @@ export function countSkipped(countOf: (type: number) => number): Readonly<Record
     if (count !== 0) counts[name] = (counts[name] ?? 0) + count;
   }
   return counts;
+}
+
+/** A number of function libraries in the form of `countSkipped`. */
+export function countLibraries(count: number): Readonly<Record<string, number>> {
+  return count === 0 ? {} : { 'function library': count };
 }
 
 /** "3 hashes, 1 list". */

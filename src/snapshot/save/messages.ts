@@ -19,7 +19,10 @@ export interface SaveTask {
 export type Aux = Readonly<Record<string, string | Uint8Array>>;
 
 /** Sent once the cut has been made. */
-export type ToSnapshot = Aux;
+export interface ToSnapshot {
+  readonly aux: Aux;
+  readonly libraries: readonly string[];
+}
 
 export interface Progress {
   readonly keys: number;

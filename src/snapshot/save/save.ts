@@ -1,7 +1,9 @@
 /** Writes a point-in-time snapshot of all shards to a file while they keep serving. */
+
 import { rmSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
+import type { Cut } from '../../acceptor/persistence.js';
 import { commandId } from '../../commands/table.js';
 import { temporaryName } from '../../files/new-file.js';
 import type { Engine } from '../../wasm/engine.js';
@@ -38,9 +40,9 @@ export interface SaveOptions {
   readonly ahead?: number;
   /**
    * Makes the cut: must deliver `_begin-snapshot` with `args` to every shard at the same point in the order of
-   * requests. Called once the shards are ready. Returns extra aux fields that describe the cut.
+   * requests. Called once the shards are ready.
    */
-  readonly cut: (args: readonly Uint8Array[]) => Promise<Aux>;
+  readonly cut: (args: readonly Uint8Array[]) => Promise<Cut>;
   readonly onProgress?: (progress: Progress) => void;
   readonly signal?: AbortSignal;
 }
@@ -71,8 +73,8 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
     await Promise.race([ready, done]);
     while (engines.some(({ exports }) => exports.hasSnapshot() !== 0)) await Promise.race([after(POLL_MS), done]);
     const shares = [parts.memoryLimit(), parts.freeMemory()].map((bytes) => Math.floor(bytes / engines.length));
-    const more = await cut([snapshot, ...shares].map((n) => Buffer.from(String(n))));
-    thread.begin({ ...aux, ...more });
+    const made = await cut([snapshot, ...shares].map((n) => Buffer.from(String(n))));
+    thread.begin({ ...made, aux: { ...aux, ...made.aux } });
     const { bytes, keys, digest } = await done;
     const unfound = sum(engines, ({ exports }) => exports.snapshotUnfound() >>> 0);
     return { path: path ?? '', bytes, keys, digest, ms: performance.now() - began, unfound };

@@ -64,8 +64,8 @@ export class SnapshotThread {
   }
 
   /** Notifies the thread that the cut has been made. */
-  begin(aux: ToSnapshot): void {
-    this.#worker?.postMessage(aux);
+  begin(cut: ToSnapshot): void {
+    this.#worker?.postMessage(cut);
   }
 
   /** Terminates the thread. Once this resolves, it no longer reads any shard's memory. */

@@ -40,7 +40,9 @@ function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTas
     const encoder = new Encoder(codec, file && ((chunk, position) => file.write(chunk, position)));
     const shards = memories.map((memory) => new Engine(module, memory));
     post({ type: 'ready' });
-    encoder.begin(waitForCut(), sizes, ahead);
+    const { aux, libraries } = waitForCut();
+    encoder.begin(aux, sizes, ahead);
+    encoder.addLibraries(libraries);
     collect(new ShardChunks(shards, snapshot), encoder);
     encoder.end();
     file?.finish();

@@ -7,6 +7,7 @@ import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { dict, LATER, requestsFor, smallDicts } from '../../support/dicts.js';
+import { library } from '../../support/functions.js';
 import { NEWER_STREAMS, SMALL_TREES } from '../../support/saved-trees.js';
 import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
@@ -35,10 +36,13 @@ it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async
   const leader = await cluster().leader();
   const [away, other] = cluster().others(leader.id) as [ClusterNode, ClusterNode];
   await ask(leader, 'SET', 'gone', 'by then');
+  await ask(other, 'FUNCTION', 'LOAD', library('gone', 'return 0'));
   await cluster().settle();
   const { log } = await statusOf(away);
   await away.kill();
   await ask(leader, 'DEL', 'gone');
+  await ask(leader, 'FUNCTION', 'DELETE', 'gone');
+  await ask(other, 'FUNCTION', 'LOAD', library('added', 'return 1'));
   // The digests must agree although the forms differ.
   await ask(other, 'CONFIG', 'SET', 'set-max-intset-entries', '0');
   const writer = await open(leader);
@@ -51,6 +55,7 @@ it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async
   await cluster().settle();
   await compareContents(cluster().nodes);
   expect(await ask(away, 'GET', 'gone')).toBeNull();
+  expect(await ask(away, 'FUNCTION', 'LIST')).toEqual([expect.arrayContaining(['added'])]);
   expect(await ask(away, 'XLEN', 'groups')).toBe(7);
   expect(await ask(away, 'SCARD', 'many')).toBe(5000);
   expect(await ask(away, 'HPEXPIRETIME', 'expiring', 'FIELDS', '1', 'soon')).toEqual([LATER]);

@@ -1,9 +1,12 @@
 /** `ringshard import --follow` as a process, between a scripted primary and an embedded server. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { createServer } from 'ringshard';
 import { expect, it } from 'vitest';
+import { library } from '../../support/functions.js';
 import { commands, MockPrimary } from '../../support/mock-primary.js';
 import { request } from '../../support/raw-client.js';
 import { useServers } from '../../support/servers.js';
@@ -65,6 +68,19 @@ it('lets only the source expire keys and fields, and restores their times at the
   expect(await call('HPEXPIRETIME restored FIELDS 1 f')).toEqual([FUTURE]);
   await call(`PEXPIREAT a ${FUTURE + 2 ** 45}`);
   expect(await runImport('--finish', server.url).ended).toBe('0 restored 1 expiry times');
+});
+
+it('replaces the function libraries, and follows their changes', async () => {
+  const { primary, client, call, follow } = await setUp();
+  await client.call('FUNCTION', 'LOAD', library('old', 'return 0'));
+  expect(await follow().ended).toMatch(/^1 .*the destination has functions/);
+  const run = follow('--replace');
+  await primary.fullSync(readFileSync(new URL('../../fixtures/redis-7.0-all-types.rdb', import.meta.url)));
+  primary.send(request('FUNCTION', 'LOAD', library('later', 'return 2')));
+  await primary.apply('PING');
+  expect(await run.stop()).toMatch(/^0 /);
+  expect(await call('FUNCTION LIST')).toHaveLength(2);
+  expect([await call('FCALL f 0'), await call('FCALL later 0')]).toEqual([1, 2]);
 });
 
 it('resumes before an unfinished transaction, and waits for missing writes when stopped', async () => {

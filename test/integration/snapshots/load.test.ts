@@ -63,10 +63,10 @@ it('serves the loaded data to a client that connects during startup', async () =
 
 it('refuses unsupported types unless rdb-unknown-types is skip', async () => {
   const dir = directoryWith(fixture('redis-7.0-all-types.rdb'));
-  await expect(begin({ dir })).rejects.toThrow(
+  await expect(begin({ dir, maxFeatureLevel: 3 })).rejects.toThrow(
     /dump.rdb can't be loaded: it has 1 function library.*--rdb-unknown-types skip/,
   );
-  const { client, log } = await begin({ dir, rdbUnknownTypes: 'skip' });
+  const { client, log } = await begin({ dir, maxFeatureLevel: 3, rdbUnknownTypes: 'skip' });
   expect(log.join()).toContain('Not loaded: 1 function library');
   expect(await client.call('GET', 'short')).toBe('abc');
 });

@@ -72,10 +72,10 @@ it('moves keys from a file into a server, on to another one, and into a file aga
 });
 
 it('imports nothing from a file with unsupported types, unless --skip-unknown is given', async () => {
-  const server = await start();
+  const server = await start({ maxFeatureLevel: 3 });
   const refused = await run('import', ALL_TYPES, '--url', server.url);
   expect(refused.code).toBe(1);
-  expect(refused.text).toContain('has 1 function library');
+  expect(refused.text).toContain('refuses a function library');
   expect(await server.client().call('DBSIZE')).toBe(0);
   const skipped = await run('import', ALL_TYPES, '--url', server.url, '--skip-unknown');
   expect(skipped.text).toContain('; left out: 1 function library');

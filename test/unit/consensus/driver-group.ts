@@ -5,11 +5,11 @@
  */
 import { SteadyClock } from '../../../src/base/steady-clock.js';
 import { Duties } from '../../../src/consensus/cluster/duties.js';
-import { Crc64 } from '../../../src/consensus/compaction/crc64.js';
 import { Driver } from '../../../src/consensus/driver.js';
 import { type DiskLog, openLog } from '../../../src/consensus/log/disk-log.js';
 import type { LogError } from '../../../src/consensus/log/log-error.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
+import { Crc64 } from '../../../src/files/crc64.js';
 import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
 import { writeGenesis } from '../../../src/message/genesis.js';
 import { ENTRY_HEADER, LOG_LOCAL, readEntryHead, writeEntryHead } from '../../../src/message/log-entry.js';

@@ -6,6 +6,7 @@ import type { BlockingParts } from '../../blocking/blocking.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
+import type { FunctionParts } from '../../functions/libraries.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Lifecycle } from '../../lifecycle.js';
@@ -39,6 +40,7 @@ import { STATS } from './stats.js';
 /** INFO reports on every group of parts. Only modules that contain or embed it should need this type. */
 export type InfoParts = Environment &
   Lifecycle &
+  FunctionParts &
   RequestParts &
   SchedulingParts &
   ClientParts &

@@ -44,6 +44,7 @@ async function shutdown({ server, words }: CommandContext<Parts>): Promise<Answe
 }
 
 export const SERVER_HANDLERS: Handlers<Parts> = {
+  'module|list': () => [],
   time,
   shutdown,
 };

@@ -2,23 +2,27 @@
  * SYNC, PSYNC and REPLCONF, for tools that download a snapshot, such as `redis-cli --rdb`. No stream of writes follows
  * the snapshot. So a replica is refused, and every other client is disconnected after the last byte.
  */
+
 import { randomBytes } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
 import { Failure, OK } from '../../../message/value.js';
 import type { Client } from '../../clients/client.js';
 import type { Connection } from '../../connection/connection.js';
 import type { Environment } from '../../environment.js';
+import type { FunctionParts } from '../../functions/libraries.js';
+import { writePayload } from '../../functions/payload.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import type { PersistenceParts } from '../../persistence.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import { SYNTAX_ERROR } from '../arguments.js';
 
-type Parts = Environment & PersistenceParts;
+type Parts = Environment & PersistenceParts & SchedulingParts & FunctionParts;
 
 const NO_REPLICAS = new Failure(
   'ERR ringshard sends snapshots (redis-cli --rdb), but no stream of writes: it cannot have Redis replicas',
 );
-/** An RDB file without keys or checksum. */
-const EMPTY_FILE = Buffer.from('REDIS0009\xff\0\0\0\0\0\0\0\0', 'latin1');
+/** The end of an RDB file without a checksum. */
+const FILE_END = Buffer.from('ff0000000000000000', 'hex');
 const CHUNK_BYTES = 128 * 1024;
 const TICK_MS = 1000;
 /** A client that reads nothing for this many ticks is disconnected, which frees its file. */
@@ -28,7 +32,8 @@ const STALLED_TICKS = 60;
 interface Announced {
   isReplica?: boolean;
   wantsSnapshotOnly?: boolean;
-  wantsNoKeys?: boolean;
+  /** All that the snapshot should contain: 'functions', or '' for nothing. */
+  filter?: string;
 }
 
 const ANNOUNCED = new WeakMap<Client, Announced>();
@@ -55,7 +60,7 @@ function announce(announced: Announced, option: string, value: string): Failure 
     announced.wantsSnapshotOnly = value === '1';
   } else if (option === 'rdb-filter-only') {
     if (!/^(functions)?$/i.test(value)) return new Failure(`ERR Unsupported rdb-filter-only option: ${value}`);
-    announced.wantsNoKeys = true;
+    announced.filter = value;
   } else if (option !== 'capa' && option !== 'ip-address') {
     return new Failure(`ERR Unrecognized REPLCONF option: ${option}`);
   }
@@ -64,7 +69,7 @@ function announce(announced: Announced, option: string, value: string): Failure 
 
 async function sync(context: CommandContext<Parts>): Promise<Answer> {
   const { server, client, connection, command } = context;
-  const { isReplica, wantsSnapshotOnly, wantsNoKeys } = ANNOUNCED.get(client) ?? {};
+  const { isReplica, wantsSnapshotOnly, filter } = ANNOUNCED.get(client) ?? {};
   const isPartial = command.name === 'psync';
   // Messages would land in the middle of the file.
   const getsMessages = client.isMonitor || client.isSubscribed || client.tracking !== undefined;
@@ -74,7 +79,7 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
   const preamble = isPartial ? `+FULLRESYNC ${randomBytes(20).toString('hex')} 0\r\n` : '';
   const began = server.elapsed();
   try {
-    if (wantsNoKeys) connection.reply([Buffer.from(`${preamble}$${EMPTY_FILE.length}\r\n`), EMPTY_FILE]);
+    if (filter !== undefined) await sendWithoutKeys(server, connection, preamble, filter !== '');
     else await sendSnapshot(server, connection, preamble);
     connection.endAfterReply();
     return NO_REPLY;
@@ -85,6 +90,18 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
   } finally {
     context.waited = server.elapsed() - began;
   }
+}
+
+async function sendWithoutKeys(
+  server: Parts,
+  connection: Connection,
+  preamble: string,
+  hasLibraries: boolean,
+): Promise<void> {
+  const payload = await server.slices.run(writePayload(hasLibraries ? server.libraries.sources : []));
+  const records = payload.slice(0, -1);
+  const file = [Buffer.from(records.length === 0 ? 'REDIS0009' : 'REDIS0010'), ...records, FILE_END];
+  connection.reply([Buffer.from(`${preamble}$${file.reduce((sum, { length }) => sum + length, 0)}\r\n`), ...file]);
 }
 
 async function sendSnapshot({ withSnapshot }: Parts, connection: Connection, preamble: string): Promise<void> {

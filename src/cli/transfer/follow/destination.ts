@@ -1,6 +1,8 @@
 /** Writes the source's snapshot and commands to the destination. Whatever makes the two differ is an error. */
+
 import { ReplyError } from '../../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/in-process/request-writer.js';
+import { readLibraries, writeLibraries } from '../libraries.js';
 import type { Link } from '../link.js';
 import { infoOf } from './info.js';
 import { postponed } from './postpone.js';
@@ -29,11 +31,21 @@ export class Destination {
     return (await infoOf(this.#link, 'keyspace')).size !== 0;
   }
 
+  async hasLibraries(): Promise<boolean> {
+    return (await readLibraries(this.#link)).length !== 0;
+  }
+
+  /** Replaces all function libraries. Resolves to the number that were skipped. */
+  async loadLibraries(sources: readonly string[], skipsRefused: boolean): Promise<number> {
+    if (await this.hasLibraries()) await this.#link.call('FUNCTION', 'FLUSH');
+    return writeLibraries(this.#link, sources, skipsRefused);
+  }
+
   async replicationId(): Promise<string | undefined> {
     return (await infoOf(this.#link, 'replication')).get('master_replid');
   }
 
-  /** Replaces all data with the snapshot's, and selects `database`. `onKeys` may throw to abort. */
+  /** Replaces all keys with the snapshot's, and selects `database`. `onKeys` may throw to abort. */
   async load(database: string, onKeys: (keys: number) => void): Promise<void> {
     await this.#link.call('FLUSHALL');
     this.isChanged = true;

@@ -1,7 +1,9 @@
 /** Keeps the destination equal to the source: takes full copies, applies the stream, and reconnects. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { humanBytes } from '../../../base/human-bytes.js';
 import type { Dialer } from '../../../load/worker/dialer.js';
+import { countLibraries, describeCounts } from '../../../snapshot/rdb/types.js';
 import type { Address } from '../address.js';
 import type { Destination } from './destination.js';
 import { SourceInfo } from './info.js';
@@ -88,8 +90,10 @@ export class Follower {
   }
 
   async #assertMayReplace(): Promise<void> {
-    if (this.#options.replaces || this.#destination.isChanged || !(await this.#destination.hasKeys())) return;
-    throw new Error('the destination has keys; --replace deletes them all');
+    if (this.#options.replaces || this.#destination.isChanged) return;
+    if (await this.#destination.hasKeys()) throw new Error('the destination has keys; --replace deletes them all');
+    if (await this.#destination.hasLibraries())
+      throw new Error('the destination has functions; --replace deletes them all');
   }
 
   async #connectAndFollow(): Promise<void> {
@@ -125,7 +129,7 @@ export class Follower {
     }
     if (this.#position !== undefined) show('starting over', 'the source cannot resume. Do not switch now');
     await link.download(this.#file.path, (bytes) => show('downloading', humanBytes(bytes)));
-    const { keys, unsupported, database } = await this.#file.verify(stop);
+    const { keys, libraries, unsupported, database } = await this.#file.verify(stop);
     if (unsupported !== '') {
       if (!skipsUnknown) throw new Error(`the source has ${unsupported}; --skip-unknown imports the rest`);
       show('left out', unsupported);
@@ -139,6 +143,8 @@ export class Follower {
       stop.throwIfAborted();
       show('copying', `${loaded.toLocaleString('en')} of ${keys.toLocaleString('en')} keys`);
     });
+    const refused = await this.#destination.loadLibraries(libraries, skipsUnknown);
+    if (refused !== 0) show('left out', describeCounts(countLibraries(refused)));
     this.keys = keys;
     this.writes = 0;
   }

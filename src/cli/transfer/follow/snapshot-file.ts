@@ -13,6 +13,7 @@ import { type Request, requestParser } from './stream.js';
 
 export interface Contents {
   readonly keys: number;
+  readonly libraries: readonly string[];
   /** Describes the values that can't be imported; '' if there are none. */
   readonly unsupported: string;
   /** The database that is selected where the stream begins. */
@@ -43,9 +44,9 @@ export class SnapshotFile {
     } catch (error) {
       throw error instanceof RdbError ? new Error(`the source's snapshot: ${error.message}`) : error;
     }
-    const { keys, skipped, aux } = last as Decoder;
+    const { keys, libraries, skipped, aux } = last as Decoder;
     const database = Buffer.from(aux['repl-stream-db'] ?? []).toString() || '0';
-    return { keys, unsupported: describeCounts(skipped), database };
+    return { keys, libraries, unsupported: describeCounts(skipped), database };
   }
 
   /** Consumes the file. TTLs count from 1970, and expired keys are included: the stream may renew them. */

@@ -7,7 +7,7 @@ import { moveBytes } from "../../base/bytes";
 import { TYPE_STREAM } from "../../keyspace/item";
 import {
   CODEC_KEY, CODEC_STRING_MAX, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL,
-  DECODE_MORE, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
+  DECODE_LIBRARY, DECODE_MORE, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
 } from "../../layout/codec";
 import {
   RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FOOTER, RDB_FREQ,
@@ -24,7 +24,7 @@ import {
 import { EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST } from "./record";
 import { dropIfExpired, forgetAttributes, putStringRecord } from "./record-buffer";
 import {
-  beginSkip, FUNCTION_LAYOUT, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT,
+  beginSkip, KEY_META_LAYOUT, layoutOf, MODULE_AUX_LAYOUT, skip, SLOT_IMPORT_LAYOUT, SLOT_LAYOUT,
   TEMPLATE_LAYOUT,
 } from "./skip";
 import { codec, SKIPPED } from "./state";
@@ -48,7 +48,7 @@ export function passedValues(type: u32): u32 {
 
 /**
  * Details of the last result. DECODE_FULL: the record's size. DECODE_AUX: name and value. DECODE_LONG: record and
- * value. DECODE_SIZE: database and key count.
+ * value. DECODE_SIZE: database and key count. DECODE_LIBRARY: the source, as the second.
  */
 export function foundFirst(): u32 {
   return codec().first;
@@ -127,7 +127,7 @@ function decodeOpcode(): u32 {
     case RDB_IDLE: case RDB_ENTERPRISE_LRU: case RDB_ENTERPRISE_SLOT: readPlainLength(); return DECODE_MORE;
     case RDB_FREQ: readByte(); return DECODE_MORE;
     case RDB_MODULE_AUX: countAndSkip(type, MODULE_AUX_LAYOUT); return DECODE_MORE;
-    case RDB_FUNCTION2: countAndSkip(type, FUNCTION_LAYOUT); return DECODE_MORE;
+    case RDB_FUNCTION2: return decodeLibrary();
     case RDB_SLOT_INFO: beginSkip(SLOT_LAYOUT); return DECODE_MORE;
     default: return decodeSpecial(type);
   }
@@ -214,6 +214,13 @@ function decodeAux(): u32 {
   c.second = <u32>lastStringData();
   c.secondBytes = lastStringLength();
   return DECODE_AUX;
+}
+
+function decodeLibrary(): u32 {
+  if (!readString(CODEC_VALUE)) return DECODE_MORE;
+  codec().second = <u32>lastStringData();
+  codec().secondBytes = lastStringLength();
+  return DECODE_LIBRARY;
 }
 
 function decodeString(): u32 {

@@ -77,7 +77,6 @@ function layoutOfValkey(type: u32): string {
   }
 }
 
-export const FUNCTION_LAYOUT: string = "S";
 export const MODULE_AUX_LAYOUT: string = "LLLM";
 /** Cluster slot sizes: slot number, keys, volatile keys. */
 export const SLOT_LAYOUT: string = "LLL";

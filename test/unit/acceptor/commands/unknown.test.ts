@@ -19,12 +19,12 @@ it("names the unsupported feature after Redis's standard error text", () => {
   expect(lines).toEqual([]);
   expect(errorFor('arset', 'h', 'f')).toBe(`${begin('arset')}'h' 'f' (ringshard has no arrays: see docs/protocol.md)`);
   expect(errorFor('BF.ADD')).toBe(`${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/protocol.md)`);
-  const container = commandByName('function');
-  if (container === undefined) throw new Error('no FUNCTION');
+  const container = commandByName('module');
+  if (container === undefined) throw new Error('no MODULE');
   expect(unknown.subcommand(container, 'LOAD').text).toBe(
-    "ERR unknown subcommand 'LOAD'. Try FUNCTION HELP. (ringshard has no scripts: see docs/protocol.md)",
+    "ERR unknown subcommand 'LOAD'. Try MODULE HELP. (ringshard has no modules: see docs/protocol.md)",
   );
-  expect(unknown.subcommand(container, 'NIX').text).toBe("ERR unknown subcommand 'NIX'. Try FUNCTION HELP.");
+  expect(unknown.subcommand(container, 'NIX').text).toBe("ERR unknown subcommand 'NIX'. Try MODULE HELP.");
 });
 
 it('logs each unsupported command once', () => {

@@ -85,12 +85,12 @@ describe('the decoder', () => {
     expect(texts.filter(([, , expiry]) => expiry !== 0)).toEqual([['0 expires', 'soon', 4_102_444_800_000]]);
   });
 
-  it('skips and counts unsupported types', () => {
+  it('reads all types and function libraries', () => {
     for (const chunkBytes of [1, 1e9]) {
       const { keys, decoder } = decodeFile(engine, fixture('redis-7.0-all-types.rdb'), { chunkBytes });
       expect(keys).toHaveLength(20);
-      const expected = { 'function library': 1 };
-      expect(decoder.skipped).toEqual(expected);
+      expect(decoder.skipped).toEqual({});
+      expect(decoder.libraries).toEqual([expect.stringMatching(/^#!lua name=lib\n.*end\)$/)]);
     }
   });
 

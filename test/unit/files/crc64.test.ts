@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Crc64 } from '../../../../src/consensus/compaction/crc64.js';
+import { Crc64 } from '../../../src/files/crc64.js';
 
 /** The check value from Redis's crc64.c. */
 const CHECK = 0xe9c6d914c4b8d9can;

@@ -2,7 +2,6 @@
  * The checksum that ends an RDB file: CRC-64/Jones of all preceding bytes. Uses slicing-by-8, like the engine
  * (engine/snapshot/rdb/crc64.ts).
  */
-import type { Checksum } from './receiver.js';
 
 const POLYNOMIAL = 0x95ac9329ac4bc9b5n;
 const CRC_BYTES = 8;
@@ -25,7 +24,7 @@ for (let at = TABLE; at < CRC_BYTES * TABLE; at++) {
   HIGH[at] = (high >>> 8) ^ (HIGH[low & 0xff] as number);
 }
 
-export class Crc64 implements Checksum {
+export class Crc64 {
   #low = 0;
   #high = 0;
   /** The last bytes, which may be the checksum. */

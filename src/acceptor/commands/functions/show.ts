@@ -1,0 +1,85 @@
+/** FUNCTION LIST, DUMP and STATS. */
+import { matchesGlob } from '../../../base/glob.js';
+import { Failure, SetOf, Status, type Value } from '../../../message/value.js';
+import { FLAGS_BY_NAME } from '../../../script/flags.js';
+import type { FunctionInfo, Library } from '../../../script/functions/library.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { FunctionParts } from '../../functions/libraries.js';
+import { writePayload } from '../../functions/payload.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { Steps } from '../../scheduling/slices.js';
+import { inSlices } from '../in-slices.js';
+import { LongArray } from '../long-reply.js';
+
+type Parts = RequestParts & SchedulingParts & ClusterParts & FunctionParts;
+
+function mapOf(fields: Readonly<Record<string, Value>>): Value {
+  return new Map(Object.entries(fields));
+}
+
+function bytesOf(text: string): Buffer {
+  return Buffer.from(text, 'latin1');
+}
+
+/** With a log, waits until this node has all acknowledged changes. */
+function upToDate(handler: Handler<Parts>): Handler<Parts> {
+  return (context) => {
+    const log = context.isLogged ? undefined : context.server.replication();
+    if (log === undefined) return handler(context);
+    return log.confirmed().then(
+      () => handler(context),
+      (error: Error) => new Failure(error.message),
+    );
+  };
+}
+
+function* list(context: CommandContext<Parts>): Steps<Answer> {
+  const { server, words } = context;
+  let withCode = false;
+  let pattern: string | undefined;
+  for (let i = 0; i < words.length; i++) {
+    const word = (words[i] as string).toLowerCase();
+    if (word === 'withcode' && !withCode) withCode = true;
+    else if (word !== 'libraryname' || pattern !== undefined) return new Failure(`ERR Unknown argument ${words[i]}`);
+    else if (++i === words.length) return new Failure('ERR library name argument was not given');
+    else pattern = (words[i] as string).toLowerCase();
+  }
+  const reply = new LongArray(context);
+  for (const library of server.libraries.all) {
+    if (matchesGlob(pattern ?? '*', library.name.toLowerCase())) reply.add(describeLibrary(library, withCode));
+    yield;
+  }
+  return reply.end();
+}
+
+function describeLibrary({ name, functions, code }: Library, withCode: boolean): Value {
+  const fields = { library_name: name, engine: 'LUA', functions: functions.map(describeFunction) };
+  return mapOf(withCode ? { ...fields, library_code: bytesOf(code.source) } : fields);
+}
+
+function describeFunction({ name, description, flags }: FunctionInfo): Value {
+  const names = [...FLAGS_BY_NAME].filter(([, bit]) => (flags & bit) !== 0).map(([flag]) => new Status(flag));
+  return mapOf({ name, description: description === undefined ? null : bytesOf(description), flags: new SetOf(names) });
+}
+
+function* dump({ server }: CommandContext<Parts>): Steps<Answer> {
+  const chunks = yield* writePayload(server.libraries.sources);
+  const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
+  return new Pieces([bytesOf(`$${bytes}\r\n`), ...chunks, bytesOf('\r\n')]);
+}
+
+function stats({ server }: CommandContext<Parts>): Answer {
+  const { count, functionCount } = server.libraries;
+  return mapOf({
+    running_script: null,
+    engines: mapOf({ LUA: mapOf({ libraries_count: count, functions_count: functionCount }) }),
+  });
+}
+
+export const FUNCTION_SHOW_HANDLERS: Handlers<Parts> = {
+  'function|dump': upToDate(inSlices(dump)),
+  'function|list': upToDate(inSlices(list)),
+  'function|stats': stats,
+};

@@ -1,0 +1,24 @@
+/** Reads and writes a server's function libraries. Their sources have one byte per character. */
+import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import type { Link } from './link.js';
+
+/** Servers before Redis 7 lack the command, and a user that was set up for copying keys may lack the permission. */
+const UNAVAILABLE = /^(ERR|NOPERM) /;
+
+export async function readLibraries(link: Link): Promise<string[]> {
+  const [reply] = await link.callAll([['FUNCTION', 'LIST', 'WITHCODE']]);
+  if (reply instanceof ReplyError && !UNAVAILABLE.test(reply.message)) throw reply;
+  if (!Array.isArray(reply)) return [];
+  return (reply as Reply[][]).map((fields) => {
+    const at = fields.findIndex((field, i) => i % 2 === 0 && String(field) === 'library_code');
+    return (fields[at + 1] as Buffer).toString('latin1');
+  });
+}
+
+/** Replaces libraries of the same names. Resolves to the number that were refused, which needs `skipsRefused`. */
+export async function writeLibraries(link: Link, sources: readonly string[], skipsRefused: boolean): Promise<number> {
+  const requests = sources.map((source) => ['FUNCTION', 'LOAD', 'REPLACE', Buffer.from(source, 'latin1')]);
+  const refusals = (await link.callAll(requests)).filter((reply) => reply instanceof ReplyError);
+  if (refusals[0] === undefined || skipsRefused) return refusals.length;
+  throw new Error(`the server refuses a function library: ${refusals[0].message}; --skip-unknown imports the rest`);
+}

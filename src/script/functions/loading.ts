@@ -1,0 +1,102 @@
+/**
+ * Runs a library's top level, which registers its functions. It sees no data, clock or randomness, so it gives the
+ * same result on every thread and node, as often as it is run.
+ */
+import {
+  beginRun,
+  type Chunk,
+  compile,
+  endRun,
+  LuaError,
+  type LuaResults,
+  LuaSyntaxError,
+  LuaTable,
+  type LuaValue,
+  NONE,
+  protectedCall,
+  type Realm,
+  tableOf,
+  toText,
+  watch,
+} from '../../lua/index.js';
+import { withoutShebang } from '../chunks.js';
+import { fail } from '../convert/errors.js';
+import { basicFields, current, FUNCTION_FIELDS } from '../library.js';
+import { createRealm, protect } from '../realm.js';
+import { LibraryError } from './library.js';
+import { type Registration, readRegistration } from './registration.js';
+
+interface LoadHooks {
+  /** Receives the lines of `redis.log`. */
+  readonly log?: (level: number, text: string) => void;
+  /** Called now and then with the steps so far. May throw. */
+  readonly progress?: (steps: number) => void;
+}
+
+/** These decide whether an entry of the log succeeds, so they must not change. */
+const STEPS_MAX = 50_000_000;
+const BYTES_MAX = 256 * 1024 ** 2;
+const FUNCTIONS_MAX = 10_000;
+const CHECK_STEPS = 10_000;
+const ERROR_BYTES = 1024;
+
+let loading: { readonly functions: Map<string, Registration>; readonly hooks: LoadHooks } | undefined;
+let realms: { readonly load: Realm; readonly call: Realm } | undefined;
+
+/** The globals of a library while it loads, and while its functions run. Call outside a run. */
+export function functionRealms(): NonNullable<typeof realms> {
+  if (realms !== undefined) return realms;
+  const call = createRealm({ redis: tableOf(FUNCTION_FIELDS) });
+  const redis = protect(tableOf({ register_function: register, ...basicFields(log) }));
+  realms = { call, load: { ...call, globals: protect(tableOf({ redis })) } };
+  return realms;
+}
+
+/** A library may keep `redis.log` for its functions. */
+function log(level: number, text: string): void {
+  (loading?.hooks ?? current.calls?.effects)?.log?.(level, text);
+}
+
+function register(...args: LuaValue[]): LuaResults {
+  const { functions } = loading ?? fail('redis.register_function can only be called on FUNCTION LOAD command');
+  const registration = readRegistration(args);
+  if (functions.has(registration.name)) fail('Function already exists in the library');
+  if (functions.size === FUNCTIONS_MAX) fail('Too many functions in the library');
+  functions.set(registration.name, registration);
+  return NONE;
+}
+
+/** Throws a LibraryError. */
+export function compileLibrary(source: string): Chunk {
+  try {
+    return compile(withoutShebang(source), '@user_function', { watched: true });
+  } catch (error) {
+    throw error instanceof LuaSyntaxError ? new LibraryError(`Error compiling function: ${error.message}`) : error;
+  }
+}
+
+/** Returns the functions by name, or throws a LibraryError. This is a Lua run of its own. */
+export function loadLibrary(chunk: Chunk, hooks: LoadHooks): ReadonlyMap<string, Registration> {
+  const functions = new Map<string, Registration>();
+  const check = (steps: number, bytes: number): void => {
+    hooks.progress?.(steps);
+    if (bytes > BYTES_MAX) throw failure('not enough memory');
+    if (steps > STEPS_MAX) throw failure('FUNCTION LOAD timeout');
+  };
+  beginRun(functionRealms().load, { interval: CHECK_STEPS, maxBytes: BYTES_MAX, check });
+  watch.loading = true;
+  loading = { functions, hooks };
+  try {
+    const results = protectedCall(chunk.load(), NONE);
+    if (results instanceof LuaError) throw failure(results.value as LuaValue);
+    return functions;
+  } finally {
+    loading = undefined;
+    endRun();
+  }
+}
+
+function failure(error: LuaValue): LibraryError {
+  const text = error instanceof LuaTable ? toText(error.get('err')) : `ERR ${toText(error)}`;
+  return new LibraryError(`Error registering functions: ${text?.slice(0, ERROR_BYTES)}`);
+}
