@@ -12,7 +12,7 @@ import { Problem } from './problem.js';
 export type HttpParts = InfoParts;
 
 /** Key and pub/sub requests use separate connections, so that slow commands do not delay them. */
-export type Purpose = 'keys' | 'commands' | 'channels';
+export type Purpose = 'keys' | `keys-${number}` | 'commands' | 'channels';
 
 export class HttpContext {
   readonly server: HttpParts;
@@ -39,6 +39,13 @@ export class HttpContext {
     const client = this.#open(purpose, database, user);
     this.#clients.set(key, client);
     return client;
+  }
+
+  /** A request for the shard of a long script gets another client, so that those for other shards don't wait behind it. */
+  clientForKey(key: Uint8Array, database: number, user: User): InProcessClient {
+    const { reserved } = this.server.dispatcher.reservations;
+    const shard = reserved.isEmpty ? 0 : this.server.internal.shardOf(key);
+    return this.client(reserved.has(shard) ? `keys-${shard}` : 'keys', database, user);
   }
 
   /** Runs `use` with a dedicated client, then closes it. */

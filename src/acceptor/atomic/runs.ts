@@ -3,11 +3,12 @@ import { performance } from 'node:perf_hooks';
 import { commandId } from '../../commands/table.js';
 import type { BlockingParts } from '../blocking/blocking.js';
 import type { Environment } from '../environment.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
 import { Loan, type LoanParts } from './loan.js';
 import type { OwnedShards } from './owned-shards.js';
 import { DONE, type Progress, type Unit } from './unit.js';
 
-export type RunParts = Environment & LoanParts & BlockingParts;
+export type RunParts = Environment & LoanParts & SchedulingParts & BlockingParts;
 
 const PING = commandId('ping');
 

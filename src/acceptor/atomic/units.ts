@@ -8,6 +8,7 @@ import { performance } from 'node:perf_hooks';
 import { Fifo } from '../../base/fifo.js';
 import { ShardSet } from '../../base/shard-set.js';
 import type { Borrower } from '../internal/lending/lender.js';
+import { LOADING } from '../scheduling/gate.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { Line, ownerOf } from './line.js';
 import { OwnedShards } from './owned-shards.js';
@@ -156,7 +157,8 @@ export class Units implements Borrower {
 
   /** Returns undefined if the line now waits for something that will wake it. */
   #attempt(line: Line, unit: Unit): Progress | Promise<Progress> | undefined {
-    const { dispatcher } = this.#server;
+    const { dispatcher, gate } = this.#server;
+    if (gate.isLoading && unit.logged === undefined && !unit.shards.isEmpty) return this.#refuse(line, unit, LOADING);
     const obstacle = this.#obstacleOf(line, unit);
     if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
     if (unit.isLong === true && line.reservation === undefined) {
@@ -186,13 +188,16 @@ export class Units implements Borrower {
   #waitForShard(line: Line, unit: Unit, shard: number): typeof DONE | undefined {
     const { reservations } = this.#server.dispatcher;
     const isRefused = unit.logged === undefined && reservations.busy.overlaps(unit.shards);
+    if (isRefused || unit.mayWait?.() === false) return this.#refuse(line, unit, reservations.busyError);
     this.#unreserve(line);
-    if (isRefused || unit.mayWait?.() === false) {
-      unit.end(reservations.busyError, 0);
-      return DONE;
-    }
     reservations.wait(shard, line);
     return undefined;
+  }
+
+  #refuse(line: Line, unit: Unit, error: string): typeof DONE {
+    this.#unreserve(line);
+    unit.end(error, 0);
+    return DONE;
   }
 
   #postpone(line: Line, progress: Progress | Promise<Progress>): void {

@@ -17,7 +17,7 @@ import {
 import type { Request } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
 
-const LOADING = 'LOADING Redis is loading the dataset in memory';
+export const LOADING = 'LOADING Redis is loading the dataset in memory';
 const LOG_FAILED =
   "MISCONF Errors writing to the AOF file: the log can't be written, and writes are refused until it can";
 export const OOM = "OOM command not allowed when used memory > 'maxmemory'.";

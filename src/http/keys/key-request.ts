@@ -37,5 +37,5 @@ export function keyRequestOf(
   const verb = req.method === 'POST' ? VERBS.find((word) => name.endsWith(`:${word}`)) : undefined;
   const key = decodeBytes(verb === undefined ? name : name.slice(0, -verb.length - 1));
   const database = query === undefined ? 0 : databaseOf(query.get('db'), context.server.config.current.databases);
-  return { context, req, res, key, path, verb, query, database, client: context.client('keys', database, user) };
+  return { context, req, res, key, path, verb, query, database, client: context.clientForKey(key, database, user) };
 }

@@ -31,12 +31,14 @@ let nextToken = 1;
 
 /** Other commands on the key wait while `body` runs. */
 export async function withHeld<T>(
-  { internal }: RequestParts,
+  { internal, dispatcher: { reservations } }: RequestParts,
   key: Uint8Array,
   options: Pick<CallOptions, 'database' | 'logged'>,
   body: (held: Held, call: CallOnKey) => T | Promise<T>,
 ): Promise<T> {
   const shard = internal.shardOf(key);
+  const error = options.logged !== true && reservations.reserved.has(shard) && (await reservations.admit(shard));
+  if (error) throw new ReplyError(error);
   const token = Buffer.from(String(nextToken++));
   const forced = { ...options, force: true };
   const call: CallOnKey = (command, ...args) => internal.call(shard, command, [key, ...args], forced).then(checked);

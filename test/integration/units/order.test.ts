@@ -1,0 +1,78 @@
+/** Units among other requests: shared loans, order, waiters and atomicity. */
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { plain, request, type Word } from '../../support/raw-client.js';
+import { LONG, UnitServer } from '../../support/unit-server.js';
+import { waitFor } from '../../support/wait.js';
+
+describe.each([
+  [1, 'auto'],
+  [4, 'auto'],
+  [4, 'ring'],
+] as const)('units with %i shards, dispatch %s', (shards, dispatch) => {
+  let s: UnitServer;
+  beforeAll(async () => {
+    s = await UnitServer.start({ shards, dispatch });
+  });
+  beforeEach(() => s.call('FLUSHALL'));
+  afterAll(() => s.close());
+
+  async function pipeline(requests: readonly Word[][]): Promise<unknown[]> {
+    const client = await s.open();
+    client.send(Buffer.concat(requests.map((words) => request(...words))));
+    return (await client.replies(requests.length)).map(plain);
+  }
+
+  it('keep their place in a pipeline, wherever they run', async () => {
+    const incr = "return redis.call('incr', 'n')";
+    const round = [
+      ['EVAL', incr, 0],
+      ['EVAL', LONG + incr, 0],
+      ['EVAL', incr, 1, 'n'],
+      ['INCR', 'n'],
+    ];
+    expect(await pipeline([...round, ...round])).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  });
+
+  it.each(['', LONG])('serve waiters after the whole script and before the next one: %#', async (prefix) => {
+    const popped = s.call('BLPOP', 'list', 0);
+    await waitFor(() => s.server.parts.blocked.size === 1);
+    const push = `${prefix} redis.call('lpush', 'list', 'a') return redis.call('lpush', 'list', 'b')`;
+    expect(
+      await pipeline([
+        ['EVAL', push, 0],
+        ['EVAL', "return redis.call('lpop', 'list')", 0],
+      ]),
+    ).toEqual([2, 'a']);
+    expect(await popped).toEqual(['list', 'b']);
+  });
+
+  it('are atomic among split commands, transactions and each other', async () => {
+    const keys = ['a', 'b', 'c', 'd', 'e', 'f'];
+    const incr = "local r = {} for i, key in ipairs(ARGV) do r[i] = redis.call('incr', key) end return r";
+    const repeat = async (times: number, requests: (i: number) => Word[][]): Promise<void> => {
+      const client = await s.open();
+      for (let i = 0; i < times; i++) {
+        client.send(Buffer.concat(requests(i).map((words) => request(...words))));
+        const values = [plain((await client.replies(requests(i).length)).at(-1))].flat(2);
+        expect(values).toEqual(keys.map(() => values[0]));
+      }
+    };
+    const padding = Array.from({ length: 3000 }, (_, i) => [`pad${i}`, i]).flat();
+    const mset = (value: number): Word[] => keys.flatMap((key) => [key, value]);
+    await Promise.all([
+      repeat(100, () => [['EVAL', incr, 0, ...keys]]),
+      repeat(15, () => [['EVAL', LONG + incr, 0, ...keys]]),
+      repeat(15, () => [['EVAL', LONG + incr, 0, ...[...keys].reverse()]]),
+      repeat(100, (i) => [
+        ['MSET', ...mset(i * 1000)],
+        ['MGET', ...keys],
+      ]),
+      repeat(5, (i) => [
+        ['MSET', ...padding, ...mset(i)],
+        ['MGET', ...keys],
+      ]),
+      repeat(100, () => [['MULTI'], ...keys.map((key) => ['INCR', key]), ['EXEC']]),
+      repeat(10, () => [['MULTI'], ['INCR', 'a'], ['EVAL', LONG + incr, 0, ...keys.slice(1)], ['EXEC']]),
+    ]);
+  });
+});
