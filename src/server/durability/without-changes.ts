@@ -7,6 +7,8 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 
 const POLL_MS = 1;
+/** These may write, although they lack the flag. */
+const SCRIPTS: ReadonlySet<string | undefined> = new Set(['eval', 'evalsha', 'fcall']);
 
 type Parts = Pick<
   RequestParts & SchedulingParts & ClientParts,
@@ -53,5 +55,5 @@ function isAnyUnderWay(server: Parts): boolean {
 export function isInChange({ blocked }: Pick<Parts, 'blocked'>, client: Client): boolean {
   const { connection, lastLocal } = client;
   if (!connection.isInCommand || blocked.isIdle(client)) return false;
-  return connection.isMemcached || lastLocal?.flags.has('write') === true;
+  return connection.isMemcached || lastLocal?.flags.has('write') === true || SCRIPTS.has(lastLocal?.name);
 }

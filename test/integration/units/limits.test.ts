@@ -52,6 +52,8 @@ it('follows a shard to its new memory', async () => {
 
 it('turns the log on only after a running script', async () => {
   const s = await start({});
+  // With a monitor, scripts go through the router.
+  await s.call('MONITOR');
   const [a = '', b = ''] = s.keys;
   const script = await s.stall(`redis.call('incr', '${a}')`, `return redis.call('incr', '${b}')`);
   const switched = s.call('CONFIG', 'SET', 'appendonly', 'yes');

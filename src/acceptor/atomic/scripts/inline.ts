@@ -20,17 +20,21 @@ const BYTES_MAX = 4 * 1024 ** 2;
 const SOURCE_MAX = 64 * 1024;
 
 export class Inline implements ScriptHost, Supervisor {
-  readonly interval = 4000;
+  readonly interval = 1000;
   maxBytes = 0;
   #task: ScriptTask | undefined;
-  /** The time of the first check, so that short scripts read no clock. */
+  /** The times of the first and the last check. Short scripts read no clock. */
   #since = 0;
+  #checkedAt = 0;
+  /** The longest gap between two checks does not count: it may be a garbage collection or another process. */
+  #longestMs = 0;
   #steps = 0;
   #jobSteps = 0;
 
   run(task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
     this.#task = task;
     this.#since = 0;
+    this.#longestMs = 0;
     this.#steps = 0;
     this.#jobSteps = 0;
     this.maxBytes = Math.min(BYTES_MAX, maxMemory);
@@ -48,9 +52,12 @@ export class Inline implements ScriptHost, Supervisor {
     // Work is charged before it is done, so a jump announces one long operation.
     if (bytes > this.maxBytes || steps - this.#steps > BUDGET_STEPS) throw new Abort('long');
     const now = performance.now();
-    this.#since ||= now;
+    if (this.#since === 0) this.#since = now;
+    else this.#longestMs = Math.max(this.#longestMs, now - this.#checkedAt);
+    this.#checkedAt = now;
     this.#steps = steps;
-    if (now - this.#since > (steps + this.#jobSteps > BUDGET_STEPS ? BUDGET_MS : SLOW_MS)) throw new Abort('long');
+    const limit = steps + this.#jobSteps > BUDGET_STEPS ? BUDGET_MS : SLOW_MS;
+    if (now - this.#since - this.#longestMs > limit) throw new Abort('long');
   }
 
   readonly #onJobStep = (): void => {
