@@ -1,6 +1,6 @@
 /** The coroutine library. A running coroutine's frames lie on top of its resumer's, and are saved when it yields. */
 import { argumentError } from '../runtime/arguments.js';
-import { enterNative, join, spread } from '../runtime/calls.js';
+import { enterNative, prepend, spread } from '../runtime/calls.js';
 import { type Activation, type DynamicFunction, drive, yieldFunction } from '../runtime/closures.js';
 import { LuaError, raise } from '../runtime/errors.js';
 import { type Code, frames, MAX_DEPTH, MAX_NATIVE_DEPTH, positions, stack } from '../runtime/frames.js';
@@ -102,7 +102,7 @@ function checkCoroutine(value: LuaValue): Coroutine {
 
 function resume(coroutine: LuaValue, ...args: LuaValue[]): LuaResults {
   const outcome = checkCoroutine(coroutine).resume(args);
-  return outcome instanceof LuaError ? [false, outcome.value as LuaValue] : join([true], outcome);
+  return outcome instanceof LuaError ? [false, outcome.value as LuaValue] : prepend(true, outcome);
 }
 
 function wrap(main: LuaValue): LuaFunction {

@@ -1,6 +1,6 @@
 /** Raising and catching errors. */
 import { checkAny, optInt, optString } from '../runtime/arguments.js';
-import { join, protectedCall } from '../runtime/calls.js';
+import { prepend, protectedCall } from '../runtime/calls.js';
 import { LuaError, raise } from '../runtime/errors.js';
 import { MAX_NATIVE_DEPTH, where } from '../runtime/frames.js';
 import type { LuaResults, LuaValue } from '../runtime/table.js';
@@ -19,14 +19,14 @@ export function error(...args: LuaValue[]): never {
 
 export function pcall(...args: LuaValue[]): LuaResults {
   const outcome = protectedCall(checkAny(args, 1), args.slice(1));
-  return outcome instanceof LuaError ? [false, outcome.value as LuaValue] : join([true], outcome);
+  return outcome instanceof LuaError ? [false, outcome.value as LuaValue] : prepend(true, outcome);
 }
 
 /** The handler runs after the stack has been unwound. As in Lua, it also handles its own errors. */
 export function xpcall(...args: LuaValue[]): LuaResults {
   const handler = checkAny(args, 2);
   let outcome = protectedCall(args[0], NONE);
-  if (!(outcome instanceof LuaError)) return join([true], outcome);
+  if (!(outcome instanceof LuaError)) return prepend(true, outcome);
   for (let tries = 0; tries < MAX_NATIVE_DEPTH && typeof handler === 'function'; tries++) {
     outcome = protectedCall(handler, [outcome.value as LuaValue]);
     if (!(outcome instanceof LuaError)) return [false, first(outcome)];

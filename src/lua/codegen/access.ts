@@ -26,11 +26,26 @@ export function readGlobal(out: Writer, { name, line }: ExpressionOf<'global'>):
 
 export function readEntry(out: Writer, object: Value, key: Key, site: string): Value {
   if (typeof key === 'string') return pending(`getField(${object.code},${key},${site})`);
-  return pending(`getIndex(${object.code},${key.code},${site})`);
+  const general = `getIndex(${object.code},${key.code},${site})`;
+  if (out.loops === 0 || key.type !== 'number') return pending(general);
+  return pending(`${hasElement(object, key)}&&(x=x[${key.code}-1])!==void 0?x:${general}`);
+}
+
+/** The condition that a number is within a table's array, which is left in x. In line, V8 specialises it per site. */
+function hasElement({ code: table }: Value, { code: key }: Value): string {
+  return `${table} instanceof LuaTable&&(${key}|0)===${key}&&${key}>0&&${key}<=(x=(${table}).array).length`;
 }
 
 export function writeEntry(out: Writer, object: Value, key: Key, value: Value, site: string): void {
   const { code } = out.operand(value);
-  if (typeof key === 'string') out.emit(`setField(${object.code},${key},${code},${site});`);
-  else out.emit(`setIndex(${object.code},${key.code},${code},${site});`);
+  if (typeof key === 'string') {
+    out.emit(`setField(${object.code},${key},${code},${site});`);
+    return;
+  }
+  if (out.loops > 0 && key.type === 'number') {
+    const element = `x[${key.code}-1]`;
+    const isReplaceable = `(${object.code}).guard===0&&${element}!==void 0&&${code}!==void 0`;
+    out.emit(`if(${hasElement(object, key)}&&${isReplaceable})${element}=${code};else `);
+  }
+  out.emit(`setIndex(${object.code},${key.code},${code},${site});`);
 }

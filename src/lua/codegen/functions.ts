@@ -13,7 +13,11 @@ const UPVALUE_BYTES = 16;
 
 /** A JavaScript expression that creates the function. */
 export function generate(chunk: ChunkData, body: FunctionBody): string {
-  return new FunctionWriter(chunk, body).generate();
+  const form = (isGenerator: boolean): string => new FunctionWriter(chunk, body, isGenerator).generate();
+  if (!chunk.mode.isDynamic) return form(false);
+  // Two forms of a function with inner functions would double the code at every level.
+  const direct = body.hasCalls && (body.hasFunctions || body.level === 0) ? 'void 0' : `c=>${form(false)}`;
+  return `dynamicFunction(c,${direct},${body.hasCalls ? `c=>${form(true)}` : 'void 0'})`;
 }
 
 class FunctionWriter extends Writer {
@@ -23,18 +27,16 @@ class FunctionWriter extends Writer {
 
   generate(): string {
     const { body } = this;
-    const { isDynamic, isWatched } = this.chunk.mode;
     const parameters = body.parameters.map(identifier);
     if (body.usesVarargs || body.arg?.isUsed) parameters.push('...va');
-    if (isWatched) this.emit(`var w${body.level}=watch.loading;`);
+    if (this.chunk.mode.isWatched) this.emit(`var w${body.level}=watch.loading;`);
     this.#declare(body.parameters, []);
     if (body.arg?.isUsed) {
       this.#declare([body.arg], [body.usesVarargs ? NIL : pending('new LuaTable(va,["n"],[va.length])')]);
     }
     this.#block(body.block);
     const rest = `(${parameters}){var d=enter(c,${body.steps}),${['x', ...this.names]};${this.code}return NONE}`;
-    if (!isDynamic) return `function${rest}`;
-    return body.hasCalls ? `resumableFunction(c,c=>function*${rest})` : `leafFunction(c,c=>function${rest})`;
+    return (this.isGenerator ? 'function*' : 'function') + rest;
   }
 
   results(node: Expression): Value {

@@ -24,7 +24,8 @@ export function addTo(out: Writer, list: List, expression: Expression, isLast: b
 
 /** The code for a new array of a list's values. */
 export function arrayOf({ fixed, rest }: List): string {
-  return rest === undefined ? `[${fixed}]` : `join([${fixed}],${rest})`;
+  if (rest === undefined) return `[${fixed}]`;
+  return fixed.length === 1 ? `prepend(${fixed},${rest})` : `join([${fixed}],${rest})`;
 }
 
 /** Evaluates all expressions and gives exactly `count` values, each in a temporary of its own. */
@@ -52,7 +53,7 @@ export function call(out: Writer, node: ExpressionOf<'call'>, head: Value, kind:
   const args = listOf(out, node.args);
   if (method !== undefined) args.fixed.unshift(object.code);
   const site = out.site(node.line, kind, method ? { kind: 'method', name: method.name } : out.nameOf(node.callee));
-  if (out.chunk.mode.isDynamic) {
+  if (out.isGenerator) {
     // A coroutine may be resumed at another depth.
     out.emit(`if((x=startCall(${target.code},${arrayOf(args)},${site}))===SUSPEND){x=yield;d=stack.depth}`);
     return pending('x', 'results');

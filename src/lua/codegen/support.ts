@@ -1,7 +1,7 @@
 /** Everything that generated code can name, besides its chunk's own data. */
 import { type Field, getField, getGlobal, getIndex, setField, setIndex } from '../runtime/access.js';
-import { callee, enter, join, locate, spread, tailCallee } from '../runtime/calls.js';
-import { leafFunction, resumableFunction, SUSPEND, startCall } from '../runtime/closures.js';
+import { callee, enter, join, locate, prepend, spread, tailCallee } from '../runtime/calls.js';
+import { dynamicFunction, SUSPEND, startCall } from '../runtime/closures.js';
 import { stack } from '../runtime/frames.js';
 import { iterate, loopBound, next, nextElement } from '../runtime/loops.js';
 import { allocate, meter, refuel } from '../runtime/meter.js';
@@ -37,6 +37,7 @@ export const SUPPORT: Readonly<Record<string, unknown>> = {
   arithmetic,
   callee,
   concat,
+  dynamicFunction,
   enter,
   equals,
   field,
@@ -48,7 +49,6 @@ export const SUPPORT: Readonly<Record<string, unknown>> = {
   isArray: Array.isArray,
   iterate,
   join,
-  leafFunction,
   lengthOf,
   less,
   lessOrEqual,
@@ -61,8 +61,8 @@ export const SUPPORT: Readonly<Record<string, unknown>> = {
   NONE,
   nth,
   power,
+  prepend,
   refuel,
-  resumableFunction,
   setField,
   setIndex,
   setItems,

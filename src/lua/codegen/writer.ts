@@ -51,6 +51,7 @@ export function textOf(expression: Expression | undefined): string | undefined {
 export abstract class Writer {
   readonly chunk: ChunkData;
   readonly body: FunctionBody;
+  readonly isGenerator: boolean;
   code = '';
   /** Temporaries in use. They are released by restoring an earlier value. */
   top = 0;
@@ -61,8 +62,9 @@ export abstract class Writer {
   /** By slot: the types of variables that are never assigned. */
   readonly types: Type[] = [];
 
-  constructor(chunk: ChunkData, body: FunctionBody) {
+  constructor(chunk: ChunkData, body: FunctionBody, isGenerator: boolean) {
     this.chunk = chunk;
+    this.isGenerator = isGenerator;
     this.body = body;
   }
 
@@ -124,6 +126,11 @@ export abstract class Writer {
         return { kind: 'field', name: textOf(expression.key) ?? '?' };
       case 'parentheses':
         return this.nameOf(expression.inner);
+      case 'binary': {
+        // Lua names c in `a and b or c`, whichever value it was.
+        const { operator, left, right } = expression;
+        return operator === 'or' && left.kind === 'binary' && left.operator === 'and' ? this.nameOf(right) : undefined;
+      }
       default:
         return undefined;
     }

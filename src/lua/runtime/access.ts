@@ -61,7 +61,7 @@ function getMissing(start: LuaValue, key: LuaValue, depth: number, site: number)
   locate(depth, site);
   let object = start;
   for (let links = 0; links < MAX_CHAIN; links++) {
-    step(1);
+    if (links > 1) step(1);
     const value = links > 0 && object instanceof LuaTable ? object.get(key) : undefined;
     if (value !== undefined) return value;
     const handler = metamethod(object, '__index');
@@ -94,7 +94,6 @@ function setChecked(start: LuaValue, key: LuaValue, value: LuaValue, depth: numb
   locate(depth, site);
   let object = start;
   for (let links = 0; links < MAX_CHAIN; links++) {
-    step(1);
     const handler = metamethod(object, '__newindex');
     if (object instanceof LuaTable) {
       checkWrite(object, key);
@@ -108,6 +107,7 @@ function setChecked(start: LuaValue, key: LuaValue, value: LuaValue, depth: numb
       callNested(handler, object, key, value);
       return;
     }
+    step(1);
     object = handler;
   }
   raise('loop in settable');

@@ -104,6 +104,14 @@ export function join(values: LuaValue[], results: LuaResults): LuaValue[] {
   return values;
 }
 
+/** A value followed by results. Short arrays are allocated at their final size. */
+export function prepend(value: LuaValue, results: LuaResults): LuaValue[] {
+  if (!Array.isArray(results)) return [value, results];
+  if (results.length === 1) return [value, results[0]];
+  if (results.length === 2) return [value, results[0], results[1]];
+  return join([value], results);
+}
+
 /** Gives the running native function a frame and returns its depth. The caller restores `stack.depth`. */
 export function enterNative(): number {
   const depth = stack.depth + 1;
@@ -112,11 +120,15 @@ export function enterNative(): number {
   return depth;
 }
 
+function nestedCallee(value: LuaValue): LuaFunction {
+  if (++stack.nativeDepth >= MAX_NATIVE_DEPTH) raise('C stack overflow');
+  return typeof value === 'function' ? value : bindHandler(value);
+}
+
 /** Calls from the innermost frame, across a boundary that a coroutine cannot yield over. */
 export function callNested(value: LuaValue, ...args: LuaValue[]): LuaResults {
   const { depth } = stack;
-  if (++stack.nativeDepth >= MAX_NATIVE_DEPTH) raise('C stack overflow');
-  const results = (typeof value === 'function' ? value : bindHandler(value))(...args);
+  const results = nestedCallee(value)(...args);
   stack.nativeDepth--;
   stack.depth = depth;
   return results;
@@ -135,7 +147,12 @@ export function call(value: LuaValue, ...args: LuaValue[]): LuaResults {
 export function protectedCall(value: LuaValue, args: LuaValue[]): LuaResults | LuaError {
   const { depth, nativeDepth } = stack;
   try {
-    return call(value, ...spread(args, depth + 1));
+    enterNative();
+    step(1);
+    const results = nestedCallee(value)(...spread(args, depth + 1));
+    stack.depth = depth;
+    stack.nativeDepth = nativeDepth;
+    return results;
   } catch (error) {
     if (!(error instanceof LuaError)) throw error;
     stack.depth = depth;

@@ -1,6 +1,7 @@
 /**
- * Functions of dynamic chunks, which can use coroutines and environments. Such a function is a generator if it contains
- * a call. It hands each call of another generator to `drive`, so a coroutine's whole stack is an array.
+ * Functions of dynamic chunks, which can use coroutines and environments. Such a function has a generator form if it
+ * contains a call. That form hands calls of other generators to `drive`, so a coroutine's whole stack is an array.
+ * Innermost functions also have the ordinary, faster form, for use where nothing can yield.
  */
 import { callHandler, locate, spread, TRAMPOLINE_DEPTH } from './calls.js';
 import { LuaError } from './errors.js';
@@ -25,6 +26,7 @@ export class Closure implements Code {
   /** Undefined stands for the globals of the current run. */
   environment: LuaTable | undefined;
   body: Body | undefined;
+  hasDirectForm = false;
   value: LuaFunction | undefined;
 
   constructor(parent: Code) {
@@ -42,20 +44,18 @@ export class Closure implements Code {
 
 export type DynamicFunction = LuaFunction & { closure?: Closure };
 
-/** Creates a function that contains no call. */
-export function leafFunction(parent: Code, create: (closure: Closure) => DynamicFunction): LuaFunction {
+/** Creates a function from one or both of its forms. */
+export function dynamicFunction(
+  parent: Code,
+  direct: ((closure: Closure) => LuaFunction) | undefined,
+  resumable: ((closure: Closure) => Body) | undefined,
+): LuaFunction {
   const closure = new Closure(parent);
-  const result = create(closure);
-  closure.value = result;
-  result.closure = closure;
-  return result;
-}
-
-export function resumableFunction(parent: Code, create: (closure: Closure) => Body): LuaFunction {
-  const closure = new Closure(parent);
-  const body = create(closure);
-  const result: DynamicFunction = (...args) => drive([body(...args)], undefined, false);
+  const body = resumable?.(closure);
+  const result: DynamicFunction =
+    direct?.(closure) ?? ((...args) => drive([(body as Body)(...args)], undefined, false));
   closure.body = body;
+  closure.hasDirectForm = direct !== undefined;
   closure.value = result;
   result.closure = closure;
   return result;
@@ -74,7 +74,10 @@ let request: Activation | LuaValue[] = NONE;
 export function startCall(value: LuaValue, args: LuaValue[], depth: number, site: number): LuaResults {
   locate(depth, site);
   if (typeof value !== 'function') return startCall(callHandler(value), [value, ...args], depth, site);
-  const body = (value as DynamicFunction).closure?.body;
+  const { closure } = value as DynamicFunction;
+  // A tail call stays with `drive`, which can drop the caller.
+  const isDirect = closure?.hasDirectForm && state.coroutine === undefined && siteAt(depth)?.kind === 'call';
+  const body = isDirect ? undefined : closure?.body;
   spread(args, depth);
   if (body === undefined && value !== yieldFunction) return value(...args);
   step(CALL_STEPS);

@@ -228,7 +228,7 @@ export class LuaTable {
   /** Makes room for a new key when the hash part is full. */
   private rehash(key: LuaValue): void {
     const { arraySize } = this;
-    step(this.keys.length * 4);
+    step(8 + this.keys.length * 4);
     const hadRemoved = this.values.includes(undefined);
     if (hadRemoved) this.compact();
     if (!this.isDense() || isIndex(key)) {

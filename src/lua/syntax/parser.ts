@@ -44,6 +44,7 @@ class Parser extends ExpressionParser {
     const start = this.#unpriced();
     const scope = new Scope(lexer, outer, line);
     const { body } = scope;
+    outer.body.hasFunctions = true;
     this.scope = scope;
     lexer.expect('(');
     if (isMethod) body.parameters.push(scope.declare('self'));

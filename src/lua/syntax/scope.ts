@@ -29,6 +29,7 @@ export class Scope {
       arg: undefined,
       usesVarargs: false,
       hasCalls: false,
+      hasFunctions: false,
       steps: 0,
       block: [],
     };

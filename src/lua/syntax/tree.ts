@@ -24,6 +24,7 @@ export interface FunctionBody {
   arg: Variable | undefined;
   usesVarargs: boolean;
   hasCalls: boolean;
+  hasFunctions: boolean;
   /** What a call costs. */
   steps: number;
   block: Statement[];

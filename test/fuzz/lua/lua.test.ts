@@ -1,0 +1,7 @@
+/** A short run of the Lua fuzzer. */
+import { expect, it } from 'vitest';
+import { playLua } from './play.js';
+
+it.each([1, 2])('agrees with the reference Lua on random programs (seed %i)', (seed) => {
+  expect(playLua({ seed, rounds: 80 })).toBeGreaterThan(200);
+});
