@@ -19,6 +19,7 @@ const GROUPS = new Map([
   ['cluster', 'Cluster'],
   ['server', 'Server'],
   ['pubsub', 'Publish and subscribe'],
+  ['transactions', 'Transactions'],
   ['scripting', 'Functions'],
 ]);
 

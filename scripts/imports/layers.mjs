@@ -7,6 +7,7 @@ export const LAYERS = {
     version.ts engine base lua raft chat files message cluster commands ring wasm atomic script logger consensus config
     load acceptor snapshot shard http server embed cli index.ts main.ts`,
   'src/acceptor': `
-    environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal pubsub clients
-    functions handler.ts in-process key-events tracking stats replicated cluster scripts blocking atomic commands memcached sockets`,
+    environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal transaction pubsub
+    clients functions handler.ts in-process key-events tracking stats replicated cluster scripts blocking atomic
+    commands memcached sockets`,
 };

@@ -13,7 +13,6 @@ export const ABSENT_COMMANDS = {
     'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan ' +
     'arseek arset',
   'vector sets': 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
-  transactions: 'discard exec multi unwatch watch',
   'such conditional changes': 'delifeq',
   'replicas of other servers': 'failover replicaof slaveof',
   'slots that move':

@@ -19,6 +19,7 @@ import {
   COMMAND_NOT_LOADING,
   COMMAND_PART,
   COMMAND_PAUSABLE,
+  COMMAND_QUEUEING,
   COMMAND_SLOW,
   COMMAND_SPLIT_ARRAY,
   COMMAND_SPLIT_OK,
@@ -31,6 +32,7 @@ import { blocks, feeds } from './blocking.js';
 import { encodeKeys } from './encode-keys.js';
 import { levelOfCommand } from './levels.js';
 import { isPausable } from './pausable.js';
+import { queueingOf, runsScript } from './queueing.js';
 import type { Split } from './spec.js';
 import { COMMANDS, type Command, commandId } from './table.js';
 
@@ -46,7 +48,6 @@ export interface EncodedCommand {
  */
 const UNREACHABLE = 0x01;
 
-const UNITS = ['multi', 'eval', 'eval_ro', 'evalsha', 'evalsha_ro', 'fcall', 'fcall_ro'];
 const CASE_BIT = 0x20;
 const SPLIT_FLAGS: Readonly<Record<Split, number>> = {
   sum: COMMAND_SPLIT_SUM,
@@ -74,6 +75,7 @@ function encode(command: Command): EncodedCommand {
   view.setInt16(COMMAND_ARITY, engineArity(command), true);
   view.setUint16(COMMAND_FLAGS, flagsOf(command), true);
   view.setUint8(COMMAND_NAME_LENGTH, name.length);
+  view.setUint8(COMMAND_QUEUEING, queueingOf(command));
   encodeKeys(command, bytes);
   view.setUint16(COMMAND_PART, part === undefined ? 0 : commandId(part), true);
   return { id: command.id, bytes };
@@ -103,7 +105,7 @@ function flagsOf(command: Command): number {
     (flags.has('no_auth') ? COMMAND_NO_AUTH : 0) |
     (place === 'acceptor' || flags.has('loading') ? 0 : COMMAND_NOT_LOADING) |
     (levelOfCommand(id) > 1 || name === 'restore' ? COMMAND_NEWER : 0) |
-    (UNITS.includes(name) ? COMMAND_UNIT : 0) |
+    (name === 'multi' || runsScript(command) ? COMMAND_UNIT : 0) |
     (blocks(command) ? COMMAND_BLOCKING : 0) |
     (feeds(command) ? COMMAND_FEEDS : 0) |
     (spec.slow ? COMMAND_SLOW : 0) |

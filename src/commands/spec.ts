@@ -69,6 +69,7 @@ export type Group =
   | 'stream'
   | 'connection'
   | 'server'
+  | 'transactions'
   | 'scripting'
   | 'pubsub'
   | 'cluster';

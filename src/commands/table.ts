@@ -30,6 +30,7 @@ import { SORTED_SET_ALGEBRA } from './definitions/sorted-set-algebra.js';
 import { SORTED_SETS } from './definitions/sorted-sets.js';
 import { STREAMS } from './definitions/streams.js';
 import { STRINGS } from './definitions/strings.js';
+import { TRANSACTIONS } from './definitions/transactions.js';
 import { type KeySpec, keyAt } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
 import type { Category, CommandFlag, CommandSpec, Group, InternalSpec, Place, SubcommandSpec } from './spec.js';
@@ -78,6 +79,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...SORT,
   ...CONNECTION,
   CLIENT,
+  ...TRANSACTIONS,
   ...PUBSUB,
   ...INTROSPECTION,
   ...DIAGNOSTICS,

@@ -42,6 +42,7 @@ export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loa
 export { holdPart, nextUnanswered, queuePart, reviewParts } from "./lend/holds";
 export { loadPart, openPart } from "./lend/load";
 export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/run";
+export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
 export { describeKey } from "./wait/describe";
 
 // A shard's memory during a transaction or a script.
@@ -53,6 +54,7 @@ export { setReserved } from "./wire/reserved";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
+export { beginQueue, freeQueue, setMayBeFull } from "./wire/queue";
 export { continuesUnits } from "./wire/units";
 export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";

@@ -1,13 +1,16 @@
 /**
- * Emits notes: key events that the host needs for keyspace notifications and CLIENT TRACKING. Without listeners,
- * `state().notify` is 0 and each change costs one test.
+ * Emits notes: key events that the host needs for keyspace notifications, CLIENT TRACKING and WATCH. Without
+ * listeners and watched keys, each change costs one test.
  */
 import { argData, argLength, connection, database, firstArg, isQuiet } from "./command/context";
 import { physicalOf, rootOf, USE_LIVE } from "./keyspace/databases";
 import { databaseOf, keyLength, keyOf } from "./keyspace/item";
+import { WATCHES } from "./layout/memory";
 import { NOTE_CLASS_SHIFT } from "./layout/note";
 import { DATABASES_MAX } from "./layout/placement";
+import { NOTE_TOUCHED, TOUCHED_HASH } from "./layout/watch";
 import { state } from "./state";
+import { touchesWatched, watchedClasses } from "./watch/touch";
 
 /** The host's callback. The key's bytes are valid only during the call. */
 @external("env", "note")
@@ -15,6 +18,11 @@ export declare function emitNote(event: u32, database: u32, key: usize, keyBytes
 
 @inline
 export function wanted(event: u32): bool {
+  return ((state().notify | watchedClasses()) & (event >> NOTE_CLASS_SHIFT)) != 0;
+}
+
+@inline
+function hasListeners(event: u32): bool {
   return (state().notify & (event >> NOTE_CLASS_SHIFT)) != 0;
 }
 
@@ -31,13 +39,15 @@ export function noteArgument(event: u32, key: usize): void {
 
 /** Emits a note for a key in a physical database. */
 export function noteBytes(event: u32, physical: u32, key: usize, keyBytes: u32): void {
-  if (!isQuiet && wanted(event)) emitNote(event, logicalOf(physical), key, keyBytes, connection);
+  if (isQuiet) return;
+  if (touchesWatched(event, key, keyBytes)) emitNote(NOTE_TOUCHED, logicalOf(physical), WATCHES + TOUCHED_HASH, 8, 0);
+  if (hasListeners(event)) emitNote(event, logicalOf(physical), key, keyBytes, connection);
 }
 
 /** Emits a note for an expired or evicted item, unless its database was flushed. */
 @inline
 export function noteItem(event: u32, item: usize): void {
-  if (wanted(event)) emitItemNote(event, item);
+  if (hasListeners(event)) emitItemNote(event, item);
 }
 
 function emitItemNote(event: u32, item: usize): void {

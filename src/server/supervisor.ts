@@ -69,6 +69,7 @@ export class Supervisor {
   onDirectFailure(port: ShardPort, { error, changing, lost }: DirectFailure): void {
     const { log, isReplica, giveUp } = this.#options;
     const { shard } = port;
+    port.failures++;
     if (isReplica() && changing) {
       giveUp(`shard ${shard} has failed: ${error.message}. What it had is in the log`);
       return;
@@ -88,6 +89,7 @@ export class Supervisor {
   recover(port: ShardPort): void {
     const { dispatcher, internal, connections } = this.#options;
     const { shard } = port;
+    port.failures++;
     if (port.engine.exports.isChanging() === 0) {
       port.recoverReplies();
       const lost = port.recoverRequests();

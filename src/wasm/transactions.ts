@@ -3,4 +3,12 @@
 export interface TransactionExports {
   /** Acceptor: whether the input begins or continues a transaction or a request to run a script. */
   continuesUnits(record: number, start: number, end: number): number;
+  /** Acceptor: see engine/wire/queue.ts. */
+  beginQueue(connection: number): number;
+  freeQueue(queue: number): number;
+  setMayBeFull(on: boolean): void;
+  /** Lent shard: see engine/watch/probe.ts. */
+  nextExpiryOf(database: number, hash: bigint, nowMs: number): number;
+  existsElsewhere(database: number, hash: bigint, nowMs: number): number;
+  isUnsettled(hash: bigint): number;
 }

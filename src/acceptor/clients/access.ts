@@ -40,6 +40,8 @@ export class Access {
   readonly log: AclLog;
   /** Serializes commands that change users. */
   readonly changes = new SerialQueue();
+  /** Counts the changes of users' rules. */
+  version = 0;
   readonly #acceptor: Acceptor;
   readonly #describe: AccessOptions['describe'];
   readonly #watchers: ((user: User, isGone: boolean) => void)[] = [];
@@ -86,6 +88,7 @@ export class Access {
 
   /** Call after a user's rules change. Rebuilds its permission block and updates its connections. */
   *changed(user: User): Steps<void> {
+    this.version++;
     const block = this.#rights.get(user) ?? 0;
     this.#rights.delete(user);
     const opens = user === this.users.default && user.isOpen;
@@ -97,6 +100,8 @@ export class Access {
       if (opens) this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, true);
     }
     if (block !== 0) this.#acceptor.engine.exports.giveRoom(block);
+    // The framer may have queued commands by the old rules until now.
+    this.version++;
     for (const watcher of this.#watchers) watcher(user, false);
   }
 
@@ -142,9 +147,9 @@ export class Access {
    * Returns an error, and records it in ACL LOG, if the connection's user may not run the command. `args` excludes the
    * command name. Other protocols pass the equivalent command: an HTTP publish passes `publish` and the channel.
    */
-  refusal(connection: Connection, command: Command, args: readonly Word[], context?: AclContext): Failure | undefined {
+  refusal(connection: Connection, command: Command, args: readonly Word[]): Failure | undefined {
     const { user } = connection;
-    return user && this.refusalTo(user, command, args, () => this.#describe(connection), context);
+    return user && this.refusalTo(user, command, args, () => this.#describe(connection), connection.queue && 'multi');
   }
 
   /** Like `refusal`, for a user without a connection. */
@@ -177,8 +182,8 @@ export class Access {
     return new Failure(`NOPERM ${textOf(refusalText(user, refusal, false))}`);
   }
 
-  noteScriptDenial(connection: Connection, username: string, { reason, object }: Refusal): void {
+  noteDenial(connection: Connection, username: string, { reason, object }: Refusal, context: AclContext): void {
     const clientInfo = connection.closed ? '' : this.#describe(connection);
-    this.log.add({ reason, object, context: 'lua', username, clientInfo });
+    this.log.add({ reason, object, context, username, clientInfo });
   }
 }

@@ -6,6 +6,7 @@ import { DEFAULT_USER } from '../acl/user.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
 import type { RespSubscriber } from '../pubsub/resp-subscriber.js';
+import type { Watcher } from '../transaction/watches.js';
 import type { IdleWatch } from './idle.js';
 import type { TrackingState } from './tracking-state.js';
 
@@ -30,6 +31,10 @@ export class Client {
   subscriber: RespSubscriber | undefined;
   /** Set while CLIENT TRACKING is on. */
   tracking: TrackingState | undefined;
+  /** Set by WATCH. */
+  watcher: Watcher | undefined;
+  /** Its EXEC may be writing data. */
+  isChanging = false;
   /** The client has shown that it is cluster-aware, so it can be redirected. */
   isClusterAware = false;
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };

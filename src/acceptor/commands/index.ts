@@ -27,16 +27,15 @@ import { EVAL_HANDLERS } from './scripts/eval.js';
 import { SCRIPT_HANDLERS } from './scripts/script.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
-
 import { KILL_SCRIPT_HANDLERS } from './server/kill-script.js';
-
 import { LOLWUT_HANDLERS } from './server/lolwut.js';
 import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
 import { SERVER_HANDLERS } from './server/server.js';
 import { SYNC_HANDLERS } from './server/sync.js';
+import { withTransactions } from './transaction/index.js';
 
-export const HANDLERS: Handlers<InfoParts> = {
+export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...CONNECTION_HANDLERS,
   ...CLIENT_HANDLERS,
   ...CLIENT_KILL_HANDLERS,
@@ -68,4 +67,4 @@ export const HANDLERS: Handlers<InfoParts> = {
   ...CLUSTER_CLIENT_HANDLERS,
   ...SLOWLOG_HANDLERS,
   ...TOP_KEYS_HANDLERS,
-};
+});

@@ -15,6 +15,7 @@ export class RequestContext<Parts> implements CommandContext<Parts> {
   readonly connection: Connection;
   readonly command: Command;
   readonly frame: number | undefined;
+  isQueued = false;
   readonly #request: Request;
   #words: readonly string[] | undefined;
 

@@ -4,7 +4,6 @@
  * multi-shard/spread.ts, and PUBLISH to ../pubsub/quick-publish.ts.
  */
 
-import { performance } from 'node:perf_hooks';
 import { isPausable } from '../../commands/pausable.js';
 import { requestText } from '../../commands/replies/command-docs.js';
 import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../../commands/table.js';
@@ -15,12 +14,12 @@ import {
   LOCAL_BUSY,
   LOCAL_NO_AUTH,
   LOCAL_PAUSED,
+  LOCAL_QUEUED,
   LOCAL_REDIRECTED,
   LOCAL_SPREAD,
   LOCAL_SUBSCRIBED,
   LOCAL_UNKNOWN,
 } from '../../engine/layout/connection.js';
-import { SLOW_FRAME_MAX } from '../../message/slow.js';
 import { Failure } from '../../message/value.js';
 import { refusalOf } from '../acl/check.js';
 import type { BlockingParts } from '../blocking/blocking.js';
@@ -28,7 +27,6 @@ import type { Call } from '../blocking/call.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../connection/connection.js';
-import { encodeReply } from '../connection/resp.js';
 import type { Environment } from '../environment.js';
 import {
   type Answer,
@@ -36,7 +34,6 @@ import {
   type Handler,
   type Handlers,
   NO_REPLY,
-  Pieces,
   type QuickHandler,
 } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
@@ -45,19 +42,20 @@ import { QuickPublish } from '../pubsub/quick-publish.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
-import { wordsOfNote } from '../stats/slow-log.js';
 import type { TrackingParts } from '../tracking/parts.js';
+import type { WatchParts } from '../transaction/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { staysFrame } from '../turn/acceptor-requests.js';
 import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from './decode-arguments.js';
-import { refusalToMonitor, SHOWN_AFTERWARDS, showToMonitors } from './diagnostics/monitor.js';
+import { refusalToMonitor } from './diagnostics/monitor.js';
+import { encodeAnswer, failureOf, measure, wordsOfFrame } from './measure.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
-import { redact } from './redact.js';
 import { RequestContext } from './request-context.js';
-import { noteTime, reachesSlowThreshold, type SlowWords } from './timing.js';
+import { noteTime, reachesSlowThreshold } from './timing.js';
+import { confirmQueued, reject } from './transaction/queueing.js';
 import { UnknownCommands } from './unknown.js';
 
 /** The command or subcommand to run, and its arguments without the names. */
@@ -73,6 +71,7 @@ type RouterParts = Environment &
   PubSubParts &
   TrackingParts &
   StatsParts &
+  WatchParts &
   BlockingParts &
   ClusterParts;
 
@@ -101,12 +100,12 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     try {
       answer = this.#decodeAndAnswer(connection, request);
     } catch (error) {
-      return this.#encode(connection, this.#failed(error));
+      return encodeAnswer(this.#server, connection, failureOf(this.#server, error));
     }
-    if (!(answer instanceof Promise)) return this.#encode(connection, answer);
+    if (!(answer instanceof Promise)) return encodeAnswer(this.#server, connection, answer);
     return answer.then(
-      (settled) => this.#encode(connection, settled),
-      (error: unknown) => this.#encode(connection, this.#failed(error)),
+      (settled) => encodeAnswer(this.#server, connection, settled),
+      (error: unknown) => encodeAnswer(this.#server, connection, failureOf(this.#server, error)),
     );
   }
 
@@ -130,8 +129,8 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #conclude({ command, client, answer, micros, request }: Call): AcceptorReply {
     const failed = answer instanceof Failure;
     if (failed && isRefusal(answer.text)) this.#server.stats.noteRejected(command);
-    else noteTime(this.#server, command, client, micros, failed, () => this.#wordsOfFrame(request));
-    return this.#encode(client.connection, answer);
+    else noteTime(this.#server, command, client, micros, failed, () => wordsOfFrame(this.#server, request));
+    return encodeAnswer(this.#server, client.connection, answer);
   }
 
   gathered(connection: Connection): number {
@@ -159,20 +158,6 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     });
   }
 
-  #encode(connection: Connection, answer: Answer): AcceptorReply {
-    if (answer === NO_REPLY) return [];
-    if (answer instanceof Pieces) return answer.pieces;
-    if (answer instanceof Failure) this.#server.stats.noteError(answer.text);
-    return [encodeReply(answer, this.#server.acceptor.records.protocol(connection))];
-  }
-
-  /** Handlers throw expected errors as a Failure. Anything else is a bug. */
-  #failed(error: unknown): Failure {
-    if (error instanceof Failure) return error;
-    this.#server.log.warning('a command failed unexpectedly', { error: String(error) });
-    return new Failure('ERR internal error');
-  }
-
   /** Multi-key commands work on their frame. Any other request that comes as a frame is first decoded in slices. */
   #decodeAndAnswer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
     const { command, reason, frame } = request;
@@ -187,21 +172,20 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   #answer(connection: Connection, request: AcceptorRequest): Answer | Promise<Answer> {
     const { reason } = request;
     const command = commandById(request.command);
-    if (reason === LOCAL_UNKNOWN || command === undefined) return this.#unknown.command(connection, request.args);
-    if (reason === LOCAL_ARITY || reason === LOCAL_NO_AUTH || reason === LOCAL_BUSY)
-      this.#server.stats.noteRejected(command);
-    if (reason === LOCAL_ARITY) return wrongArity(command);
-    if (reason === LOCAL_NO_AUTH) return new Failure('NOAUTH Authentication required.');
-    if (reason === LOCAL_BUSY) return new Failure(this.#server.dispatcher.reservations.busyError);
     const server = this.#server;
+    const refuse = (error: Failure): Failure => reject(server, connection, command, error);
+    if (reason === LOCAL_UNKNOWN || command === undefined)
+      return refuse(this.#unknown.command(connection, request.args));
+    if (reason === LOCAL_ARITY) return refuse(wrongArity(command));
+    if (reason === LOCAL_NO_AUTH) return refuse(new Failure('NOAUTH Authentication required.'));
+    if (reason === LOCAL_BUSY) return refuse(new Failure(server.dispatcher.reservations.busyError));
     const isAllowed = reason === LOCAL_SPREAD;
     const screening = screenKeys({ server, connection, command, request }, isAllowed);
     if (screening === undefined) return this.#route(connection, command, request, isAllowed);
     return Promise.resolve(server.slices.run(screening)).then((refusal) => {
       if (connection.closed) return NO_REPLY;
       if (refusal === undefined) return this.#route(connection, command, request, true);
-      server.stats.noteRejected(command);
-      return refusal;
+      return refuse(refusal);
     });
   }
 
@@ -214,16 +198,14 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
   ): Answer | Promise<Answer> {
     const { reason } = request;
     const resolved = this.#resolve(command, request);
-    if (resolved instanceof Failure) return resolved;
+    if (resolved instanceof Failure) return reject(this.#server, connection, undefined, resolved);
     const isComplete = resolved.command === command || matchesArity(resolved.command, request.args.length + 1);
     const refused = isComplete ? this.#refusal(connection, resolved, isAllowed) : wrongArity(resolved.command);
-    if (refused !== undefined) {
-      this.#server.stats.noteRejected(resolved.command);
-      return refused;
-    }
+    if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const context = this.#context(connection, resolved);
-    if (reason === LOCAL_SUBSCRIBED && resolved.command.name === 'ping')
-      return this.#measure(pongToSubscriber, context);
+    // A pause delays EXEC instead.
+    if (reason === LOCAL_QUEUED) return confirmQueued(context);
+    if (reason === LOCAL_SUBSCRIBED && resolved.command.name === 'ping') return measure(pongToSubscriber, context);
     // Engine subcommands (OBJECT ENCODING) arrive here because their container command belongs to the acceptor.
     const isOfEngine = resolved.command.place !== 'acceptor';
     const isSpread = reason === LOCAL_SPREAD || reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED || isOfEngine;
@@ -231,11 +213,11 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
     const handler = isSpread ? this.#runMultiShard : this.#handlers[resolved.command.name];
     if (handler === undefined) return new Failure(`ERR ${requestText(command.name, command)} is not supported`);
     const { pause } = this.#server;
-    if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
+    if (pause.mode === undefined || !isPausable(resolved.command)) return measure(handler, context);
     return pause.waitForEnd(context.client).then((over) => {
       if (!over) return NO_REPLY;
       const refusal = this.#server.gate.refusal(resolved.command);
-      if (refusal === undefined) return this.#measure(handler, context);
+      if (refusal === undefined) return measure(handler, context);
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);
     });
@@ -283,60 +265,6 @@ export class CommandRouter<Parts extends RouterParts> implements AcceptorCommand
       (error: Error) => new Failure(error.message),
     );
   };
-
-  /** Runs a handler, and counts and times it. */
-  #measure(handler: Handler<Parts>, context: CommandContext<Parts>): Answer | Promise<Answer> {
-    if (!SHOWN_AFTERWARDS.has(context.command.name)) showToMonitors(context);
-    const start = performance.now();
-    let answer: Answer | Promise<Answer>;
-    try {
-      answer = handler(context);
-    } catch (error) {
-      this.#note(context, start, error);
-      throw error;
-    }
-    if (!(answer instanceof Promise)) {
-      this.#note(context, start, answer);
-      return answer;
-    }
-    return answer.then(
-      (settled) => {
-        this.#note(context, start, settled);
-        return settled;
-      },
-      (error: unknown) => {
-        this.#note(context, start, error);
-        throw error;
-      },
-    );
-  }
-
-  /** Records statistics for a finished call. `outcome` is the handler's result or the value that it threw. */
-  #note(context: CommandContext<Parts>, start: number, outcome: unknown): void {
-    const { command, client } = context;
-    if (SHOWN_AFTERWARDS.has(command.name)) showToMonitors(context);
-    const failed = outcome instanceof Pieces ? outcome.isError : outcome instanceof Error || outcome instanceof Failure;
-    if (outcome instanceof Failure && isRefusal(outcome.text)) {
-      this.#server.stats.noteRejected(command);
-      return;
-    }
-    const micros = (performance.now() - start - (context.waited ?? 0)) * 1000;
-    noteTime(this.#server, command, client, micros, failed, () => this.#slowWords(context));
-  }
-
-  #slowWords(context: CommandContext<Parts>): SlowWords {
-    const { command, frame } = context;
-    if (frame === undefined) {
-      const kept = redact(context);
-      return { words: [...command.name.split('|'), ...kept], missing: context.args.length - kept.length };
-    }
-    return this.#wordsOfFrame(frame);
-  }
-
-  #wordsOfFrame(frame: number): SlowWords {
-    const { bytes } = this.#server.acceptor.engine;
-    return wordsOfNote({ frame: bytes.slice(frame, frame + SLOW_FRAME_MAX) });
-  }
 
   #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
     const client = this.#server.clients.of(connection);

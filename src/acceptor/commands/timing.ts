@@ -19,8 +19,18 @@ export function noteTime(
   failed: boolean,
   words: () => SlowWords,
 ): void {
-  const { stats, slowLog, latency, config, now, toWallClock } = server;
-  stats.note(command, micros, failed);
+  server.stats.note(command, micros, failed);
+  noteIfSlow(server, command, client, micros, words);
+}
+
+export function noteIfSlow(
+  server: Environment & StatsParts,
+  command: Command,
+  client: Client,
+  micros: number,
+  words: () => SlowWords,
+): void {
+  const { slowLog, latency, config, now, toWallClock } = server;
   if (!reachesSlowThreshold(config.current, micros)) return;
   const at = toWallClock(now());
   latency.noteCommand(command, at, micros);

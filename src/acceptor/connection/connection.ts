@@ -10,6 +10,7 @@ import { copyOf } from '../../wasm/copy.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';
 import type { ClientSocket } from './client-socket.js';
+import type { CommandQueue } from './command-queue.js';
 import type { DeferredBatch, Exchange, Part } from './exchange.js';
 import type { Gatherer } from './gather.js';
 import { Output } from './output.js';
@@ -50,6 +51,8 @@ export class Connection {
   units = 0;
   /** Sends the collected replies of units, which precede all further output. */
   beforeSend: (() => void) | undefined;
+  /** Set between MULTI and EXEC. */
+  queue: CommandQueue | undefined;
   /** Bytes received but not yet framed (pending-input.ts). */
   input: Buffer | undefined;
   /** Number of `hold` calls not yet released. */

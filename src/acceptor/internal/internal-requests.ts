@@ -100,7 +100,7 @@ export class InternalRequests {
     return this.#withKey(key, 0, this.#engine.exports.shardOfKey);
   }
 
-  #hashOf(key: Uint8Array): bigint {
+  hashOf(key: Uint8Array): bigint {
     return BigInt.asUintN(64, this.#withKey(key, 0n, this.#engine.exports.hashOf));
   }
 
@@ -289,7 +289,7 @@ export class InternalRequests {
 
   #hashOfFirstKey(id: number, args: readonly Uint8Array[]): bigint {
     const key = firstKey(COMMANDS[id - 1] as Command, args);
-    return key === undefined ? 0n : this.#hashOf(key);
+    return key === undefined ? 0n : this.hashOf(key);
   }
 
   /** Handles a reply record for an internal request. */

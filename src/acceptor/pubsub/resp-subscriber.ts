@@ -8,6 +8,12 @@ import type { Delivery, Name } from './delivery.js';
 import type { Posts } from './posts.js';
 import { type Subscriber, Subscriptions } from './registry.js';
 
+/** Output during the client's EXEC. Confirmations belong inside its reply, and messages after it. */
+interface Held {
+  readonly confirmations: Buffer[];
+  readonly messages: Buffer[];
+}
+
 export class RespSubscriber implements Subscriber {
   readonly subscriptions = new Subscriptions();
   readonly takesSeveral = true;
@@ -15,6 +21,7 @@ export class RespSubscriber implements Subscriber {
   readonly #posts: Posts;
   /** In RESP3, messages are pushes. */
   isResp3 = false;
+  #held: Held | undefined;
 
   constructor(connection: Connection, posts: Posts) {
     this.#connection = connection;
@@ -22,7 +29,22 @@ export class RespSubscriber implements Subscriber {
   }
 
   take(delivery: Delivery): void {
-    this.#connection.post(delivery.text(this.isResp3), this.#posts);
+    const text = delivery.text(this.isResp3);
+    if (this.#held === undefined) this.#connection.post(text, this.#posts);
+    else this.#held.messages.push(Buffer.from(text.bytes.subarray(text.start, text.end)));
+  }
+
+  /** Keeps all output back until `resume`. */
+  hold(): Held {
+    this.#held ??= { confirmations: [], messages: [] };
+    return this.#held;
+  }
+
+  /** Returns the messages that were kept back. */
+  resume(): Buffer[] {
+    const messages = this.#held?.messages ?? [];
+    this.#held = undefined;
+    return messages;
   }
 
   /** Confirms a subscribe or unsubscribe. `name` is null if there was no subscription to end. */
@@ -32,6 +54,10 @@ export class RespSubscriber implements Subscriber {
     const encodedName = name === null ? none : `$${name.length}\r\n${name}`;
     // V8 caches the strings of plain number conversions, and so they would pile up in its old generation.
     const text = `${mark}3\r\n$${event.length}\r\n${event}\r\n${encodedName}\r\n:${count.toFixed()}\r\n`;
+    if (this.#held !== undefined) {
+      this.#held.confirmations.push(Buffer.from(text, 'latin1'));
+      return;
+    }
     const slab = (this.isResp3 ? this.#posts.resp3 : this.#posts.resp2).begin(text.length);
     slab.bytes.write(text, slab.start, 'latin1');
     this.#connection.post(slab, this.#posts);

@@ -17,6 +17,7 @@ import type {
   WaitResult,
 } from '../../message/consensus.js';
 import { ENTRY_KIND, LOG_LOCAL } from '../../message/log-entry.js';
+import { Failure } from '../../message/value.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { Environment } from '../environment.js';
@@ -33,6 +34,7 @@ import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogLane } from './log-lane.js';
 import { noteRefused } from './refused-requests.js';
+import type { LoggedTransaction, TransactionOutcome } from './transaction.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & StatsParts;
 
@@ -161,6 +163,10 @@ export class Replication {
   /** Like `change`, without a command context. `args` may be the address of a frame. */
   run(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
     return this.#changes.propose(command, args, options);
+  }
+
+  transact(_transaction: LoggedTransaction): Promise<TransactionOutcome> {
+    return Promise.resolve(new Failure('ERR transactions do not go through the log yet'));
   }
 
   /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */

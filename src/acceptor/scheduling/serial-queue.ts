@@ -3,6 +3,10 @@ export class SerialQueue {
   /** The last queued change, or undefined when idle. */
   #last: Promise<unknown> | undefined;
 
+  get isIdle(): boolean {
+    return this.#last === undefined;
+  }
+
   /** Starts synchronously if the queue is idle. */
   run<T>(change: () => T | Promise<T>): T | Promise<T> {
     const result = this.#last === undefined ? change() : this.#last.then(change, change);

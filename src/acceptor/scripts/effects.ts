@@ -78,7 +78,7 @@ export class EffectQueue {
         monitors.showScriptCall(effect.database, effect.words);
         break;
       case 'denial':
-        access.noteScriptDenial(client.connection, run.user?.name ?? '', effect.denial);
+        access.noteDenial(client.connection, run.user?.name ?? '', effect.denial, 'lua');
         break;
       case 'count':
         this.#count(effect);

@@ -61,6 +61,8 @@ export class ShardPort implements ShardView {
   #backlog: Uint8Array[] = [];
   /** How often the shard has been emptied after a crash. */
   epoch = 0;
+  /** How often it has failed at all. Notes may then be lost. */
+  failures = 0;
   /** A long unit owns the shard, perhaps on another thread. */
   isKept = false;
   /** Blobs that have been read and can be unpinned. */

@@ -19,14 +19,16 @@ export interface ClientBytes {
   readonly request: number;
   /** Unsent replies, excluding those still in a shard's memory. */
   readonly output: number;
+  /** All these, queued commands and watches. */
+  readonly total: number;
 }
 
-export function memoryOf(acceptor: Acceptor, { connection }: Client): ClientBytes {
-  return {
-    input: acceptor.unframed(connection),
-    request: acceptor.records.partial(connection),
-    output: connection.output.buffered,
-  };
+export function memoryOf(acceptor: Acceptor, { connection, watcher }: Client): ClientBytes {
+  const input = acceptor.unframed(connection);
+  const request = acceptor.records.partial(connection);
+  const output = connection.output.buffered;
+  const transaction = (connection.queue?.bytes ?? 0) + (watcher?.bytes ?? 0);
+  return { input, request, output, total: input + request + output + transaction };
 }
 
 export class ClientMemory {
@@ -42,8 +44,8 @@ export class ClientMemory {
   *measure(): Steps<void> {
     const seen = { total: 0, mostInput: 0, mostOutput: 0 };
     for (const client of this.#clients) {
-      const { input, request, output } = memoryOf(this.#acceptor, client);
-      seen.total += input + request + output;
+      const { input, request, output, total } = memoryOf(this.#acceptor, client);
+      seen.total += total;
       seen.mostInput = Math.max(seen.mostInput, input + request);
       seen.mostOutput = Math.max(seen.mostOutput, output);
       yield;

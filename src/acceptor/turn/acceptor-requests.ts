@@ -8,7 +8,7 @@
 import { feeds } from '../../commands/blocking.js';
 import { type Command, commandById, runsAsFrame } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { LOCAL_ARITY, LOCAL_COMMAND, LOCAL_SPREAD } from '../../engine/layout/connection.js';
+import { LOCAL_ARITY, LOCAL_COMMAND, LOCAL_QUEUED, LOCAL_SPREAD } from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../message/frames.js';
 import { copyBetween } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
@@ -111,7 +111,7 @@ export class AcceptorRequests {
     const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
     if (isInHeap && request?.frame === undefined) exports.releaseRequest(frame);
     if (request === undefined) return;
-    connection.waitingFrame = request.frame ?? 0;
+    connection.waitingFrame = ownFrame(request);
     this.#dispatcher.turn();
     if (connection.closed) return;
     if (connection.exchanges.length === 0) {
@@ -132,6 +132,7 @@ export class AcceptorRequests {
   #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
     const { bytes, halves, unsigned } = this.#engine;
     const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
+    if (reason === LOCAL_QUEUED) return new FramedRequest(bytes, frame, command, reason);
     const copy =
       !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isLent ? copyToHeap(this.#engine, frame) : 0;
     if (copy !== 0) return new FramedRequest(bytes, copy, command, reason);
@@ -159,9 +160,15 @@ export class AcceptorRequests {
     });
   }
 
-  #release({ frame }: AcceptorRequest): void {
-    if (frame !== undefined) this.#engine.exports.releaseRequest(frame);
+  #release(request: AcceptorRequest): void {
+    const frame = ownFrame(request);
+    if (frame !== 0) this.#engine.exports.releaseRequest(frame);
   }
+}
+
+/** The frame to free after the request, or 0. */
+function ownFrame({ frame = 0, reason }: AcceptorRequest): number {
+  return reason === LOCAL_QUEUED ? 0 : frame;
 }
 
 /** Whether the command's handler works on its frame, however large. */

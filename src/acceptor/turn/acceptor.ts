@@ -181,6 +181,8 @@ export class Acceptor {
       return;
     }
     if (connection.waitingFrame !== 0) this.engine.exports.releaseRequest(connection.waitingFrame);
+    connection.queue?.free();
+    connection.queue = undefined;
     this.engine.exports.closeConnection(connection.id);
     this.connections[connection.id] = undefined;
     if (abandoned === undefined) this.#freeIds.push(connection.id);
@@ -245,6 +247,7 @@ export class Acceptor {
       if (connection.skips !== 0) connection.muted = true;
       const result = this.#frameSome(connection, record, at, end);
       if (exports.touchedCount() !== 0) dispatcher.noteStaged(connection);
+      this.units.confirmQueued(connection);
       if (result === FRAMED_ALL) return;
       at = exports.stoppedAt() >>> 0;
       if (result === FRAMED_BROKEN) {

@@ -7,7 +7,7 @@ import { DOORBELL } from '../../ring/shard-rings.js';
 import type { Engine } from '../../wasm/engine.js';
 
 /** Events that arrive without a request. */
-type UnsolicitedEvent = 'key notes' | 'log' | 'waited keys';
+type UnsolicitedEvent = 'key notes' | 'log' | 'waited keys' | 'watched keys';
 
 export interface AwaitedRepliesOptions {
   /** The acceptor's engine. */

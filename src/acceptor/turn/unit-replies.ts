@@ -14,6 +14,9 @@ const BUFFER_BYTES = 32 * 1024;
 /** Up to this size, a loop over the bytes costs less than a view. */
 const LOOPED_MAX = 64;
 
+const QUEUED = '+QUEUED\r\n';
+const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(128)));
+
 /** A unit's place in the order of replies. While a connection has slots, it has no other exchanges. */
 export class ReplySlot extends Exchange {
   reply: readonly (Buffer | Reference)[] | undefined;
@@ -46,6 +49,14 @@ export class UnitReplies {
     if (connection.muted) return;
     if (connection.units === 0) this.#collect(connection, from, start, end);
     else (connection.exchanges.at(-1) as ReplySlot).followers.push(copyOf(from, start, end));
+  }
+
+  /** Answers the requests that the framer has just queued for EXEC. */
+  confirmQueued(connection: Connection): void {
+    if (connection.queue === undefined) return;
+    for (let left = connection.queue.takeUnanswered() * QUEUED.length; left > 0; left -= MANY_QUEUED.length) {
+      this.write(connection, MANY_QUEUED, 0, Math.min(left, MANY_QUEUED.length));
+    }
   }
 
   /** Reserves the current request's place. It must be answered even if the connection closes. */

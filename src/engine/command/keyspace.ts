@@ -11,6 +11,7 @@ import { STAT_DIRTY } from "../layout/stats";
 import { countMany } from "../stats";
 import { hasExpired } from "../value/value";
 import { signalAll } from "../wait/signal";
+import { countSwap } from "../watch/touch";
 import { bulk, integer, nil, ok } from "../wire/resp";
 import { isInteger, lastInteger } from "./arguments";
 import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
@@ -66,6 +67,7 @@ export function swapdb(): void {
   }
   journalDatabases();
   swap(<u32>a, <u32>b);
+  countSwap(<u32>a, <u32>b);
   selectDatabase(logicalDatabase);
   signalAll();
   ok();

@@ -33,6 +33,8 @@ export const CONN_EXTERNALS: u32 = 50;
 /** u32 and i32: option bits and expiry of a partly read memcached request (layout/memcached.ts). */
 export const CONN_BITS: u32 = 52;
 export const CONN_TIME: u32 = 56;
+/** u32, in place of CONN_BITS while a RESP connection has CONN_QUEUEING: its queue (queue.ts). */
+export const CONN_QUEUE: u32 = 52;
 /** u32: the user's permission block (layout/rights.ts). If 0, the acceptor checks every request. */
 export const CONN_RIGHTS: u32 = 60;
 export const CONN_SIZE: u32 = 64;
@@ -58,6 +60,8 @@ export const CONN_REDIRECTED: u32 = 256;
 export const CONN_READS_HERE: u32 = 512;
 /** The client runs MONITOR. */
 export const CONN_MONITOR: u32 = 1024;
+/** The client is between MULTI and EXEC. */
+export const CONN_QUEUEING: u32 = 2048;
 
 /** Results of `frameResp` and `frameMemcached`. FRAMED_ALL: all input was consumed. */
 export const FRAMED_ALL: u32 = 0;
@@ -86,6 +90,8 @@ export const LOCAL_SUBSCRIBED: u32 = 6;
 export const LOCAL_REFUSED: u32 = 7;
 /** A command with keys from a redirected client. */
 export const LOCAL_REDIRECTED: u32 = 8;
+/** A command that is in its transaction's queue, but that the acceptor must still check and answer. */
+export const LOCAL_QUEUED: u32 = 10;
 
 export const BROKEN_MULTIBULK_LENGTH: u32 = 1;
 export const BROKEN_BULK_LENGTH: u32 = 2;

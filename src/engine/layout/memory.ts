@@ -16,6 +16,7 @@
  *            SLOT_CRC   tables for the slot of a key, built on first use (index/placement.ts)
  *            WAITS      filter of the keys that blocked clients wait for (layout/wait.ts)
  *            UNIT       the running transaction or script, and its undo journal (layout/unit.ts)
+ *            WATCHES    filter of the watched keys (layout/watch.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -97,7 +98,10 @@ export const WAITS_SIZE: u32 = 68 * KIB;
 export const UNIT: u32 = WAITS + WAITS_SIZE;
 export const UNIT_SIZE: u32 = 32 * KIB;
 
-export const REQUESTS: u32 = UNIT + UNIT_SIZE;
+export const WATCHES: u32 = UNIT + UNIT_SIZE;
+export const WATCHES_SIZE: u32 = 68 * KIB;
+
+export const REQUESTS: u32 = WATCHES + WATCHES_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

@@ -31,6 +31,7 @@ import {
 import { allocateItem, allocateRun } from "../memory/heap";
 import { state } from "../state";
 import { versionSize } from "../value/any-version";
+import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";
 import { addToDraft, Builder, freeBuilder, isBuildComplete, newBuilder, storeBuilt } from "./build";
 import { endOverdraft, makeLoadSpace } from "./overdraft";
@@ -44,6 +45,7 @@ let replaced: u32 = 0;
 /** `_load records` or `_load record value`. With no records, it ends the load and discards an unfinished key. */
 export function loadCommand(): void {
   suppressNotes();
+  countLoad();
   replaced = 0;
   const records = argData(firstArg);
   const end = records + argLength(firstArg);

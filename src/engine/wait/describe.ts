@@ -14,17 +14,22 @@ const COUNT_MAX: u32 = 1 << 24;
 
 /** See DESCRIBED_TYPE_BITS. An expired key counts until it is removed. */
 export function describeKey(logical: u32, low: u32, high: u32): u32 {
-  const segment = segmentOf(entryOfPrefix(rootOf(physicalOf(logical)), low));
+  const item = findByHash(logical, <u64>low | (<u64>high << 32));
+  if (item == 0) return 0;
+  const count = hasTrees(item) ? min(treeOf(treesOf(item), 0).count, COUNT_MAX) : 0;
+  return typeOf(item) | (count << DESCRIBED_TYPE_BITS);
+}
+
+/** The item, expired or not, or 0. */
+export function findByHash(logical: u32, hash: u64): usize {
+  const segment = segmentOf(entryOfPrefix(rootOf(physicalOf(logical)), <u32>hash));
   if (segment == 0) return 0;
-  const hash = <u64>low | (<u64>high << 32);
-  const home = bucketAt(segment, homeIndex(high));
+  const home = bucketAt(segment, homeIndex(highOf(hash)));
   let item = findInBucket(home, hash);
   for (let i = HOME_BUCKETS; item == 0 && stashed(home) != 0 && i < SEGMENT_BUCKETS; i++) {
     item = findInBucket(bucketAt(segment, i), hash);
   }
-  if (item == 0) return 0;
-  const count = hasTrees(item) ? min(treeOf(treesOf(item), 0).count, COUNT_MAX) : 0;
-  return typeOf(item) | (count << DESCRIBED_TYPE_BITS);
+  return item;
 }
 
 function findInBucket(bucket: usize, hash: u64): usize {

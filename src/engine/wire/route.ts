@@ -1,20 +1,23 @@
 /**
  * Routes a complete request. Most are staged for the shard that owns the key (staging.ts), or split over several
  * (split.ts). The rest return to acceptor/turn/acceptor-requests.ts. So does a PUBLISH, unless it repeats the
- * connection's last channel and can be batched (publish.ts).
+ * connection's last channel and can be batched (publish.ts). After MULTI, requests are queued (queue.ts).
  */
 import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal } from "../command/context";
 import { FRAME_EXTERNALS, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN } from "../layout/batch";
 import {
-  COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_BLOCKING, COMMAND_CURSOR, COMMAND_FEEDS, COMMAND_FLAGS, COMMAND_LOCAL,
-  COMMAND_NO_AUTH, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_WRITE,
+  COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_BLOCKING, COMMAND_CURSOR, COMMAND_DENY_OOM, COMMAND_FEEDS, COMMAND_FLAGS,
+  COMMAND_LOCAL, COMMAND_NO_AUTH, COMMAND_QUEUEING, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK,
+  COMMAND_SPLIT_SUM, COMMAND_WRITE,
 } from "../layout/command";
 import {
-  CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_READS_HERE, CONN_REDIRECTED,
-  CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_BUSY, LOCAL_COMMAND,
-  LOCAL_NO_AUTH, LOCAL_PAUSED, LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
+  BROKEN_TOO_LARGE, CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_QUEUE, CONN_QUEUEING,
+  CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_LOCAL,
+  FRAMED_REMOTE, LOCAL_ARITY, LOCAL_BUSY, LOCAL_COMMAND, LOCAL_NO_AUTH, LOCAL_PAUSED, LOCAL_QUEUED, LOCAL_REDIRECTED,
+  LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
 } from "../layout/connection";
+import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/queue";
 import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
@@ -23,6 +26,7 @@ import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
 import { showToMonitors } from "./monitor";
 import { gatherMessage } from "./publish";
+import { addToQueue } from "./queue";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
 import { checkReserved } from "./reserved";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
@@ -32,7 +36,8 @@ import { FRAME_MAX, framer, Framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
-const UNUSUAL: u32 = CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_MONITOR;
+const UNUSUAL: u32 =
+  CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_MONITOR | CONN_QUEUEING;
 /** The acceptor matches more keys than this against ACL patterns, in slices. Their frame is always in the heap. */
 const MATCHED_MAX: u32 = FRAME_MAX / 4;
 /** Cursors carry the shard in their low bits (command/scan.ts). */
@@ -51,6 +56,7 @@ export function routeRequest(connection: usize): u32 {
     return local(connection, id, argc - 1, LOCAL_ARITY);
   }
   if ((load<u16>(connection, CONN_FLAGS) & UNUSUAL) != CONN_AUTHENTICATED) {
+    if (isToBeQueued(connection, entry)) return queueRequest(connection, id, entry, flags, argc);
     const reason = refusal(connection, id, entry, flags, argc);
     if (reason != LOCAL_COMMAND) return local(connection, id, argc - 1, reason);
   }
@@ -121,6 +127,34 @@ function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32
   }
   if ((state & CONN_REDIRECTED) == 0 || keys == 0) return LOCAL_COMMAND;
   return (flags & COMMAND_WRITE) != 0 || (state & CONN_READS_HERE) == 0 ? LOCAL_REDIRECTED : LOCAL_COMMAND;
+}
+
+function isToBeQueued(connection: usize, entry: usize): bool {
+  if ((<u32>load<u16>(connection, CONN_FLAGS) & CONN_QUEUEING) == 0) return false;
+  return (<u32>load<u8>(entry, COMMAND_QUEUEING) & QUEUEING_NEVER) == 0;
+}
+
+/** A doubtful request is queued too: if the acceptor refuses it, the whole transaction fails. */
+function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc: u32): u32 {
+  const f = framer();
+  const isOrdinary = (<u32>load<u16>(connection, CONN_FLAGS) & UNUSUAL) == (CONN_AUTHENTICATED | CONN_QUEUEING);
+  const isAccepted = (flags & COMMAND_LOCAL) != 0
+    ? isOrdinary && f.paused == 0 && (<u32>load<u8>(entry, COMMAND_QUEUEING) & QUEUEING_CHECKED) == 0
+    : (isOrdinary || refusal(connection, id, entry, flags, argc) == LOCAL_COMMAND) && !isForAcceptor(f, id, flags);
+  const frame = addToQueue(connection, entry, sealFrame(id, argc - 1));
+  if (frame == 0) {
+    f.brokenReason = BROKEN_TOO_LARGE;
+    return FRAMED_BROKEN;
+  }
+  if (isAccepted && !(f.mayBeFull && (flags & COMMAND_DENY_OOM) != 0)) {
+    const queue: usize = load<u32>(connection, CONN_QUEUE);
+    store<u32>(queue, load<u32>(queue, QUEUE_UNANSWERED) + 1, QUEUE_UNANSWERED);
+    return FRAMED_ALL;
+  }
+  f.stoppedFrame = <u32>frame;
+  f.stoppedReason = LOCAL_QUEUED;
+  f.stoppedInHeap = 0;
+  return FRAMED_LOCAL;
 }
 
 /** Whether one of the keys after `first` belongs to another shard. */

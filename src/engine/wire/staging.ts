@@ -69,6 +69,8 @@ export class Framer {
   hasBusy: bool;
   reserved: u64;
   busy: u64;
+  /** wire/queue.ts */
+  mayBeFull: bool;
   /** wire/connections.ts */
   records: u32;
   readBuffer: u32;

@@ -55,5 +55,6 @@ function isAnyUnderWay(server: Parts): boolean {
 export function isInChange({ blocked }: Pick<Parts, 'blocked'>, client: Client): boolean {
   const { connection, lastLocal } = client;
   if (!connection.isInCommand || blocked.isIdle(client)) return false;
-  return connection.isMemcached || lastLocal?.flags.has('write') === true || SCRIPTS.has(lastLocal?.name);
+  if (connection.isMemcached || client.isChanging) return true;
+  return lastLocal?.flags.has('write') === true || SCRIPTS.has(lastLocal?.name);
 }

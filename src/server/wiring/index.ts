@@ -15,6 +15,8 @@ import { CommandRouter } from '../../acceptor/commands/router.js';
 import { ScriptAnswers } from '../../acceptor/commands/scripts/ask.js';
 import { RUN_COMMANDS } from '../../acceptor/commands/scripts/eval.js';
 import { QuickScripts } from '../../acceptor/commands/scripts/quick.js';
+import { quickExec, quickMulti } from '../../acceptor/commands/transaction/quick.js';
+import { endWatching } from '../../acceptor/commands/transaction/state.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { Libraries } from '../../acceptor/functions/libraries.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
@@ -30,6 +32,7 @@ import { Scripts } from '../../acceptor/scripts/scripts.js';
 import type { Traffic, UdpCounts } from '../../acceptor/stats/counters.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
 import { Tls } from '../../acceptor/tls/tls.js';
+import { Watches } from '../../acceptor/transaction/watches.js';
 import { supportedLevel } from '../../commands/levels.js';
 import { downloads } from '../../snapshot/save/downloads.js';
 import { Snapshots } from '../../snapshot/snapshots.js';
@@ -93,7 +96,10 @@ export function wire(options: WiringOptions): Wiring {
     },
     onSlow: (note) => noteSlow(note),
     onSignal: (event, view, at) => blocking.signal(event, view, at),
-    onKeyNotes: (notes) => keyNotes.emitAll(notes),
+    onKeyNotes: (notes) => {
+      watches.take(notes);
+      keyNotes.emitAll(notes);
+    },
   });
   const { acceptor, internal, ports } = requestParts;
   const gate = new Gate(acceptor.engine);
@@ -101,6 +107,7 @@ export function wire(options: WiringOptions): Wiring {
   const core = { ...environment, ...lifecycle, ...requestParts, gate, longChanges, slices: new Slices() };
   useLevel(core, supportedLevel(core.config.current));
 
+  const watches = new Watches(core);
   const clientParts = makeClientParts(core, (connection) => describeConnection(parts, connection));
   const messageParts = makeMessageParts({ ...core, ...clientParts }, () => void configureShards());
   const statsParts = makeStatsParts({ ...core, ...clientParts }, options.traffic);
@@ -118,6 +125,7 @@ export function wire(options: WiringOptions): Wiring {
     ...messageParts,
     ...statsParts,
     ...unitParts,
+    watches,
     blocking,
     replication,
     cluster,
@@ -135,6 +143,9 @@ export function wire(options: WiringOptions): Wiring {
   };
 
   const router = new CommandRouter(parts, HANDLERS, spread);
+  router.setQuick('multi', (connection) => quickMulti(parts, connection));
+  router.setQuick('exec', (connection) => quickExec(parts, connection));
+  config.on('maxmemory', () => acceptor.engine.exports.setMayBeFull(true));
   const quickScripts = new QuickScripts(parts);
   for (const name of RUN_COMMANDS) router.setQuick(name, quickScripts.handlerOf(name));
   const answers = new ScriptAnswers(parts, HANDLERS);
@@ -147,6 +158,7 @@ export function wire(options: WiringOptions): Wiring {
   clients.onClosed = (client) => {
     blocked.end(client, 'closed');
     tracking.disable(client);
+    endWatching(parts, client);
     parts.monitors.set(client, false);
     if (client.subscriber !== undefined) void parts.slices.run(pubsub.endAll(client.subscriber));
   };

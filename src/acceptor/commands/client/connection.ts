@@ -16,12 +16,21 @@ import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { TrackingParts } from '../../tracking/parts.js';
+import type { WatchParts } from '../../transaction/parts.js';
 import { integerOf, limitOptions, readInteger } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { endSubscriptions, updateSubscriber } from '../pubsub.js';
+import { discardTransaction } from '../transaction/state.js';
 import { endTracking } from './tracking.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & TrackingParts & ClusterParts;
+type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  ClusterParts &
+  WatchParts;
 
 const WRONG_PASSWORD = new Failure('WRONGPASS invalid username-password pair or user is disabled.');
 
@@ -135,6 +144,7 @@ function* quit({ server, client, connection }: CommandContext<Parts>): Steps<Ans
 function* reset({ server, connection, client }: CommandContext<Parts>): Steps<Answer> {
   const { acceptor, access } = server;
   yield* endSubscriptions(server, client);
+  discardTransaction(server, client);
   endTracking(server, client);
   server.monitors.set(client, false);
   acceptor.records.setDatabase(connection, 0);

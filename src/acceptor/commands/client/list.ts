@@ -60,10 +60,12 @@ function flagsOf({ blocked }: ClientParts, client: Client): string {
   const flags = [
     client.isMonitor ? 'O' : '',
     client.isSubscribed ? 'P' : '',
+    client.connection.queue === undefined ? '' : 'x',
     client.tracking === undefined ? '' : 't',
     client.tracking?.isBroken ? 'R' : '',
     client.tracking?.broadcast ? 'B' : '',
     blocked.has(client) ? 'b' : '',
+    client.watcher?.isWritten ? 'd' : '',
     client.isEnding ? 'c' : '',
     client.noEvict ? 'e' : '',
     client.noTouch ? 'T' : '',
@@ -80,16 +82,17 @@ function lastCommandOf({ acceptor }: RequestParts, { connection, lastLocal }: Cl
 function lineOf(server: Parts, client: Client): string {
   const { acceptor, elapsed } = server;
   const { connection, subscriber, tracking } = client;
-  const { input, request, output } = memoryOf(acceptor, client);
+  const { input, request, output, total } = memoryOf(acceptor, client);
   const seconds = (since: number) => Math.max(0, Math.floor((elapsed() - since) / 1000));
   const { channel, pattern, shard } = subscriber?.subscriptions ?? NO_SUBSCRIPTIONS;
   // Clients share one read buffer and have no fixed reply buffer, so qbuf-free, rbs and similar fields are 0.
   return (
     `id=${client.id} addr=${client.address} laddr=${client.localAddress} fd=${descriptorOf(client)} name=${client.name}` +
     ` age=${seconds(client.since)} idle=${seconds(connection.lastActive)} flags=${flagsOf(server, client)}` +
-    ` db=${acceptor.records.database(connection)} sub=${channel.size} psub=${pattern.size} ssub=${shard.size} multi=-1` +
-    ` qbuf=${input} qbuf-free=0 argv-mem=${request} multi-mem=0 rbs=0 rbp=0 obl=0 oll=${connection.output.pieces}` +
-    ` omem=${output} tot-mem=${input + request + output} events=${connection.isHeld ? '' : 'r'}${output > 0 ? 'w' : ''}` +
+    ` db=${acceptor.records.database(connection)} sub=${channel.size} psub=${pattern.size} ssub=${shard.size}` +
+    ` multi=${connection.queue?.length ?? -1} qbuf=${input} qbuf-free=0 argv-mem=${request}` +
+    ` multi-mem=${connection.queue?.bytes ?? 0} rbs=0 rbp=0 obl=0 oll=${connection.output.pieces}` +
+    ` omem=${output} tot-mem=${total} events=${connection.isHeld ? '' : 'r'}${output > 0 ? 'w' : ''}` +
     ` cmd=${lastCommandOf(server, client)} user=${client.user} redir=${tracking?.redirect ?? -1}` +
     ` resp=${acceptor.records.protocol(connection)} lib-name=${client.libraryName} lib-ver=${client.libraryVersion}\n`
   );

@@ -120,7 +120,7 @@ function caching({ server, client, connection, words }: CommandContext<Parts>): 
   updateReadTracking(server, client);
   records.setFlag(connection, CONN_SINGLE, true);
   connection.afterRequest = () => {
-    if (records.lastCommand(connection) === CLIENT) return;
+    if (records.lastCommand(connection) === CLIENT || connection.queue !== undefined) return;
     connection.afterRequest = undefined;
     if (client.tracking !== undefined) client.tracking.caching = false;
     updateReadTracking(server, client);

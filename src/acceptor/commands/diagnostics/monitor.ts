@@ -6,8 +6,8 @@ import type { ClientParts } from '../../clients/parts.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import { redact } from '../redact.js';
 
-/** Their lines show the new database, and a monitor does not see its own RESET. */
-export const SHOWN_AFTERWARDS: ReadonlySet<string> = new Set(['select', 'reset']);
+/** SELECT's line shows the new database, a monitor does not see its own RESET, and EXEC follows its commands. */
+export const SHOWN_AFTERWARDS: ReadonlySet<string> = new Set(['select', 'reset', 'exec']);
 
 function monitor({ server, client }: CommandContext<ClientParts>): Answer {
   if (client.isMonitor) return NO_REPLY;

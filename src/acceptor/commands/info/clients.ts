@@ -5,9 +5,10 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
+import type { WatchParts } from '../../transaction/parts.js';
 import type { Fields, Section } from './section.js';
 
-type Parts = Environment & ClientParts & TrackingParts & StatsParts & BlockingParts;
+type Parts = Environment & ClientParts & TrackingParts & StatsParts & BlockingParts & WatchParts;
 
 function fields(server: Parts): Fields {
   const { clients, clientMemory, config, blocked, blocking, tracking } = server;
@@ -20,6 +21,7 @@ function fields(server: Parts): Fields {
     client_recent_max_output_buffer: mostOutput,
     blocked_clients: blocked.size,
     tracking_clients: tracking.clients,
+    total_watched_keys: server.watches.size,
     total_blocking_keys: blocking.keys.total,
     total_blocking_keys_on_nokey: blocking.keys.withGroupReaders,
   };

@@ -18,6 +18,7 @@ import type { ScriptParts } from '../../scripts/scripts.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { TlsParts } from '../../tls/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
+import type { WatchParts } from '../../transaction/parts.js';
 import { knownNames } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 import { CLIENTS } from './clients.js';
@@ -46,6 +47,7 @@ export type InfoParts = Environment &
   ClientParts &
   PubSubParts &
   TrackingParts &
+  WatchParts &
   StatsParts &
   BlockingParts &
   ClusterParts &

@@ -32,6 +32,8 @@ async function waitForAcks(
   timeout: number,
 ): Promise<Acks | Failure | undefined> {
   const { server, client } = context;
+  // The shortest timeout; 0 would mean none.
+  if (context.isQueued === true) timeout = 1;
   const since = performance.now();
   const log = server.replication();
   const asked = log === undefined ? undefined : ask(log, server, client, replicas, timeout);

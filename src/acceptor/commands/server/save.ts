@@ -23,11 +23,11 @@ async function save({ server }: CommandContext<Parts>): Promise<Answer> {
 }
 
 /** SCHEDULE is accepted but has no effect, because no other background work prevents a save. */
-function bgsave({ server, words }: CommandContext<Parts>): Answer {
+function bgsave({ server, words, isQueued }: CommandContext<Parts>): Answer {
   if (words.length > 1 || (words.length === 1 && words[0]?.toLowerCase() !== 'schedule')) return SYNTAX_ERROR;
   if (server.saves.isSaving) return IN_PROGRESS;
   server.saves.save().catch(() => {});
-  return new Status('Background saving started');
+  return new Status(`Background saving ${isQueued ? 'scheduled' : 'started'}`);
 }
 
 function lastsave({ server }: CommandContext<Parts>): Answer {
@@ -38,7 +38,7 @@ function lastsave({ server }: CommandContext<Parts>): Answer {
  * The outcome is reported in the server log and in INFO. As in Redis, a log is written even if `appendonly` is off, so
  * that a later start with `--appendonly yes` loads this data.
  */
-function bgrewriteaof({ server }: CommandContext<Parts>): Answer {
+function bgrewriteaof({ server, isQueued }: CommandContext<Parts>): Answer {
   const log = server.replication();
   const keeping = server.logControl();
   if (keeping.isWriting || log?.status?.snapshots.isTaking === true) {
@@ -49,7 +49,7 @@ function bgrewriteaof({ server }: CommandContext<Parts>): Answer {
   } else {
     keeping.write().catch((error: Error) => server.log.warning(`The log was not written: ${error.message}`));
   }
-  return new Status('Background append only file rewriting started');
+  return new Status(`Background append only file rewriting ${isQueued ? 'scheduled' : 'started'}`);
 }
 
 export const SAVE_HANDLERS: Handlers<Parts> = { save, bgsave, bgrewriteaof, lastsave };

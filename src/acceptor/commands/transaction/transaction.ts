@@ -1,0 +1,155 @@
+/**
+ * A transaction from EXEC to its reply, as a unit (../../atomic). It cannot be undone, so all that could stop it is
+ * checked before its first command. This class runs engine commands in bulk; mixed.ts adds the other kinds.
+ */
+
+import { performance } from 'node:perf_hooks';
+import type { ShardSet } from '../../../base/shard-set.js';
+import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
+import { COMMAND_DENY_OOM } from '../../../engine/layout/command.js';
+import { Failure } from '../../../message/value.js';
+import type { Loan } from '../../atomic/loan.js';
+import { AGAIN, DONE, type Progress, type Unit } from '../../atomic/unit.js';
+import type { Client } from '../../clients/client.js';
+import type { CommandQueue } from '../../connection/command-queue.js';
+import { OOM } from '../../scheduling/gate.js';
+import { releaseReferences } from '../../shards/reference.js';
+import { ReplyBuilder } from '../../transaction/reply-builder.js';
+import { WATCHES_PER_STEP, type Watcher } from '../../transaction/watches.js';
+import type { AcceptorReply } from '../../turn/acceptor-requests.js';
+import { wordsOfFrame } from '../measure.js';
+import { noteIfSlow } from '../timing.js';
+import type { TransactionParts } from './parts.js';
+import { detachQueue, execAbort } from './state.js';
+import { runWork, type Work } from './work.js';
+
+export abstract class Transaction<Parts extends TransactionParts = TransactionParts> implements Unit {
+  readonly server: Parts;
+  readonly client: Client;
+  readonly queue: CommandQueue;
+  readonly watcher: Watcher | undefined;
+  readonly shards: ShardSet;
+  readonly reply: ReplyBuilder;
+  /** Replaces the reply. */
+  failure: Failure | undefined;
+  #hasBegun = false;
+
+  /** Takes over the client's queue and watches. */
+  constructor(server: Parts, client: Client, queue: CommandQueue) {
+    this.server = server;
+    this.client = client;
+    this.queue = queue;
+    this.watcher = client.watcher;
+    this.shards = queue.shards();
+    if (this.watcher !== undefined) this.shards.addAll(this.watcher.shards);
+    this.reply = new ReplyBuilder(server.ports);
+    client.watcher = undefined;
+    detachQueue(server, client.connection);
+  }
+
+  run(loan: Loan): Progress | Promise<Progress> {
+    return runWork(this.#run(loan));
+  }
+
+  end(error: string | undefined, micros: number): void {
+    if (error !== undefined) this.failure = this.#hasBegun ? new Failure(error) : execAbort(error);
+    if (this.watcher !== undefined) this.server.watches.clear(this.watcher);
+    this.ended(micros);
+  }
+
+  /** The data is no longer needed. It must lead to `takeReply`. */
+  protected abstract ended(micros: number): void;
+
+  protected abstract runCommands(loan: Loan): Work<void>;
+
+  protected takeReply(): AcceptorReply | Failure {
+    this.queue.free();
+    const pieces = this.reply.take();
+    if (this.failure !== undefined) releaseReferences(pieces);
+    return this.failure ?? pieces;
+  }
+
+  replyHeader(): void {
+    this.reply.writeText(`*${this.queue.length}\r\n`);
+  }
+
+  replyNull(): void {
+    const protocol = this.server.acceptor.records.protocol(this.client.connection);
+    this.reply.writeText(protocol === PROTOCOL_RESP3 ? '_\r\n' : '*-1\r\n');
+  }
+
+  *#run(loan: Loan): Work<Progress> {
+    if (this.#hasHolds() && !(yield* this.avoidsHolds(loan))) return AGAIN;
+    if (this.queue.has(COMMAND_DENY_OOM) && !this.#hasRoom(loan)) {
+      this.server.acceptor.engine.exports.setMayBeFull(true);
+      this.failure = execAbort(OOM);
+      return DONE;
+    }
+    const stop = this.watcher && (yield* this.#checkWatches(this.watcher, loan));
+    if (stop !== undefined) return stop;
+    this.#hasBegun = true;
+    this.replyHeader();
+    yield* this.runCommands(loan);
+    return DONE;
+  }
+
+  #hasHolds(): boolean {
+    for (const { shard, engine } of this.server.ports) {
+      if (this.shards.has(shard) && engine.exports.hasHolds() !== 0) return true;
+    }
+    return false;
+  }
+
+  /** Whether the commands need none of the keys that unfinished commands of other clients hold. */
+  protected *avoidsHolds({ session, ports }: Loan): Work<boolean> {
+    const { queue, server } = this;
+    for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
+      const { start, end } = segment;
+      if (!ports.every(({ shard }) => session.mayRun(shard, server.acceptor.engine, start, end))) return false;
+      yield;
+    }
+    return true;
+  }
+
+  #hasRoom({ session }: Loan): boolean {
+    for (const { shard } of this.server.ports) if (this.shards.has(shard) && !session.hasRoom(shard)) return false;
+    return true;
+  }
+
+  /** Returns undefined if the transaction may run. */
+  *#checkWatches({ keys, isWritten }: Watcher, { session }: Loan): Work<Progress | undefined> {
+    const { watches } = this.server;
+    let hasChanged = isWritten;
+    let checked = 0;
+    for (const watch of keys) {
+      hasChanged ||= watches.hasChanged(watch, session.nowMs);
+      if (hasChanged) break;
+      if (watches.isUnsettled(watch)) return AGAIN;
+      if (++checked % WATCHES_PER_STEP === 0) yield;
+    }
+    if (!hasChanged) return undefined;
+    this.replyNull();
+    return DONE;
+  }
+
+  /** Runs engine commands. One that takes several steps is timed for the slow log. */
+  protected *runFrames({ session }: Loan, start: number, end: number): Work<void> {
+    const { engine } = this.server.acceptor;
+    for (let at = session.runFrames(engine, start, end, this.reply); at < end; ) {
+      const frame = at;
+      const since = performance.now();
+      let steps = 0;
+      for (; at === frame; steps++) {
+        yield;
+        at = session.runFrames(engine, frame, end, this.reply);
+      }
+      if (steps > 1) this.noteDuration(frame, since);
+    }
+  }
+
+  protected noteDuration(frame: number, since: number): void {
+    const { server, client, queue } = this;
+    const micros = (performance.now() - since) * 1000;
+    noteIfSlow(server, queue.commandOf(frame), client, micros, () => wordsOfFrame(server, frame));
+  }
+}
