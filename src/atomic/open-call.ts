@@ -50,6 +50,7 @@ export class OpenCall implements ShardLinks {
         return this.refuse(command, shard);
       }
       if (command.spec.keyPatterns !== true || engine.exports.callHasPatterns() === 0) continue;
+      // A SORT may read any key. The loop goes on with the added shares.
       for (const other of unit.engines.keys()) {
         if (!shares.some((share) => share.shard === other)) shares.push({ shard: other, args });
       }

@@ -1,6 +1,8 @@
 /** Which shards a command of a unit runs on. */
+
 import { shardOfSlot, slotOf, slotOfText } from '../cluster/slots.js';
 import { spanOf, startOf } from '../commands/find-keys.js';
+import type { KeySpec } from '../commands/key-spec.js';
 import { COMMANDS, type Command } from '../commands/table.js';
 import type { Argument, Steps } from './types.js';
 
@@ -23,9 +25,11 @@ export function routeOf(command: Command): Route {
   return routes[command.id] ?? addRoute(command);
 }
 
+const hasFixedPlace = ({ counted, keyword }: KeySpec): boolean => counted === undefined && keyword === undefined;
+
 function addRoute(command: Command): Route {
   const [spec] = command.keys;
-  const isFixed = spec !== undefined && spec.counted === undefined && spec.keyword === undefined;
+  const isFixed = spec !== undefined && hasFixedPlace(spec);
   const route = {
     keyAt: isFixed ? startOf(command, spec) : -1,
     hasPairs: isFixed && spec.step === 2,
@@ -49,11 +53,16 @@ export interface Share {
 }
 
 /** For finding keys. A long argument is neither a keyword nor a count. */
-const wordOf = (arg: Argument): string => (typeof arg === 'object' ? '' : String(arg));
+function* wordsOf(args: readonly Argument[]): Steps<string[]> {
+  const words: string[] = [];
+  for (const arg of args) if (words.push(typeof arg === 'object' ? '' : String(arg)) % PER_STEP === 0) yield;
+  return words;
+}
 
 /** The shards of a command's keys. The first is its home, as in engine/lend/shards.ts. */
 export function* sharesOf(command: Command, args: readonly Argument[], shards: number): Steps<Share[]> {
-  const words = args.map(wordOf);
+  // Keys at fixed places depend only on the number of arguments.
+  const words = command.keys.every(hasFixedPlace) ? (args as readonly string[]) : yield* wordsOf(args);
   const listed: number[] = [];
   for (const spec of command.keys) {
     const [start, end] = spanOf(command, spec, words);

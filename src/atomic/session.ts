@@ -1,6 +1,6 @@
 /**
- * Runs the commands of one unit at a time, synchronously and at one frozen time, on shards that this thread owns. A unit
- * is a transaction or a script run:
+ * Runs the commands of one unit at a time, synchronously and at one frozen time, on shards that this thread owns. A
+ * unit is a transaction or a script run:
  *
  *   begin, then any of: runFrames | call | openJournal, call..., commit or rollback; then end
  *
@@ -79,8 +79,8 @@ export class Session extends UnitShards {
   }
 
   /**
-   * Does one step of consecutive frames of engine commands, or of containers that name an engine subcommand. Returns the
-   * first unfinished frame: call again until that is `end`. Check `mayRun` and `hasRoom` before the first step.
+   * Does one step of consecutive frames of engine commands, or of containers that name an engine subcommand. Returns
+   * the first unfinished frame: call again until that is `end`. Check `mayRun` and `hasRoom` before the first step.
    */
   runFrames(source: MemoryViews, at: number, end: number, sink: ReplySink): number {
     return this.#frames.step(source, at, end, sink);

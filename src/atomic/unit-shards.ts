@@ -144,9 +144,9 @@ function rollBackShard({ exports }: Engine): boolean {
   return true;
 }
 
-/** Rolls back what a dead thread has left on a shard. Returns false if it died in the middle of a change. */
+/** Rolls back what a dead thread has left on a shard. Returns false if it died inside the engine. */
 export function recoverShard(engine: Engine): boolean {
-  if (!rollBackShard(engine)) return false;
+  if (engine.exports.currentBatch() !== 0 || !rollBackShard(engine)) return false;
   engine.exports.leaveUnit(false);
   return true;
 }

@@ -18,7 +18,7 @@ export const SHORT_MAX = 32 * 1024;
 /** Bytes copied in one step. Their pages may have to be faulted in. */
 export const COPY_STEP = 128 * 1024;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
-const LOOPED_MAX = 32;
+const LOOPED_MAX = 28;
 
 /** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
 interface Latin1Buffer extends Buffer {
@@ -56,11 +56,19 @@ function writeHeader({ unsigned }: Engine, frame: number, size: number, id: numb
 /** Like `writeNumber`, returns the address of the next argument. */
 function writeText(engine: Engine, at: number, text: string): number {
   const { length } = text;
-  const { bytes } = engine;
   engine.unsigned[at >>> 2] = length;
   if (length > LOOPED_MAX) copyText(engine, at + 4, text);
-  else for (let i = 0; i < length; i++) bytes[at + 4 + i] = text.charCodeAt(i);
+  else copyShortText(engine, at + 4, text);
   return at + ((length + 7) & ~3);
+}
+
+function copyShortText({ words, bytes }: Engine, to: number, text: string): void {
+  let i = 0;
+  for (; i + 4 <= text.length; i += 4) {
+    const low = text.charCodeAt(i) | (text.charCodeAt(i + 1) << 8);
+    words[(to + i) >>> 2] = low | (text.charCodeAt(i + 2) << 16) | (text.charCodeAt(i + 3) << 24);
+  }
+  for (; i < text.length; i++) bytes[to + i] = text.charCodeAt(i);
 }
 
 function copyText(engine: Engine, to: number, text: string): void {

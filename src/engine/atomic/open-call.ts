@@ -1,6 +1,6 @@
 /**
- * A unit's command that takes several calls of the engine: it has long arguments, a job, or other shards. The host opens
- * it, writes its frame, prepares it, runs it as a part (lend/run.ts) and closes it. The part owns all its memory.
+ * A unit's command that takes several calls of the engine: it has long arguments, a job, or other shards. The host
+ * opens it, writes its frame, prepares and runs it as a part (lend/run.ts) and closes it. The part owns all its memory.
  */
 import { command, connection, frame, isTracked, nextArg } from "../command/context";
 import { isLogged } from "../command/logged";
@@ -37,14 +37,18 @@ export function beginCall(own: usize): Part {
 
 /** Returns the address for a frame of this size, or 0 if out of memory. */
 export function openCall(bytes: u32): usize {
+  state().changing = 1;
   const own = bytes <= DIRECT_SIZE ? <usize>DIRECT_IN : allocateWork(bytes);
   if (own != 0) beginCall(own);
+  state().changing = 0;
   return own;
 }
 
 /** Writes an external argument at `arg`. Returns the address for its bytes, or 0 if out of memory. */
 export function addExternal(arg: usize, length: u32): usize {
+  state().changing = 1;
   const blob = length <= ARG_LENGTH ? allocateRun(BLOB_HEADER + length, 0) : 0;
+  state().changing = 0;
   if (blob == 0) return 0;
   formatBlob(blob, length);
   store<u32>(arg, length | ARG_EXTERNAL);
@@ -64,9 +68,12 @@ export function prepareCall(context: u32, sequence: u32): bool {
   const own: usize = entryOfPart(part).frame;
   part.isAlone = (context & CONTEXT_LENT) == 0;
   part.isDivided = (context & CONTEXT_DIVIDED) != 0;
+  state().currentBatch = <u32>unitBatch();
   setCallContext(context, sequence);
   stampFrame(own, firstKey(own), sequence);
-  return !hasHolds() || claimKeys(own);
+  const isFree = !hasHolds() || claimKeys(own);
+  state().currentBatch = 0;
+  return isFree;
 }
 
 /** Accounts for a command that is about to run: statistics, tracking and hot keys. */
@@ -88,10 +95,12 @@ export function countUnitCalls(id: u32, calls: i64): void {
 /** Accounts for a command that the host refuses for lack of memory. */
 export function refuseCall(id: u32): void {
   if (isLogged(unitBatch())) state().logFailures++;
+  state().changing = 1;
   journalCallCounters(id);
   countUnitCalls(id, 1);
   countRefusal(id);
   countError(id, OUT_OF_MEMORY);
+  state().changing = 0;
 }
 
 /** KEYS writes no array header: the number of elements in its last step. */
@@ -116,5 +125,7 @@ export function closeCall(isInterrupted: bool): void {
 
 /** Releases a blob that a reply referred to. */
 export function unpinReply(blob: usize): void {
+  state().changing = 1;
   dropBlob(blob);
+  state().changing = 0;
 }

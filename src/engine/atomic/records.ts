@@ -69,9 +69,9 @@ export function openJournal(): void {
   for (let at: usize = UNIT + UNIT_JOURNAL; at < NEW_DATABASES; at += 16) v128.store(at, i64x2.splat(0));
   journal().next = UNIT + UNIT_RECORDS;
   journal().end = UNIT + UNIT_SIZE;
-  state().journaling = 1;
   journalBytes(STATS, STAT_DIRTY + 8);
   journalBytes(STATS + STAT_EXPIRED_FIELDS, 8);
+  state().journaling = 1;
 }
 
 export function addRecord(kind: u32, bytes: u32): usize {

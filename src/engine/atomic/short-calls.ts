@@ -24,6 +24,7 @@ import { claimKeys, hasHolds, setCallContext, stampFrame, unitBatch } from "./un
 export function runCalls(first: usize, end: usize, context: u32, sequence: u32, isRouted: bool): u32 {
   const s = state();
   const batch = unitBatch();
+  s.currentBatch = <u32>batch;
   setCallContext(context, sequence);
   let result = CALLS_DONE;
   let frames: u32 = 0;
@@ -32,7 +33,6 @@ export function runCalls(first: usize, end: usize, context: u32, sequence: u32, 
     // FRAME_INDEX has 16 bits. The batch header has the rest of the sequence number.
     if (result != CALLS_DONE || <u16>(sequence + ++frames) == 0) break;
   }
-  s.currentBatch = <u32>batch;
   openRecord(batch, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
   const stop = runFrames(first, frames, <u32>load<u8>(batch, BATCH_FLAGS) | BATCH_FORCE);
   if (framesLeft(stop) != 0) result = s.startedJob == 0 ? s.shard : adoptJob(stopFrame(stop));

@@ -1,6 +1,6 @@
 /**
  * A shard's state during a unit, which is a transaction or a script run (src/atomic). Its commands run in one fixed
- * part (lend/part.ts). A unit must not fail halfway or lose keys, so it overdraws the memory limit and evicts at its end.
+ * part (lend/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and evicts at its end.
  */
 import { argData, argLength } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
@@ -98,10 +98,8 @@ export function claimKeys(own: usize): bool {
   const journaling = s.journaling;
   s.changing = 1;
   s.journaling = 0;
-  s.currentBatch = <u32>unitBatch();
   openArea(DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
   const isSettled = settle(own);
-  s.currentBatch = 0;
   s.journaling = journaling;
   s.changing = 0;
   return isSettled;

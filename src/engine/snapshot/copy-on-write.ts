@@ -74,7 +74,7 @@ export function endSnapshot(): void {
   if (s.snapshotPhase == SAVING) s.snapshotPhase = MARKING;
 }
 
-/** Called before an item changes in any way that a snapshot shows, or is freed. The undo journal relies on it too. */
+/** Call before an item changes visibly or is freed. Saves it for a running snapshot and for the undo journal. */
 @inline
 export function preserve(item: usize): void {
   if ((state().snapshotPhase | state().journaling) != 0) keepOldItem(item);

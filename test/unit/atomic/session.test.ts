@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { recoverShard } from '../../../src/atomic/session.js';
 import { slotOf, slotOfText } from '../../../src/cluster/slots.js';
-import { BATCH_LOGGED } from '../../../src/engine/layout/batch.js';
+import { BATCH_LOGGED, BATCH_TRACK } from '../../../src/engine/layout/batch.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { playSessions } from '../../fuzz/sessions.js';
 import { interrupt, steppingStack } from '../../support/midway.js';
@@ -73,6 +73,14 @@ describe.each([1, 4])('a session on %i shard(s)', (shards) => {
     session.openJournal();
     session.line('DEL b c');
     expect(session.undo()).toEqual(['a', 'b', 'c', 'a', 'd']);
+  });
+
+  it('notes the reads of a tracking client', async () => {
+    const { stack, session } = setUp();
+    await stack.askAll(['HELLO', 3], ['CLIENT', 'TRACKING', 'ON']);
+    session.start({ flags: BATCH_TRACK });
+    for (const text of ['GET a', 'MGET b c', 'SUNION d e f']) session.line(text);
+    expect(session.keep().join('')).toBe('abcdef');
   });
 
   it('undoes more flushes than there are physical databases', async () => {

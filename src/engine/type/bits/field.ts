@@ -116,7 +116,9 @@ export function bitfield(): void {
   while (left != 0) {
     arg = readOperation(op, arg, left);
     left -= op.kind == GET ? 3 : op.kind == OVERFLOW ? 2 : 4;
-    if (op.kind == SET || op.kind == INCRBY) journalEdit(item, <u32>(op.at >> 3), ((<u32>op.at & 7) + op.bits + 7) >> 3);
+    if (op.kind == SET || op.kind == INCRBY) {
+      journalEdit(item, <u32>(op.at >> 3), ((<u32>op.at & 7) + op.bits + 7) >> 3);
+    }
     if (op.kind == GET) integer(readField(op, data, length));
     else if (op.kind != OVERFLOW && writeField(op, data, length, length != before)) changed = true;
   }
