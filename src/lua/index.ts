@@ -3,7 +3,7 @@ export { baseLibrary, tostring } from './base/library.js';
 export { type Chunk, compile, type DebugHook } from './compile.js';
 export { index } from './runtime/access.js';
 export * from './runtime/arguments.js';
-export { call, protectedCall } from './runtime/calls.js';
+export { call, isStackDeep, protectedCall } from './runtime/calls.js';
 export { allocateString, LuaError, raise } from './runtime/errors.js';
 export { where } from './runtime/frames.js';
 export { allocate, bytesUsed, type Supervisor, step, stepsUsed } from './runtime/meter.js';

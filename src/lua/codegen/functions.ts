@@ -16,8 +16,9 @@ export function generate(chunk: ChunkData, body: FunctionBody): string {
   const form = (isGenerator: boolean): string => new FunctionWriter(chunk, body, isGenerator).generate();
   if (!chunk.mode.isDynamic) return form(false);
   // Two forms of a function with inner functions would double the code at every level.
-  const direct = body.hasCalls && (body.hasFunctions || body.level === 0) ? 'void 0' : `c=>${form(false)}`;
-  return `dynamicFunction(c,${direct},${body.hasCalls ? `c=>${form(true)}` : 'void 0'})`;
+  const direct =
+    body.hasCalls && (body.hasFunctions || body.level === 0) ? 'void 0' : `function(c){return ${form(false)}}`;
+  return `dynamicFunction(c,${direct},${body.hasCalls ? `function(c){return ${form(true)}}` : 'void 0'})`;
 }
 
 class FunctionWriter extends Writer {

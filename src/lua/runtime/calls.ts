@@ -11,6 +11,8 @@ export const TRAMPOLINE_DEPTH = 64;
 const FEW_ARGUMENTS = 64;
 const MAX_ARGUMENTS = 32_000;
 const MAX_STACKED = 1_000_000;
+const SHALLOW_DEPTH = 60;
+const SHALLOW_STACKED = 16_000;
 
 /** Returned to a trampoline in place of results; the call itself is in `deferred`. */
 const DEFERRED: LuaValue[] = [];
@@ -159,4 +161,9 @@ export function protectedCall(value: LuaValue, args: LuaValue[]): LuaResults | L
     stack.nativeDepth = nativeDepth;
     return error;
   }
+}
+
+/** Whether the run may have used so much of Node's default stack that a native function could overflow it. */
+export function isStackDeep(): boolean {
+  return stack.depth > SHALLOW_DEPTH || (longCalls.length > 0 && (longCalls.at(-1)?.total ?? 0) > SHALLOW_STACKED);
 }

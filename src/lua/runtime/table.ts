@@ -208,7 +208,9 @@ export class LuaTable {
     if (key === undefined) throw new LuaError('table index is nil');
     if (Number.isNaN(key)) throw new LuaError('table index is NaN');
     const index = isIndex(key);
-    if (index && key === this.array.length + 1 && this.isDense()) {
+    // Lua fills the hash part that a constructor such as {[1] = a, [2] = b} has reserved.
+    const isReserved = this.hashSize > 0 && this.keys.length === 0;
+    if (index && key === this.array.length + 1 && this.isDense() && !isReserved) {
       this.resizeArray(capacityFor(key));
     } else {
       if (value === undefined && !index) return;

@@ -4,7 +4,7 @@ import { LuaSyntaxError, shortSourceOf, untilNul } from './source.js';
 
 /** These bound the time and memory of a compilation. */
 export const MAX_SOURCE_BYTES = 16 * 2 ** 20;
-const MAX_TOKENS = 1_000_000;
+const MAX_TOKENS = 250_000;
 
 const KEYWORDS = new Map(
   'and break do else elseif end false for function if in local nil not or repeat return then true until while'

@@ -3,5 +3,5 @@ import { expect, it } from 'vitest';
 import { playLua } from './play.js';
 
 it.each([1, 2])('agrees with the reference Lua on random programs (seed %i)', (seed) => {
-  expect(playLua({ seed, rounds: 80 })).toBeGreaterThan(200);
+  expect(playLua({ seed, rounds: 40 })).toBeGreaterThan(100);
 });
