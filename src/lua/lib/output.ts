@@ -2,29 +2,31 @@
  * Builds a string from many small pieces, and charges its memory chunk by chunk. There is one buffer per thread, so no
  * Lua code may run between `beginOutput` and `endOutput`.
  */
-import { Buffer } from 'node:buffer';
 import { formatNumber } from '../number/format.js';
 import { allocateString, checkStringLength } from '../runtime/errors.js';
 import { step } from '../runtime/meter.js';
+import { state } from '../runtime/state.js';
+import { newBuffer } from './buffer.js';
 
 const CHUNK_BYTES = 8192;
 /** Up to this length, a loop copies faster than a call into Node.js. */
-const SHORT = 48;
+const SHORT = 24;
 /** The cost of converting a number other than a small integer to text. */
 export const CONVERSION_STEPS = 20;
 
-const chunk = Buffer.alloc(CHUNK_BYTES);
-const output = { flushed: '', used: 0 };
+const chunk = newBuffer(CHUNK_BYTES);
+const fromBytes = String.fromCharCode as (...bytes: (number | undefined)[]) => string;
+const output = { used: 0 };
 
 export function beginOutput(): void {
-  output.flushed = '';
+  state.partialText = '';
   output.used = 0;
 }
 
 export function endOutput(): string {
   flush();
-  const text = output.flushed;
-  output.flushed = '';
+  const text = state.partialText;
+  state.partialText = '';
   return text;
 }
 
@@ -44,7 +46,8 @@ export function writeRange(text: string, start: number, end: number): void {
     writeLong(text.slice(start, end));
     return;
   }
-  for (let i = start; i < end; i++) chunk[used++] = text.charCodeAt(i);
+  const bytes = chunk;
+  for (let i = start; i < end; i++) bytes[used++] = text.charCodeAt(i);
   output.used = used;
 }
 
@@ -93,15 +96,22 @@ export function append(text: string, more: string): string {
 
 function writeLong(text: string): void {
   step(5);
-  if (text.length <= CHUNK_BYTES - output.used) output.used += chunk.write(text, output.used, 'latin1');
+  if (text.length <= CHUNK_BYTES - output.used) output.used += chunk.latin1Write(text, output.used, text.length);
   else {
     flush();
-    output.flushed = append(output.flushed, text);
+    state.partialText = append(state.partialText, text);
   }
 }
 
 function flush(): void {
   step(5 + (output.used >> 3));
-  output.flushed = append(output.flushed, chunk.toString('latin1', 0, output.used));
+  state.partialText = append(state.partialText, chunkText(output.used));
   output.used = 0;
+}
+
+function chunkText(length: number): string {
+  if (length > 12) return chunk.latin1Slice(0, length);
+  // Faster than a call into Node.js.
+  const c = chunk;
+  return fromBytes(c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7], c[8], c[9], c[10], c[11]).slice(0, length);
 }

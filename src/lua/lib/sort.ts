@@ -72,7 +72,9 @@ function partition(table: LuaTable, order: Order, low: number, middle: number, h
 function precedes(order: Order, a: LuaValue, b: LuaValue): boolean {
   step(2);
   if (order !== undefined) return isTruthy(first(call(order, a, b)));
-  return typeof a === 'number' && typeof b === 'number' ? a < b : lessThan(a, b);
+  if (typeof a === 'number' && typeof b === 'number') return a < b;
+  // lessThan charges for long strings.
+  return typeof a === 'string' && typeof b === 'string' && a.length < 32 ? a < b : lessThan(a, b);
 }
 
 /** Takes the values as they were read, because the order function may have changed the table since. */

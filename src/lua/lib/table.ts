@@ -1,7 +1,7 @@
 /** The table library. All access is raw. */
 import { checkFunction, checkInt, checkTable, optInt, optString } from '../runtime/arguments.js';
 import { call } from '../runtime/calls.js';
-import { raise } from '../runtime/errors.js';
+import { allocateString, raise } from '../runtime/errors.js';
 import { step } from '../runtime/meter.js';
 import type { LuaResults, LuaTable, LuaValue } from '../runtime/table.js';
 import { first, NONE, tableOf, typeName } from '../runtime/values.js';
@@ -27,6 +27,9 @@ function concat(...args: LuaValue[]): string {
   const table = checkTable(args, 1);
   const start = optInt(args, 3, 1);
   const end = optInt(args, 4, table.length());
+  const isWhole = start === 1 && end === table.array.length;
+  const joined = isWhole ? joinStrings(table.array, separator) : undefined;
+  if (joined !== undefined) return joined;
   beginOutput();
   for (let index = start; index <= end; index++) {
     step(2);
@@ -37,6 +40,19 @@ function concat(...args: LuaValue[]): string {
     if (index < end) writeText(separator);
   }
   return endOutput();
+}
+
+/** Gives up at the first element that is not a string. */
+function joinStrings(elements: readonly LuaValue[], separator: string): string | undefined {
+  let length = 0;
+  for (let i = 0; i < elements.length; i++) {
+    const value = elements[i];
+    if (typeof value !== 'string') return undefined;
+    step(2);
+    length += value.length + (i > 0 ? separator.length : 0);
+  }
+  allocateString(length);
+  return elements.join(separator);
 }
 
 function insert(...args: LuaValue[]): LuaResults {

@@ -60,6 +60,9 @@ export function formatGeneral(x: number, precision: number): string {
   if (precision <= 15 && x < (POWERS_OF_TEN[precision] as number) - 1) {
     if (Number.isInteger(x)) return integerDigits(x);
     if (x >= 0.1) {
+      // Prices and the like. If a few digits identify x, then all others up to the 15th are zero.
+      const thousandths = Math.round(x * 1000);
+      if (precision >= 9 && x < 1e6 && thousandths / 1000 === x) return withThousandths(thousandths | 0);
       let whole = 0;
       while (x >= (POWERS_OF_TEN[whole] as number)) whole++;
       return withoutTrailingZeros(formatFixed(x, precision - whole));
@@ -102,6 +105,12 @@ function isTie(x: number, decimals: number): boolean {
 function roundedDownToEven(tie: string): string | undefined {
   const text = tie.slice(0, tie.endsWith('.5') ? -2 : -1);
   return text.charCodeAt(text.length - 1) % 2 === 0 ? text : undefined;
+}
+
+function withThousandths(thousandths: number): string {
+  let fraction = 1000 + (thousandths % 1000);
+  while (fraction % 10 === 0) fraction /= 10;
+  return `${(thousandths / 1000) | 0}.${`${fraction}`.slice(1)}`;
 }
 
 function withPoint(digits: string, decimals: number): string {

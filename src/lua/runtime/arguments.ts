@@ -13,7 +13,7 @@ export function argumentError(position: number, message: string): never {
   const site = siteAt(stack.depth);
   const callee = site?.kind === 'operator' ? undefined : site?.first;
   const shown = callee?.kind === 'method' ? position - 1 : position;
-  if (shown === 0) raise(`calling '${callee?.name}' on bad self (${message})`);
+  if (shown === 0 && position === 1) raise(`calling '${callee?.name}' on bad self (${message})`);
   raise(`bad argument #${shown} to '${callee?.name ?? '?'}' (${message})`);
 }
 

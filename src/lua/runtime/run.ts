@@ -26,6 +26,7 @@ export function endRun(): void {
   state.threadGlobals = undefined;
   state.coroutine = undefined;
   state.ids = undefined;
+  state.partialText = '';
   stack.depth = 0;
   stack.nativeDepth = 0;
   stack.base = 0;

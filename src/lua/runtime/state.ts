@@ -10,6 +10,8 @@ export interface Realm {
 interface State {
   /** Counts runs. A library resets its own state, such as a seed, when it sees a new number. */
   run: number;
+  /** The string that a library is building. An error leaves it here, and it may be large. */
+  partialText: string;
   globals: LuaTable;
   stringMetatable: LuaTable | undefined;
   /** What `setfenv(0, t)` set for the running coroutine. */
@@ -21,6 +23,7 @@ interface State {
 
 export const state: State = {
   run: 0,
+  partialText: '',
   globals: new LuaTable(),
   stringMetatable: undefined,
   threadGlobals: undefined,

@@ -14,6 +14,7 @@ import {
   COMMA,
   ESCAPE_LETTERS,
   ESCAPED_CHARACTERS,
+  LONG_STRING,
   OPEN_ARRAY,
   OPEN_OBJECT,
   QUOTE,
@@ -21,6 +22,7 @@ import {
 import { ARRAY_MARK, JSON_NULL, type Settings } from './settings.js';
 
 const NO_ARRAY = -1;
+const NEEDS_ESCAPE = /[^ !#-.0-[\]-~\x80-\xff]/;
 /** By byte, filled at first use. */
 const escapes: (string | undefined)[] = [];
 
@@ -54,7 +56,9 @@ function encode(value: LuaValue, settings: Settings, depth: number, slots: numbe
 
 function encodeString(text: string): void {
   writeByte(QUOTE);
-  writeEscaped(text, escapes);
+  step(text.length >> 3);
+  if (text.length > LONG_STRING && !NEEDS_ESCAPE.test(text)) writeText(text);
+  else writeEscaped(text, escapes);
   writeByte(QUOTE);
 }
 

@@ -4,6 +4,7 @@ import { raise } from '../../runtime/errors.js';
 import { step } from '../../runtime/meter.js';
 import type { LuaValue } from '../../runtime/table.js';
 import { typeName } from '../../runtime/values.js';
+import { bytesOf } from '../buffer.js';
 import { beginOutput, endOutput, writeByte, writeRange } from '../output.js';
 import { substring } from '../text.js';
 import {
@@ -14,6 +15,7 @@ import {
   COMMA,
   ESCAPE_LETTERS,
   ESCAPED_CHARACTERS,
+  LONG_STRING,
   OPEN_ARRAY,
   OPEN_OBJECT,
   QUOTE,
@@ -29,17 +31,20 @@ const PUNCTUATION: Readonly<Record<number, string>> = {
   [COLON]: 'T_COLON',
   [COMMA]: 'T_COMMA',
 };
+const PLAIN_BYTES = /[^"\\\0]*/y;
 /** How a number begins that C accepts and JSON does not. */
 const INVALID_NUMBER = /\+|-?(?:0[x\d]|inf|nan)/iy;
 
 /** The parameter `expected` names what the grammar wants, for error messages. */
 export class Scanner {
   declare readonly text: string;
+  declare readonly bytes: Uint8Array;
   declare readonly settings: Settings;
   declare at: number;
 
   constructor(text: string, settings: Settings) {
     this.text = text;
+    this.bytes = bytesOf(text);
     this.settings = settings;
     this.at = 0;
   }
@@ -47,7 +52,7 @@ export class Scanner {
   /** Skips white space and returns the next byte. */
   peek(): number {
     for (; ; this.at++) {
-      const byte = byteAt(this.text, this.at);
+      const byte = this.bytes[this.at] as number;
       if (byte > 32 || (byte !== 32 && byte !== 10 && byte !== 9 && byte !== 13)) return byte;
     }
   }
@@ -76,19 +81,10 @@ export class Scanner {
 
   /** Reads a string, from its opening quote. */
   string(expected: string): string {
-    const { text } = this;
+    const { text, bytes } = this;
     const start = this.at + 1;
-    for (let at = start; ; at++) {
-      const byte = byteAt(text, at);
-      if (byte === QUOTE) {
-        this.at = at + 1;
-        return substring(text, start, at);
-      }
-      if (byte === BACKSLASH || byte === 0) {
-        this.at = at;
-        return this.escapedString(start, expected);
-      }
-    }
+    this.at = endOfPlainBytes(text, bytes, start);
+    return bytes[this.at] === QUOTE ? substring(text, start, this.at++) : this.escapedString(start, expected);
   }
 
   /** Reports the next token. */
@@ -105,7 +101,7 @@ export class Scanner {
   }
 
   private takeWord(word: string): boolean {
-    for (let i = 0; i < word.length; i++) if (byteAt(this.text, this.at + i) !== word.charCodeAt(i)) return false;
+    for (let i = 0; i < word.length; i++) if (this.bytes[this.at + i] !== word.charCodeAt(i)) return false;
     this.at += word.length;
     return true;
   }
@@ -123,10 +119,10 @@ export class Scanner {
   }
 
   private escapedString(start: number, expected: string): string {
-    const { text } = this;
+    const { text, bytes } = this;
     beginOutput();
     writeRange(text, start, this.at);
-    for (let byte = byteAt(text, this.at); byte !== QUOTE; byte = byteAt(text, this.at)) {
+    for (let byte = bytes[this.at] as number; byte !== QUOTE; byte = bytes[this.at] as number) {
       if (byte === 0) this.fail(expected, 'unexpected end of string');
       if (byte === BACKSLASH) this.escape(expected);
       else {
@@ -140,7 +136,7 @@ export class Scanner {
 
   private escape(expected: string): void {
     step(2);
-    const letter = byteAt(this.text, this.at + 1);
+    const letter = this.bytes[this.at + 1];
     for (let i = 0; i < ESCAPE_LETTERS.length; i++) {
       if (ESCAPE_LETTERS.charCodeAt(i) !== letter) continue;
       writeByte(ESCAPED_CHARACTERS.charCodeAt(i));
@@ -153,6 +149,17 @@ export class Scanner {
     writeUtf8(point);
     this.at += point > 0xffff ? 12 : 6;
   }
+}
+
+function endOfPlainBytes(text: string, bytes: Uint8Array, start: number): number {
+  const stop = start + LONG_STRING;
+  for (let at = start; at < stop; at++) {
+    const byte = bytes[at];
+    if (byte === QUOTE || byte === BACKSLASH || byte === 0) return at;
+  }
+  PLAIN_BYTES.lastIndex = stop;
+  PLAIN_BYTES.test(text);
+  return PLAIN_BYTES.lastIndex;
 }
 
 /** The value of `\uXXXX` or of a surrogate pair, or -1. */

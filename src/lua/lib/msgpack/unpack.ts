@@ -44,7 +44,7 @@ export function unpack(...args: LuaValue[]): LuaResults {
 
 /** Returns the offset of the rest, or -1 at the end, and then up to `limit` values. */
 export function unpackSome(args: LuaValue[], limit: number, offset: number): LuaResults {
-  const data = checkString([args[0]], 1);
+  const data = checkString(args, 1);
   if (limit === 0 && offset === 0) return unpack(data);
   // Redis shows the length as the limit.
   if (offset < 0 || limit < 0)

@@ -23,7 +23,11 @@ const literals: ByteSet[] = [];
 const classes: ByteSet[] = [];
 
 export function has(set: ByteSet, byte: number): boolean {
-  return (((set[byte >> 5] as number) >> byte) & 1) !== 0;
+  return bitOf(set, byte) === 1;
+}
+
+export function bitOf(set: ByteSet, byte: number): number {
+  return ((set[byte >> 5] as number) >> byte) & 1;
 }
 
 export function literalSet(byte: number): ByteSet {

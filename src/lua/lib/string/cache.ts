@@ -20,6 +20,7 @@ export function cached<T>(compile: (source: string) => T): (source: string) => T
   return (source) => {
     step(4 + source.length);
     if (source.length <= MAX_CACHED_LENGTH) return entries.get(source) ?? add(source);
+    step(10 * source.length);
     allocate(BYTES_PER_BYTE * source.length);
     return compile(source);
   };

@@ -3,7 +3,7 @@ import { byteAt } from '../../number/parse.js';
 import { index } from '../../runtime/access.js';
 import { argumentError, checkString, optInt } from '../../runtime/arguments.js';
 import { call } from '../../runtime/calls.js';
-import { raise } from '../../runtime/errors.js';
+import { allocateString, raise, STRING_BYTES } from '../../runtime/errors.js';
 import { step } from '../../runtime/meter.js';
 import { type LuaFunction, LuaTable, type LuaValue } from '../../runtime/table.js';
 import { first, isTruthy, toText, typeName } from '../../runtime/values.js';
@@ -13,6 +13,7 @@ import { compilePattern, type Pattern } from './pattern.js';
 
 const PERCENT = 37;
 const ZERO = 48;
+const SHORT = 1024;
 
 export function gsub(...args: LuaValue[]): LuaValue[] {
   const text = checkString(args, 1);
@@ -23,7 +24,25 @@ export function gsub(...args: LuaValue[]): LuaValue[] {
     return replaceByLookup(text, pattern, replacement, limit);
   }
   const template = toText(replacement) ?? argumentError(3, 'string/function/table expected');
+  const { literal } = pattern;
+  if (literal !== undefined && text.length + template.length <= SHORT && !template.includes('%')) {
+    return replaceLiteral(text, literal, template, limit);
+  }
   return replaceByTemplate(text, pattern, template, limit);
+}
+
+/** The common case, for inputs so short that it need not be interruptible. */
+function replaceLiteral(text: string, literal: string, replacement: string, limit: number): LuaValue[] {
+  let count = 0;
+  let copied = 0;
+  let result = '';
+  for (let at = text.indexOf(literal); at >= 0 && count < limit; at = text.indexOf(literal, copied), count++) {
+    result += text.slice(copied, at) + replacement;
+    copied = at + literal.length;
+  }
+  step(4 * count + (text.length >> 3));
+  allocateString(result.length + 2 * STRING_BYTES * count + text.length - copied);
+  return [result + text.slice(copied), count];
 }
 
 function replaceByTemplate(text: string, pattern: Pattern, template: string, limit: number): LuaValue[] {
@@ -71,7 +90,7 @@ function replaceByLookup(text: string, pattern: Pattern, source: LuaFunction | L
 
 function lookUp(text: string, pattern: Pattern, source: LuaFunction | LuaTable): LuaValue {
   step(4);
-  if (source instanceof LuaTable) return index(source, capture(pattern, text, 0));
+  if (typeof source !== 'function') return index(source, capture(pattern, text, 0));
   if (pattern.captures.length > 1) return first(call(source, ...addCaptures(pattern, text, [])));
   return first(call(source, capture(pattern, text, 0)));
 }

@@ -4,12 +4,12 @@ import { raise } from '../../runtime/errors.js';
 import { step } from '../../runtime/meter.js';
 import type { LuaValue } from '../../runtime/table.js';
 import { writeRange, writeText } from '../output.js';
-import { occursAt, substring } from '../text.js';
-import { type ByteSet, has } from './byte-set.js';
+import { occursAt, search, substring } from '../text.js';
+import { ANY_BYTE, type ByteSet, bitOf, has } from './byte-set.js';
 import { type Item, MAX_CAPTURES, type Pattern } from './pattern.js';
 
 const FAILED = -1;
-/** Bytes scanned between two charges. */
+/** The most bytes that a repetition gives back between two charges. */
 const STRIDE = 1024;
 
 /** The last match. Read it and its captures before any Lua code runs. */
@@ -19,9 +19,15 @@ const bounds = new Int32Array(2 * MAX_CAPTURES);
 
 /** Looks for the first match at or after `from`. */
 export function findMatch(pattern: Pattern, text: string, from: number): boolean {
-  const { anchored, opening, first } = pattern;
+  const { anchored, opening, first, literal } = pattern;
+  if (literal !== undefined) {
+    matched.start = search(text, literal, from);
+    matched.end = matched.start + literal.length;
+    return matched.start >= 0;
+  }
+  if (opening !== undefined && !anchored && first?.next === undefined) return findRun(first as Item, text, from);
   for (let start = from; start <= text.length; start++) {
-    if (opening !== undefined && !anchored) start = skip(opening, false, text, start, text.length);
+    if (opening !== undefined && !anchored) start = skip(opening, 0, text, start, text.length);
     const end = matchAt(first, text, start);
     if (end !== FAILED) {
       matched.start = start;
@@ -31,6 +37,15 @@ export function findMatch(pattern: Pattern, text: string, from: number): boolean
     if (anchored) break;
   }
   return false;
+}
+
+/** The short way for a pattern that is one class, alone or with `+`. */
+function findRun({ set, least }: Item, text: string, from: number): boolean {
+  step(3);
+  const start = skip(set, 0, text, from, text.length);
+  matched.start = start;
+  matched.end = least === 0 ? start + 1 : skip(set, 1, text, start + 1, text.length);
+  return start < text.length;
 }
 
 /** A capture of the last match, counted from 0. In a pattern without captures, the whole match is the first. */
@@ -61,7 +76,7 @@ export function addCaptures(pattern: Pattern, text: string, values: LuaValue[]):
 function matchAt(first: Item | undefined, text: string, start: number): number {
   let at = start;
   for (let item = first; item !== undefined; item = item.next) {
-    step(1);
+    step(2);
     at = advance(item, text, at);
     while (at === FAILED) {
       item = item.choice;
@@ -78,9 +93,10 @@ function advance(item: Item, text: string, at: number): number {
     case 'byte':
       return at < text.length && has(item.set, text.charCodeAt(at)) ? at + 1 : FAILED;
     case 'greedy':
-      item.start = at;
-      item.end = skip(item.set, true, text, at, Math.min(text.length, at + item.operand));
-      return item.end;
+      item.earliest = at + item.least;
+      item.end = at + Math.min(text.length - at, item.operand);
+      if (item.set !== ANY_BYTE) item.end = skip(item.set, 1, text, at, item.end);
+      return item.end < item.earliest ? FAILED : item.end;
     case 'mark':
       bounds[item.operand] = at;
       return at;
@@ -107,19 +123,28 @@ function advanceRare({ kind, set, operand, text: detail }: Item, text: string, a
 
 /** The position after a repetition's next way to match. */
 function retry(item: Item, text: string): number {
-  if (item.kind === 'greedy') return item.end > item.start ? --item.end : FAILED;
+  if (item.kind === 'greedy') return shrink(item, text);
   return item.end < text.length && has(item.set, text.charCodeAt(item.end)) ? ++item.end : FAILED;
 }
 
-/** Skips the bytes inside a set, or those outside it. */
-function skip(set: ByteSet, inside: boolean, text: string, start: number, end: number): number {
-  for (let at = start; ; ) {
-    const from = at;
-    const stop = Math.min(end, at + STRIDE);
-    while (at < stop && has(set, text.charCodeAt(at)) === inside) at++;
-    step((at - from) >> 2);
-    if (at < from + STRIDE) return at;
+/** Gives back one byte, and more while the next item is sure to fail. */
+function shrink(item: Item, text: string): number {
+  const { earliest, next } = item;
+  let end = item.end - 1;
+  if (next?.kind === 'byte') {
+    const stop = Math.max(earliest, end - STRIDE);
+    while (end > stop && !has(next.set, text.charCodeAt(end))) end--;
+    step((item.end - end) >> 2);
   }
+  item.end = end;
+  return end < earliest ? FAILED : end;
+}
+
+/** Skips the bytes inside a set (`bit` 1) or outside it (0). */
+function skip(set: ByteSet, bit: number, text: string, start: number, end: number): number {
+  let at = start;
+  while (at < end && bitOf(set, text.charCodeAt(at)) === bit) if ((++at & 15) === 0) step(6);
+  return at;
 }
 
 function skipBalanced(text: string, start: number, open: number, close: number): number {

@@ -7,6 +7,7 @@ import { cached } from './cache.js';
 
 export const MAX_CAPTURES = 32;
 const UNBOUNDED = 0x3fff_ffff;
+const LITERAL = /^(?:[^$*+?.()[%^-]|%\W){1,256}$/;
 
 type Kind = 'byte' | 'greedy' | 'lazy' | 'mark' | 'end' | 'balance' | 'frontier' | 'reference' | 'error';
 
@@ -20,8 +21,10 @@ export interface Item {
   /** The nearest greedy or lazy item before this one: where to backtrack to. */
   readonly choice: Item | undefined;
   next: Item | undefined;
-  /** During a match: what a greedy or lazy item covers. Patterns cannot repeat groups, so no stack is needed. */
-  start: number;
+  /** greedy: the fewest repetitions. */
+  least: number;
+  /** During a match: a repetition's earliest and current end. Patterns cannot repeat groups, so no stack is needed. */
+  earliest: number;
   end: number;
 }
 
@@ -31,6 +34,8 @@ export class Pattern {
   first: Item | undefined;
   /** A match must begin with one of these bytes. */
   readonly opening: ByteSet | undefined;
+  /** The only text that can match, if the pattern has nothing but ordinary and escaped characters. */
+  readonly literal: string | undefined;
   #last: Item | undefined;
   readonly #source: string;
 
@@ -40,7 +45,8 @@ export class Pattern {
     for (let at = this.anchored ? 1 : 0; at < this.#source.length; ) at = this.#parseItem(at);
     let item = this.first;
     while (item?.kind === 'mark') item = item.next;
-    this.opening = item?.kind === 'byte' ? item.set : undefined;
+    this.opening = item?.kind === 'byte' || item?.least === 1 ? item.set : undefined;
+    this.literal = LITERAL.test(this.#source) ? this.#source.replace(/%(.)/gs, '$1') : undefined;
   }
 
   // Each parser returns the position after what it has read.
@@ -114,10 +120,10 @@ export class Pattern {
     if (suffix === '-') this.#add('lazy', set);
     else if (suffix === '?') this.#add('greedy', set, 1);
     else if (suffix === '*') this.#add('greedy', set, UNBOUNDED);
+    else if (suffix === '+') this.#add('greedy', set, UNBOUNDED).least = 1;
     else {
       this.#add('byte', set);
-      if (suffix !== '+') return at;
-      this.#add('greedy', set, UNBOUNDED);
+      return at;
     }
     return at + 1;
   }
@@ -127,12 +133,13 @@ export class Pattern {
     return this.#source.length;
   }
 
-  #add(kind: Kind, set = ANY_BYTE, operand = 0, text = ''): void {
+  #add(kind: Kind, set = ANY_BYTE, operand = 0, text = ''): Item {
     const last = this.#last;
     const choice = last?.kind === 'greedy' || last?.kind === 'lazy' ? last : last?.choice;
-    this.#last = { kind, set, operand, text, choice, next: undefined, start: 0, end: 0 };
+    this.#last = { kind, set, operand, text, choice, next: undefined, least: 0, earliest: 0, end: 0 };
     if (last === undefined) this.first = this.#last;
     else last.next = this.#last;
+    return this.#last;
   }
 }
 
