@@ -16,6 +16,7 @@ import {
   LuaTable,
   NONE,
   protectedCall,
+  type Realm,
   type Supervisor,
   stepsUsed,
   tableOf,
@@ -45,12 +46,19 @@ function clock(): number {
   return current.calls?.run.conditions.hasLog ? stepsUsed() / STEPS_PER_SECOND : performance.now() / 1000;
 }
 
+/** What the debugger runs in place of the script. `main` gets the keys and the arguments. */
+interface Debugged {
+  readonly realm: Realm;
+  readonly main: LuaFunction;
+}
+
 export function runScript(
   run: ScriptRun,
   session: Session,
   host: ScriptHost,
   supervisor: Supervisor,
   checkAccess: CheckAccess,
+  debugged?: Debugged,
 ): ScriptResult {
   const { code, functionName } = run;
   const chunk = functionName === undefined ? chunkOf(code, host) : functionOf(code, functionName, host);
@@ -65,9 +73,9 @@ export function runScript(
   current.calls = calls;
   libraryHost.seed = run.seed;
   libraryHost.clock = clock;
-  beginRun(functionName === undefined ? realm : functionRealms().call, supervisor);
+  beginRun(functionName === undefined ? (debugged?.realm ?? realm) : functionRealms().call, supervisor);
   try {
-    return resultOf(callScript(chunk, run), calls);
+    return resultOf(callScript(debugged?.main ?? chunk, run), calls);
   } finally {
     endRun();
     if (watch.changed) discardState(code);

@@ -1,11 +1,14 @@
 /** `ringshard script run`. */
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { runScript } from '../../dist/cli/script/main.js';
 import { library } from '../support/functions.js';
 import { useSavingServers } from '../support/saving-servers.js';
 
+const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const { start, newDirectory } = useSavingServers();
 
 /** Resolves to the exit code and the lines of output. */
@@ -20,9 +23,10 @@ async function run(source: string, ...args: readonly string[]): Promise<unknown[
 
 it('prints the log and the reply of an embedded server', async () => {
   const source = "redis.log(redis.LOG_DEBUG, 'hi', 1) return {KEYS, ARGV, 7, '\\255\\n', false, {}}";
-  expect(await run(source, '--embedded', 'k', ',', 'é', ',', '-1')).toEqual([
-    0,
-    '[debug] hi 1',
+  const args = [MAIN, 'script', 'run', '--embedded', '-', 'k', ',', 'é', ',', '-1'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { input: source, encoding: 'utf8' });
+  expect([status, stderr]).toEqual([0, '[debug] hi 1\n']);
+  expect(stdout.trimEnd().split('\n')).toEqual([
     '1) 1) "k"',
     '2) 1) "é"',
     '   2) ","',

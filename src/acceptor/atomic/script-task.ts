@@ -1,5 +1,7 @@
 /** What callers give to the ladder (ladder.ts), and what they get back. */
+
 import type { Failure } from '../../message/value.js';
+import type { History, Stop } from '../../script/debug/messages.js';
 import type { ScriptHost, ScriptResult, ScriptRun } from '../../script/run.js';
 import type { Client } from '../clients/client.js';
 import type { Logged } from './unit.js';
@@ -10,6 +12,13 @@ export const WANTS_WRITE = Symbol('wants to write');
 /** Without a result, the script has left no trace. A Failure is BUSY, a kill or a limit. */
 export type ScriptOutcome = ScriptResult | Failure | typeof WANTS_WRITE;
 
+/** Makes a script run under the debugger, on a script thread. */
+export interface DebugTask {
+  readonly history: History;
+  /** Resolves to the next command, or to undefined to abort the run. */
+  pause(stop: Stop, isKilled: () => boolean): Promise<readonly string[] | undefined>;
+}
+
 export interface ScriptTask {
   readonly client: Client | undefined;
   readonly run: ScriptRun;
@@ -17,6 +26,7 @@ export interface ScriptTask {
   /** Deterministic limits, in place of `script-max-memory`: `bytes` counts garbage too. */
   readonly limits?: { readonly steps: number; readonly bytes: number } | undefined;
   readonly isProbe?: boolean;
+  readonly debug?: DebugTask;
   /** Called on the main thread, wherever the script runs, and again in each rerun. */
   readonly ask: ScriptHost['ask'];
 }

@@ -1,6 +1,7 @@
 /** Per-client state that is not part of the connection: identity, settings, subscriptions and tracking. */
 
 import type { Command } from '../../commands/table.js';
+import type { DebugMode } from '../../script/debug/messages.js';
 import { textOf } from '../acl/latin1.js';
 import { DEFAULT_USER } from '../acl/user.js';
 import type { ClientSocket } from '../connection/client-socket.js';
@@ -27,6 +28,8 @@ export class Client {
   noEvict = false;
   noTouch = false;
   isMonitor = false;
+  /** SCRIPT DEBUG */
+  debugMode: DebugMode | undefined;
   /** Created on the first subscribe or unsubscribe command. */
   subscriber: RespSubscriber | undefined;
   /** Set while CLIENT TRACKING is on. */

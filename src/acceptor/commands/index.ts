@@ -23,6 +23,7 @@ import { HELP_HANDLERS } from './help.js';
 import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
+import { SCRIPT_DEBUG_HANDLERS } from './scripts/debug.js';
 import { EVAL_HANDLERS } from './scripts/eval.js';
 import { SCRIPT_HANDLERS } from './scripts/script.js';
 import { COMMAND_HANDLERS } from './server/command.js';
@@ -53,6 +54,7 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...KILL_SCRIPT_HANDLERS,
   ...EVAL_HANDLERS,
   ...SCRIPT_HANDLERS,
+  ...SCRIPT_DEBUG_HANDLERS,
   ...LOLWUT_HANDLERS,
   ...MEMORY_HANDLERS,
   ...PUBSUB_HANDLERS,

@@ -1,6 +1,6 @@
 /** Options for Lua scripts and functions. */
 
-import { integer, LONG_MAX, memory } from '../types/number.js';
+import { INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
 import { effective } from './option.js';
 
 const MIB = 1024 ** 2;
@@ -10,6 +10,12 @@ export const SCRIPTS = {
     default: 5000,
     alias: 'lua-time-limit',
     summary: "milliseconds after which requests for a running script's shards get BUSY; 0: never",
+    live: true,
+  }),
+  'script-debug-timeout': effective(integer(1, INT_MAX), {
+    default: 300,
+    summary: 'time without a command after which a session of SCRIPT DEBUG is rolled back',
+    unit: 'seconds',
     live: true,
   }),
   'script-max-memory': effective(memory(8 * MIB, 1024 * MIB), {

@@ -13,12 +13,13 @@ export function attempt(
   { run, limits }: Pick<ScriptTask, 'run' | 'limits'>,
   session: Session,
   host: ScriptHost & Supervisor,
+  runner: typeof runScript = runScript,
 ): ScriptResult | AbortReason {
   // A script with a syntax error never starts, and would leave the last one's counts.
   if (limits !== undefined) startMeter(host);
   session.openJournal();
   try {
-    const result = runScript(run, session, host, host, checkAccess);
+    const result = runner(run, session, host, host, checkAccess);
     // Threads check at different intervals, so only the totals are the same on all nodes.
     if (limits !== undefined) checkLimits(limits, stepsUsed(), bytesUsed());
     session.commit();

@@ -17,6 +17,7 @@ const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
   write: WANTS_WRITE,
   steps: rolledBack('exceeded the limit on steps'),
   memory: rolledBack('exceeded script-max-memory'),
+  debug: rolledBack('was stopped by the debugger'),
   stack: rolledBack('ended in a stack overflow'),
 };
 

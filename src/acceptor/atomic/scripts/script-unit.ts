@@ -49,8 +49,9 @@ export class ScriptUnit implements Unit {
     this.#request = request;
     this.#need = parts.needs.find(run);
     this.wantsAll = this.#need?.takeSpread() ?? false;
-    this.isLong = this.#need?.takeLong() ?? false;
-    if (logged !== undefined || (ports.length === 1 && run.keys.length !== 0)) this.shards.fill(ports.length);
+    this.isLong = request.debug !== undefined || (this.#need?.takeLong() ?? false);
+    const needsAll = logged !== undefined || request.debug?.history.mode === 'sync';
+    if (needsAll || (ports.length === 1 && run.keys.length !== 0)) this.shards.fill(ports.length);
     else addShardsOfKeys(this.shards, run.keys, acceptor.engine);
   }
 

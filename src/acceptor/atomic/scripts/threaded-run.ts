@@ -49,7 +49,19 @@ export class ThreadedRun {
     const { sequence } = session;
     const shards = loan.ports.map(({ shard }) => shard);
     const maxMemory = server.config.current.scriptMaxMemory;
-    const job = { run, limits, isProbe, maxMemory, settings, sequence, shards, anyShard: loan.anyShard(), continues };
+    const history = script.task.debug?.history;
+    const job = {
+      history,
+      run,
+      limits,
+      isProbe,
+      maxMemory,
+      settings,
+      sequence,
+      shards,
+      anyShard: loan.anyShard(),
+      continues,
+    };
     loan.suspend();
     script.thread = thread;
     script.shards.addAll(loan.shards);
@@ -79,7 +91,9 @@ export class ThreadedRun {
     return areIntact.includes(false) ? new Failure('ERR a shard failed and was emptied') : THREAD_DIED;
   }
 
-  #answer(question: Question): string | Promise<boolean> {
+  #answer(question: Question): unknown {
+    if (question.type === 'stop')
+      return this.#script.task.debug?.pause(question, () => this.#script.error !== undefined);
     if (question.type === 'shard') return this.#extend(question.shard);
     return this.#script.task.ask(commandById(question.command) as Command, question.args, question.protocol);
   }

@@ -1,9 +1,11 @@
 /** What the acceptor and a script thread say to each other, and the words that they share. */
+
 import type { AbortReason } from '../../../atomic/abort.js';
 import type { Unit } from '../../../atomic/types.js';
 import type { KeyNote } from '../../../message/notes.js';
 import { Doorbell } from '../../../ring/doorbell.js';
 import { Flag } from '../../../ring/flag.js';
+import type { History, Stop } from '../../../script/debug/messages.js';
 import type { ScriptResult } from '../../../script/run.js';
 import type { ScriptTask } from '../script-task.js';
 
@@ -15,6 +17,8 @@ export interface ThreadSetup {
 }
 
 export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe'> {
+  /** Set if the script is being debugged. */
+  readonly history: History | undefined;
   readonly maxMemory: number;
   readonly settings: Unit;
   readonly sequence: number;
@@ -25,8 +29,9 @@ export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe'> {
   readonly continues: boolean;
 }
 
-/** The thread sleeps until it has the answer: whether it owns the shard now, or the command's reply. */
+/** The thread sleeps until it has the answer: the debugger's command, whether it owns the shard now, or a reply. */
 export type Question =
+  | ({ readonly type: 'stop' } & Stop)
   | { readonly type: 'shard'; readonly shard: number }
   | { readonly type: 'command'; readonly command: number; readonly args: readonly string[]; readonly protocol: number };
 

@@ -9,7 +9,7 @@ import { Control, type Done, type FromThread, type Job, type Question, type Thre
 const LIMITS = { stackSizeMb: 256, maxOldGenerationSizeMb: 32 * 1024 };
 
 interface Running {
-  readonly answer: (question: Question) => string | Promise<boolean>;
+  readonly answer: (question: Question) => unknown;
   readonly resolve: (done: Done) => void;
   readonly reject: (error: Error) => void;
 }

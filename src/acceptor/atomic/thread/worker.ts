@@ -1,4 +1,5 @@
 /** A script thread. It runs one job at a time, with engines of its own over the memories of the shards. */
+
 import { getPriority, setPriority } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
@@ -6,8 +7,11 @@ import { Abort } from '../../../atomic/abort.js';
 import { Session } from '../../../atomic/session.js';
 import type { SessionHost } from '../../../atomic/types.js';
 import type { Command } from '../../../commands/table.js';
+import { BATCH_LOGGED } from '../../../engine/layout/batch.js';
 import type { Supervisor } from '../../../lua/index.js';
 import { BudgetAccount } from '../../../ring/budget.js';
+import type { Stop } from '../../../script/debug/messages.js';
+import { debugRunner } from '../../../script/debug/run.js';
 import type { ScriptHost } from '../../../script/run.js';
 import { Engine } from '../../../wasm/engine.js';
 import { attempt } from '../scripts/attempt.js';
@@ -35,8 +39,8 @@ class Host implements SessionHost, ScriptHost, Supervisor {
     this.#job = job;
     this.#heap.begin(job.maxMemory);
     session.sequence = job.sequence;
-    session.begin(job.settings);
-    const result = attempt(job, session, this);
+    session.begin(settingsOf(job));
+    const result = attempt(job, session, this, job.history && debugRunner(job.history, pause));
     const { flushed, sequence } = session;
     const notes = session.end(job.continues);
     return { type: 'done', result, notes, flushed, sequence, ms: performance.now() - since };
@@ -76,8 +80,22 @@ class Host implements SessionHost, ScriptHost, Supervisor {
 
   beforeWrite(): void {
     if (this.#job.isProbe === true) throw new Abort('write');
-    control.hasWritten.set(1);
+    // A debugged script can always be killed.
+    if (this.#job.history === undefined) control.hasWritten.set(1);
   }
+}
+
+/** With a log, shards take writes only from logged units. A debugged script may pass for one: it never commits. */
+function settingsOf({ settings, history, run }: Job): Job['settings'] {
+  return history?.mode === 'yes' && run.conditions.hasLog
+    ? { ...settings, flags: settings.flags | BATCH_LOGGED }
+    : settings;
+}
+
+function pause(stop: Stop): readonly string[] {
+  const command = askAcceptor({ type: 'stop', ...stop });
+  if (command === undefined) throw new Abort('debug');
+  return command as readonly string[];
 }
 
 function askAcceptor(question: Question): unknown {

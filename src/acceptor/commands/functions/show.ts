@@ -1,8 +1,12 @@
 /** FUNCTION LIST, DUMP and STATS. */
+
+import { performance } from 'node:perf_hooks';
 import { matchesGlob } from '../../../base/glob.js';
 import { Failure, SetOf, Status, type Value } from '../../../message/value.js';
 import { FLAGS_BY_NAME } from '../../../script/flags.js';
 import type { FunctionInfo, Library } from '../../../script/functions/library.js';
+import type { UnitParts } from '../../atomic/parts.js';
+import type { LongScript } from '../../atomic/scripts/long-scripts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { FunctionParts } from '../../functions/libraries.js';
 import { writePayload } from '../../functions/payload.js';
@@ -13,7 +17,7 @@ import type { Steps } from '../../scheduling/slices.js';
 import { inSlices } from '../in-slices.js';
 import { LongArray } from '../long-reply.js';
 
-type Parts = RequestParts & SchedulingParts & ClusterParts & FunctionParts;
+type Parts = RequestParts & SchedulingParts & ClusterParts & FunctionParts & UnitParts;
 
 function mapOf(fields: Readonly<Record<string, Value>>): Value {
   return new Map(Object.entries(fields));
@@ -70,10 +74,18 @@ function* dump({ server }: CommandContext<Parts>): Steps<Answer> {
   return new Pieces([bytesOf(`$${bytes}\r\n`), ...chunks, bytesOf('\r\n')]);
 }
 
+function describeCall({ task, since }: LongScript): Value {
+  const { functionName: name = '', keys, args } = task.run;
+  const command = task.client?.lastLocal?.name === 'fcall_ro' ? 'fcall_ro' : 'fcall';
+  const words = [command, name, `${keys.length}`, ...keys, ...args];
+  return mapOf({ name, command: words.map(bytesOf), duration_ms: Math.floor(performance.now() - since) });
+}
+
 function stats({ server }: CommandContext<Parts>): Answer {
   const { count, functionCount } = server.libraries;
+  const oldest = [...server.ladder.long.running].find(({ kind }) => kind === 'FUNCTION');
   return mapOf({
-    running_script: null,
+    running_script: oldest === undefined ? null : describeCall(oldest),
     engines: mapOf({ LUA: mapOf({ libraries_count: count, functions_count: functionCount }) }),
   });
 }

@@ -1,4 +1,5 @@
 /** EVAL, EVALSHA, FCALL and their read-only forms, for the requests that quick.ts leaves to the router. */
+
 import { constants } from 'node:buffer';
 import { performance } from 'node:perf_hooks';
 import { Failure } from '../../../message/value.js';
@@ -9,9 +10,10 @@ import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } fro
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { ScriptParts } from '../../scripts/scripts.js';
+import { type DebugParts, debugScript } from './debug.js';
 import { type SubmitParts, submitScript } from './submit.js';
 
-type Parts = SchedulingParts & ClientParts & ScriptParts & SubmitParts;
+type Parts = DebugParts & SchedulingParts & ClientParts & ScriptParts & SubmitParts;
 
 export const RUN_COMMANDS: readonly string[] = ['eval', 'eval_ro', 'evalsha', 'evalsha_ro', 'fcall', 'fcall_ro'];
 const ARGS_PER_STEP = 64;
@@ -48,6 +50,8 @@ function start(context: CommandContext<Parts>, words: readonly string[]): Answer
 
 function submit(context: CommandContext<Parts>, run: ScriptRun): Answer | Promise<Answer> {
   const { server, client } = context;
+  if (client.debugMode !== undefined && run.functionName === undefined)
+    return debugScript(context, run, client.debugMode);
   const since = performance.now();
   let answer: Answer | undefined;
   let resolve: ((answer: Answer) => void) | undefined;

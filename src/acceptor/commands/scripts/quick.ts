@@ -156,6 +156,7 @@ export class QuickScripts {
     }
     const server = this.#server;
     const client = server.clients.of(connection);
+    if (client.debugMode !== undefined) return false;
     const program = this.#find(first + 1, length, recent);
     const run = program && server.scripts.describe(client, program, isReadOnly, keys, args);
     if (run === undefined || run instanceof Failure) return false;
