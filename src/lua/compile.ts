@@ -8,7 +8,7 @@ import { parse } from './syntax/parser.js';
 import { shortSourceOf } from './syntax/source.js';
 
 /** Runs before each statement, and may throw or call Lua. `variables` lists the upvalues, then the locals in scope. */
-export type DebugHook = (line: number, depth: number, variables: () => [string, LuaValue][]) => void;
+type DebugHook = (line: number, depth: number, variables: () => [string, LuaValue][]) => void;
 
 export interface CompileOptions {
   /** Assignments to upvalues that were created while `watch.loading` was set will set `watch.changed`. */

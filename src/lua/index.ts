@@ -1,11 +1,9 @@
 /** Lua 5.1, compiled to JavaScript: what a host uses (docs/lua.md). Libraries import from runtime/ directly. */
 export { baseLibrary, tostring } from './base/library.js';
-export { type Chunk, compile, type DebugHook } from './compile.js';
-export { index } from './runtime/access.js';
+export { type Chunk, compile } from './compile.js';
 export * from './runtime/arguments.js';
 export { call, isStackDeep, protectedCall } from './runtime/calls.js';
 export { allocateString, LuaError, raise } from './runtime/errors.js';
-export { where } from './runtime/frames.js';
 export { allocate, bytesUsed, type Supervisor, step, stepsUsed } from './runtime/meter.js';
 export { beginRun, endRun } from './runtime/run.js';
 export type { Realm } from './runtime/state.js';

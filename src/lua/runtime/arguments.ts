@@ -17,7 +17,7 @@ export function argumentError(position: number, message: string): never {
   raise(`bad argument #${shown} to '${callee?.name ?? '?'}' (${message})`);
 }
 
-export function argumentTypeError(args: Arguments, position: number, expected: string): never {
+function argumentTypeError(args: Arguments, position: number, expected: string): never {
   const actual = position > args.length ? 'no value' : typeName(args[position - 1]);
   argumentError(position, `${expected} expected, got ${actual}`);
 }

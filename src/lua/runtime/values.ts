@@ -26,10 +26,6 @@ export function nth(results: LuaResults, position: number): LuaValue {
   return Array.isArray(results) ? results[position] : undefined;
 }
 
-export function all(results: LuaResults): LuaValue[] {
-  return Array.isArray(results) ? results : [results];
-}
-
 export function isTruthy(value: LuaValue): boolean {
   return value !== undefined && value !== false;
 }

@@ -1,4 +1,4 @@
-/** Splits Lua source into tokens. Regular expressions do the scanning, because they are fast before the JIT warms up. */
+/** Splits Lua source into tokens. Regular expressions do the scanning: they are fast before the JIT warms up. */
 import { stringToNumber } from '../number/parse.js';
 import { LuaSyntaxError, shortSourceOf, untilNul } from './source.js';
 

@@ -1,5 +1,5 @@
 /**
- * Random Lua programs that return a trace of their values, metamethod calls and errors. They avoid what Lua leaves open:
+ * Random programs that return a trace of their values, metamethod calls and errors. They avoid what Lua leaves open:
  * addresses, the order of a hash part, the sign of NaN, and the constant -0, which Lua 5.1 confuses with 0.
  */
 import type { Random } from '../../support/random.js';
@@ -105,6 +105,7 @@ export class ProgramWriter {
   }
 
   #statement(): string {
+    const branch = (): string => `${this.#condition()} then ${this.block()}`;
     return this.#choose(
       5,
       () => `log( ${this.#list()} )`,
@@ -114,9 +115,8 @@ export class ProgramWriter {
       () => this.#call(),
       () => this.#protected(),
       () => `do ${this.block()} end`,
-      () => `if ${this.#condition()} then ${this.block()} end`,
-      () =>
-        `if ${this.#some(1, 3, () => `${this.#condition()} then ${this.block()}`).join(' elseif ')} else ${this.block()} end`,
+      () => `if ${branch()} end`,
+      () => `if ${this.#some(1, 3, branch).join(' elseif ')} else ${this.block()} end`,
       () => `for ${this.#name('n')} = ${this.#value('n')} , ${this.#word('3 n2 1,-2 2,0.7')} do ${this.#loop()} end`,
       () => `for n1 , n2 in ipairs( ${this.#value('t')} ) do ${this.#loop()} end`,
       () => `for n2 , s2 in ${this.#word('pairs next,')} { ${this.#list()} } do ${this.#loop()} end`,

@@ -98,8 +98,8 @@ export const LANGUAGE_CASES: Readonly<Record<string, string[]>> = {
     coroutine.yield()
     coroutine.create(type)
     local f = coroutine.wrap(function() end) f() f()
-    local function g() coroutine.yield() error('x', 2) end ⏎ local f = coroutine.wrap(function() g() end) ⏎ pcall(f) f()
-    local function f(n) return n == 0 and coroutine.yield(1) or 1 + f(n - 1) end g = coroutine.wrap(f) g(5e3) return g(2)
+    function g() coroutine.yield() error('x', 2) end ⏎ local f = coroutine.wrap(function() g() end) ⏎ pcall(f) f()
+    function f(n) return n == 0 and coroutine.yield(1) or 1 + f(n - 1) end g = coroutine.wrap(f) g(5e3) return g(2)
     local function f() return 1 + f() end return coroutine.resume(coroutine.create(f))
     local function f() return select(2, coroutine.resume(coroutine.create(f))) end return f()
     return _G['corou' .. 'tine'].wrap(function() loadstring('coroutine.yield(3)')() end)()`,
