@@ -44,7 +44,7 @@ export class Loan implements SessionHost {
 
   /** A unit with scripts inside must not start then: it can neither tell its keys in advance nor be undone. */
   get hasHeldKeys(): boolean {
-    return this.ports.some(({ engine }) => engine.exports.suspendedBatches() !== 0);
+    return this.#server.ports.some(({ shard, engine }) => this.shards.has(shard) && engine.exports.hasHolds() !== 0);
   }
 
   begin(owned: OwnedShards, shards: ShardSet, client: Client | undefined, isLogged: boolean, nowMs: number): void {

@@ -16,7 +16,7 @@ import { PauseEntry } from './pause-entry.js';
 import { type RunParts, Runs } from './runs.js';
 import { AGAIN, DONE, type Progress, REVISED, type Unit } from './unit.js';
 
-/** No unit starts after this much run time in one loan, or of one client in a row. */
+/** No line starts after this much of a loan, and no unit after this much run time of one client in a row. */
 const SLICE_MS = 0.3;
 /** A unit that meets a held key tries again after this part of the time that it has waited, within these bounds. */
 const RETRY_PART = 1 / 8;
@@ -47,10 +47,6 @@ export class Units implements Borrower {
     this.#pause = new PauseEntry(server.dispatcher);
   }
 
-  get isIdle(): boolean {
-    return this.#lines.size === 0;
-  }
-
   /** The unit may end before this returns. */
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
@@ -64,10 +60,10 @@ export class Units implements Borrower {
     }
   }
 
-  /** Earlier requests go first: staged ones, waiters and other units. */
+  /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
   #mayRunNow(unit: Unit): boolean {
     const { dispatcher, blocking } = this.#server;
-    if (this.#isRunning || this.#ready.size !== 0 || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
+    if (this.#isRunning || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
     const sender = unit.client?.connection.id;
     if (sender !== this.#lastSender) this.#runs.spentMs = 0;
     this.#lastSender = sender;
@@ -122,11 +118,14 @@ export class Units implements Borrower {
     const ready = this.#ready;
     this.#isRunning = true;
     this.#owned.include(ports);
-    this.#runs.spentMs = 0;
-    for (let left = ready.size; left > 0 && this.#runs.spentMs < SLICE_MS; left--) {
+    const until = performance.now() + SLICE_MS;
+    for (let left = ready.size; left > 0; left--) {
+      // Each line has a slice of its own, because splitting a pipeline costs a further write.
+      this.#runs.spentMs = 0;
       const line = ready.shift() as Line;
       if (line.mayRunIn(this.loans)) this.#advance(line);
       else ready.push(line);
+      if (performance.now() >= until) break;
     }
     this.#owned.giveBack();
     this.#runs.spentMs = 0;
