@@ -4,7 +4,7 @@
  * shards (`faults`), blocked clients (`blocking`), rollbacks (`sessions`), and random input to the memcached framers
  * (`memcached`). Stops at the first mismatch and prints how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|blocking|sessions|faults|restarts|cluster|memcached] [--seconds 60] [--seed N]
+ *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached] [--seconds 60] [--seed N]
  *     [--shards N] [--dispatch auto|direct|ring] [--rounds N]
  *
  * With both `--seed` and `--rounds`, it replays that one run. Otherwise it tries consecutive seeds until the time is
@@ -18,11 +18,12 @@ import { playFramers } from '../test/fuzz/memcached/play.ts';
 import { play } from '../test/fuzz/play.ts';
 import { playRestarts } from '../test/fuzz/restarts/play.ts';
 import { playSessions } from '../test/fuzz/sessions.ts';
+import { playTransactions } from '../test/fuzz/transactions.ts';
 
 const SHARDS = [1, 2, 4, 7];
 const DISPATCHES = ['auto', 'direct', 'ring'];
 const ROUNDS = 300;
-const TURNS = ['model', 'crowd', 'blocking', 'sessions', 'faults', 'restarts', 'memcached', 'cluster'];
+const TURNS = ['model', 'crowd', 'blocking', 'sessions', 'transactions', 'faults', 'restarts', 'memcached', 'cluster'];
 const SEED_LIMIT = 2 ** 32;
 
 const { values } = parseArgs({
@@ -60,6 +61,7 @@ for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (
     if (what === 'memcached') pieces += await playFramers({ ...optionsOf(seed), goOn });
     else if (what === 'blocking') commands += await playBlocking({ ...optionsOf(seed), goOn });
     else if (what === 'crowd') commands += await playCrowd({ ...optionsOf(seed), goOn });
+    else if (what === 'transactions') commands += await playTransactions({ ...optionsOf(seed), goOn });
     else if (what === 'sessions') commands += await playSessions({ ...optionsOf(seed), goOn });
     else if (what === 'faults') commands += await playFaults({ ...optionsOf(seed), goOn });
     else if (what === 'restarts' || what === 'cluster')

@@ -3,7 +3,7 @@ import type { Dispatch } from '../../src/acceptor/turn/dispatcher.js';
 /** Everything that determines a run: the same options reproduce it. */
 export interface FuzzOptions {
   /** Which fuzzer to run. Default: the single-client one. */
-  readonly what?: 'crowd' | 'sessions' | 'blocking' | 'faults' | 'restarts' | 'cluster' | 'memcached';
+  readonly what?: 'crowd' | 'sessions' | 'transactions' | 'blocking' | 'faults' | 'restarts' | 'cluster' | 'memcached';
   readonly seed: number;
   readonly shards: number;
   readonly dispatch: Dispatch;

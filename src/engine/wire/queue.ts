@@ -71,7 +71,8 @@ export function addToQueue(connection: usize, entry: usize, size: u32): usize {
   return load<u32>(queue, QUEUE_BYTES) > framer().maxHeld ? 0 : frame;
 }
 
-function shardsOfRequest(entry: usize, isLocal: bool): u64 {
+/** A bit for each shard that the sealed request needs. */
+export function shardsOfRequest(entry: usize, isLocal: bool): u64 {
   const f = framer();
   const all = u64.MAX_VALUE >> (64 - f.shards);
   if ((<u32>load<u8>(entry, COMMAND_QUEUEING) & QUEUEING_EVERYWHERE) != 0) return all;

@@ -26,13 +26,13 @@ import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
 import { showToMonitors } from "./monitor";
 import { gatherMessage } from "./publish";
-import { addToQueue } from "./queue";
+import { addToQueue, shardsOfRequest } from "./queue";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
 import { checkReserved } from "./reserved";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
-import { FRAME_MAX, framer, Framer, stage } from "./staging";
+import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
 const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
@@ -141,7 +141,11 @@ function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc
   const isAccepted = (flags & COMMAND_LOCAL) != 0
     ? isOrdinary && f.paused == 0 && (<u32>load<u8>(entry, COMMAND_QUEUEING) & QUEUEING_CHECKED) == 0
     : (isOrdinary || refusal(connection, id, entry, flags, argc) == LOCAL_COMMAND) && !isForAcceptor(f, id, flags);
-  const frame = addToQueue(connection, entry, sealFrame(id, argc - 1));
+  const size = sealFrame(id, argc - 1);
+  if (f.hasBusy && (shardsOfRequest(entry, (flags & COMMAND_LOCAL) != 0) & f.busy) != 0) {
+    return localSealed(connection, id, LOCAL_BUSY);
+  }
+  const frame = addToQueue(connection, entry, size);
   if (frame == 0) {
     f.brokenReason = BROKEN_TOO_LARGE;
     return FRAMED_BROKEN;

@@ -83,6 +83,19 @@ it('replaces the function libraries, and follows their changes', async () => {
   expect([await call('FCALL f 0'), await call('FCALL later 0')]).toEqual([1, 2]);
 });
 
+it.each([
+  ['+@all', 'calls=2'],
+  ['-multi', 'calls=1'],
+])('applies a transaction as one if it may (%s), and stops at an error inside', async (rule, execs) => {
+  const { primary, call, follow } = await setUp();
+  await call(`ACL SETUSER default ${rule}`);
+  const run = follow();
+  await primary.fullSync(snapshot({}));
+  primary.send(commands('MULTI', 'SET a 1', 'LPUSH a x', 'EXEC'));
+  expect(await run.ended).toMatch(/^1 .*refuses LPUSH "a": WRONGTYPE/);
+  expect(await call('INFO commandstats')).toContain(`cmdstat_exec:${execs},`);
+});
+
 it('resumes before an unfinished transaction, and waits for missing writes when stopped', async () => {
   const { primary, call, follow } = await setUp();
   const run = follow();

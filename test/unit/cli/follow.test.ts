@@ -27,15 +27,16 @@ it('refuses a time that looks postponed', () => {
 
 it('resumes a stream that breaks at any byte, with whole transactions', () => {
   const bytes = commands('A 0123456789', 'PING', 'multi', 'B', 'C 1 2 3 4 5 6 7 8 9', 'exec', 'D');
-  const names = (requests: Request[]): string => requests.map(({ name }) => name).join('');
+  const names = (requests: Request[]): string =>
+    requests.map(({ name }) => ({ MULTI: '(', EXEC: ')' })[name] ?? name).join('');
   for (let cut = 0; cut <= bytes.length; cut++) {
     const stream = new CommandStream(0);
     const first = names(stream.feed(bytes.subarray(0, cut)));
-    expect(first).not.toBe('AB');
+    expect(first).not.toMatch(/\(\w*$/);
     // Otherwise a transaction that lacks only its EXEC at Ctrl-C would count as copied.
-    expect(stream.writes).toBe(first.length);
-    expect(first + names(new CommandStream(stream.offset).feed(bytes.subarray(stream.offset)))).toBe('ABCD');
-    expect(first + names(stream.feed(bytes.subarray(cut)))).toBe('ABCD');
+    expect(stream.writes).toBe(first.replace(/[()]/g, '').length);
+    expect(first + names(new CommandStream(stream.offset).feed(bytes.subarray(stream.offset)))).toBe('A(BC)D');
+    expect(first + names(stream.feed(bytes.subarray(cut)))).toBe('A(BC)D');
     expect(stream.offset).toBe(bytes.length);
   }
 });

@@ -1,5 +1,6 @@
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take quick.ts instead. */
-import { COMMAND_NOT_LOADING, COMMAND_PAUSABLE, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
+
+import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import { Failure, OK } from '../../../message/value.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } from '../../handler.js';
@@ -9,6 +10,7 @@ import { gateRefusal } from './conditions.js';
 import { logMixed } from './logged.js';
 import { MixedTransaction } from './mixed.js';
 import type { TransactionParts } from './parts.js';
+import { mayWrite } from './queued-command.js';
 import { beginQueue, discardTransaction, endWatching, execAbort } from './state.js';
 import { readBarrier, watch } from './watch.js';
 import { runWork, settled, type Work } from './work.js';
@@ -57,7 +59,8 @@ function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
 /** Waits until the transaction may run. Returns EXEC's reply if it may not. */
 function* admit({ server, client, connection }: Context, queue: CommandQueue): Work<Answer | undefined> {
   if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
-  while (server.pause.mode !== undefined && queue.has(COMMAND_PAUSABLE | COMMAND_UNIT)) {
+  const waits = server.pause.mode !== undefined && (yield* mayWrite(server, client, queue));
+  while (waits && server.pause.mode !== undefined) {
     if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
   }
   let error = gateRefusal(server, queue);

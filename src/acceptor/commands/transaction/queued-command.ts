@@ -1,13 +1,18 @@
 /** One queued command, decoded, and the rules for running it inside EXEC. */
-import { latin1 } from '../../../commands/ascii.js';
+
+import { runsScript } from '../../../commands/queueing.js';
 import { type Command, subcommandByName } from '../../../commands/table.js';
+import { COMMAND_PAUSABLE, COMMAND_UNIT } from '../../../engine/layout/command.js';
 import { Failure } from '../../../message/value.js';
+import { NO_WRITES } from '../../../script/flags.js';
 import type { ScriptRun } from '../../../script/run.js';
 import { refusalInSteps } from '../../acl/check.js';
 import type { Client } from '../../clients/client.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { decodeArguments } from '../decode-arguments.js';
+import { failureOf } from '../measure.js';
+import { byteString } from '../scripts/eval.js';
 import type { TransactionParts } from './parts.js';
 
 /** The arguments exclude the names. They are views of the queue. */
@@ -49,13 +54,30 @@ export function* checkAgain(
 }
 
 export function* prepareScript(
-  { scripts }: TransactionParts,
+  server: TransactionParts,
   client: Client,
   { command, args }: QueuedCommand,
 ): Steps<ScriptRun | Failure> {
   const words: string[] = [];
-  for (const arg of args) if (words.push(latin1(arg)) % 64 === 0) yield;
-  return scripts.prepare(client, command, words);
+  try {
+    for (const arg of args) if (words.push(byteString(arg)) % 64 === 0) yield;
+  } catch (error) {
+    return failureOf(server, error);
+  }
+  return server.scripts.prepare(client, command, words);
+}
+
+/** Whether CLIENT PAUSE WRITE delays the transaction. */
+export function* mayWrite(server: TransactionParts, client: Client, queue: CommandQueue): Steps<boolean> {
+  if (queue.has(COMMAND_PAUSABLE)) return true;
+  for (const frame of queue.has(COMMAND_UNIT) ? queue.frames() : []) {
+    yield;
+    if (!runsScript(queue.commandOf(frame))) continue;
+    const run = yield* prepareScript(server, client, yield* decodeQueued(server, queue, frame));
+    // An earlier command may yet load a script that is missing.
+    if (run instanceof Failure || (run.flags & NO_WRITES) === 0) return true;
+  }
+  return false;
 }
 
 const WAITING = ['bgsave', 'bgrewriteaof', 'wait', 'waitaof', 'hotkeys', 'bigkeys', 'memory|purge'];

@@ -19,6 +19,10 @@ export class Destination {
   #refusal: Error | undefined;
   /** The server's count of evicted keys at the last check. */
   #evicted = 0;
+  /** An older server, feature level or ACL user may lack them. */
+  #hasTransactions = false;
+  /** The commands sent since MULTI. */
+  #queued: (readonly Word[])[] | undefined;
   /** Its own data has been deleted. */
   isChanged = false;
 
@@ -49,6 +53,7 @@ export class Destination {
   async load(database: string, onKeys: (keys: number) => void): Promise<void> {
     await this.#link.call('FLUSHALL');
     this.isChanged = true;
+    await this.#tryTransaction();
     this.#evicted = await this.#countEvicted();
     let total = 0;
     for (const { requests, keys } of this.#file.requests()) {
@@ -61,15 +66,43 @@ export class Destination {
     await this.#wait(0);
   }
 
+  /** The destination must be empty. */
+  async #tryTransaction(): Promise<void> {
+    for (const words of [['MULTI'], ['DEL', ''], ['EXEC']]) {
+      this.#link.send(words, (reply) => {
+        this.#hasTransactions = Array.isArray(reply);
+      });
+    }
+    await this.#wait(0);
+  }
+
   /** Resolves when all commands have succeeded. */
   async apply(requests: readonly Request[]): Promise<void> {
     const now = Date.now();
     for (const request of requests) {
       const words = postponed(request, now);
-      if (words[0] === 'RESTORE' && EXPIRING_HASHES.has(request.words[3]?.[0])) this.#restoreHash(words);
+      if (request.name === 'MULTI') this.#begin();
+      else if (request.name === 'EXEC') this.#commit();
+      else if (words[0] === 'RESTORE' && EXPIRING_HASHES.has(request.words[3]?.[0])) this.#restoreHash(words);
       else this.#send(words);
     }
     await this.#wait(0);
+  }
+
+  #begin(): void {
+    if (!this.#hasTransactions) return;
+    this.#send(['MULTI']);
+    this.#queued = [];
+  }
+
+  #commit(): void {
+    const queued = this.#queued;
+    if (queued === undefined) return;
+    this.#queued = undefined;
+    this.#link.send(['EXEC'], (reply) => {
+      if (Array.isArray(reply)) for (const [i, words] of queued.entries()) this.#check(words, reply[i]);
+      else this.#check(['EXEC'], reply);
+    });
   }
 
   /** The fields' expiry times are inside the payload, so it is taken apart to postpone them. */
@@ -93,11 +126,14 @@ export class Destination {
   }
 
   #send(words: readonly Word[]): void {
-    this.#link.send(words, (reply) => {
-      if (!(reply instanceof ReplyError)) return;
-      const key = JSON.stringify(String(words[1] ?? '').slice(0, KEY_SHOWN));
-      this.#refusal ??= new Error(`the destination refuses ${words[0]} ${key}: ${reply.message}`);
-    });
+    this.#queued?.push(words);
+    this.#link.send(words, (reply) => this.#check(words, reply));
+  }
+
+  #check(words: readonly Word[], reply: unknown): void {
+    if (!(reply instanceof ReplyError)) return;
+    const key = JSON.stringify(String(words[1] ?? '').slice(0, KEY_SHOWN));
+    this.#refusal ??= new Error(`the destination refuses ${words[0]} ${key}: ${reply.message}`);
   }
 
   async #wait(mostInFlight?: number): Promise<void> {

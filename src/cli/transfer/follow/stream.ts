@@ -9,7 +9,7 @@ export interface Request {
 }
 
 /** They are applied, but change no data. */
-const NO_WRITES: ReadonlySet<string> = new Set(['SELECT', 'PUBLISH', 'SPUBLISH']);
+const NO_WRITES: ReadonlySet<string> = new Set(['SELECT', 'PUBLISH', 'SPUBLISH', 'MULTI', 'EXEC']);
 
 /** Requests are arrays of bulk strings, which the parser of replies can read. */
 export function requestParser(onRequest: (request: Request) => void): ReplyParser {
@@ -46,7 +46,7 @@ export class CommandStream {
     this.#parsed = offset;
   }
 
-  /** Returns the commands that these bytes complete. Those of a transaction come together, without MULTI and EXEC. */
+  /** Returns the commands that these bytes complete. Those of a transaction come together. */
   feed(bytes: Buffer): Request[] {
     this.wantsAck = false;
     this.#complete = 0;
@@ -63,9 +63,8 @@ export class CommandStream {
   #take(request: Request): void {
     const { name, words } = request;
     this.#parsed += encodedBytes(words);
-    if (name === 'MULTI' || name === 'EXEC') {
-      this.#isInTransaction = name === 'MULTI';
-    } else if (name === 'REPLCONF') {
+    if (name === 'MULTI' || name === 'EXEC') this.#isInTransaction = name === 'MULTI';
+    if (name === 'REPLCONF') {
       this.wantsAck = true;
     } else if (name !== 'PING') {
       this.#requests.push(request);
