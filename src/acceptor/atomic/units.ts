@@ -47,6 +47,10 @@ export class Units implements Borrower {
     this.#pause = new PauseEntry(server.dispatcher);
   }
 
+  get isIdle(): boolean {
+    return this.#lines.size === 0;
+  }
+
   /** The unit may end before this returns. */
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
