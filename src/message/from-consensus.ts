@@ -1,4 +1,5 @@
 /** Messages from the consensus thread to the main thread. Their answers are in to-consensus.ts. */
+import type { Mark } from './commit.js';
 import type { ConsensusStatus } from './consensus-status.js';
 import type { Genesis } from './genesis.js';
 import type { PublishedHead } from './to-consensus.js';
@@ -18,6 +19,21 @@ export interface LocalNext {
   readonly data: Uint8Array;
   /** A client of this node is waiting for the reply. */
   readonly isOwn: boolean;
+}
+
+/** A LOG_UNITS entry within `UnitsNext.data`. */
+export interface UnitsEntry extends Mark {
+  readonly start: number;
+  readonly end: number;
+  readonly isOwn: boolean;
+}
+
+/** Like LocalNext, for consecutive LOG_UNITS entries up to `index`. The shards have not been given their marks. */
+export interface UnitsNext {
+  readonly type: 'units';
+  readonly index: number;
+  readonly entries: readonly UnitsEntry[];
+  readonly data: Uint8Array;
 }
 
 /** Like LocalNext, for an entry that raises the feature level. */
@@ -157,6 +173,7 @@ export type FromConsensus =
   | Published
   | Refused
   | LocalNext
+  | UnitsNext
   | LevelNext
   | SnapshotWanted
   | FirstSnapshotWanted

@@ -5,17 +5,19 @@
  */
 
 import type { Mark } from '../../message/commit.js';
-import type { Genesis, LevelNext, LocalNext } from '../../message/consensus.js';
+import type { Genesis, LevelNext, LocalNext, UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { readGenesis } from '../../message/genesis.js';
 import {
   ENTRY_FORMAT,
   ENTRY_HEADER,
+  ENTRY_KIND,
   type EntryHead,
   LOG_BATCHES,
   LOG_COMPARE,
   LOG_GENESIS,
   LOG_LEVEL,
   LOG_LOCAL,
+  LOG_UNITS,
   readEntryHead,
   readSections,
 } from '../../message/log-entry.js';
@@ -32,6 +34,11 @@ import type { ShardCommits } from './shard-commits.js';
  */
 const WAITING_MAX = 16 * 1024 * 1024;
 
+/** Consecutive LOG_UNITS entries go to the main thread together, until they have this many bytes. */
+const UNITS_BYTES = 64 * 1024;
+
+type MainWork = LocalNext | LevelNext | UnitsNext;
+
 export interface ApplierOptions {
   readonly shards: readonly ShardCommits[];
   readonly rerouter: Pick<Rerouter, 'route'>;
@@ -47,11 +54,13 @@ export interface ApplierOptions {
   readonly isOwn: (head: EntryHead) => boolean;
   /** Called when one of this node's entries takes effect. Returns whether its clients are still waiting. */
   readonly ownApplied: (head: EntryHead) => boolean;
-  readonly local: (next: LocalNext | LevelNext) => void;
+  readonly local: (next: MainWork) => void;
   /** Called for the genesis entry. Call localDone() once all engines use its hash key. */
   readonly genesis: (index: number, genesis: Genesis) => void;
   /** Called right after a LOG_COMPARE entry has been applied. */
   readonly compare: (data: Uint8Array) => void;
+  /** The main thread has finished an entry. With a steady stream of such entries, only then can `cut` succeed. */
+  readonly between?: () => void;
   /** All entries up to `index` have been dispatched. */
   readonly applied: (index: number) => void;
 }
@@ -190,10 +199,11 @@ export class Applier {
       this.index = index;
       return;
     }
-    const head = readEntryHead(data);
-    if (head.format > ENTRY_FORMAT) throw new Error(`entry ${index} of the log was written by a later version`);
-    this.timeMs = Math.max(this.timeMs, head.timeMs);
-    this.aheadMs = head.aheadMs;
+    if (hasUnits(entry)) {
+      this.#applyUnits(entry);
+      return;
+    }
+    const head = this.#enter(entry);
     if (head.kind === LOG_GENESIS) {
       this.#localIndex = index;
       this.#isLocalBegun = true;
@@ -216,6 +226,40 @@ export class Applier {
     }
     if (this.#options.origins.accept(head)) this.#applyWrites(entry, head);
     else this.index = index;
+  }
+
+  /** Reads an entry's header and advances the time. */
+  #enter({ index, data }: Entry): EntryHead {
+    const head = readEntryHead(data);
+    if (head.format > ENTRY_FORMAT) throw new Error(`entry ${index} of the log was written by a later version`);
+    this.timeMs = Math.max(this.timeMs, head.timeMs);
+    this.aheadMs = head.aheadMs;
+    return head;
+  }
+
+  #applyUnits(first: Entry): void {
+    const { origins, isOwn, ownApplied } = this.#options;
+    const run = [first];
+    let bytes = first.data.byteLength;
+    for (let next = this.#queue[this.#head]; next?.index === first.index + run.length; next = this.#queue[++this.#head]) {
+      if (bytes >= UNITS_BYTES || !hasUnits(next)) break;
+      run.push(next);
+      bytes += next.data.byteLength;
+    }
+    this.bytes += bytes - first.data.byteLength;
+    this.budget -= bytes - first.data.byteLength;
+    const data = new Uint8Array(bytes);
+    const entries: UnitsEntry[] = [];
+    for (const entry of run) {
+      const head = this.#enter(entry);
+      if (!origins.accept(head)) continue;
+      this.#databases = head.databases;
+      const start = entries.at(-1)?.end ?? 0;
+      const end = start + entry.data.byteLength;
+      data.set(entry.data, start);
+      entries.push({ ...this.#mark(entry.index), start, end, isOwn: isOwn(head) && ownApplied(head) });
+    }
+    this.#waitFor({ type: 'units', index: first.index + run.length - 1, entries, data });
   }
 
   #applyWrites({ index, data }: Entry, head: EntryHead): void {
@@ -247,10 +291,10 @@ export class Applier {
     else this.#waitFor({ type: 'local', index: this.index + 1, data: change, isOwn: false });
   }
 
-  #local: LocalNext | LevelNext | undefined;
+  #local: MainWork | undefined;
 
   /** Blocks later entries until the main thread has applied this one. */
-  #waitFor(next: LocalNext | LevelNext): void {
+  #waitFor(next: MainWork): void {
     this.#isAwaited = true;
     this.#localIndex = next.index;
     this.#isLocalBegun = false;
@@ -280,7 +324,7 @@ export class Applier {
   #maybeBeginLocal(): void {
     if (this.#options.shards.some((shard) => shard.hasBacklog)) return;
     this.#isLocalBegun = true;
-    this.#options.local(this.#local as LocalNext | LevelNext);
+    this.#options.local(this.#local as MainWork);
   }
 
   /** The main thread has applied the entry at `index`, or a local change within it. */
@@ -291,7 +335,12 @@ export class Applier {
     if (this.#rerouting === undefined) {
       this.index = index;
       this.#options.applied(index);
+      this.#options.between?.();
     }
     this.step();
   }
+}
+
+function hasUnits({ kind, data }: Entry): boolean {
+  return kind === ENTRY_COMMANDS && data[ENTRY_KIND] === LOG_UNITS;
 }

@@ -3,19 +3,21 @@ import { random64 } from "../base/random";
 import { drawn, scaleBelow, shuffled } from "../base/shuffle";
 import { isWithScores, isWithValues } from "../base/words";
 import { isInteger, lastInteger } from "../command/arguments";
-import { argc, firstArg, nextArg, now, protocol } from "../command/context";
+import { argc, firstArg, frameVersion, nextArg, now, protocol } from "../command/context";
 import { error, outOfMemory, syntaxError } from "../command/errors";
 import { advance, cursorEntry, seek } from "../dict/cursor";
 import { entryName, entryValue } from "../dict/entry";
 import { isLiveEntry } from "../dict/expiry";
-import { Dict } from "../dict/header";
-import { entryOfRank, indexAsStored } from "../dict/order";
+import { Dict, isTrie } from "../dict/header";
+import { entryOfRank, indexAsStored, indexByHash } from "../dict/order";
 import { freeDict, pinDict } from "../dict/version";
 import { NOT_AN_INTEGER, NOT_NEGATABLE, OUT_OF_RANGE, SAMPLE_TOO_LARGE } from "../generated/texts";
+import { hashOf } from "../index/hash";
 import { mayReply, tryAtOnce } from "../job/at-once";
 import { cancelStartedJob, keepTime, startSteps, SteppedJob } from "../job/job";
 import { TYPE_HASH, TYPE_SET } from "../keyspace/item";
 import { PROTOCOL_RESP3 } from "../layout/batch";
+import { SCRATCH_TEXT } from "../layout/memory";
 import { allocateWork, free } from "../memory/heap";
 import { COPY_MAX } from "../wire/reply";
 import { array, nil } from "../wire/resp";
@@ -54,6 +56,21 @@ export function distinctRank(seed: u64, size: u32, picks: u32, i: u32): u32 {
   return picks == size ? i : shuffled(seed, size, i);
 }
 
+/** In the log, a draw depends only on the command's position, the hash key and the live elements. */
+@inline
+export function newSeed(): u64 {
+  if (frameVersion() == 0) return random64();
+  store<u64>(SCRATCH_TEXT, frameVersion());
+  return hashOf(SCRATCH_TEXT, 8);
+}
+
+/** Prepares `entryOfRank`. */
+@inline
+export function indexForDraws(dict: Dict): void {
+  if (frameVersion() == 0) indexAsStored(dict);
+  else indexByHash(dict);
+}
+
 export function randomElements(type: u32): void {
   if (argc > 1 && !checkSampleArguments(type)) return;
   const dict = readDict(type);
@@ -62,6 +79,8 @@ export function randomElements(type: u32): void {
     withExpiredCount(dict, replySample);
   } else if (dict.count == 0) {
     nil();
+  } else if (frameVersion() != 0) {
+    withExpiredCount(dict, replySample);
   } else {
     const entry = cursorEntry(seek(dict, scaleBelow(random64(), dict.count)));
     if (isLiveEntry(entry, now)) replySpan(entryName(entry));
@@ -101,7 +120,8 @@ function replySample(dict: Dict, expired: u32): void {
   // Without values, a hash's size says little about its names.
   const bytesEach = min(dict.bytes / dict.count, dict.type == TYPE_HASH && !withValues ? COPY_MAX : u32.MAX_VALUE);
   if (!checkSampleSize(picks, dict.count, bytesEach)) return;
-  const isSparse = live < dict.count / SPARSE;
+  // Replicas free expired elements at different times.
+  const isSparse = frameVersion() == 0 ? live < dict.count / SPARSE : expired != 0;
   const job = startSteps<SampleJob>(stepSample, releaseSample);
   if (job != null) job.dict = pinDict(dict);
   if (job != null && isSparse) job.liveRanks = allocateWork(live << 2);
@@ -112,7 +132,7 @@ function replySample(dict: Dict, expired: u32): void {
   }
   keepTime(job);
   job.pinsReads = true;
-  job.seed = random64();
+  job.seed = newSeed();
   job.picks = <u32>picks;
   job.repeats = wanted < 0;
   job.withValues = withValues;
@@ -128,7 +148,8 @@ function releaseSample(job: SampleJob): void {
 function listLive(job: SampleJob, dict: Dict): bool {
   const end = min(dict.count, job.examined + ENTRIES_PER_STEP);
   for (let cursor = seek(dict, job.examined); job.examined < end; cursor = advance(dict, cursor, ++job.examined)) {
-    if (isLiveEntry(cursorEntry(cursor), now)) store<u32>(job.liveRanks + (job.listed++ << 2), job.examined);
+    const entry = isTrie(dict) ? cursorEntry(cursor) : entryOfRank(dict, job.examined);
+    if (isLiveEntry(entry, now)) store<u32>(job.liveRanks + (job.listed++ << 2), job.examined);
   }
   return end == dict.count;
 }
@@ -142,12 +163,12 @@ function drawEntry(job: SampleJob, dict: Dict): usize {
 
 function stepSample(job: SampleJob): bool {
   const dict = changetype<Dict>(job.dict);
+  indexForDraws(dict);
   if (job.liveRanks != 0 && !listLive(job, dict)) return false;
   const isNested = job.withValues && protocol == PROTOCOL_RESP3;
   // An unfinished attempt at once is repeated with the same choices. New ones would favour short elements.
   if (job.steps == 1) job.draws = job.done = 0;
   if (job.draws == 0 && argc > 1) array(job.withValues && !isNested ? job.picks * 2 : job.picks);
-  indexAsStored(dict);
   for (let budget = REPLY_BUDGET; job.done < job.picks && budget > 0 && mayReply(job); budget -= PICK_COST) {
     const entry = drawEntry(job, dict);
     if (!isLiveEntry(entry, now)) continue;

@@ -2,20 +2,18 @@
  * SPOP. The log stores the request, not its result, so every replica and every replay must choose the same members.
  * The choice depends only on the command's position in the log, the hash key and the members (dict/order.ts).
  */
-import { random64 } from "../../base/random";
 import { scaleBelow } from "../../base/shuffle";
 import { Span, spanLength } from "../../base/span";
 import { isInteger, lastInteger } from "../../command/arguments";
-import { argc, argSpan, firstArg, frameVersion, hash, nextArg, noTouch } from "../../command/context";
+import { argc, argSpan, firstArg, hash, nextArg, noTouch } from "../../command/context";
 import { error, outOfMemory, syntaxError, wrongType } from "../../command/errors";
 import { findKey } from "../../command/key";
 import { removeFromDict } from "../../dict/dict";
 import { entryName } from "../../dict/entry";
 import { Dict, isTrie, REMOVED } from "../../dict/header";
-import { entryOfRank, indexAsStored, indexByHash } from "../../dict/order";
+import { entryOfRank } from "../../dict/order";
 import { freeDict, pinDict } from "../../dict/version";
 import { NOT_POSITIVE } from "../../generated/texts";
-import { hashOf } from "../../index/hash";
 import { cancelStartedJob, startSteps } from "../../job/job";
 import { TYPE_SET, typeOf } from "../../keyspace/item";
 import { noteChanges, touch } from "../../keyspace/keys";
@@ -25,7 +23,7 @@ import { NOTE_DEL, NOTE_SPOP } from "../../layout/note";
 import { noteKey } from "../../notify";
 import { BYTES_AT_ONCE, closeWrite, edited, openForWrite, removeElement, WRITE_FAILED } from "../../value/edit";
 import { REPLY_BUDGET, replySpan } from "../../value/read";
-import { distinctRank, PICK_COST } from "../../value/sample";
+import { distinctRank, indexForDraws, newSeed, PICK_COST } from "../../value/sample";
 import { beginDraft, DraftJob, makeSpaceForElements, storeDraft } from "../../value/store";
 import { dictOf } from "../../value/value";
 import { failed, failReply, hasSlack } from "../../wire/reply";
@@ -43,26 +41,13 @@ export function spop(): void {
   else popMany(<u32>min<i64>(lastInteger(), u32.MAX_VALUE));
 }
 
-@inline
-function newSeed(): u64 {
-  if (frameVersion() == 0) return random64();
-  store<u64>(SCRATCH_TEXT, frameVersion());
-  return hashOf(SCRATCH_TEXT, 8);
-}
-
-@inline
-function indexMembers(dict: Dict): void {
-  if (frameVersion() == 0) indexAsStored(dict);
-  else indexByHash(dict);
-}
-
 function popOne(): void {
   if (!openForWrite(firstArg, hash, TYPE_SET, 1, false)) return;
   const size = edited.count;
   if (size == 0) {
     nil();
   } else {
-    indexMembers(edited);
+    indexForDraws(edited);
     const name = entryName(entryOfRank(edited, scaleBelow(newSeed(), size)));
     // One member always fits the reply area.
     replySpan(name);
@@ -96,7 +81,7 @@ function popAtOnce(pops: u32): void {
   openForWrite(firstArg, hash, TYPE_SET, pops, false);
   const size = edited.count;
   const seed = newSeed();
-  indexMembers(edited);
+  indexForDraws(edited);
   setHeader(pops);
   for (let i: u32 = 0; i < pops; i++) {
     const rank = distinctRank(seed, size, pops, i);
@@ -157,7 +142,7 @@ function stepPop(job: PopJob): bool {
     if (!removeSome(job, before, changetype<Dict>(job.draft))) failReply();
     return failed;
   }
-  indexMembers(before);
+  indexForDraws(before);
   for (let budget = REPLY_BUDGET; job.replied < job.pops && budget > 0 && hasSlack(); job.replied++) {
     budget -= PICK_COST + replySpan(chosen(job, before, job.replied));
   }
@@ -171,7 +156,7 @@ function chosen(job: PopJob, before: Dict, i: u32): Span {
 /** After the last removal, stores the draft and begins the reply. Returns false if out of memory. */
 function removeSome(job: PopJob, before: Dict, draft: Dict): bool {
   makeSpaceForElements(POPS_AT_ONCE);
-  indexMembers(before);
+  indexForDraws(before);
   for (let budget = REPLY_BUDGET; before.count - draft.count < job.pops; ) {
     if (budget <= 0) return true;
     const name = chosen(job, before, before.count - draft.count);

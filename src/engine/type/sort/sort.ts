@@ -3,7 +3,7 @@
  * lookup, it holds the keys that its patterns may name (job/filter.ts); after that only the destination.
  */
 import { drainSorter, freeSorter, Sorter } from "../../base/sort";
-import { argc, command, firstArg, frame, nextArg } from "../../command/context";
+import { argc, command, firstArg, frame, frameVersion, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { freeDict, pinDict } from "../../dict/version";
 import { SORT } from "../../generated/commands";
@@ -134,7 +134,7 @@ function beginSorting(job: SortJob, item: usize): u32 {
   job.wanted = min(job.wanted, sourceSize(job) - job.skipped);
   if (job.isUnsorted) {
     job.by = 0;
-    if (job.pinned != null || job.destination == 0) {
+    if (job.pinned != null || (job.destination == 0 && frameVersion() == 0)) {
       beginWalk(job, job.skipped, job.isDescending);
       job.skipped = 0;
       return COLLECTING;

@@ -1,5 +1,4 @@
 /** ZRANDMEMBER. Every member is equally likely. */
-import { random64 } from "../../base/random";
 import { drawn, scaleBelow, shuffled } from "../../base/shuffle";
 import { lastInteger } from "../../command/arguments";
 import { argc } from "../../command/context";
@@ -9,7 +8,7 @@ import { nodeAt } from "../../memory/node";
 import { placeOfRank } from "../../tree/cursor";
 import { TreeValue } from "../../tree/header";
 import { REPLY_BUDGET } from "../../value/read";
-import { checkSampleArguments, checkSampleSize, PICK_COST } from "../../value/sample";
+import { checkSampleArguments, checkSampleSize, newSeed, PICK_COST } from "../../value/sample";
 import { readTrees, startTreeRead, TreeJob } from "../../value/tree-jobs";
 import { nil } from "../../wire/resp";
 import { membersOf, zsetFormat, zsetSize } from "./record";
@@ -31,7 +30,7 @@ export function zrandmember(): void {
   const size = zsetSize(zset);
   if (argc > 1) replySample(zset, asked);
   else if (size == 0) nil();
-  else replyMember(placeOfRank(membersOf(zset), scaleBelow(random64(), size)), 0);
+  else replyMember(placeOfRank(membersOf(zset), scaleBelow(newSeed(), size)), 0);
 }
 
 function replySample(zset: TreeValue, asked: i64): void {
@@ -44,7 +43,7 @@ function replySample(zset: TreeValue, asked: i64): void {
   if (!checkSampleSize(picks, size, nodeAt(membersOf(zset).root).size / size)) return;
   const job = startTreeRead<SampleJob>(zset, stepSample);
   if (job == null) return;
-  job.seed = random64();
+  job.seed = newSeed();
   job.picks = <u32>picks;
   job.repeats = asked < 0;
   if (picks * PICK_COST <= <u64>REPLY_BUDGET) tryAtOnce(job);

@@ -17,7 +17,7 @@ export function known<T>(value: T): Outcome<T> {
 /** Classifies a cluster error by its first word. Undefined for any other error. */
 export function outcomeOfError(text: string): typeof UNKNOWN | typeof REFUSED | undefined {
   if (/^UNKNOWNOUTCOME\b/.test(text)) return UNKNOWN;
-  return /^(CLUSTERDOWN|LOADING|MOVED|MISCONF|TRYAGAIN)\b/.test(text) ? REFUSED : undefined;
+  return /^(CLUSTERDOWN|LOADING|MOVED|MISCONF|TRYAGAIN|NOSCRIPT|EXECABORT)\b/.test(text) ? REFUSED : undefined;
 }
 
 /** Maps the value of a known outcome. */

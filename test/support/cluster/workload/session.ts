@@ -44,6 +44,18 @@ export class Session {
     return known(reply as string | number | null);
   }
 
+  /** Runs commands between MULTI and EXEC. */
+  async transaction(commands: readonly Word[][]): Promise<Outcome<unknown>> {
+    for (const words of [['MULTI'], ...commands]) {
+      // A new connection would have neither the watches nor the queue.
+      if (this.#resp?.isClosed === true || (await this.resp(...words)).kind !== 'known') {
+        this.close();
+        return REFUSED;
+      }
+    }
+    return this.#resp?.isClosed === true ? REFUSED : this.resp('EXEC');
+  }
+
   /** Sends a memcached text request and returns the whole reply. */
   async memcached(request: string): Promise<Outcome<string>> {
     try {

@@ -20,9 +20,10 @@ export interface Verified {
 export async function verify(cluster: Cluster, workload: Workload): Promise<Verified> {
   await cluster.settle();
   await readAll(cluster, workload);
-  const { registers, counters, strings, counts, noted } = workload;
+  const { registers, groups, counters, strings, counts, noted } = workload;
   const undecided = [
     ...check(MODELS.registers, registers),
+    ...check(MODELS.registers, groups),
     ...check(MODELS.counters, counters),
     ...check(MODELS.strings, strings),
     ...((await workload.options.queues?.verify(workload.clients, await cluster.leader())) ?? []),
@@ -40,6 +41,7 @@ async function readAll(cluster: Cluster, workload: Workload): Promise<void> {
     const client = workload.clients + i;
     const answered = [
       ...(await inTurn(workload.keysOf('r'), (key) => workload.readRegister(client, key, session))),
+      ...(await inTurn(workload.keysOf('g'), (key) => workload.readGroup(client, key, session))),
       ...(await inTurn(workload.keysOf('c'), (key) => workload.readCounter(client, key, session))),
       ...(await inTurn(workload.keysOf('s'), (key) => workload.readString(client, key, session))),
     ];

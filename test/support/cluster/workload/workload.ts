@@ -16,6 +16,7 @@ import { Random } from '../../random.js';
 import { sleep } from '../../wait.js';
 import type { Cluster } from '../cluster.js';
 import type { ClusterNode } from '../node.js';
+import { groupOperation, readGroup } from './group-operations.js';
 import { mapped } from './outcome.js';
 import type { Queues } from './queues.js';
 import { Recorder } from './recorder.js';
@@ -35,6 +36,8 @@ export interface WorkloadOptions {
   readonly nodes?: readonly ClusterNode[];
   /** If given, as many clients again push and pop. */
   readonly queues?: Queues;
+  /** Whether half of the operations are transactions and scripts (group-operations.ts). */
+  readonly hasGroups?: boolean;
 }
 
 /** Probability of switching nodes after a successful operation. */
@@ -44,6 +47,7 @@ const BACKOFF_MS = 100;
 
 export class Workload {
   readonly registers = new Recorder<RegisterInput, RegisterOutput>();
+  readonly groups = new Recorder<RegisterInput, RegisterOutput>();
   readonly counters = new Recorder<CounterInput, number>();
   readonly strings = new Recorder<AppendInput, string | number>();
   /** Notes that were acknowledged. */
@@ -69,15 +73,15 @@ export class Workload {
 
   /** Outcome counts over all kinds of object. */
   get counts(): { readonly known: number; readonly unknown: number; readonly refused: number } {
-    const all = [this.registers, this.counters, this.strings, this.options.queues?.recorder].flatMap(
+    const all = [this.registers, this.groups, this.counters, this.strings, this.options.queues?.recorder].flatMap(
       (one) => one?.counts ?? [],
     );
     const sum = (name: 'known' | 'unknown' | 'refused') => all.reduce((total, one) => total + one[name], 0);
     return { known: sum('known'), unknown: sum('unknown'), refused: sum('refused') };
   }
 
-  /** The keys of the registers, counters or strings. */
-  keysOf(kind: 'r' | 'c' | 's'): string[] {
+  /** The keys of the registers, groups, counters or strings. */
+  keysOf(kind: 'r' | 'g' | 'c' | 's'): string[] {
     return Array.from({ length: this.options.keys }, (_, i) => `${this.options.prefix}${kind}${i}`);
   }
 
@@ -105,6 +109,11 @@ export class Workload {
   async #step(client: number, turn: number, random: Random, session: Session): Promise<boolean> {
     const { queues, clients } = this.options;
     if (queues !== undefined && client >= clients) return queues.step(client, turn, random, session);
+    if (this.options.hasGroups === true && random.chance(0.5)) {
+      const key = random.pick(this.keysOf('g'));
+      const { input, perform } = await groupOperation(random, session, key, `${client}.${turn}`);
+      return this.groups.record({ node: session.node.id, client, key, input, isRead: input.op === 'get' }, perform);
+    }
     const kind = random.below(8);
     if (kind < 4) {
       const key = random.pick(this.keysOf('r'));
@@ -141,6 +150,12 @@ export class Workload {
   readRegister(client: number, key: string, session: Session): Promise<boolean> {
     return this.registers.record({ node: session.node.id, client, key, input: { op: 'get' }, isRead: true }, () =>
       readRegister(session, key),
+    );
+  }
+
+  readGroup(client: number, key: string, session: Session): Promise<boolean> {
+    return this.groups.record({ node: session.node.id, client, key, input: { op: 'get' }, isRead: true }, () =>
+      readGroup(session, key),
     );
   }
 
