@@ -1,0 +1,128 @@
+/**
+ * The engine commands of a script on a server with a log (docs/replicated-scripts.md). A script can store whatever it
+ * sees, so in a logged run every reply must be the same on all replicas. Replies, charges and estimates are part of the
+ * stored format: changing one needs a feature level.
+ */
+import { Abort } from '../../atomic/abort.js';
+import type { Session } from '../../atomic/session.js';
+import type { Reply } from '../../atomic/types.js';
+import { isDeterministic, notDeterministic } from '../../commands/deterministic.js';
+import { type Command, commandByName } from '../../commands/table.js';
+import { allocate, step } from '../../lua/index.js';
+import type { Callable } from '../callable.js';
+import { isError, replyOf } from '../convert/from-resp.js';
+import { headerOf, listReply, numberOf, stringsOf } from './replies.js';
+import { scanPage } from './scan.js';
+import { bytesOfWords, meterOf } from './stored-bytes.js';
+
+type Rewrite = (session: Session, command: Command, args: readonly string[]) => Reply;
+
+const HGETALL = commandByName('hgetall') as Command;
+const SORT_STEPS = 40;
+const DRAW_STEPS = 100;
+/** For a command whose work its reply does not show. */
+const SEARCH_STEPS = 10_000;
+
+function chargeSorting(reply: Reply): void {
+  step(numberOf(reply) * SORT_STEPS);
+  allocate(reply.end - reply.start);
+}
+
+const sortedNames: Rewrite = (session, command, args) => {
+  if (command.name === 'keys') step(SEARCH_STEPS);
+  const reply = session.call(command, args, 0);
+  if (numberOf(reply) < 2) return reply;
+  chargeSorting(reply);
+  return listReply(headerOf(reply), stringsOf(reply).sort());
+};
+
+/** HVALS follows the order of the fields, so that it matches HKEYS. */
+const sortedFields: Rewrite = (session, command, args) => {
+  const reply = session.call(HGETALL, args, 0);
+  if (isError(reply)) return reply;
+  chargeSorting(reply);
+  const strings = stringsOf(reply);
+  const fields: [string, string][] = [];
+  for (let i = 0; i < strings.length; i += 2) fields.push([strings[i] as string, strings[i + 1] as string]);
+  fields.sort((a, b) => (a[0] < b[0] ? -1 : 1));
+  const sorted: string[] = [];
+  for (const [name, value] of fields) {
+    if (command === HGETALL) sorted.push(name);
+    sorted.push(value);
+  }
+  return listReply(command === HGETALL ? headerOf(reply) : `*${sorted.length}\r\n`, sorted);
+};
+
+/** The engine limits a negative count by the size of the value's form, so those draws are made one by one. */
+const drawn: Rewrite = (session, command, args) => {
+  if (!/^-[1-9]\d{0,18}$/.test(args[1] ?? '')) return session.call(command, args, 0);
+  const single = args.with(1, '1');
+  let count = 0;
+  let elements = '';
+  for (let left = -Number(args[1]); left > 0; left--) {
+    const reply = session.call(command, single, 0);
+    if (numberOf(reply) <= 0) return reply;
+    count += numberOf(reply);
+    allocate(DRAW_STEPS + reply.end - reply.start);
+    elements += reply.bytes.toString('latin1', reply.start + headerOf(reply).length, reply.end);
+    step(DRAW_STEPS);
+  }
+  return replyOf(`*${count}\r\n${elements}`);
+};
+
+const scanned: Rewrite = (session, command, args) => {
+  step(SEARCH_STEPS);
+  // The number of engine calls differs between replicas.
+  const { sequence } = session;
+  const reply = scanPage(session, command, args);
+  session.sequence = sequence + 1;
+  return reply;
+};
+
+const rule = (names: string, rewrite: Rewrite) => names.split(' ').map((name) => [name, rewrite] as const);
+
+const REWRITES: ReadonlyMap<string, Rewrite> = new Map([
+  ...rule('keys hkeys smembers sinter sunion sdiff', sortedNames),
+  ...rule('hgetall hvals', sortedFields),
+  ...rule('srandmember hrandfield zrandmember', drawn),
+  ...rule('scan sscan hscan zscan', scanned),
+]);
+
+export class ReplicatedCalls {
+  readonly #session: Session;
+  readonly #isLogged: boolean;
+  #bytesLeft: number;
+
+  /** Only a logged run has a `storeLimit`. */
+  constructor(session: Session, storeLimit: number | undefined) {
+    this.#session = session;
+    this.#isLogged = storeLimit !== undefined;
+    this.#bytesLeft = storeLimit ?? 0;
+  }
+
+  call({ command, first, needsMemory }: Callable, words: readonly (string | number)[]): Reply {
+    const session = this.#session;
+    const rewrite = REWRITES.get(command.name);
+    // A cursor may pass between runs that write and runs that don't.
+    if (rewrite !== undefined && (this.#isLogged || rewrite === scanned)) {
+      return rewrite(session, command, words.slice(first).map(String));
+    }
+    if (!this.#isLogged) return session.call(command, words, first);
+    if (!isDeterministic(command)) return replyOf(notDeterministic(command));
+    // The entry says whether memory is full.
+    session.allowsOom = true;
+    if (!needsMemory) return session.call(command, words, first);
+    this.#store(bytesOfWords(words));
+    const meter = meterOf(session, command, words);
+    const reply = session.call(command, words, first);
+    if (meter === undefined || isError(reply)) return reply;
+    const bytes = Buffer.from(reply.bytes.subarray(reply.start, reply.end));
+    this.#store(meter());
+    return { bytes, start: 0, end: bytes.length };
+  }
+
+  #store(bytes: number): void {
+    this.#bytesLeft -= bytes;
+    if (this.#bytesLeft < 0) throw new Abort('stored');
+  }
+}

@@ -1,0 +1,48 @@
+/** Takes apart and puts together replies that consist of bulk strings. Nothing here is charged to the script. */
+import type { Reply } from '../../atomic/types.js';
+import { replyOf } from '../convert/from-resp.js';
+
+const BULK = 0x24;
+const LF = 0x0a;
+
+/** All bulk strings of a reply, at any depth. */
+export function stringsOf({ bytes, start, end }: Reply): string[] {
+  const strings: string[] = [];
+  for (let at = start; at < end; ) {
+    const isBulk = bytes[at] === BULK;
+    const length = isBulk ? numberAt(bytes, at) : -1;
+    while (bytes[at++] !== LF);
+    if (length < 0) continue;
+    strings.push(bytes.toString('latin1', at, at + length));
+    at += length + 2;
+  }
+  return strings;
+}
+
+/** An integer reply's value, or an aggregate's length. -1 for an error or a negative number. */
+export function numberOf({ bytes, start }: Reply): number {
+  return numberAt(bytes, start);
+}
+
+function numberAt(bytes: Buffer, mark: number): number {
+  let value = 0;
+  for (let at = mark + 1; bytes[at + 1] !== LF; at++) {
+    const digit = (bytes[at] as number) - 0x30;
+    if (digit < 0 || digit > 9) return -1;
+    value = 10 * value + digit;
+  }
+  return value;
+}
+
+/** The first line, with its end. */
+export function headerOf({ bytes, start }: Reply): string {
+  return bytes.toString('latin1', start, bytes.indexOf(LF, start) + 1);
+}
+
+export function bulk(text: string): string {
+  return `$${text.length}\r\n${text}\r\n`;
+}
+
+export function listReply(header: string, strings: readonly string[]): Reply {
+  return replyOf(header + strings.map(bulk).join(''));
+}
