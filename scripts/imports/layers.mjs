@@ -9,6 +9,6 @@ export const LAYERS = {
   'src/acceptor': `
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal transaction pubsub
     clients functions handler.ts in-process key-events tracking stats replicated cluster scripts blocking atomic
-    commands memcached sockets`,
+    logged-units commands memcached sockets`,
   'src/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
 };

@@ -9,7 +9,7 @@ export class Abort {
 
 /**
  * `shard`: it needs one that is not available. `held`: it needs a held key. `long`: it is too much for the acceptor.
- * `write`: a probe is about to write. `steps`, `memory`, `stack`: it has reached that limit.
+ * `write`: a probe is about to write. `steps`, `memory`, `stored`, `stack`: it has reached that limit.
  * `debug`: the debugger gives up its shards.
  */
-export type AbortReason = 'shard' | 'held' | 'long' | 'write' | 'killed' | 'steps' | 'memory' | 'stack' | 'debug';
+export type AbortReason = 'shard' | 'held' | 'long' | 'write' | 'killed' | 'steps' | 'memory' | 'stored' | 'stack' | 'debug';

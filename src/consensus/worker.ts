@@ -51,7 +51,10 @@ const memories = (workerData as ConsensusTask).memories as WebAssembly.Memory[];
 const sharedClock = new SharedClock(memories.slice(0, -1));
 const port = parentPort as NonNullable<typeof parentPort>;
 const post = (message: FromConsensus) =>
-  port.postMessage(message, message.type === 'local' || message.type === 'units' ? [message.data.buffer as ArrayBuffer] : []);
+  port.postMessage(
+    message,
+    message.type === 'local' || message.type === 'units' ? [message.data.buffer as ArrayBuffer] : [],
+  );
 const genesis = (level = settings.maxLevel) => genesisOf(settings, level);
 
 class ConsensusThread implements ThreadControl {

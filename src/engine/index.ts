@@ -23,7 +23,7 @@ export { hashOf } from "./index/hash";
 // A shard's memory. The caller must hold the ownership word.
 export { setEncodings } from "./command/encodings";
 export { configure } from "./command/configure";
-export { logFailures, logMs, setReplicated, suspendedLogged } from "./command/logged";
+export { logFailures, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
 export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";

@@ -17,7 +17,7 @@
  *   LOG_GENESIS   a cluster's first entry: see genesis.ts
  *   LOG_COMPARE   u8 0: prepare for a digest of the state; 1: compute the digest as of this entry
  *   LOG_LEVEL     u8 the feature level from this entry on (commands/levels.ts); never lowers it
- *   LOG_UNITS     transactions and scripts: see units-entry.ts
+ *   LOG_UNITS     transactions and scripts: see acceptor/logged-units/entry.ts
  *
  * Batches refer to the origin's connections and exchanges; other nodes run them without replies. An origin's entries
  * take effect exactly once and in sequence order. A duplicate or out-of-order entry is skipped, and the origin

@@ -93,6 +93,8 @@ export interface CutWanted {
   readonly type: 'cut';
   readonly number: number;
   readonly batches: readonly Uint8Array[];
+  /** In an answer: later entries wait for a LocalDone with the cut's index. */
+  readonly waits?: boolean;
 }
 
 /** The digest of a node that stores keys which lookups do not find. It matches no digest, not even itself. */

@@ -1,4 +1,5 @@
 /** The commands that one run calls: checks each in Redis's order, runs it and converts its reply. */
+
 import type { Session } from '../atomic/session.js';
 import type { Reply } from '../atomic/types.js';
 import { levelRefusal } from '../commands/levels.js';
@@ -12,6 +13,7 @@ import { fromResp, isError, replyOf } from './convert/from-resp.js';
 import { doubleToText } from './convert/text.js';
 import { Effects } from './effects.js';
 import { ALLOW_OOM, NO_WRITES } from './flags.js';
+import { ReplicatedCalls } from './replicated/replicated-calls.js';
 import type { CheckAccess, Denial, ScriptHost, ScriptRun } from './run.js';
 
 /** A command's name and arguments. The numbers are 32-bit integers. */
@@ -38,13 +40,15 @@ export class Calls {
   #effects: Effects | undefined;
   /** The host's answers that stay the same for the whole run. */
   #answers: Map<string, string> | undefined;
-  #hasWritten = false;
+  readonly #replicated: ReplicatedCalls | undefined;
+  hasWritten = false;
 
   constructor(run: ScriptRun, session: Session, host: ScriptHost, checkAccess: CheckAccess) {
     this.run = run;
     this.session = session;
     this.host = host;
     this.#checkAccess = checkAccess;
+    this.#replicated = run.conditions.hasLog ? new ReplicatedCalls(session, run.conditions.storeLimit) : undefined;
   }
 
   get effects(): Effects {
@@ -61,13 +65,13 @@ export class Calls {
     const problem = toWords(args);
     if (problem !== undefined) return failed(errorTable(`ERR ${problem}`), raises);
     const words = args as Words;
-    const callable = findCallable(words);
+    const callable = this.#find(words);
     if (callable === undefined) return this.#refuse(0, 'ERR Unknown Redis command called from script', raises);
     const refusal = this.#refusal(callable, words);
     if (refusal !== undefined) return this.#refuse(callable.command.id, refusal, raises);
-    if (callable.isWrite && !this.#hasWritten) {
+    if (callable.isWrite && !this.hasWritten) {
       this.host.beforeWrite?.();
-      this.#hasWritten = true;
+      this.hasWritten = true;
     }
     if (stack.depth > SHALLOW_DEPTH) this.host.beforeDeepCall?.();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
@@ -81,13 +85,20 @@ export class Calls {
   isPermitted(args: LuaValue[]): boolean {
     const problem = toWords(args);
     if (problem !== undefined) fail(problem);
-    const callable = findCallable(args as Words) ?? fail('Invalid command passed to redis.acl_check_cmd()');
+    const callable = this.#find(args as Words) ?? fail('Invalid command passed to redis.acl_check_cmd()');
     if (!matchesArity(callable, args.length)) fail('Wrong number of args for redis.acl_check_cmd()');
     return this.#denial(callable, args as Words) === undefined;
   }
 
-  #callEngine({ command, first }: Callable, words: Words): Reply {
-    return this.session.call(command, words, first);
+  /** In the log, a command of a higher level is as unknown as it is to the release that wrote the entry. */
+  #find(words: Words): Callable | undefined {
+    const callable = findCallable(words);
+    const { storeLimit, level } = this.run.conditions;
+    return storeLimit !== undefined && callable !== undefined && callable.level > level ? undefined : callable;
+  }
+
+  #callEngine(callable: Callable, words: Words): Reply {
+    return this.#replicated?.call(callable, words) ?? this.session.call(callable.command, words, callable.first);
   }
 
   #refusal(callable: Callable, words: Words): string | undefined {
@@ -106,7 +117,7 @@ export class Calls {
     if (!callable.hasEffects) return undefined;
     if ((flags & NO_WRITES) !== 0) return 'ERR Write commands are not allowed from read-only scripts.';
     // A script that has begun to write must be able to finish.
-    if (this.#hasWritten || !callable.isWrite) return undefined;
+    if (this.hasWritten || !callable.isWrite) return undefined;
     const lacksMemory = conditions.isFull && callable.needsMemory && (flags & ALLOW_OOM) === 0;
     return conditions.writeRefusal ?? (lacksMemory ? OOM : undefined);
   }

@@ -30,6 +30,8 @@ export interface Conditions {
   /** The number of databases that SELECT accepts. */
   readonly databases: number;
   readonly hasLog: boolean;
+  /** Only for a run from the log: the bytes that it may store (replicated/stored-bytes.ts). */
+  readonly storeLimit?: number;
   /** Scripts may call DEBUG PROTOCOL, for tests of the conversions. */
   readonly allowsDebug: boolean;
 }
@@ -96,6 +98,7 @@ export interface ScriptResult {
   readonly reply: string | Uint8Array;
   readonly failure: ScriptFailure | undefined;
   readonly effects: readonly Effect[] | undefined;
+  readonly hasWritten?: boolean;
 }
 
 /** What a run needs from its place: the acceptor, a script thread or the log. Any method may throw to abort the run. */

@@ -104,12 +104,17 @@ function callScript(chunk: Chunk | LuaFunction, { keys, args }: ScriptRun): LuaR
 }
 
 function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
-  const { run, session } = calls;
+  const { run, session, hasWritten } = calls;
   const effects = calls.hasEffects ? calls.effects.list : undefined;
   if (results instanceof LuaError) {
     const { message, failure } = raisedFailure(results, run);
-    return { reply: toResp(tableOf({ err: message }), false, false), failure, effects };
+    return { reply: toResp(tableOf({ err: message }), false, false), failure, effects, hasWritten };
   }
   const value = first(results);
-  return { reply: toResp(value, run.protocol === 3, session.protocol === 3), failure: returnedFailure(value), effects };
+  return {
+    reply: toResp(value, run.protocol === 3, session.protocol === 3),
+    failure: returnedFailure(value),
+    effects,
+    hasWritten,
+  };
 }

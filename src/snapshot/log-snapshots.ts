@@ -4,10 +4,12 @@
  */
 
 import { setTimeout as after } from 'node:timers/promises';
+import type { UnitParts } from '../acceptor/atomic/parts.js';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { FunctionParts } from '../acceptor/functions/libraries.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { LoggedUnitParts } from '../acceptor/logged-units/logged-units.js';
 import type { Cut } from '../acceptor/persistence.js';
 import { eachSender } from '../acceptor/replicated/batches.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
@@ -31,7 +33,14 @@ import { readHead } from './load/head.js';
 import { assertBegun } from './save/save.js';
 import { type Snapshots, warnOfDuplicates } from './snapshots.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & FunctionParts;
+type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  TrackingParts &
+  ClusterParts &
+  FunctionParts &
+  UnitParts &
+  LoggedUnitParts;
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
 const POLL_MS = 2;
@@ -94,7 +103,7 @@ export class LogSnapshots {
 
   async #save({ number, path }: SnapshotWanted): Promise<void> {
     const { snapshots, post } = this.#options;
-    const cut = (args: readonly Uint8Array[]) => this.cut(args, number);
+    const cut = (args: readonly Uint8Array[]) => this.cut(args, number, path !== '');
     try {
       const { digest, unfound } = await snapshots.take({
         path: path === '' ? undefined : path,
@@ -112,9 +121,10 @@ export class LogSnapshots {
 
   /**
    * Starts a snapshot on all shards at the same log position. The aux fields describe that position.
-   * `number` identifies the consensus thread's request, if there was one.
+   * `number` identifies the consensus thread's request, if there was one. With `replacesLog`, the fields also have
+   * the state that later transactions and scripts need.
    */
-  async cut(args: readonly Uint8Array[], number = --this.#ownNumber): Promise<Cut> {
+  async cut(args: readonly Uint8Array[], number = --this.#ownNumber, replacesLog = false): Promise<Cut> {
     const { server, post } = this.#options;
     if (this.#end.signal.aborted) throw new Error('the log has ended');
     const batches: Uint8Array[] = [];
@@ -128,7 +138,7 @@ export class LogSnapshots {
     const made = new Promise<[string, string[]]>((resolve) =>
       this.#cuts.set(number, (state) => resolve([state, server.libraries.sources])),
     );
-    post({ type: 'cut', number, batches });
+    post({ type: 'cut', number, batches, waits: replacesLog });
     server.dispatcher.awaited.arm();
     const [state, libraries] = await made;
     if (state === '') {
@@ -137,11 +147,24 @@ export class LogSnapshots {
         eachSender(batch, 0, batch.byteLength, (_, exchange) => server.internal.failExchange(exchange, error));
       }
     }
-    assertBegun(await Promise.all(replies));
+    const results = await Promise.all(replies);
+    const ofUnits = replacesLog && state !== '' ? await this.#saveUnits(state) : {};
+    assertBegun(results);
     // Such a snapshot would lack writes, and so must not replace them in the log.
     if (server.ports.some(({ engine }) => engine.exports.logFailures() !== 0))
       throw new Error('a shard had no room for a write of the log');
-    return { aux: { [STATE_FIELD]: state }, libraries };
+    return { aux: { [STATE_FIELD]: state, ...ofUnits }, libraries };
+  }
+
+  /** The log waits at the cut until this is done. */
+  async #saveUnits(state: string): Promise<Record<string, string>> {
+    const { server, post } = this.#options;
+    const { index, timeMs } = readSharedState(state);
+    try {
+      return await server.loggedUnits.save(timeMs);
+    } finally {
+      post({ type: 'local-done', index });
+    }
   }
 
   #cutMade({ number, state }: CutMade): void {
@@ -173,7 +196,7 @@ export class LogSnapshots {
     if (grade === 'sure' && head[SURE_FIELD] === undefined)
       throw new DoubtfulSnapshot('the version that took it could lose sight of keys');
     const state = Buffer.from(head[STATE_FIELD] ?? []).toString();
-    const { genesis } = readSharedState(state);
+    const { genesis, timeMs } = readSharedState(state);
     // Keys still waiting to be freed can only be found with the old hash key.
     const hasNewKey = server.ports.some(({ engine }) => String(engine.hashKey) !== String(genesis.hashKey));
     while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(POLL_MS);
@@ -184,12 +207,13 @@ export class LogSnapshots {
     if (grade !== 'any' && snapshot.duplicates !== 0)
       throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);
     warnOfDuplicates(server.log, snapshot);
+    await server.loggedUnits.load(head, timeMs);
     return state;
   }
 
   /** Closes the gate, waits for reads in progress, then deletes all keys. */
   async #empty(): Promise<void> {
-    const { gate, tracking, replication } = this.#options.server;
+    const { gate, tracking, replication, units, loggedUnits } = this.#options.server;
     const log = replication();
     if (log === undefined) return;
     gate.set({ isLoading: true });
@@ -198,7 +222,8 @@ export class LogSnapshots {
       void log.recovered().then(() => gate.set({ isLoading: false }));
     }
     // Reads that have already been allowed are answered from the old data.
-    while (log.lane.reads.hasAllowed || !log.lane.pause.isIdle) await after(POLL_MS);
+    while (log.lane.reads.hasAllowed || !log.lane.pause.isIdle || !units.isIdle) await after(POLL_MS);
+    loggedUnits.reset();
     await this.#options.snapshots.empty();
     tracking.invalidateAll();
   }

@@ -113,6 +113,7 @@ async function playRound(
 ): Promise<void> {
   const round = total.rounds;
   const workload = new Workload(cluster, {
+    hasGroups: true,
     seed: seed + 1000 * round,
     prefix: `${round}:`,
     clients,

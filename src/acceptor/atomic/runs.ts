@@ -6,7 +6,7 @@ import type { Environment } from '../environment.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import { Loan, type LoanParts } from './loan.js';
 import type { OwnedShards } from './owned-shards.js';
-import { DONE, type Progress, type Unit } from './unit.js';
+import { DONE, type Logged, type Progress, type Unit } from './unit.js';
 
 export type RunParts = Environment & LoanParts & SchedulingParts & BlockingParts;
 
@@ -31,7 +31,7 @@ export class Runs {
     let progress: ReturnType<Unit['run']> = DONE;
     let error: string | undefined;
     try {
-      if (logged !== undefined) loan.session.sequence = logged.sequence;
+      if (logged !== undefined) this.#enterLog(loan, logged);
       loan.begin(owned, unit.shards, unit.client, logged !== undefined, logged?.timeMs ?? this.#server.now());
       progress = unit.run(loan);
     } catch (thrown) {
@@ -43,6 +43,14 @@ export class Runs {
     this.#conclude(unit, loan, progress, error, ms);
     this.#spare = loan;
     return progress;
+  }
+
+  #enterLog({ session }: Loan, logged: Logged): void {
+    session.sequence = logged.sequence;
+    if (logged.mark === undefined) return;
+    const { index, aheadMs, databases } = logged.mark;
+    for (const { engine } of this.#server.ports) engine.exports.setMark(index, logged.timeMs, aheadMs, databases);
+    logged.mark = undefined;
   }
 
   async #keep(unit: Unit, loan: Loan, run: Promise<Progress> | Promise<void>, since: number): Promise<Progress> {

@@ -1,5 +1,7 @@
 /** A unit is one EXEC or one script run, from its submission to its reply (docs/atomic.md). */
+
 import type { ShardSet } from '../../base/shard-set.js';
+import type { Mark } from '../../message/commit.js';
 import type { Client } from '../clients/client.js';
 import type { Loan } from './loan.js';
 
@@ -15,6 +17,8 @@ export interface Logged {
   readonly timeMs: number;
   /** `Session.sequence`. Units that share this object continue each other's count. */
   sequence: number;
+  /** Their entry, until the first of them has told the shards. */
+  mark?: Mark | undefined;
 }
 
 export interface Unit {

@@ -4,7 +4,6 @@
  * it as it would without a log. Later entries wait until it is done.
  */
 
-import { setTimeout as after } from 'node:timers/promises';
 import { COMMANDS, type Command, runsAsFrame } from '../../commands/table.js';
 import { textOfBytes } from '../../config/index.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
@@ -28,7 +27,6 @@ import { InProcessConnection } from '../in-process/connection.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
-import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import { releaseReferences } from '../shards/reference.js';
 import { copyArguments, copyInSteps } from './frame-copy.js';
 
@@ -50,8 +48,8 @@ export interface LocalChangesOptions {
   readonly handler: (change: Omit<CommandContext, 'server'>) => Answer | Promise<Answer>;
   /** Proposes an entry's data. */
   readonly propose: (data: Uint8Array) => void;
-  /** Applies committed entries on idle shards. Returns true if all shards have caught up. */
-  readonly catchUp: () => boolean;
+  /** Resolves when the shards have applied their commit rings. */
+  readonly caughtUp: () => Promise<void>;
   /** Reports that the change at this log index has been applied. */
   readonly done: (index: number) => void;
 }
@@ -101,8 +99,8 @@ export class LocalChanges {
 
   /** Applies the next change in the log. */
   async apply({ index, data, isOwn }: LocalNext): Promise<void> {
-    const { server, handler, catchUp, done } = this.#options;
-    while (!catchUp()) await after(CATCH_UP_POLL_MS);
+    const { server, handler, caughtUp, done } = this.#options;
+    await caughtUp();
     const change = readLocalChange(data);
     const { number, database, protocol, command: name } = change;
     const pending = isOwn ? this.#take(number) : undefined;
@@ -129,6 +127,8 @@ export class LocalChanges {
     try {
       answer = await handler(context);
     } catch (error) {
+      // Other nodes may have changed their libraries, so this one must stop.
+      if (!(error instanceof Failure) && name.startsWith('function|')) throw error;
       answer = error instanceof Failure ? error : new Failure('ERR internal error');
     }
     if (frame !== 0) server.acceptor.engine.exports.giveRoom(frame);

@@ -9,6 +9,7 @@
  * Next: proposals.ts. Reads go to staged-reads.ts.
  */
 
+import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
 import { BATCH_HEADER, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE, JOIN_NONE } from '../../engine/layout/batch.js';
 import { PLACES_MAX } from '../../message/commit.js';
 import type { Refused, ToConsensus } from '../../message/consensus.js';
@@ -20,6 +21,7 @@ import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { DeferredBatch, Exchange } from '../connection/exchange.js';
 import type { Slices, Steps } from '../scheduling/slices.js';
+import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { LargeWrite, LogRoute } from '../turn/log-route.js';
@@ -96,6 +98,12 @@ export class LogLane implements LogRoute {
   catchUp(): boolean {
     this.#options.runCommitted();
     return this.#isCaughtUp();
+  }
+
+  /** Resolves when all shards have caught up. That mostly takes microseconds, and a timer takes a millisecond. */
+  async caughtUp(): Promise<void> {
+    const until = performance.now() + CATCH_UP_POLL_MS;
+    while (!this.catchUp()) await (performance.now() < until ? nextTurn() : after(CATCH_UP_POLL_MS));
   }
 
   /** Whether a connection may read now. It may accept stale data, but must not overtake parked reads. */

@@ -3,7 +3,6 @@
  * and handles control messages. To follow a replicated write, start at log-lane.ts.
  */
 
-import { setTimeout as after } from 'node:timers/promises';
 import type { Command } from '../../commands/table.js';
 import type {
   AdminAction,
@@ -14,10 +13,10 @@ import type {
   LevelNext,
   LogLine,
   ToConsensus,
+  UnitsNext,
   WaitResult,
 } from '../../message/consensus.js';
-import { ENTRY_KIND, LOG_LOCAL } from '../../message/log-entry.js';
-import { Failure } from '../../message/value.js';
+import { ENTRY_KIND, LOG_LOCAL, LOG_UNITS } from '../../message/log-entry.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { Environment } from '../environment.js';
@@ -26,7 +25,6 @@ import type { RequestParts } from '../internal/parts.js';
 import type { Cut } from '../persistence.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
-import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import type { StatsParts } from '../stats/parts.js';
 import { Broadcast } from './broadcast.js';
 import { Evictor } from './evictor.js';
@@ -34,7 +32,6 @@ import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogLane } from './log-lane.js';
 import { noteRefused } from './refused-requests.js';
-import type { LoggedTransaction, TransactionOutcome } from './transaction.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & StatsParts;
 
@@ -44,6 +41,12 @@ export interface ReplicationOptions {
   readonly post: (message: ToConsensus) => void;
   /** Runs local changes. */
   readonly handler: LocalChangesOptions['handler'];
+  /** Runs transactions and scripts (../logged-units). */
+  readonly units: {
+    readonly isIdle: boolean;
+    apply(next: UnitsNext, done: () => void): Promise<void>;
+    refuse(data: Uint8Array, error: string): void;
+  };
   /** Adopts the cluster's genesis. */
   readonly genesis: (genesis: Genesis) => void;
   /** Adopts a feature level. Returns false if this node cannot, in which case the server stops. */
@@ -109,7 +112,7 @@ export class Replication {
         this.lane.proposals.sendEntry(data);
         this.lane.proposals.publish();
       },
-      catchUp: () => this.lane.catchUp(),
+      caughtUp: () => this.lane.caughtUp(),
       done: (index) => post({ type: 'local-done', index }),
     });
     this.#broadcast = new Broadcast(post);
@@ -135,6 +138,7 @@ export class Replication {
   /** Whether nothing waits for the log and the shards have applied all of it. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
+    if (!this.#options.units.isIdle) return false;
     return lane.reads.isEmpty && lane.pause.isIdle && !evictor.isBusy && !lane.proposals.hasBacklog && lane.catchUp();
   }
 
@@ -163,10 +167,6 @@ export class Replication {
   /** Like `change`, without a command context. `args` may be the address of a frame. */
   run(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
     return this.#changes.propose(command, args, options);
-  }
-
-  transact(_transaction: LoggedTransaction): Promise<TransactionOutcome> {
-    return Promise.resolve(new Failure('ERR transactions do not go through the log yet'));
   }
 
   /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
@@ -240,7 +240,7 @@ export class Replication {
   /** Raises the feature level once the shards have run all earlier entries at the old one. */
   async #raiseLevel({ index, level }: LevelNext): Promise<void> {
     const { server, post, level: adopt } = this.#options;
-    while (!this.lane.catchUp()) await after(CATCH_UP_POLL_MS);
+    await this.lane.caughtUp();
     if (!adopt(level)) return;
     server.log.notice('the feature level was raised', { to: level, index });
     post({ type: 'local-done', index });
@@ -248,14 +248,21 @@ export class Replication {
 
   /** Handles a message from the consensus thread. */
   take(message: FromConsensus): void {
-    const { post, fatal, log } = this.#options;
+    const { post, fatal, log, units } = this.#options;
     switch (message.type) {
       case 'refused':
         if (message.data[ENTRY_KIND] === LOG_LOCAL) this.#changes.refuse(message.data, message.error);
+        else if (message.data[ENTRY_KIND] === LOG_UNITS) units.refuse(message.data, message.error);
         else this.lane.refuse(message);
         break;
       case 'local':
         this.#changes.apply(message).catch((error: Error) => fatal(error.message));
+        break;
+      case 'units':
+        this.lane
+          .caughtUp()
+          .then(() => units.apply(message, () => post({ type: 'local-done', index: message.index })))
+          .catch((error: Error) => fatal(error.message));
         break;
       case 'reads':
         this.lane.reads.allow(message);

@@ -42,6 +42,11 @@ export class ScriptCache {
     return this.#bySha.size;
   }
 
+  /** The scripts that are never evicted. */
+  get kept(): Code[] {
+    return [...this.#bySha.values()].filter((script) => !this.#evictable.has(script)).map(({ code }) => code);
+  }
+
   /** Ignores case. */
   find(sha: string): CachedScript | undefined {
     return sha.length === SHA_LENGTH ? this.#bySha.get(sha.toLowerCase()) : undefined;

@@ -107,6 +107,10 @@ export class Applier {
     return this.#isHeld;
   }
 
+  get #hasBacklog(): boolean {
+    return this.#options.shards.some((shard) => shard.hasBacklog);
+  }
+
   get #isBetweenEntries(): boolean {
     return this.#localIndex === 0 && this.#rerouting === undefined;
   }
@@ -123,8 +127,11 @@ export class Applier {
     this.timeMs = Math.max(this.timeMs, timeMs);
   }
 
-  /** Queues one batch per shard after the entries dispatched so far. Returns false if held or within an entry. */
-  cut(batches: readonly Uint8Array[]): boolean {
+  /**
+   * Queues one batch per shard after the entries dispatched so far. If it `waits`, later entries do so until
+   * localDone(). Returns false if held or within an entry.
+   */
+  cut(batches: readonly Uint8Array[], waits = false): boolean {
     if (!this.#isBetweenEntries || this.#isHeld) return false;
     for (const [i, shard] of this.#options.shards.entries()) {
       const batch = batches[i] as Uint8Array;
@@ -132,14 +139,16 @@ export class Applier {
       shard.push(batch, 0, batch.byteLength, false);
       shard.publish();
     }
+    if (waits) this.#localIndex = this.index;
+    this.#isLocalBegun = true;
     return true;
   }
 
   /** Work is queued, so step() should be called again soon. */
   get isWaiting(): boolean {
     if (this.#isHeld) return this.#localIndex !== 0 && !this.#isLocalBegun;
-    if (this.#localIndex !== 0) return !this.#isLocalBegun;
-    return this.#head < this.#queue.length || this.#options.shards.some((shard) => shard.hasBacklog);
+    if (this.#localIndex !== 0) return !this.#isLocalBegun || this.#hasBacklog;
+    return this.#head < this.#queue.length || this.#hasBacklog;
   }
 
   /** Some committed entries have not reached the commit rings yet. */
@@ -241,7 +250,11 @@ export class Applier {
     const { origins, isOwn, ownApplied } = this.#options;
     const run = [first];
     let bytes = first.data.byteLength;
-    for (let next = this.#queue[this.#head]; next?.index === first.index + run.length; next = this.#queue[++this.#head]) {
+    for (
+      let next = this.#queue[this.#head];
+      next?.index === first.index + run.length;
+      next = this.#queue[++this.#head]
+    ) {
       if (bytes >= UNITS_BYTES || !hasUnits(next)) break;
       run.push(next);
       bytes += next.data.byteLength;
@@ -322,7 +335,7 @@ export class Applier {
 
   /** Only waits for the backlogs to drain. The acceptor waits for the shards itself, as it may have to run them. */
   #maybeBeginLocal(): void {
-    if (this.#options.shards.some((shard) => shard.hasBacklog)) return;
+    if (this.#hasBacklog) return;
     this.#isLocalBegun = true;
     this.#options.local(this.#local as MainWork);
   }
@@ -332,7 +345,7 @@ export class Applier {
     if (index !== this.#localIndex || !this.#isLocalBegun) return;
     this.#localIndex = 0;
     this.#local = undefined;
-    if (this.#rerouting === undefined) {
+    if (this.#rerouting === undefined && index !== this.index) {
       this.index = index;
       this.#options.applied(index);
       this.#options.between?.();

@@ -24,6 +24,8 @@ interface Job {
   readonly loaded?: Loaded;
   /** The cut's batches, once the main thread has sent them. */
   batches: readonly Uint8Array[] | undefined;
+  /** See `CutWanted.waits`. */
+  waits?: boolean;
   /** Set once the cut has been made. */
   meta: SnapshotMeta | undefined;
   /** No cut will be made. The main thread is notified when it asks for one. */
@@ -101,13 +103,13 @@ export class Jobs {
   }
 
   #cutFor(job: Job): void {
-    if (job.batches !== undefined && !job.isRefused) job.meta = this.#cut(job.number, job.batches);
+    if (job.batches !== undefined && !job.isRefused) job.meta = this.#cut(job.number, job.batches, job.waits);
   }
 
   /** Makes a cut after the last applied entry. Returns undefined if that is not possible now. */
-  #cut(number: number, batches: readonly Uint8Array[]): SnapshotMeta | undefined {
+  #cut(number: number, batches: readonly Uint8Array[], waits = false): SnapshotMeta | undefined {
     const { applier, origins, raft, post } = this.#parts;
-    if (this.genesis === undefined || !applier.cut(batches)) return undefined;
+    if (this.genesis === undefined || !applier.cut(batches, waits)) return undefined;
     const { index, timeMs, level } = applier;
     const meta = raft.snapshotMeta(index);
     const state = writeSharedState({ ...meta, timeMs, genesis: { ...this.genesis, level }, origins: origins.state });
@@ -125,11 +127,12 @@ export class Jobs {
     this.#parts.post({ type: 'cut-made', number, state: '' });
   }
 
-  cutWanted({ number, batches }: CutWanted): void {
+  cutWanted({ number, batches, waits = false }: CutWanted): void {
     const job = this.#job;
     if (number < 0) this.#cuts.push({ number, batches });
     if (job?.number !== number) return;
     job.batches = batches;
+    job.waits = waits;
     if (job.isRefused) this.#postRefusal(number);
   }
 

@@ -16,6 +16,7 @@ import { commandEntry } from "../wire/commands";
 import { frameVersion } from "./context";
 
 const PLACE_SHIFT: u64 = 16;
+const INDEX_SHIFT: u64 = 28;
 
 /** Fills in a batch's time and version. Returns true for a mark, which only sets them for the batches after it. */
 export function enterLogged(batch: usize): bool {
@@ -31,6 +32,15 @@ export function enterLogged(batch: usize): bool {
   store<f32>(batch, s.logAhead, BATCH_AHEAD);
   store<u64>(batch, s.logVersion | (<u64>load<u16>(batch, BATCH_PLACE) << PLACE_SHIFT), BATCH_VERSION);
   return false;
+}
+
+/** A mark for an entry that runs on lent shards. */
+export function setMark(index: f64, timeMs: f64, aheadMs: f32, databases: u8): void {
+  const s = state();
+  s.logMs = <i64>timeMs;
+  s.logAhead = aheadMs;
+  s.logVersion = <u64>index << INDEX_SHIFT;
+  s.logDatabases = databases;
 }
 
 @inline

@@ -4,8 +4,8 @@
  */
 import type { Session } from '../../atomic/session.js';
 import type { Reply } from '../../atomic/types.js';
-import type { Command } from '../../commands/table.js';
 import { SHORT_MAX } from '../../atomic/write-frame.js';
+import type { Command } from '../../commands/table.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import { isError, replyOf } from '../convert/from-resp.js';

@@ -1,20 +1,24 @@
 /** Connects the log to a server: starts the consensus thread, creates the log lane and applies the genesis. */
 
 import { join } from 'node:path';
+import type { UnitParts } from '../../acceptor/atomic/parts.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import { FUNCTION_CHANGE_HANDLERS } from '../../acceptor/commands/functions/change.js';
 import { compareAndSetChange } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
+import { SCRIPT_HANDLERS } from '../../acceptor/commands/scripts/script.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { FunctionParts } from '../../acceptor/functions/libraries.js';
 import type { Handler } from '../../acceptor/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { LoggedUnitParts } from '../../acceptor/logged-units/logged-units.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { Replication } from '../../acceptor/replicated/replication.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { ScriptParts } from '../../acceptor/scripts/scripts.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
@@ -35,6 +39,9 @@ import { misfitOf } from './data-fit.js';
 import { fsyncOf } from './stored-data.js';
 
 type Parts = FunctionParts &
+  LoggedUnitParts &
+  UnitParts &
+  ScriptParts &
   Environment &
   Lifecycle &
   RequestParts &
@@ -101,6 +108,7 @@ export class Durability {
       cut: (args) => logSnapshots.cut(args),
       // A spread would evaluate the lazy `args` and `words`.
       handler: (change) => localChange(Object.assign(change, { server })),
+      units: server.loggedUnits,
       genesis: (genesis) => {
         for (const { exports } of engines) exports.setHashKey(...genesis.hashKey);
       },
@@ -156,6 +164,7 @@ export class Durability {
   /** Disconnects the log from the server and its configuration. Requires `isQuiet` if the log was attached. */
   detach(): void {
     this.replication.detach();
+    this.#server.loggedUnits.reset();
     this.#logSnapshots.close();
     for (const end of this.#unlisten) end();
   }
@@ -212,7 +221,7 @@ export class Durability {
 const localChange: Handler<Parts> = (context) =>
   context.command.name === '_compare-and-set'
     ? compareAndSetChange(context)
-    : (FUNCTION_CHANGE_HANDLERS[context.command.name] ?? spread)(context);
+    : (FUNCTION_CHANGE_HANDLERS[context.command.name] ?? SCRIPT_HANDLERS[context.command.name] ?? spread)(context);
 
 function settingsOf(
   config: Config,

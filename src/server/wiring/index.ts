@@ -22,6 +22,7 @@ import { Libraries } from '../../acceptor/functions/libraries.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import { LoggedUnits } from '../../acceptor/logged-units/logged-units.js';
 import { MemcachedCommands } from '../../acceptor/memcached/commands.js';
 import type { LogControl } from '../../acceptor/persistence.js';
 import type { Replication } from '../../acceptor/replicated/replication.js';
@@ -119,6 +120,10 @@ export function wire(options: WiringOptions): Wiring {
   const libraries = new Libraries();
   const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
+  const scripts: Scripts = new Scripts(
+    { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, replication },
+    { ask: (...question) => answers.ask(...question), findFunction: (name) => libraries.find(name) },
+  );
   const parts: ServerParts = {
     ...core,
     ...clientParts,
@@ -130,10 +135,8 @@ export function wire(options: WiringOptions): Wiring {
     replication,
     cluster,
     redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
-    scripts: new Scripts(
-      { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, replication },
-      { ask: (...question) => answers.ask(...question), findFunction: (name) => libraries.find(name) },
-    ),
+    scripts,
+    loggedUnits: new LoggedUnits({ ...core, ...unitParts, ...statsParts, scripts, watches, replication }),
     tls: new Tls(environment),
     libraries,
     saves: snapshots.saves,

@@ -20,7 +20,15 @@ const { cluster, open } = useCluster(3, { shards: 2, 'cluster-write-timeout': 15
 async function under(prefix: string, trouble: (cluster: Cluster) => Promise<void>): Promise<void> {
   const whole = cluster();
   const queues = await Queues.create(await whole.leader(), prefix);
-  const workload = new Workload(whole, { seed: SEED, prefix, clients: 6, keys: 2, pauseMs: 20, queues });
+  const workload = new Workload(whole, {
+    seed: SEED,
+    prefix,
+    clients: 6,
+    keys: 2,
+    pauseMs: 20,
+    queues,
+    hasGroups: true,
+  });
   await sleep(A_WHILE_MS);
   await trouble(whole);
   await whole.heal();

@@ -15,7 +15,8 @@ export const THREAD_DIED = rolledBack('was stopped because its thread failed');
 
 const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
   write: WANTS_WRITE,
-  steps: rolledBack('exceeded the limit on steps'),
+  steps: rolledBack('exceeded script-max-steps'),
+  stored: rolledBack('exceeded script-max-stored'),
   memory: rolledBack('exceeded script-max-memory'),
   debug: rolledBack('was stopped by the debugger'),
   stack: rolledBack('ended in a stack overflow'),

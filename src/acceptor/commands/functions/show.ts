@@ -10,12 +10,13 @@ import type { LongScript } from '../../atomic/scripts/long-scripts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { FunctionParts } from '../../functions/libraries.js';
 import { writePayload } from '../../functions/payload.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../../handler.js';
+import { type Answer, type CommandContext, type Handlers, Pieces } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { inSlices } from '../in-slices.js';
 import { LongArray } from '../long-reply.js';
+import { upToDate } from '../up-to-date.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts & FunctionParts & UnitParts;
 
@@ -25,18 +26,6 @@ function mapOf(fields: Readonly<Record<string, Value>>): Value {
 
 function bytesOf(text: string): Buffer {
   return Buffer.from(text, 'latin1');
-}
-
-/** With a log, waits until this node has all acknowledged changes. */
-function upToDate(handler: Handler<Parts>): Handler<Parts> {
-  return (context) => {
-    const log = context.isLogged ? undefined : context.server.replication();
-    if (log === undefined) return handler(context);
-    return log.confirmed().then(
-      () => handler(context),
-      (error: Error) => new Failure(error.message),
-    );
-  };
 }
 
 function* list(context: CommandContext<Parts>): Steps<Answer> {

@@ -10,6 +10,7 @@ import type { FunctionParts } from '../../functions/libraries.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Lifecycle } from '../../lifecycle.js';
+import type { LoggedUnitParts } from '../../logged-units/logged-units.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
@@ -52,6 +53,7 @@ export type InfoParts = Environment &
   BlockingParts &
   ClusterParts &
   ScriptParts &
+  LoggedUnitParts &
   TlsParts &
   UnitParts &
   PersistenceParts;

@@ -35,11 +35,19 @@ function evaluate(context: CommandContext<Parts>): Answer | Promise<Answer> {
   return words instanceof Promise ? words.then((decoded) => start(context, decoded)) : start(context, words);
 }
 
-function start(context: CommandContext<Parts>, words: readonly string[]): Answer | Promise<Answer> {
+function start(context: CommandContext<Parts>, words: readonly string[], isCurrent = false): Answer | Promise<Answer> {
   const { server, client, command } = context;
   if (client.connection.closed) return NO_REPLY;
   const run = server.scripts.prepare(client, command, words);
-  if (run instanceof Failure) return run;
+  if (run instanceof Failure) {
+    // Another node may have acknowledged the loading of this script or function.
+    const log = isCurrent ? undefined : server.replication();
+    if (log === undefined) return run;
+    return log.confirmed().then(
+      () => start(context, words, true),
+      (error: Error) => new Failure(error.message),
+    );
+  }
   if (server.pause.mode === undefined || (run.flags & NO_WRITES) !== 0) return submit(context, run);
   const since = performance.now();
   return server.pause.waitForEnd(client).then((isOver) => {

@@ -1,9 +1,12 @@
 /** SCRIPT LOAD, EXISTS and FLUSH. */
+
+import { UNITS_LEVEL } from '../../../commands/levels.js';
 import { Failure, OK } from '../../../message/value.js';
 import { COMPILE_ONLY, NO_WRITES } from '../../../script/flags.js';
 import type { Code, ScriptResult } from '../../../script/run.js';
 import { textOf } from '../../acl/latin1.js';
 import type { UnitParts } from '../../atomic/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
@@ -12,9 +15,10 @@ import { scriptOf } from '../../scripts/cache.js';
 import type { ScriptParts } from '../../scripts/scripts.js';
 import { inSlices } from '../in-slices.js';
 import { arrayOf } from '../long-reply.js';
+import { upToDate } from '../up-to-date.js';
 import { byteString } from './eval.js';
 
-type Parts = RequestParts & SchedulingParts & ScriptParts & UnitParts;
+type Parts = RequestParts & SchedulingParts & ScriptParts & UnitParts & ClusterParts;
 
 /** Longer sources are compiled on a script thread. */
 const COMPILED_HERE_MAX = 64 * 1024;
@@ -33,29 +37,41 @@ async function check({ server, client }: CommandContext<Parts>, code: Code): Pro
   return failure && new Failure(textOf(failure.text));
 }
 
+/** Makes a change of the cache, or proposes the command so that every node makes it. */
+function commit(context: CommandContext<Parts>, change: () => Answer): Answer | Promise<Answer> {
+  const { server, isLogged } = context;
+  const log = isLogged || server.gate.level < UNITS_LEVEL ? undefined : server.replication();
+  return log === undefined ? change() : log.change(context);
+}
+
 async function load(context: CommandContext<Parts>): Promise<Answer> {
   const script = scriptOf(byteString(context.args[0] as Uint8Array));
   if (script instanceof Failure) return script;
-  const failure = await check(context, script.code);
+  const failure = context.isLogged ? undefined : await check(context, script.code);
   if (failure !== undefined) return failure;
-  context.server.scripts.cache.keep(script);
-  return script.code.sha;
+  return commit(context, () => {
+    context.server.scripts.cache.keep(script);
+    return script.code.sha;
+  });
 }
 
 function exists(context: CommandContext<Parts>): Steps<Answer> {
   return arrayOf(context, context.words, (sha) => (context.server.scripts.cache.find(sha) === undefined ? 0 : 1));
 }
 
-function flush({ server, words }: CommandContext<Parts>): Answer {
+function flush(context: CommandContext<Parts>): Answer | Promise<Answer> {
+  const { server, words } = context;
   if (words.length > 1 || !/^a?sync$/i.test(words[0] ?? 'sync')) {
     return new Failure('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
   }
-  server.scripts.cache.clear();
-  return OK;
+  return commit(context, () => {
+    server.scripts.cache.clear();
+    return OK;
+  });
 }
 
 export const SCRIPT_HANDLERS: Handlers<Parts> = {
   'script|load': load,
-  'script|exists': inSlices(exists),
+  'script|exists': upToDate(inSlices(exists)),
   'script|flush': flush,
 };

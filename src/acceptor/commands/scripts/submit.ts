@@ -1,9 +1,13 @@
-/** Where every run of a client's EVAL or FCALL starts. Next: ../../atomic/ladder.ts. */
+/** Where every run of a client's EVAL or FCALL starts. Next: ../../atomic/ladder.ts or ../../logged-units. */
+
 import type { UnitParts } from '../../atomic/parts.js';
 import type { ScriptRequest } from '../../atomic/script-task.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { LoggedUnitParts } from '../../logged-units/logged-units.js';
 
-export type SubmitParts = UnitParts;
+export type SubmitParts = UnitParts & LoggedUnitParts & ClusterParts;
 
 export function submitScript(server: SubmitParts, request: ScriptRequest): void {
-  server.ladder.submit(request);
+  if (server.replication() === undefined) server.ladder.submit(request);
+  else server.loggedUnits.requests.script(request);
 }

@@ -5,6 +5,7 @@ import { Failure, OK } from '../../../message/value.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } from '../../handler.js';
 import { NO_MEMORY } from '../../internal/internal-requests.js';
+import { runWork, settled, type Work } from '../../scheduling/work.js';
 import { encodeAnswer } from '../measure.js';
 import { gateRefusal } from './conditions.js';
 import { logMixed } from './logged.js';
@@ -13,7 +14,6 @@ import type { TransactionParts } from './parts.js';
 import { mayWrite } from './queued-command.js';
 import { beginQueue, discardTransaction, endWatching, execAbort } from './state.js';
 import { readBarrier, watch } from './watch.js';
-import { runWork, settled, type Work } from './work.js';
 
 type Context = CommandContext<TransactionParts>;
 

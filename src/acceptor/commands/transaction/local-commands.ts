@@ -8,11 +8,11 @@ import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../.
 import type { InternalRequests } from '../../internal/internal-requests.js';
 import { InternalResult } from '../../internal/internal-result.js';
 import { RespSubscriber } from '../../pubsub/resp-subscriber.js';
+import { settled, type Work } from '../../scheduling/work.js';
 import { failureOf, measure } from '../measure.js';
 import { RequestContext } from '../request-context.js';
 import type { TransactionParts } from './parts.js';
 import type { QueuedCommand } from './queued-command.js';
-import { settled, type Work } from './work.js';
 
 /** `session` is given while the transaction has the shards. */
 export function* runLocal<Parts extends TransactionParts>(

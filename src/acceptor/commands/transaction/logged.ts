@@ -9,17 +9,16 @@ import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../../en
 import { frameSize, isWhole, writeFrame } from '../../../message/frames.js';
 import { Failure } from '../../../message/value.js';
 import { Pieces } from '../../handler.js';
+import type { TransactionOutcome, TransactionPart } from '../../logged-units/transaction.js';
 import { copyArguments } from '../../replicated/frame-copy.js';
-import type { Replication } from '../../replicated/replication.js';
-import type { TransactionOutcome, TransactionPart } from '../../replicated/transaction.js';
 import type { Steps } from '../../scheduling/slices.js';
+import { settled, type Work } from '../../scheduling/work.js';
 import type { AcceptorReply } from '../../turn/acceptor-requests.js';
 import { readInteger } from '../arguments.js';
 import type { MixedTransaction } from './mixed.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, prepareScript, type QueuedCommand } from './queued-command.js';
 import type { Transaction } from './transaction.js';
-import { settled, type Work } from './work.js';
 
 /** A longer segment is one large request. */
 const COPIED_AT_ONCE = 32 * 1024;
@@ -50,7 +49,7 @@ export function* logMixed<Parts extends TransactionParts>(transaction: MixedTran
 }
 
 function propose({ server, client, watcher }: Transaction, parts: TransactionPart[]): Promise<TransactionOutcome> {
-  return (server.replication() as Replication).transact({ client, parts, watcher });
+  return server.loggedUnits.requests.transact({ client, parts, watcher });
 }
 
 /** Returns the parts' replies, if they have run. The log's error is no EXECABORT: the outcome may be unknown. */

@@ -12,6 +12,7 @@ import type { Loan } from '../../atomic/loan.js';
 import type { ScriptTask } from '../../atomic/script-task.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import { type Answer, type CommandContext, type Handlers, Pieces } from '../../handler.js';
+import { outcomeOf, settled, type Work } from '../../scheduling/work.js';
 import type { AcceptorReply } from '../../turn/acceptor-requests.js';
 import { encodeAnswer, wordsOfFrame } from '../measure.js';
 import { rememberKeys } from '../multi-shard/remember-keys.js';
@@ -22,7 +23,6 @@ import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, mustFollow, prepareScript, type QueuedCommand } from './queued-command.js';
 import { Transaction } from './transaction.js';
-import { outcomeOf, settled, type Work } from './work.js';
 
 export class MixedTransaction<Parts extends TransactionParts> extends Transaction<Parts> {
   readonly #handlers: Handlers<Parts>;

@@ -1,9 +1,11 @@
 /** The parts that transactions use. */
+
 import type { UnitParts } from '../../atomic/parts.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { LoggedUnitParts } from '../../logged-units/logged-units.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { ScriptParts } from '../../scripts/scripts.js';
@@ -21,4 +23,5 @@ export type TransactionParts = Environment &
   ClusterParts &
   UnitParts &
   ScriptParts &
+  LoggedUnitParts &
   WatchParts;

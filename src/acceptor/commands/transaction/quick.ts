@@ -10,6 +10,7 @@ import type { Loan } from '../../atomic/loan.js';
 import type { Client } from '../../clients/client.js';
 import type { Segment } from '../../connection/command-queue.js';
 import type { Connection } from '../../connection/connection.js';
+import type { Work } from '../../scheduling/work.js';
 import type { ReplySlot } from '../../turn/unit-replies.js';
 import { encodeAnswer } from '../measure.js';
 import { gateRefusal, isObserved, mayHaveLostRights } from './conditions.js';
@@ -17,7 +18,6 @@ import { logPlain } from './logged.js';
 import type { TransactionParts } from './parts.js';
 import { beginQueue } from './state.js';
 import { Transaction } from './transaction.js';
-import type { Work } from './work.js';
 
 const MULTI = commandByName('multi') as Command;
 const EXEC = commandByName('exec') as Command;

@@ -13,6 +13,7 @@ import { AGAIN, DONE, type Progress, type Unit } from '../../atomic/unit.js';
 import type { Client } from '../../clients/client.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import { OOM } from '../../scheduling/gate.js';
+import { runWork, type Work } from '../../scheduling/work.js';
 import { releaseReferences } from '../../shards/reference.js';
 import { ReplyBuilder } from '../../transaction/reply-builder.js';
 import { WATCHES_PER_STEP, type Watcher } from '../../transaction/watches.js';
@@ -21,7 +22,6 @@ import { wordsOfFrame } from '../measure.js';
 import { noteIfSlow } from '../timing.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort } from './state.js';
-import { runWork, type Work } from './work.js';
 
 export abstract class Transaction<Parts extends TransactionParts = TransactionParts> implements Unit {
   readonly server: Parts;

@@ -5,9 +5,9 @@ import type { Loan } from '../../atomic/loan.js';
 import { AGAIN, DONE, type Progress } from '../../atomic/unit.js';
 import type { Connection } from '../../connection/connection.js';
 import type { Answer, CommandContext } from '../../handler.js';
+import { outcomeOf, runWork, settled, type Work } from '../../scheduling/work.js';
 import { WATCHES_PER_STEP, Watcher } from '../../transaction/watches.js';
 import type { TransactionParts } from './parts.js';
-import { outcomeOf, runWork, settled, type Work } from './work.js';
 
 type Context = CommandContext<TransactionParts>;
 

@@ -60,7 +60,10 @@ export async function groupOperation(
       return returningValues({ op: 'swap', value }, () => runScript(session, SWAP, group, value));
     case 5: {
       const pairs = keysOf(group).flatMap((key) => [key, value]);
-      return { input: { op: 'set', value }, perform: async () => mapped(await session.resp('MSET', ...pairs), Boolean) };
+      return {
+        input: { op: 'set', value },
+        perform: async () => mapped(await session.resp('MSET', ...pairs), Boolean),
+      };
     }
     case 6:
       return afterRead(await readGroup(session, group), value, async (expected) =>

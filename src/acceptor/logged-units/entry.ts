@@ -1,5 +1,5 @@
 /**
- * The log entry (log-entry.ts, LOG_UNITS) for transactions and scripts. Its payload is a sequence of records, each a
+ * The log entry (message/log-entry.ts, LOG_UNITS) for transactions and scripts. Its payload is a sequence of records, each a
  * u32 tag and fields. Zeros pad it to a multiple of 8 bytes.
  *
  *   text      u32 length | bytes, padded to 4          texts     u32 count | text...
@@ -15,7 +15,10 @@
  *
  * A number lets the origin find the request to reply to.
  */
-import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from './log-entry.js';
+
+import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
+import { textAt } from '../../script/convert/text.js';
+import type { Steps } from '../scheduling/slices.js';
 
 export const BODY = 1;
 export const SETTINGS = 2;
@@ -67,33 +70,64 @@ export function boundOf(fields: readonly Field[]): number {
   return bytes;
 }
 
-/** Returns the entry's data, with a buffer of its own. `bound` is the sum of `boundOf`. The header is filled in later. */
-export function* writeUnits(records: readonly UnitRecord[], bound: number): Generator<void, Uint8Array, void> {
-  const data = Buffer.alloc(padded(ENTRY_HEADER + bound, 8));
-  data[ENTRY_KIND] = LOG_UNITS;
-  let at = ENTRY_HEADER;
-  let stepEnd = at + STEP_BYTES;
-  function* write(fields: readonly Field[]): Generator<void, void, void> {
-    for (const field of fields) {
-      at = data.writeUInt32LE(typeof field === 'number' ? field : field.length, at);
-      if (typeof field === 'number') continue;
-      if (typeof field !== 'string' && !(field instanceof Uint8Array)) {
-        yield* write(field);
-        continue;
-      }
-      if (typeof field !== 'string') at = padded(at, 8);
+class Cursor {
+  readonly data: Buffer;
+  at = ENTRY_HEADER;
+  #stepEnd = STEP_BYTES;
+
+  constructor(data: Buffer) {
+    this.data = data;
+  }
+
+  endsStep(): boolean {
+    if (this.at < this.#stepEnd) return false;
+    this.#stepEnd = this.at + STEP_BYTES;
+    return true;
+  }
+
+  /** Passes the content of a text or of bytes, and returns its offset. */
+  pass(length: number, isText: boolean): number {
+    const start = isText ? this.at : padded(this.at, 8);
+    this.at = start + padded(length, 4);
+    return start;
+  }
+
+  readNumber(): number {
+    this.at += 4;
+    return this.data.readUInt32LE(this.at - 4);
+  }
+
+  readString(isText: boolean): string | Uint8Array {
+    const length = this.readNumber();
+    const start = this.pass(length, isText);
+    return isText
+      ? textAt(this.data, start, length)
+      : new Uint8Array(this.data.buffer, this.data.byteOffset + start, length);
+  }
+}
+
+/** Returns the entry's data in a buffer of its own. `bound` is the sum of `boundOf`. The header is filled in later. */
+export function* writeUnits(records: readonly UnitRecord[], bound: number): Steps<Uint8Array> {
+  const cursor = new Cursor(Buffer.alloc(padded(ENTRY_HEADER + bound, 8)));
+  cursor.data[ENTRY_KIND] = LOG_UNITS;
+  for (const record of records) yield* writeFields(cursor, record);
+  return new Uint8Array(cursor.data.buffer, 0, padded(cursor.at, 8));
+}
+
+function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
+  for (const field of fields) {
+    cursor.at = cursor.data.writeUInt32LE(typeof field === 'number' ? field : field.length, cursor.at);
+    if (typeof field === 'string' || field instanceof Uint8Array) {
+      const start = cursor.pass(field.length, typeof field === 'string');
       for (let done = 0; done < field.length; done += PIECE_BYTES) {
         if (done !== 0) yield;
-        copyPiece(data, at, field, done);
+        copyPiece(cursor.data, start, field, done);
       }
-      at += padded(field.length, 4);
-      if (at < stepEnd) continue;
-      stepEnd = at + STEP_BYTES;
-      yield;
+    } else if (typeof field !== 'number') {
+      yield* writeFields(cursor, field);
     }
+    if (cursor.endsStep()) yield;
   }
-  for (const record of records) yield* write(record);
-  return new Uint8Array(data.buffer, 0, padded(at, 8));
 }
 
 function copyPiece(data: Buffer, at: number, field: string | Uint8Array, from: number): void {
@@ -103,45 +137,29 @@ function copyPiece(data: Buffer, at: number, field: string | Uint8Array, from: n
 }
 
 /** Frames are views of `entry`. */
-export function* readUnits(entry: Uint8Array): Generator<void, UnitRecord[], void> {
-  const data = Buffer.from(entry.buffer, entry.byteOffset, entry.length);
+export function* readUnits(entry: Uint8Array): Steps<UnitRecord[]> {
+  const cursor = new Cursor(Buffer.from(entry.buffer, entry.byteOffset, entry.length));
   const records: UnitRecord[] = [];
-  let at = ENTRY_HEADER;
-  let stepEnd = at + STEP_BYTES;
-  const number = (): number => {
-    at += 4;
-    return data.readUInt32LE(at - 4);
-  };
-  const string = (isText: boolean): string | Uint8Array => {
-    const length = number();
-    const start = isText ? at : padded(at, 8);
-    at = start + padded(length, 4);
-    return isText ? data.toString('latin1', start, start + length) : entry.subarray(start, start + length);
-  };
-  const endsStep = (): boolean => {
-    if (at < stepEnd) return false;
-    stepEnd = at + STEP_BYTES;
-    return true;
-  };
-  while (at < data.length) {
-    const tag = number();
+  while (cursor.at < entry.length) {
+    const tag = cursor.readNumber();
     const shape = SHAPES[tag];
     if (shape === undefined) throw new Error(`the log has a record of kind ${tag}, which this version does not know`);
     const fields: unknown[] = [tag];
     for (const kind of shape) {
-      if (kind !== 'l') {
-        fields.push(kind === 'n' ? number() : string(kind === 't'));
-        continue;
-      }
-      const texts: unknown[] = [];
-      for (let left = number(); left !== 0; left--) {
-        texts.push(string(true));
-        if (endsStep()) yield;
-      }
-      fields.push(texts);
+      if (kind === 'n') fields.push(cursor.readNumber());
+      else fields.push(kind === 'l' ? yield* readTexts(cursor) : cursor.readString(kind === 't'));
     }
     if (tag !== 0) records.push(fields as unknown as UnitRecord);
-    if (endsStep()) yield;
+    if (cursor.endsStep()) yield;
   }
   return records;
+}
+
+function* readTexts(cursor: Cursor): Steps<unknown[]> {
+  const texts: unknown[] = [];
+  for (let left = cursor.readNumber(); left !== 0; left--) {
+    texts.push(cursor.readString(true));
+    if (cursor.endsStep()) yield;
+  }
+  return texts;
 }

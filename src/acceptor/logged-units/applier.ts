@@ -1,0 +1,169 @@
+/** Turns committed entries (entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
+import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
+import { Failure } from '../../message/value.js';
+import { NO_WRITES } from '../../script/flags.js';
+import type { ScriptHost } from '../../script/run.js';
+import type { ScriptTask } from '../atomic/script-task.js';
+import { SHUT_DOWN } from '../atomic/scripts/limits.js';
+import { AGAIN, type Logged } from '../atomic/unit.js';
+import type { Steps } from '../scheduling/slices.js';
+import type { Program } from '../scripts/scripts.js';
+import { releaseReferences } from '../shards/reference.js';
+import type { Bodies } from './bodies.js';
+import { answersAt, type CommittedPart, runParts, submitWork } from './committed-unit.js';
+import { BODY, FRAMES, FUNCTION, GUARD, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
+import type { Guard, Guards } from './guards.js';
+import type { Proposer } from './proposer.js';
+import type { Awaited, Outcome, PartResult, Parts, Settings } from './types.js';
+
+const NO_FUNCTION = new Failure('ERR Function not found');
+const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
+
+export class UnitApplier {
+  readonly #server: Parts;
+  readonly #bodies: Bodies;
+  readonly #guards: Guards;
+  readonly #proposer: Proposer;
+  /** Unfinished units, plus 1 while entries are being read. */
+  #unfinished = 0;
+  #onFinished: (() => void) | undefined;
+  /** The last SETTINGS record. Scripts of one user then share its parsed rules. */
+  #json = '';
+  #settings!: Settings;
+
+  constructor(server: Parts, bodies: Bodies, guards: Guards, proposer: Proposer) {
+    this.#server = server;
+    this.#bodies = bodies;
+    this.#guards = guards;
+    this.#proposer = proposer;
+  }
+
+  get isIdle(): boolean {
+    return this.#unfinished === 0;
+  }
+
+  /** The shards must have run all earlier entries. */
+  *apply({ entries, data }: UnitsNext, onFinished: () => void): Steps<void> {
+    this.#onFinished = onFinished;
+    this.#unfinished++;
+    for (const entry of entries) yield* this.#applyEntry(entry, data.subarray(entry.start, entry.end));
+    if (--this.#unfinished === 0) this.#onFinished?.();
+  }
+
+  *#applyEntry(entry: UnitsEntry, data: Uint8Array): Steps<void> {
+    const logged: Logged = { timeMs: Math.floor(entry.timeMs), sequence: 0, mark: entry };
+    const ask = answersAt(entry);
+    const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
+    let parts: CommittedPart[] = [];
+    this.#bodies.age();
+    for (const record of yield* readUnits(data)) {
+      switch (record[0]) {
+        case BODY:
+          this.#bodies.add({ sha: record[1], source: record[2] });
+          break;
+        case SETTINGS:
+          if (record[1] !== this.#json) this.#settings = JSON.parse(Buffer.from(record[1], 'latin1').toString());
+          this.#json = record[1];
+          break;
+        case FRAMES:
+          parts.push({ database: record[1], protocol: record[2], frames: record[3] });
+          break;
+        case UNIT:
+          this.#submitUnit(parts, record[2], logged, awaited(record[1]));
+          parts = [];
+          break;
+        case GUARD: {
+          const [, number, id, deadline, keys] = record;
+          this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
+          break;
+        }
+        default:
+          parts.push(this.#taskOf(record, logged, ask));
+      }
+      yield;
+    }
+  }
+
+  #taskOf(record: ScriptRecord, logged: Logged, ask: ScriptHost['ask']): ScriptTask | Failure {
+    const [, database, protocol, , seed, , keys, args] = record;
+    const program = this.#programOf(record);
+    if (program instanceof Failure) return program;
+    const { code, functionName, flags } = program;
+    const { user, conditions, limits } = this.#settings;
+    const run = {
+      code,
+      functionName,
+      flags,
+      keys,
+      args,
+      database,
+      protocol,
+      user,
+      conditions,
+      seed,
+      isMonitored: false,
+    };
+    return { client: undefined, run, logged, limits, ask };
+  }
+
+  #programOf([tag, , , flags, , name]: ScriptRecord): Program | Failure {
+    const { scripts } = this.#server;
+    if (tag === FUNCTION) {
+      // Its library may have been replaced since the call was proposed.
+      const found = scripts.findFunction(name);
+      return found === undefined ? NO_FUNCTION : { ...found, flags: found.flags | (flags & NO_WRITES) };
+    }
+    const code = this.#bodies.find(name);
+    if (code === undefined) return NO_BODY;
+    // EVALSHA then works on every node, and after a restart.
+    if (scripts.cache.find(name) === undefined) scripts.cache.remember(code.source);
+    return { code, flags };
+  }
+
+  #submitUnit(parts: CommittedPart[], guard: string, logged: Logged, awaited: Awaited | undefined): void {
+    const server = this.#server;
+    const client = awaited?.client.connection.closed === false ? awaited.client : undefined;
+    const done = this.#begin(awaited);
+    const all = awaited?.isMonitored === true ? parts.map(monitored) : parts;
+    const [only] = all;
+    if (only !== undefined && 'run' in only && all.length === 1 && guard === '') {
+      const { run, limits, ask } = only;
+      server.ladder.submit({
+        client,
+        run,
+        logged,
+        limits,
+        ask,
+        done: (result, micros) => done([result as PartResult], micros),
+      });
+    } else {
+      submitWork(server, { client, logged }, (loan) => runParts(server, loan, all, this.#guards, guard), done);
+    }
+  }
+
+  #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {
+    const guards = this.#guards;
+    function* open(): Steps<Outcome | typeof AGAIN> {
+      if (!(yield* guards.open(guard, logged.timeMs))) return AGAIN;
+      return awaited?.watcher && (yield* guards.isUnchanged(awaited.watcher, logged.timeMs)) ? [] : null;
+    }
+    submitWork(this.#server, { logged }, open, this.#begin(awaited));
+  }
+
+  /** Returns the function that ends the unit. */
+  #begin(awaited: Awaited | undefined): (outcome: Outcome, micros: number) => void {
+    this.#unfinished++;
+    return (outcome, micros) => {
+      const results = outcome instanceof Failure ? [] : (outcome ?? []);
+      // This node is stopping, and lacks the unit's writes. Its log must not advance, or a snapshot would lose them.
+      if (outcome instanceof Failure || results.includes(SHUT_DOWN)) this.#onFinished = undefined;
+      if (awaited !== undefined) awaited.settle(outcome, micros);
+      else for (const result of results) if (Array.isArray(result)) releaseReferences(result);
+      if (--this.#unfinished === 0) this.#onFinished?.();
+    };
+  }
+}
+
+function monitored(part: CommittedPart): CommittedPart {
+  return 'run' in part ? { ...part, run: { ...part.run, isMonitored: true } } : part;
+}

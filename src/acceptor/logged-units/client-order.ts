@@ -1,0 +1,69 @@
+/**
+ * Keeps the pipelined units of a client in order. Units that go straight to the log follow each other without waiting.
+ * One that reads here starts when the earlier ones are answered, and holds back the later ones.
+ */
+import { Fifo } from '../../base/fifo.js';
+import type { Client } from '../clients/client.js';
+
+export interface Ordered {
+  /** Asked when it is next: a script may have turned out to write while this one waited. */
+  isDirect(): boolean;
+  /** Must call `pipeline.pass()` once the unit is proposed or answered, and then `pipeline.end()` once it is answered. */
+  start(pipeline: Pipeline, isDirect: boolean): void;
+}
+
+export class Pipeline {
+  readonly #waiting = new Fifo<Ordered>();
+  readonly #onEmpty: () => void;
+  #unanswered = 0;
+  #isTaken = false;
+  #isAdvancing = false;
+
+  constructor(onEmpty: () => void) {
+    this.#onEmpty = onEmpty;
+  }
+
+  add(unit: Ordered): void {
+    this.#waiting.push(unit);
+    this.#advance();
+  }
+
+  pass(): void {
+    this.#isTaken = false;
+    this.#advance();
+  }
+
+  end(): void {
+    this.#unanswered--;
+    this.#advance();
+  }
+
+  #advance(): void {
+    if (this.#isAdvancing) return;
+    this.#isAdvancing = true;
+    for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
+      const isDirect = next.isDirect();
+      if (!isDirect && this.#unanswered !== 0) break;
+      this.#waiting.shift();
+      this.#isTaken = true;
+      this.#unanswered++;
+      next.start(this, isDirect);
+    }
+    this.#isAdvancing = false;
+    if (this.#unanswered === 0 && !this.#isTaken) this.#onEmpty();
+  }
+}
+
+export class ClientOrder {
+  readonly #pipelines = new Map<Client, Pipeline>();
+
+  get isIdle(): boolean {
+    return this.#pipelines.size === 0;
+  }
+
+  add(client: Client, unit: Ordered): void {
+    const pipeline = this.#pipelines.get(client) ?? new Pipeline(() => this.#pipelines.delete(client));
+    this.#pipelines.set(client, pipeline);
+    pipeline.add(unit);
+  }
+}

@@ -1,0 +1,117 @@
+/** Runs a committed transaction or script on all shards. Nothing of this node may influence what it does to the data. */
+import { ShardSet } from '../../base/shard-set.js';
+import { notDeterministic } from '../../commands/deterministic.js';
+import type { Mark } from '../../message/commit.js';
+import { Failure } from '../../message/value.js';
+import type { ScriptHost } from '../../script/run.js';
+import type { Loan } from '../atomic/loan.js';
+import type { ScriptTask } from '../atomic/script-task.js';
+import { AGAIN, DONE, type Logged, type Progress } from '../atomic/unit.js';
+import type { Client } from '../clients/client.js';
+import type { Steps } from '../scheduling/slices.js';
+import { runWork, settled, type Work } from '../scheduling/work.js';
+import { ReplyBuilder } from '../transaction/reply-builder.js';
+import type { AcceptorReply } from '../turn/acceptor-requests.js';
+import type { Guards } from './guards.js';
+import type { FramesPart } from './transaction.js';
+import type { Outcome, PartResult, Parts } from './types.js';
+
+/** A Failure stands for a script that cannot be found. */
+export type CommittedPart = FramesPart | ScriptTask | Failure;
+
+/** Runs `work` with all shards lent, after the earlier units of the log. It is repeated while it returns AGAIN. */
+export function submitWork(
+  { units, ports }: Parts,
+  { client, logged }: { readonly client?: Client | undefined; readonly logged: Logged },
+  work: (loan: Loan) => Work<Outcome | typeof AGAIN>,
+  done: (outcome: Outcome, micros: number) => void,
+): void {
+  let outcome: Outcome = null;
+  function* run(loan: Loan): Work<Progress> {
+    const result = yield* work(loan);
+    if (result === AGAIN) return AGAIN;
+    outcome = result;
+    return DONE;
+  }
+  units.submit({
+    client,
+    logged,
+    shards: new ShardSet().fill(ports.length),
+    run: (loan) => runWork(run(loan)),
+    end: (error, micros) => done(error === undefined ? outcome : new Failure(error), micros),
+  });
+}
+
+export function* runParts(
+  server: Parts,
+  loan: Loan,
+  parts: readonly CommittedPart[],
+  guards: Guards,
+  guard: string,
+): Work<Outcome | typeof AGAIN> {
+  if (!(yield* avoidsHolds(server, loan, parts))) return AGAIN;
+  if (guard !== '') {
+    const isIntact = yield* guards.isIntact(guard, loan.session.nowMs);
+    guards.close(guard);
+    if (!isIntact) return null;
+  }
+  const results: PartResult[] = [];
+  for (const part of parts) {
+    if (results.length !== 0) yield;
+    if (part instanceof Failure) results.push(part);
+    else if ('frames' in part) results.push(yield* runFrames(server, loan, part));
+    else results.push((yield* settled(server.ladder.runInside(loan, part))) as PartResult);
+  }
+  return results;
+}
+
+function viewsOf({ frames }: FramesPart): { bytes: Uint8Array; view: DataView } {
+  return { bytes: frames, view: new DataView(frames.buffer, frames.byteOffset, frames.length) };
+}
+
+/** This node's long reads may still need their keys unchanged. */
+function* avoidsHolds({ ports }: Parts, { session }: Loan, parts: readonly CommittedPart[]): Steps<boolean> {
+  for (const { shard, engine } of ports) {
+    if (engine.exports.hasHolds() === 0) continue;
+    for (const part of parts) {
+      if (!('frames' in part) || !session.mayRun(shard, viewsOf(part), 0, part.frames.length)) return false;
+      yield;
+    }
+  }
+  return true;
+}
+
+function* runFrames({ ports }: Parts, { session }: Loan, part: FramesPart): Steps<AcceptorReply> {
+  const reply = new ReplyBuilder(ports);
+  const source = viewsOf(part);
+  const end = part.frames.length;
+  session.database = part.database;
+  session.protocol = part.protocol;
+  for (let at = 0; at < end; ) {
+    at = session.runFrames(source, at, end, reply);
+    if (at < end) yield;
+  }
+  return reply.take();
+}
+
+/** Answers the acceptor commands of an entry's scripts. */
+export function answersAt({ timeMs, aheadMs }: Mark): ScriptHost['ask'] {
+  return (command) => {
+    switch (command.name) {
+      case 'time': {
+        // Rounded like the engine's times, so that PEXPIREAT agrees with it.
+        const ms = Math.floor(timeMs) - Math.trunc(aheadMs);
+        const texts = [Math.floor(ms / 1000), (ms % 1000) * 1000].map(String);
+        return `*2\r\n${texts.map((text) => `$${text.length}\r\n${text}\r\n`).join('')}`;
+      }
+      case 'publish':
+      case 'spublish':
+      case 'wait':
+        return ':0\r\n';
+      case 'waitaof':
+        return '*2\r\n:0\r\n:0\r\n';
+      default:
+        return notDeterministic(command);
+    }
+  };
+}

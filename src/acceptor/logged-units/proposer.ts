@@ -1,0 +1,165 @@
+/** Collects the units of a turn in one entry (entry.ts), and remembers who waits for them. Next: applier.ts. */
+import { Fifo } from '../../base/fifo.js';
+import { Failure } from '../../message/value.js';
+import type { ScriptRun } from '../../script/run.js';
+import type { Replication } from '../replicated/replication.js';
+import type { Steps } from '../scheduling/slices.js';
+import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
+import {
+  BODY,
+  boundOf,
+  FRAMES,
+  FUNCTION,
+  GUARD,
+  readUnits,
+  SCRIPT,
+  SETTINGS,
+  UNIT,
+  type UnitRecord,
+  writeUnits,
+} from './entry.js';
+import type { Guard } from './guards.js';
+import type { TransactionPart } from './transaction.js';
+import type { Awaited, Parts, Settings } from './types.js';
+
+/** An entry takes no further unit beyond this size. */
+const ENTRY_BYTES = 128 * 1024;
+/** Peers refuse messages of over 1 GiB. */
+const UNIT_BYTES_MAX = 768 * 1024 ** 2;
+const TOO_LARGE = new Failure('ERR the transaction or script is too large for the log: the limit is 768 MiB');
+
+/** An entry that is not encoded yet. */
+class Draft {
+  readonly records: UnitRecord[] = [];
+  readonly bodies = new Set<string>();
+  /** The run of the last SETTINGS record. */
+  lastRun: ScriptRun | undefined;
+  bytes = 0;
+  bodyWeight = 0;
+
+  add(record: UnitRecord): void {
+    this.records.push(record);
+    this.bytes += boundOf(record);
+  }
+}
+
+export class Proposer {
+  readonly #server: Parts;
+  readonly #bodies: Bodies;
+  readonly #awaited = new Map<number, { awaited: Awaited; bytes: number; bodyWeight: number }>();
+  readonly #drafts = new Fifo<Draft>();
+  /** The last of `#drafts`, while it takes more units. */
+  #draft: Draft | undefined;
+  #number = 0;
+  #bodyWeight = 0;
+
+  constructor(server: Parts, bodies: Bodies) {
+    this.#server = server;
+    this.#bodies = bodies;
+  }
+
+  get isIdle(): boolean {
+    return this.#awaited.size === 0;
+  }
+
+  get #log(): Replication {
+    return this.#server.replication() as Replication;
+  }
+
+  unit(parts: readonly TransactionPart[], guard: string, awaited: Awaited): void {
+    if (parts.reduce((sum, part) => sum + bytesOf(part), 0) > UNIT_BYTES_MAX) {
+      awaited.settle(TOO_LARGE, 0);
+      return;
+    }
+    this.#add(awaited, (draft, number) => {
+      for (const part of parts) {
+        if ('run' in part) this.#addScript(draft, part.run);
+        else draft.add([FRAMES, part.database, part.protocol, part.frames]);
+      }
+      draft.add([UNIT, number, guard]);
+    });
+  }
+
+  guard({ id, deadline, keys }: Omit<Guard, 'since'>, awaited: Awaited): void {
+    this.#add(awaited, (draft, number) => draft.add([GUARD, number, id, String(deadline), keys]));
+  }
+
+  /** The caller must settle it. */
+  take(number: number): Awaited | undefined {
+    const found = this.#awaited.get(number);
+    if (found === undefined) return undefined;
+    this.#awaited.delete(number);
+    this.#log.lane.unanswered -= found.bytes;
+    this.#bodyWeight -= found.bodyWeight;
+    return found.awaited;
+  }
+
+  /** Fails the units of an entry that was rejected or whose outcome is unknown. */
+  *refuse(data: Uint8Array, error: string): Steps<void> {
+    for (const record of yield* readUnits(data)) {
+      if (record[0] === UNIT || record[0] === GUARD) this.take(record[1])?.settle(new Failure(error), 0);
+      yield;
+    }
+  }
+
+  #add(awaited: Awaited, write: (draft: Draft, number: number) => void): void {
+    if (this.#draft === undefined || this.#draft.bytes >= ENTRY_BYTES) {
+      if (this.#drafts.size === 0) setImmediate(() => this.#server.slices.run(this.#send()));
+      this.#draft = new Draft();
+      this.#drafts.push(this.#draft);
+    }
+    const draft = this.#draft;
+    const { bytes, bodyWeight } = draft;
+    this.#number = (this.#number + 1) >>> 0;
+    write(draft, this.#number);
+    this.#awaited.set(this.#number, { awaited, bytes: draft.bytes - bytes, bodyWeight: draft.bodyWeight - bodyWeight });
+    this.#log.lane.unanswered += draft.bytes - bytes;
+  }
+
+  #addScript(draft: Draft, run: ScriptRun): void {
+    const { code, functionName, database, protocol, flags, seed, keys, args } = run;
+    const isKnown = draft.bodies.has(code.sha) || (this.#bodies.isYoung(code.sha) && this.#bodyWeight < IN_FLIGHT_MAX);
+    if (functionName === undefined && !isKnown) {
+      draft.add([BODY, code.sha, code.source]);
+      draft.bodies.add(code.sha);
+      // A source that is young already does not bring the end of its generation closer.
+      const weight = this.#bodies.isYoung(code.sha) ? 0 : weightOf(code);
+      draft.bodyWeight += weight;
+      this.#bodyWeight += weight;
+    }
+    if (draft.lastRun === undefined || !haveSameSettings(draft.lastRun, run)) {
+      draft.add([SETTINGS, Buffer.from(JSON.stringify(this.#settingsOf(run))).toString('latin1')]);
+      draft.lastRun = run;
+    }
+    const tag = functionName === undefined ? SCRIPT : FUNCTION;
+    draft.add([tag, database, protocol, flags, seed, functionName ?? code.sha, keys, args]);
+  }
+
+  #settingsOf({ user, conditions }: ScriptRun): Settings {
+    const { current } = this.#server.config;
+    const limits = { steps: current.scriptMaxSteps, bytes: current.scriptMaxMemory };
+    return { user, conditions: { ...conditions, hasLog: true, storeLimit: current.scriptMaxStored }, limits };
+  }
+
+  *#send(): Steps<void> {
+    const { lane, evictor } = this.#log;
+    for (let draft = this.#drafts.first; draft !== undefined; draft = this.#drafts.first) {
+      if (draft === this.#draft) this.#draft = undefined;
+      lane.proposals.sendEntry(yield* writeUnits(draft.records, draft.bytes));
+      lane.proposals.publish();
+      lane.entries++;
+      evictor.check();
+      this.#drafts.shift();
+    }
+  }
+}
+
+function bytesOf(part: TransactionPart): number {
+  return 'run' in part
+    ? part.run.code.source.length + boundOf(part.run.keys) + boundOf(part.run.args)
+    : part.frames.length;
+}
+
+function haveSameSettings({ user, conditions: a }: ScriptRun, { user: other, conditions: b }: ScriptRun): boolean {
+  return user === other && a.isFull === b.isFull && a.writeRefusal === b.writeRefusal && a.level === b.level;
+}
