@@ -2,7 +2,7 @@
 import { STRING_BYTES } from '../runtime/errors.js';
 import { allocate, step } from '../runtime/meter.js';
 
-/** `indexOf` cannot be interrupted, so it gets at most this many positions and this many bytes of the needle at once. */
+/** `indexOf` cannot be interrupted, so it gets at most this many positions and bytes of the needle at once. */
 const WINDOW = 4096;
 const PREFIX = 16;
 

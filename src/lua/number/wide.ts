@@ -1,5 +1,5 @@
 /**
- * Double-double arithmetic: about 106 bits, as the sum of two doubles. The elementary functions are built on it, because
+ * Double-double arithmetic: about 106 bits, as the sum of two doubles. The elementary functions build on it, because
  * those of `Math` differ between versions of V8 and replicas must agree on every bit. It uses only operations that
  * IEEE 754 defines exactly. Operands must stay below 2^996.
  */

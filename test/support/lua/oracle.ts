@@ -21,7 +21,8 @@ type Raw = Record<`_${Name}`, (...args: number[]) => number> & { HEAPU8: Uint8Ar
 const TYPES = ['nil', 'boolean', 'userdata', 'number', 'string', 'table', 'function', 'userdata', 'thread'];
 const ALL_RESULTS = -1;
 
-const c: Raw = (await createRequire(import.meta.url)('wasmoon-lua5.1').LuaApi.initialize()).module;
+const require = createRequire(import.meta.url);
+const c: Raw = (await require('wasmoon-lua5.1').LuaApi.initialize()).module;
 const lengthSlot = c._malloc(4);
 
 /** Compiles and runs a chunk in a new state with the standard libraries. A syntax error is an error like any other. */

@@ -1,4 +1,4 @@
-/** Turns test cases into a program that prints their outcomes alike in any Lua. A case is a function body of one line. */
+/** Turns test cases into a program that prints their outcomes alike in any Lua. A case is a one-line function body. */
 import { Random } from '../../random.js';
 
 export type Generator = (random: Random) => string;

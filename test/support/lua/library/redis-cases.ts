@@ -11,6 +11,7 @@ const JSON_SETTINGS = words(`
   encode_sparse_array(true) encode_sparse_array(nil,0) encode_sparse_array('off',1,2) encode_max_depth(2)
   decode_max_depth(2) encode_number_precision(3) encode_invalid_numbers('on') encode_invalid_numbers('null')
   decode_invalid_numbers(false) encode_keep_buffer(false) decode_array_with_array_mt(true)`);
+const SETTING_VALUES = words("nil true 'off' 'null' -1 5 15");
 const PACKED_BYTES = [...'\0\0\0\0\x01\x01\x02a\x7f\x80\x81\x82\x90\x91\x93\xa0\xa1\xa1\xc0\xe0\xff'];
 
 const bytes = (random: Random, most: number): string => quote(random.bytes(random.below(most)).toString('latin1'));
@@ -51,7 +52,7 @@ export const REDIS_CASES: Record<string, Generator> = {
   'cjson.decode': (r) => `${configured(r)}return ${callOf(r, 'c.decode', quote(json(r)))}`,
   'damaged JSON': (r) => `${configured(r)}return c.decode(${quote(damaged(r, json(r)))})`,
   'cjson settings': (r) =>
-    `return cjson.new().${r.pick(JSON_SETTINGS).split('(')[0]}(${some(r, 2, words("nil true 'off' 'null' -1 5 15"), ',')})`,
+    `return cjson.new().${r.pick(JSON_SETTINGS).split('(')[0]}(${some(r, 2, SETTING_VALUES, ',')})`,
   'cmsgpack.pack': (r) => `local s = ${callOf(r, 'cmsgpack.pack', value(r))} return s, cmsgpack.unpack(s)`,
   'cmsgpack.unpack': (r) => {
     const data = some(r, 12, () =>
