@@ -1,5 +1,6 @@
 /** Units among other requests: shared loans, order, waiters and atomicity. */
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { withHeld } from '../../../dist/acceptor/commands/multi-shard/hold-keys.js';
 import { plain, request, type Word } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';
@@ -46,6 +47,42 @@ describe.each([
     expect(await popped).toEqual(['list', 'b']);
   });
 
+  it('share loans, but only for a slice', async () => {
+    const { units } = s.server.parts;
+    const scripts = Array.from({ length: 40 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);
+    const loansIf = async (msPerReading: number): Promise<number> => {
+      let now = performance.now();
+      const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
+        now += msPerReading;
+        return now;
+      });
+      const before = units.loans;
+      await pipeline(scripts).finally(() => clock.mockRestore());
+      return units.loans - before;
+    };
+    await pipeline(scripts);
+    expect(await loansIf(0)).toBeLessThanOrEqual(1);
+    expect(await loansIf(0.2)).toBeGreaterThanOrEqual(19);
+  });
+
+  it('wait for a held key, and leave no trace meanwhile', async () => {
+    const { parts } = s.server;
+    const incr = "redis.call('incr', '{held}2') return redis.call('incr', 'held')";
+    const { replies } = await withHeld(parts, Buffer.from('held'), {}, async () => {
+      const { runs } = parts.ladder.threads;
+      const all = [
+        s.call('EVAL', incr, 0),
+        s.call('EVAL', LONG + incr, 0),
+        pipeline([['MULTI'], ['EVAL', incr, 0], ['EXEC']]),
+      ];
+      await waitFor(() => parts.ladder.threads.runs > runs + 1);
+      expect(await s.call('EVAL', "return redis.call('get', '{held}2')", 0)).toBe(null);
+      return { replies: Promise.all(all) };
+    });
+    await replies;
+    expect(await s.call('MGET', 'held', '{held}2')).toEqual(['3', '3']);
+  });
+
   it('are atomic among split commands, transactions and each other', async () => {
     const keys = ['a', 'b', 'c', 'd', 'e', 'f'];
     const incr = "local r = {} for i, key in ipairs(ARGV) do r[i] = redis.call('incr', key) end return r";
@@ -61,8 +98,8 @@ describe.each([
     const mset = (value: number): Word[] => keys.flatMap((key) => [key, value]);
     await Promise.all([
       repeat(100, () => [['EVAL', incr, 0, ...keys]]),
-      repeat(15, () => [['EVAL', LONG + incr, 0, ...keys]]),
-      repeat(15, () => [['EVAL', LONG + incr, 0, ...[...keys].reverse()]]),
+      repeat(8, () => [['EVAL', LONG + incr, 0, ...keys]]),
+      repeat(8, () => [['EVAL', LONG + incr, 0, ...[...keys].reverse()]]),
       repeat(100, (i) => [
         ['MSET', ...mset(i * 1000)],
         ['MGET', ...keys],

@@ -130,7 +130,7 @@ export class LongScripts {
     this.#stopTimer = setTimeout(() => {
       this.#isStopping = true;
       this.running.forEach(stop);
-    }, graceMs).unref();
+    }, Math.min(graceMs, TIMER_MAX_MS)).unref();
   }
 
   /** Also ends a script from the log, which runs again at the next start. */
