@@ -4,8 +4,11 @@
  * shards (`faults`), blocked clients (`blocking`), rollbacks (`sessions`), and random input to the memcached framers
  * (`memcached`). Stops at the first mismatch and prints how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached] [--seconds 60] [--seed N]
- *     [--shards N] [--dispatch auto|direct|ring] [--rounds N]
+ *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached]
+ *     [--seconds 60] [--seed N] [--shards N] [--dispatch auto|direct|ring] [--rounds N] [--scripts]
+ *
+ * `--scripts` puts the commands of `model`, `restarts` and `cluster` into Lua scripts. Without `--what` and `--seed`,
+ * a third of the runs do so.
  *
  * With both `--seed` and `--rounds`, it replays that one run. Otherwise it tries consecutive seeds until the time is
  * up.
@@ -30,6 +33,7 @@ const { values } = parseArgs({
   options: {
     what: { type: 'string' },
     seconds: { type: 'string', default: '60' },
+    scripts: { type: 'boolean' },
     seed: { type: 'string' },
     shards: { type: 'string' },
     dispatch: { type: 'string' },
@@ -45,6 +49,7 @@ const first = values.seed === undefined ? Math.floor(Math.random() * SEED_LIMIT)
 function optionsOf(seed) {
   return {
     seed,
+    scripts: values.scripts ?? ((values.what ?? values.seed) === undefined && Math.floor(seed / 12) % 3 === 0),
     shards: Number(values.shards ?? SHARDS[seed % SHARDS.length]),
     dispatch: values.dispatch ?? DISPATCHES[seed % DISPATCHES.length],
     rounds: Number(values.rounds ?? ROUNDS),

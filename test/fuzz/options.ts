@@ -4,6 +4,8 @@ import type { Dispatch } from '../../src/acceptor/turn/dispatcher.js';
 export interface FuzzOptions {
   /** Which fuzzer to run. Default: the single-client one. */
   readonly what?: 'crowd' | 'sessions' | 'transactions' | 'blocking' | 'faults' | 'restarts' | 'cluster' | 'memcached';
+  /** Sends most commands inside scripts. For the default fuzzer, `restarts` and `cluster`. */
+  readonly scripts?: boolean;
   readonly seed: number;
   readonly shards: number;
   readonly dispatch: Dispatch;
@@ -12,6 +14,6 @@ export interface FuzzOptions {
 }
 
 /** The command line that reproduces a run. */
-export function replayCommand({ what, seed, shards, dispatch, rounds }: FuzzOptions): string {
-  return `npm run fuzz -- ${what === undefined ? '' : `--what ${what} `}--seed ${seed} --shards ${shards} --dispatch ${dispatch} --rounds ${rounds}`;
+export function replayCommand({ what, scripts, seed, shards, dispatch, rounds }: FuzzOptions): string {
+  return `npm run fuzz -- ${what === undefined ? '' : `--what ${what} `}--seed ${seed} --shards ${shards} --dispatch ${dispatch} --rounds ${rounds}${scripts ? ' --scripts' : ''}`;
 }

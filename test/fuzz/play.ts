@@ -10,6 +10,8 @@ import { FuzzFailure } from './failure.js';
 import { Requests, type Sizes } from './generate/index.js';
 import { Model, type Rules } from './model/index.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
+import { SCRIPT_MEMORY } from './scripts/program.js';
+import { ScriptSpeaker } from './scripts/speaker.js';
 import { SnapshotChecker } from './snapshots.js';
 import { Speaker } from './speaker.js';
 
@@ -51,16 +53,18 @@ class Player {
       databases: DATABASES,
       maxmemory: shards * 1024 ** 3,
       maxmemoryPolicy: POLICIES[seed % POLICIES.length] ?? 'noeviction',
+      scriptMaxMemory: SCRIPT_MEMORY,
       slowFrom: random.chance(0.3) ? 0 : -1,
       cores: random.pick([2, 8]),
       hashKey: [BigInt(random.word()), BigInt(random.word())],
     });
-    this.#speaker = new Speaker({
+    const parts = {
       client: this.#stack.connect(),
       model: new Model(DATABASES),
       requests: new Requests(random, sizes),
       rules,
-    });
+    };
+    this.#speaker = options.scripts ? new ScriptSpeaker(parts, random) : new Speaker(parts);
     this.snapshots = new SnapshotChecker(this.#stack, random, { isLate: options.lateSnapshots === true });
   }
 

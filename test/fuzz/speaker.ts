@@ -8,7 +8,7 @@ import type { FuzzOptions } from './options.js';
 
 const READS = { string: 'GET', hash: 'HGETALL', set: 'SMEMBERS' };
 
-interface Connected {
+export interface Connected {
   takeReplies(): Buffer[];
 }
 
@@ -22,7 +22,7 @@ export interface SpeakerParts<Client> {
 export class Speaker<Client extends Connected = TestClient> {
   readonly client: Client;
   readonly model: Model;
-  readonly #requests: Requests;
+  protected readonly requests: Requests;
   readonly #rules: Rules;
   /** Requests whose replies have not been checked yet. */
   #asked: Asked[] = [];
@@ -30,7 +30,7 @@ export class Speaker<Client extends Connected = TestClient> {
   constructor({ client, model, requests, rules = RULES }: SpeakerParts<Client>) {
     this.client = client;
     this.model = model;
-    this.#requests = requests;
+    this.requests = requests;
     this.#rules = rules;
   }
 
@@ -38,7 +38,7 @@ export class Speaker<Client extends Connected = TestClient> {
   ask(count: number, suits: (words: readonly Buffer[]) => boolean = () => true): Buffer {
     const pieces: Buffer[] = [];
     while (pieces.length < count) {
-      const words = this.#requests.next(this.model);
+      const words = this.requests.next(this.model);
       if (suits(words)) pieces.push(this.askFor(words));
     }
     return Buffer.concat(pieces);
@@ -46,7 +46,7 @@ export class Speaker<Client extends Connected = TestClient> {
 
   /** Like `ask`, for one request after which no other may be generated until `compare`. */
   askLast(): Buffer {
-    return this.askFor(this.#requests.last(this.model));
+    return this.askFor(this.requests.last(this.model));
   }
 
   /** Requests that read all keys of the selected database. */
@@ -59,12 +59,13 @@ export class Speaker<Client extends Connected = TestClient> {
   }
 
   /** Like `ask`, for a given request. */
-  askFor(words: readonly Buffer[]): Buffer {
-    this.#asked.push({ words, expected: this.#expected(words) });
+  askFor(words: readonly Buffer[], expected: Expected = this.predict(words)): Buffer {
+    this.#asked.push({ words, expected });
     return request(...words);
   }
 
-  #expected([name, ...args]: readonly Buffer[]): Expected {
+  /** Applies a command to the model. */
+  protected predict([name, ...args]: readonly Buffer[]): Expected {
     const rule = this.#rules[(name as Buffer).toString('latin1').toLowerCase()];
     if (rule === undefined) throw new Error(`the model has no rule for ${name}`);
     try {

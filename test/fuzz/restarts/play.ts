@@ -12,6 +12,8 @@ import { Requests } from '../generate/index.js';
 import { Model } from '../model/index.js';
 import { isPrivate, isTimeless, type Words } from '../privacy.js';
 import { playRounds, type RoundsOptions } from '../rounds.js';
+import { SCRIPT_MEMORY } from '../scripts/program.js';
+import { ScriptSpeaker } from '../scripts/speaker.js';
 import { Speaker } from '../speaker.js';
 import { ReplySocket } from './reply-socket.js';
 import { type Ending, OneServer, type Servers, ThreeNodes } from './servers.js';
@@ -109,7 +111,8 @@ class RestartPlayer {
     client.send(Buffer.concat([request('HELLO', model.protocol), request('SELECT', database)]));
     await client.until(2);
     client.takeReplies();
-    return new Speaker({ client, model, requests: this.#generator });
+    const parts = { client, model, requests: this.#generator };
+    return this.#options.scripts ? new ScriptSpeaker(parts, this.#random) : new Speaker(parts);
   }
 
   #disconnect(): void {
@@ -144,6 +147,7 @@ export async function playRestarts(options: RestartsOptions): Promise<number> {
     appendfsync: random.pick(['always', 'everysec', 'no']),
     shards: options.shards,
     dispatch: options.dispatch,
+    'script-max-memory': SCRIPT_MEMORY,
     databases: CLIENTS_MAX + 1,
   };
   const appendonly = options.forgets === true ? 'no' : 'yes';
