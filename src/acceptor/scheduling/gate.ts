@@ -3,7 +3,7 @@
  * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
-import { lastCommandOf, levelOfCommand, NEWEST_LEVEL } from '../../commands/levels.js';
+import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
 import {
   COMMAND_DENY_OOM,
@@ -111,9 +111,6 @@ export class Gate {
     const type = name === 'restore' ? request?.args[2]?.[0] : undefined;
     const needed = type === undefined ? levelOfCommand(id) : this.#engine.exports.levelOfRdbType(type);
     if (needed <= this.level) return undefined;
-    return (
-      `FEATURELEVEL ${type === undefined ? `'${name}'` : 'the type of this value'} needs feature level ${needed}, ` +
-      `but level ${this.level} is in effect: upgrade all nodes, and raise max-feature-level where it is set`
-    );
+    return levelRefusal(type === undefined ? `'${name}'` : 'the type of this value', needed, this.level);
   }
 }

@@ -25,7 +25,8 @@ describe('requests', () => {
 
   it('tells apart sources that differ in one byte', async () => {
     const stack = new Stack();
-    for (const n of [10, 11, 10, 20, 10_000, 10_001]) expect(await stack.ask('EVAL', `return ${n}`, 0)).toBe(`:${n}\r\n`);
+    for (const n of [10, 11, 10, 20, 10_000, 10_001])
+      expect(await stack.ask('EVAL', `return ${n}`, 0)).toBe(`:${n}\r\n`);
   });
 
   it('gives a rerun the original arguments', async () => {
@@ -59,7 +60,10 @@ describe('the cache', () => {
   it.each([0, 100_000])('keeps no invalid script, after %i spaces', async (spaces) => {
     const stack = new Stack();
     const source = `${' '.repeat(spaces)}return +`;
-    for (const words of [['SCRIPT', 'LOAD', source], ['EVAL', source, 0]]) {
+    for (const words of [
+      ['SCRIPT', 'LOAD', source],
+      ['EVAL', source, 0],
+    ]) {
       expect(await stack.ask(...words)).toMatch(/^-ERR Error compiling script \(new function\): user_script:1:/);
       expect(await stack.ask('EVALSHA', sha(source), 0)).toBe(NO_SCRIPT);
     }

@@ -36,7 +36,9 @@ describe.each([
     expect(await run("redis.pcall('get', 'b')")).toBe(`${denied}No permissions to access a key\r\n`);
     expect(await stack.line('ACL LOG')).toMatch(/^\*1\r.*count\r\n:1\r.*context\r\n\$3\r\nlua/s);
     expect(await run("redis.pcall('publish', 'd', 1)")).toBe(`${denied}No permissions to access a channel\r\n`);
-    expect(await run("redis.pcall('del', 'b')")).toBe(`${denied}User u has no permissions to run the 'del' command\r\n`);
+    expect(await run("redis.pcall('del', 'b')")).toBe(
+      `${denied}User u has no permissions to run the 'del' command\r\n`,
+    );
     expect(await run('error()')).not.toContain('Source');
     expect(await send(stack, client, 'EVAL', 'return 1', 1, 'b')).toMatch(/^-NOPERM/);
     await stack.ask('ACL', 'SETUSER', 'u', '(+del ~b)');
@@ -75,7 +77,10 @@ it("delivers many messages in order, before the client's next one", async () => 
   const stack = new Stack();
   const listener = stack.connect();
   await send(stack, listener, 'SUBSCRIBE', 'c');
-  await stack.askAll(['EVAL', "for i = 0, 4999 do redis.call('publish', 'c', 'm' .. i) end", 0], ['PUBLISH', 'c', 'm5000']);
+  await stack.askAll(
+    ['EVAL', "for i = 0, 4999 do redis.call('publish', 'c', 'm' .. i) end", 0],
+    ['PUBLISH', 'c', 'm5000'],
+  );
   const received = await send(stack, listener, 'PING');
   expect(received.match(/m\d+/g)).toEqual(Array.from({ length: 5001 }, (_, i) => `m${i}`));
 });

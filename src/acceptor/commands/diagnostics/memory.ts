@@ -3,14 +3,16 @@
 import { PAGE } from '../../../engine/layout/memory.js';
 import { Double, OK, type Value, Verbatim } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';
+import type { FunctionParts } from '../../functions/libraries.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Lifecycle } from '../../lifecycle.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import { memoryStats } from '../../stats/memory-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { shardStats } from '../../stats/shard-stats.js';
 
-type Parts = Environment & Lifecycle & RequestParts & StatsParts;
+type Parts = Environment & Lifecycle & RequestParts & StatsParts & ScriptParts & FunctionParts;
 
 function ratio(part: number, whole: number): number {
   return whole === 0 ? 0 : part / whole;
@@ -33,8 +35,8 @@ function stats({ server }: CommandContext<Parts>): Answer {
     ['clients.normal', clients],
     ['cluster.links', 0],
     ['aof.buffer', 0],
-    ['lua.caches', 0],
-    ['functions.caches', 0],
+    ['lua.caches', server.scripts.cache.bytes],
+    ['functions.caches', server.libraries.bytes],
     ['overhead.total', clients],
     ['keys.count', keys],
     ['keys.bytes-per-key', Math.floor(ratio(used, keys))],

@@ -7,18 +7,21 @@
 import { totalmem } from 'node:os';
 import { humanBytes } from '../../../base/human-bytes.js';
 import type { Environment } from '../../environment.js';
+import type { FunctionParts } from '../../functions/libraries.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import { type MemoryStats, memoryStats, sumOfShards } from '../../stats/memory-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { Fields, Section } from './section.js';
 import { percentage, ratio } from './units.js';
 
-type Parts = Environment & RequestParts & StatsParts;
+type Parts = Environment & RequestParts & StatsParts & ScriptParts & FunctionParts;
 
 function fields(server: Parts): Fields {
-  const { config, counters } = server;
+  const { config, counters, scripts, libraries } = server;
   const memory = memoryStats(server);
   const { used, peak, resident, clients } = memory;
+  const sources = scripts.cache.bytes + libraries.bytes;
   const system = totalmem();
   const { maxmemory, maxmemoryPolicy } = config.current;
   return {
@@ -38,16 +41,16 @@ function fields(server: Parts): Fields {
     used_memory_lua: 0,
     used_memory_vm_eval: 0,
     used_memory_lua_human: humanBytes(0),
-    used_memory_scripts_eval: 0,
-    number_of_cached_scripts: 0,
-    number_of_functions: 0,
-    number_of_libraries: 0,
+    used_memory_scripts_eval: scripts.cache.bytes,
+    number_of_cached_scripts: scripts.cache.size,
+    number_of_functions: libraries.functionCount,
+    number_of_libraries: libraries.count,
     used_memory_vm_functions: 0,
     used_memory_vm_total: 0,
     used_memory_vm_total_human: humanBytes(0),
-    used_memory_functions: 0,
-    used_memory_scripts: 0,
-    used_memory_scripts_human: humanBytes(0),
+    used_memory_functions: libraries.bytes,
+    used_memory_scripts: sources,
+    used_memory_scripts_human: humanBytes(sources),
     maxmemory,
     maxmemory_human: humanBytes(maxmemory),
     maxmemory_policy: maxmemoryPolicy,

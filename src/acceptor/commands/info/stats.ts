@@ -1,11 +1,14 @@
 /** INFO stats: counters since the start, or since the last CONFIG RESETSTAT. */
 
 import type { PubSubParts } from '../../pubsub/parts.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields({ counters, sampler, stats, pubsub, tracking }: PubSubParts & TrackingParts & StatsParts): Fields {
+type Parts = PubSubParts & TrackingParts & StatsParts & ScriptParts;
+
+function fields({ counters, sampler, stats, pubsub, tracking, scripts }: Parts): Fields {
   const totals = counters.totals();
   const { commandsPerSecond, bytesInPerSecond, bytesOutPerSecond } = sampler.rates;
   const errors = [...stats.errors().values()].reduce((sum, count) => sum + count, 0);
@@ -31,6 +34,7 @@ function fields({ counters, sampler, stats, pubsub, tracking }: PubSubParts & Tr
     expired_time_cap_reached_count: 0,
     evicted_keys: totals.evicted,
     evicted_clients: 0,
+    evicted_scripts: scripts.cache.evictions,
     total_eviction_exceeded_time: 0,
     current_eviction_exceeded_time: 0,
     keyspace_hits: totals.hits,
@@ -65,7 +69,7 @@ function kibibytes(bytes: number): string {
   return (bytes / 1024).toFixed(2);
 }
 
-export const STATS: Section<PubSubParts & TrackingParts & StatsParts> = {
+export const STATS: Section<Parts> = {
   names: ['stats'],
   title: 'Stats',
   isDefault: true,

@@ -9,11 +9,12 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { limitOptions, SYNTAX_ERROR } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 
-type Parts = Environment & SchedulingParts & ClientParts & StatsParts & PersistenceParts;
+type Parts = Environment & SchedulingParts & ClientParts & StatsParts & ScriptParts & PersistenceParts;
 
 function* get({ server, words }: CommandContext<Parts>): Steps<Answer> {
   // List each option once, in the spelling that the client used first.
@@ -55,6 +56,7 @@ function resetstat({ server }: CommandContext<Parts>): Answer {
   server.stats.reset();
   server.counters.reset();
   server.sampler.reset();
+  server.scripts.cache.evictions = 0;
   return OK;
 }
 
