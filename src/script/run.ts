@@ -32,7 +32,7 @@ export interface Conditions {
   readonly hasLog: boolean;
   /** Only for a run from the log: the bytes that it may store (replicated/stored-bytes.ts). */
   readonly storeLimit?: number;
-  /** Scripts may call DEBUG PROTOCOL, for tests of the conversions. */
+  /** Scripts may call DEBUG PROTOCOL and DEBUG SLEEP, for tests. */
   readonly allowsDebug: boolean;
 }
 

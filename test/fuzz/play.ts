@@ -95,6 +95,7 @@ class Player {
 
   async end(): Promise<void> {
     await this.snapshots.finish();
+    this.#stack.parts.ladder.threads.retire();
     await expectNoLeak(this.#stack);
   }
 

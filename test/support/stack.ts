@@ -1,9 +1,9 @@
 /**
  * The server without sockets or threads: the real acceptor, and shard duty cycles that the test steps one at a time.
- * With a fixed seed and a fake clock, every run is reproducible.
+ * With a fixed seed and a fake clock, every run is reproducible. Only long scripts get a real thread.
  */
 
-import { setImmediate as untilImmediate } from 'node:timers/promises';
+import { setTimeout as sleep, setImmediate as untilImmediate } from 'node:timers/promises';
 import type { Access } from '../../src/acceptor/clients/access.js';
 import type { Clients } from '../../src/acceptor/clients/clients.js';
 import type { Redirects } from '../../src/acceptor/cluster/redirects.js';
@@ -32,8 +32,9 @@ import { TestClient } from './test-client.js';
 const CAPACITY = { connections: 64, bytes: 512 * 1024 ** 2 };
 const KEY: HashKey = [0x0123456789abcdefn, -0x0123456789abcdefn];
 const NO_DATAGRAMS = { received: 0, malformed: 0, refused: 0, shortened: 0, dropped: 0 };
-/** `settle` fails after this many rounds. */
-const ROUNDS_MAX = 20_000;
+/** After this many rounds, `settle` sleeps in idle ones: a module may be loading. It fails after `ROUNDS_MAX`. */
+const QUICK_ROUNDS = 20_000;
+const ROUNDS_MAX = 60_000;
 
 export interface StackOptions extends ConfigOptions {
   readonly clock?: FakeClock;
@@ -180,6 +181,7 @@ export class Stack {
       const worked = this.step();
       await untilImmediate();
       if (!worked && !this.isBusy) return;
+      if (!worked && (round > QUICK_ROUNDS || this.parts.ladder.long.running.size !== 0)) await sleep(1);
     }
     throw new Error(`the work does not end: ${this.#state()}`);
   }

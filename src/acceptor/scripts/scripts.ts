@@ -1,5 +1,6 @@
 /** The acceptor's part before and after a script: turns a request into a run, and a run's result into a reply. */
 import { type Command, commandByName } from '../../commands/table.js';
+import { PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
 import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../../script/flags.js';
 import type { Code, Conditions, ScriptResult, ScriptRun } from '../../script/run.js';
@@ -153,7 +154,7 @@ export class Scripts {
   /** Closer to the limit, or with an eviction policy, the shard of the script's first write decides. */
   #exceedsMemory(): boolean {
     const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
-    return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes >= maxmemory;
+    return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes + PAGE > maxmemory;
   }
 }
 

@@ -46,7 +46,7 @@ describe('the cache', () => {
     await run(3, 502);
     expect(await stack.ask('SCRIPT', 'EXISTS', ...sources.slice(0, 4).map(sha))).toBe('*4\r\n:1\r\n:1\r\n:0\r\n:1\r\n');
     expect(await stack.ask('EVALSHA', sha('return 2'), 0)).toBe(NO_SCRIPT);
-    expect(await stack.line('INFO')).toMatch(/number_of_cached_scripts:501\r.*evicted_scripts:1\r/s);
+    expect(await stack.line('INFO memory stats')).toMatch(/number_of_cached_scripts:501\r.*evicted_scripts:1\r/s);
   });
 
   it('forgets everything on SCRIPT FLUSH', async () => {

@@ -67,7 +67,7 @@ describe.each([
     expect(stack.stats.metrics().get('get')).toMatchObject({ calls: 1, rejected: 1 });
     expect(stack.stats.metrics().get('eval')).toMatchObject({ calls: 1, failed: 1 });
     expect([...stack.stats.errors()]).toEqual([['ERR', 1]]);
-    expect(warning.mock.calls).toEqual([['a 1']]);
+    expect(warning.mock.calls.map(([text]) => text)).toEqual(['a 1']);
     await stack.line('SET k v');
     expect(await send(stack, client, 'PING')).toContain('invalidate');
   });
@@ -88,7 +88,8 @@ it("delivers many messages in order, before the client's next one", async () => 
 it('answers every acceptor command that scripts may call', async () => {
   const stack = new Stack();
   for (const { name, arity, place, flags, internal } of COMMANDS) {
-    if (place !== 'acceptor' || internal || flags.has('noscript')) continue;
+    // All of INFO needs a real server.
+    if (place !== 'acceptor' || internal || flags.has('noscript') || name === 'info') continue;
     const words = Array.from({ length: Math.abs(arity) }, (_, i) => name.split('|')[i] ?? '0');
     expect(await stack.ask('EVAL', 'redis.pcall(unpack(ARGV)) return 1', 0, ...words), name).toBe(':1\r\n');
   }

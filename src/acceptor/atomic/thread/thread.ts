@@ -29,7 +29,11 @@ export class ScriptThread {
     this.#onChange = onChange;
     const workerData = { ...setup, words: this.#control.words };
     try {
-      this.#worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, resourceLimits: LIMITS });
+      // By way of dist, so that tests which import the sources get threads too.
+      this.#worker = new Worker(new URL('../../../../dist/acceptor/atomic/thread/worker.js', import.meta.url), {
+        workerData,
+        resourceLimits: LIMITS,
+      });
     } catch (error) {
       this.#error = error as Error;
       setImmediate(() => this.#ended());

@@ -113,7 +113,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
     (context, _, args) => sdslen(context, keyOf(args))),
   entry('set-active-expire', [1, 1], '<0|1>', 'Turn background expiry of keys off or on.', setActiveExpire),
-  entry('set-disable-deny-scripts', [1, 1], '<0|1>', 'Forbid or allow DEBUG PROTOCOL in scripts.',
+  entry('set-disable-deny-scripts', [1, 1], '<0|1>', 'Forbid or allow DEBUG PROTOCOL and SLEEP in scripts.',
     ({ server }, [word]) => { server.scripts.allowsDebug = integerOf(word) !== 0; return undefined; }),
   entry('set-skip-checksum-validation', [1, 1], '<0|1>', 'Has no effect.', accept),
   entry('shard', [2, 3], '<number> <THROW|TRAP> [DIRECT]',

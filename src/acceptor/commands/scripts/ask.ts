@@ -8,7 +8,6 @@ import type { RequestParts } from '../../internal/parts.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import { atOnce } from '../../scheduling/slices.js';
 import { integerOf, timeoutOf } from '../arguments.js';
-import { protocolReply } from '../debug/protocol.js';
 import { RequestContext } from '../request-context.js';
 
 const NOT_ALLOWED = new Failure('ERR This Redis command is not allowed from script');
@@ -23,7 +22,7 @@ function unacknowledged(answer: Answer): Handler {
 }
 
 /** The commands that behave differently in a script. */
-const IN_SCRIPTS: Handlers<RequestParts> = {
+const IN_SCRIPTS: Handlers = {
   wait: unacknowledged(0),
   waitaof: unacknowledged([0, 0]),
   // A script does not change its caller's connection.
@@ -34,8 +33,6 @@ const IN_SCRIPTS: Handlers<RequestParts> = {
   'memory|purge': () => NOT_ALLOWED,
   'cluster|countkeysinslot': () => NOT_ALLOWED,
   'cluster|getkeysinslot': () => NOT_ALLOWED,
-  debug: ({ server, connection, words: [name = '', type = ''] }) =>
-    name.toLowerCase() === 'protocol' ? protocolReply(type, server.acceptor.records.protocol(connection)) : NOT_ALLOWED,
 };
 
 export class ScriptAnswers<Parts extends RequestParts & PubSubParts> {
@@ -59,6 +56,7 @@ export class ScriptAnswers<Parts extends RequestParts & PubSubParts> {
   }
 
   #answer(client: Client, command: Command, args: readonly string[], protocol: number): Answer | Promise<Answer> {
+    if (command.name === 'debug' && !/^(protocol|sleep)$/i.test(args[0] ?? '')) return NOT_ALLOWED;
     const handler = IN_SCRIPTS[command.name] ?? this.#handlers[command.name];
     const { records } = this.#server.acceptor;
     // Handlers of long replies encode them for the connection.
