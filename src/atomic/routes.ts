@@ -40,9 +40,21 @@ function addRoute(command: Command): Route {
   return route;
 }
 
+/** Scripts often use one key several times in a row. */
+const last = { key: '', slot: 0 };
+const LAST_KEY_MAX = 512;
+
+function slotOfNewKey(key: string): number {
+  const slot = slotOfText(key);
+  if (key.length > LAST_KEY_MAX) return slot;
+  last.key = key;
+  last.slot = slot;
+  return slot;
+}
+
 export function shardOf(key: Argument, shards: number): number {
   if (shards === 1) return 0;
-  if (typeof key === 'string') return shardOfSlot(slotOfText(key), shards);
+  if (typeof key === 'string') return shardOfSlot(key === last.key ? last.slot : slotOfNewKey(key), shards);
   return shardOfSlot(typeof key === 'number' ? slotOfText(String(key)) : slotOf(Buffer.concat(key)), shards);
 }
 

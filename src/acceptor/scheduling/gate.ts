@@ -73,6 +73,11 @@ export class Gate {
     return this.#state.isBroken;
   }
 
+  /** The error for any write while data cannot be stored. */
+  get writeRefusal(): string | undefined {
+    return this.#state.isBroken ? LOG_FAILED : this.#state.isUnsaved ? MISCONF : undefined;
+  }
+
   get isFull(): boolean {
     return this.#state.isFull;
   }
@@ -99,10 +104,9 @@ export class Gate {
   /** The RESP error for a command that is currently refused, or undefined. Only RESTORE needs `request`. */
   refusal(command: Command, request?: Pick<Request, 'args'>): string | undefined {
     const { flags } = command;
-    const { isLoading, isFull, isUnsaved, isBroken } = this.#state;
+    const { isLoading, isFull } = this.#state;
     if (isLoading && !flags.has('loading')) return LOADING;
-    if (isBroken && flags.has('write')) return LOG_FAILED;
-    if (isUnsaved && flags.has('write')) return MISCONF;
+    if (this.writeRefusal !== undefined && flags.has('write')) return this.writeRefusal;
     if (isFull && flags.has('denyoom')) return OOM;
     return this.level < NEWEST_LEVEL ? this.#levelRefusal(command, request) : undefined;
   }

@@ -1,5 +1,5 @@
 /** The acceptor's part before and after a script: turns a request into a run, and a run's result into a reply. */
-import { type Command, commandByName } from '../../commands/table.js';
+import type { Command } from '../../commands/table.js';
 import { PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
 import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../../script/flags.js';
@@ -37,8 +37,6 @@ const NO_CODE_GENERATION = new Failure(
   'ERR Lua scripts are compiled to JavaScript, which this process forbids: ' +
     'start Node.js without --disallow-code-generation-from-strings',
 );
-/** Stands for all writes that need no memory. */
-const A_WRITE = commandByName('del') as Command;
 const INTEGER = /^(0|-?[1-9]\d{0,18})$/;
 
 export class Scripts {
@@ -134,7 +132,7 @@ export class Scripts {
     const { gate, config, replication } = this.#server;
     return {
       level: gate.level,
-      writeRefusal: gate.refusal(A_WRITE),
+      writeRefusal: gate.writeRefusal,
       isFull: gate.isFull,
       databases: config.current.databases,
       hasLog: replication() !== undefined,

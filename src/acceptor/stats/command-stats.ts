@@ -62,7 +62,8 @@ export class CommandStats {
     metrics.calls += times;
     metrics.micros += micros * times;
     if (failed) metrics.failed += times;
-    const bucket = micros < 1 ? 0 : Math.min(Math.ceil(Math.log2(micros)) + 1, STAT_SAMPLE_BUCKETS - 1);
+    const bucket =
+      micros < 1 ? 0 : Math.min(33 - Math.clz32(Math.min(Math.ceil(micros), 2 ** 31) - 1), STAT_SAMPLE_BUCKETS - 1);
     metrics.histogram[bucket] = (metrics.histogram[bucket] as number) + times;
   }
 

@@ -33,7 +33,10 @@ export class UnitReplies {
   readonly #records: ConnectionRecords;
   readonly #awaited: AwaitedReplies;
   readonly #buffer = new Uint8Array(BUFFER_BYTES);
+  readonly #asBuffer = Buffer.from(this.#buffer.buffer);
   #used = 0;
+  /** Follows the used bytes, and fits behind them. A pipeline's texts are encoded in one call. */
+  #text = '';
   /** The connection whose replies are in the buffer. */
   #owner: Connection | undefined;
   /** The acceptor is framing a read, and calls `flush` afterwards. */
@@ -49,6 +52,16 @@ export class UnitReplies {
     if (connection.muted) return;
     if (connection.units === 0) this.#collect(connection, from, start, end);
     else (connection.exchanges.at(-1) as ReplySlot).followers.push(copyOf(from, start, end));
+  }
+
+  /** Like `write`, for a string of one byte per character. */
+  writeText(connection: Connection, text: string): void {
+    if (connection.muted || connection.units !== 0 || text.length > BUFFER_BYTES) {
+      this.write(connection, Buffer.from(text, 'latin1'), 0, text.length);
+      return;
+    }
+    this.#makeRoom(connection, text.length);
+    this.#text += text;
   }
 
   /** Answers the requests that the framer has just queued for EXEC. */
@@ -88,12 +101,8 @@ export class UnitReplies {
       connection.sendBytes(from, start, end);
       return;
     }
-    if (this.#owner !== connection || this.#used + length > BUFFER_BYTES) {
-      this.flush();
-      this.#owner = connection;
-      connection.beforeSend = this.flush;
-      if (!this.isFraming) queueMicrotask(this.flush);
-    }
+    this.#makeRoom(connection, length);
+    this.#encodeText();
     const buffer = this.#buffer;
     const at = this.#used;
     if (length > LOOPED_MAX) copyBytes(buffer, at, from, start, length);
@@ -101,9 +110,24 @@ export class UnitReplies {
     this.#used = at + length;
   }
 
+  #makeRoom(connection: Connection, length: number): void {
+    if (this.#owner === connection && this.#used + this.#text.length + length <= BUFFER_BYTES) return;
+    this.flush();
+    this.#owner = connection;
+    connection.beforeSend = this.flush;
+    if (!this.isFraming) queueMicrotask(this.flush);
+  }
+
+  #encodeText(): void {
+    if (this.#text.length === 0) return;
+    this.#used += this.#asBuffer.write(this.#text, this.#used, 'latin1');
+    this.#text = '';
+  }
+
   readonly flush = (): void => {
     const owner = this.#owner;
     if (owner === undefined) return;
+    this.#encodeText();
     const used = this.#used;
     this.#owner = undefined;
     this.#used = 0;

@@ -6,8 +6,13 @@ const SHORT = 24;
 /** A reusable list of character codes for each length. */
 const CODES: readonly number[][] = Array.from({ length: SHORT + 1 }, (_, length) => Array.from({ length }, () => 0));
 
+/** Node.js has this method, but does not declare it. It skips the argument checks of `toString`. */
+interface Latin1Buffer extends Buffer {
+  latin1Slice(start: number, end: number): string;
+}
+
 export function textAt(bytes: Buffer, start: number, length: number): string {
-  if (length > SHORT) return bytes.toString('latin1', start, start + length);
+  if (length > SHORT) return (bytes as Latin1Buffer).latin1Slice(start, start + length);
   const codes = CODES[length] as number[];
   for (let i = 0; i < length; i++) codes[i] = bytes[start + i] as number;
   return String.fromCharCode(...codes);

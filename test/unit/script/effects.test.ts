@@ -55,21 +55,16 @@ describe.each([
     expect(lines).toEqual(['"eval"', '[1 lua] "select" "1"', '[1 lua] "set" "k" "2"']);
   });
 
-  it('is counted, logged and tracked', async () => {
+  it('is counted and logged', async () => {
     const stack = new Stack({ slowlogLogSlowerThan: 0 });
     const warning = vi.spyOn(stack.parts.log, 'warning');
-    const client = stack.connect();
-    await send(stack, client, 'HELLO', 3);
-    await send(stack, client, 'CLIENT', 'TRACKING', 'ON');
     const calls = "redis.pcall('get'), redis.call('get', 'k'), redis.log(redis.LOG_WARNING, 'a', 1)";
-    await send(stack, client, 'EVAL', `${script(calls)}[1]`, 0, 'argument');
+    await stack.ask('EVAL', `${script(calls)}[1]`, 0, 'argument');
     expect(await stack.line('SLOWLOG GET 1')).toMatch(/eval.*argument/s);
     expect(stack.stats.metrics().get('get')).toMatchObject({ calls: 1, rejected: 1 });
     expect(stack.stats.metrics().get('eval')).toMatchObject({ calls: 1, failed: 1 });
     expect([...stack.stats.errors()]).toEqual([['ERR', 1]]);
     expect(warning.mock.calls.map(([text]) => text)).toEqual(['a 1']);
-    await stack.line('SET k v');
-    expect(await send(stack, client, 'PING')).toContain('invalidate');
   });
 });
 

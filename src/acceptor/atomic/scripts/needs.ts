@@ -1,8 +1,8 @@
 /** Predicts what a script needs, from its keys and its earlier runs. A wrong guess only costs a rerun. */
+
+import { shardOf } from '../../../atomic/routes.js';
 import type { ShardSet } from '../../../base/shard-set.js';
-import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import type { ScriptRun } from '../../../script/run.js';
-import type { Engine } from '../../../wasm/engine.js';
 
 const SCRIPTS_MAX = 1000;
 /** Further or longer keys are treated like undeclared ones. */
@@ -62,12 +62,9 @@ export function nameOf({ functionName, code }: ScriptRun): string {
   return functionName ?? code.sha;
 }
 
-/** `engine` is the acceptor's. */
-export function addShardsOfKeys(shards: ShardSet, keys: readonly string[], { bytes, exports }: Engine): void {
+export function addShardsOfKeys(shards: ShardSet, keys: readonly string[], count: number): void {
   for (let i = 0; i < keys.length && i < KEYS_MAX; i++) {
     const key = keys[i] as string;
-    if (key.length > KEY_BYTES_MAX) continue;
-    for (let at = 0; at < key.length; at++) bytes[SCRATCH_LIST + at] = key.charCodeAt(at);
-    shards.add(exports.shardOfKey(SCRATCH_LIST, key.length));
+    if (key.length <= KEY_BYTES_MAX) shards.add(shardOf(key, count));
   }
 }

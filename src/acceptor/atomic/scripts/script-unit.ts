@@ -41,7 +41,7 @@ export class ScriptUnit implements Unit {
   #outcome: ScriptOutcome | undefined;
 
   constructor(parts: LadderParts, request: ScriptRequest) {
-    const { ports, acceptor } = parts.server;
+    const { ports } = parts.server;
     const { run, logged } = request;
     this.client = request.client;
     this.logged = logged;
@@ -52,7 +52,7 @@ export class ScriptUnit implements Unit {
     this.isLong = request.debug !== undefined || (this.#need?.takeLong() ?? false);
     const needsAll = logged !== undefined || request.debug?.history.mode === 'sync';
     if (needsAll || (ports.length === 1 && run.keys.length !== 0)) this.shards.fill(ports.length);
-    else addShardsOfKeys(this.shards, run.keys, acceptor.engine);
+    else addShardsOfKeys(this.shards, run.keys, ports.length);
   }
 
   run(loan: Loan): Progress | Promise<Progress> {

@@ -23,7 +23,7 @@ import type { Program, ScriptParts } from '../../scripts/scripts.js';
 import { isRefusal } from '../../stats/command-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { ReplySlot } from '../../turn/unit-replies.js';
-import { noteTime } from '../timing.js';
+import { noteTime, reachesSlowThreshold } from '../timing.js';
 import { RecentScripts } from './recent-scripts.js';
 import { type SubmitParts, submitScript } from './submit.js';
 
@@ -31,8 +31,6 @@ type Parts = Environment & RequestParts & SchedulingParts & ClientParts & StatsP
 
 const ARGS_MAX = 1024;
 const UNUSUAL = CONN_REDIRECTED | CONN_SINGLE | CONN_SUBSCRIBED;
-/** Holds a reply that is short enough to be copied by a loop. */
-const shortReply = new Uint8Array(128);
 
 class QuickRequest implements ScriptRequest {
   readonly client: Client;
@@ -69,13 +67,12 @@ class QuickRequest implements ScriptRequest {
     }
     const { reply, failure } = outcome;
     this.#note(micros, failure !== undefined);
-    if (this.#slot !== undefined || typeof reply !== 'string' || reply.length > shortReply.length) {
+    if (this.#slot !== undefined || typeof reply !== 'string') {
       this.#answer(scripts.finish(client, run, outcome));
       return;
     }
     scripts.release(client, run, outcome);
-    for (let i = 0; i < reply.length; i++) shortReply[i] = reply.charCodeAt(i);
-    acceptor.units.write(client.connection, shortReply, 0, reply.length);
+    acceptor.units.writeText(client.connection, reply);
   }
 
   #answer(reply: Buffer): void {
@@ -86,6 +83,11 @@ class QuickRequest implements ScriptRequest {
 
   #note(micros: number, failed: boolean): void {
     const command = this.#command;
+    if (reachesSlowThreshold(this.#server.config.current, micros)) this.#noteSlow(command, micros, failed);
+    else this.#server.stats.note(command, micros, failed);
+  }
+
+  #noteSlow(command: Command, micros: number, failed: boolean): void {
     noteTime(this.#server, command, this.client, micros, failed, () => ({
       words: [command.name, ...argumentsOf(command, this.run).map((word) => Buffer.from(word, 'latin1'))],
     }));
@@ -203,13 +205,16 @@ export class QuickScripts {
   }
 
   #readStrings(count: number): string[] | undefined {
-    const strings: string[] = [];
+    let strings: string[] | undefined;
     for (let i = 0; i < count; i++) {
       const start = 4 * (this.#at + 1);
       const length = this.#skip();
       if (length < 0) return undefined;
-      strings.push(textAt(this.#bytes, start, length));
+      const text = textAt(this.#bytes, start, length);
+      // The first `push` would allocate 17 elements.
+      if (strings === undefined) strings = [text];
+      else strings.push(text);
     }
-    return strings;
+    return strings ?? [];
   }
 }
