@@ -17,9 +17,10 @@ import type { Acceptor } from '../../src/acceptor/turn/acceptor.js';
 import type { Dispatcher } from '../../src/acceptor/turn/dispatcher.js';
 import { type ConfigOptions, configOf, LiveConfig } from '../../src/config/index.js';
 import { CONN_AUTHENTICATED } from '../../src/engine/layout/connection.js';
+import { OWNER_SHARD } from '../../src/engine/layout/control.js';
 import { Logger } from '../../src/logger/index.js';
 import type { ConsensusStatus } from '../../src/message/consensus.js';
-import { makeMemories } from '../../src/server/memories.js';
+import { type Memories, makeMemories } from '../../src/server/memories.js';
 import { type ServerParts, wire } from '../../src/server/wiring/index.js';
 import { DutyCycle } from '../../src/shard/duty-cycle.js';
 import type { Engine, HashKey } from '../../src/wasm/engine.js';
@@ -111,7 +112,7 @@ export class Stack {
     this.config = config;
     this.engine = memories.acceptor;
     this.shards = memories.shards;
-    this.cycles = memories.shards.map((shard) => new DutyCycle(shard, memories.all, clock));
+    this.cycles = parts.ports.map((port) => cycleOf(port, memories.all, clock));
     this.#known = parts.clients;
     this.ports = parts.ports;
     this.dispatcher = parts.dispatcher;
@@ -220,6 +221,16 @@ export class Stack {
   line(text: string): Promise<string> {
     return this.ask(...text.split(' '));
   }
+}
+
+/** Here a port and its duty cycle share one engine instance, so its notes go to whichever owns the shard. */
+function cycleOf(port: ShardPort, memories: Memories['all'], clock: FakeClock): DutyCycle {
+  const { engine } = port;
+  const toPort = engine.onNote;
+  const cycle = new DutyCycle(engine, memories, clock);
+  const toCycle = engine.onNote;
+  engine.onNote = (...note) => (port.ownership.holder() === OWNER_SHARD ? toCycle : toPort)?.(...note);
+  return cycle;
 }
 
 /** Whether a client has unprocessed input or outstanding replies. */

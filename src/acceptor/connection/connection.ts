@@ -79,7 +79,7 @@ export class Connection {
   isAsleep = false;
   /** Called after each acceptor command and each exchange has been answered. */
   onAnswered: (() => void) | undefined;
-  /** Called after each request is framed. Requires framing one request at a time (CONN_SINGLE). */
+  /** Called after each request is framed, and again when an acceptor command ends. Requires CONN_SINGLE. */
   afterRequest: (() => void) | undefined;
   /** The client has used PUBLISH, so the framer tries to gather runs of it. */
   publishes = false;
@@ -259,6 +259,7 @@ export class Connection {
   /** Marks the current acceptor command as answered. */
   endCommand(): void {
     this.isInCommand = false;
+    this.afterRequest?.();
     this.onAnswered?.();
     if (this.exchanges.length === 0) this.#becomeIdle();
   }

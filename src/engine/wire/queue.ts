@@ -21,7 +21,7 @@ import { framer } from "./staging";
 
 /** Bytes for frames in the first segment, and the most that doubling leads to. */
 const FIRST_CAPACITY: u32 = 2000;
-const CAPACITY_MAX: u32 = 16000;
+const CAPACITY_MAX: u32 = 8000;
 /** Locating more keys would take too long, and they are likely to be everywhere. */
 const LOCATED_MAX: u32 = 1024;
 const FREED_PER_STEP: u32 = 64;

@@ -120,7 +120,9 @@ function caching({ server, client, connection, words }: CommandContext<Parts>): 
   updateReadTracking(server, client);
   records.setFlag(connection, CONN_SINGLE, true);
   connection.afterRequest = () => {
-    if (records.lastCommand(connection) === CLIENT || connection.queue !== undefined) return;
+    if (records.lastCommand(connection) === CLIENT) return;
+    // A transaction counts as one command. It may read long after it was framed, and so may a script.
+    if (connection.queue !== undefined || connection.isInCommand) return;
     connection.afterRequest = undefined;
     if (client.tracking !== undefined) client.tracking.caching = false;
     updateReadTracking(server, client);

@@ -125,7 +125,7 @@ describe.each([
     const calls = (await say('EXEC; INFO commandstats')).match(/(multi|incr|exec):calls=\d+/g);
     expect(calls?.sort()).toEqual(['exec:calls=1', 'incr:calls=2', 'multi:calls=1']);
     const monitor = stack.connect();
-    await speaker(stack, monitor)('CONFIG SET slowlog-log-slower-than 0; MONITOR');
+    await speaker(stack, monitor)('CONFIG SET slowlog-log-slower-than 0; SLOWLOG RESET; MONITOR');
     await exec('DECR a; TIME');
     const slow = await say('CONFIG SET slowlog-log-slower-than -1; SLOWLOG GET');
     expect(slow.match(/multi|decr|time|exec/g)).toEqual(['time', 'decr', 'multi']);

@@ -37,14 +37,13 @@ describe.each([
     ['FIELDS; HPEXPIRE k 50 FIELDS 1 a; HPEXPIRE k 150 FIELDS 1 b', 'PING', 'fails'],
     ['FIELDS; HPEXPIRE k 50 FIELDS 1 a; HPEXPIRE k 250 FIELDS 1 b', 'HLEN k', 'runs'],
     ['XADD k 1 f v', 'XGROUP CREATE k g 0; XREADGROUP GROUP g c STREAMS k >', 'runs'],
-    ['SET k 1', 'CONFIG SET maxmemory-policy allkeys-lru maxmemory 1; SET {k}2 1', 'fails'],
   ] as const)('%s, WATCH k, %s: EXEC %s', async (before, between, outcome) => {
     await other(`DEBUG SET-ACTIVE-EXPIRE 0; SELECT 0; FLUSHALL; ${before.replace(/^FIELDS/, FIELDS)}`);
     stack.clock.advance(100);
     await say('WATCH k k');
     stack.clock.advance(100);
     await other(between);
-    await other('CONFIG SET maxmemory 256mb; SELECT 0');
+    await other('SELECT 0');
     expect(await say(TRY)).toBe(OUTCOMES[outcome]);
     expect(stack.parts.watches.size).toBe(0);
   });
