@@ -2,9 +2,10 @@
  * Fuzzes ringshard against a simple model (test/fuzz). Modes: one client (`model`), concurrent clients (`crowd`), the
  * same with a durable server or a cluster that is stopped or killed (`restarts`, `cluster`), evictions and failing
  * shards (`faults`), blocked clients (`blocking`), rollbacks (`sessions`), and random input to the memcached framers
- * (`memcached`). Stops at the first mismatch and prints how to reproduce it.
+ * (`memcached`). `lua` compares random programs with the reference Lua. Stops at the first mismatch and prints
+ * how to reproduce it.
  *
- *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached]
+ *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached|lua]
  *     [--seconds 60] [--seed N] [--shards N] [--dispatch auto|direct|ring] [--rounds N] [--scripts]
  *
  * `--scripts` puts the commands of `model`, `restarts` and `cluster` into Lua scripts. Without `--what` and `--seed`,
@@ -17,6 +18,7 @@ import { parseArgs } from 'node:util';
 import { playBlocking } from '../test/fuzz/blocking/player.ts';
 import { playCrowd } from '../test/fuzz/crowd.ts';
 import { playFaults } from '../test/fuzz/faults.ts';
+import { playLua } from '../test/fuzz/lua/play.ts';
 import { playFramers } from '../test/fuzz/memcached/play.ts';
 import { play } from '../test/fuzz/play.ts';
 import { playRestarts } from '../test/fuzz/restarts/play.ts';
@@ -26,7 +28,18 @@ import { playTransactions } from '../test/fuzz/transactions.ts';
 const SHARDS = [1, 2, 4, 7];
 const DISPATCHES = ['auto', 'direct', 'ring'];
 const ROUNDS = 300;
-const TURNS = ['model', 'crowd', 'blocking', 'sessions', 'transactions', 'faults', 'restarts', 'memcached', 'cluster'];
+const TURNS = [
+  'model',
+  'crowd',
+  'blocking',
+  'sessions',
+  'transactions',
+  'faults',
+  'restarts',
+  'memcached',
+  'lua',
+  'cluster',
+];
 const SEED_LIMIT = 2 ** 32;
 
 const { values } = parseArgs({
@@ -59,11 +72,13 @@ function optionsOf(seed) {
 const goOn = () => isReplay || Date.now() < until;
 let commands = 0;
 let pieces = 0;
+let programs = 0;
 let runs = 0;
 for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (seed + 1) % SEED_LIMIT) {
   try {
     const what = values.what ?? (values.seed === undefined ? TURNS[runs % TURNS.length] : 'model');
     if (what === 'memcached') pieces += await playFramers({ ...optionsOf(seed), goOn });
+    else if (what === 'lua') programs += playLua({ ...optionsOf(seed), goOn });
     else if (what === 'blocking') commands += await playBlocking({ ...optionsOf(seed), goOn });
     else if (what === 'crowd') commands += await playCrowd({ ...optionsOf(seed), goOn });
     else if (what === 'transactions') commands += await playTransactions({ ...optionsOf(seed), goOn });
@@ -79,5 +94,6 @@ for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (
   runs++;
 }
 console.log(
-  `${commands} commands and ${pieces} conversations with memcached's framers in ${runs} runs from seed ${first} on: no difference`,
+  `${commands} commands, ${programs} Lua programs and ${pieces} conversations with memcached's framers ` +
+    `in ${runs} runs from seed ${first} on: no difference`,
 );

@@ -18,7 +18,7 @@ export function error(...args: LuaValue[]): never {
 }
 
 export function pcall(...args: LuaValue[]): LuaResults {
-  const outcome = protectedCall(checkAny(args, 1), args.slice(1));
+  const outcome = protectedCall(checkAny(args, 1), args, 1);
   return outcome instanceof LuaError ? [false, outcome.value as LuaValue] : prepend(true, outcome);
 }
 

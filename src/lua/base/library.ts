@@ -83,7 +83,7 @@ function rawset(...args: LuaValue[]): LuaResults {
 }
 
 function select(...args: LuaValue[]): LuaResults {
-  if (typeof args[0] === 'string' && args[0].startsWith('#')) return args.length - 1;
+  if (typeof args[0] === 'string' && args[0][0] === '#') return args.length - 1;
   const position = checkInt(args, 1);
   const start = position < 0 ? args.length + position : position;
   if (start < 1) argumentError(1, 'index out of range');

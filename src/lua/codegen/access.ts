@@ -2,6 +2,8 @@
 import type { Expression, ExpressionOf } from '../syntax/tree.js';
 import { pending, stable, textOf, type Value, type Writer } from './writer.js';
 
+const SHORT_FUNCTION_STEPS = 10;
+
 /** The name of a Field, or an evaluated key. */
 export type Key = string | Value;
 
@@ -25,10 +27,24 @@ export function readGlobal(out: Writer, { name, line }: ExpressionOf<'global'>):
 }
 
 export function readEntry(out: Writer, object: Value, key: Key, site: string): Value {
-  if (typeof key === 'string') return pending(`getField(${object.code},${key},${site})`);
+  if (typeof key === 'string') {
+    const lookup = `getField(${object.code},${key},${site})`;
+    if (!isLikelyHot(out)) return pending(lookup);
+    return pending(`${hasField(object, key)}&&(x=(${object.code}).values[x])!==void 0?x:${lookup}`);
+  }
   const general = `getIndex(${object.code},${key.code},${site})`;
   if (out.loops === 0 || key.type !== 'number') return pending(general);
   return pending(`${hasElement(object, key)}&&(x=x[${key.code}-1])!==void 0?x:${general}`);
+}
+
+/** Fields are accessed in line only in loops and short functions, because more code takes longer to compile. */
+function isLikelyHot({ loops, body }: Writer): boolean {
+  return loops > 0 || (body.level > 0 && body.steps <= SHORT_FUNCTION_STEPS);
+}
+
+/** The condition that a Field's hint, which is left in x, is right. */
+function hasField({ code: table }: Value, field: string): string {
+  return `${table} instanceof LuaTable&&(x=${field}.hint)<(${table}).keys.length&&(${table}).keys[x]===${field}.key`;
 }
 
 /** The condition that a number is within a table's array, which is left in x. In line, V8 specialises it per site. */
@@ -39,6 +55,10 @@ function hasElement({ code: table }: Value, { code: key }: Value): string {
 export function writeEntry(out: Writer, object: Value, key: Key, value: Value, site: string): void {
   const { code } = out.operand(value);
   if (typeof key === 'string') {
+    if (isLikelyHot(out)) {
+      const entry = `(${object.code}).values[x]`;
+      out.emit(`if(${hasField(object, key)}&&(${object.code}).guard===0&&${entry}!==void 0)${entry}=${code};else `);
+    }
     out.emit(`setField(${object.code},${key},${code},${site});`);
     return;
   }

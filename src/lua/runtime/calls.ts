@@ -145,13 +145,27 @@ export function call(value: LuaValue, ...args: LuaValue[]): LuaResults {
   return results;
 }
 
-/** Like `call`, but returns a LuaError instead of throwing it. */
-export function protectedCall(value: LuaValue, args: LuaValue[]): LuaResults | LuaError {
+/** Calls with the arguments from `start` on. Short lists are spelled out, which is faster than spreading them. */
+function apply(target: LuaFunction, args: LuaValue[], start: number): LuaResults {
+  switch (args.length - start) {
+    case 0:
+      return target();
+    case 1:
+      return target(args[start]);
+    case 2:
+      return target(args[start], args[start + 1]);
+    default:
+      return target(...spread(args.slice(start), stack.depth));
+  }
+}
+
+/** Like `call` with the arguments from `start` on, but returns a LuaError instead of throwing it. */
+export function protectedCall(value: LuaValue, args: LuaValue[], start = 0): LuaResults | LuaError {
   const { depth, nativeDepth } = stack;
   try {
     enterNative();
     step(1);
-    const results = nestedCallee(value)(...spread(args, depth + 1));
+    const results = apply(nestedCallee(value), args, start);
     stack.depth = depth;
     stack.nativeDepth = nativeDepth;
     return results;
