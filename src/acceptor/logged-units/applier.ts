@@ -1,7 +1,7 @@
 /** Turns committed entries (entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
+
 import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { Failure } from '../../message/value.js';
-import { NO_WRITES } from '../../script/flags.js';
 import type { ScriptHost } from '../../script/run.js';
 import type { ScriptTask } from '../atomic/script-task.js';
 import { SHUT_DOWN } from '../atomic/scripts/limits.js';
@@ -11,12 +11,12 @@ import type { Program } from '../scripts/scripts.js';
 import { releaseReferences } from '../shards/reference.js';
 import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, runParts, submitWork } from './committed-unit.js';
+import { currentFunction } from './current-function.js';
 import { BODY, FRAMES, FUNCTION, GUARD, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
 import type { Guard, Guards } from './guards.js';
 import type { Proposer } from './proposer.js';
 import type { Awaited, Outcome, PartResult, Parts, Settings } from './types.js';
 
-const NO_FUNCTION = new Failure('ERR Function not found');
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
 
 export class UnitApplier {
@@ -108,11 +108,7 @@ export class UnitApplier {
 
   #programOf([tag, , , flags, , name]: ScriptRecord): Program | Failure {
     const { scripts } = this.#server;
-    if (tag === FUNCTION) {
-      // Its library may have been replaced since the call was proposed.
-      const found = scripts.findFunction(name);
-      return found === undefined ? NO_FUNCTION : { ...found, flags: found.flags | (flags & NO_WRITES) };
-    }
+    if (tag === FUNCTION) return currentFunction(scripts, name, flags);
     const code = this.#bodies.find(name);
     if (code === undefined) return NO_BODY;
     // EVALSHA then works on every node, and after a restart.

@@ -2,6 +2,7 @@
  * The way of a client's unit into the log. A script that is not known to write is first tried as a read, which costs no
  * entry and can be killed. A transaction with watches waits for its guard (guards.ts). Next: proposer.ts.
  */
+
 import { randomUUID } from 'node:crypto';
 import { levelRefusal, UNITS_LEVEL } from '../../commands/levels.js';
 import { type Command, commandByName } from '../../commands/table.js';
@@ -15,6 +16,7 @@ import type { Replication } from '../replicated/replication.js';
 import type { Watcher } from '../transaction/watches.js';
 import type { AcceptorReply } from '../turn/acceptor-requests.js';
 import { ClientOrder, type Pipeline } from './client-order.js';
+import { currentFunction } from './current-function.js';
 import { describeWatches } from './guards.js';
 import type { Proposer } from './proposer.js';
 import type { LoggedTransaction, TransactionOutcome, TransactionPart } from './transaction.js';
@@ -70,8 +72,10 @@ export class Requests {
       pipeline.end();
     };
     const start = (): void => {
+      const current = this.#refresh(run);
       if (gate.isLoading) done(new Failure(gate.refusal(A_READ) as string), 0);
-      else ladder.submit({ client, run, ask, isProbe: true, done });
+      else if (current instanceof Failure) done(current, 0);
+      else ladder.submit({ client, run: current, ask, isProbe: true, done });
     };
     const log = replication() as Replication;
     if (arrival <= this.#confirmed || log.lane.mayRead((client as Client).connection)) {
@@ -84,6 +88,13 @@ export class Requests {
       start();
     };
     log.confirmed().then(pass, (error: Error) => done(new Failure(error.message), 0));
+  }
+
+  #refresh(run: ScriptRun): ScriptRun | Failure {
+    if (run.functionName === undefined) return run;
+    const program = currentFunction(this.#server.scripts, run.functionName, run.flags);
+    if (program instanceof Failure) return program;
+    return program.code === run.code ? run : { ...run, ...program };
   }
 
   #logScript(request: ScriptRequest, pipeline: Pipeline): void {

@@ -1,9 +1,11 @@
 /** All nodes hold the same data after multi-shard commands, expiry, and writes over every protocol. */
+
 import { expect, it } from 'vitest';
 import { compareContents } from '../../support/cluster/contents.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
+import { library } from '../../support/functions.js';
 import { TextClient } from '../../support/text-client.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -54,6 +56,18 @@ it('concurrent RENAMEs on two nodes never lose or duplicate the key', {
   );
   await cluster().settle();
   await compareContents(cluster().nodes);
+});
+
+it('a follower that lags calls no replaced function', { timeout: TIMEOUT_MS }, async () => {
+  const [leader, follower] = await leaderAndFollower();
+  const client = await open(follower);
+  await ask(follower, 'FUNCTION', 'LOAD', 'REPLACE', library('f', 'return 1'));
+  for (const link of cluster().around(follower.id)) link.hold();
+  await ask(leader, 'FUNCTION', 'LOAD', 'REPLACE', library('f', 'return 2'));
+  const reply = client.call('FCALL', 'f', 0);
+  await ask(follower, 'PING');
+  for (const link of cluster().around(follower.id)) link.clear();
+  expect(String(await reply)).toMatch(/^(2$|-CLUSTERDOWN)/);
 });
 
 it('keys expire at all nodes', { timeout: TIMEOUT_MS }, async () => {

@@ -1,10 +1,12 @@
 /** SYNC and PSYNC send a snapshot, and refuse replicas. */
+
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer } from 'ringshard';
 import { expect, it } from 'vitest';
+import { library } from '../../support/functions.js';
 import { RawClient } from '../../support/raw-client.js';
 import { useServers } from '../../support/servers.js';
 import { codecEngine, decodeFile } from '../../support/snapshot.js';
@@ -22,18 +24,20 @@ async function start(options: Parameters<typeof createServer>[0] = {}) {
 }
 
 /** Reads until the server closes the connection. */
-async function download(port: number, requests: string): Promise<{ before: string; keys: number }> {
+async function download(port: number, requests: string): Promise<{ before: string; keys: number; libraries: number }> {
   const socket = connect(port, '127.0.0.1');
   socket.write(requests);
   const bytes = Buffer.concat(await socket.toArray());
   const [head = '', before = '', length] = /^([^$]*)\$(\d+)\r\n/.exec(bytes.toString('latin1')) ?? [];
   expect(bytes.length - head.length).toBe(Number(length));
-  return { before: before.trim(), keys: decodeFile(codecEngine(), bytes.subarray(head.length)).keys.length };
+  const { keys, decoder } = decodeFile(codecEngine(), bytes.subarray(head.length));
+  return { before: before.trim(), keys: keys.length, libraries: decoder.libraries.length };
 }
 
 it.each([{ shards: 1 }, { shards: 4, appendonly: true }])('sends snapshots during a save: %j', async (options) => {
   const { dir, port, client } = await start(options);
   await client.callWith(['MSET', 'big', Buffer.alloc(8_000_000), ...Array.from({ length: 200 }, (_, i) => i)]);
+  await client.call('FUNCTION', 'LOAD', library('f', ''));
   const results = await Promise.all([
     client.call('SAVE'),
     download(port, 'SYNC\r\nPING\r\n'),
@@ -42,9 +46,9 @@ it.each([{ shards: 1 }, { shards: 4, appendonly: true }])('sends snapshots durin
   ]);
   expect(results).toEqual([
     'OK',
-    { before: '', keys: 101 },
-    { before: expect.stringMatching(/^\+OK\s+\+FULLRESYNC \w{40} 0$/), keys: 101 },
-    { before: '+OK', keys: 0 },
+    { before: '', keys: 101, libraries: 1 },
+    { before: expect.stringMatching(/^\+OK\s+\+FULLRESYNC \w{40} 0$/), keys: 101, libraries: 1 },
+    { before: '+OK', keys: 0, libraries: 1 },
   ]);
   expect(readdirSync(dir).filter((name) => name.startsWith('dump'))).toEqual(['dump.rdb']);
 });
