@@ -5,18 +5,17 @@ import type { SessionHost } from '../../atomic/types.js';
 import { ShardSet } from '../../base/shard-set.js';
 import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
-import type { KeyNote } from '../../message/notes.js';
 import type { Client } from '../clients/client.js';
 import type { RequestParts } from '../internal/parts.js';
+import type { Steps } from '../scheduling/slices.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import { batchesOf, type Notes } from './note-batches.js';
 import type { OwnedShards } from './owned-shards.js';
 
 export interface LoanParts extends RequestParts {
   /** Called after a unit that has flushed. */
   readonly onFlushed: (command: 'flushdb' | 'flushall') => void;
 }
-
-const NO_NOTES: readonly KeyNote[] = [];
 
 export class Loan implements SessionHost {
   readonly session: Session;
@@ -26,10 +25,12 @@ export class Loan implements SessionHost {
   readonly shards = new ShardSet();
   /** Called between the steps of a long command of a script. */
   onStep: (() => void) | undefined;
+  /** Called when kept shards have been returned. */
+  readonly onReturned: (() => void)[] = [];
   readonly #server: LoanParts;
   /** Undefined once the shards are kept: no others can be borrowed then. */
   #owned: OwnedShards | undefined;
-  #notes = NO_NOTES;
+  readonly #notes: Notes[] = [];
   #flushed: Session['flushed'];
 
   constructor(server: LoanParts) {
@@ -105,8 +106,8 @@ export class Loan implements SessionHost {
   }
 
   /** Adds a session's results to those that `publish` passes on. */
-  defer(notes: readonly KeyNote[], flushed: Session['flushed']): void {
-    if (notes.length !== 0) this.#notes = this.#notes.length === 0 ? notes : this.#notes.concat(notes);
+  defer(notes: Notes, flushed: Session['flushed']): void {
+    if (notes.length !== 0) this.#notes.push(notes);
     if (flushed !== undefined && this.#flushed !== 'flushall') this.#flushed = flushed;
   }
 
@@ -130,13 +131,19 @@ export class Loan implements SessionHost {
     this.defer(this.session.end(), flushed);
   }
 
+  get hasResults(): boolean {
+    return this.#notes.length !== 0 || this.#flushed !== undefined;
+  }
+
   /** Passes on the unit's key events, invalidations and signals. */
-  publish(): void {
-    const notes = this.#notes;
-    const flushed = this.#flushed;
-    this.#notes = NO_NOTES;
+  *publish(): Steps<void> {
+    for (const notes of this.#notes.splice(0)) {
+      for (const batch of batchesOf(notes)) {
+        this.#server.ports[0]?.onKeyNotes?.(batch);
+        yield;
+      }
+    }
+    if (this.#flushed !== undefined) this.#server.onFlushed(this.#flushed);
     this.#flushed = undefined;
-    if (notes.length !== 0) this.#server.ports[0]?.onKeyNotes?.(notes);
-    if (flushed !== undefined) this.#server.onFlushed(flushed);
   }
 }

@@ -4,6 +4,7 @@ import { commandId } from '../../commands/table.js';
 import type { BlockingParts } from '../blocking/blocking.js';
 import type { Environment } from '../environment.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
+import { atOnce } from '../scheduling/slices.js';
 import { Loan, type LoanParts } from './loan.js';
 import type { OwnedShards } from './owned-shards.js';
 import { DONE, type Logged, type Progress, type Unit } from './unit.js';
@@ -41,6 +42,7 @@ export class Runs {
     this.spentMs += ms;
     if (typeof progress !== 'number') return this.#keep(unit, loan, progress, since);
     this.#conclude(unit, loan, progress, error, ms);
+    if (loan.hasResults) atOnce(loan.publish());
     this.#spare = loan;
     return progress;
   }
@@ -54,7 +56,7 @@ export class Runs {
   }
 
   async #keep(unit: Unit, loan: Loan, run: Promise<Progress> | Promise<void>, since: number): Promise<Progress> {
-    const { dispatcher, blocking, internal } = this.#server;
+    const { dispatcher, blocking, internal, slices } = this.#server;
     let progress: Progress = DONE;
     let error: string | undefined;
     loan.keep();
@@ -66,7 +68,11 @@ export class Runs {
     }
     const { ports } = loan;
     this.#conclude(unit, loan, progress, error, performance.now() - since);
+    // The shards stay kept meanwhile, so that the notes of later commands follow these.
+    const publishing = loan.hasResults ? slices.run(loan.publish()) : undefined;
+    if (publishing instanceof Promise) await publishing;
     for (const port of ports) port.giveBack();
+    for (const listener of loan.onReturned.splice(0)) listener();
     dispatcher.reservations.remove(loan);
     blocking.serveNow();
     // A request in the ring gives the shard's thread a round for expiry and snapshots before the next long unit.
@@ -81,7 +87,6 @@ export class Runs {
       if (unit.logged !== undefined) unit.logged.sequence = loan.session.sequence;
       unit.end(error, ms * 1000);
     }
-    loan.publish();
   }
 
   /** Returns the error for the client. */

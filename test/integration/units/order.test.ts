@@ -47,6 +47,19 @@ describe.each([
     expect(await popped).toEqual(['list', 'b']);
   });
 
+  it('report their key events once, in order and before later ones', async () => {
+    const subscriber = await s.open();
+    await subscriber.call('SUBSCRIBE', '__keyevent@0__:set');
+    await s.call('CONFIG', 'SET', 'notify-keyspace-events', 'E$');
+    await pipeline([
+      ['EVAL', `redis.call('set', 0, 1) ${LONG} for i = 1, 998 do redis.call('set', i, 1) end`, 0],
+      ['SET', 999, 1],
+    ]);
+    const keys = (await subscriber.replies(1000)).map((message) => Number((plain(message) as string[])[2]));
+    expect(keys).toEqual(keys.map((_, i) => i));
+    await s.call('CONFIG', 'SET', 'notify-keyspace-events', '');
+  });
+
   it('share loans, but only for a slice', async () => {
     const { units } = s.server.parts;
     const scripts = Array.from({ length: 40 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);

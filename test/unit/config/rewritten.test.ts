@@ -17,7 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Boundary numbers and sizes, keywords, and strings that could break the file's syntax. */
 const VALUES = [
   ...['', '0', '1', '-1', '2', '99', '1000', '65535', '2147483647', '4294967295', String(Number.MAX_SAFE_INTEGER)],
-  ...['1b', '1mb', '3gb', '5%', '0%', '100%', 'yes', 'no', 'any', 'auto', 'local', '*', '/tmp', '.', '-', '--'],
+  ...['1b', '1mb', '16mb', '3gb', '5%', '0%', '100%', 'yes', 'no', 'any', 'auto', 'local', '*', '/tmp', '.', '-', '--'],
   ...['900 1', '900 1 60 10000', '3600 1 300 100 60 10000', '50 99.9 100', '0 0 0', '-2000 0 2000', 'KEA', 'g$'],
   ...['normal 0 0 0', 'pubsub 1mb 1 2 replica 3gb 1 1', 'save force', 'a.example b.example', 'ä€😀', '\u007f'],
   ...[

@@ -127,10 +127,13 @@ export class LongScripts {
   /** For shutdown: ends overdue scripts now, and after `graceMs` all others, including later ones. */
   stop(graceMs: number): void {
     for (const script of this.running) if (script.isOverdue) stop(script);
-    this.#stopTimer = setTimeout(() => {
-      this.#isStopping = true;
-      this.running.forEach(stop);
-    }, Math.min(graceMs, TIMER_MAX_MS)).unref();
+    this.#stopTimer = setTimeout(
+      () => {
+        this.#isStopping = true;
+        this.running.forEach(stop);
+      },
+      Math.min(graceMs, TIMER_MAX_MS),
+    ).unref();
   }
 
   /** Also ends a script from the log, which runs again at the next start. */

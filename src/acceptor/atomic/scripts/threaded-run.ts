@@ -81,7 +81,7 @@ export class ThreadedRun {
       script.thread = undefined;
       long.leaveShards(script);
       // After the unit's own end, so that its notes come before those of later commands.
-      for (const end of this.#further.values()) setImmediate(end);
+      loan.onReturned.push(...this.#further.values());
     }
   }
 

@@ -2,7 +2,6 @@
 
 import type { AbortReason } from '../../../atomic/abort.js';
 import type { Unit } from '../../../atomic/types.js';
-import type { KeyNote } from '../../../message/notes.js';
 import { Doorbell } from '../../../ring/doorbell.js';
 import { Flag } from '../../../ring/flag.js';
 import type { History, Stop } from '../../../script/debug/messages.js';
@@ -38,7 +37,8 @@ export type Question =
 export interface Done {
   readonly type: 'done';
   readonly result: ScriptResult | AbortReason;
-  readonly notes: readonly KeyNote[];
+  /** See `packNotes`. */
+  readonly notes: Uint8Array;
   readonly flushed: 'flushdb' | 'flushall' | undefined;
   readonly sequence: number;
   readonly ms: number;

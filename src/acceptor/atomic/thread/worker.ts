@@ -14,6 +14,7 @@ import type { Stop } from '../../../script/debug/messages.js';
 import { debugRunner } from '../../../script/debug/run.js';
 import type { ScriptHost } from '../../../script/run.js';
 import { Engine } from '../../../wasm/engine.js';
+import { packNotes } from '../note-batches.js';
 import { attempt } from '../scripts/attempt.js';
 import { checkLimits } from '../scripts/limits.js';
 import { HeapLimit } from './heap-limit.js';
@@ -42,7 +43,7 @@ class Host implements SessionHost, ScriptHost, Supervisor {
     session.begin(settingsOf(job));
     const result = attempt(job, session, this, job.history && debugRunner(job.history, pause));
     const { flushed, sequence } = session;
-    const notes = session.end(job.continues);
+    const notes = packNotes(session.end(job.continues));
     return { type: 'done', result, notes, flushed, sequence, ms: performance.now() - since };
   }
 
@@ -121,7 +122,11 @@ const host = new Host();
 port.on('message', (job: Job) => {
   const done = host.run(job);
   const reply = typeof done.result === 'string' ? '' : done.result.reply;
-  port.postMessage(done, typeof reply === 'string' ? [] : [reply.buffer as ArrayBuffer]);
+  const moved = typeof reply === 'string' ? [done.notes] : [done.notes, reply];
+  port.postMessage(
+    done,
+    moved.map(({ buffer }) => buffer as ArrayBuffer),
+  );
 });
 port.postMessage({ type: 'ready' } satisfies FromThread);
 lowerPriority();
