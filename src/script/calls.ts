@@ -5,8 +5,7 @@ import type { Reply } from '../atomic/types.js';
 import { levelRefusal } from '../commands/levels.js';
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
-import { LuaError, type LuaTable, type LuaValue, step } from '../lua/index.js';
-import { stack } from '../lua/runtime/frames.js';
+import { isStackDeep, LuaError, type LuaTable, type LuaValue, step } from '../lua/index.js';
 import { type Callable, findCallable, matchesArity } from './callable.js';
 import { commandError, errorTable, fail } from './convert/errors.js';
 import { fromResp, isError, replyOf } from './convert/from-resp.js';
@@ -26,8 +25,6 @@ const ACL_STEPS = 100;
 const LOCAL_STEPS = 50;
 /** For commands such as INFO. */
 const ASK_STEPS = 10_000;
-
-const SHALLOW_DEPTH = 60;
 
 const OOM = TEXTS.OUT_OF_MEMORY.slice(1, -2);
 const WRONG_ARITY = 'Wrong number of args calling Redis command from script';
@@ -73,7 +70,7 @@ export class Calls {
       this.host.beforeWrite?.();
       this.hasWritten = true;
     }
-    if (stack.depth > SHALLOW_DEPTH) this.host.beforeDeepCall?.();
+    if (isStackDeep()) this.host.beforeDeepCall?.();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
     if (this.run.isMonitored) this.#show(callable, words);
     const value = fromResp(reply);

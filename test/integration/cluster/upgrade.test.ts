@@ -54,6 +54,8 @@ it('a cluster is upgraded node by node under load, and then refuses old nodes', 
   await restart(b);
   await waitFor(async () => (await ask(a, 'RAFT', 'TRANSFER', 'a')) === 'OK', TIMEOUT_MS);
   for (const node of nodes) expect(await ask(node, 'HSET', 'h', 'early', 'v')).toMatch(REFUSED);
+  expect(await ask(a, 'EVAL', `return redis.call('EXISTS', 'early')`, 0)).toBe(0);
+  expect(await ask(a, 'EVAL', `return redis.call('INCR', 'early')`, 0)).toMatch(/^-FEATURELEVEL .* level 4/);
   const overHttp = await fetch(`http://127.0.0.1:${a.ports.http}/v1/commands`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

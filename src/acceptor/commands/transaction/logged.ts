@@ -8,6 +8,7 @@ import { runsScript } from '../../../commands/queueing.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../../engine/layout/batch.js';
 import { frameSize, isWhole, writeFrame } from '../../../message/frames.js';
 import { Failure } from '../../../message/value.js';
+import type { ScriptRun } from '../../../script/run.js';
 import { Pieces } from '../../handler.js';
 import type { TransactionOutcome, TransactionPart } from '../../logged-units/transaction.js';
 import { copyArguments } from '../../replicated/frame-copy.js';
@@ -19,6 +20,7 @@ import type { MixedTransaction } from './mixed.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, prepareScript, type QueuedCommand } from './queued-command.js';
 import type { Transaction } from './transaction.js';
+import { readBarrier } from './watch.js';
 
 /** A longer segment is one large request. */
 const COPIED_AT_ONCE = 32 * 1024;
@@ -81,7 +83,7 @@ class Plan<Parts extends TransactionParts> {
     this.#protocol = server.acceptor.records.protocol(client.connection);
   }
 
-  *make(): Steps<void> {
+  *make(): Work<void> {
     const { queue, server, isSuspect } = this.#transaction;
     const { bytes } = server.acceptor.engine;
     for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
@@ -95,7 +97,7 @@ class Plan<Parts extends TransactionParts> {
     }
   }
 
-  *#add(frame: number, isSuspect: boolean): Steps<void> {
+  *#add(frame: number, isSuspect: boolean): Work<void> {
     const { server, client, queue } = this.#transaction;
     const queued = yield* decodeQueued(server, queue, frame);
     const end = queue.endOf(frame);
@@ -105,7 +107,7 @@ class Plan<Parts extends TransactionParts> {
     } else if (queued.command.place !== 'acceptor') {
       this.#addFrames(yield* copyFrame(server, frame, queued), frame, end);
     } else if (runsScript(queued.command)) {
-      const run = yield* prepareScript(server, client, queued);
+      const run = yield* this.#prepare(queued);
       this.#sources.push(run instanceof Failure ? run : { start: frame, end });
       if (!(run instanceof Failure))
         this.parts.push({ run: { ...run, database: this.#database, protocol: this.#protocol } });
@@ -114,6 +116,14 @@ class Plan<Parts extends TransactionParts> {
       this.#sources.push(frame);
     }
     yield;
+  }
+
+  /** Another node may have acknowledged the loading of a script or function that this one has yet to apply. */
+  *#prepare(queued: QueuedCommand): Work<ScriptRun | Failure> {
+    const { server, client } = this.#transaction;
+    const run = yield* prepareScript(server, client, queued);
+    if (!(run instanceof Failure)) return run;
+    return (yield* settled(readBarrier(server, client.connection))) ?? (yield* prepareScript(server, client, queued));
   }
 
   #addFrames(frames: Uint8Array, start: number, end: number): void {
