@@ -1,4 +1,4 @@
-/** Learns a library's name from its first line, and its functions by running it. Takes long, so it runs in worker.ts. */
+/** Learns a library's name from its first line, and its functions by running it. Runs on the library thread. */
 
 import { splitWords } from '../../config/text/words.js';
 import { sha1Of } from '../../script/convert/text.js';

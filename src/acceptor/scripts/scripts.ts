@@ -145,12 +145,12 @@ export class Scripts {
       return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
     }
     if ((flags & NO_WRITES) !== 0) return undefined;
-    if ((flags & ALLOW_OOM) === 0 && (conditions.hasLog ? conditions.isFull : this.#exceedsMemory())) return OOM;
+    if ((flags & ALLOW_OOM) === 0 && (conditions.hasLog ? conditions.isFull : this.exceedsMemory())) return OOM;
     return isReadOnly ? 'ERR Can not execute a script with write flag using *_ro command.' : conditions.writeRefusal;
   }
 
   /** Closer to the limit, or with an eviction policy, the shard of the script's first write decides. */
-  #exceedsMemory(): boolean {
+  exceedsMemory(): boolean {
     const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
     return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes + PAGE > maxmemory;
   }

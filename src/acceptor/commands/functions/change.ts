@@ -14,10 +14,10 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import { OOM } from '../../scheduling/gate.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import { logScriptLine } from '../../scripts/effects.js';
-import type { StatsParts } from '../../stats/parts.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
 import { limitOptions, wrongArguments } from '../arguments.js';
 
-type Parts = Environment & SchedulingParts & StatsParts & ClusterParts & FunctionParts;
+type Parts = Environment & SchedulingParts & ScriptParts & ClusterParts & FunctionParts;
 type Context = CommandContext<Parts>;
 
 /** Unlike `context.words`, this does not decode the library too. */
@@ -38,10 +38,9 @@ function commit(context: Context, change: () => Answer): Answer | Promise<Answer
 /** Throws a Failure unless a client may add this much code now. */
 function admit({ server, command, isLogged }: Context, { length }: Uint8Array): void {
   if (isLogged) return;
-  const { gate, config, counters } = server;
+  const { gate, scripts } = server;
   if (gate.level < UNITS_LEVEL) throw new Failure(levelRefusal(`'${command.name}'`, UNITS_LEVEL, gate.level));
-  const { maxmemory, maxmemoryPolicy } = config.current;
-  if (maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && counters.usedBytes > maxmemory) throw new Failure(OOM);
+  if (scripts.exceedsMemory()) throw new Failure(OOM);
   if (length > SOURCE_BYTES_MAX) throw new Failure(`ERR ${TOO_MUCH_SOURCE}`);
 }
 
