@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Cluster } from '../support/cluster/cluster.js';
 import { compareContents } from '../support/cluster/contents.js';
 import type { ClusterNode } from '../support/cluster/node.js';
@@ -61,11 +61,9 @@ describe('a cluster of three', () => {
     return () => cluster.end();
   });
   runAll(({ cases, clusterCases }) => ({ ...cases, ...clusterCases }));
-
-  it('has the same data on every node after the queues have worked', async () => {
-    await Promise.all(QUEUES.map(({ cases }) => Object.values(cases).at(-1)?.(target)));
-    await expect.poll(() => compareContents(cluster.nodes)).toBeGreaterThan(0);
-  });
+  // After the library has closed its clients. Retried, because a key may expire between two nodes' listings.
+  const compareNodes = () => vi.waitFor(() => compareContents(cluster.nodes), 60_000);
+  beforeEach(() => onTestFinished(async () => void (await compareNodes())));
 });
 
 it("the README's table lists the versions that are tested", () => {

@@ -1,41 +1,48 @@
-/** Libraries that pass messages between two application servers, each on another node. */
+/** Libraries that pass messages between two application servers. */
 import { createServer } from 'node:http';
 import { createAdapter } from '@socket.io/redis-adapter';
 import { createAdapter as createStreamsAdapter } from '@socket.io/redis-streams-adapter';
 import { RedisPubSub } from 'graphql-redis-subscriptions';
+import type { Redis } from 'ioredis';
 import { Server, type ServerOptions } from 'socket.io';
 import { io } from 'socket.io-client';
 import { expect } from 'vitest';
 import { type Address, closing, ioredis, type Library } from '../library.js';
 import { listen } from '../listen.js';
 
-function socketIo(name: string, adapterAt: (address: Address) => ServerOptions['adapter']): Library {
+type Connect = () => Redis;
+
+function socketIo(name: string, adapterOf: (connect: Connect) => ServerOptions['adapter']): Library {
   /** A server with one client in the room. */
-  async function serve(address: Address) {
+  async function serve(connect: Connect) {
     const http = createServer();
-    const server = closing(new Server(http, { adapter: adapterAt(address) }), (one) => one.close());
+    // The adapters unsubscribe without awaiting the reply, which must arrive before the disconnect.
+    const adapter = adapterOf(() => closing(connect(), (client) => client.ping()));
+    const server = closing(new Server(http, { adapter }), (one) => one.close());
     server.on('connection', (socket) => socket.join('room'));
     const client = closing(io(await listen(http), { transports: ['websocket'] }), (one) => one.close());
     const heard: unknown[] = [];
     client.on('news', (news) => heard.push(news));
-    return { server, heard };
+    return { room: server.in('room'), heard };
   }
   return {
     packages: [name],
     cases: {
-      async 'finds the sockets of another server, and broadcasts to them'({ first, second }) {
-        const [one, other] = [await serve(first), await serve(second)];
-        await expect.poll(async () => (await one.server.in('room').fetchSockets()).length).toBe(2);
-        const news = [{ text: 'é' }, Buffer.from([0, 255])];
-        for (const item of news) one.server.to('room').emit('news', item);
-        await expect.poll(() => [one.heard, other.heard]).toEqual([news, news]);
+      async 'broadcasts to the sockets of another server'({ first, second }) {
+        const [one, other] = [await serve(() => ioredis(first)), await serve(() => ioredis(second))];
+        const news = { text: 'é', bytes: Buffer.from([0, 255]) };
+        // Repeated, because nothing tells when the other server has subscribed.
+        await expect.poll(() => one.room.emit('news', news) && other.heard[0]).toEqual(news);
+      },
+
+      // The adapters count servers with PUBSUB NUMSUB, which covers one node.
+      async 'finds the sockets of another server on the same node'({ second }) {
+        const [{ room }] = [await serve(() => ioredis(second)), await serve(() => ioredis(second))];
+        await expect.poll(async () => (await room.fetchSockets()).length).toBe(2);
       },
     },
   };
 }
-
-/** The adapters unsubscribe without awaiting the reply, so their clients must end gracefully. */
-const adapterClient = (address: Address) => closing(ioredis(address), (client) => client.ping());
 
 const graphql: Library = {
   packages: ['graphql-redis-subscriptions'],
@@ -54,7 +61,7 @@ const graphql: Library = {
 };
 
 export const MESSAGING = [
-  socketIo('@socket.io/redis-adapter', (address) => createAdapter(adapterClient(address), adapterClient(address))),
-  socketIo('@socket.io/redis-streams-adapter', (address) => createStreamsAdapter(adapterClient(address))),
+  socketIo('@socket.io/redis-adapter', (connect) => createAdapter(connect(), connect())),
+  socketIo('@socket.io/redis-streams-adapter', (connect) => createStreamsAdapter(connect())),
   graphql,
 ];
