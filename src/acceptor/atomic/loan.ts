@@ -89,7 +89,10 @@ export class Loan implements SessionHost {
   /** Keeps the shards beyond the current loan of the lender. */
   keep(): void {
     this.#owned = undefined;
-    for (const port of this.ports) port.keep();
+    for (const port of this.ports) {
+      port.isKept = true;
+      port.ownership.keep();
+    }
   }
 
   /** Leaves the shards, so that another thread's session can use them. */

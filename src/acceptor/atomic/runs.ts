@@ -59,19 +59,25 @@ export class Runs {
     const { dispatcher, blocking, internal, slices } = this.#server;
     let progress: Progress = DONE;
     let error: string | undefined;
+    const { ports } = loan;
     loan.keep();
+    // Only such a unit has waited for earlier reads, and only with several shards do later units wait for the log.
+    const isBypassed = unit.isLong === true && unit.logged === undefined && dispatcher.ports.length > 1;
+    for (const { committed } of ports) committed.isBypassed = isBypassed;
     dispatcher.reservations.add(loan);
     try {
       progress = (await run) ?? DONE;
     } catch (thrown) {
       error = this.#fail(unit, loan, thrown);
     }
-    const { ports } = loan;
     this.#conclude(unit, loan, progress, error, performance.now() - since);
     // The shards stay kept meanwhile, so that the notes of later commands follow these.
     const publishing = loan.hasResults ? slices.run(loan.publish()) : undefined;
     if (publishing instanceof Promise) await publishing;
-    for (const port of ports) port.giveBack();
+    for (const port of ports) {
+      port.committed.isBypassed = false;
+      port.giveBack();
+    }
     for (const listener of loan.onReturned.splice(0)) listener();
     dispatcher.reservations.remove(loan);
     blocking.serveNow();

@@ -166,6 +166,7 @@ export class Units implements Borrower {
     if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
     if (unit.isLong === true && line.reservation === undefined) {
       this.#reserve(line, unit);
+      if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
       // Requests behind this loan could not be refused with BUSY, so they run first.
       if (dispatcher.hasStaged || !this.#owned.isCurrent) return REVISED;
     }
@@ -177,6 +178,19 @@ export class Units implements Borrower {
     const progress = this.#runs.run(unit, this.#owned);
     if (progress !== AGAIN) this.#unreserve(line);
     return progress;
+  }
+
+  /** Lets the reads go first that were framed before the reservation and may need a read index. */
+  #waitsForReads(line: Line): boolean {
+    const { dispatcher } = this.#server;
+    const { log } = dispatcher;
+    if (log === undefined || (log.reads.isEmpty && !dispatcher.hasStaged)) return false;
+    setImmediate(() => {
+      dispatcher.turn();
+      log.reads.park([], line.wake);
+      log.proposals.publish();
+    });
+    return true;
   }
 
   /** The shard of a long unit that this one must wait for, or -1. */

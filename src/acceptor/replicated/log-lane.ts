@@ -33,6 +33,8 @@ import { ParkedReads } from './parked-reads.js';
 import { Proposals } from './proposals.js';
 import { StagedReads } from './staged-reads.js';
 
+const SLOWEST_POLL_MS = 50;
+
 export interface LogLaneOptions {
   /** The acceptor's engine. */
   readonly engine: Engine;
@@ -86,24 +88,24 @@ export class LogLane implements LogRoute {
 
   /** Whether reads may start now, without a read index. */
   hasLease(): boolean {
-    return this.#options.lane.hasLease() && this.#isCaughtUp();
-  }
-
-  /** Whether the shards have applied everything in their commit rings. */
-  #isCaughtUp(): boolean {
-    return this.#options.ports.every(({ committed }) => committed.isDone);
+    const { lane, ports } = this.#options;
+    return lane.hasLease() && ports.every(({ committed }) => committed.isDone || committed.isBypassed);
   }
 
   /** Applies committed entries on idle shards. Returns true if all shards have caught up. */
   catchUp(): boolean {
     this.#options.runCommitted();
-    return this.#isCaughtUp();
+    return this.#options.ports.every(({ committed }) => committed.isDone);
   }
 
   /** Resolves when all shards have caught up. That mostly takes microseconds, and a timer takes a millisecond. */
   async caughtUp(): Promise<void> {
     const until = performance.now() + CATCH_UP_POLL_MS;
-    while (!this.catchUp()) await (performance.now() < until ? nextTurn() : after(CATCH_UP_POLL_MS));
+    while (!this.catchUp()) {
+      const late = performance.now() - until;
+      // A script may keep a shard for seconds, so the polling slows down.
+      await (late < 0 ? nextTurn() : after(Math.min(CATCH_UP_POLL_MS + late / 32, SLOWEST_POLL_MS)));
+    }
   }
 
   /** Whether a connection may read now. It may accept stale data, but must not overtake parked reads. */

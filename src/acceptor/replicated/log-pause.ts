@@ -134,7 +134,6 @@ export class LogPause implements Pause {
   }
 }
 
-/** Nobody reads a shard that a long unit keeps, so the pause need not wait for it. */
-function hasApplied({ committed, isKept }: ShardPort): boolean {
-  return isKept || committed.isDone;
+function hasApplied({ committed }: ShardPort): boolean {
+  return committed.isBypassed || committed.isDone;
 }

@@ -86,7 +86,9 @@ export class ParkedReads {
     runCommitted();
     while (this.#allowed.length !== 0) {
       const { number, positions } = this.#allowed[0] as ReadsAllowed;
-      if (!ports.every((port) => port.committed.hasRun(positions[port.shard] as number))) {
+      if (
+        !ports.every(({ committed, shard }) => committed.isBypassed || committed.hasRun(positions[shard] as number))
+      ) {
         this.#pollLater();
         return;
       }

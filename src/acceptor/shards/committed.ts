@@ -19,6 +19,8 @@ export class Committed {
   readonly #memory: RingMemory;
   readonly #ring: RingConsumer;
   readonly #done: Flag;
+  /** A long script keeps the shard, and no read is on its way there. So reads need not wait for this ring. */
+  isBypassed = false;
 
   constructor({ words }: Engine) {
     this.#memory = commitRing(words);

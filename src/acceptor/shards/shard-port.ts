@@ -63,7 +63,7 @@ export class ShardPort implements ShardView {
   epoch = 0;
   /** How often it has failed at all. Notes may then be lost. */
   failures = 0;
-  /** A long unit owns the shard, perhaps on another thread. */
+  /** A long unit owns the shard, perhaps on another thread, until `giveBack`. */
   isKept = false;
   /** Blobs that have been read and can be unpinned. */
   #readBlobs: number[] = [];
@@ -189,12 +189,6 @@ export class ShardPort implements ShardView {
     const batches: LostBatch[] = [];
     for (let at = nextUnanswered(0); at !== 0; at = nextUnanswered(at)) batches.push(this.senderOf(at >>> 0));
     return batches;
-  }
-
-  /** Keeps a borrowed shard until `giveBack`. */
-  keep(): void {
-    this.isKept = true;
-    this.ownership.keep();
   }
 
   /** Returns a borrowed shard, and wakes its thread if work remains. */

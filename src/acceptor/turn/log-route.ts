@@ -27,7 +27,10 @@ export interface Pause {
 export interface LogRoute {
   readonly pause: Pause;
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
-  readonly reads: { park(reads: readonly [], settle: (error: string | undefined) => void): void };
+  readonly reads: {
+    readonly isEmpty: boolean;
+    park(reads: readonly [], settle: (error: string | undefined) => void): void;
+  };
   mayRead(connection: Connection): boolean;
   waitsForPause(connection: Connection): boolean;
   takeTurn(staged: StagedExchanges): void;

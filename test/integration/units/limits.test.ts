@@ -63,3 +63,19 @@ it('turns the log on only after a running script', async () => {
   const restarted = await start({ dir: s.server.parts.config.current.dir, appendonly: true });
   await expect.poll(() => restarted.call('MGET', a, b)).toEqual(['1', '1']);
 });
+
+it('serves the other shards beside a read-only script, with a log', async () => {
+  const s = await start({ shards: 4, appendonly: true });
+  const [a = '', b = '', c = ''] = s.keys;
+  const { ladder, ports } = s.server.parts;
+  await expect.poll(() => s.call('EVAL', 'return 1', 0)).toBe(1);
+  const endless = s.call('EVAL_RO', 'while true do end', 1, a);
+  await expect.poll(() => ladder.threads.runs).toBe(1);
+  const delayed = s.call('INCR', a);
+  expect(await s.call('MSET', b, 1, c, 2)).toBe('OK');
+  await expect.poll(() => ports[0]?.committed.isDone).toBe(false);
+  expect(await s.call('MGET', b, c)).toEqual(['1', '2']);
+  expect(await s.call('EVAL_RO', "return redis.call('get', KEYS[1])", 1, b)).toBe('1');
+  expect(await s.call('SCRIPT', 'KILL')).toBe('OK');
+  expect(await Promise.all([endless, delayed])).toEqual([expect.stringMatching(/killed/), 1]);
+});
