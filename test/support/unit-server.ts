@@ -49,7 +49,7 @@ export class UnitServer {
   /** Resolves when a script has run `before` on a thread. It then polls a channel for a subscriber. */
   async stall(before: string, after = 'return 1'): Promise<Stalled> {
     const channel = `go${this.#stalls++}`;
-    const { scripts } = this.server.parts;
+    const scripts: { ask: Server['parts']['scripts']['ask'] } = this.server.parts.scripts;
     const { ask } = scripts;
     const polled = new Promise<void>((resolve) => {
       scripts.ask = (...args) => {
