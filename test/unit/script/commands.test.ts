@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { statusOf } from '../../support/consensus-status.js';
 import { Stack } from '../../support/stack.js';
 
 const sha = (source: string): string => createHash('sha1').update(source).digest('hex');
@@ -131,4 +132,15 @@ describe('flags', () => {
     stack.gate.set({ isLoading: true });
     expect(await stack.ask('EVAL', 'return 1', 0)).toMatch(/^-LOADING/);
   });
+});
+
+it('redirects by the declared keys in a cluster', async () => {
+  const status = () => statusOf('b', 'a');
+  const stack = new Stack({ clusterEnabled: true, nodeId: 'b', clusterRedirect: 'always', status });
+  stack.redirects.review();
+  expect(await stack.ask('EVAL', 'return 1', 1, 'foo')).toMatch(/^-MOVED 12182 /);
+  expect(await stack.ask('EVAL', 'return 1', 0, 'foo')).toBe(':1\r\n');
+  expect(await stack.ask('EVAL', '#!lua flags=no-cluster\n', 0)).toMatch(/'no-cluster' flag is set/);
+  await stack.line('READONLY');
+  expect(await stack.ask('EVAL_RO', 'return 1', 1, 'foo')).toBe(':1\r\n');
 });

@@ -37,7 +37,8 @@ function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   if (subcommand === undefined || rest.length < subcommand.minArgs || rest.length > subcommand.maxArgs) {
     return wrongArguments('debug', word);
   }
-  return subcommand.run(context, rest, args.slice(1)) ?? OK;
+  const answer = subcommand.run(context, rest, args.slice(1));
+  return answer === undefined ? OK : answer;
 }
 
 function help(): Answer {

@@ -2,6 +2,7 @@
  * SORT and SORT_RO. With STORE it runs on the destination's shard, and first brings the source there. Until its last
  * lookup, it holds the keys that its patterns may name (job/filter.ts); after that only the destination.
  */
+import { isJournaling } from "../../atomic/records";
 import { drainSorter, freeSorter, Sorter } from "../../base/sort";
 import { argc, command, firstArg, frame, frameVersion, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
@@ -134,12 +135,12 @@ function beginSorting(job: SortJob, item: usize): u32 {
   job.wanted = min(job.wanted, sourceSize(job) - job.skipped);
   if (job.isUnsorted) {
     job.by = 0;
-    if (job.pinned != null || (job.destination == 0 && frameVersion() == 0)) {
+    if (job.pinned != null || (job.destination == 0 && frameVersion() == 0 && !isJournaling())) {
       beginWalk(job, job.skipped, job.isDescending);
       job.skipped = 0;
       return COLLECTING;
     }
-    // Replicas may keep a set in different orders.
+    // Replicas may keep a set in different orders. Redis sorts it for scripts too.
     job.isAlpha = true;
   }
   beginWalk(job, 0, false);
