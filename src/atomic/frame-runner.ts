@@ -1,9 +1,11 @@
 /**
- * Runs the frames of a transaction. A step copies a window of them to the shards. Each shard runs frames until it meets
- * one of another shard, and names that shard. A frame that needs more is decoded and takes the general path.
+ * Runs the frames of a transaction. A step takes a window of them, and copies each to the shard that it hints at
+ * (engine/layout/queue.ts). A shard that meets a frame of another shard stops and names that shard. A frame that needs
+ * more is decoded and takes the general path.
  *
  * Next: engine/atomic/short-calls.ts, or any-command.ts.
  */
+import { FRAME_INDEX } from '../engine/layout/batch.js';
 import { DIRECT_IN, DIRECT_OUT } from '../engine/layout/memory.js';
 import { REPLY_COUNT } from '../engine/layout/reply.js';
 import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB } from '../engine/layout/unit.js';
@@ -20,15 +22,11 @@ const WINDOW_FRAMES = 16;
 
 export class FrameRunner {
   readonly #call: OpenCall;
-  /** Numbers the windows, and has the one that each shard has a copy of. */
-  #window = 0;
-  readonly #copied: Float64Array;
   /** The rest of the current frame's work. */
   #steps: Steps | undefined;
 
   constructor(call: OpenCall) {
     this.#call = call;
-    this.#copied = new Float64Array(call.unit.engines.length);
   }
 
   get isInsideFrame(): boolean {
@@ -49,18 +47,23 @@ export class FrameRunner {
   }
 
   #runWindow(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
-    const { unit, reply } = this.#call;
     const last = windowEnd(source, start, end);
-    const shift = DIRECT_IN - start;
-    const window = ++this.#window;
+    if (last === start) this.#steps = this.#runDecoded(source, start);
     let at = start;
-    let result = last === start ? CALLS_COMPLEX : unit.anyShard();
+    while (at < last && this.#steps === undefined) at = this.#runAlike(source, at, endOfHint(source, at, last), sink);
+    return at;
+  }
+
+  /** Runs frames that have the same hint. */
+  #runAlike(source: MemoryViews, at: number, end: number, sink: ReplySink): number {
+    const { unit, reply } = this.#call;
+    const hint = hintOf(source, at);
+    let result = hint === 0 || hint > unit.engines.length ? unit.anyShard() : hint - 1;
     for (let isRouted = 0; result < CALLS_DONE; isRouted = 1) {
       const shard = result;
       const engine = unit.use(shard);
-      if (this.#copied[shard] !== window) copyBetween(engine, at + shift, source, at, last - at);
-      this.#copied[shard] = window;
-      result = engine.exports.runCalls(at + shift, last + shift, unit.context, unit.sequence, isRouted);
+      copyBetween(engine, DIRECT_IN, source, at, end - at);
+      result = engine.exports.runCalls(DIRECT_IN, DIRECT_IN + end - at, unit.context, unit.sequence, isRouted);
       const ran = engine.halves[(DIRECT_OUT + REPLY_COUNT) >> 1] as number;
       unit.sequence += ran;
       for (let i = 0; i < ran; i++) at += frameSize(source, at);
@@ -114,5 +117,16 @@ function windowEnd(source: MemoryViews, start: number, end: number): number {
     if (next - start > SHORT_MAX) break;
     at = next;
   }
+  return at;
+}
+
+function hintOf({ view }: MemoryViews, frame: number): number {
+  return view.getUint16(frame + FRAME_INDEX, true);
+}
+
+function endOfHint(source: MemoryViews, start: number, end: number): number {
+  const hint = hintOf(source, start);
+  let at = start;
+  while (at < end && hintOf(source, at) === hint) at += frameSize(source, at);
   return at;
 }

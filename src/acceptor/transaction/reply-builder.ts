@@ -1,15 +1,21 @@
 /** Collects the replies of a transaction's commands. Short ones are joined into chunks; long values stay in place. */
+
 import type { PinnedBytes, ReplySink } from '../../atomic/types.js';
-import { copyBytes } from '../../wasm/copy.js';
+import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
+import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import type { UnitReplies } from '../turn/unit-replies.js';
 
 const SLAB_BYTES = 16 * 1024;
-/** Up to this size, a loop over the bytes costs less than a view. */
-const LOOPED_MAX = 64;
 
-/** All builders write to one slab, which is replaced when it is full and never overwritten. */
-let slab = Buffer.alloc(0);
+function newSlab(size: number): MemoryViews {
+  const { buffer } = Buffer.allocUnsafeSlow(size);
+  return { bytes: new Uint8Array(buffer), view: new DataView(buffer) };
+}
+
+/** All builders write to one slab, which is replaced when it is full. Chunks that were taken are never overwritten. */
+let slab = newSlab(0);
 let used = 0;
 
 export class ReplyBuilder implements ReplySink {
@@ -24,18 +30,15 @@ export class ReplyBuilder implements ReplySink {
     this.#ports = ports;
   }
 
-  write({ bytes }: { readonly bytes: Uint8Array }, start: number, end: number): void {
-    const length = end - start;
-    const at = this.#extend(length);
-    const to = this.#slab;
-    if (length > LOOPED_MAX) copyBytes(to, at, bytes, start, length);
-    else for (let i = 0; i < length; i++) to[at + i] = bytes[start + i] as number;
+  write(from: MemoryViews, start: number, end: number): void {
+    const at = this.#extend(end - start);
+    copyBetween(this.#slab, at, from, start, end - start);
   }
 
   /** `text` is short, with one byte per character. */
   writeText(text: string): void {
     const at = this.#extend(text.length);
-    for (let i = 0; i < text.length; i++) this.#slab[at + i] = text.charCodeAt(i);
+    for (let i = 0; i < text.length; i++) this.#slab.bytes[at + i] = text.charCodeAt(i);
   }
 
   append(chunk: Buffer | PinnedBytes): void {
@@ -50,7 +53,8 @@ export class ReplyBuilder implements ReplySink {
 
   add(piece: Buffer | Reference): void {
     if (piece instanceof Uint8Array && piece.length <= SLAB_BYTES / 8) {
-      this.write({ bytes: piece }, 0, piece.length);
+      const at = this.#extend(piece.length);
+      this.#slab.bytes.set(piece, at);
       return;
     }
     this.#cut();
@@ -65,10 +69,19 @@ export class ReplyBuilder implements ReplySink {
     return pieces;
   }
 
+  /** Sends a reply of one chunk without allocating, and frees its space. Returns false for any other reply. */
+  sendShort(units: UnitReplies, connection: Connection): boolean {
+    if (this.#pieces !== undefined) return false;
+    units.write(connection, this.#slab.bytes, this.#start, this.#end);
+    if (this.#slab === slab && this.#end === used) used = this.#start;
+    this.#end = this.#start;
+    return true;
+  }
+
   /** Returns the offset of `length` further bytes in `#slab`. */
   #extend(length: number): number {
-    if (used + length > slab.length) {
-      slab = Buffer.allocUnsafe(Math.max(SLAB_BYTES, length));
+    if (used + length > slab.bytes.length) {
+      slab = newSlab(Math.max(SLAB_BYTES, length));
       used = 0;
     }
     if (this.#slab !== slab || this.#end !== used) {
@@ -82,7 +95,8 @@ export class ReplyBuilder implements ReplySink {
   }
 
   #cut(): void {
-    if (this.#end !== this.#start) this.#push(this.#slab.subarray(this.#start, this.#end));
+    if (this.#end !== this.#start)
+      this.#push(Buffer.from(this.#slab.bytes.buffer, this.#start, this.#end - this.#start));
     this.#start = this.#end;
   }
 

@@ -294,7 +294,8 @@ export class Acceptor {
   #isLong(connection: Connection, result: number): boolean {
     if (result === FRAMED_FULL) return true;
     if (++this.#stops === 1) this.#firstStop = performance.now();
-    if (this.#stops >= CORK_FROM && connection.beforeSend === undefined) this.#cork(connection);
+    if (this.#stops >= CORK_FROM && connection.beforeSend === undefined && connection.units === 0)
+      this.#cork(connection);
     return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
   }
 

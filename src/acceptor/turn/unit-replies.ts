@@ -3,7 +3,7 @@
  * leave in one write. A unit that must wait gets a slot instead of holding its connection: the units behind it in the
  * pipeline are then read too, and can share its log entry.
  */
-import { copyBytes, copyOf } from '../../wasm/copy.js';
+import { copyOf } from '../../wasm/copy.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';
@@ -15,7 +15,10 @@ const BUFFER_BYTES = 32 * 1024;
 const LOOPED_MAX = 64;
 
 const QUEUED = '+QUEUED\r\n';
-const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(128)));
+const QUEUED_MAX = 32;
+const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(QUEUED_MAX)));
+/** By number of replies. */
+const QUEUED_RUNS = Array.from({ length: QUEUED_MAX + 1 }, (_, n) => MANY_QUEUED.subarray(0, n * QUEUED.length));
 
 /** A unit's place in the order of replies. While a connection has slots, it has no other exchanges. */
 export class ReplySlot extends Exchange {
@@ -67,8 +70,9 @@ export class UnitReplies {
   /** Answers the requests that the framer has just queued for EXEC. */
   confirmQueued(connection: Connection): void {
     if (connection.queue === undefined) return;
-    for (let left = connection.queue.takeUnanswered() * QUEUED.length; left > 0; left -= MANY_QUEUED.length) {
-      this.write(connection, MANY_QUEUED, 0, Math.min(left, MANY_QUEUED.length));
+    for (let left = connection.queue.takeUnanswered(); left > 0; left -= QUEUED_MAX) {
+      const run = QUEUED_RUNS[Math.min(left, QUEUED_MAX)] as Uint8Array;
+      this.write(connection, run, 0, run.length);
     }
   }
 
@@ -105,7 +109,7 @@ export class UnitReplies {
     this.#encodeText();
     const buffer = this.#buffer;
     const at = this.#used;
-    if (length > LOOPED_MAX) copyBytes(buffer, at, from, start, length);
+    if (length > LOOPED_MAX) buffer.set(length === from.length ? from : from.subarray(start, end), at);
     else for (let i = 0; i < length; i++) buffer[at + i] = from[start + i] as number;
     this.#used = at + length;
   }

@@ -3,6 +3,8 @@
  * consecutive frames, either all for the engine or all for the acceptor. They follow its header, except for a large
  * request, which keeps its own block. All fields are u32 unless noted.
  *
+ * A queued frame's FRAME_INDEX is its only shard plus 1, or 0. It is a hint: the log may take the frame to other nodes.
+ *
  * Compiled by `tsc` and by `asc`.
  */
 export const QUEUE_FIRST: u32 = 0;

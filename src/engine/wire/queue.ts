@@ -4,7 +4,7 @@
  * Next: acceptor/commands/transaction.
  */
 import { moveBytes } from "../base/bytes";
-import { FRAME_ARGC, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN } from "../layout/batch";
+import { FRAME_ARGC, FRAME_EXTERNALS, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN } from "../layout/batch";
 import { COMMAND_FLAGS, COMMAND_LOCAL, COMMAND_QUEUEING } from "../layout/command";
 import { CONN_FLAGS, CONN_HELD, CONN_QUEUE, CONN_QUEUEING } from "../layout/connection";
 import {
@@ -62,7 +62,9 @@ export function addToQueue(connection: usize, entry: usize, size: u32): usize {
   const queue: usize = load<u32>(connection, CONN_QUEUE);
   const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
   const isLocal = flags & COMMAND_LOCAL;
-  store<u64>(queue, load<u64>(queue, QUEUE_SHARDS) | shardsOfRequest(entry, isLocal != 0), QUEUE_SHARDS);
+  const shards = shardsOfRequest(entry, isLocal != 0);
+  if (popcnt(shards) == 1) store<u16>(frameAt, <u16>ctz(shards) + 1, FRAME_INDEX);
+  store<u64>(queue, load<u64>(queue, QUEUE_SHARDS) | shards, QUEUE_SHARDS);
   store<u32>(queue, load<u32>(queue, QUEUE_FLAGS) | flags, QUEUE_FLAGS);
   store<u32>(queue, load<u32>(queue, QUEUE_COMMANDS) + 1, QUEUE_COMMANDS);
   const frame = fitsBatch(connection, size)

@@ -43,9 +43,9 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   const hasLog = server.replication() !== undefined;
   if (hasLog && !queue.has(COMMAND_WRITE)) return false;
   const transaction = new QuickTransaction(server, client, queue);
-  transaction.slot = server.acceptor.units.open(connection);
   if (hasLog) logPlain(transaction);
   else server.units.submit(transaction);
+  if (!transaction.hasEnded) transaction.slot = server.acceptor.units.open(connection);
   return true;
 }
 
@@ -56,7 +56,9 @@ function isOrdinary(server: TransactionParts, client: Client, command: Command):
 }
 
 class QuickTransaction extends Transaction {
+  /** Opened only if it does not end at once. */
   slot: ReplySlot | undefined;
+  hasEnded = false;
 
   protected runCommands(loan: Loan): Work<void> {
     const first = this.queue.segment() as Segment;
@@ -72,10 +74,15 @@ class QuickTransaction extends Transaction {
   protected ended(micros: number): void {
     const { server } = this;
     const { connection } = this.client;
+    const { units } = server.acceptor;
+    this.hasEnded = true;
+    server.stats.note(EXEC, micros, this.failure !== undefined);
+    if (this.slot === undefined && this.failure === undefined && this.reply.sendShort(units, connection)) {
+      this.queue.free();
+      return;
+    }
     const reply = this.takeReply();
-    const hasFailed = reply instanceof Failure;
-    server.stats.note(EXEC, micros, hasFailed);
-    const pieces = hasFailed ? encodeAnswer(server, connection, reply) : reply;
-    server.acceptor.units.answer(connection, this.slot as ReplySlot, pieces);
+    const pieces = reply instanceof Failure ? encodeAnswer(server, connection, reply) : reply;
+    units.answer(connection, this.slot ?? units.open(connection), pieces);
   }
 }

@@ -57,7 +57,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     this.ended(micros);
   }
 
-  /** The data is no longer needed. It must lead to `takeReply`. */
+  /** The shards are no longer needed. The subclass must now or later free the queue, as `takeReply` does. */
   protected abstract ended(micros: number): void;
 
   protected abstract runCommands(loan: Loan): Work<void>;
