@@ -3,6 +3,8 @@
 export interface TransactionExports {
   /** Acceptor: whether the input begins or continues a transaction or a request to run a script. */
   continuesUnits(record: number, start: number, end: number): number;
+  /** Acceptor: see engine/wire/burst.ts. */
+  frameBurst(connection: number, start: number, end: number, multi: number, exec: number): number;
   /** Acceptor: see engine/wire/queue.ts. */
   beginQueue(connection: number): number;
   freeQueue(queue: number): number;

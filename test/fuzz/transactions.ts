@@ -3,8 +3,10 @@
  * outside of transactions, and time passes. A watcher's EXEC must fail if the model's key has changed, and succeed if no
  * write has named the key. Snapshots run meanwhile.
  */
+
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
+import { runsAsFrame } from '../../src/commands/table.js';
 import { FakeClock } from '../support/fake-clock.js';
 import { Random } from '../support/random.js';
 import { request, splitReplies } from '../support/resp.js';
@@ -45,6 +47,8 @@ class TransactionPlayer {
   #watched: Watched[] = [];
   /** What this round has sent. */
   #groups: { readonly count: number; readonly end: 'EXEC' | 'DISCARD' | undefined }[] = [];
+  /** This round's commands have one key and short arguments, so that bursts form. */
+  #isSimple = false;
   commands = 0;
 
   constructor(options: RoundsOptions) {
@@ -70,6 +74,7 @@ class TransactionPlayer {
   async round(number: number): Promise<void> {
     const random = this.#random;
     const stack = this.#stack;
+    this.#isSimple = random.chance(0.5);
     await this.#watch();
     const groups = Array.from({ length: random.between(1, 5) }, () => this.#group());
     deliver(random, stack, this.#client, Buffer.concat(groups.flat()));
@@ -120,6 +125,7 @@ class TransactionPlayer {
   #draw(): Buffer[] {
     for (;;) {
       const words = this.#requests.next(this.#model);
+      if (this.#isSimple && !isSimple(words)) continue;
       const name = String(words[0]).toLowerCase();
       if (name === 'select' || name === 'hello') return words;
       if (commandOf(words) !== undefined && !(/^mset(nx)?$/.test(name) && words.length % 2 === 0)) return words;
@@ -169,6 +175,12 @@ class TransactionPlayer {
   end(): Promise<void> {
     return this.#snapshots.finish();
   }
+}
+
+function isSimple(words: Buffer[]): boolean {
+  const command = commandOf(words);
+  if (command?.keys.length !== 1 || runsAsFrame(command) || command.container !== undefined) return false;
+  return words.every(({ length }) => length < 1000) && !/^(set(bit|range)|bitfield|append)$/.test(command.name);
 }
 
 /** Returns the number of commands. */

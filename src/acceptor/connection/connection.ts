@@ -83,6 +83,8 @@ export class Connection {
   afterRequest: (() => void) | undefined;
   /** The client has used PUBLISH, so the framer tries to gather runs of it. */
   publishes = false;
+  /** Likewise for MULTI and bursts. */
+  transacts = false;
   /** Replies are not sent (CLIENT REPLY OFF, or SKIP while it applies). */
   muted = false;
   /** Number of upcoming requests whose replies are dropped (CLIENT REPLY SKIP). */

@@ -5,9 +5,10 @@ import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import type { ShardPort } from '../shards/shard-port.js';
-import type { UnitReplies } from '../turn/unit-replies.js';
+import type { ReplySlot, UnitReplies } from '../turn/unit-replies.js';
 
-const SLAB_BYTES = 16 * 1024;
+const SLAB_BYTES = 64 * 1024;
+const COPIED_MAX = 2048;
 
 function newSlab(size: number): MemoryViews {
   const { buffer } = Buffer.allocUnsafeSlow(size);
@@ -52,7 +53,7 @@ export class ReplyBuilder implements ReplySink {
   }
 
   add(piece: Buffer | Reference): void {
-    if (piece instanceof Uint8Array && piece.length <= SLAB_BYTES / 8) {
+    if (piece instanceof Uint8Array && piece.length <= COPIED_MAX) {
       const at = this.#extend(piece.length);
       this.#slab.bytes.set(piece, at);
       return;
@@ -69,13 +70,15 @@ export class ReplyBuilder implements ReplySink {
     return pieces;
   }
 
-  /** Sends a reply of one chunk without allocating, and frees its space. Returns false for any other reply. */
-  sendShort(units: UnitReplies, connection: Connection): boolean {
-    if (this.#pieces !== undefined) return false;
+  /** Answers a unit, which has a slot if it had to wait. A short, immediate reply allocates nothing. */
+  send(units: UnitReplies, connection: Connection, slot: ReplySlot | undefined): void {
+    if (slot !== undefined || this.#pieces !== undefined) {
+      units.answer(connection, slot ?? units.open(connection), this.take());
+      return;
+    }
     units.write(connection, this.#slab.bytes, this.#start, this.#end);
     if (this.#slab === slab && this.#end === used) used = this.#start;
     this.#end = this.#start;
-    return true;
   }
 
   /** Returns the offset of `length` further bytes in `#slab`. */

@@ -32,6 +32,8 @@ export interface AcceptorCommands {
   runQuickly(connection: Connection, frame: number): boolean;
   /** Likewise for a LOCAL_SPREAD request. If it returns true, it holds the connection until it has answered. */
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
+  /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */
+  takeBursts(connection: Connection, start: number, end: number): number;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;
   /** Answers a gathered run. `isLast`: no further input of the client is waiting. */

@@ -239,6 +239,7 @@ export class Acceptor {
     this.#stops = 0;
     let at = start;
     for (;;) {
+      at = this.#takeBursts(connection, at, end);
       if (connection.units !== 0 && at < end && exports.continuesUnits(record, at, end) === 0) {
         connection.whenIdle(() => {});
         this.#pendingInput.keep(connection, at - start, length);
@@ -262,6 +263,11 @@ export class Acceptor {
         return;
       }
     }
+  }
+
+  #takeBursts(connection: Connection, at: number, end: number): number {
+    if (!connection.transacts || connection.queue !== undefined || connection.staged !== 0) return at;
+    return connection.exchanges.length === connection.units ? this.#commands.takeBursts(connection, at, end) : at;
   }
 
   #handleStop(connection: Connection, result: number, hasMore: boolean): void {

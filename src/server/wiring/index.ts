@@ -15,6 +15,7 @@ import { CommandRouter } from '../../acceptor/commands/router.js';
 import { ScriptAnswers } from '../../acceptor/commands/scripts/ask.js';
 import { RUN_COMMANDS } from '../../acceptor/commands/scripts/eval.js';
 import { QuickScripts } from '../../acceptor/commands/scripts/quick.js';
+import { takeBursts } from '../../acceptor/commands/transaction/burst.js';
 import { quickExec, quickMulti } from '../../acceptor/commands/transaction/quick.js';
 import { endWatching } from '../../acceptor/commands/transaction/state.js';
 import type { Environment } from '../../acceptor/environment.js';
@@ -85,6 +86,7 @@ export function wire(options: WiringOptions): Wiring {
       run: (connection, request) => (connection.isMemcached ? memcached : router).run(connection, request),
       runQuickly: (connection, frame) => router.runQuickly(connection, frame),
       startQuickly: (connection, frame, hasMore) => router.startQuickly(connection, frame, hasMore),
+      takeBursts: (connection, start, end) => takeBursts(parts, connection, start, end),
       gathered: (connection) => router.gathered(connection),
       runGathered: (connection, isLast) => router.runGathered(connection, isLast),
     },

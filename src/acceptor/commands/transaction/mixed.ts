@@ -19,6 +19,7 @@ import { rememberKeys } from '../multi-shard/remember-keys.js';
 import { RequestContext } from '../request-context.js';
 import { noteTime } from '../timing.js';
 import { isObserved, mayHaveLostRights } from './conditions.js';
+import { noteDuration, runFrames } from './frames.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, mustFollow, prepareScript, type QueuedCommand } from './queued-command.js';
@@ -104,7 +105,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
       if (isLocal || this.isSuspect || isObserved(server) || this.reportsCommands) {
         for (let frame = start; frame < end; frame = queue.endOf(frame)) yield* this.#runOne(loan, frame);
       } else {
-        yield* this.runFrames(loan, start, end);
+        yield* runFrames(this, loan, start, end);
         yield;
       }
     }
@@ -137,7 +138,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     const end = this.queue.endOf(frame);
     this.report(frame, queued);
     while (session.runFrames(server.acceptor.engine, frame, end, this.reply) < end) yield;
-    this.noteDuration(frame, since);
+    noteDuration(this, frame, since);
   }
 
   /** Whether `report` does anything. The shards learn of a CLIENT TRACKING in the transaction only afterwards. */

@@ -2,18 +2,20 @@
  * The fast paths of MULTI and EXEC, for short transactions of engine commands. They never hold the connection, so
  * pipelined transactions share a loan or a log entry. Anything unusual is left to the handlers (index.ts).
  */
+
 import { type Command, commandByName } from '../../../commands/table.js';
 import { COMMAND_LOCAL, COMMAND_WRITE } from '../../../engine/layout/command.js';
-import { Failure } from '../../../message/value.js';
 import { refusalOf } from '../../acl/check.js';
 import type { Loan } from '../../atomic/loan.js';
 import type { Client } from '../../clients/client.js';
 import type { Segment } from '../../connection/command-queue.js';
 import type { Connection } from '../../connection/connection.js';
 import type { Work } from '../../scheduling/work.js';
+import { releaseReferences } from '../../shards/reference.js';
 import type { ReplySlot } from '../../turn/unit-replies.js';
 import { encodeAnswer } from '../measure.js';
 import { gateRefusal, isObserved, mayHaveLostRights } from './conditions.js';
+import { runFrames } from './frames.js';
 import { logPlain } from './logged.js';
 import type { TransactionParts } from './parts.js';
 import { beginQueue } from './state.js';
@@ -28,6 +30,7 @@ const BYTES_MAX = 16 * 1024;
 export function quickMulti(server: TransactionParts, connection: Connection): boolean {
   if (connection.queue !== undefined || !isOrdinary(server, server.clients.of(connection), MULTI)) return false;
   if (!beginQueue(server, connection)) return false;
+  connection.transacts = true;
   server.stats.note(MULTI, 0, false);
   server.acceptor.units.write(connection, OK_TEXT, 0, OK_TEXT.length);
   return true;
@@ -62,12 +65,12 @@ class QuickTransaction extends Transaction {
 
   protected runCommands(loan: Loan): Work<void> {
     const first = this.queue.segment() as Segment;
-    return first.next === 0 ? this.runFrames(loan, first.start, first.end) : this.#runSegments(loan, first);
+    return first.next === 0 ? runFrames(this, loan, first.start, first.end) : this.#runSegments(loan, first);
   }
 
   *#runSegments(loan: Loan, segment: Segment | undefined): Work<void> {
     for (; segment !== undefined; segment = this.queue.segment(segment)) {
-      yield* this.runFrames(loan, segment.start, segment.end);
+      yield* runFrames(this, loan, segment.start, segment.end);
     }
   }
 
@@ -77,12 +80,11 @@ class QuickTransaction extends Transaction {
     const { units } = server.acceptor;
     this.hasEnded = true;
     server.stats.note(EXEC, micros, this.failure !== undefined);
-    if (this.slot === undefined && this.failure === undefined && this.reply.sendShort(units, connection)) {
-      this.queue.free();
-      return;
+    this.queue.free();
+    if (this.failure !== undefined) {
+      releaseReferences(this.reply.take());
+      for (const piece of encodeAnswer(server, connection, this.failure)) this.reply.add(piece);
     }
-    const reply = this.takeReply();
-    const pieces = reply instanceof Failure ? encodeAnswer(server, connection, reply) : reply;
-    units.answer(connection, this.slot ?? units.open(connection), pieces);
+    this.reply.send(units, connection, this.slot);
   }
 }

@@ -1,9 +1,8 @@
 /**
  * A transaction from EXEC to its reply, as a unit (../../atomic). It cannot be undone, so all that could stop it is
- * checked before its first command. This class runs engine commands in bulk; mixed.ts adds the other kinds.
+ * checked before its first command. quick.ts and mixed.ts run the commands.
  */
 
-import { performance } from 'node:perf_hooks';
 import type { ShardSet } from '../../../base/shard-set.js';
 import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { COMMAND_DENY_OOM } from '../../../engine/layout/command.js';
@@ -18,8 +17,7 @@ import { releaseReferences } from '../../shards/reference.js';
 import { ReplyBuilder } from '../../transaction/reply-builder.js';
 import { WATCHES_PER_STEP, type Watcher } from '../../transaction/watches.js';
 import type { AcceptorReply } from '../../turn/acceptor-requests.js';
-import { wordsOfFrame } from '../measure.js';
-import { noteIfSlow } from '../timing.js';
+import { hasHolds, hasRoom } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort } from './state.js';
 
@@ -79,9 +77,8 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   }
 
   *#run(loan: Loan): Work<Progress> {
-    if (this.#hasHolds() && !(yield* this.avoidsHolds(loan))) return AGAIN;
-    if (this.queue.has(COMMAND_DENY_OOM) && !this.#hasRoom(loan)) {
-      this.server.acceptor.engine.exports.setMayBeFull(true);
+    if (hasHolds(this) && !(yield* this.avoidsHolds(loan))) return AGAIN;
+    if (this.queue.has(COMMAND_DENY_OOM) && !hasRoom(this, loan)) {
       this.failure = execAbort(OOM);
       return DONE;
     }
@@ -93,13 +90,6 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     return DONE;
   }
 
-  #hasHolds(): boolean {
-    for (const { shard, engine } of this.server.ports) {
-      if (this.shards.has(shard) && engine.exports.hasHolds() !== 0) return true;
-    }
-    return false;
-  }
-
   /** Whether the commands need none of the keys that unfinished commands of other clients hold. */
   protected *avoidsHolds({ session, ports }: Loan): Work<boolean> {
     const { queue, server } = this;
@@ -108,11 +98,6 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
       if (!ports.every(({ shard }) => session.mayRun(shard, server.acceptor.engine, start, end))) return false;
       yield;
     }
-    return true;
-  }
-
-  #hasRoom({ session }: Loan): boolean {
-    for (const { shard } of this.server.ports) if (this.shards.has(shard) && !session.hasRoom(shard)) return false;
     return true;
   }
 
@@ -130,26 +115,5 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     if (!hasChanged) return undefined;
     this.replyNull();
     return DONE;
-  }
-
-  /** Runs engine commands. One that takes several steps is timed for the slow log. */
-  protected *runFrames({ session }: Loan, start: number, end: number): Work<void> {
-    const { engine } = this.server.acceptor;
-    for (let at = session.runFrames(engine, start, end, this.reply); at < end; ) {
-      const frame = at;
-      const since = performance.now();
-      let steps = 0;
-      for (; at === frame; steps++) {
-        yield;
-        at = session.runFrames(engine, frame, end, this.reply);
-      }
-      if (steps > 1) this.noteDuration(frame, since);
-    }
-  }
-
-  protected noteDuration(frame: number, since: number): void {
-    const { server, client, queue } = this;
-    const micros = (performance.now() - since) * 1000;
-    noteIfSlow(server, queue.commandOf(frame), client, micros, () => wordsOfFrame(server, frame));
   }
 }

@@ -1,0 +1,130 @@
+/**
+ * The fastest path: the simple transactions of one read run as one unit, shard by shard (engine/layout/burst.ts). Only
+ * the order of key events could tell the difference, so nobody may be listening.
+ */
+import { ShardSet } from '../../../base/shard-set.js';
+import { type Command, commandByName } from '../../../commands/table.js';
+import {
+  BURST_FRAMES,
+  BURST_FRAMES_END,
+  BURST_INPUT_END,
+  BURST_LENGTHS,
+  BURST_NEEDS_MEMORY,
+  BURST_RANKS,
+  BURST_SHARDS,
+  BURST_TRANSACTIONS,
+} from '../../../engine/layout/burst.js';
+import { Failure } from '../../../message/value.js';
+import type { Loan } from '../../atomic/loan.js';
+import { AGAIN, DONE, type Progress, type Unit } from '../../atomic/unit.js';
+import type { Client } from '../../clients/client.js';
+import type { Connection } from '../../connection/connection.js';
+import { OOM } from '../../scheduling/gate.js';
+import { runWork, type Work } from '../../scheduling/work.js';
+import { releaseReferences } from '../../shards/reference.js';
+import { ReplyBuilder } from '../../transaction/reply-builder.js';
+import { SplitReplies } from '../../transaction/split-replies.js';
+import type { ReplySlot } from '../../turn/unit-replies.js';
+import { encodeAnswer } from '../measure.js';
+import { isObserved } from './conditions.js';
+import { hasHolds, hasRoom, runFrames } from './frames.js';
+import type { TransactionParts } from './parts.js';
+import { execAbort } from './state.js';
+
+const MULTI = commandByName('multi') as Command;
+const EXEC = commandByName('exec') as Command;
+/** By number of commands: all that precedes their replies. */
+const HEADS: Buffer[] = [];
+
+const confirmations = (commands: number): string => `+OK\r\n${'+QUEUED\r\n'.repeat(commands)}`;
+
+/** Takes the bursts at the start of the input. Returns where the rest begins. */
+export function takeBursts(server: TransactionParts, connection: Connection, at: number, end: number): number {
+  if (server.replication() !== undefined || server.keyNotes.classes !== 0 || isObserved(server)) return at;
+  const client = server.clients.of(connection);
+  const { engine, units } = server.acceptor;
+  while (at < end && client.watcher === undefined) {
+    const address = engine.exports.frameBurst(connection.id, at, end, MULTI.id, EXEC.id) >>> 0;
+    if (address === 0) break;
+    at = engine.unsigned[(address + BURST_INPUT_END) >>> 2] as number;
+    const burst = new Burst(server, client, address);
+    server.units.submit(burst);
+    if (!burst.hasEnded) burst.slot = units.open(connection);
+  }
+  return at;
+}
+
+class Burst implements Unit {
+  readonly server: TransactionParts;
+  readonly client: Client;
+  readonly shards = new ShardSet();
+  readonly reply: ReplyBuilder;
+  readonly #address: number;
+  /** Opened only if it does not end at once. */
+  slot: ReplySlot | undefined;
+  hasEnded = false;
+  #hasBegun = false;
+
+  constructor(server: TransactionParts, client: Client, address: number) {
+    const { words } = server.acceptor.engine;
+    this.server = server;
+    this.client = client;
+    this.reply = new ReplyBuilder(server.ports);
+    this.#address = address;
+    this.shards.low = words[(address + BURST_SHARDS) >>> 2] as number;
+    this.shards.high = words[(address + BURST_SHARDS + 4) >>> 2] as number;
+  }
+
+  run(loan: Loan): Progress | Promise<Progress> {
+    const { engine } = this.server.acceptor;
+    const start = this.#address + BURST_FRAMES;
+    const end = engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number;
+    if (hasHolds(this) && !loan.ports.every(({ shard }) => loan.session.mayRun(shard, engine, start, end)))
+      return AGAIN;
+    this.#hasBegun = this.#byte(BURST_NEEDS_MEMORY) === 0 || hasRoom(this, loan);
+    return this.#hasBegun ? runWork(this.#run(loan, start, end)) : DONE;
+  }
+
+  end(error: string | undefined, micros: number): void {
+    const { stats, acceptor } = this.server;
+    const { connection } = this.client;
+    const count = this.#byte(BURST_TRANSACTIONS);
+    if (!this.#hasBegun) this.#failAll(execAbort(error ?? OOM));
+    else if (error !== undefined) this.#failAll(new Failure(error));
+    stats.note(MULTI, 0, false, count);
+    stats.note(EXEC, micros / count, !this.#hasBegun || error !== undefined, count);
+    acceptor.engine.exports.giveRoom(this.#address);
+    this.hasEnded = true;
+    this.reply.send(acceptor.units, connection, this.slot);
+  }
+
+  *#run(loan: Loan, start: number, end: number): Work<Progress> {
+    yield* runFrames(this, loan, start, end);
+    const replies = new SplitReplies(this.reply.take());
+    yield* replies.index();
+    this.#arrange(replies);
+    return DONE;
+  }
+
+  #arrange(replies: SplitReplies): void {
+    for (let i = 0, command = 0; i < this.#byte(BURST_TRANSACTIONS); i++) {
+      const length = this.#byte(BURST_LENGTHS + i);
+      HEADS[length] ??= Buffer.from(`${confirmations(length)}*${length}\r\n`);
+      this.reply.add(HEADS[length]);
+      for (let left = length; left > 0; left--) replies.move(this.#byte(BURST_RANKS + command++), this.reply);
+    }
+  }
+
+  #failAll(failure: Failure): void {
+    const { server, client, reply } = this;
+    releaseReferences(reply.take());
+    for (let i = 0; i < this.#byte(BURST_TRANSACTIONS); i++) {
+      reply.writeText(confirmations(this.#byte(BURST_LENGTHS + i)));
+      for (const piece of encodeAnswer(server, client.connection, failure)) reply.add(piece);
+    }
+  }
+
+  #byte(offset: number): number {
+    return this.server.acceptor.engine.bytes[this.#address + offset] as number;
+  }
+}
