@@ -135,6 +135,7 @@ export class Driver {
         this.compaction.jobs.genesis = genesis;
         post({ type: 'genesis', index, genesis });
       },
+      isStarting: () => this.#own.boot === 0n,
       between: () => this.compaction.jobs.work(parts.monotonic(), this.applier.isHeld),
       compare: (data) => this.compaction.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),

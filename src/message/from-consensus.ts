@@ -21,7 +21,7 @@ export interface LocalNext {
   readonly isOwn: boolean;
 }
 
-/** A LOG_UNITS entry within `UnitsNext.data`. */
+/** An entry within `UnitsNext.data`: LOG_UNITS, or at startup also LOG_BATCHES or LOG_TICK. */
 export interface UnitsEntry extends Mark {
   readonly start: number;
   readonly end: number;

@@ -1,6 +1,7 @@
 /** Turns committed entries (entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
 
 import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
+import { ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptHost } from '../../script/run.js';
 import type { ScriptTask } from '../atomic/script-task.js';
@@ -15,6 +16,7 @@ import { currentFunction } from './current-function.js';
 import { BODY, FRAMES, FUNCTION, GUARD, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
 import type { Guard, Guards } from './guards.js';
 import type { Proposer } from './proposer.js';
+import { replayOf } from './replayed-batches.js';
 import type { Awaited, Outcome, PartResult, Parts, Settings } from './types.js';
 
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
@@ -52,6 +54,11 @@ export class UnitApplier {
 
   *#applyEntry(entry: UnitsEntry, data: Uint8Array): Steps<void> {
     const logged: Logged = { timeMs: Math.floor(entry.timeMs), sequence: 0, mark: entry };
+    if (data[ENTRY_KIND] !== LOG_UNITS) {
+      const { ports, now } = this.#server;
+      submitWork(this.#server, { logged }, replayOf(ports, data, now()), this.#begin(undefined));
+      return yield;
+    }
     const ask = answersAt(entry);
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];

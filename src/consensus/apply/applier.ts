@@ -17,6 +17,7 @@ import {
   LOG_GENESIS,
   LOG_LEVEL,
   LOG_LOCAL,
+  LOG_TICK,
   LOG_UNITS,
   readEntryHead,
   readSections,
@@ -36,6 +37,8 @@ const WAITING_MAX = 16 * 1024 * 1024;
 
 /** Consecutive LOG_UNITS entries go to the main thread together, until they have this many bytes. */
 const UNITS_BYTES = 64 * 1024;
+/** The largest entry of another kind that may go with them. */
+const JOINED_BYTES = 8 * 1024;
 
 type MainWork = LocalNext | LevelNext | UnitsNext;
 
@@ -48,6 +51,8 @@ export interface ApplierOptions {
   readonly paused: () => void;
   /** The log's genesis, from its entry or a snapshot. Known before any entry with an origin is applied. */
   readonly knownGenesis: () => Genesis | undefined;
+  /** Whether this node has served no client yet. */
+  readonly isStarting?: () => boolean;
   /** Asks for another step() as soon as other work has had a turn. */
   readonly wake: () => void;
   /** Whether an entry was proposed by this run of this node. */
@@ -255,7 +260,7 @@ export class Applier {
       next?.index === first.index + run.length;
       next = this.#queue[++this.#head]
     ) {
-      if (bytes >= UNITS_BYTES || !hasUnits(next)) break;
+      if (bytes >= UNITS_BYTES || !(hasUnits(next) || this.#mayJoinUnits(next))) break;
       run.push(next);
       bytes += next.data.byteLength;
     }
@@ -265,14 +270,24 @@ export class Applier {
     const entries: UnitsEntry[] = [];
     for (const entry of run) {
       const head = this.#enter(entry);
-      if (!origins.accept(head)) continue;
-      this.#databases = head.databases;
+      if (head.kind !== LOG_TICK && !origins.accept(head)) continue;
+      this.#databases = head.databases || this.#databases;
       const start = entries.at(-1)?.end ?? 0;
       const end = start + entry.data.byteLength;
       data.set(entry.data, start);
       entries.push({ ...this.#mark(entry.index), start, end, isOwn: isOwn(head) && ownApplied(head) });
     }
     this.#waitFor({ type: 'units', index: first.index + run.length - 1, entries, data });
+  }
+
+  /** Whether the main thread may replay this entry too (acceptor/logged-units/replayed-batches.ts). */
+  #mayJoinUnits({ kind, data }: Entry): boolean {
+    const { isStarting, shards } = this.#options;
+    if (isStarting?.() !== true || kind !== ENTRY_COMMANDS || data.byteLength > JOINED_BYTES) return false;
+    const head = readEntryHead(data);
+    return (
+      head.kind === LOG_TICK || (head.kind === LOG_BATCHES && (shards.length === 1 || head.shards === shards.length))
+    );
   }
 
   #applyWrites({ index, data }: Entry, head: EntryHead): void {

@@ -61,12 +61,24 @@ it('loses no unit while the log is switched, and replays scripts exactly', async
     ['FUNCTION', 'LIST'],
   ];
   for (const words of waiting) expect(await exec(admin, ['DBSIZE'], words, ['DBSIZE'])).toHaveLength(3);
+  // Plain writes between the units: jobs, and commands that depend on their position in the log.
+  await admin.call('SADD', '{s}all', ...Array.from({ length: 5000 }, (_, i) => i));
+  for (let i = 0; i < 3; i++) {
+    await admin.call('SUNIONSTORE', '{s}some', '{s}all');
+    admin.send('SPOP {s}some 4990\r\nSPOP {s}some\r\n');
+    await admin.replies(2);
+    await admin.call('EVAL', `redis.call('RPUSH', 'seen', unpack(redis.call('SMEMBERS', '{s}some')))`, 0);
+  }
   isOver = true;
   await Promise.all(writers);
   const seen = await admin.call('LRANGE', 'seen', 0, -1);
   await server.kill();
 
-  const client = await servers.open(await servers.start({ ...options, shards: 2, appendonly: 'yes' }));
-  expect(await client.call('LRANGE', 'seen', 0, -1)).toEqual(seen);
-  expect(await client.callWith(add)).toBe(added + 1);
+  for (const shards of [3, 2]) {
+    const again = await servers.start({ ...options, shards, appendonly: 'yes' });
+    const client = await servers.open(again);
+    expect(await client.call('LRANGE', 'seen', 0, -1)).toEqual(seen);
+    expect(await client.callWith(add)).toBe(++added);
+    await again.kill();
+  }
 });
