@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Cluster } from '../support/cluster/cluster.js';
-import { compareContents } from '../support/cluster/contents.js';
+import { ask } from '../support/cluster/retry.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { steadyPort } from '../support/cluster/steady-port.js';
 import { CACHES } from './libraries/caches.js';
@@ -50,7 +50,7 @@ describe.each([1, 4])('an embedded server with %i shards', (shards) => {
 describe('a cluster of three', () => {
   let cluster: Cluster;
   beforeAll(async () => {
-    cluster = await Cluster.start(3, { shards: 2 }, false);
+    cluster = await Cluster.start(3, { shards: 2, 'enable-debug-command': 'yes' }, false);
     const leader = await cluster.leader();
     const { ports } = cluster.others(leader.id)[0] as ClusterNode;
     const [first, second] = [
@@ -61,9 +61,13 @@ describe('a cluster of three', () => {
     return () => cluster.end();
   });
   runAll(({ cases, clusterCases }) => ({ ...cases, ...clusterCases }));
-  // After the library has closed its clients. Retried, because a key may expire between two nodes' listings.
-  const compareNodes = () => vi.waitFor(() => compareContents(cluster.nodes), 60_000);
-  beforeEach(() => onTestFinished(async () => void (await compareNodes())));
+
+  async function expectSameData() {
+    const digests = await Promise.all(cluster.nodes.map((node) => ask(node, 'DEBUG', 'DIGEST')));
+    expect([...new Set(digests)]).toEqual([expect.stringMatching(/[0-9a-f]{40}/)]);
+  }
+  // After the library has closed its clients. Retried, because a key may expire between two digests.
+  beforeEach(() => onTestFinished(() => vi.waitFor(expectSameData, 60_000)));
 });
 
 it("the README's table lists the versions that are tested", () => {
