@@ -41,7 +41,7 @@ export class HttpContext {
     return client;
   }
 
-  /** A request for the shard of a long script gets another client, so that those for other shards don't wait behind it. */
+  /** A request for a reserved shard gets another client, so that those for other shards don't wait behind it. */
   clientForKey(key: Uint8Array, database: number, user: User): InProcessClient {
     const { reserved } = this.server.dispatcher.reservations;
     const shard = reserved.isEmpty ? 0 : this.server.internal.shardOf(key);

@@ -37,6 +37,6 @@ export interface Unit {
   run(loan: Loan): Progress | Promise<Progress> | Promise<void>;
   /** Called before it waits for a long unit. False ends it with an error instead. */
   mayWait?(): boolean;
-  /** Called once, last: after DONE, or with the error that has ended it, such as BUSY. `micros` is its last run's time. */
+  /** Called once, last: after DONE, or with the error that has ended it. `micros` is its last run's time. */
   end(error: string | undefined, micros: number): void;
 }

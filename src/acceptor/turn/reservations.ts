@@ -75,7 +75,7 @@ export class Reservations {
     });
   }
 
-  /** For a client's request that bypasses the framer. Resolves when the shard is free, or to the error if it is busy. */
+  /** For a request that bypasses the framer. Resolves when the shard is free, or to the error if it is busy. */
   async admit(shard: number): Promise<string | undefined> {
     while (this.reserved.has(shard)) {
       if (this.busy.has(shard)) return this.busyError;
