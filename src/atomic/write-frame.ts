@@ -20,10 +20,12 @@ export const COPY_STEP = 128 * 1024;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
 const LOOPED_MAX = 28;
 
+const KEPT_MAX = 64;
+/** The last short first argument, and its words in a frame. */
+const kept = { text: '', words: new Int32Array(1 + KEPT_MAX / 4) };
+
 /** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
-interface Latin1Buffer extends Buffer {
-  latin1Write(text: string, offset: number, length: number): number;
-}
+const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;
 
 /** Writes the frame at DIRECT_IN. Returns its end, or 0 if it is too long for one step. */
 export function writeShortFrame(
@@ -36,7 +38,8 @@ export function writeShortFrame(
   let at = DIRECT_IN + FRAME_HEADER;
   for (let i = first; i < end; i++) {
     const arg = args[i];
-    if (typeof arg === 'string' && arg.length <= EXTERNAL_MIN) at = writeText(engine, at, arg);
+    if (i === first && typeof arg === 'string' && arg.length <= KEPT_MAX) at = writeFirst(engine, at, arg);
+    else if (typeof arg === 'string' && arg.length <= EXTERNAL_MIN) at = writeText(engine, at, arg);
     else if (typeof arg === 'number') at = writeNumber(engine, at, arg);
     else return 0;
     if (at > DIRECT_IN + SHORT_MAX) return 0;
@@ -62,6 +65,22 @@ function writeText(engine: Engine, at: number, text: string): number {
   return at + ((length + 7) & ~3);
 }
 
+/** Scripts often use one key several times in a row, and words are copied much faster than characters. */
+function writeFirst(engine: Engine, at: number, text: string): number {
+  const { words } = engine;
+  const start = at >>> 2;
+  const count = (text.length + 7) >> 2;
+  const copy = kept.words;
+  if (text === kept.text) {
+    for (let i = 0; i < count; i++) words[start + i] = copy[i] as number;
+  } else {
+    writeText(engine, at, text);
+    for (let i = 0; i < count; i++) copy[i] = words[start + i] as number;
+    kept.text = text;
+  }
+  return at + 4 * count;
+}
+
 function copyShortText({ words, bytes }: Engine, to: number, text: string): void {
   let i = 0;
   for (; i + 4 <= text.length; i += 4) {
@@ -72,7 +91,7 @@ function copyShortText({ words, bytes }: Engine, to: number, text: string): void
 }
 
 function copyText(engine: Engine, to: number, text: string): void {
-  if (to < PAGES) (engine.fixed as Latin1Buffer).latin1Write(text, to, text.length);
+  if (to < PAGES) latin1Write.call(engine.fixed, text, to, text.length);
   else Buffer.from(engine.memory.buffer, to, text.length).write(text, 'latin1');
 }
 

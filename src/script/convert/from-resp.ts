@@ -4,7 +4,13 @@ import { allocateString, LuaTable, type LuaValue, step } from '../../lua/index.j
 import { commandError, withCode } from './errors.js';
 import { textAt } from './text.js';
 
-const [BULK, INTEGER, STATUS, ARRAY, MINUS, CR, ZERO] = [0x24, 0x3a, 0x2b, 0x2a, 0x2d, 0x0d, 0x30];
+const BULK = 0x24;
+const INTEGER = 0x3a;
+const STATUS = 0x2b;
+const ARRAY = 0x2a;
+const MINUS = 0x2d;
+const CR = 0x0d;
+const ZERO = 0x30;
 const ELEMENT_STEPS = 6;
 /** Integers of up to this many digits can be summed up without rounding. */
 const EXACT_DIGITS = 15;

@@ -7,12 +7,10 @@ const SHORT = 24;
 const CODES: readonly number[][] = Array.from({ length: SHORT + 1 }, (_, length) => Array.from({ length }, () => 0));
 
 /** Node.js has this method, but does not declare it. It skips the argument checks of `toString`. */
-interface Latin1Buffer extends Buffer {
-  latin1Slice(start: number, end: number): string;
-}
+const latin1Slice: (this: Buffer, start: number, end: number) => string = Buffer.prototype.latin1Slice;
 
 export function textAt(bytes: Buffer, start: number, length: number): string {
-  if (length > SHORT) return (bytes as Latin1Buffer).latin1Slice(start, start + length);
+  if (length > SHORT) return latin1Slice.call(bytes, start, start + length);
   const codes = CODES[length] as number[];
   for (let i = 0; i < length; i++) codes[i] = bytes[start + i] as number;
   return String.fromCharCode(...codes);

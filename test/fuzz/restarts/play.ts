@@ -112,7 +112,7 @@ class RestartPlayer {
     await client.until(2);
     client.takeReplies();
     const parts = { client, model, requests: this.#generator };
-    return this.#options.scripts ? new ScriptSpeaker(parts, this.#random) : new Speaker(parts);
+    return this.#options.scripts ? new ScriptSpeaker(parts, this.#random, true) : new Speaker(parts);
   }
 
   #disconnect(): void {

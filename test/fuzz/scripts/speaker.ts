@@ -10,15 +10,19 @@ import { type Ending, scriptFor } from './program.js';
 const WORDS_MAX = 7900;
 const ENDINGS: readonly Ending[] = ['return', 'return', 'return', 'return', 'error', 'limit'];
 const ERRORS = { error: /^-ERR user_script:\d+: as planned/, limit: /^-.*script-max-memory/ };
+/** A logged script may not call these. */
+const NODE_DEPENDENT = /^(dbsize|randomkey|dump|object|memory|pfdebug)$/i;
 const NIL = Buffer.from('$-1\r\n');
 const NIL_ARRAY = Buffer.from('*-1\r\n');
 
 export class ScriptSpeaker<Client extends Connected> extends Speaker<Client> {
   readonly #random: Random;
+  readonly #hasLog: boolean;
 
-  constructor(parts: SpeakerParts<Client>, random: Random) {
+  constructor(parts: SpeakerParts<Client>, random: Random, hasLog = false) {
     super(parts);
     this.#random = random;
+    this.#hasLog = hasLog;
   }
 
   override ask(count: number, suits: (words: Words) => boolean = () => true): Buffer {
@@ -35,7 +39,7 @@ export class ScriptSpeaker<Client extends Connected> extends Speaker<Client> {
     model.protocol = 2;
     for (const count = this.#random.between(1, 10); commands.length < count; ) {
       const words = this.requests.next(model);
-      if (!suits(words) || words.length > WORDS_MAX) continue;
+      if (!suits(words) || words.length > WORDS_MAX || (this.#hasLog && NODE_DEPENDENT.test(`${words[0]}`))) continue;
       commands.push(words);
       if (ending !== 'limit') replies.push(this.predict(words));
     }
@@ -74,6 +78,8 @@ function matches(expected: Expected, reply: Buffer): boolean {
 function throughLua(reply: Buffer): Buffer {
   const head = reply.toString('latin1', 0, reply.indexOf('\r\n'));
   if (head === '*-1' || head === '_') return NIL;
+  // Scripts have their own text for this error.
+  if (/^-ERR wrong number of arg/i.test(head)) return Buffer.from('-ERR arity\r\n');
   if (head.startsWith(':')) return Buffer.from(`:${BigInt.asIntN(64, BigInt(Number(head.slice(1))))}\r\n`);
   return head.startsWith('*')
     ? Buffer.concat([Buffer.from(`${head}\r\n`), ...elementsOf(reply).map(throughLua)])
