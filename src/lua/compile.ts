@@ -4,6 +4,7 @@ import { generate } from './codegen/functions.js';
 import { SUPPORT } from './codegen/support.js';
 import type { Code } from './runtime/frames.js';
 import type { LuaFunction, LuaValue } from './runtime/table.js';
+import type { SizeHook } from './syntax/lexer.js';
 import { parse } from './syntax/parser.js';
 import { shortSourceOf } from './syntax/source.js';
 
@@ -16,22 +17,28 @@ export interface CompileOptions {
   /** Supports coroutines and environments even if the chunk names no global that leads to them. */
   readonly dynamic?: boolean;
   readonly debug?: DebugHook | undefined;
+  readonly onSize?: SizeHook | undefined;
 }
 
 /** Compiled code. It holds no state, so any number of runs can use it. */
 export interface Chunk {
   /** The main function for the current run. */
   load(): LuaFunction;
+  /** An estimate of its memory, for caches. */
+  readonly bytes: number;
 }
 
 /** A script that names none of these cannot reach a coroutine or an environment. */
 const DYNAMIC_GLOBALS = ['coroutine', 'getfenv', 'setfenv', 'load', 'loadstring', '_G'];
 
+/** Generated text, its bytecode and its type feedback. */
+const BYTES_PER_CHARACTER = 4;
+const SITE_BYTES = 128;
 const PARAMETERS = `c,K,debug,${Object.keys(SUPPORT)}`;
 
 /** `source` is a byte string, `chunkName` such as `@user_script`. Throws a LuaSyntaxError. Charges nothing. */
 export function compile(source: string, chunkName: string, options: CompileOptions = {}): Chunk {
-  const { main, globals } = parse(source, chunkName);
+  const { main, globals } = parse(source, chunkName, options.onSize);
   const isDynamic = options.dynamic === true || DYNAMIC_GLOBALS.some((name) => globals.has(name));
   const data = new ChunkData({
     isDynamic,
@@ -43,7 +50,8 @@ export function compile(source: string, chunkName: string, options: CompileOptio
   const loader = isDynamic ? `return()=>${creation}` : `const main=(${creation});return()=>main`;
   const link = new Function(PARAMETERS, `"use strict";${data.prologue}${loader}`);
   const code: Code = { source: chunkName, shortSource: shortSourceOf(chunkName, 60), sites: data.sites };
-  return { load: link(code, data.constants, options.debug && adapt(options.debug), ...Object.values(SUPPORT)) };
+  const load = link(code, data.constants, options.debug && adapt(options.debug), ...Object.values(SUPPORT));
+  return { load, bytes: source.length + BYTES_PER_CHARACTER * loader.length + SITE_BYTES * data.sites.length };
 }
 
 function adapt(hook: DebugHook): (line: number, depth: number, names: string[], values: LuaValue[]) => void {

@@ -3,13 +3,13 @@ import { type Chunk, compile, LuaSyntaxError } from '../lua/index.js';
 import type { Code, ScriptHost } from './run.js';
 
 const COUNT_MAX = 1000;
-const SOURCE_BYTES_MAX = 8 * 1024 ** 2;
+const BYTES_MAX = 64 * 1024 ** 2;
 
 const compiled = new Map<string, { code: Code; readonly chunk: Chunk }>();
-let sourceBytes = 0;
+let totalBytes = 0;
 
 /** Returns the chunk, or the error reply if the source is invalid. */
-export function chunkOf(code: Code, host?: ScriptHost): Chunk | string {
+export function chunkOf(code: Code, host: Pick<ScriptHost, 'beforeCompile'>): Chunk | string {
   const known = compiled.get(code.sha);
   if (known?.code === code) return known.chunk;
   // SHA-1 has collisions, and replicas must not differ by what they have cached.
@@ -17,9 +17,9 @@ export function chunkOf(code: Code, host?: ScriptHost): Chunk | string {
     known.code = code;
     return known.chunk;
   }
-  host?.beforeCompile?.(code.source.length);
+  const onSize = host.beforeCompile?.bind(host);
   try {
-    return keep(code, compile(withoutShebang(code.source), '@user_script'));
+    return keep(code, compile(withoutShebang(code.source), '@user_script', { onSize }));
   } catch (error) {
     if (error instanceof LuaSyntaxError) return `ERR Error compiling script (new function): ${error.message}`;
     throw error;
@@ -34,15 +34,15 @@ export function withoutShebang(source: string): string {
 function keep(code: Code, chunk: Chunk): Chunk {
   drop(code.sha);
   for (const sha of compiled.keys()) {
-    if (compiled.size < COUNT_MAX && sourceBytes < SOURCE_BYTES_MAX) break;
+    if (compiled.size < COUNT_MAX && totalBytes < BYTES_MAX) break;
     drop(sha);
   }
   compiled.set(code.sha, { code, chunk });
-  sourceBytes += code.source.length;
+  totalBytes += chunk.bytes;
   return chunk;
 }
 
 function drop(sha: string): void {
-  sourceBytes -= compiled.get(sha)?.code.source.length ?? 0;
+  totalBytes -= compiled.get(sha)?.chunk.bytes ?? 0;
   compiled.delete(sha);
 }

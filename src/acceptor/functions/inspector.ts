@@ -8,7 +8,7 @@ import type { Report } from './worker.js';
 
 const IDLE_MS = 5000;
 /** Enough for the deepest recursion that Lua permits. */
-const LIMITS = { stackSizeMb: 256 };
+const LIMITS = { stackSizeMb: 512 };
 
 interface Waiter {
   readonly resolve: (report: Report) => void;

@@ -1,16 +1,18 @@
 /** The coroutine library. A running coroutine's frames lie on top of its resumer's, and are saved when it yields. */
+
 import { argumentError } from '../runtime/arguments.js';
 import { enterNative, prepend, spread } from '../runtime/calls.js';
-import { type Activation, type DynamicFunction, drive, yieldFunction } from '../runtime/closures.js';
+import { type Activation, type Closure, type DynamicFunction, drive, yieldFunction } from '../runtime/closures.js';
 import { LuaError, raise } from '../runtime/errors.js';
 import { type Code, frames, MAX_DEPTH, MAX_NATIVE_DEPTH, positions, stack } from '../runtime/frames.js';
 import { allocate, step } from '../runtime/meter.js';
+import { goDeep, SHALLOW_LARGE_DEPTH } from '../runtime/native-stack.js';
 import { state } from '../runtime/state.js';
 import type { LuaFunction, LuaOpaque, LuaResults, LuaTable, LuaValue } from '../runtime/table.js';
 import { tableOf, toText } from '../runtime/values.js';
 import { watch } from '../runtime/watch.js';
 
-const FRAME_BYTES = 512;
+const COROUTINE_BYTES = 512;
 const RESUME_STEPS = 8;
 
 class Coroutine implements LuaOpaque {
@@ -18,6 +20,8 @@ class Coroutine implements LuaOpaque {
   metatable: undefined;
   #status: 'suspended' | 'normal' | 'dead' = 'suspended';
   #globals = state.threadGlobals;
+  /** The most that its saved frames have taken. */
+  #chargedBytes = 0;
   readonly #main: DynamicFunction;
   readonly #isWatched = watch.loading;
   readonly #activations: Activation[] = [];
@@ -25,7 +29,7 @@ class Coroutine implements LuaOpaque {
   readonly #positions: number[] = [];
 
   constructor(main: DynamicFunction) {
-    allocate(FRAME_BYTES);
+    allocate(COROUTINE_BYTES);
     this.#main = main;
   }
 
@@ -42,6 +46,8 @@ class Coroutine implements LuaOpaque {
     if (depth + this.#activations.length >= MAX_DEPTH) return new LuaError('stack overflow');
     if (this.#isWatched) watch.changed = true;
     step(RESUME_STEPS + this.#activations.length);
+    // A resumed frame may be large, and does not pass its own check again.
+    if (nativeDepth > SHALLOW_LARGE_DEPTH) goDeep();
     this.#status = 'normal';
     state.coroutine = this;
     state.threadGlobals = this.#globals;
@@ -82,10 +88,15 @@ class Coroutine implements LuaOpaque {
 
   #save(): void {
     const count = this.#activations.length;
-    if (count > this.#frames.length) allocate(FRAME_BYTES * (count - this.#frames.length));
+    let bytes = 0;
     for (let i = 0; i < count; i++) {
       this.#frames[i] = frames[stack.base + 1 + i];
+      bytes += (this.#frames[i] as Closure).frameBytes;
       this.#positions[i] = positions[stack.base + 1 + i] as number;
+    }
+    if (bytes > this.#chargedBytes) {
+      allocate(bytes - this.#chargedBytes);
+      this.#chargedBytes = bytes;
     }
     this.#globals = state.threadGlobals;
   }

@@ -4,7 +4,7 @@ import { argumentError, checkAny, checkInt, checkString, checkTable, optInt, opt
 import { call } from '../runtime/calls.js';
 import { raise, STRING_BYTES } from '../runtime/errors.js';
 import { next, nextElement } from '../runtime/loops.js';
-import { allocate, bytesUsed, step } from '../runtime/meter.js';
+import { allocate, allocateList, bytesUsed, step } from '../runtime/meter.js';
 import { rawEquals } from '../runtime/operators.js';
 import { state } from '../runtime/state.js';
 import { type LuaResults, LuaTable, type LuaValue } from '../runtime/table.js';
@@ -98,6 +98,7 @@ function unpack(...args: LuaValue[]): LuaResults {
   if (count <= 0) return NONE;
   if (count + args.length > MAX_RESULTS) raise('too many results to unpack');
   step(count >> 2);
+  allocateList(count);
   if (from > 0 && to <= table.array.length) return table.array.slice(from - 1, to);
   const values: LuaValue[] = [];
   for (let key = from; key <= to; key++) values.push(table.get(key));

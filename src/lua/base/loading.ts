@@ -1,8 +1,10 @@
 /** loadstring and load. There is no bytecode: its first byte is a syntax error. */
+
 import { compile } from '../compile.js';
 import { checkFunction, checkString, optString } from '../runtime/arguments.js';
 import { protectedCall } from '../runtime/calls.js';
 import { allocateString, LuaError } from '../runtime/errors.js';
+import { flat } from '../runtime/flat.js';
 import { where } from '../runtime/frames.js';
 import { allocate, step } from '../runtime/meter.js';
 import type { LuaResults, LuaValue } from '../runtime/table.js';
@@ -13,8 +15,8 @@ import { LuaSyntaxError } from '../syntax/source.js';
 
 /** A compilation is charged as if the source were this much longer. */
 const OVERHEAD_BYTES = 128;
-const STEPS_PER_BYTE = 32;
-const MEMORY_PER_BYTE = 16;
+const STEPS_PER_BYTE = 100;
+const MEMORY_PER_BYTE = 64;
 
 function loadSource(source: string, chunkName: string): LuaResults {
   step(STEPS_PER_BYTE * (source.length + OVERHEAD_BYTES));
@@ -22,7 +24,7 @@ function loadSource(source: string, chunkName: string): LuaResults {
   try {
     return compile(source, chunkName, { dynamic: true, watched: watch.loading }).load();
   } catch (error) {
-    if (error instanceof LuaSyntaxError) return [undefined, error.message];
+    if (error instanceof LuaSyntaxError) return [undefined, flat(error.message)];
     throw error;
   }
 }

@@ -2,7 +2,7 @@
 import { appendOf, type Expression, type StatementOf, type Target } from '../syntax/tree.js';
 import { globalsOf, keyOf, namedKey, writeEntry } from './access.js';
 import { adjusted } from './lists.js';
-import { peek, unpaidFlag, write } from './variables.js';
+import { peek, read, unpaidFlag, write } from './variables.js';
 import { pending, type Value, type Writer } from './writer.js';
 
 type Assignment = StatementOf<'assign'>;
@@ -24,7 +24,7 @@ function prepare(out: Writer, target: Target, { targets, line }: Assignment): St
   }
   // In `t[i], i = 1, 2` the store to i comes first, and must not change the key.
   const protect = (value: Value): Value =>
-    targets.some((other) => other.kind === 'variable' && peek(out, other.variable).code === value.code)
+    targets.some((other) => other.kind === 'variable' && read(out, other.variable).code === value.code)
       ? out.store(value)
       : out.operand(value);
   const object = protect(out.value(target.object));

@@ -1,4 +1,5 @@
 /** Code for functions, blocks and control flow. */
+import { SHALLOW_LARGE_DEPTH, SMALL_FRAME_VARIABLES } from '../runtime/native-stack.js';
 import type { Expression, FunctionBody, Loop, Statement, StatementOf, Variable } from '../syntax/tree.js';
 import { assignment } from './assignments.js';
 import type { ChunkData } from './chunk-data.js';
@@ -10,6 +11,9 @@ import { NIL, pending, type Value, Writer } from './writer.js';
 
 const FUNCTION_BYTES = 96;
 const UPVALUE_BYTES = 16;
+/** In V8 a function also keeps alive the variables that its siblings capture. They share the charge. */
+const CAPTURED_BYTES = 2;
+const LARGE_FRAME_GUARD = `if(d>${SHALLOW_LARGE_DEPTH})goDeep();`;
 
 /** A JavaScript expression that creates the function. */
 export function generate(chunk: ChunkData, body: FunctionBody): string {
@@ -18,7 +22,8 @@ export function generate(chunk: ChunkData, body: FunctionBody): string {
   // Two forms of a function with inner functions would double the code at every level.
   const direct =
     body.hasCalls && (body.hasFunctions || body.level === 0) ? 'void 0' : `function(c){return ${form(false)}}`;
-  return `dynamicFunction(c,${direct},${body.hasCalls ? `function(c){return ${form(true)}}` : 'void 0'})`;
+  const resumable = body.hasCalls ? `function(c){return ${form(true)}}` : 'void 0';
+  return `dynamicFunction(c,${body.tokens},${direct},${resumable})`;
 }
 
 class FunctionWriter extends Writer {
@@ -36,7 +41,8 @@ class FunctionWriter extends Writer {
       this.#declare([body.arg], [body.usesVarargs ? NIL : pending('new LuaTable(va,["n"],[va.length])')]);
     }
     this.#block(body.block);
-    const rest = `(${parameters}){var d=enter(c,${body.steps}),${['x', ...this.names]};${this.code}return NONE}`;
+    const guard = this.names.size + parameters.length > SMALL_FRAME_VARIABLES ? LARGE_FRAME_GUARD : '';
+    const rest = `(${parameters}){var d=enter(c,${body.steps}),${['x', ...this.names]};${guard}${this.code}return NONE}`;
     return (this.isGenerator ? 'function*' : 'function') + rest;
   }
 
@@ -45,7 +51,9 @@ class FunctionWriter extends Writer {
   }
 
   closure(body: FunctionBody): Value {
-    this.emit(`allocate(${FUNCTION_BYTES + UPVALUE_BYTES * body.upvalues.size});`);
+    this.emit(
+      `allocate(${FUNCTION_BYTES + UPVALUE_BYTES * body.upvalues.size + CAPTURED_BYTES * this.body.captured});`,
+    );
     return pending(generate(this.chunk, body));
   }
 

@@ -1,10 +1,12 @@
 /** Everything that generated code can name, besides its chunk's own data. */
+
 import { type Field, getField, getGlobal, getIndex, setField, setIndex } from '../runtime/access.js';
 import { callee, enter, join, locate, prepend, spread, tailCallee } from '../runtime/calls.js';
 import { dynamicFunction, SUSPEND, startCall } from '../runtime/closures.js';
 import { stack } from '../runtime/frames.js';
 import { iterate, loopBound, next, nextElement } from '../runtime/loops.js';
 import { allocate, meter, refuel } from '../runtime/meter.js';
+import { goDeep } from '../runtime/native-stack.js';
 import {
   append,
   arithmetic,
@@ -46,6 +48,7 @@ export const SUPPORT: Readonly<Record<string, unknown>> = {
   getField,
   getGlobal,
   getIndex,
+  goDeep,
   isArray: Array.isArray,
   iterate,
   join,

@@ -38,8 +38,11 @@ export function peek(out: Writer, variable: Variable): Value {
 
 export function read(out: Writer, variable: Variable): Value {
   const flag = unpaidFlag(out, variable);
-  if (flag !== undefined) out.emit(`if(${flag}){${flag}=false;settle(${identifier(variable)})}`);
-  return peek(out, variable);
+  const value = peek(out, variable);
+  // Part of the value, because a call in a later operand may append again before the value is used.
+  return flag === undefined
+    ? value
+    : { ...value, code: `(${flag}?(${flag}=false,settle(${value.code})):${value.code})` };
 }
 
 export function write(out: Writer, variable: Variable, value: Value): void {

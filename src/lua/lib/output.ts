@@ -2,8 +2,10 @@
  * Builds a string from many small pieces, and charges its memory chunk by chunk. There is one buffer per thread, so no
  * Lua code may run between `beginOutput` and `endOutput`.
  */
+
 import { formatNumber } from '../number/format.js';
 import { allocateString, checkStringLength } from '../runtime/errors.js';
+import { flat } from '../runtime/flat.js';
 import { step } from '../runtime/meter.js';
 import { state } from '../runtime/state.js';
 import { newBuffer } from './buffer.js';
@@ -25,7 +27,7 @@ export function beginOutput(): void {
 
 export function endOutput(): string {
   flush();
-  const text = state.partialText;
+  const text = flat(state.partialText);
   state.partialText = '';
   return text;
 }

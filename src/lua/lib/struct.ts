@@ -2,7 +2,7 @@
 import { byteAt, digitValue } from '../number/parse.js';
 import { argumentError, checkNumber, checkString, optInteger } from '../runtime/arguments.js';
 import { raise } from '../runtime/errors.js';
-import { step } from '../runtime/meter.js';
+import { allocateList, step } from '../runtime/meter.js';
 import type { LuaTable, LuaValue } from '../runtime/table.js';
 import { MAX_RESULTS, tableOf, toNumber } from '../runtime/values.js';
 import { castToUnsigned, readFloat, readInteger, writeFloat, writeInteger } from './binary.js';
@@ -146,6 +146,7 @@ function unpack(...args: LuaValue[]): LuaValue[] {
     at += size;
   }
   values.push(at + 1);
+  allocateList(values.length);
   return values;
 }
 

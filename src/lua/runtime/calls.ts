@@ -1,18 +1,17 @@
 /** Calls: from compiled code, in tail position, and from native functions. */
+
 import { LuaError, raise } from './errors.js';
 import { type Code, frames, MAX_DEPTH, MAX_NATIVE_DEPTH, positions, siteAt, stack, type ValueName } from './frames.js';
-import { allocate, step } from './meter.js';
+import { allocateList, SHORT_LIST, step } from './meter.js';
+import { goDeep, SHALLOW_ARGUMENTS, SHALLOW_DEPTH } from './native-stack.js';
 import type { LuaFunction, LuaResults, LuaValue } from './table.js';
 import { metamethod, NONE, typeName } from './values.js';
 
 /** Below this depth a tail call is an ordinary call, which is faster than a trampoline. */
 export const TRAMPOLINE_DEPTH = 64;
-/** Longer argument lists count towards MAX_STACKED, which bounds the JavaScript stack that a run needs. */
-const FEW_ARGUMENTS = 64;
+/** These bound the JavaScript stack that a run needs. Short lists do not count. */
 const MAX_ARGUMENTS = 32_000;
 const MAX_STACKED = 1_000_000;
-const SHALLOW_DEPTH = 60;
-const SHALLOW_STACKED = 16_000;
 
 /** Returned to a trampoline in place of results; the call itself is in `deferred`. */
 const DEFERRED: LuaValue[] = [];
@@ -34,10 +33,15 @@ export function typeError(action: string, value: LuaValue, name: ValueName | und
 /** Starts a Lua function and returns its depth. */
 export function enter(code: Code, steps: number): number {
   const depth = stack.depth + 1;
-  if (depth > MAX_DEPTH) raise('stack overflow');
+  if (depth > SHALLOW_DEPTH) enterDeep(depth);
   frames[depth] = code;
   step(steps);
   return depth;
+}
+
+function enterDeep(depth: number): void {
+  goDeep();
+  if (depth > MAX_DEPTH) raise('stack overflow');
 }
 
 /** The `__call` metamethod of a value that is not a function. */
@@ -87,11 +91,13 @@ function trampoline(...args: LuaValue[]): LuaResults {
 /** Accounts for results that become arguments of a call at `depth`. */
 export function spread(results: LuaResults, depth: number): LuaValue[] {
   if (!Array.isArray(results)) return [results];
-  if (results.length <= FEW_ARGUMENTS) return results;
+  if (results.length <= SHORT_LIST) return results;
   step(results.length >> 2);
+  allocateList(results.length);
   while ((longCalls.at(-1)?.depth ?? -1) >= depth) longCalls.pop();
   const total = (longCalls.at(-1)?.total ?? 0) + results.length;
   if (results.length > MAX_ARGUMENTS || total > MAX_STACKED) throw new LuaError('stack overflow');
+  if (total > SHALLOW_ARGUMENTS) goDeep();
   longCalls.push({ depth, total });
   return results;
 }
@@ -100,7 +106,7 @@ export function spread(results: LuaResults, depth: number): LuaValue[] {
 export function join(values: LuaValue[], results: LuaResults): LuaValue[] {
   if (!Array.isArray(results)) values.push(results);
   else {
-    if (results.length > FEW_ARGUMENTS) allocate(8 * results.length);
+    allocateList(results.length);
     for (let i = 0; i < results.length; i++) values.push(results[i]);
   }
   return values;
@@ -123,6 +129,7 @@ export function enterNative(): number {
 }
 
 function nestedCallee(value: LuaValue): LuaFunction {
+  if (stack.depth > SHALLOW_DEPTH) goDeep();
   if (++stack.nativeDepth >= MAX_NATIVE_DEPTH) raise('C stack overflow');
   return typeof value === 'function' ? value : bindHandler(value);
 }
@@ -177,7 +184,6 @@ export function protectedCall(value: LuaValue, args: LuaValue[], start = 0): Lua
   }
 }
 
-/** Whether the run may have used so much of Node's default stack that a native function could overflow it. */
 export function isStackDeep(): boolean {
-  return stack.depth > SHALLOW_DEPTH || (longCalls.length > 0 && (longCalls.at(-1)?.total ?? 0) > SHALLOW_STACKED);
+  return stack.depth > SHALLOW_DEPTH;
 }

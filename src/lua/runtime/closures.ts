@@ -16,12 +16,15 @@ export type Activation = Generator<undefined, LuaResults, LuaResults>;
 type Body = (...args: LuaValue[]) => Activation;
 
 const CLOSURE_BYTES = 512;
+/** A suspended call is charged by the length of its function, which bounds its variables and temporaries. */
+const FRAME_BYTES = { least: 512, perToken: 2, most: 4096 };
 const CALL_STEPS = 4;
 
 export class Closure implements Code {
   readonly source: string;
   readonly shortSource: string;
   readonly sites: Code['sites'];
+  readonly frameBytes: number;
   readonly isWatched = watch.loading;
   /** Undefined stands for the globals of the current run. */
   environment: LuaTable | undefined;
@@ -29,11 +32,12 @@ export class Closure implements Code {
   hasDirectForm = false;
   value: LuaFunction | undefined;
 
-  constructor(parent: Code) {
+  constructor(parent: Code, tokens: number) {
     allocate(CLOSURE_BYTES);
     this.source = parent.source;
     this.shortSource = parent.shortSource;
     this.sites = parent.sites;
+    this.frameBytes = Math.min(FRAME_BYTES.least + FRAME_BYTES.perToken * tokens, FRAME_BYTES.most);
     this.environment = parent instanceof Closure ? parent.environment : state.threadGlobals;
   }
 
@@ -47,10 +51,11 @@ export type DynamicFunction = LuaFunction & { closure?: Closure };
 /** Creates a function from one or both of its forms. */
 export function dynamicFunction(
   parent: Code,
+  tokens: number,
   direct: ((closure: Closure) => LuaFunction) | undefined,
   resumable: ((closure: Closure) => Body) | undefined,
 ): LuaFunction {
-  const closure = new Closure(parent);
+  const closure = new Closure(parent, tokens);
   const body = resumable?.(closure);
   const result: DynamicFunction =
     direct?.(closure) ?? ((...args) => drive([(body as Body)(...args)], undefined, false));

@@ -1,4 +1,5 @@
 /** Errors that Lua code can catch. Every other exception passes through pcall and coroutines to the host. */
+import { flat } from './flat.js';
 import { frames, siteAt, stack, where } from './frames.js';
 import { allocate, step } from './meter.js';
 
@@ -21,7 +22,7 @@ export class LuaError {
     if (typeof value === 'string') allocate(value.length);
     let depth = stack.depth;
     while (depth > 0 && frames[depth] === undefined) depth--;
-    this.value = value;
+    this.value = typeof value === 'string' ? flat(value) : value;
     this.source = frames[depth]?.source ?? '';
     this.line = siteAt(depth)?.line ?? 0;
   }

@@ -11,11 +11,17 @@ export interface Supervisor {
   readonly maxBytes: number;
   /** May throw to end the run. Lua can catch nothing but a LuaError. */
   check(steps: number, bytes: number): void;
+  /** Called before the run may outgrow Node's default stack. A host that has no larger one must throw. */
+  beforeDeepCall?(): void;
 }
 
 export const UNSUPERVISED: Supervisor = { interval: 2 ** 29, maxBytes: Number.POSITIVE_INFINITY, check(): void {} };
 
 const BYTES_PER_STEP = 64;
+/** Lists of arguments or results up to this length are not charged. */
+export const SHORT_LIST = 64;
+/** Half the real size: nearly all lists are garbage at once, but a frame can keep them. */
+const LIST_VALUE_BYTES = 4;
 
 /** Compiled code subtracts from `fuel` and calls `refuel` once it is negative. */
 export const meter = { fuel: 0, granted: 0, bytes: 0, maxBytes: Number.POSITIVE_INFINITY, supervisor: UNSUPERVISED };
@@ -58,4 +64,9 @@ export function allocate(bytes: number): void {
   meter.bytes += bytes;
   meter.fuel -= bytes < 2 ** 30 ? (bytes / BYTES_PER_STEP) | 0 : 2 ** 24;
   if (meter.fuel < 0 || meter.bytes > meter.maxBytes) refuel();
+}
+
+/** Charges the memory of a list of arguments or results. */
+export function allocateList(length: number): void {
+  if (length > SHORT_LIST) allocate(LIST_VALUE_BYTES * length);
 }

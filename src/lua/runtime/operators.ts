@@ -1,7 +1,9 @@
 /** Lua's operators on any values. Compiled code does arithmetic on numbers and compares them by itself. */
+
 import { pow } from '../number/exponential.js';
 import { callNested, enterNative, locate, typeError } from './calls.js';
 import { allocateString, raise, STRING_BYTES } from './errors.js';
+import { flat } from './flat.js';
 import { siteAt, stack } from './frames.js';
 import { allocate, step } from './meter.js';
 import { LuaTable, type LuaValue } from './table.js';
@@ -37,15 +39,6 @@ function binaryMetamethod(event: string, action: string, a: LuaValue, b: LuaValu
   if (handler !== undefined) return first(callNested(handler, a, b));
   const site = siteAt(stack.depth);
   return blameFirst ? typeError(action, a, site?.first) : typeError(action, b, site?.second);
-}
-
-const MAX_ROPE_LENGTH = 1024;
-const sink = new Uint8Array(1);
-
-/** Makes V8 copy a long string now, when it is charged, so that a host that measures the heap sees it. */
-function flat(text: string): string {
-  if (text.length > MAX_ROPE_LENGTH) sink[0] = text.charCodeAt(0);
-  return text;
 }
 
 export function concat(a: LuaValue, b: LuaValue, depth: number, site: number): LuaValue {
@@ -101,7 +94,7 @@ export function equals(a: LuaValue, b: LuaValue, depth: number, site: number): b
 /** Undefined unless both values have the same handler. */
 function compareByMetamethod(event: string, a: LuaValue, b: LuaValue): boolean | undefined {
   const handler = metamethod(a, event);
-  if (handler === undefined || handler !== metamethod(b, event)) return undefined;
+  if (handler === undefined || !rawEquals(handler, metamethod(b, event))) return undefined;
   return isTruthy(first(callNested(handler, a, b)));
 }
 

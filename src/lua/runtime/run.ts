@@ -6,6 +6,7 @@ import { type Realm, state } from './state.js';
 import { watch } from './watch.js';
 
 const KEPT_FRAMES = 8;
+const LARGE_RUN_BYTES = 65_536;
 
 /**
  * Starts a run, in which the host uses `call` or `protectedCall`. Runs do not nest, and `endRun` must follow however
@@ -27,6 +28,8 @@ export function endRun(): void {
   state.coroutine = undefined;
   state.ids = undefined;
   state.partialText = '';
+  // V8 keeps the last subject of a regular expression alive, which would count towards the next run's memory.
+  if (meter.bytes > LARGE_RUN_BYTES) /^/.test('');
   stack.depth = 0;
   stack.nativeDepth = 0;
   stack.base = 0;

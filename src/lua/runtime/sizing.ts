@@ -37,11 +37,13 @@ export function findBorder(table: { get(key: number): unknown }, arraySize: numb
   if (arraySize === 0 || table.get(arraySize) !== undefined) {
     present = arraySize;
     for (absent = present + 1; table.get(absent) !== undefined; absent *= 2) {
+      step(1);
       present = absent;
       if (absent >= 2 ** 30) return firstBorder(table);
     }
   }
   while (absent - present > 1) {
+    step(1);
     const middle = (present + absent) >>> 1;
     if (table.get(middle) === undefined) absent = middle;
     else present = middle;

@@ -2,7 +2,9 @@
  * Lua's table, and the types of the values in it. All access here is raw: no metamethod runs.
  * Traversal visits the array part in ascending order, then the hash part in the order of insertion.
  */
+
 import { LuaError } from './errors.js';
+import { findLongKey, isHashable } from './long-keys.js';
 import { allocate, step } from './meter.js';
 import { bestArraySize, capacityFor, findBorder, isIndex, MAX_ARRAY_SIZE } from './sizing.js';
 import { watch } from './watch.js';
@@ -30,8 +32,7 @@ const ENTRY_BYTES = 48;
 const SMALL = 8;
 /** A Map holds fewer than 2^24 entries. */
 const MAX_HASH_SIZE = 2 ** 23;
-/** V8 hashes longer strings by their length alone, so a search may compare with every key. */
-const MAX_HASHED_LENGTH = 16_383;
+
 const EMPTY: LuaValue[] = [undefined].slice(1);
 
 // Fields are `declare`d: a class field would start as undefined, and V8 would no longer know its representation.
@@ -165,7 +166,8 @@ export class LuaTable {
   slotOf(key: LuaValue): number {
     const { keys } = this;
     if (typeof key === 'string' && key.length > 255) {
-      step((key.length >> 8) * (key.length > MAX_HASHED_LENGTH ? 1 + (keys.length >> 3) : 1));
+      if (!isHashable(key)) return findLongKey(keys, key);
+      step(key.length >> 6);
     }
     if (keys.length > SMALL) return (this.slots ?? this.indexKeys()).get(key) ?? -1;
     for (let slot = 0; slot < keys.length; slot++) if (keys[slot] === key) return slot;
@@ -183,7 +185,8 @@ export class LuaTable {
 
   private indexKeys(): Map<LuaValue, number> {
     const slots = new Map<LuaValue, number>();
-    for (let slot = 0; slot < this.keys.length; slot++) slots.set(this.keys[slot], slot);
+    for (let slot = 0; slot < this.keys.length; slot++)
+      if (isHashable(this.keys[slot])) slots.set(this.keys[slot], slot);
     this.slots = slots;
     return slots;
   }
@@ -221,7 +224,7 @@ export class LuaTable {
       this.setElement(key - 1, value);
     } else if (value !== undefined) {
       if (index) this.hashHasIndex = true;
-      this.slots?.set(key, this.keys.length);
+      if (isHashable(key)) this.slots?.set(key, this.keys.length);
       this.keys.push(key);
       this.values.push(value);
     }

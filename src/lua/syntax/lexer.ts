@@ -5,6 +5,9 @@ import { LuaSyntaxError, shortSourceOf, untilNul } from './source.js';
 /** These bound the time and memory of a compilation. */
 export const MAX_SOURCE_BYTES = 16 * 2 ** 20;
 const MAX_TOKENS = 250_000;
+/** In typical source, with its comments. */
+const BYTES_PER_TOKEN = 6;
+const TOKENS_PER_REPORT = 256;
 
 const KEYWORDS = new Map(
   'and break do else elseif end false for function if in local nil not or repeat return then true until while'
@@ -27,6 +30,9 @@ const CR = 13;
 const SPACE = 32;
 const MINUS = 45;
 
+/** Learns the size of a compilation, in bytes of typical source: its length, then its tokens so far. May throw. */
+export type SizeHook = (size: number) => void;
+
 export class Lexer {
   /** `<name>`, `<string>`, `<number>`, `<eof>`, or the keyword or symbol itself. */
   token = '';
@@ -43,16 +49,20 @@ export class Lexer {
   #at = 0;
   readonly #source: string;
   readonly #chunkName: string;
+  readonly #onSize: SizeHook | undefined;
 
-  constructor(source: string, chunkName: string) {
+  constructor(source: string, chunkName: string, onSize?: SizeHook) {
     this.#source = source;
     this.#chunkName = chunkName;
+    this.#onSize = onSize;
+    onSize?.(source.length);
     if (source.length > MAX_SOURCE_BYTES) this.fail(`chunk has more than ${MAX_SOURCE_BYTES} bytes`);
     this.next();
   }
 
   next(): void {
     if (++this.count > MAX_TOKENS) this.fail(`chunk has more than ${MAX_TOKENS} tokens`);
+    if (this.count % TOKENS_PER_REPORT === 0) this.#onSize?.(BYTES_PER_TOKEN * this.count);
     this.lastLine = this.line;
     this.token = this.#scan();
   }

@@ -3,7 +3,7 @@
  * same when the generated code changes.
  */
 import { ExpressionParser, MAX_LEVELS } from './expressions.js';
-import { Lexer } from './lexer.js';
+import { Lexer, type SizeHook } from './lexer.js';
 import { Scope } from './scope.js';
 import {
   appendOf,
@@ -23,8 +23,8 @@ const TOKENS_PER_STEP = 8;
 const CONTROL_VARIABLES = 3;
 
 /** Throws a LuaSyntaxError. */
-export function parse(source: string, chunkName: string): Program {
-  return new Parser(new Lexer(source, chunkName)).program();
+export function parse(source: string, chunkName: string, onSize?: SizeHook): Program {
+  return new Parser(new Lexer(source, chunkName, onSize)).program();
 }
 
 class Parser extends ExpressionParser {
@@ -35,6 +35,7 @@ class Parser extends ExpressionParser {
     const main = this.scope.body;
     main.block = this.#statements();
     if (this.lexer.token !== '<eof>') this.lexer.expect('<eof>');
+    main.tokens = this.lexer.count;
     main.steps = this.#price(0);
     return { main, globals: this.globals };
   }
@@ -42,6 +43,7 @@ class Parser extends ExpressionParser {
   protected functionBody(line: number, isMethod: boolean): FunctionBody {
     const { lexer, scope: outer } = this;
     const start = this.#unpriced();
+    const firstToken = lexer.count;
     const scope = new Scope(lexer, outer, line);
     const { body } = scope;
     outer.body.hasFunctions = true;
@@ -58,6 +60,8 @@ class Parser extends ExpressionParser {
     body.block = this.#statements();
     lexer.expectClosing('end', 'function', line);
     body.steps = this.#price(start);
+    body.tokens = lexer.count - firstToken;
+    scope.shrink(0);
     this.scope = outer;
     return body;
   }

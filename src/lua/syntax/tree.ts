@@ -5,6 +5,8 @@ export interface Variable {
   /** The number of its function's variables that were in scope at its declaration. */
   readonly slot: number;
   readonly owner: FunctionBody;
+  /** The variable of the same name that it hides while it is in scope. */
+  hidden: Variable | undefined;
   isUsed: boolean;
   /** Whether an inner function uses it. */
   isCaptured: boolean;
@@ -25,6 +27,10 @@ export interface FunctionBody {
   usesVarargs: boolean;
   hasCalls: boolean;
   hasFunctions: boolean;
+  /** Its length, including inner functions. */
+  tokens: number;
+  /** The number of its variables that inner functions use. */
+  captured: number;
   /** What a call costs. */
   steps: number;
   block: Statement[];

@@ -1,5 +1,5 @@
 /** Errors as scripts see them: tables with the field `err`. */
-import { allocateString, LuaError, LuaTable } from '../../lua/index.js';
+import { allocateString, flat, LuaError, LuaTable } from '../../lua/index.js';
 import { untilNul } from './text.js';
 
 /** Marks an error that the statistics have counted. Scripts can see the field, so it has Redis's name. */
@@ -10,13 +10,13 @@ const COUNTED_KEYS = ['err', COUNTED];
 
 export function errorTable(text: string): LuaTable {
   allocateString(text.length);
-  return new LuaTable(undefined, KEYS, [text]);
+  return new LuaTable(undefined, KEYS, [flat(text)]);
 }
 
 /** The error of a command that failed or was refused. */
 export function commandError(text: string): LuaTable {
   allocateString(text.length);
-  return new LuaTable(undefined, COUNTED_KEYS, [text, true]);
+  return new LuaTable(undefined, COUNTED_KEYS, [flat(text), true]);
 }
 
 /** Raises an error of the `redis` library. */

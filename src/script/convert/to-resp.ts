@@ -1,5 +1,5 @@
 /** Converts a script's result to a reply. It runs no metamethods, and its work counts towards the script's limits. */
-import { allocate, LuaTable, type LuaValue, step } from '../../lua/index.js';
+import { allocate, LuaTable, type LuaValue, noteNesting, step } from '../../lua/index.js';
 import { trimLineEnds } from './errors.js';
 import { doubleToText, untilNul } from './text.js';
 
@@ -9,7 +9,8 @@ const TOO_DEEP = '-ERR reached lua stack limit\r\n';
 /** Longer replies are returned as bytes. */
 const TEXT_MAX = 16 * 1024;
 const ELEMENT_STEPS = 6;
-const LINE_END = /[\r\n]/g;
+const LINE_END = /[\r\n]/;
+const [LF, CR, SPACE] = [10, 13, 32];
 
 /** `isResp3` is the client's protocol. `hasBooleans`: the script has chosen RESP3 for itself. */
 export function toResp(value: LuaValue, isResp3: boolean, hasBooleans: boolean): string | Uint8Array {
@@ -22,7 +23,15 @@ export function toResp(value: LuaValue, isResp3: boolean, hasBooleans: boolean):
 
 /** Makes any text fit on one line of the protocol. */
 export function errorLine(text: string): string {
-  return trimLineEnds(untilNul(text)).replace(LINE_END, ' ');
+  return oneLine(trimLineEnds(untilNul(text)));
+}
+
+/** Turns line ends into spaces. `replace` would take some 60 bytes of memory for each. */
+function oneLine(text: string): string {
+  if (!LINE_END.test(text)) return text;
+  const bytes = Buffer.from(text, 'latin1');
+  for (let i = 0; i < bytes.length; i++) if (bytes[i] === CR || bytes[i] === LF) bytes[i] = SPACE;
+  return bytes.toString('latin1');
 }
 
 /** Truncates as x86-64 does: NaN and numbers out of range become -2^63. */
@@ -101,6 +110,7 @@ class ResultWriter {
       return;
     }
     path.push(table);
+    noteNesting(path.length);
     const map = table.get('map');
     const set = table.get('set');
     if (map instanceof LuaTable) this.#entries(map, true);
@@ -116,7 +126,7 @@ class ResultWriter {
     if (typeof text !== 'string') return false;
     step(text.length);
     if (text === error) this.#add(`${errorLine(`-${text}`)}\r\n`);
-    else this.#add(text === 'OK' ? '+OK\r\n' : `+${untilNul(text).replace(LINE_END, ' ')}\r\n`);
+    else this.#add(text === 'OK' ? '+OK\r\n' : `+${oneLine(untilNul(text))}\r\n`);
     return true;
   }
 
@@ -129,7 +139,7 @@ class ResultWriter {
     const digits = table.get('big_number');
     if (typeof digits !== 'string') return false;
     step(digits.length);
-    this.#scalar('(', digits.replace(LINE_END, ' '));
+    this.#scalar('(', oneLine(digits));
     return true;
   }
 

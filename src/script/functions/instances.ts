@@ -20,7 +20,6 @@ interface Instance {
 /** Beyond this, the oldest instances are dropped. That also frees those of deleted libraries. */
 const BYTES_MAX = 64 * 1024 ** 2;
 const INSTANCE_BYTES = 16 * 1024;
-const BYTES_PER_SOURCE_BYTE = 8;
 
 const instances = new Map<string, Instance>();
 let totalBytes = 0;
@@ -43,14 +42,16 @@ export function discardState({ sha }: Code): void {
 
 /** The host judges steps like bytes to compile: it moves the call to a script thread if there are many. */
 function load(chunk: Chunk, host: ScriptHost): ReadonlyMap<string, Registration> {
-  return loadLibrary(chunk, { progress: (steps) => host.beforeCompile?.(steps) });
+  return loadLibrary(chunk, {
+    progress: (steps) => host.beforeCompile?.(steps),
+    beforeDeepCall: () => host.beforeDeepCall?.(),
+  });
 }
 
 function create(code: Code, host: ScriptHost): Instance {
-  host.beforeCompile?.(code.source.length);
-  const chunk = compileLibrary(code.source);
+  const chunk = compileLibrary(code.source, (size) => host.beforeCompile?.(size));
   const functions = load(chunk, host);
-  const bytes = INSTANCE_BYTES + BYTES_PER_SOURCE_BYTE * code.source.length + bytesUsed();
+  const bytes = INSTANCE_BYTES + chunk.bytes + bytesUsed();
   drop(code.sha);
   for (const sha of instances.keys()) {
     if (totalBytes < BYTES_MAX) break;

@@ -31,6 +31,7 @@ interface LoadHooks {
   readonly log?: (level: number, text: string) => void;
   /** Called now and then with the steps so far. May throw. */
   readonly progress?: (steps: number) => void;
+  readonly beforeDeepCall?: () => void;
 }
 
 /** These decide whether an entry of the log succeeds, so they must not change. */
@@ -67,9 +68,9 @@ function register(...args: LuaValue[]): LuaResults {
 }
 
 /** Throws a LibraryError. */
-export function compileLibrary(source: string): Chunk {
+export function compileLibrary(source: string, onSize?: (size: number) => void): Chunk {
   try {
-    return compile(withoutShebang(source), '@user_function', { watched: true });
+    return compile(withoutShebang(source), '@user_function', { watched: true, onSize });
   } catch (error) {
     throw error instanceof LuaSyntaxError ? new LibraryError(`Error compiling function: ${error.message}`) : error;
   }
@@ -83,7 +84,8 @@ export function loadLibrary(chunk: Chunk, hooks: LoadHooks): ReadonlyMap<string,
     if (bytes > BYTES_MAX) throw failure('not enough memory');
     if (steps > STEPS_MAX) throw failure('FUNCTION LOAD timeout');
   };
-  beginRun(functionRealms().load, { interval: CHECK_STEPS, maxBytes: BYTES_MAX, check });
+  const beforeDeepCall = (): void => hooks.beforeDeepCall?.();
+  beginRun(functionRealms().load, { interval: CHECK_STEPS, maxBytes: BYTES_MAX, check, beforeDeepCall });
   watch.loading = true;
   loading = { functions, hooks };
   try {

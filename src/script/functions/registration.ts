@@ -31,6 +31,7 @@ function readNamed(table: LuaValue): Registration {
   const found: Partial<Registration> = {};
   for (let at = table.advance(0); at !== 0; at = table.advance(at)) {
     const key = toText(table.keyAt(at)) ?? fail(`named argument key given to ${REGISTER} is not a string`);
+    step(key.length);
     Object.assign(found, readField(key.toLowerCase(), table.valueAt(at)));
   }
   const { name, callback, description, flags = 0 } = found;
@@ -59,8 +60,9 @@ function readFlags(names: LuaValue): number {
   if (!(names instanceof LuaTable)) fail(`flags argument to ${REGISTER} must be a table representing function flags`);
   let flags = 0;
   for (let i = 1; names.get(i) !== undefined; i++) {
-    step(5);
-    flags |= FLAGS_BY_NAME.get(toText(names.get(i))?.toLowerCase() ?? '') ?? fail('unknown flag given');
+    const name = toText(names.get(i)) ?? '';
+    step(5 + name.length);
+    flags |= FLAGS_BY_NAME.get(name.toLowerCase()) ?? fail('unknown flag given');
   }
   return flags;
 }

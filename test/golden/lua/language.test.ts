@@ -21,6 +21,8 @@ const PROGRAMS = {
   depth: 'local n = 0 local function f() n = n + 1 f() end coroutine.resume(coroutine.create(f)) return n',
   'native depth': 'local n = 0 local function f() n = n + 1 pcall(f) end f() return n',
   coroutines: 'for i in coroutine.wrap(function() for i = 1, 9 do coroutine.yield(i) end end) do end',
+  'long keys': "local s, t = ('x'):rep(2e4), {} for i = 1, 20 do t[s .. i] = i end return t[s .. 20]",
+  lists: "return select('#', unpack({('x'):rep(100):byte(1, -1)}))",
   loadstring: "return loadstring('return collectgarbage(...)')('count'), gcinfo(), tostring(type)",
 };
 

@@ -1,16 +1,9 @@
 /** What a host relies on: supervision, isolation of runs, change detection and the debug hook. */
+
 import { describe, expect, it } from 'vitest';
-import {
-  bytesUsed,
-  call,
-  compile,
-  freeze,
-  isStackDeep,
-  type LuaFunction,
-  stepsUsed,
-  watch,
-} from '../../../src/lua/index.js';
+import { bytesUsed, call, compile, freeze, type LuaFunction, stepsUsed, watch } from '../../../src/lua/index.js';
 import { budget, evaluate, execute, newRealm, OverBudget } from '../../support/lua/language/evaluate.js';
+import { list, WIDE } from '../../support/lua/language/large.js';
 
 const PROBE = 'return tostring({}), coroutine.running(), getfenv(0) == _G, pcall(error, "x", 2)';
 const FRESH = { values: ['table: 0x000000000001', undefined, true, false, 'user_script:1: x'] };
@@ -25,6 +18,8 @@ describe('the supervisor', () => {
     'pcall(function() while true do end end)',
     'xpcall(error, function() while true do end end)',
     'load(math.random)',
+    'local s = ("x"):rep(1e5) local t, u = setmetatable({}, {__eq = s}), setmetatable({}, {__eq = s:sub(2) .. 1}) ' +
+      'for i = 1, 99 do s = t == u end',
     'tostring({}) setfenv(0, {}) coroutine.resume(coroutine.create(function() while true do end end))',
   ])('ends %s', (source) => {
     expect(() => evaluate(source, { supervisor: budget(10_000) })).toThrow(OverBudget);
@@ -37,6 +32,8 @@ describe('the supervisor', () => {
     't = {t}',
     'local u = t t = function() return u end',
     'if i < 25 then s = s .. s end',
+    'if i < 50 then unpack(t, 1, 7000) end',
+    'if i < 50 then s:rep(7000):byte(1, -1) end',
     'if i < 3000 then s = s .. "x" t[i] = s end',
   ])('sees the memory of %s', (body) => {
     const source = `local t, s = {}, 'x' for i = 1, 1e5 do ${body} end`;
@@ -64,12 +61,44 @@ it('passes an overflow of the JavaScript stack to the host', () => {
   expect(evaluate(PROBE, { realm })).toEqual(FRESH);
 });
 
-it('tells the host when calls or arguments take much stack', () => {
-  const realm = newRealm();
-  realm.globals.set('deep', isStackDeep);
-  const source = `local function f(n, ...) if n == 0 then return deep() end return (f(n - 1, ...)) end
-    return f(5), deep(unpack({}, 1, 7000)), f(100), f(5, unpack({}, 1, 7000))`;
-  expect(evaluate(source, { realm })).toEqual({ values: [false, false, true, true] });
+describe('a host with a small stack', () => {
+  const supervisor = {
+    ...budget(1e8),
+    beforeDeepCall(): never {
+      throw new Error('deep');
+    },
+  };
+  const recurse = (body: string): string => `local function f(n, ...) ${body} if n > 0 then f(n - 1, ...) end end`;
+
+  it.each([
+    ['calls', `${recurse('')} f(N)`, 70, 100],
+    ['large frames', `${recurse(WIDE)} f(N)`, 2, 10],
+    ['arguments', `${recurse('')} f(N, unpack({}, 1, 7000))`, 0, 1],
+    ['native calls', `pcall(unpack({${list(150, () => 'pcall')}}, 1, N))`, 50, 150],
+    ['resumes', 'local function f(n) if n > 0 then coroutine.wrap(f)(n - 1) end end f(N)', 3, 10],
+    ['JSON text', "cjson.decode(('['):rep(N))", 50, 300],
+    ['JSON values', 'local t for i = 1, N do t = {t} end cjson.encode(t)', 50, 300],
+    ['MessagePack arrays', 'cmsgpack.unpack(string.char(145):rep(N))', 50, 300],
+    ['MessagePack maps', 'cmsgpack.unpack(string.char(129):rep(N))', 50, 300],
+  ])('can stop nested %s in time', (_, source, shallow, deep) => {
+    evaluate(`local N = ${shallow} ${source}`, { supervisor });
+    expect(() => evaluate(`local N = ${deep} ${source}`, { supervisor })).toThrow('deep');
+  });
+});
+
+it('reports the size of a compilation by length and by tokens', () => {
+  const onSize = (size: number): void => {
+    if (size > 10_000) throw new OverBudget();
+  };
+  compile(' '.repeat(9000), '@s', { onSize });
+  for (const source of [' '.repeat(11_000), 'a()'.repeat(1000)])
+    expect(() => compile(source, '@s', { onSize })).toThrow(OverBudget);
+});
+
+it('finds very long keys among others', () => {
+  const source = `local s, t = ('x'):rep(2e4), {} for i = 1, 40 do t[s .. i], t[-i] = i, i t[s .. i - 20] = nil end
+    return t[s .. 20], t[s .. 21], t[s .. 40], t[-40]`;
+  expect(evaluate(source)).toEqual({ values: [undefined, 21, 40, 40] });
 });
 
 it.each(['x = 1', 'string.len = 1', 'rawset(_G, 1, 1)', 'setmetatable(math, {})'])('refuses %s if frozen', (source) => {

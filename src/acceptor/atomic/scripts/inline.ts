@@ -1,4 +1,5 @@
 /** Runs scripts on the acceptor, and aborts those that would delay other clients. */
+
 import { performance } from 'node:perf_hooks';
 import { Abort, type AbortReason } from '../../../atomic/abort.js';
 import type { Command } from '../../../commands/table.js';
@@ -7,6 +8,7 @@ import type { ScriptHost, ScriptResult } from '../../../script/run.js';
 import type { Loan } from '../loan.js';
 import type { ScriptTask } from '../script-task.js';
 import { attempt } from './attempt.js';
+import { checkSourceSize } from './source-size.js';
 
 /** A script is long once it has exceeded both. Time alone would make any script long that V8 has not optimized yet. */
 const BUDGET_STEPS = 60_000;
@@ -16,8 +18,6 @@ const SLOW_MS = 3;
 /** What a step of a long command counts for. */
 const JOB_STEPS = 10_000;
 const BYTES_MAX = 4 * 1024 ** 2;
-/** Compiling cannot be interrupted. */
-const SOURCE_MAX = 64 * 1024;
 
 export class Inline implements ScriptHost, Supervisor {
   readonly interval = 1000;
@@ -73,9 +73,7 @@ export class Inline implements ScriptHost, Supervisor {
     if (this.#task?.isProbe === true) throw new Abort('write');
   }
 
-  beforeCompile(bytes: number): void {
-    if (bytes > SOURCE_MAX) throw new Abort('long');
-  }
+  readonly beforeCompile = checkSourceSize;
 
   /** A stack overflow inside the engine would cost the shard its data. */
   beforeDeepCall(): void {

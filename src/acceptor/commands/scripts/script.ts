@@ -1,11 +1,13 @@
 /** SCRIPT LOAD, EXISTS and FLUSH. */
 
+import { Abort } from '../../../atomic/abort.js';
 import { UNITS_LEVEL } from '../../../commands/levels.js';
 import { Failure, OK } from '../../../message/value.js';
 import { COMPILE_ONLY, NO_WRITES } from '../../../script/flags.js';
 import type { Code, ScriptResult } from '../../../script/run.js';
 import { textOf } from '../../acl/latin1.js';
 import type { UnitParts } from '../../atomic/parts.js';
+import { checkSourceSize } from '../../atomic/scripts/source-size.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
@@ -20,16 +22,17 @@ import { byteString } from './eval.js';
 
 type Parts = RequestParts & SchedulingParts & ScriptParts & UnitParts & ClusterParts;
 
-/** Longer sources are compiled on a script thread. */
-const COMPILED_HERE_MAX = 64 * 1024;
-
 /** Returns the error if the script does not compile. */
 async function check({ server, client }: CommandContext<Parts>, code: Code): Promise<Failure | undefined> {
   const run = server.scripts.describe(client, { code, flags: COMPILE_ONLY | NO_WRITES }, true, [], []);
   if (run instanceof Failure) return run;
-  if (code.source.length <= COMPILED_HERE_MAX) {
-    const chunk = (await import('../../../script/chunks.js')).chunkOf(code);
+  const { chunkOf } = await import('../../../script/chunks.js');
+  try {
+    const chunk = chunkOf(code, { beforeCompile: checkSourceSize });
     return typeof chunk === 'string' ? new Failure(textOf(chunk)) : undefined;
+  } catch (error) {
+    // A script thread compiles a large source.
+    if (!(error instanceof Abort)) throw error;
   }
   const outcome = await new Promise((done) => server.ladder.submit({ client: undefined, run, ask: () => '', done }));
   if (outcome instanceof Failure) return outcome;

@@ -2,8 +2,10 @@
  * cjson.decode. `slots` counts what Redis would have on Lua's stack: its size limits the nesting, and so our recursion,
  * whatever the settings allow.
  */
+
 import { raise } from '../../runtime/errors.js';
 import { step } from '../../runtime/meter.js';
+import { noteNesting } from '../../runtime/native-stack.js';
 import { LuaTable, type LuaValue } from '../../runtime/table.js';
 import { MAX_RESULTS } from '../../runtime/values.js';
 import { isNewField, MAX_COLLECTED, sequenceOf } from '../decoded.js';
@@ -26,6 +28,7 @@ function decode(input: Scanner, depth: number, slots: number): LuaValue {
   const byte = input.peek();
   if (byte !== OPEN_OBJECT && byte !== OPEN_ARRAY) return input.scalar(byte, 'value');
   input.at++;
+  noteNesting(depth);
   const inner = slots + (byte === OPEN_OBJECT ? 2 : 1);
   if (depth > input.settings.decodeDepth || inner >= MAX_RESULTS) {
     raise(`Found too many nested data structures (${depth}) at character ${input.at}`);

@@ -2,8 +2,10 @@
  * cjson.encode. `slots` counts what Redis would have on Lua's stack: its size limits the nesting, and so our recursion,
  * whatever the settings allow.
  */
+
 import { raise } from '../../runtime/errors.js';
 import { step } from '../../runtime/meter.js';
+import { noteNesting } from '../../runtime/native-stack.js';
 import { LuaTable, type LuaValue } from '../../runtime/table.js';
 import { isTruthy, MAX_RESULTS, typeName } from '../../runtime/values.js';
 import { beginOutput, endOutput, writeByte, writeEscaped, writeNumber, writeText } from '../output.js';
@@ -47,6 +49,7 @@ function encode(value: LuaValue, settings: Settings, depth: number, slots: numbe
   else if (value instanceof LuaTable) {
     if (depth > settings.encodeDepth || slots + 3 > MAX_RESULTS)
       raise(`Cannot serialise, excessive nesting (${depth})`);
+    noteNesting(depth);
     const length = arrayLength(value, settings);
     if (length === NO_ARRAY) encodeObject(value, settings, depth + 1, slots + 2);
     else encodeArray(value, length, settings, depth + 1, slots + 1);

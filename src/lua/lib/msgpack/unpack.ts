@@ -2,9 +2,11 @@
  * cmsgpack.unpack and its variants. `slots` counts what Redis would have on Lua's stack: its size limits the number of
  * results and the nesting, and so our recursion.
  */
+
 import { checkString } from '../../runtime/arguments.js';
 import { raise } from '../../runtime/errors.js';
-import { step } from '../../runtime/meter.js';
+import { allocateList, step } from '../../runtime/meter.js';
+import { noteNesting } from '../../runtime/native-stack.js';
 import { type LuaResults, LuaTable, type LuaValue } from '../../runtime/table.js';
 import { MAX_RESULTS, NONE } from '../../runtime/values.js';
 import { readFloat, readInteger } from '../binary.js';
@@ -39,6 +41,7 @@ export function unpack(...args: LuaValue[]): LuaResults {
   if (input.at === data.length) return value;
   const values = [value];
   while (input.at < data.length) values.push(read(input, args.length + values.length));
+  allocateList(values.length);
   return values;
 }
 
@@ -55,6 +58,7 @@ export function unpackSome(args: LuaValue[], limit: number, offset: number): Lua
   while (input.at < data.length && values.length <= limit) values.push(read(input, values.length));
   checkSlots(values.length, 'in function mp_unpack_full');
   if (input.at < data.length) values[0] = input.at;
+  allocateList(values.length);
   return values;
 }
 
@@ -95,6 +99,7 @@ function readString(input: Input, length: number): string {
 
 function readArray(input: Input, count: number, slots: number): LuaTable {
   checkSlots(slots, 'in function mp_decode_to_lua_array');
+  noteNesting(slots);
   const elements: LuaValue[] = [];
   let table: LuaTable | undefined;
   for (let index = 1; index <= count; index++) {
@@ -109,6 +114,7 @@ function readArray(input: Input, count: number, slots: number): LuaTable {
 }
 
 function readMap(input: Input, count: number, slots: number): LuaTable {
+  noteNesting(slots);
   const keys: LuaValue[] = [];
   const values: LuaValue[] = [];
   let table: LuaTable | undefined;

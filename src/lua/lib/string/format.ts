@@ -1,4 +1,5 @@
 /** string.format, as with glibc's printf and a 64-bit `long`. */
+
 import {
   formatExponent,
   formatFixed,
@@ -10,6 +11,7 @@ import {
 } from '../../number/format.js';
 import { argumentError, checkInteger, checkNumber, checkString } from '../../runtime/arguments.js';
 import { allocateString, checkStringLength, raise } from '../../runtime/errors.js';
+import { flat } from '../../runtime/flat.js';
 import { step } from '../../runtime/meter.js';
 import type { LuaValue } from '../../runtime/table.js';
 import { castToUnsigned } from '../binary.js';
@@ -92,7 +94,7 @@ export function format(...args: LuaValue[]): string {
     text += directive.before + piece;
   }
   allocateString(text.length + rest.length);
-  return text + rest;
+  return flat(text + rest);
 }
 
 function convert(directive: Directive, args: LuaValue[], position: number): string {

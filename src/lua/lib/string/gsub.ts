@@ -1,9 +1,11 @@
 /** string.gsub. */
+
 import { byteAt } from '../../number/parse.js';
 import { index } from '../../runtime/access.js';
 import { argumentError, checkString, optInt } from '../../runtime/arguments.js';
 import { call } from '../../runtime/calls.js';
 import { allocateString, raise, STRING_BYTES } from '../../runtime/errors.js';
+import { flat } from '../../runtime/flat.js';
 import { step } from '../../runtime/meter.js';
 import { type LuaFunction, LuaTable, type LuaValue } from '../../runtime/table.js';
 import { first, isTruthy, toText, typeName } from '../../runtime/values.js';
@@ -42,7 +44,7 @@ function replaceLiteral(text: string, literal: string, replacement: string, limi
   }
   step(4 * count + (text.length >> 3));
   allocateString(result.length + 2 * STRING_BYTES * count + text.length - copied);
-  return [result + text.slice(copied), count];
+  return [flat(result + text.slice(copied)), count];
 }
 
 function replaceByTemplate(text: string, pattern: Pattern, template: string, limit: number): LuaValue[] {
@@ -85,7 +87,7 @@ function replaceByLookup(text: string, pattern: Pattern, source: LuaFunction | L
     result = append(result, toText(value) ?? raise(`invalid replacement value (a ${typeName(value)})`));
     copied = end;
   }
-  return [append(result, text.slice(copied)), count];
+  return [flat(append(result, text.slice(copied))), count];
 }
 
 function lookUp(text: string, pattern: Pattern, source: LuaFunction | LuaTable): LuaValue {

@@ -1,4 +1,5 @@
 /** The string library, with the functions that need neither patterns nor formats. */
+
 import {
   argumentError,
   checkFunction,
@@ -8,7 +9,8 @@ import {
   optInteger,
 } from '../../runtime/arguments.js';
 import { allocateString, raise } from '../../runtime/errors.js';
-import { step } from '../../runtime/meter.js';
+import { flat } from '../../runtime/flat.js';
+import { allocateList, step } from '../../runtime/meter.js';
 import type { LuaResults, LuaTable, LuaValue } from '../../runtime/table.js';
 import { MAX_RESULTS, NONE, tableOf } from '../../runtime/values.js';
 import { beginOutput, endOutput, writeByte } from '../output.js';
@@ -62,6 +64,7 @@ function byte(...args: LuaValue[]): LuaResults {
   if (count < 1) return NONE;
   if (args.length + count > MAX_RESULTS) raise('stack overflow (string slice too long)');
   step(count);
+  allocateList(count);
   const bytes: LuaValue[] = [];
   for (let i = 0; i < count; i++) bytes.push(text.charCodeAt(start + i));
   return bytes;
@@ -91,7 +94,7 @@ function rep(...args: LuaValue[]): string {
   const count = Math.max(0, checkInt(args, 2));
   allocateString(text.length * count);
   step(4);
-  return text.repeat(count);
+  return flat(text.repeat(count));
 }
 
 function reverse(...args: LuaValue[]): string {
