@@ -86,6 +86,14 @@ describe.each([
     ]);
   });
 
+  it('answers a client that kills itself, and then closes', async () => {
+    const client = await open();
+    expect(await exec(client, [`CLIENT KILL ID ${await client.call('CLIENT', 'ID')} SKIPME no`, 'WAIT 1 0'])).toEqual([
+      1, 0,
+    ]);
+    await client.closed();
+  });
+
   it.runIf(options.appendonly === 'no')('fails after a reload, an eviction or a shard failure', async () => {
     const client = await open();
     const fails = async (cause: () => Promise<unknown>): Promise<void> => {

@@ -4,7 +4,7 @@ import { ShardSet } from '../../base/shard-set.js';
 import { isPausable } from '../../commands/pausable.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { COMMAND_DENY_OOM, COMMAND_PAUSABLE, COMMAND_WRITE } from '../../engine/layout/command.js';
+import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_PAUSABLE, COMMAND_WRITE } from '../../engine/layout/command.js';
 import {
   QUEUE_BYTES,
   QUEUE_COMMANDS,
@@ -61,6 +61,7 @@ export class CommandQueue {
     (this.#engine.unsigned[(this.#address + QUEUE_FLAGS) >>> 2] as number) |=
       (flags.has('write') ? COMMAND_WRITE : 0) |
       (flags.has('denyoom') ? COMMAND_DENY_OOM : 0) |
+      (flags.has('loading') ? 0 : COMMAND_NOT_LOADING) |
       (isPausable(command) ? COMMAND_PAUSABLE : 0);
   }
 

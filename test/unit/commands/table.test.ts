@@ -83,8 +83,10 @@ describe('the command table', () => {
   });
 
   it('runs every command with keys on a shard', () => {
-    // Except internal commands that the acceptor applies from the log.
-    const asked = COMMANDS.filter(({ internal, place }) => !internal || place !== 'acceptor');
+    // Except internal commands that the acceptor applies from the log, WATCH and scripts.
+    const asked = COMMANDS.filter(({ internal, place }) => !internal || place !== 'acceptor').filter(
+      ({ group }) => group !== 'transactions' && group !== 'scripting',
+    );
     for (const { name, keys, place } of asked) if (keys.some(isKey)) expect([name, place]).toEqual([name, 'shard']);
   });
 
@@ -96,9 +98,9 @@ describe('the command table', () => {
   });
 
   it('sets the write flag exactly for commands that write their keys', () => {
-    for (const { name, flags, keys } of COMMANDS) {
-      // PFCOUNT changes only a cache.
-      if (!keys.some(isKey) || name === 'pfcount') continue;
+    for (const { name, flags, keys, group } of COMMANDS) {
+      // PFCOUNT changes only a cache, and a script may not write at all.
+      if (!keys.some(isKey) || group === 'scripting' || name === 'pfcount') continue;
       const writes = keys.some((spec) => spec.access !== 'RO');
       expect([name, flags.has('write')]).toEqual([name, writes]);
     }

@@ -21,7 +21,7 @@ export function* endClients(context: CommandContext<Parts>, matches: (client: Cl
     else endClient(context, client);
   }
   // The caller comes last, because nothing is sent to it after its reply.
-  if (endsSelf) endSelf(self);
+  if (endsSelf) endSelf(context);
   return ended;
 }
 
@@ -30,7 +30,8 @@ function endClient({ server }: CommandContext<Parts>, client: Client): void {
   server.acceptor.close(client.connection);
 }
 
-function endSelf(self: Client): void {
-  self.isEnding = true;
-  self.connection.endAfterReply();
+function endSelf({ client, isQueued }: CommandContext): void {
+  client.isEnding = true;
+  // EXEC does it after its last command.
+  if (isQueued !== true) client.connection.endAfterReply();
 }

@@ -1,4 +1,4 @@
-/** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take quick.ts instead. */
+/** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take burst.ts or quick.ts. */
 
 import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import { Failure, OK } from '../../../message/value.js';
@@ -48,6 +48,7 @@ function* exec<Parts extends TransactionParts>(
   const transaction = new MixedTransaction(context, queue, handlers);
   yield* needsLog(server, queue) ? logMixed(transaction) : transaction.submit();
   const answer = yield* transaction.finish();
+  if (client.isEnding) connection.endAfterReply();
   const messages = client.subscriber?.resume() ?? [];
   return messages.length === 0 ? answer : new Pieces(encodeAnswer(server, connection, answer).concat(messages));
 }

@@ -13,6 +13,7 @@ import type { ScriptTask } from '../../atomic/script-task.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import { type Answer, type CommandContext, type Handlers, Pieces } from '../../handler.js';
 import { outcomeOf, settled, type Work } from '../../scheduling/work.js';
+import { releaseReferences } from '../../shards/reference.js';
 import type { AcceptorReply } from '../../turn/acceptor-requests.js';
 import { encodeAnswer, wordsOfFrame } from '../measure.js';
 import { rememberKeys } from '../multi-shard/remember-keys.js';
@@ -65,8 +66,10 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
       }
       this.addAnswer(new Pieces(rest));
     }
-    const reply = this.takeReply();
-    return reply instanceof Failure ? reply : new Pieces(reply);
+    this.queue.free();
+    const pieces = this.reply.take();
+    if (this.failure !== undefined) releaseReferences(pieces);
+    return this.failure ?? new Pieces(pieces);
   }
 
   addAnswer(answer: Answer): void {

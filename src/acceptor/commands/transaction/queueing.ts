@@ -35,7 +35,7 @@ export function confirmQueued({ server, connection, command }: CommandContext<Pa
   return QUEUED;
 }
 
-/** Only the shards know exactly, so EXEC checks again. With a log, the gate decides. */
+/** Only the shards know exactly, so EXEC checks again. */
 function exceedsMemory({ config, counters, acceptor }: Parts): boolean {
   const { maxmemory, maxmemoryPolicy } = config.current;
   const isFull = maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && counters.usedBytes >= maxmemory;

@@ -13,10 +13,8 @@ import type { Client } from '../../clients/client.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import { OOM } from '../../scheduling/gate.js';
 import { runWork, type Work } from '../../scheduling/work.js';
-import { releaseReferences } from '../../shards/reference.js';
 import { ReplyBuilder } from '../../transaction/reply-builder.js';
 import { WATCHES_PER_STEP, type Watcher } from '../../transaction/watches.js';
-import type { AcceptorReply } from '../../turn/acceptor-requests.js';
 import { hasHolds, hasRoom } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort } from './state.js';
@@ -55,17 +53,10 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     this.ended(micros);
   }
 
-  /** The shards are no longer needed. The subclass must now or later free the queue, as `takeReply` does. */
+  /** The shards are no longer needed. The subclass must free the queue. */
   protected abstract ended(micros: number): void;
 
   protected abstract runCommands(loan: Loan): Work<void>;
-
-  protected takeReply(): AcceptorReply | Failure {
-    this.queue.free();
-    const pieces = this.reply.take();
-    if (this.failure !== undefined) releaseReferences(pieces);
-    return this.failure ?? pieces;
-  }
 
   replyHeader(): void {
     this.reply.writeText(`*${this.queue.length}\r\n`);

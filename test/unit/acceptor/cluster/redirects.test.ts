@@ -56,6 +56,12 @@ describe('redirection to the leader', () => {
     expect((await never.ask(other, ['CLUSTER', 'SLOTS'], ['GET', 'foo'])).at(-1)).toBe('$-1\r\n');
   });
 
+  it('redirects WATCH and queued commands, which fails their transaction', async () => {
+    const node = new Node({ clusterRedirect: 'always' });
+    const replies = await node.ask(node.stack.connect(), ['WATCH', 'foo'], ['MULTI'], ['INCR', 'foo'], ['EXEC']);
+    expect(replies).toEqual([MOVED, '+OK\r\n', MOVED, expect.stringMatching(/^-EXECABORT/)]);
+  });
+
   it('serves the reads of a READONLY client and redirects its writes', async () => {
     const node = new Node();
     const client = node.stack.connect();
