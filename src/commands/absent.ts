@@ -20,6 +20,7 @@ export const ABSENT_COMMANDS = {
     'cluster|slot-stats cluster|syncslots clusterscan migrate restore-asking trimslots',
   modules: 'module|load module|loadex module|unload',
   Sentinel: 'sentinel',
+  'SCRIPT SHOW': 'script|show',
   COMMANDLOG: 'commandlog',
   'such options of clients': 'client|capa client|import-source',
 } as const;

@@ -20,8 +20,6 @@ it('knows every command of Redis and Valkey', () => {
 
 it.each([
   ['VADD', 'vector sets'],
-  ['script|load', 'scripts'],
-  ['function|load', 'scripts'],
   ['function|nix', undefined],
   ['JSON.SET', 'JSON documents over this protocol'],
   ['module|load', 'modules'],

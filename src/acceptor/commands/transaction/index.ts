@@ -59,6 +59,8 @@ function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
 
 /** Waits until the transaction may run. Returns EXEC's reply if it may not. */
 function* admit({ server, client, connection }: Context, queue: CommandQueue): Work<Answer | undefined> {
+  const { reservations } = server.dispatcher;
+  if (reservations.busy.overlaps(queue.shards())) return execAbort(reservations.busyError);
   if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
   const waits = server.pause.mode !== undefined && (yield* mayWrite(server, client, queue));
   while (waits && server.pause.mode !== undefined) {
