@@ -6,30 +6,23 @@
  * A write goes from propose() to propose/own-writes.ts. The core returns it as an entry to store (log/disk-log.ts) and
  * replicate (peers/peers.ts), and again, once committed, for apply/applier.ts.
  */
-import type { SteadyClock } from '../base/steady-clock.js';
-import type { FromConsensus } from '../message/consensus.js';
+
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
-import type { RaftNode } from '../raft/node.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
-import type { LaneMemory } from '../ring/lane-memory.js';
-import { Applier, type ApplierOptions } from './apply/applier.js';
+import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
-import type { SnapshotSettings } from './compaction/parts.js';
-import type { Checksum } from './compaction/receiver.js';
+import type { DriverParts, DriverSettings } from './driver-parts.js';
 import { Leadership } from './leadership.js';
-import type { Disk } from './log/disk.js';
-import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
-import { OwnWrites, type OwnWritesSettings } from './propose/own-writes.js';
+import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
-import { Proposer, type ProposerSettings } from './propose/proposer.js';
+import { Proposer } from './propose/proposer.js';
 import { Freshness } from './read/freshness.js';
 import { Reads } from './read/reads.js';
 import { TickClock } from './tick-clock.js';
-import type { Transport } from './transport.js';
 
 /** Freshness checks per `stalenessMs`. */
 const FRESHNESS_CHECKS = 4;
@@ -38,45 +31,8 @@ const RETRY_TICKS = 5;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
-export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
-  readonly tickMs: number;
-  /** After this time a pending write is answered with an error. */
-  readonly writeTimeoutMs: number;
-  /** Length of a full lease. */
-  readonly leaseTicks: number;
-  /** Maximum age of the data that a follower serves to READONLY clients. */
-  readonly stalenessMs: number;
-  /** Limit on this node's unapplied proposals. At the limit the proposal ring is not drained. */
-  readonly maxPendingBytes: number;
-  readonly firstRequest: number;
-  /** There is no cluster, so leader changes are not logged. */
-  readonly isAlone: boolean;
-  readonly snapshots: SnapshotSettings;
-}
-
-export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'> {
-  readonly raft: RaftNode;
-  readonly log: DiskLog;
-  readonly snapshotDisk: Disk;
-  readonly checksum: () => Checksum;
-  readonly lane: LaneMemory;
-  readonly transport: Transport;
-  readonly post: (message: FromConsensus) => void;
-  /** The monotonic clock in milliseconds. The lane measures leases by the same clock. */
-  readonly monotonic: () => number;
-  /** The wall clock in Unix milliseconds. */
-  readonly now: () => number;
-  /** The log's time, by which keys expire. The leader sets it, and followers take it from entries. */
-  readonly clock: SteadyClock;
-  /** Creates the genesis entry, for the leader of a log that has none. */
-  readonly genesis: (level: number) => Uint8Array;
-  /** Schedules a round. */
-  readonly wake: () => void;
-  /** This node does not belong to the cluster any more: it must not campaign. */
-  readonly isRemoved: () => boolean;
-  /** This node may have lost its log, so its core gets no ticks or messages (cluster/blank.ts). */
-  readonly isBlank: () => boolean;
-}
+/** A recovering node that is never idle begins to serve when it lags by less than this. */
+const RECOVERED_LAG_MS = 2000;
 
 export class Driver {
   readonly #settings: DriverSettings;
@@ -136,7 +92,7 @@ export class Driver {
         post({ type: 'genesis', index, genesis });
       },
       isStarting: () => this.#own.boot === 0n,
-      between: () => this.compaction.jobs.work(parts.monotonic(), this.applier.isHeld),
+      between: () => this.#betweenEntries(parts.monotonic()),
       compare: (data) => this.compaction.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
@@ -370,10 +326,17 @@ export class Driver {
     if (question !== undefined) this.#parts.raft.readIndex(question);
   }
 
+  /** Under a steady stream of entries for the main thread, no round finds the applier idle. This moment stands in. */
+  #betweenEntries(now: number): void {
+    if (this.applier.isHeld) return;
+    if (!this.isRecovered) this.#maybeRecover(now - this.#freshness.since > RECOVERED_LAG_MS);
+    this.compaction.jobs.work(now, false);
+  }
+
   /** The node is recovered once the shards have applied everything up to its first read index. */
-  #maybeRecover(): void {
+  #maybeRecover(isBehind = this.applier.isBehind): void {
     const { shards, post } = this.#parts;
-    const { index, isBehind } = this.applier;
+    const { index } = this.applier;
     const isHandedOn = this.#proposer.hasGenesis && !isBehind && this.#freshness.since > Number.NEGATIVE_INFINITY;
     if (!isHandedOn || !shards.every((shard) => shard.isDone)) return;
     // So that an upgraded single node has its new commands from the first request on.

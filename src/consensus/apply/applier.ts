@@ -64,7 +64,7 @@ export interface ApplierOptions {
   readonly genesis: (index: number, genesis: Genesis) => void;
   /** Called right after a LOG_COMPARE entry has been applied. */
   readonly compare: (data: Uint8Array) => void;
-  /** The main thread has finished an entry. With a steady stream of such entries, only then can `cut` succeed. */
+  /** The main thread has finished an entry, and the next has not begun. */
   readonly between?: () => void;
   /** All entries up to `index` have been dispatched. */
   readonly applied: (index: number) => void;

@@ -1,0 +1,53 @@
+/** What the driver (driver.ts) is made from. */
+import type { SteadyClock } from '../base/steady-clock.js';
+import type { FromConsensus } from '../message/consensus.js';
+import type { RaftNode } from '../raft/node.js';
+import type { LaneMemory } from '../ring/lane-memory.js';
+import type { ApplierOptions } from './apply/applier.js';
+import type { SnapshotSettings } from './compaction/parts.js';
+import type { Checksum } from './compaction/receiver.js';
+import type { Disk } from './log/disk.js';
+import type { DiskLog } from './log/disk-log.js';
+import type { OwnWritesSettings } from './propose/own-writes.js';
+import type { ProposerSettings } from './propose/proposer.js';
+import type { Transport } from './transport.js';
+
+export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
+  readonly tickMs: number;
+  /** After this time a pending write is answered with an error. */
+  readonly writeTimeoutMs: number;
+  /** Length of a full lease. */
+  readonly leaseTicks: number;
+  /** Maximum age of the data that a follower serves to READONLY clients. */
+  readonly stalenessMs: number;
+  /** Limit on this node's unapplied proposals. At the limit the proposal ring is not drained. */
+  readonly maxPendingBytes: number;
+  readonly firstRequest: number;
+  /** There is no cluster, so leader changes are not logged. */
+  readonly isAlone: boolean;
+  readonly snapshots: SnapshotSettings;
+}
+
+export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'> {
+  readonly raft: RaftNode;
+  readonly log: DiskLog;
+  readonly snapshotDisk: Disk;
+  readonly checksum: () => Checksum;
+  readonly lane: LaneMemory;
+  readonly transport: Transport;
+  readonly post: (message: FromConsensus) => void;
+  /** The monotonic clock in milliseconds. The lane measures leases by the same clock. */
+  readonly monotonic: () => number;
+  /** The wall clock in Unix milliseconds. */
+  readonly now: () => number;
+  /** The log's time, by which keys expire. The leader sets it, and followers take it from entries. */
+  readonly clock: SteadyClock;
+  /** Creates the genesis entry, for the leader of a log that has none. */
+  readonly genesis: (level: number) => Uint8Array;
+  /** Schedules a round. */
+  readonly wake: () => void;
+  /** This node does not belong to the cluster any more: it must not campaign. */
+  readonly isRemoved: () => boolean;
+  /** This node may have lost its log, so its core gets no ticks or messages (cluster/blank.ts). */
+  readonly isBlank: () => boolean;
+}
