@@ -31,7 +31,7 @@ const RETRY_TICKS = 5;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
-/** A recovering node that is never idle begins to serve when it lags by less than this. */
+/** A recovering node that is never idle begins to serve when it exceeds the staleness bound by less than this. */
 const RECOVERED_LAG_MS = 2000;
 
 export class Driver {
@@ -329,7 +329,8 @@ export class Driver {
   /** Under a steady stream of entries for the main thread, no round finds the applier idle. This moment stands in. */
   #betweenEntries(now: number): void {
     if (this.applier.isHeld) return;
-    if (!this.isRecovered) this.#maybeRecover(now - this.#freshness.since > RECOVERED_LAG_MS);
+    if (!this.isRecovered)
+      this.#maybeRecover(now - this.#freshness.since > this.#settings.stalenessMs + RECOVERED_LAG_MS);
     this.compaction.jobs.work(now, false);
   }
 

@@ -18,6 +18,8 @@ import { AGAIN, DONE, type Progress, REVISED, type Unit } from './unit.js';
 
 /** No line starts after this much of a loan, and no unit after this much run time of one client in a row. */
 const SLICE_MS = 0.3;
+/** A recovering node serves no data, and must apply the log faster than the cluster writes it. */
+const LOADING_SLICE_MS = 10;
 /** A unit that meets a held key tries again after this part of the time that it has waited, within these bounds. */
 const RETRY_PART = 1 / 8;
 const RETRY_MIN_MS = 1;
@@ -51,6 +53,10 @@ export class Units implements Borrower {
     return this.#lines.size === 0;
   }
 
+  get #sliceMs(): number {
+    return this.#server.gate.isLoading ? LOADING_SLICE_MS : SLICE_MS;
+  }
+
   /** The unit may end before this returns. */
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
@@ -71,7 +77,7 @@ export class Units implements Borrower {
     const sender = unit.client?.connection.id;
     if (sender !== this.#lastSender) this.#runs.spentMs = 0;
     this.#lastSender = sender;
-    return this.#runs.spentMs < SLICE_MS && unit.isLong !== true;
+    return this.#runs.spentMs < this.#sliceMs && unit.isLong !== true;
   }
 
   #runNow(unit: Unit): void {
@@ -154,7 +160,7 @@ export class Units implements Borrower {
       }
       if (blocking.hasReadyKeys) lender.runAgain(blocking);
       if (!this.#moveOn(line)) return;
-    } while (this.#runs.spentMs < SLICE_MS && line.mayRunIn(this.loans));
+    } while (this.#runs.spentMs < this.#sliceMs && line.mayRunIn(this.loans));
     this.#wake(line);
   }
 

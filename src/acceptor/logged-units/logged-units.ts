@@ -4,7 +4,7 @@
  */
 import type { UnitsNext } from '../../message/consensus.js';
 import { AGAIN } from '../atomic/unit.js';
-import type { Steps } from '../scheduling/slices.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
 import { UnitApplier } from './applier.js';
 import { Bodies } from './bodies.js';
 import { submitWork } from './committed-unit.js';
@@ -40,7 +40,10 @@ export class LoggedUnits {
 
   /** Calls `done` when the entries have been applied. The shards must have run all earlier ones. */
   async apply(next: UnitsNext, done: () => void): Promise<void> {
-    await this.#server.slices.run(this.#applier.apply(next, done));
+    const { gate, slices } = this.#server;
+    const steps = this.#applier.apply(next, done);
+    // During recovery, submitting all units together lets them share one loan.
+    await (gate.isLoading ? atOnce(steps) : slices.run(steps));
   }
 
   refuse(data: Uint8Array, error: string): void {

@@ -22,8 +22,8 @@ export function replayOf(
       const port = ports[ports.length === 1 ? 0 : section.shard] as ShardPort;
       section.start += run(port, data.subarray(section.start, section.end), nowMs);
       if (port.engine.exports.suspendedLogged() !== 0) return AGAIN;
-      yield;
     }
+    yield;
     return null;
   };
 }
