@@ -10,6 +10,6 @@ export class Abort {
 /**
  * `shard`: it needs one that is not available. `held`: it needs a held key. `long`: it is too much for the acceptor.
  * `write`: a probe is about to write. `steps`, `memory`, `stored`, `stack`: it has reached that limit.
- * `debug`: the debugger gives up its shards.
+ * `debug`: the debugger gives up its shards. `full`: a shard has no memory for its writes or its journal.
  */
-export type AbortReason = 'shard' | 'held' | 'long' | 'write' | 'killed' | 'steps' | 'memory' | 'stored' | 'stack' | 'debug';
+export type AbortReason = 'shard' | 'held' | 'long' | 'write' | 'killed' | 'steps' | 'memory' | 'stored' | 'stack' | 'debug' | 'full';

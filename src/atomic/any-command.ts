@@ -1,4 +1,5 @@
 /** The general path of a unit: runs any engine command in steps, and leaves its reply in the call's builder. */
+import { CALLS_FULL } from '../engine/layout/unit.js';
 import { type Command, commandById, commandId } from '../commands/table.js';
 import { WRONG_ARITY } from '../commands/texts/templates.js';
 import { UNDIVIDED_MAX } from '../engine/layout/lending.js';
@@ -74,5 +75,6 @@ function runKey({ unit, reply }: OpenCall, shard: number, end: number, flags: nu
   const result = engine.exports.runCalls(DIRECT_IN, end, unit.context | flags, unit.sequence, 1);
   if (result === CALLS_HELD) unit.host.held(shard);
   reply.addRecord(shard);
+  if (result === CALLS_FULL) unit.checkJournal(shard);
   return COPY_STEP / PER_STEP + (end - DIRECT_IN) + (payloadEnd(engine) - PAYLOAD);
 }

@@ -4,6 +4,7 @@
  *
  * Next: engine/atomic/open-call.ts.
  */
+import { PAYLOAD, payloadEnd } from './reply-builder.js';
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
 import { HOME_STAYS } from '../engine/layout/lending.js';
@@ -29,6 +30,8 @@ export class OpenCall implements ShardLinks {
   /** The shards of the command, and the one that runs the handler. */
   #shards: number[] = [];
   #home = 0;
+  /** An earlier step has written a part of the reply. */
+  #hasReplied = false;
 
   constructor(unit: UnitShards) {
     this.unit = unit;
@@ -38,6 +41,7 @@ export class OpenCall implements ShardLinks {
   /** Appends the command's reply. The first share is the home's. `flags` are CONTEXT_... */
   *run(command: Command, shares: Share[], flags: number): Steps {
     const { unit } = this;
+    this.#hasReplied = false;
     this.#shards = [];
     for (const { shard, args } of shares) {
       const engine = unit.use(shard);
@@ -47,6 +51,7 @@ export class OpenCall implements ShardLinks {
         engine.exports.openCall(end - DIRECT_IN);
       } else if (!(yield* openLongFrame(engine, command.id, args))) {
         this.#close();
+        unit.abortForMemory();
         return this.refuse(command, shard);
       }
       if (command.spec.keyPatterns !== true || engine.exports.callHasPatterns() === 0) continue;
@@ -62,6 +67,7 @@ export class OpenCall implements ShardLinks {
 
   /** Finishes the job that `runCalls` has left. */
   *resume(shard: number): Steps {
+    this.#hasReplied = false;
     this.#shards = [shard];
     this.#home = shard;
     while (!this.#step()) yield;
@@ -87,17 +93,20 @@ export class OpenCall implements ShardLinks {
 
   /** Returns true when the command has ended. */
   #step(): boolean {
-    const { exports, halves } = this.unit.use(this.#home);
+    const engine = this.unit.use(this.#home);
+    const { exports, halves } = engine;
     const nextHome = exports.runPart(PART, this.unit.nowMs);
     if (nextHome !== HOME_STAYS) {
       this.#home = nextHome;
       return this.#step();
     }
     this.elements += exports.callElements();
-    this.reply.addRecord(this.#home);
-    if (((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) === 0) return false;
-    this.#close();
-    return true;
+    this.reply.addRecord(this.#home, this.#hasReplied);
+    this.#hasReplied ||= payloadEnd(engine) !== PAYLOAD;
+    const isLast = ((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0;
+    if (isLast) this.#close();
+    for (const shard of this.#shards) this.unit.checkJournal(shard);
+    return isLast;
   }
 
   #close(): void {

@@ -1,4 +1,5 @@
 /** Collects a reply from several reply records (engine/layout/reply.ts). Long values stay pinned in their shards. */
+import { TEXTS } from '../commands/texts.js';
 import { DIRECT_OUT } from '../engine/layout/memory.js';
 import {
   REFERENCE_ADDRESS,
@@ -31,6 +32,11 @@ export function referenceCount({ words }: Engine): number {
   return words[(DIRECT_OUT + REPLY_REFERENCES) >> 2] as number;
 }
 
+/** The only error that can follow a part of a reply. */
+function isOutOfMemory(engine: Engine): boolean {
+  return engine.fixed.toString('latin1', PAYLOAD, payloadEnd(engine)) === TEXTS.OUT_OF_MEMORY;
+}
+
 export class ReplyBuilder {
   /** The reply is an error. */
   hasFailed = false;
@@ -46,12 +52,12 @@ export class ReplyBuilder {
     this.#tail = { bytes: Buffer.from(memory), view: new DataView(memory) };
   }
 
-  /** Appends the shard's last record. An error replaces the elements before it. */
-  addRecord(shard: number): void {
+  /** Appends the shard's last record. An error replaces what came before. `continues`: it may begin inside a value. */
+  addRecord(shard: number, continues = false): void {
     const engine = this.#engines[shard] as Engine;
     const { unsigned } = engine;
     const end = payloadEnd(engine);
-    if (end !== PAYLOAD && engine.bytes[PAYLOAD] === MINUS) this.fail('');
+    if (end !== PAYLOAD && engine.bytes[PAYLOAD] === MINUS && (!continues || isOutOfMemory(engine))) this.fail('');
     let done = PAYLOAD;
     for (let i = referenceCount(engine) - 1; i >= 0; i--) {
       const reference = ((end + 7) & ~7) + i * REFERENCE_SIZE;

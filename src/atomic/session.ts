@@ -55,6 +55,7 @@ export class Session extends UnitShards {
     if (result === CALLS_HELD) this.host.held(shard);
     if (result === CALLS_JOB) this.#complete(this.#call.resume(shard));
     else this.#call.reply.addRecord(shard);
+    this.checkJournal(shard);
     return this.#takeReply();
   }
 

@@ -1,10 +1,13 @@
 /** The shards that a unit has used so far, with their journals and their notes. */
+import { BATCH_LOGGED } from '../engine/layout/batch.js';
+import type { Steps } from './types.js';
+import { Abort } from './abort.js';
+import { UnitNotes } from './notes.js';
 import { CONTEXT_PROTOCOL_SHIFT } from '../engine/layout/unit.js';
-import { KEY_MAX, type KeyNote } from '../message/notes.js';
+import { type KeyNote } from '../message/notes.js';
 import type { Engine, OnNote } from '../wasm/engine.js';
 import type { SessionHost, Unit } from './types.js';
 
-const NO_NOTES: readonly KeyNote[] = [];
 
 export class UnitShards {
   readonly engines: readonly Engine[];
@@ -16,22 +19,21 @@ export class UnitShards {
   sequence = 0;
   /** Whether `denyoom` calls run although memory is full. `begin` clears it, and the first write sets it. */
   allowsOom = false;
-  /** The widest flush of the unit. The host must then invalidate tracked keys. */
+  /** The widest flush of the unit. The host must then invalidate tracked keys, as it must after dropped notes. */
   flushed: 'flushdb' | 'flushall' | undefined;
   nowMs = 0;
   #connection = 0;
   #flags = 0;
+  #isTrial = false;
   /** The first `#count` elements are the shards in use. */
   readonly #used: Uint8Array;
   #count = 0;
   readonly #isUsed: Uint8Array;
   readonly #noteTakers: OnNote[];
-  #notes: KeyNote[] = [];
-  /** Notes since `openJournal` of changes that are not the unit's own. */
-  #foreignNotes: KeyNote[] = [];
+  readonly #notes = new UnitNotes();
   #hasJournal = false;
   /** What `rollback` restores. */
-  readonly #saved = { notes: 0, sequence: 0, allowsOom: false, flushed: undefined as UnitShards['flushed'] };
+  readonly #saved = { sequence: 0, allowsOom: false, flushed: undefined as UnitShards['flushed'] };
 
   /** `engines` has this thread's instance for every shard. */
   constructor(engines: readonly Engine[], host: SessionHost) {
@@ -39,12 +41,10 @@ export class UnitShards {
     this.host = host;
     this.#used = new Uint8Array(engines.length);
     this.#isUsed = new Uint8Array(engines.length);
-    this.#noteTakers = engines.map((engine) => (event, database, at, length, connection) => {
-      const key = length <= KEY_MAX ? engine.bytes.slice(at, at + length) : undefined;
-      const note = { event, database, connection, key };
-      this.#notes.push(note);
-      if (this.#hasJournal && engine.exports.isJournaling() === 0) this.#foreignNotes.push(note);
-    });
+    const onDropped = (): void => {
+      this.flushed ??= 'flushdb';
+    };
+    this.#noteTakers = engines.map((engine) => this.#notes.takerFor(engine, onDropped));
   }
 
   /** See engine/layout/unit.ts. */
@@ -55,6 +55,7 @@ export class UnitShards {
   begin(unit: Unit): void {
     this.#connection = unit.connection;
     this.#flags = unit.flags;
+    this.#isTrial = unit.isTrial === true;
     this.database = unit.database;
     this.protocol = unit.protocol;
     this.nowMs = unit.nowMs;
@@ -91,10 +92,28 @@ export class UnitShards {
     return this.use(shard).exports.unitHasRoom() !== 0;
   }
 
+  /** Call after a command or a step of it. */
+  checkJournal(shard: number): void {
+    const { exports } = this.use(shard);
+    if (exports.isJournalFull() === 0) return;
+    this.abortForMemory();
+    exports.restartJournal();
+  }
+
+  /** Throws if the unit is a script that this node may roll back by itself. */
+  abortForMemory(): void {
+    if (this.#hasJournal && ((this.#flags & BATCH_LOGGED) === 0 || this.#isTrial)) throw new Abort('full');
+  }
+
+  /** Evicts in steps what `end` would evict at once. No command may follow. */
+  *evict(shard: number): Steps {
+    while (this.use(shard).exports.repayOverdraft() !== 0) yield;
+  }
+
   /** From here on, changes can be undone. Journals do not nest. */
   openJournal(): void {
     const saved = this.#saved;
-    saved.notes = this.#notes.length;
+    this.#notes.save();
     saved.sequence = this.sequence;
     saved.allowsOom = this.allowsOom;
     saved.flushed = this.flushed;
@@ -107,7 +126,7 @@ export class UnitShards {
     if (!this.#hasJournal) return;
     for (let i = 0; i < this.#count; i++) this.#usedEngine(i).exports.closeJournal(false);
     this.#hasJournal = false;
-    if (this.#foreignNotes.length !== 0) this.#foreignNotes = [];
+    this.#notes.keep();
   }
 
   /** Ends an interrupted command. Closes the journal, if there is one, and undoes its changes, notes and statistics. */
@@ -116,7 +135,7 @@ export class UnitShards {
     if (!this.#hasJournal) return;
     const saved = this.#saved;
     this.#hasJournal = false;
-    this.#notes = this.#notes.slice(0, saved.notes).concat(this.#foreignNotes.splice(0));
+    this.#notes.restore();
     this.sequence = saved.sequence;
     this.allowsOom = saved.allowsOom;
     this.flushed = saved.flushed;
@@ -133,7 +152,7 @@ export class UnitShards {
       if (engine.exports.isChanging() === 0) engine.exports.leaveUnit(!continues);
       engine.onUnitNote = undefined;
     }
-    return this.#notes.length === 0 ? NO_NOTES : this.#notes.splice(0);
+    return this.#notes.take();
   }
 }
 

@@ -8,6 +8,7 @@ import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
 import { STAT_EVICTED } from "./layout/stats";
 import { compactNodes, compactOne } from "./memory/compact";
+import { pagesOverLimit } from "./memory/grant";
 import { noteItem } from "./notify";
 import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
@@ -25,6 +26,7 @@ export function housekeep(): bool {
   const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome()
     || givePages() || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS));
   reviewBudget();
+  state().excessPages = min(state().excessPages, pagesOverLimit());
   state().changing = 0;
   return busy;
 }

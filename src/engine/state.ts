@@ -56,6 +56,9 @@ export class State {
   journaling: u32;
   unitPages: u32;
   hasCall: bool;
+  /** The bytes that the unit may evict for lack of addresses; the pages by which units have left the limit exceeded. */
+  unitEvictable: u32;
+  excessPages: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;

@@ -86,7 +86,10 @@ export class BudgetAccount {
     return Atomics.load(this.#words, ASKED + this.#shard) !== 0;
   }
 
-  /** Raises the shard's holding to `pages`, for a run of `count`. False: it must make space by itself. */
+  /**
+   * Raises the shard's holding to `pages`, for a run of `count`; with 0 it never overdraws. False: it must make space by
+   * itself.
+   */
   claim(pages: number, count: number, usedAt: number, now: number): boolean {
     const words = this.#words;
     const more = pages - this.#get(this.#shard, HELD);
@@ -94,7 +97,7 @@ export class BudgetAccount {
     for (;;) {
       const total = Atomics.load(words, TOTAL);
       const debt = total + more - (words[LIMIT] as number);
-      if (debt > 0 && !this.#mayOverdraw(debt, more, count, now)) return false;
+      if (debt > 0 && (count === 0 || !this.#mayOverdraw(debt, more, count, now))) return false;
       if (Atomics.compareExchange(words, TOTAL, total, total + more) !== total) continue;
       this.#set(HELD, pages);
       if (debt > 0) words[DEBTOR] = this.#shard + 1;

@@ -3,6 +3,8 @@ export interface UnitExports {
   /** Freezes the time and suspends eviction. `flags` are BATCH_... */
   enterUnit(connection: number, flags: number, nowMs: number): void;
   leaveUnit(mayEvict: boolean): void;
+  /** A step of the eviction that `leaveUnit` would do at once. Returns false if none is left. */
+  repayOverdraft(): number;
   /** Whether memory is free, or can be freed by eviction. */
   unitHasRoom(): number;
   /** Whether unfinished commands of other clients need any keys. */
@@ -10,6 +12,10 @@ export interface UnitExports {
 
   openJournal(): void;
   closeJournal(rollsBack: boolean): void;
+  /** Whether the script has run out of memory. It must then be rolled back, or its journal restarted. */
+  isJournalFull(): number;
+  /** Commits and opens the journal again. A later rollback counts in `logFailures`. */
+  restartJournal(): void;
   /** During a note, 0 also means that the change is another command's, which a rollback leaves in place. */
   isJournaling(): number;
 

@@ -2,7 +2,7 @@
 export {
   addExternal, callElements, callHasPatterns, closeCall, countOpenCall, openCall, prepareCall, refuseCall, unpinReply,
 } from "./open-call";
-export { isJournaling, openJournal } from "./records";
+export { isJournalFull, isJournaling, openJournal } from "./records";
 export { runCalls } from "./short-calls";
-export { closeJournal } from "./undo";
-export { enterUnit, hasHolds, leaveUnit, unitHasRoom } from "./unit";
+export { closeJournal, restartJournal } from "./undo";
+export { enterUnit, hasHolds, leaveUnit, repayOverdraft, unitHasRoom } from "./unit";

@@ -16,7 +16,8 @@ import { sizeOf } from "../memory/heap";
 import { DATABASE_COUNT, DATABASE_MAP } from "../state";
 import { cloneVersion } from "../value/any-version";
 import {
-  addRecord, isJournaling, journal, journalBytes, NEW_DATABASES, RangeRecord, RECORD_BLOB, RECORD_KEY, UndoRecord,
+  addRecord, countKept, isJournaling, journal, journalBytes, NEW_DATABASES, RangeRecord, RECORD_BLOB, RECORD_KEY,
+  UndoRecord,
 } from "./records";
 
 /** A copy of the item follows. For a missing key it has no type and no value. */
@@ -37,12 +38,17 @@ export function savedItem(record: KeyRecord): usize {
 
 /** Call before an item changes or is freed. */
 export function journalItem(item: usize): void {
-  const bytes = itemBytes(item);
-  const saved = addKeyRecord(item, databaseOf(item), hashOf(keyOf(item), keyLength(item)), bytes);
-  if (saved == 0) return;
+  const keyHash = hashOf(keyOf(item), keyLength(item));
+  const link = findLink(item, databaseOf(item), keyHash);
+  if (link == 0) return;
+  // A rollback releases records in reverse order, and the key needs its blob.
+  if ((flagsOf(item) & SEPARATE) != 0) journalBlob(blobOfItem(item));
+  // The record is as large as the item's block, so a rollback frees as much as it allocates.
+  const bytes = sizeOf(item);
+  countKept(<u32>offsetof<KeyRecord>() + bytes);
+  const saved = addKeyRecord(link, keyHash, bytes);
   if (typeOf(item) == TYPE_STRING) {
-    moveBytes(saved, item, bytes);
-    if ((flagsOf(item) & SEPARATE) != 0) journalBlob(blobOfItem(item));
+    moveBytes(saved, item, itemBytes(item));
   } else {
     moveBytes(saved, item, <u32>(valueField(item) - item));
     cloneVersion(valueField(saved), valueField(item));
@@ -51,12 +57,14 @@ export function journalItem(item: usize): void {
 
 /** Call when an item becomes a new key of a physical database. */
 export function journalNewKey(item: usize, physical: u32, keyHash: u64): void {
-  const saved = addKeyRecord(item, physical, keyHash, overhead(keyLength(item), false));
-  if (saved != 0) formatItem(saved, 0, physical, keyOf(item), keyLength(item), 0);
+  const link = findLink(item, physical, keyHash);
+  if (link == 0) return;
+  const saved = addKeyRecord(link, keyHash, overhead(keyLength(item), false));
+  formatItem(saved, 0, physical, keyOf(item), keyLength(item), 0);
 }
 
-/** Returns where the copy goes, or 0 if the item's key needs no record. */
-function addKeyRecord(item: usize, physical: u32, keyHash: u64, bytes: u32): usize {
+/** Returns the empty link of the search tree for the item's key, or 0 if the key needs no record. */
+function findLink(item: usize, physical: u32, keyHash: u64): usize {
   if (rootOf(physical).use != USE_LIVE || isNewDatabase(physical)) return 0;
   let link = changetype<usize>(journal());
   for (let bits = keyHash; load<usize>(link) != 0; bits >>= 1) {
@@ -64,12 +72,17 @@ function addKeyRecord(item: usize, physical: u32, keyHash: u64, bytes: u32): usi
     if (other.keyHash == keyHash && isSameKey(savedItem(other), item, physical)) return 0;
     link = changetype<usize>(other) + ((bits & 1) == 0 ? offsetof<KeyRecord>("left") : offsetof<KeyRecord>("right"));
   }
+  return link;
+}
+
+/** Returns where the copy goes. */
+function addKeyRecord(link: usize, keyHash: u64, bytes: u32): usize {
   const record = changetype<KeyRecord>(addRecord(RECORD_KEY, <u32>offsetof<KeyRecord>() + bytes));
   store<usize>(link, changetype<usize>(record));
   record.left = 0;
   record.right = 0;
   record.keyHash = keyHash;
-  record.blockBytes = sizeOf(item);
+  record.blockBytes = bytes;
   return savedItem(record);
 }
 
@@ -80,6 +93,7 @@ function isSameKey(saved: usize, item: usize, physical: u32): bool {
 
 function journalBlob(blob: usize): void {
   if (isInJournal(blob)) return;
+  countKept(sizeOf(blob));
   setBlobReferences(blob, blobReferences(blob) + JOURNAL_REFERENCE);
   const record = changetype<RangeRecord>(addRecord(RECORD_BLOB, <u32>offsetof<RangeRecord>()));
   record.address = blob;

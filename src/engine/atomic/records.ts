@@ -4,13 +4,15 @@
  */
 import { moveBytes } from "../base/bytes";
 import { COMMAND_MAX } from "../layout/command";
-import { STATS, UNIT, UNIT_SIZE } from "../layout/memory";
+import { MIB, PAGE, STATS, UNIT, UNIT_SIZE } from "../layout/memory";
 import {
   STAT_CALLS, STAT_CALLS_ENTRY, STAT_DIRTY, STAT_ERRORS_BY_TEXT, STAT_EXPIRED_FIELDS, STAT_TEXTS_MAX,
 } from "../layout/stats";
-import { UNIT_JOURNAL, UNIT_RECORDS } from "../layout/unit";
+import { JOURNAL_SPARE_PAGES, UNIT_JOURNAL, UNIT_RECORDS } from "../layout/unit";
 import { ALL_PAGES } from "../memory/grant";
 import { allocateRun } from "../memory/heap";
+import { addressOf, LAST_PAGE } from "../memory/pages";
+import { SLAB_SIZE } from "../memory/slab";
 import { state } from "../state";
 
 export const RECORD_KEY: u32 = 1;
@@ -19,7 +21,10 @@ export const RECORD_BLOB: u32 = 3;
 /** The first record of a block from the heap. */
 export const RECORD_BLOCK: u32 = 4;
 
-const BLOCK_SIZE: u32 = 64 * 1024;
+const BLOCK_SIZE: u32 = 128 * 1024;
+/** A logged command must not fail. A script that has taken LOGGED_PAGES gives up its journal when few are left. */
+const LOGGED_PAGES: u32 = 16 * (MIB / PAGE);
+const LOGGED_FREE_PAGES: u32 = 256 * (MIB / PAGE);
 
 @unmanaged
 export class UndoRecord {
@@ -44,6 +49,16 @@ export class Journal {
   end: usize;
   /** Memory spent on bytes of strings that were overwritten in place. */
   editedBytes: u32;
+  /** The overdraft when it was opened, and the size of the old data that it keeps, which is added to that. */
+  overdraft: u32;
+  keptBytes: u64;
+  /** The pages in use when it was opened. */
+  pagesBefore: u32;
+  /** A command or the journal has run out of memory. The host must not make another call with it. */
+  isFull: bool;
+  usesSpare: bool;
+  /** Earlier changes of the script have been committed (`restartJournal`). */
+  isPartial: bool;
   /** The database map has been saved, and NEW_DATABASES is valid. */
   hasDatabases: bool;
 }
@@ -64,11 +79,28 @@ export function isJournaling(): bool {
   return state().journaling != 0;
 }
 
+export function isJournalFull(): bool {
+  return isJournaling() && journal().isFull;
+}
+
+/** Accounts for old data that the journal keeps. Each key counts once, so this is bounded by the shard's size. */
+export function countKept(bytes: u32): void {
+  const j = journal();
+  const s = state();
+  j.keptBytes += bytes;
+  // An eighth is for the unused ends of blocks.
+  s.unitPages = <u32>min<u64>((j.keptBytes + (j.keptBytes >> 3)) / PAGE + j.overdraft, ALL_PAGES - 1);
+  if (s.replicated == 0 || s.usedPages + LOGGED_FREE_PAGES < s.limitPages) return;
+  if (s.usedPages > j.pagesBefore + LOGGED_PAGES) j.isFull = true;
+}
+
 export function openJournal(): void {
   assert(!isJournaling() && COMMAND_MAX + STAT_TEXTS_MAX <= SAVED_COUNTERS_SIZE * 8);
   for (let at: usize = UNIT + UNIT_JOURNAL; at < NEW_DATABASES; at += 16) v128.store(at, i64x2.splat(0));
   journal().next = UNIT + UNIT_RECORDS;
   journal().end = UNIT + UNIT_SIZE;
+  journal().pagesBefore = state().usedPages;
+  journal().overdraft = state().unitPages;
   journalBytes(STATS, STAT_DIRTY + 8);
   journalBytes(STATS + STAT_EXPIRED_FIELDS, 8);
   state().journaling = 1;
@@ -86,14 +118,33 @@ export function addRecord(kind: u32, bytes: u32): usize {
   return j.last;
 }
 
-/** The change that needs the record cannot fail any more, so only the address space limits this. */
+/** The change that needs the record cannot fail any more, so the call goes on even if the journal is full. */
 function addBlock(bytes: u32): void {
-  const size = max(bytes + <u32>offsetof<UndoRecord>(), BLOCK_SIZE);
-  const block = allocateRun(size, ALL_PAGES);
+  let size = max(bytes + <u32>offsetof<UndoRecord>(), BLOCK_SIZE);
+  let block = allocateRun(size, state().reservePages / 2);
+  if (block == 0 && bytes < SLAB_SIZE - <u32>offsetof<UndoRecord>()) {
+    // A full heap may still have the gaps of freed slabs.
+    size = SLAB_SIZE;
+    block = allocateRun(size, state().reservePages / 2);
+  }
+  if (block == 0) {
+    journal().isFull = true;
+    if (takeSpare(size)) return;
+    block = allocateRun(size, ALL_PAGES);
+  }
   if (block == 0) unreachable();
   journal().next = block;
   journal().end = block + size;
   addRecord(RECORD_BLOCK, <u32>offsetof<UndoRecord>());
+}
+
+function takeSpare(size: u32): bool {
+  const j = journal();
+  if (j.usesSpare || size > JOURNAL_SPARE_PAGES * PAGE) return false;
+  j.usesSpare = true;
+  j.next = addressOf(LAST_PAGE);
+  j.end = addressOf(LAST_PAGE + JOURNAL_SPARE_PAGES);
+  return true;
 }
 
 /** Saves bytes that stay at their address while the journal is open. */

@@ -7,7 +7,7 @@ import { BATCH_FLAGS, BATCH_FORCE, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_JOIN, F
 import { COMMAND_ANYWHERE, COMMAND_FLAGS, COMMAND_KEYS, COMMAND_LOCAL, KEYS_ONE } from "../layout/command";
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
 import { STAT_COMMANDS, STAT_JOBS } from "../layout/stats";
-import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB, CONTEXT_UNCOUNTED } from "../layout/unit";
+import { CALLS_COMPLEX, CALLS_DONE, CALLS_FULL, CALLS_HELD, CALLS_JOB, CONTEXT_UNCOUNTED } from "../layout/unit";
 import { thisShard } from "../lend/remote";
 import { state } from "../state";
 import { count } from "../stats";
@@ -15,6 +15,7 @@ import { commandEntry } from "../wire/commands";
 import { hasPatterns } from "../wire/key-patterns";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey } from "../wire/keys";
 import { beginCall, countUnitCalls } from "./open-call";
+import { isJournalFull } from "./records";
 import { claimKeys, hasHolds, setCallContext, stampFrame, unitBatch } from "./unit";
 
 /**
@@ -39,7 +40,7 @@ export function runCalls(first: usize, end: usize, context: u32, sequence: u32, 
   if ((context & CONTEXT_UNCOUNTED) != 0 && frames != 0) countUnitCalls(load<u16>(first, FRAME_COMMAND), -1);
   closeRecord(batch, DIRECT_OUT, frames - framesLeft(stop), 0);
   s.currentBatch = 0;
-  return result;
+  return result == CALLS_DONE && isJournalFull() ? CALLS_FULL : result;
 }
 
 /** Returns CALLS_DONE if the frame is ready to run here. */

@@ -19,7 +19,7 @@ import { freeNodes } from "../value/nodes";
 import { outsideBytes, shareValue } from "../value/value";
 import { isNewDatabase, KeyRecord, savedItem } from "./journal";
 import {
-  isJournaling, journal, RangeRecord, RECORD_BLOB, RECORD_BLOCK, RECORD_BYTES, RECORD_KEY, UndoRecord,
+  isJournaling, journal, openJournal, RangeRecord, RECORD_BLOB, RECORD_BLOCK, RECORD_BYTES, RECORD_KEY, UndoRecord,
 } from "./records";
 
 /** Garbage blocks freed per saved collection: enough for the paths that a few writes have copied. */
@@ -27,22 +27,30 @@ const FREED_PER_VALUE: i32 = 512;
 
 export function closeJournal(rollsBack: bool): void {
   const s = state();
-  const overdraft = s.unitPages;
   assert(isJournaling());
   s.changing = 1;
   s.journaling = 0;
   s.unitPages = ALL_PAGES;
-  for (let next = journal().last; rollsBack && next != 0; next = changetype<UndoRecord>(next).previous) {
-    undo(changetype<UndoRecord>(next));
-  }
+  if (rollsBack && journal().isPartial) s.logFailures++;
   for (let next = journal().last; next != 0; ) {
     const record = changetype<UndoRecord>(next);
     next = record.previous;
+    if (rollsBack) undo(record);
     releaseRecord(record);
   }
   if (journal().hasDatabases) settleDatabases(rollsBack);
-  s.unitPages = overdraft;
+  s.unitPages = journal().overdraft;
   s.changing = 0;
+}
+
+/**
+ * For a script from the log whose journal is full. Other replicas may have more room, so it must go on. If it is rolled
+ * back later, this replica has diverged.
+ */
+export function restartJournal(): void {
+  closeJournal(false);
+  openJournal();
+  journal().isPartial = true;
 }
 
 function undo(record: UndoRecord): void {

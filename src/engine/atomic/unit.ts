@@ -5,23 +5,28 @@
 import { argData, argLength } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
 import { settle } from "../command/settle";
-import { canEvict, reviewBudget } from "../eviction/budget";
+import { canEvict, evictSome, reviewBudget } from "../eviction/budget";
 import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { isHeld } from "../job/filter";
 import { batchOf } from "../job/suspended";
+import { freeGarbage } from "../keyspace/flush";
 import { HEADER } from "../keyspace/item";
 import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_PROTOCOL, BATCH_VERSION,
   FRAME_COMMAND, FRAME_HASH, FRAME_INDEX,
 } from "../layout/batch";
+import { SHARD_MAX_PAGES } from "../layout/budget";
 import { DIRECT_OUT, DIRECT_OUT_SIZE, MIB, PAGE, UNIT } from "../layout/memory";
 import { POLICY_NONE } from "../layout/policy";
 import { CONTEXT_PROTOCOL_SHIFT, UNIT_JOURNAL, UNIT_PART } from "../layout/unit";
 import { entryOfPart, Part } from "../lend/part";
+import { compactOne } from "../memory/compact";
+import { ALL_PAGES, isGranted, pagesOverLimit } from "../memory/grant";
 import { canAllocate } from "../memory/heap";
 import { SLAB_SIZE } from "../memory/slab";
 import { state } from "../state";
+import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
 import { keyArgument, KeyCursor } from "../wire/keys";
 import { openArea } from "../wire/reply";
 import { isJournaling, journalCallCounters } from "./records";
@@ -46,8 +51,9 @@ export function enterUnit(sender: u32, flags: u32, nowMs: f64): void {
   const batch = unitBatch();
   assert(batch + BATCH_HEADER <= UNIT + UNIT_JOURNAL);
   s.nowMs = <i64>nowMs;
-  const excess = s.usedPages - min(s.usedPages, s.limitPages);
-  s.unitPages = excess + max(s.targetPages / OVERDRAFT_SHARE, OVERDRAFT_MIN);
+  s.unitPages = min(pagesOverLimit() + max(s.targetPages / OVERDRAFT_SHARE, OVERDRAFT_MIN), ALL_PAGES - 1);
+  // A unit that fills most of the address space by itself must not evict the few other keys.
+  s.unitEvictable = s.usedPages > SHARD_MAX_PAGES / 2 ? OVERDRAFT_MIN * PAGE : 0;
   store<u32>(batch, sender, BATCH_CONNECTION);
   store<u16>(batch, 1, BATCH_FRAMES);
   store<u8>(batch, flags, BATCH_FLAGS);
@@ -58,8 +64,27 @@ export function leaveUnit(mayEvict: bool): void {
   const s = state();
   assert(!isJournaling() && !s.hasCall);
   s.unitPages = 0;
-  if (mayEvict && s.usedPages > s.limitPages && s.policy != POLICY_NONE) makeSpaceAside(HEADER);
+  if (mayEvict && mustEvict()) makeSpaceAside(HEADER);
   reviewBudget();
+  s.excessPages = pagesOverLimit();
+}
+
+/** Other shards may pay instead, as for one value of the overdraft's size. */
+function mustEvict(): bool {
+  const s = state();
+  return !isGranted(s.usedPages, pagesOverLimit()) && s.policy != POLICY_NONE && s.replicated == 0;
+}
+
+/** After a unit's last command: one step of the eviction that `leaveUnit` would do at once. False if none is left. */
+export function repayOverdraft(): bool {
+  const s = state();
+  const overdraft = s.unitPages;
+  s.unitPages = 0;
+  s.changing = 1;
+  const isBusy = mustEvict() && (freeNodes(BLOCKS_PER_STEP) || freeGarbage() || compactOne() || evictSome());
+  s.changing = 0;
+  s.unitPages = overdraft;
+  return isBusy;
 }
 
 /** Whether a unit may begin to add data: there is space, or eviction can make some afterwards. */

@@ -1,4 +1,5 @@
 /** Error replies. Every one is counted against the command that gave it. */
+import { isJournaling, journal } from "../atomic/records";
 import { MC_OUT_OF_MEMORY, OUT_OF_MEMORY, SYNTAX, WRONG_TYPE } from "../generated/texts";
 import { FRAME_FAILED_SHIFT, FRAME_JOIN, JOIN_NONE, PROTOCOL_MEMCACHED } from "../layout/batch";
 import { state } from "../state";
@@ -28,6 +29,7 @@ export function syntaxError(): void {
 
 export function outOfMemory(): void {
   if (frameVersion() != 0) state().logFailures++;
+  if (isJournaling()) journal().isFull = true;
   // A split request does not count as rejected: its other parts may have run.
   if (connection != 0 && load<u16>(frame, FRAME_JOIN) == JOIN_NONE) countRefusal(command);
   if (protocol < PROTOCOL_MEMCACHED) {

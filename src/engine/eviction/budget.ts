@@ -135,14 +135,14 @@ export function givePages(): bool {
 }
 
 /** Evicts up to a slab's worth of keys. Returns false if there is no victim. */
-function evictSome(): bool {
+export function evictSome(): bool {
   const s = state();
   const before = s.usedBytes;
   for (let i: u32 = 0; i < VICTIMS_PER_STEP && s.usedBytes + SLAB_SIZE > before; i++) {
     const victim = pickVictim();
     if (victim == 0) return i != 0;
     const isLarge = isLargeVictim(victim);
-    if (isLarge && settleBudget() != BUDGET_GIVE) {
+    if (isLarge && s.sharesBudget && settleBudget() != BUDGET_GIVE) {
       adopt(victim);
       break;
     }

@@ -4,12 +4,14 @@ import { expireFields } from "../expiry/fields";
 import { fieldWheel, keyWheel, nextDue } from "../expiry/wheel";
 import { freeGarbage } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
+import { PAGE } from "../layout/memory";
 import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
 import { POLICY_NONE } from "../layout/policy";
 import { STAT_EVICTED, STAT_EXPIRED } from "../layout/stats";
 import { compactNodes, compactOne } from "../memory/compact";
+import { pagesOverLimit } from "../memory/grant";
 import { canAllocate, canEverAllocate } from "../memory/heap";
-import { releaseIdle } from "../memory/slab";
+import { releaseIdle, SLAB_PAGES } from "../memory/slab";
 import { noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
@@ -36,8 +38,23 @@ function reclaim(size: u32): bool {
   if (!canEverAllocate(size)) return false;
   if (freeNodesFor(size)) return true;
   while (freeGarbage()) if (canAllocate(size) || freeNodesFor(size)) return true;
-  // A unit evicts when it ends (atomic/unit.ts).
-  if (state().unitPages != 0) return false;
+  return state().unitPages == 0 ? evictFor(size) : evictInUnit(size);
+}
+
+/** A unit evicts when it ends (atomic/unit.ts), unless there are no addresses for its overdraft. That is never undone. */
+function evictInUnit(size: u32): bool {
+  const s = state();
+  if (s.unitEvictable == 0 || pagesOverLimit() + size / PAGE + SLAB_PAGES > s.unitPages) return false;
+  const journaling = s.journaling;
+  const before = s.usedBytes;
+  s.journaling = 0;
+  const hasSpace = evictFor(size);
+  s.journaling = journaling;
+  s.unitEvictable -= min(s.unitEvictable, before - min(before, s.usedBytes));
+  return hasSpace;
+}
+
+function evictFor(size: u32): bool {
   if (expireFieldsFor(size)) return true;
   // A replicated shard evicts only through the log (victims.ts).
   if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);

@@ -11,6 +11,8 @@ declare function claimPages(pages: u32, count: u32, usedAt: u32, now: u32): bool
 
 /** As an allowance beyond the limit: the whole address space. */
 export const ALL_PAGES: u32 = 1 << 20;
+/** The most pages during a unit. Even a shard at its capacity needs some overdraft. */
+export const UNIT_MAX_PAGES: u32 = SHARD_MAX_PAGES + 1024;
 
 /** Whether the limit is at least `pages`, or could be raised to that for a run of `count`. */
 @inline
@@ -22,12 +24,14 @@ function isGrantedAbove(pages: u32, count: u32): bool {
   const s = state();
   if (s.sharesBudget && raiseLimit(pages, count)) return true;
   // A unit's overdraft (atomic/unit.ts). The end of the address space is left to its journal and its rollback.
-  return pages <= s.limitPages + s.unitPages && (pages <= SHARD_MAX_PAGES || s.unitPages == ALL_PAGES);
+  return pages <= s.limitPages + s.unitPages && (pages <= UNIT_MAX_PAGES || s.unitPages == ALL_PAGES);
 }
 
 function raiseLimit(pages: u32, count: u32): bool {
   const s = state();
   if (pages > mostPages() + s.presizedPages) return false;
+  // Other shards must not evict for a script that may be rolled back.
+  if (s.journaling != 0 || s.unitPages == ALL_PAGES) count = 0;
   if (!claimPages(charged(pages), count, <u32>s.victimsUsedAt, nowSeconds())) return false;
   s.limitPages = pages;
   s.mustReport = true;
@@ -52,4 +56,9 @@ export function evenPages(): u32 {
 
 export function nowSeconds(): u32 {
   return <u32>(state().nowMs / 1000);
+}
+
+/** The pages in use beyond the limit. */
+export function pagesOverLimit(): u32 {
+  return state().usedPages - min(state().usedPages, state().limitPages);
 }

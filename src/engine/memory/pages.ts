@@ -12,18 +12,19 @@
  * The limit is hard: no page beyond it is allocated, and pages never allocated are never touched. A shard that
  * shares a budget first tries to have its limit raised (grant.ts).
  */
-import { SHARD_MAX_PAGES } from "../layout/budget";
 import { HEAP, MEMORY_PAGES, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
+import { JOURNAL_SPARE_PAGES } from "../layout/unit";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
-import { ALL_PAGES, isGranted, mostPages } from "./grant";
+import { ALL_PAGES, isGranted, mostPages, UNIT_MAX_PAGES } from "./grant";
 import { touchPages } from "./resident";
 
 export { KIND_MASK, KIND_RUN, KIND_SLAB };
 
 const FIRST_PAGE: u32 = HEAP >> PAGE_SHIFT;
-/** The last page is never used, so that reading a little past a block never leaves the memory. */
-const LAST_PAGE: u32 = (<u32>MEMORY_PAGES << (16 - PAGE_SHIFT)) - 1;
+/** The end of the heap. The journal's spare pages follow, and one more, so that reading past a block stays in bounds. */
+export const LAST_PAGE: u32 = (<u32>MEMORY_PAGES << (16 - PAGE_SHIFT)) - JOURNAL_SPARE_PAGES - 1;
+
 const EXACT_BINS: u32 = 64;
 
 @inline
@@ -79,8 +80,10 @@ export function fitsWithReserve(count: u32): bool {
 /** Whether `count` more pages may be in use. */
 @inline
 function mayUse(count: u32, extra: u32): bool {
-  const pages = state().usedPages + count;
-  return isGranted(pages, count) || pages <= state().limitPages + extra;
+  const s = state();
+  const pages = s.usedPages + count;
+  // The reserve begins above a unit's overdraft, or reads and deletions would fail after it.
+  return isGranted(pages, count) || (extra != 0 && pages <= s.limitPages + max(s.unitPages, s.excessPages) + extra);
 }
 
 /** Whether the heap may grow by `count` pages. Its free runs count too, because they are resident. */
@@ -88,9 +91,10 @@ function mayGrow(count: u32, extra: u32): bool {
   const top = state().topPage + count;
   if (top > LAST_PAGE) return false;
   const overdraft = state().unitPages;
-  if (overdraft != 0) return top - FIRST_PAGE <= SHARD_MAX_PAGES + extra || overdraft == ALL_PAGES;
+  if (overdraft != 0) return top - FIRST_PAGE <= max(UNIT_MAX_PAGES, mostPages()) + extra || overdraft == ALL_PAGES;
   // A shard that has given pages to others has a heap far larger than its limit. Work in progress must not fail there.
-  return extra != 0 ? top - FIRST_PAGE <= mostPages() + extra : isGranted(top - FIRST_PAGE, count);
+  if (extra != 0) return top - FIRST_PAGE <= mostPages() + state().excessPages + extra;
+  return isGranted(top - FIRST_PAGE, count);
 }
 
 /** Allocates `count` contiguous pages, within the limit plus `extra` pages. Returns 0 on failure. */

@@ -11,6 +11,7 @@ export function checkLimits(limits: NonNullable<ScriptTask['limits']>, steps: nu
 const rolledBack = (why: string): Failure => new Failure(`ERR Script ${why}. Its writes were rolled back`);
 
 export const SHUT_DOWN = rolledBack('was stopped because the server is shutting down');
+export const SCRIPT_OOM = new Failure('OOM Script needs more memory than is left. Its writes were rolled back');
 export const THREAD_DIED = rolledBack('was stopped because its thread failed');
 
 const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
@@ -18,6 +19,7 @@ const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
   steps: rolledBack('exceeded script-max-steps'),
   stored: rolledBack('exceeded script-max-stored'),
   memory: rolledBack('exceeded script-max-memory'),
+  full: SCRIPT_OOM,
   debug: rolledBack('was stopped by the debugger'),
   stack: rolledBack('ended in a stack overflow'),
 };

@@ -89,7 +89,7 @@ class Host implements SessionHost, ScriptHost, Supervisor {
 /** With a log, shards take writes only from logged units. A debugged script may pass for one: it never commits. */
 function settingsOf({ settings, history, run }: Job): Job['settings'] {
   return history?.mode === 'yes' && run.conditions.hasLog
-    ? { ...settings, flags: settings.flags | BATCH_LOGGED }
+    ? { ...settings, flags: settings.flags | BATCH_LOGGED, isTrial: true }
     : settings;
 }
 
