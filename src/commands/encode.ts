@@ -1,5 +1,7 @@
 /** Encodes the command table in the engine's memory layout (engine/layout/command.ts). */
 
+import { COMMAND_GROWTH } from '../engine/layout/command.js';
+import { growthOf } from './growth.js';
 import {
   COMMAND_ANYWHERE,
   COMMAND_ARITY,
@@ -76,6 +78,7 @@ function encode(command: Command): EncodedCommand {
   view.setUint16(COMMAND_FLAGS, flagsOf(command), true);
   view.setUint8(COMMAND_NAME_LENGTH, name.length);
   view.setUint8(COMMAND_QUEUEING, queueingOf(command));
+  view.setUint8(COMMAND_GROWTH, growthOf(command.id));
   encodeKeys(command, bytes);
   view.setUint16(COMMAND_PART, part === undefined ? 0 : commandId(part), true);
   return { id: command.id, bytes };

@@ -24,6 +24,7 @@ export { hashOf } from "./index/hash";
 export { setEncodings } from "./command/encodings";
 export { configure } from "./command/configure";
 export { logFailures, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
+export { largestValue } from "./memory/largest";
 export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";
@@ -50,6 +51,7 @@ export * from "./atomic/exports";
 
 // The acceptor's memory.
 export { listShards } from "./lend/shards";
+export { chargedGrowth, clearGrowth, limitGrowth } from "./wire/growth";
 export { setReserved } from "./wire/reserved";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";

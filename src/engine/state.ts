@@ -59,6 +59,8 @@ export class State {
   /** The bytes that the unit may evict for lack of addresses; the pages by which units have left the limit exceeded. */
   unitEvictable: u32;
   excessPages: u32;
+  /** memory/largest.ts */
+  largestBytes: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;

@@ -4,6 +4,7 @@
  * functions that modify it.
  */
 
+import type { GrowthExports } from './growth.js';
 import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, PAGES, TEXTS } from '../engine/layout/memory.js';
@@ -27,6 +28,7 @@ export interface EngineExports
     CodecExports,
     PlacementExports,
     WaitingExports,
+    GrowthExports,
     TransactionExports {
   // Shard and acceptor memories.
   /** Address of a command's table entry, for the host to fill in. */

@@ -4,6 +4,7 @@
  * multi-shard/spread.ts, and PUBLISH to ../pubsub/quick-publish.ts.
  */
 
+import { afterAdmission } from './admitted.js';
 import { isPausable } from '../../commands/pausable.js';
 import { requestText } from '../../commands/replies/command-docs.js';
 import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../../commands/table.js';
@@ -210,7 +211,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const isOfEngine = resolved.command.place !== 'acceptor';
     const isSpread = reason === LOCAL_SPREAD || reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED || isOfEngine;
     if (isSpread && request.frame === undefined) rememberKeys(context);
-    const handler = isSpread ? this.#runMultiShard : this.#handlers[resolved.command.name];
+    const ofEngine = reason === LOCAL_SPREAD ? this.#runMultiShard : this.#runUncharged;
+    const handler = isSpread ? ofEngine : this.#handlers[resolved.command.name];
     if (handler === undefined) return new Failure(`ERR ${requestText(command.name, command)} is not supported`);
     const { pause } = this.#server;
     if (pause.mode === undefined || !isPausable(resolved.command)) return measure(handler, context);
@@ -265,6 +267,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
       (error: Error) => new Failure(error.message),
     );
   };
+
+  readonly #runUncharged = afterAdmission(this.#runMultiShard);
 
   #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
     const client = this.#server.clients.of(connection);

@@ -42,6 +42,8 @@ export interface EvictorOptions {
   readonly gate: Gate;
   /** Whether this node is the leader and has all acknowledged writes. */
   readonly leads: () => boolean;
+  /** Called after each check, with the bytes of all shards. */
+  readonly onChecked: (usedBytes: number) => void;
   readonly fatal: (reason: string) => void;
 }
 
@@ -104,6 +106,7 @@ export class Evictor {
     isFull ||= total + lane.unanswered > budget + (canEvict ? Math.max(budget / SLACK, SLACK_MIN * ports.length) : 0);
     if (canEvict && total > budget && leads()) this.#spread(total - budget + budget / SPARE);
     if (isFull !== gate.isFull) gate.set({ isFull });
+    this.#options.onChecked(total);
   }
 
   /** Divides the eviction of `bytes` among the shards of the highest ranks. */

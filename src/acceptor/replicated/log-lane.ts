@@ -71,7 +71,7 @@ export class LogLane implements LogRoute {
   batches = 0;
   /** Total size of the unanswered batches from this node's clients. */
   unanswered = 0;
-  /** Called at the end of each turn. */
+  /** Called at the end of each turn, and for a large write. */
   onTurn: (() => void) | undefined;
 
   constructor(options: LogLaneOptions) {
@@ -212,6 +212,7 @@ export class LogLane implements LogRoute {
     const data = yield* copyArguments(engine, frame, frameAt + FRAME_HEADER, (bytes) => {
       exchange.logBytes = bytes;
       this.unanswered += bytes;
+      this.onTurn?.();
     });
     data.set(engine.bytes.subarray(frame, frame + FRAME_HEADER), frameAt);
     engine.exports.releaseRequest(frame);

@@ -3,7 +3,8 @@
  * and handles control messages. To follow a replicated write, start at log-lane.ts.
  */
 
-import type { Command } from '../../commands/table.js';
+import { type Command, commandByName } from '../../commands/table.js';
+import { Admission } from './admission.js';
 import type {
   AdminAction,
   AdminOutcome,
@@ -60,6 +61,7 @@ export interface ReplicationOptions {
 export class Replication {
   readonly lane: LogLane;
   readonly evictor: Evictor;
+  readonly admission: Admission;
   readonly #broadcast: Broadcast;
   readonly #changes: LocalChanges;
   readonly #options: ReplicationOptions;
@@ -103,7 +105,17 @@ export class Replication {
       gate: server.gate,
       lane: this.lane,
       leads: () => this.isRecovered && this.status?.role === 'leader',
+      onChecked: (usedBytes) => this.admission.review(usedBytes),
       fatal: options.fatal,
+    });
+    this.admission = new Admission({
+      server,
+      lane: this.lane,
+      checkMemory: () => this.evictor.check(),
+      barrier: () => {
+        dispatcher.turn();
+        return this.run(commandByName('ping') as Command, [], { database: 0, protocol: 2 });
+      },
     });
     this.#changes = new LocalChanges({
       server,
@@ -124,12 +136,14 @@ export class Replication {
     const { dispatcher } = this.#options.server;
     dispatcher.log = this.lane;
     dispatcher.awaited.listen('log');
+    this.admission.review(0);
   }
 
   /** Undoes `attach`. No request may be waiting for the log. */
   detach(): void {
     const { dispatcher, gate } = this.#options.server;
     this.evictor.stop();
+    this.admission.stop();
     dispatcher.log = undefined;
     dispatcher.awaited.listen('log', false);
     gate.set({ isFull: false, isBroken: false });
@@ -138,7 +152,7 @@ export class Replication {
   /** Whether nothing waits for the log and the shards have applied all of it. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
-    if (!this.#options.units.isIdle) return false;
+    if (!this.#options.units.isIdle || !this.admission.isIdle) return false;
     return lane.reads.isEmpty && lane.pause.isIdle && !evictor.isBusy && !lane.proposals.hasBacklog && lane.catchUp();
   }
 

@@ -10,6 +10,7 @@ import {
 } from "../keyspace/item";
 import { POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
+import { noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
 import { QUEUES, state } from "../state";
 import { weightOfItem } from "../value/value";
@@ -102,6 +103,7 @@ export function notePersisted(item: usize): void {
 
 /** Call when the memory that a value uses outside its item has changed. */
 export function reweigh(item: usize, before: u32, after: u32): void {
+  noteValueSize(after);
   if (typeOf(item) != TYPE_STRING) countUnowned(<i64>before - <i64>after);
   const flags = flagsOf(item);
   if (isQueued(flags)) queueOf(flags).bytes += <u64>after - <u64>before;

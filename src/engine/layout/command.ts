@@ -6,7 +6,7 @@
  *   u16 id of the command that runs for each key when the request is split
  *   u8 access to the leading key | u8 access to the run (ACCESS_..., layout/rights.ts)
  *   u8 KEYS_... | u8 position of the leading key, or 0 | u8 WRITTEN_... | u8 limit | u8 keywords
- *   u8 QUEUEING_... (queue.ts) | 4 spare
+ *   u8 QUEUEING_... (queue.ts) | u8 GROWTH_... (growth.ts), or 0 | 3 spare
  *   words: the keywords, then the options that their search skips
  *
  *   word   u8 length, 0 if unused | u8 operands | 10 letters, lower case
@@ -34,6 +34,7 @@ export const COMMAND_WRITTEN: u32 = 40;
 export const COMMAND_LIMIT: u32 = 41;
 export const COMMAND_KEYWORDS: u32 = 42;
 export const COMMAND_QUEUEING: u32 = 43;
+export const COMMAND_GROWTH: u32 = 44;
 export const COMMAND_WORDS: u32 = 48;
 export const COMMAND_ENTRY: u32 = 96;
 export const COMMAND_MAX: u32 = 512;

@@ -3,6 +3,7 @@ import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
 import { ITEM_RUN } from "./blocks";
 import { mostPages } from "./grant";
+import { noteValueSize } from "./largest";
 import {
   allocatePages, entryOf, extendPages, freePages, hasPages, KIND_MASK, KIND_RUN, kindOf, numberOf, pageOf,
 } from "./pages";
@@ -40,7 +41,9 @@ export function allocateWork(size: u32): usize {
 export function allocateRun(size: u32, extra: u32): usize {
   const pages = pagesFor(size);
   const address = allocatePages(pages, extra);
-  if (address != 0) state().usedBytes += pages << PAGE_SHIFT;
+  if (address == 0) return 0;
+  state().usedBytes += pages << PAGE_SHIFT;
+  noteValueSize(size);
   return address;
 }
 

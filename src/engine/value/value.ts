@@ -14,6 +14,7 @@ import {
   TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
+import { noteValueSize } from "../memory/largest";
 import { nodeAt } from "../memory/node";
 import { state } from "../state";
 import { bytesOfTrees, TreeValue } from "../tree/header";
@@ -81,6 +82,7 @@ export function shareValue(to: usize, from: usize): void {
 /** Gives a new item a version of the value. */
 export function giveTrees(item: usize, value: TreeValue): void {
   setInlineLength(item, value.size);
+  noteValueSize(bytesOfTrees(value));
   adoptTrees(cloneTrees(valueField(item), value));
 }
 
@@ -112,6 +114,7 @@ export function valueMoved(item: usize): void {
 export function dictChanged(item: usize): void {
   const dict = dictOf(item);
   setInlineLength(item, dictSize(dict));
+  noteValueSize(dict.bytes);
   adoptRoot(item);
   if (dict.expiring != 0) startFieldTimer(item, earliestExpiry(dict));
 }

@@ -21,6 +21,7 @@ import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/qu
 import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
+import { admitGrowth } from "./growth";
 import { hasPatterns } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
@@ -70,6 +71,7 @@ export function routeRequest(connection: usize): u32 {
   }
 
   const size = sealFrame(id, argc - 1);
+  if (!admitGrowth(connection, entry)) return localSealed(connection, id, LOCAL_PAUSED);
   const fits = fitsBatch(connection, size);
   if (fits && isInHeap()) takeOutOfHeap(connection, size);
   const keys = firstKeyBy(entry, frameAt);

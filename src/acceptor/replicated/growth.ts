@@ -1,0 +1,119 @@
+/** Estimates the memory that a command or a transaction will take beyond its request (commands/growth.ts). */
+import { eachKey } from '../../commands/find-keys.js';
+import { editedOffset, growthOf, resultSize } from '../../commands/growth.js';
+import { type Command, commandById } from '../../commands/table.js';
+import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { GROWTH_MOVE, GROWTH_OFFSET } from '../../engine/layout/growth.js';
+import { FrameArguments } from '../../message/frames.js';
+import type { Work } from '../scheduling/work.js';
+
+export interface Sizes {
+  /** The longest string that a command may create. */
+  readonly stringMax: number;
+  readonly shardOf: (key: Uint8Array) => number;
+  /** An upper bound on any stored value. */
+  readonly largest: number;
+  /** The size of a stored value. Without this, the estimate is a quick upper bound. */
+  readonly measure: ((database: number, key: Uint8Array) => Work<number>) | undefined;
+}
+
+/** A request with more arguments is not read, and counts as one largest value. */
+export const READ_ARGS_MAX = 1024;
+const FRAMES_PER_STEP = 1024;
+/** Keys that differ only beyond this length count as one. */
+const NAME_MAX = 4096;
+
+interface Value {
+  size: number;
+  /** What the estimate includes for this key. A later result replaces an earlier one. */
+  counted: number;
+}
+
+export class Growth {
+  bytes = 0;
+  readonly #sizes: Sizes;
+  #values: Map<string, Value> | undefined;
+  /** All sources and edited strings together. No result is larger. */
+  #inputBytes = 0;
+  /** Any source may have been written by this frame of the transaction. */
+  #largestFrame = 0;
+
+  constructor(sizes: Sizes) {
+    this.#sizes = sizes;
+  }
+
+  /** For frames without external arguments. */
+  *addFrames(database: number, frames: Uint8Array): Work<void> {
+    const view = new DataView(frames.buffer, frames.byteOffset, frames.length);
+    for (let at = 0, count = 1; at < frames.length; count++) {
+      const id = view.getUint16(at + FRAME_COMMAND, true);
+      const size = view.getUint32(at + FRAME_SIZE, true);
+      if (growthOf(id) !== 0) {
+        const isShort = view.getUint32(at + FRAME_ARGC, true) <= READ_ARGS_MAX;
+        yield* this.add(commandById(id) as Command, database, isShort ? argumentsOf(frames, at) : undefined);
+      }
+      if (count % FRAMES_PER_STEP === 0) yield;
+      this.#largestFrame = Math.max(this.#largestFrame, size);
+      at += size;
+    }
+  }
+
+  *add(command: Command, database: number, args: readonly Uint8Array[] | undefined): Work<void> {
+    if (args === undefined) this.bytes += this.#sizes.largest;
+    else if (growthOf(command.id) === GROWTH_OFFSET) yield* this.#addEdit(command, database, args);
+    else yield* this.#addStore(command, database, args);
+    yield;
+  }
+
+  *#addEdit(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
+    const length = editedOffset(command, args);
+    if (length > this.#sizes.stringMax) return;
+    const value = yield* this.#find(database, args[0] as Uint8Array);
+    if (length <= value.size && this.#sizes.measure !== undefined) return;
+    this.#inputBytes += length;
+    this.#count(value, length);
+  }
+
+  *#addStore(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
+    const keys = [...eachKey(command, args)];
+    const destination = keys.findLast(({ spec }) => spec.access !== 'RO');
+    if (destination === undefined || keys.length < 2) return;
+    const sources: Value[] = [];
+    for (const found of keys) if (found !== destination) sources.push(yield* this.#find(database, found.key));
+    const value = yield* this.#find(database, destination.key);
+    const sizes = sources.map(({ size }) => size);
+    const size = Math.max(Math.min(resultSize(command, args, sizes), this.#inputBytes), this.#largestFrame);
+    if (growthOf(command.id) === GROWTH_MOVE) {
+      const { shardOf } = this.#sizes;
+      Object.assign(sources[0] as Value, { size: 0, counted: 0 });
+      value.size = size;
+      if (shardOf(args[0] as Uint8Array) === shardOf(destination.key)) return;
+    }
+    this.#count(value, size);
+  }
+
+  #count(value: Value, size: number): void {
+    this.bytes += Math.max(0, size - value.counted);
+    value.counted = Math.max(value.counted, size);
+    value.size = Math.max(value.size, size);
+  }
+
+  *#find(database: number, key: Uint8Array): Work<Value> {
+    const { measure, largest } = this.#sizes;
+    const name = `${database} ${Buffer.from(key.subarray(0, NAME_MAX)).toString('latin1')}`;
+    this.#values ??= new Map();
+    let value = this.#values.get(name);
+    if (value === undefined) {
+      value = { size: measure === undefined ? largest : yield* measure(database, key), counted: 0 };
+      this.#values.set(name, value);
+      this.#inputBytes += value.size;
+    }
+    return value;
+  }
+}
+
+function argumentsOf(frames: Uint8Array, at: number): Uint8Array[] {
+  const args: Uint8Array[] = [];
+  for (const cursor = new FrameArguments(frames, at); cursor.left !== 0; cursor.skip()) args.push(cursor.peek());
+  return args;
+}

@@ -1,0 +1,64 @@
+/** The writes that can store far more than their request, and what their arguments tell about the result's size. */
+import { GROWTH_COMPUTED, GROWTH_COPY, GROWTH_MOVE, GROWTH_OFFSET } from '../engine/layout/growth.js';
+import { latin1 } from './ascii.js';
+import { isWord, type Word } from './find-keys.js';
+import { COMMANDS, type Command } from './table.js';
+
+const named = (names: string, kind: number) => names.split(' ').map((name) => [name, kind] as const);
+const KINDS: ReadonlyMap<string, number> = new Map([
+  ...named('setrange setbit bitfield', GROWTH_OFFSET),
+  ...named('copy bitop lmovem', GROWTH_COPY),
+  ...named('sinterstore sunionstore sdiffstore zinterstore zunionstore zdiffstore zrangestore', GROWTH_COMPUTED),
+  ...named('sort geosearchstore georadius georadiusbymember', GROWTH_COMPUTED),
+  ...named('rename renamenx move swapdb', GROWTH_MOVE),
+]);
+const BY_ID = Uint8Array.from([0, ...COMMANDS.map(({ name }) => KINDS.get(name) ?? 0)]);
+const DIGITS_MAX = 20;
+/** Assumed for each element of a result whose count the request limits. */
+const ELEMENT_BYTES = 1024;
+
+/** GROWTH_..., or 0. */
+export function growthOf(id: number): number {
+  return BY_ID[id] ?? 0;
+}
+
+const textOf = (word: Word = ''): string => (word.length > DIGITS_MAX ? '' : latin1(word));
+const numberOf = (word: Word | undefined, skipped = 0): number => Number(textOf(word).slice(skipped)) || 0;
+
+/** For GROWTH_OFFSET: the highest byte offset that the request writes to. */
+export function editedOffset({ name }: Command, args: readonly Word[]): number {
+  if (name !== 'bitfield') return numberOf(args[1]) / (name === 'setbit' ? 8 : 1);
+  let bits = 0;
+  for (let i = 1; i < args.length; i++) {
+    if (!isWord(args[i], 'set') && !isWord(args[i], 'incrby')) continue;
+    const offset = args[i + 2];
+    bits = Math.max(bits, textOf(offset)[0] === '#' ? numberOf(offset, 1) * numberOf(args[i + 1], 1) : numberOf(offset));
+  }
+  return bits / 8;
+}
+
+/** For the other kinds: about the most that it stores, given the sizes of its sources. */
+export function resultSize({ name }: Command, args: readonly Word[], sizes: readonly number[]): number {
+  const [first = 0] = sizes;
+  if (name.endsWith('unionstore')) return sizes.reduce((sum, size) => sum + size, 0);
+  if (name.endsWith('interstore')) return Math.min(first, ...sizes);
+  if (name === 'bitop') return Math.max(first, ...sizes);
+  return name.endsWith('diffstore') ? first : Math.min(first, elementLimit(name, args) * ELEMENT_BYTES);
+}
+
+function elementLimit(name: string, args: readonly Word[]): number {
+  const find = (option: string): number => args.findLastIndex((word, i) => i > 0 && isWord(word, option));
+  const counted = Math.max(find('count'), find('exactly'));
+  let count = 0;
+  if (find('limit') > 0) {
+    count = numberOf(args[find('limit') + 2]);
+  } else if (counted > 0) {
+    count = numberOf(args[counted + 1]);
+  } else if (name === 'lmovem') {
+    count = 1;
+  } else if (name === 'zrangestore' && find('byscore') < 0 && find('bylex') < 0) {
+    const [start, stop] = [numberOf(args[2]), numberOf(args[3])];
+    if (start < 0 === stop < 0) count = stop - start + 1;
+  }
+  return count > 0 ? count : Number.POSITIVE_INFINITY;
+}

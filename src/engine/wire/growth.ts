@@ -1,0 +1,124 @@
+/**
+ * The framer's side of acceptor/replicated/admission.ts. With a log, each request that can store far more than its own
+ * size is charged an upper bound. Once the allowance is spent, such requests go to the acceptor.
+ */
+import { parsedInteger, readSigned } from "../base/decimal";
+import { argLength, isExternal, nextArg } from "../command/context";
+import { BITFIELD, SETBIT } from "../generated/commands";
+import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from "../layout/batch";
+import { COMMAND_GROWTH } from "../layout/command";
+import { CONN_DATABASE } from "../layout/connection";
+import { COMPUTED_FACTOR, GROWTH_COMPUTED, GROWTH_MOVE, GROWTH_OFFSET } from "../layout/growth";
+import { UNIT } from "../layout/memory";
+import { frameKeyCount } from "./keys";
+import { frameAt } from "./request";
+import { hashOfArgument } from "./sharding";
+import { framer } from "./staging";
+
+/** It lies in the UNIT area, which only shards use otherwise. Sizes are in bytes. */
+@unmanaged
+class Account {
+  isOn: bool;
+  /** The last charge may exceed `allowance`, but not `most`. */
+  spent: f64;
+  allowance: f64;
+  most: f64;
+  largestStored: f64;
+  largestCharged: f64;
+  /** Part of each key in the table of lengths. A new one empties the table. */
+  era: u64;
+}
+
+/** A direct-mapped table, u64 key | f64 length, so that many edits of one string are charged once. */
+const LENGTHS: usize = UNIT + 64;
+const LENGTH_SLOTS: u32 = 1024;
+/** A BITFIELD with more arguments is not searched. */
+const SEARCHED_MAX: u32 = 8192;
+
+@inline
+function account(): Account {
+  return changetype<Account>(UNIT);
+}
+
+export function limitGrowth(isOn: bool, allowance: f64, most: f64, largestStored: f64): void {
+  const a = account();
+  a.isOn = isOn;
+  a.allowance = allowance;
+  a.most = most;
+  a.largestStored = largestStored;
+}
+
+export function chargedGrowth(): f64 {
+  return account().spent;
+}
+
+/** Call when all charged requests have been applied. */
+export function clearGrowth(): void {
+  const a = account();
+  a.spent = 0;
+  a.largestCharged = 0;
+  a.era++;
+}
+
+/** Charges the sealed request. Returns false if the acceptor must admit it. */
+@inline
+export function admitGrowth(connection: usize, entry: usize): bool {
+  const kind: u32 = load<u8>(entry, COMMAND_GROWTH);
+  return kind == 0 || !account().isOn || (kind == GROWTH_OFFSET ? chargeEdit(connection) : chargeSources(kind));
+}
+
+function chargeSources(kind: u32): bool {
+  const a = account();
+  const keys = frameKeyCount(frameAt);
+  if (kind == GROWTH_MOVE) a.era++;
+  if (keys < 2 || (kind == GROWTH_MOVE && framer().shards == 1)) return true;
+  const largest = max(a.largestStored, a.largestCharged);
+  return spend(kind == GROWTH_COMPUTED ? largest * <f64>(keys - 1) * <f64>COMPUTED_FACTOR : largest);
+}
+
+function chargeEdit(connection: usize): bool {
+  const a = account();
+  const key = hashOfArgument(frameAt + FRAME_HEADER) + (a.era << 8) + <u64>load<u8>(connection, CONN_DATABASE);
+  const slot = LENGTHS + ((<u32>key & (LENGTH_SLOTS - 1)) << 4);
+  const known = load<u64>(slot) == key ? load<f64>(slot, 8) : 0;
+  const length = min(editedOffset(), <f64>framer().protoMaxBulk);
+  if (length <= known) return true;
+  if (!spend(length - known)) return false;
+  store<u64>(slot, key);
+  store<f64>(slot, length, 8);
+  a.largestCharged = max(a.largestCharged, length);
+  return true;
+}
+
+function spend(bytes: f64): bool {
+  const a = account();
+  if (a.spent >= a.allowance || a.spent + bytes > a.most) return false;
+  a.spent += bytes;
+  return true;
+}
+
+/** The highest byte offset that the request writes to. */
+function editedOffset(): f64 {
+  const id: u32 = load<u16>(frameAt, FRAME_COMMAND);
+  let arg = nextArg(frameAt + FRAME_HEADER);
+  if (id != BITFIELD) return numberAfter(arg, 0) / (id == SETBIT ? 8 : 1);
+  let left = load<u32>(frameAt, FRAME_ARGC) - 1;
+  if (left > SEARCHED_MAX) return Infinity;
+  let bits: f64 = 0;
+  for (; left >= 4; left--, arg = nextArg(arg)) {
+    // In a valid request, these can only be SET and INCRBY.
+    const start = load<u16>(arg, 4) | 0x2020;
+    if (start != 0x6573 && start != 0x6e69) continue;
+    const type = nextArg(arg);
+    const offset = nextArg(type);
+    const isIndex = load<u8>(offset, 4) == 0x23;
+    bits = max(bits, isIndex ? numberAfter(offset, 1) * numberAfter(type, 1) : numberAfter(offset, 0));
+  }
+  return bits / 8;
+}
+
+/** 0 if the argument's rest is no integer. */
+function numberAfter(arg: usize, skipped: u32): f64 {
+  if (isExternal(arg) || argLength(arg) <= skipped) return 0;
+  return readSigned(arg + 4 + skipped, argLength(arg) - skipped) ? <f64>parsedInteger() : 0;
+}

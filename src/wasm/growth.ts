@@ -1,0 +1,9 @@
+/** The engine's exports for admitting writes to the log. */
+export interface GrowthExports {
+  /** Acceptor: see engine/wire/growth.ts. */
+  limitGrowth(isOn: boolean, allowance: number, most: number, largestStored: number): void;
+  chargedGrowth(): number;
+  clearGrowth(): void;
+  /** Shard, without ownership: an upper bound on the bytes that one value has outside its item. */
+  largestValue(): number;
+}
