@@ -12,4 +12,15 @@ export class Abort {
  * `write`: a probe is about to write. `steps`, `memory`, `stored`, `stack`: it has reached that limit.
  * `debug`: the debugger gives up its shards. `full`: a shard has no memory for its writes or its journal.
  */
-export type AbortReason = 'shard' | 'held' | 'long' | 'write' | 'killed' | 'steps' | 'memory' | 'stored' | 'stack' | 'debug' | 'full';
+export type AbortReason =
+  | 'shard'
+  | 'held'
+  | 'long'
+  | 'write'
+  | 'killed'
+  | 'steps'
+  | 'memory'
+  | 'stored'
+  | 'stack'
+  | 'debug'
+  | 'full';

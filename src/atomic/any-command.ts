@@ -1,10 +1,10 @@
 /** The general path of a unit: runs any engine command in steps, and leaves its reply in the call's builder. */
-import { CALLS_FULL } from '../engine/layout/unit.js';
+
 import { type Command, commandById, commandId } from '../commands/table.js';
 import { WRONG_ARITY } from '../commands/texts/templates.js';
 import { UNDIVIDED_MAX } from '../engine/layout/lending.js';
 import { DIRECT_IN } from '../engine/layout/memory.js';
-import { CALLS_HELD, CONTEXT_DIVIDED, CONTEXT_UNCOUNTED } from '../engine/layout/unit.js';
+import { CALLS_FULL, CALLS_HELD, CONTEXT_DIVIDED, CONTEXT_UNCOUNTED } from '../engine/layout/unit.js';
 import { KEYSPACE } from './keyspace.js';
 import type { OpenCall } from './open-call.js';
 import { PAYLOAD, payloadEnd } from './reply-builder.js';

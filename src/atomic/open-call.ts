@@ -4,7 +4,7 @@
  *
  * Next: engine/atomic/open-call.ts.
  */
-import { PAYLOAD, payloadEnd } from './reply-builder.js';
+
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
 import { HOME_STAYS } from '../engine/layout/lending.js';
@@ -14,7 +14,7 @@ import { CONTEXT_LENT, UNIT_PART } from '../engine/layout/unit.js';
 import { copyBetween, type MemoryViews } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
 import type { ShardLinks } from '../wasm/lending.js';
-import { ReplyBuilder } from './reply-builder.js';
+import { PAYLOAD, payloadEnd, ReplyBuilder } from './reply-builder.js';
 import type { Share } from './routes.js';
 import type { Steps } from './types.js';
 import type { UnitShards } from './unit-shards.js';

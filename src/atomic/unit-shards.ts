@@ -1,13 +1,11 @@
 /** The shards that a unit has used so far, with their journals and their notes. */
 import { BATCH_LOGGED } from '../engine/layout/batch.js';
-import type { Steps } from './types.js';
+import { CONTEXT_PROTOCOL_SHIFT } from '../engine/layout/unit.js';
+import type { KeyNote } from '../message/notes.js';
+import type { Engine, OnNote } from '../wasm/engine.js';
 import { Abort } from './abort.js';
 import { UnitNotes } from './notes.js';
-import { CONTEXT_PROTOCOL_SHIFT } from '../engine/layout/unit.js';
-import { type KeyNote } from '../message/notes.js';
-import type { Engine, OnNote } from '../wasm/engine.js';
 import type { SessionHost, Unit } from './types.js';
-
 
 export class UnitShards {
   readonly engines: readonly Engine[];
@@ -103,11 +101,6 @@ export class UnitShards {
   /** Throws if the unit is a script that this node may roll back by itself. */
   abortForMemory(): void {
     if (this.#hasJournal && ((this.#flags & BATCH_LOGGED) === 0 || this.#isTrial)) throw new Abort('full');
-  }
-
-  /** Evicts in steps what `end` would evict at once. No command may follow. */
-  *evict(shard: number): Steps {
-    while (this.use(shard).exports.repayOverdraft() !== 0) yield;
   }
 
   /** From here on, changes can be undone. Journals do not nest. */

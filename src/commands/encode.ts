@@ -1,7 +1,5 @@
 /** Encodes the command table in the engine's memory layout (engine/layout/command.ts). */
 
-import { COMMAND_GROWTH } from '../engine/layout/command.js';
-import { growthOf } from './growth.js';
 import {
   COMMAND_ANYWHERE,
   COMMAND_ARITY,
@@ -11,6 +9,7 @@ import {
   COMMAND_ENTRY,
   COMMAND_FEEDS,
   COMMAND_FLAGS,
+  COMMAND_GROWTH,
   COMMAND_ID,
   COMMAND_LOCAL,
   COMMAND_NAME,
@@ -32,6 +31,7 @@ import {
 import { asciiBytes } from './ascii.js';
 import { blocks, feeds } from './blocking.js';
 import { encodeKeys } from './encode-keys.js';
+import { growthOf } from './growth.js';
 import { levelOfCommand } from './levels.js';
 import { isPausable } from './pausable.js';
 import { queueingOf, runsScript } from './queueing.js';

@@ -1,12 +1,12 @@
 /** The writes that can store far more than their request, and what their arguments tell about the result's size. */
-import { GROWTH_COMPUTED, GROWTH_COPY, GROWTH_MOVE, GROWTH_OFFSET } from '../engine/layout/growth.js';
+import { GROWTH_COMPUTED, GROWTH_COPY, GROWTH_MOVE, GROWTH_EDIT } from '../engine/layout/growth.js';
 import { latin1 } from './ascii.js';
 import { isWord, type Word } from './find-keys.js';
 import { COMMANDS, type Command } from './table.js';
 
 const named = (names: string, kind: number) => names.split(' ').map((name) => [name, kind] as const);
 const KINDS: ReadonlyMap<string, number> = new Map([
-  ...named('setrange setbit bitfield', GROWTH_OFFSET),
+  ...named('append setrange setbit bitfield', GROWTH_EDIT),
   ...named('copy bitop lmovem', GROWTH_COPY),
   ...named('sinterstore sunionstore sdiffstore zinterstore zunionstore zdiffstore zrangestore', GROWTH_COMPUTED),
   ...named('sort geosearchstore georadius georadiusbymember', GROWTH_COMPUTED),
@@ -25,14 +25,18 @@ export function growthOf(id: number): number {
 const textOf = (word: Word = ''): string => (word.length > DIGITS_MAX ? '' : latin1(word));
 const numberOf = (word: Word | undefined, skipped = 0): number => Number(textOf(word).slice(skipped)) || 0;
 
-/** For GROWTH_OFFSET: the highest byte offset that the request writes to. */
+/** For GROWTH_EDIT: the highest byte offset that the request writes to. */
 export function editedOffset({ name }: Command, args: readonly Word[]): number {
+  if (name === 'append') return 0;
   if (name !== 'bitfield') return numberOf(args[1]) / (name === 'setbit' ? 8 : 1);
   let bits = 0;
   for (let i = 1; i < args.length; i++) {
     if (!isWord(args[i], 'set') && !isWord(args[i], 'incrby')) continue;
     const offset = args[i + 2];
-    bits = Math.max(bits, textOf(offset)[0] === '#' ? numberOf(offset, 1) * numberOf(args[i + 1], 1) : numberOf(offset));
+    bits = Math.max(
+      bits,
+      textOf(offset)[0] === '#' ? numberOf(offset, 1) * numberOf(args[i + 1], 1) : numberOf(offset),
+    );
   }
   return bits / 8;
 }

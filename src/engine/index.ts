@@ -24,7 +24,7 @@ export { hashOf } from "./index/hash";
 export { setEncodings } from "./command/encodings";
 export { configure } from "./command/configure";
 export { logFailures, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
-export { largestValue } from "./memory/largest";
+export { largestShared, largestValue } from "./memory/largest";
 export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";

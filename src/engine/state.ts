@@ -61,6 +61,7 @@ export class State {
   excessPages: u32;
   /** memory/largest.ts */
   largestBytes: u32;
+  largestSharedBytes: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;

@@ -53,6 +53,10 @@ export class Calls {
     return this.#effects;
   }
 
+  get storedBytes(): number {
+    return this.#replicated?.storedBytes ?? 0;
+  }
+
   get hasEffects(): boolean {
     return this.#effects !== undefined;
   }

@@ -99,6 +99,8 @@ export interface ScriptResult {
   readonly failure: ScriptFailure | undefined;
   readonly effects: readonly Effect[] | undefined;
   readonly hasWritten?: boolean;
+  /** What it has used of its `storeLimit`. */
+  readonly storedBytes?: number;
 }
 
 /** What a run needs from its place: the acceptor, a script thread or the log. Any method may throw to abort the run. */

@@ -104,11 +104,11 @@ function callScript(chunk: Chunk | LuaFunction, { keys, args }: ScriptRun): LuaR
 }
 
 function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
-  const { run, session, hasWritten } = calls;
+  const { run, session, hasWritten, storedBytes } = calls;
   const effects = calls.hasEffects ? calls.effects.list : undefined;
   if (results instanceof LuaError) {
     const { message, failure } = raisedFailure(results, run);
-    return { reply: toResp(tableOf({ err: message }), false, false), failure, effects, hasWritten };
+    return { reply: toResp(tableOf({ err: message }), false, false), failure, effects, hasWritten, storedBytes };
   }
   const value = first(results);
   return {
@@ -116,5 +116,6 @@ function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
     failure: returnedFailure(value),
     effects,
     hasWritten,
+    storedBytes,
   };
 }

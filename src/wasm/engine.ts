@@ -4,13 +4,13 @@
  * functions that modify it.
  */
 
-import type { GrowthExports } from './growth.js';
 import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, PAGES, TEXTS } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
+import type { GrowthExports } from './growth.js';
 import type { LendingExports, ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
 import type { TransactionExports } from './transactions.js';

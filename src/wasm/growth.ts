@@ -1,9 +1,11 @@
 /** The engine's exports for admitting writes to the log. */
 export interface GrowthExports {
   /** Acceptor: see engine/wire/growth.ts. */
-  limitGrowth(isOn: boolean, allowance: number, most: number, largestStored: number): void;
+  limitGrowth(isOn: boolean, allowance: number, most: number, largestStored: number, sharedBytes: number): void;
   chargedGrowth(): number;
   clearGrowth(): void;
   /** Shard, without ownership: an upper bound on the bytes that one value has outside its item. */
   largestValue(): number;
+  /** The same for a string that several keys share. */
+  largestShared(): number;
 }

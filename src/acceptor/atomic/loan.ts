@@ -1,4 +1,5 @@
 /** One run of a unit: its shards, its session, and what it releases at its end. The objects are reused. */
+
 import { Abort } from '../../atomic/abort.js';
 import { recoverShard, Session } from '../../atomic/session.js';
 import type { SessionHost } from '../../atomic/types.js';
@@ -127,6 +128,13 @@ export class Loan implements SessionHost {
     }
     this.resume();
     return isIntact;
+  }
+
+  /** Evicts in steps what `end` would evict at once. */
+  *evict(): Steps<void> {
+    for (const { shard } of this.ports) {
+      while (this.session.use(shard).exports.repayOverdraft() !== 0) yield;
+    }
   }
 
   end(): void {

@@ -1,10 +1,12 @@
 /** Runs a unit once on shards that are owned, and keeps them for as long as it takes. */
+
 import { performance } from 'node:perf_hooks';
 import { commandId } from '../../commands/table.js';
 import type { BlockingParts } from '../blocking/blocking.js';
 import type { Environment } from '../environment.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import { atOnce } from '../scheduling/slices.js';
+import { runWork } from '../scheduling/work.js';
 import { Loan, type LoanParts } from './loan.js';
 import type { OwnedShards } from './owned-shards.js';
 import { DONE, type Logged, type Progress, type Unit } from './unit.js';
@@ -67,6 +69,8 @@ export class Runs {
     dispatcher.reservations.add(loan);
     try {
       progress = (await run) ?? DONE;
+      const evicting = runWork(loan.evict());
+      if (evicting instanceof Promise) await evicting;
     } catch (thrown) {
       error = this.#fail(unit, loan, thrown);
     }

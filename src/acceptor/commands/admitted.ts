@@ -18,7 +18,11 @@ export function afterAdmission<P extends Parts>(handler: Handler<P>): Handler<P>
   };
 }
 
-async function admit<P extends Parts>(admission: Admission, handler: Handler<P>, context: CommandContext<P>): Promise<Answer> {
+async function admit<P extends Parts>(
+  admission: Admission,
+  handler: Handler<P>,
+  context: CommandContext<P>,
+): Promise<Answer> {
   const { server, connection, command, frame } = context;
   const { engine, records } = server.acceptor;
   const count = frame === undefined ? context.args.length : (engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number);

@@ -4,7 +4,6 @@
  * multi-shard/spread.ts, and PUBLISH to ../pubsub/quick-publish.ts.
  */
 
-import { afterAdmission } from './admitted.js';
 import { isPausable } from '../../commands/pausable.js';
 import { requestText } from '../../commands/replies/command-docs.js';
 import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../../commands/table.js';
@@ -47,6 +46,7 @@ import type { TrackingParts } from '../tracking/parts.js';
 import type { WatchParts } from '../transaction/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { staysFrame } from '../turn/acceptor-requests.js';
+import { afterAdmission } from './admitted.js';
 import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from './decode-arguments.js';
 import { refusalToMonitor } from './diagnostics/monitor.js';

@@ -3,21 +3,21 @@
 import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
-import type { ScriptHost } from '../../script/run.js';
-import type { ScriptTask } from '../atomic/script-task.js';
+import type { ScriptHost, ScriptResult } from '../../script/run.js';
 import { SHUT_DOWN } from '../atomic/scripts/limits.js';
 import { AGAIN, type Logged } from '../atomic/unit.js';
 import type { Steps } from '../scheduling/slices.js';
 import type { Program } from '../scripts/scripts.js';
 import { releaseReferences } from '../shards/reference.js';
 import type { Bodies } from './bodies.js';
-import { answersAt, type CommittedPart, runParts, submitWork } from './committed-unit.js';
+import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import { currentFunction } from './current-function.js';
-import { BODY, FRAMES, FUNCTION, GUARD, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
+import { BODY, FRAMES, FUNCTION, GUARD, ROOM, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
 import type { Guard, Guards } from './guards.js';
 import type { Proposer } from './proposer.js';
 import { replayOf } from './replayed-batches.js';
-import type { Awaited, Outcome, PartResult, Parts, Settings } from './types.js';
+import { ScriptRoom } from './script-room.js';
+import type { Awaited, Outcome, Parts, Settings } from './types.js';
 
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
 
@@ -62,6 +62,7 @@ export class UnitApplier {
     const ask = answersAt(entry);
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
+    let room = new ScriptRoom(Number.POSITIVE_INFINITY);
     this.#bodies.age();
     for (const record of yield* readUnits(data)) {
       switch (record[0]) {
@@ -71,6 +72,9 @@ export class UnitApplier {
         case SETTINGS:
           if (record[1] !== this.#json) this.#settings = JSON.parse(Buffer.from(record[1], 'latin1').toString());
           this.#json = record[1];
+          break;
+        case ROOM:
+          room = new ScriptRoom(record[1]);
           break;
         case FRAMES:
           parts.push({ database: record[1], protocol: record[2], frames: record[3] });
@@ -85,13 +89,13 @@ export class UnitApplier {
           break;
         }
         default:
-          parts.push(this.#taskOf(record, logged, ask));
+          parts.push(this.#taskOf(record, logged, ask, room));
       }
       yield;
     }
   }
 
-  #taskOf(record: ScriptRecord, logged: Logged, ask: ScriptHost['ask']): ScriptTask | Failure {
+  #taskOf(record: ScriptRecord, logged: Logged, ask: ScriptHost['ask'], room: ScriptRoom): CommittedScript | Failure {
     const [, database, protocol, , seed, , keys, args] = record;
     const program = this.#programOf(record);
     if (program instanceof Failure) return program;
@@ -106,11 +110,11 @@ export class UnitApplier {
       database,
       protocol,
       user,
-      conditions,
+      conditions: room.limit(conditions),
       seed,
       isMonitored: false,
     };
-    return { client: undefined, run, logged, limits, ask };
+    return { client: undefined, run, logged, limits, ask, room };
   }
 
   #programOf([tag, , , flags, , name]: ScriptRecord): Program | Failure {
@@ -130,14 +134,14 @@ export class UnitApplier {
     const all = awaited?.isMonitored === true ? parts.map(monitored) : parts;
     const [only] = all;
     if (only !== undefined && 'run' in only && all.length === 1 && guard === '') {
-      const { run, limits, ask } = only;
+      const { run, limits, ask, room } = only;
       server.ladder.submit({
         client,
         run,
         logged,
         limits,
         ask,
-        done: (result, micros) => done([result as PartResult], micros),
+        done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
       });
     } else {
       submitWork(server, { client, logged }, (loan) => runParts(server, loan, all, this.#guards, guard), done);

@@ -1,9 +1,10 @@
 /** Runs a committed transaction or script on all shards. Nothing of this node may influence what it does to the data. */
+
 import { ShardSet } from '../../base/shard-set.js';
 import { notDeterministic } from '../../commands/deterministic.js';
 import type { Mark } from '../../message/commit.js';
 import { Failure } from '../../message/value.js';
-import type { ScriptHost } from '../../script/run.js';
+import type { ScriptHost, ScriptResult } from '../../script/run.js';
 import type { Loan } from '../atomic/loan.js';
 import type { ScriptTask } from '../atomic/script-task.js';
 import { AGAIN, DONE, type Logged, type Progress } from '../atomic/unit.js';
@@ -13,11 +14,13 @@ import { runWork, settled, type Work } from '../scheduling/work.js';
 import { ReplyBuilder } from '../transaction/reply-builder.js';
 import type { AcceptorReply } from '../turn/acceptor-requests.js';
 import type { Guards } from './guards.js';
+import type { ScriptRoom } from './script-room.js';
 import type { FramesPart } from './transaction.js';
 import type { Outcome, PartResult, Parts } from './types.js';
 
+export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
 /** A Failure stands for a script that cannot be found. */
-export type CommittedPart = FramesPart | ScriptTask | Failure;
+export type CommittedPart = FramesPart | CommittedScript | Failure;
 
 /** Runs `work` with all shards lent, after the earlier units of the log. It is repeated while it returns AGAIN. */
 export function submitWork(
@@ -60,7 +63,8 @@ export function* runParts(
     if (results.length !== 0) yield;
     if (part instanceof Failure) results.push(part);
     else if ('frames' in part) results.push(yield* runFrames(server, loan, part));
-    else results.push((yield* settled(server.ladder.runInside(loan, part))) as PartResult);
+    else
+      results.push(part.room.charge((yield* settled(server.ladder.runInside(loan, part))) as ScriptResult | Failure));
   }
   return results;
 }

@@ -12,6 +12,7 @@
  *   FUNCTION  the same, with the function's name for the SHA-1
  *   UNIT      u32 number | text guard, or empty: runs the FRAMES, SCRIPT and FUNCTION records since the last UNIT
  *   GUARD     u32 number | text guard | text deadline in Unix milliseconds | texts: keys, each after its database's byte
+ *   ROOM      u32 bytes that the entry's later scripts may store together (script-room.ts)
  *
  * A number lets the origin find the request to reply to.
  */
@@ -27,12 +28,14 @@ export const SCRIPT = 4;
 export const FUNCTION = 5;
 export const UNIT = 6;
 export const GUARD = 7;
+export const ROOM = 8;
 
 /** Strings have one byte per character. */
 export type UnitRecord =
   | readonly [tag: typeof BODY, sha: string, source: string]
   | readonly [tag: typeof SETTINGS, json: string]
   | readonly [tag: typeof FRAMES, database: number, protocol: number, frames: Uint8Array]
+  | readonly [tag: typeof ROOM, bytes: number]
   | ScriptRecord
   | readonly [tag: typeof UNIT, number: number, guard: string]
   | readonly [tag: typeof GUARD, number: number, guard: string, deadline: string, keys: readonly string[]];
@@ -51,7 +54,7 @@ export type ScriptRecord = readonly [
 type Field = UnitRecord[number];
 
 /** By tag: n for a number, t text, l texts, b bytes. */
-const SHAPES: readonly string[] = ['', 'tt', 't', 'nnb', 'nnnntll', 'nnnntll', 'nt', 'nttl'];
+const SHAPES: readonly string[] = ['', 'tt', 't', 'nnb', 'nnnntll', 'nnnntll', 'nt', 'nttl', 'n'];
 /** Coding yields after this many bytes, or after a piece of a long field. */
 const STEP_BYTES = 4096;
 const PIECE_BYTES = 128 * 1024;

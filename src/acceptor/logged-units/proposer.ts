@@ -1,4 +1,5 @@
 /** Collects the units of a turn in one entry (entry.ts), and remembers who waits for them. Next: applier.ts. */
+
 import { Fifo } from '../../base/fifo.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptRun } from '../../script/run.js';
@@ -11,6 +12,7 @@ import {
   FRAMES,
   FUNCTION,
   GUARD,
+  ROOM,
   readUnits,
   SCRIPT,
   SETTINGS,
@@ -19,6 +21,7 @@ import {
   writeUnits,
 } from './entry.js';
 import type { Guard } from './guards.js';
+import { grantOf } from './script-room.js';
 import type { TransactionPart } from './transaction.js';
 import type { Awaited, Parts, Settings } from './types.js';
 
@@ -34,6 +37,7 @@ class Draft {
   readonly bodies = new Set<string>();
   /** The run of the last SETTINGS record. */
   lastRun: ScriptRun | undefined;
+  lastNumber = 0;
   bytes = 0;
   bodyWeight = 0;
 
@@ -52,6 +56,9 @@ export class Proposer {
   #draft: Draft | undefined;
   #number = 0;
   #bodyWeight = 0;
+  /** The room of the entries in flight, and whether the first draft waits for some of it. */
+  #granted = 0;
+  #lacksRoom = false;
 
   constructor(server: Parts, bodies: Bodies) {
     this.#server = server;
@@ -104,7 +111,7 @@ export class Proposer {
 
   #add(awaited: Awaited, write: (draft: Draft, number: number) => void): void {
     if (this.#draft === undefined || this.#draft.bytes >= ENTRY_BYTES) {
-      if (this.#drafts.size === 0) setImmediate(() => this.#server.slices.run(this.#send()));
+      if (this.#drafts.size === 0) this.#sendSoon();
       this.#draft = new Draft();
       this.#drafts.push(this.#draft);
     }
@@ -112,6 +119,7 @@ export class Proposer {
     const { bytes, bodyWeight } = draft;
     this.#number = (this.#number + 1) >>> 0;
     write(draft, this.#number);
+    draft.lastNumber = this.#number;
     this.#awaited.set(this.#number, { awaited, bytes: draft.bytes - bytes, bodyWeight: draft.bodyWeight - bodyWeight });
     this.#log.lane.unanswered += draft.bytes - bytes;
   }
@@ -141,9 +149,35 @@ export class Proposer {
     return { user, conditions: { ...conditions, hasLog: true, storeLimit: current.scriptMaxStored }, limits };
   }
 
+  /** Sets memory aside for the draft's scripts until its last unit has ended. Returns false if it must wait. */
+  #grantRoom(draft: Draft): boolean {
+    const bytes = grantOf(this.#log.admission.room, this.#granted, this.#server.config.current.scriptMaxStored);
+    if (bytes === undefined) return false;
+    const record = [ROOM, bytes] as const;
+    draft.records.unshift(record);
+    draft.bytes += boundOf(record);
+    this.#granted += bytes;
+    const last = this.#awaited.get(draft.lastNumber) as { awaited: Awaited };
+    const { awaited } = last;
+    const settle: Awaited['settle'] = (outcome, micros) => {
+      this.#granted -= bytes;
+      if (this.#lacksRoom) this.#sendSoon();
+      awaited.settle(outcome, micros);
+    };
+    last.awaited = { ...awaited, settle };
+    return true;
+  }
+
+  #sendSoon(): void {
+    this.#lacksRoom = false;
+    setImmediate(() => this.#server.slices.run(this.#send()));
+  }
+
   *#send(): Steps<void> {
     const { lane, evictor } = this.#log;
     for (let draft = this.#drafts.first; draft !== undefined; draft = this.#drafts.first) {
+      this.#lacksRoom = draft.lastRun !== undefined && !this.#grantRoom(draft);
+      if (this.#lacksRoom) return;
       if (draft === this.#draft) this.#draft = undefined;
       lane.proposals.sendEntry(yield* writeUnits(draft.records, draft.bytes));
       lane.proposals.publish();

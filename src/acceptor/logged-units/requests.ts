@@ -15,6 +15,7 @@ import { encodeReply } from '../connection/resp.js';
 import type { Replication } from '../replicated/replication.js';
 import type { Watcher } from '../transaction/watches.js';
 import type { AcceptorReply } from '../turn/acceptor-requests.js';
+import { admitTransaction } from './admit.js';
 import { ClientOrder, type Pipeline } from './client-order.js';
 import { currentFunction } from './current-function.js';
 import { describeWatches } from './guards.js';
@@ -129,12 +130,17 @@ export class Requests {
     if (refusal !== undefined || watcher?.isWritten === true) return Promise.resolve(refusal ?? null);
     return new Promise((resolve) => {
       const start = async (pipeline: Pipeline): Promise<void> => {
+        const log = this.#server.replication() as Replication;
+        const admitting = admitTransaction(log.admission, this.#server.gate, parts);
+        const admitted = admitting instanceof Promise ? await admitting : admitting;
         const settle = (outcome: Outcome): void => {
+          if (typeof admitted === 'number') log.admission.release(admitted);
           if (outcome === null || outcome instanceof Failure) resolve(outcome);
           else resolve(outcome.map((result, i) => this.#replyOf(client, parts[i] as TransactionPart, result)));
           pipeline.end();
         };
-        const guard = watcher === undefined ? '' : await this.#guard(client, watcher);
+        let guard: string | null | Failure = admitted instanceof Failure ? admitted : '';
+        if (guard === '' && watcher !== undefined) guard = await this.#guard(client, watcher);
         const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
         if (typeof guard === 'string') this.#proposer.unit(parts, guard, { client, isMonitored, settle });
         else settle(guard);

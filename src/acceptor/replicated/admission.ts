@@ -54,6 +54,7 @@ export class Admission {
   /** The results of `review`. */
   #allowance = 0;
   #largest = 0;
+  #shared = 0;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -79,14 +80,16 @@ export class Admission {
     const most = this.room / (current.clusterEnabled ? ROOM_SHARE.cluster : ROOM_SHARE.single);
     const free = Math.max(0, budget - usedBytes) + Math.max(budget / OVERSHOOT_SHARE, OVERSHOOT_MIN);
     let largest = ITEM_BYTES;
-    for (const { engine } of server.ports) largest = Math.max(largest, engine.exports.largestValue());
+    this.#shared = 0;
+    for (const { engine } of server.ports) {largest = Math.max(largest, engine.exports.largestValue());
+this.#shared = Math.max(this.#shared, engine.exports.largestShared());}
     this.#largest = largest + lane.unanswered;
     this.#allowance = this.isIdle ? Math.min(most, free) : 0;
-    server.acceptor.engine.exports.limitGrowth(true, this.#allowance, most, this.#largest + this.#reserved);
+    server.acceptor.engine.exports.limitGrowth(true, this.#allowance, most, this.#largest + this.#reserved, this.#shared);
   }
 
   stop(): void {
-    this.#options.server.acceptor.engine.exports.limitGrowth(false, 0, 0, 0);
+    this.#options.server.acceptor.engine.exports.limitGrowth(false, 0, 0, 0, 0);
   }
 
   /** For a write that the framer has not seen. */
@@ -131,7 +134,10 @@ export class Admission {
       exports.clearGrowth();
     }
     while (this.#reserved > NEGLIGIBLE) {
-await new Promise<void>((resolve) => {this.#onReleased = resolve;});}
+      await new Promise<void>((resolve) => {
+        this.#onReleased = resolve;
+      });
+    }
     const bytes = await runWork(this.#estimate(describe, true));
     // A string gets up to an eighth of spare capacity.
     if (bytes + bytes / 8 > this.room) return NO_ROOM;
@@ -144,6 +150,7 @@ await new Promise<void>((resolve) => {this.#onReleased = resolve;});}
     const growth = new Growth({
       stringMax: config.current.protoMaxBulkLen,
       largest: this.#largest,
+      shared: this.#shared,
       shardOf: (key) => internal.shardOf(key),
       measure: measures ? (database, key) => this.#measure(database, key) : undefined,
     });

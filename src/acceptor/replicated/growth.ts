@@ -3,7 +3,7 @@ import { eachKey } from '../../commands/find-keys.js';
 import { editedOffset, growthOf, resultSize } from '../../commands/growth.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { GROWTH_MOVE, GROWTH_OFFSET } from '../../engine/layout/growth.js';
+import { GROWTH_MOVE, GROWTH_EDIT } from '../../engine/layout/growth.js';
 import { FrameArguments } from '../../message/frames.js';
 import type { Work } from '../scheduling/work.js';
 
@@ -11,8 +11,9 @@ export interface Sizes {
   /** The longest string that a command may create. */
   readonly stringMax: number;
   readonly shardOf: (key: Uint8Array) => number;
-  /** An upper bound on any stored value. */
+  /** Upper bounds on any stored value, and on a string that an edit must copy. */
   readonly largest: number;
+  readonly shared: number;
   /** The size of a stored value. Without this, the estimate is a quick upper bound. */
   readonly measure: ((database: number, key: Uint8Array) => Work<number>) | undefined;
 }
@@ -31,6 +32,8 @@ interface Value {
 
 export class Growth {
   bytes = 0;
+  /** One of the counted commands is refused when memory is full. */
+  needsMemory = false;
   readonly #sizes: Sizes;
   #values: Map<string, Value> | undefined;
   /** All sources and edited strings together. No result is larger. */
@@ -59,8 +62,9 @@ export class Growth {
   }
 
   *add(command: Command, database: number, args: readonly Uint8Array[] | undefined): Work<void> {
+    this.needsMemory ||= command.flags.has('denyoom');
     if (args === undefined) this.bytes += this.#sizes.largest;
-    else if (growthOf(command.id) === GROWTH_OFFSET) yield* this.#addEdit(command, database, args);
+    else if (growthOf(command.id) === GROWTH_EDIT) yield* this.#addEdit(command, database, args);
     else yield* this.#addStore(command, database, args);
     yield;
   }
@@ -69,6 +73,7 @@ export class Growth {
     const length = editedOffset(command, args);
     if (length > this.#sizes.stringMax) return;
     const value = yield* this.#find(database, args[0] as Uint8Array);
+    this.#count(value, Math.min(value.size, this.#sizes.shared));
     if (length <= value.size && this.#sizes.measure !== undefined) return;
     this.#inputBytes += length;
     this.#count(value, length);

@@ -4,7 +4,6 @@
  */
 
 import { type Command, commandByName } from '../../commands/table.js';
-import { Admission } from './admission.js';
 import type {
   AdminAction,
   AdminOutcome,
@@ -27,6 +26,7 @@ import type { Cut } from '../persistence.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { StatsParts } from '../stats/parts.js';
+import { Admission } from './admission.js';
 import { Broadcast } from './broadcast.js';
 import { Evictor } from './evictor.js';
 import type { LocalChangesOptions } from './local-changes.js';

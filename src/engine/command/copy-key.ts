@@ -8,13 +8,14 @@ import { NO_SUCH_KEY } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { tryAtOnce } from "../job/at-once";
 import { cancelStartedJob, startSteps } from "../job/job";
-import { dropBlob } from "../keyspace/blob";
+import { blobLength, dropBlob } from "../keyspace/blob";
 import { rootOf } from "../keyspace/databases";
 import { blobOfItem, flagsOf, overhead, SEPARATE } from "../keyspace/item";
 import { countChange, find, lastSlot, noteChange, removeItem } from "../keyspace/keys";
 import { copyItem, expiryOrNone, linkItem } from "../keyspace/link";
 import { NOTE_COPY_TO, NOTE_MISS, NOTE_RENAME_FROM, NOTE_RENAME_TO } from "../layout/note";
 import { onShardOf, thisShard } from "../lend/remote";
+import { noteSharedSize } from "../memory/largest";
 import { noteBytes, noteKey } from "../notify";
 import { locate, Located } from "../value/located";
 import { beginTransfer, itemHere, needsTransfer, releaseTransfer, stepTransfer, TransferJob } from "../value/transfer";
@@ -102,6 +103,7 @@ function storeCopy(item: usize, targetDatabase: u32): void {
     outOfMemory();
     return;
   }
+  if (command == COPY && (flagsOf(fresh) & SEPARATE) != 0) noteSharedSize(blobLength(blobOfItem(fresh)));
   if (command == COPY) countChange();
   else onShardOf(firstArg, removeSource);
   noteBytes(command == COPY ? NOTE_COPY_TO : NOTE_RENAME_TO, targetDatabase, argData(target), argLength(target));

@@ -50,7 +50,7 @@ function evictInUnit(size: u32): bool {
   s.journaling = 0;
   const hasSpace = evictFor(size);
   s.journaling = journaling;
-  s.unitEvictable -= min(s.unitEvictable, before - min(before, s.usedBytes));
+  s.unitEvictable -= min(s.unitEvictable, <u32>(before - min(before, s.usedBytes)));
   return hasSpace;
 }
 

@@ -4,8 +4,8 @@
  * Compiled by `tsc` and by `asc`.
  */
 
-/** It extends a string up to an offset among its arguments. */
-export const GROWTH_OFFSET: u32 = 1;
+/** It edits a string: extends it up to an offset among its arguments, and copies it if it is shared. */
+export const GROWTH_EDIT: u32 = 1;
 /** It stores at most its largest source. */
 export const GROWTH_COPY: u32 = 2;
 /** It stores a value computed from all its sources. */

@@ -9,5 +9,14 @@ export function noteValueSize(bytes: u32): void {
 
 /** It leaves out the item itself. */
 export function largestValue(): f64 {
-  return <f64>min(state().largestBytes, state().usedBytes);
+  return <f64>min<u64>(state().largestBytes, state().usedBytes);
+}
+
+/** Call when COPY shares a blob. The next edit of either key copies it. */
+export function noteSharedSize(bytes: u32): void {
+  if (bytes > state().largestSharedBytes) state().largestSharedBytes = bytes;
+}
+
+export function largestShared(): f64 {
+  return <f64>min<u64>(state().largestSharedBytes, state().usedBytes);
 }

@@ -4,11 +4,11 @@
  */
 import { parsedInteger, readSigned } from "../base/decimal";
 import { argLength, isExternal, nextArg } from "../command/context";
-import { BITFIELD, SETBIT } from "../generated/commands";
+import { APPEND, BITFIELD, SETBIT } from "../generated/commands";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from "../layout/batch";
 import { COMMAND_GROWTH } from "../layout/command";
 import { CONN_DATABASE } from "../layout/connection";
-import { COMPUTED_FACTOR, GROWTH_COMPUTED, GROWTH_MOVE, GROWTH_OFFSET } from "../layout/growth";
+import { COMPUTED_FACTOR, GROWTH_COMPUTED, GROWTH_MOVE, GROWTH_EDIT } from "../layout/growth";
 import { UNIT } from "../layout/memory";
 import { frameKeyCount } from "./keys";
 import { frameAt } from "./request";
@@ -25,6 +25,8 @@ class Account {
   most: f64;
   largestStored: f64;
   largestCharged: f64;
+  /** What an edit may have to copy. */
+  sharedBytes: f64;
   /** Part of each key in the table of lengths. A new one empties the table. */
   era: u64;
 }
@@ -40,12 +42,13 @@ function account(): Account {
   return changetype<Account>(UNIT);
 }
 
-export function limitGrowth(isOn: bool, allowance: f64, most: f64, largestStored: f64): void {
+export function limitGrowth(isOn: bool, allowance: f64, most: f64, largestStored: f64, sharedBytes: f64): void {
   const a = account();
   a.isOn = isOn;
   a.allowance = allowance;
   a.most = most;
   a.largestStored = largestStored;
+  a.sharedBytes = sharedBytes;
 }
 
 export function chargedGrowth(): f64 {
@@ -64,7 +67,7 @@ export function clearGrowth(): void {
 @inline
 export function admitGrowth(connection: usize, entry: usize): bool {
   const kind: u32 = load<u8>(entry, COMMAND_GROWTH);
-  return kind == 0 || !account().isOn || (kind == GROWTH_OFFSET ? chargeEdit(connection) : chargeSources(kind));
+  return kind == 0 || !account().isOn || (kind == GROWTH_EDIT ? chargeEdit(connection) : chargeSources(kind));
 }
 
 function chargeSources(kind: u32): bool {
@@ -81,7 +84,7 @@ function chargeEdit(connection: usize): bool {
   const key = hashOfArgument(frameAt + FRAME_HEADER) + (a.era << 8) + <u64>load<u8>(connection, CONN_DATABASE);
   const slot = LENGTHS + ((<u32>key & (LENGTH_SLOTS - 1)) << 4);
   const known = load<u64>(slot) == key ? load<f64>(slot, 8) : 0;
-  const length = min(editedOffset(), <f64>framer().protoMaxBulk);
+  const length = max(min(editedOffset(), <f64>framer().protoMaxBulk), a.sharedBytes);
   if (length <= known) return true;
   if (!spend(length - known)) return false;
   store<u64>(slot, key);
@@ -101,6 +104,7 @@ function spend(bytes: f64): bool {
 function editedOffset(): f64 {
   const id: u32 = load<u16>(frameAt, FRAME_COMMAND);
   let arg = nextArg(frameAt + FRAME_HEADER);
+  if (id == APPEND) return 0;
   if (id != BITFIELD) return numberAfter(arg, 0) / (id == SETBIT ? 8 : 1);
   let left = load<u32>(frameAt, FRAME_ARGC) - 1;
   if (left > SEARCHED_MAX) return Infinity;

@@ -91,13 +91,14 @@ const REWRITES: ReadonlyMap<string, Rewrite> = new Map([
 export class ReplicatedCalls {
   readonly #session: Session;
   readonly #isLogged: boolean;
-  #bytesLeft: number;
+  readonly #storeLimit: number;
+  storedBytes = 0;
 
   /** Only a logged run has a `storeLimit`. */
   constructor(session: Session, storeLimit: number | undefined) {
     this.#session = session;
     this.#isLogged = storeLimit !== undefined;
-    this.#bytesLeft = storeLimit ?? 0;
+    this.#storeLimit = storeLimit ?? 0;
   }
 
   call({ command, first, needsMemory }: Callable, words: readonly (string | number)[]): Reply {
@@ -122,7 +123,7 @@ export class ReplicatedCalls {
   }
 
   #store(bytes: number): void {
-    this.#bytesLeft -= bytes;
-    if (this.#bytesLeft < 0) throw new Abort('stored');
+    this.storedBytes += bytes;
+    if (this.storedBytes > this.#storeLimit) throw new Abort('stored');
   }
 }

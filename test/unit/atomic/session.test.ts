@@ -106,7 +106,7 @@ describe.each([1, 4])('a session on %i shard(s)', (shards) => {
     expect(session.start().line('SET a b')).toMatch(/^-OOM/);
     expect(session.ask('DEL', ...keys)).toBe(':200\r\n');
     expect(session.line('SET a b')).toBe(OK);
-    expect(session.ask('SETRANGE', 'huge', 400 * MIB, 'x')).toMatch(/^-OOM/);
+    expect(() => session.ask('SETRANGE', 'huge', 400 * MIB, 'x')).toThrow(expect.objectContaining({ reason: 'full' }));
     session.undo();
     expect(await stack.ask('DEL', ...keys)).toBe(':200\r\n');
     housekeep(stack);
@@ -215,4 +215,11 @@ it('finds the slot of a string', () => {
   for (const key of ['', 'a\xff', '{a}b', 'a{}{b}', 'a{{b}}', '}{a', 'a{b}{c}', '{']) {
     expect(slotOfText(key)).toBe(slotOf(Buffer.from(key, 'latin1')));
   }
+});
+
+it('does not take a part of a long reply for an error', async () => {
+  const stack = new Stack();
+  await stack.ask('RPUSH', 'list', '-'.repeat(MIB), ...new Array<string>(2000).fill('-'.repeat(400)));
+  const dump = await stack.line('DUMP list');
+  expect(new TestSession(stack).start().line('DUMP list').length).toBe(dump.length);
 });
