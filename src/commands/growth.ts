@@ -1,5 +1,5 @@
 /** The writes that can store far more than their request, and what their arguments tell about the result's size. */
-import { GROWTH_COMPUTED, GROWTH_COPY, GROWTH_MOVE, GROWTH_EDIT } from '../engine/layout/growth.js';
+import { GROWTH_COMPUTED, GROWTH_COPY, GROWTH_EDIT, GROWTH_MOVE } from '../engine/layout/growth.js';
 import { latin1 } from './ascii.js';
 import { isWord, type Word } from './find-keys.js';
 import { COMMANDS, type Command } from './table.js';

@@ -24,11 +24,11 @@ export function admitTransaction(
     grows = growth.needsMemory;
     if (bytes > UNCOUNTED_MAX) growth.bytes += bytes;
   });
-  if (!(admitted instanceof Promise)) return admitted;
-  return admitted.then((bytes) => {
-    // The writes that it has waited for may have filled the memory.
+  const checkGate = (bytes: Admitted): Admitted => {
+    // Earlier transactions of its pipeline may have filled the memory since EXEC.
     if (bytes instanceof Failure || !grows || !gate.isFull) return bytes;
     admission.release(bytes);
     return new Failure(OOM);
-  });
+  };
+  return admitted instanceof Promise ? admitted.then(checkGate) : checkGate(admitted);
 }

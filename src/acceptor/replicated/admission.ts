@@ -81,11 +81,19 @@ export class Admission {
     const free = Math.max(0, budget - usedBytes) + Math.max(budget / OVERSHOOT_SHARE, OVERSHOOT_MIN);
     let largest = ITEM_BYTES;
     this.#shared = 0;
-    for (const { engine } of server.ports) {largest = Math.max(largest, engine.exports.largestValue());
-this.#shared = Math.max(this.#shared, engine.exports.largestShared());}
+    for (const { engine } of server.ports) {
+      largest = Math.max(largest, engine.exports.largestValue());
+      this.#shared = Math.max(this.#shared, engine.exports.largestShared());
+    }
     this.#largest = largest + lane.unanswered;
     this.#allowance = this.isIdle ? Math.min(most, free) : 0;
-    server.acceptor.engine.exports.limitGrowth(true, this.#allowance, most, this.#largest + this.#reserved, this.#shared);
+    server.acceptor.engine.exports.limitGrowth(
+      true,
+      this.#allowance,
+      most,
+      this.#largest + this.#reserved,
+      this.#shared,
+    );
   }
 
   stop(): void {
@@ -111,6 +119,8 @@ this.#shared = Math.max(this.#shared, engine.exports.largestShared());}
   /** For a write beyond the allowance. */
   async admitMeasured(describe: Describe): Promise<Admitted> {
     this.#waiters++;
+    // The caller may be inside the delivery of a reply, where no turn may begin.
+    await Promise.resolve();
     this.#options.checkMemory();
     try {
       return await this.#waiting.run(() => this.#decide(describe));

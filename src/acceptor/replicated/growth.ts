@@ -3,7 +3,7 @@ import { eachKey } from '../../commands/find-keys.js';
 import { editedOffset, growthOf, resultSize } from '../../commands/growth.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { GROWTH_MOVE, GROWTH_EDIT } from '../../engine/layout/growth.js';
+import { GROWTH_EDIT, GROWTH_MOVE } from '../../engine/layout/growth.js';
 import { FrameArguments } from '../../message/frames.js';
 import type { Work } from '../scheduling/work.js';
 

@@ -1,6 +1,6 @@
 /** With a log: writes that store far more than their request must be refused before they are committed. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Replication } from '../../../src/acceptor/replicated/replication.js';
+import type { Replication } from '../../../dist/acceptor/replicated/replication.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { plain, request } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';

@@ -1,6 +1,8 @@
 /** Units at the limits of memory. */
+
 import { describe, expect, it } from 'vitest';
 import { SHARD_MAX_BYTES } from '../../../src/config/index.js';
+import { BATCH_LOGGED } from '../../../src/engine/layout/batch.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import type { Engine } from '../../../src/wasm/engine.js';
 import { request } from '../../support/resp.js';
@@ -66,17 +68,18 @@ it('a cache that fills its address space takes the writes of scripts, and surviv
   const session = new TestSession(stack).start();
   for (const key of names('new', 600)) expect(session.ask('SETRANGE', key, 16_000, 'x')).toBe(':16001\r\n');
   session.keep();
+  const live = stringsOf(await stack.line('KEYS *'));
   const size = await stack.line('DBSIZE');
-  expectFull(session.start(), (i) => session.ask('EXPIRE', keys[i % keys.length] as string, 100));
+  expectFull(session.start(), (i) => session.ask('SETBIT', live[i % live.length] as string, 0, 1));
   expect(await stack.line('DBSIZE')).toBe(size);
-  expect(await stack.line('INFO keyspace')).toContain('expires=0');
+  expect(await stack.line(`GETBIT ${live[0]} 0`)).toBe(':0\r\n');
   session.start();
   for (let i = 0; i < keys.length; i += 1000) session.ask('DEL', ...keys.slice(i, i + 1000));
   session.undo();
   expect(await stack.line('DBSIZE')).toBe(size);
 });
 
-it("an overdraft is repaid in short steps", async () => {
+it('an overdraft is repaid in short steps', async () => {
   const stack = new Stack({ maxmemory: 8 * MIB, maxmemoryPolicy: 'allkeys-lru' });
   const { exports } = stack.shards[0] as Engine;
   const session = new TestSession(stack).start();
@@ -106,4 +109,18 @@ it("a script's notes are bounded, but WATCH misses nothing", async () => {
   expect(session.flushed).toBe('flushdb');
   session.commit();
   expect(session.end().length).toBeLessThan(9000);
+});
+
+it('a logged script goes on without its journal when addresses run out', async () => {
+  const stack = new Stack({ maxmemory: SHARD_MAX_BYTES });
+  const { exports } = stack.shards[0] as Engine;
+  const keys = names('key', 3000);
+  await fill(stack, keys, 16_000);
+  while (exports.usedBytes() < SHARD_MAX_BYTES - 24 * MIB) exports.takeRoom(MIB);
+  exports.setReplicated(true);
+  const session = new TestSession(stack).start({ flags: BATCH_LOGGED });
+  for (const key of keys) expect(session.ask('SET', key, 'y'.repeat(16_000))).toBe('+OK\r\n');
+  expect(exports.logFailures()).toBe(0);
+  session.undo();
+  expect(exports.logFailures()).toBe(1);
 });

@@ -223,3 +223,21 @@ it('does not take a part of a long reply for an error', async () => {
   const dump = await stack.line('DUMP list');
   expect(new TestSession(stack).start().line('DUMP list').length).toBe(dump.length);
 });
+
+it('removes no expired key of a replicated shard unless it is logged', async () => {
+  const stack = new Stack({ shards: 4 });
+  const keys = stack.keyOfEach();
+  for (const key of keys) await stack.ask('SET', key, 1, 'EX', 100);
+  for (const { exports } of stack.shards) exports.setReplicated(true);
+  const session = new TestSession(stack).start({ nowMs: stack.clock.now() + 200_000 });
+  const reads = [
+    ['GET', keys[0] as string],
+    ['EXISTS', ...keys],
+    ['SUNION', ...keys],
+    ['KEYS', '*'],
+  ];
+  expect(reads.map((words) => session.ask(...words)).join('')).toBe('$-1\r\n:0\r\n*0\r\n*0\r\n');
+  session.askFrames(reads);
+  session.keep();
+  expect(stack.shards.map(({ exports }) => exports.keysIn(0))).toEqual([1, 1, 1, 1]);
+});
