@@ -25,6 +25,8 @@ export class HeapLimit {
   check(counted: number): void {
     if (counted <= this.nextCheck) return;
     const allowed = this.#base + this.#limit - (counted - this.nextCheck);
+    // No collection makes room for an allocation above the limit.
+    if (allowed < this.#base) throw new Abort('memory');
     if (usedBytes() > allowed) {
       collectGarbage();
       if (usedBytes() > allowed) throw new Abort('memory');
