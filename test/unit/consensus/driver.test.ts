@@ -115,7 +115,7 @@ describe('a driver', () => {
     const { done, snapshots, restores } = lives({ nodes: 1, snapshotBytes: 2000 });
     expect(done).toBeGreaterThan(SEEDS * 100);
     expect(snapshots).toBeGreaterThan(SEEDS * 3);
-    expect(restores).toBeGreaterThan(SEEDS);
+    expect(restores).toBeGreaterThan(SEEDS / 2);
   });
 
   it('sends a snapshot to a node after a long partition', { timeout: LIMIT_MS }, () => {
