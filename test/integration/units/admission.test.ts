@@ -70,6 +70,11 @@ it('refuses only what may not fit, and keeps batching the rest', async () => {
   expect(await exec(times(50, 'SUNIONSTORE u% s s', 'ZRANGESTORE r% z 0 1', 'ZUNIONSTORE t 1 z'))).toHaveLength(150);
   expect(await exec(times(50, 'ZUNIONSTORE t% 1 z'))).toEqual(OOM);
   expect(await send([`COPY ${a} ${b}`, `RENAME ${a} ${b}`, `RENAME ${a} {${a}}2`])).toEqual([OOM, OOM, 'OK']);
+
+  expect(await send([`SETRANGE edited ${3 * MIB} x`, 'SUNIONSTORE {s}2 s'])).toEqual([3 * MIB + 1, 2]);
+  await s.server.stop({ saves: false });
+  const again = await start({ dir: s.server.parts.config.current.dir });
+  expect(await again.send(['STRLEN edited', 'SCARD {s}2', `EXISTS ${a} ${b}`])).toEqual([3 * MIB + 1, 2, 0]);
 });
 
 it('rolls back the scripts beyond the room of their entry, also at replay', async () => {

@@ -117,7 +117,7 @@ it('a logged script goes on without its journal when addresses run out', async (
   const keys = names('key', 3000);
   await fill(stack, keys, 16_000);
   while (exports.usedBytes() < SHARD_MAX_BYTES - 24 * MIB) exports.takeRoom(MIB);
-  exports.setReplicated(true);
+  exports.setReplicated(1);
   const session = new TestSession(stack).start({ flags: BATCH_LOGGED });
   for (const key of keys) expect(session.ask('SET', key, 'y'.repeat(16_000))).toBe('+OK\r\n');
   expect(exports.logFailures()).toBe(0);

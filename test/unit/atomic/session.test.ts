@@ -228,7 +228,7 @@ it('removes no expired key of a replicated shard unless it is logged', async () 
   const stack = new Stack({ shards: 4 });
   const keys = stack.keyOfEach();
   for (const key of keys) await stack.ask('SET', key, 1, 'EX', 100);
-  for (const { exports } of stack.shards) exports.setReplicated(true);
+  for (const { exports } of stack.shards) exports.setReplicated(1);
   const session = new TestSession(stack).start({ nowMs: stack.clock.now() + 200_000 });
   const reads = [
     ['GET', keys[0] as string],
