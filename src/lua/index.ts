@@ -2,7 +2,7 @@
 export { baseLibrary, tostring } from './base/library.js';
 export { type Chunk, compile } from './compile.js';
 export * from './runtime/arguments.js';
-export { call, isStackDeep, protectedCall } from './runtime/calls.js';
+export { call, protectedCall } from './runtime/calls.js';
 export { allocateString, LuaError, raise } from './runtime/errors.js';
 export { flat } from './runtime/flat.js';
 export { allocate, bytesUsed, type Supervisor, step, stepsUsed } from './runtime/meter.js';

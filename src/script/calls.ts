@@ -5,7 +5,7 @@ import type { Reply } from '../atomic/types.js';
 import { levelRefusal } from '../commands/levels.js';
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
-import { isStackDeep, LuaError, type LuaTable, type LuaValue, step } from '../lua/index.js';
+import { LuaError, type LuaTable, type LuaValue, step } from '../lua/index.js';
 import { type Callable, findCallable, matchesArity } from './callable.js';
 import { commandError, errorTable, fail } from './convert/errors.js';
 import { fromResp, isError, replyOf } from './convert/from-resp.js';
@@ -74,7 +74,6 @@ export class Calls {
       this.host.beforeWrite?.();
       this.hasWritten = true;
     }
-    if (isStackDeep()) this.host.beforeDeepCall?.();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
     if (this.run.isMonitored) this.#show(callable, words);
     const value = fromResp(reply);

@@ -109,10 +109,10 @@ export interface ScriptHost {
   ask(command: Command, args: readonly string[], protocol: number): string;
   /** Called before the run's first write. */
   beforeWrite?(): void;
-  /** Called before a command in deeply nested functions, where a small stack could overflow inside the engine. */
+  /** Like the supervisor's hook of this name, for the top level of a library. */
   beforeDeepCall?(): void;
-  /** Called before this thread compiles a source of this length, which counts no steps. */
-  beforeCompile?(bytes: number): void;
+  /** Learns the size of a compilation, which counts no steps, in bytes of typical source. */
+  beforeCompile?(size: number): void;
 }
 
 /** Checks a call against a user's rules (acceptor/acl/script-user.ts). */

@@ -1,6 +1,6 @@
 /**
  * Runs one script on a session, on any thread (docs/scripts.md). The caller begins the session, and commits it after a
- * result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it on first use.
+ * result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it lazily.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -104,13 +104,15 @@ function callScript(chunk: Chunk | LuaFunction, { keys, args }: ScriptRun): LuaR
 }
 
 function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
+  // First, because the error's `__tostring` may still call commands.
+  const raised = results instanceof LuaError ? raisedFailure(results, calls.run) : undefined;
   const { run, session, hasWritten, storedBytes } = calls;
   const effects = calls.hasEffects ? calls.effects.list : undefined;
-  if (results instanceof LuaError) {
-    const { message, failure } = raisedFailure(results, run);
+  if (raised !== undefined) {
+    const { message, failure } = raised;
     return { reply: toResp(tableOf({ err: message }), false, false), failure, effects, hasWritten, storedBytes };
   }
-  const value = first(results);
+  const value = first(results as LuaResults);
   return {
     reply: toResp(value, run.protocol === 3, session.protocol === 3),
     failure: returnedFailure(value),

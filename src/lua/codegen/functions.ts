@@ -42,8 +42,8 @@ class FunctionWriter extends Writer {
     }
     this.#block(body.block);
     const guard = this.names.size + parameters.length > SMALL_FRAME_VARIABLES ? LARGE_FRAME_GUARD : '';
-    const rest = `(${parameters}){var d=enter(c,${body.steps}),${['x', ...this.names]};${guard}${this.code}return NONE}`;
-    return (this.isGenerator ? 'function*' : 'function') + rest;
+    const entry = `var d=enter(c,${body.steps}),${['x', ...this.names]};${guard}`;
+    return `function${this.isGenerator ? '*' : ''}(${parameters}){${entry}${this.code}return NONE}`;
   }
 
   results(node: Expression): Value {

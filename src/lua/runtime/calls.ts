@@ -183,7 +183,3 @@ export function protectedCall(value: LuaValue, args: LuaValue[], start = 0): Lua
     return error;
   }
 }
-
-export function isStackDeep(): boolean {
-  return stack.depth > SHALLOW_DEPTH;
-}

@@ -1,6 +1,6 @@
 /**
- * V8 joins strings by linking them, and copies the bytes when the result is first read. Every long string is read when it
- * is charged. Otherwise a host that measures the heap would miss it, and a later, free operation would do the copying.
+ * V8 joins strings by linking them, and copies the bytes when the result is first read. Every long string is read when
+ * it is charged. Otherwise a host that measures the heap would miss it, and an uncharged operation would copy it.
  */
 
 /** A shorter string takes at most a few times the memory of its link. */

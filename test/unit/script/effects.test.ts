@@ -27,6 +27,15 @@ describe.each([
     expect(received.match(/\w?message|one|two/g)).toEqual(['message', 'one', 'pmessage', 'one', 'smessage', 'two']);
   });
 
+  it("publishes from its error's __tostring", async () => {
+    const stack = new Stack();
+    const listener = stack.connect();
+    await send(stack, listener, 'SUBSCRIBE', 'c');
+    const handler = "getmetatable(p).__tostring = function() return redis.call('publish', 'c', 'late') end";
+    expect(await stack.ask('EVAL', `local p = newproxy(true) ${handler} ${abort} error(p)`, 0)).toMatch(/^-ERR 1 /);
+    expect(await send(stack, listener, 'PING')).toContain('late');
+  });
+
   it("is checked against its user's current rules", async () => {
     const stack = new Stack({ shards: 2 });
     const client = stack.connectAs('u', 'on nopass +eval +get +publish ~a* &c');

@@ -75,7 +75,7 @@ export class Inline implements ScriptHost, Supervisor {
 
   readonly beforeCompile = checkSourceSize;
 
-  /** A stack overflow inside the engine would cost the shard its data. */
+  /** A stack overflow in the engine would cost a shard its data, and one in V8's own code the process. */
   beforeDeepCall(): void {
     throw new Abort('long');
   }
