@@ -8,12 +8,13 @@ import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../..
 import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
 import type { Client } from '../clients/client.js';
 import type { RequestParts } from '../internal/parts.js';
+import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { batchesOf, type Notes } from './note-batches.js';
 import type { OwnedShards } from './owned-shards.js';
 
-export interface LoanParts extends RequestParts {
+export interface LoanParts extends RequestParts, SchedulingParts {
   /** Called after a unit that has flushed. */
   readonly onFlushed: (command: 'flushdb' | 'flushall') => void;
 }
@@ -71,7 +72,8 @@ export class Loan implements SessionHost {
     if (this.shards.has(shard)) return;
     if (this.#owned === undefined) throw new Error(`a unit has used shard ${shard} without asking for it`);
     this.shards.add(shard);
-    if (!this.#owned.take(shard)) throw new Abort('shard');
+    // During loading, the rerun is refused.
+    if (this.#server.gate.isLoading || !this.#owned.take(shard)) throw new Abort('shard');
   }
 
   anyShard(): number {

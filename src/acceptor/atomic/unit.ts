@@ -12,6 +12,9 @@ export const AGAIN = 1;
 export const REVISED = 2;
 export type Progress = typeof DONE | typeof AGAIN | typeof REVISED;
 
+/** Ends the units of a client that `isKilled`. */
+export const CLIENT_KILLED = 'ERR the client was killed';
+
 /** A unit that is applied from the log. Such units run in order, and are never refused or killed. */
 export interface Logged {
   readonly timeMs: number;

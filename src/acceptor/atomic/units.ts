@@ -4,6 +4,7 @@
  *
  * Next: runs.ts.
  */
+
 import { performance } from 'node:perf_hooks';
 import { Fifo } from '../../base/fifo.js';
 import { ShardSet } from '../../base/shard-set.js';
@@ -14,7 +15,7 @@ import { Line, ownerOf } from './line.js';
 import { OwnedShards } from './owned-shards.js';
 import { PauseEntry } from './pause-entry.js';
 import { type RunParts, Runs } from './runs.js';
-import { AGAIN, DONE, type Progress, REVISED, type Unit } from './unit.js';
+import { AGAIN, CLIENT_KILLED, DONE, type Progress, REVISED, type Unit } from './unit.js';
 
 /** No line starts after this much of a loan, and no unit after this much run time of one client in a row. */
 const SLICE_MS = 0.3;
@@ -168,6 +169,7 @@ export class Units implements Borrower {
   #attempt(line: Line, unit: Unit): Progress | Promise<Progress> | undefined {
     const { dispatcher, gate } = this.#server;
     if (gate.isLoading && unit.logged === undefined && !unit.shards.isEmpty) return this.#refuse(line, unit, LOADING);
+    if (unit.client?.isKilled === true && unit.logged === undefined) return this.#refuse(line, unit, CLIENT_KILLED);
     const obstacle = this.#obstacleOf(line, unit);
     if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
     if (unit.isLong === true && line.reservation === undefined) {

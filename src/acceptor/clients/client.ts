@@ -36,8 +36,8 @@ export class Client {
   tracking: TrackingState | undefined;
   /** Set by WATCH. */
   watcher: Watcher | undefined;
-  /** Its EXEC may be writing data. */
-  isChanging = false;
+  /** Bytes of replies that its running EXEC has collected. */
+  replyBytes = 0;
   /** The client has shown that it is cluster-aware, so it can be redirected. */
   isClusterAware = false;
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };
@@ -45,6 +45,8 @@ export class Client {
   isEnding = false;
   /** It has disconnected or was killed. */
   isGone = false;
+  /** The server has closed it, so its units that have not begun are dropped. */
+  isKilled = false;
   /** If not, a blocking command that finds nothing replies null at once. */
   mayBlock = true;
   /** The last command or subcommand that the acceptor handled for this client. */

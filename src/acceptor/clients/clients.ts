@@ -121,7 +121,11 @@ export class Clients {
   onClosed: ((client: Client) => void) | undefined;
 
   /** Closes and unregisters a client immediately. */
-  close({ connection }: Client): void {
+  close(client: Client): void {
+    const { connection } = client;
+    client.isKilled = true;
+    // The socket reports its close later. No input may be framed meanwhile, because it would have no client.
+    connection.hold();
     connection.socket.destroy();
     this.closed(connection);
   }
@@ -177,7 +181,7 @@ export class Clients {
     return now - idleSince(idle, connection, now) > timeout * 1000;
   }
 
-  #exceedsOutputLimit({ connection, isListening }: Client, now: number): boolean {
+  #exceedsOutputLimit({ connection, isListening, replyBytes }: Client, now: number): boolean {
     const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
     const { output } = connection;
     const { pending, buffered } = output;
@@ -185,7 +189,7 @@ export class Clients {
     const taken = pending === 0 ? 0 : takenBy(connection);
     if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
     const limit = isListening ? pubsub : normal;
-    if (limit.hardBytes > 0 && buffered + connection.heldBytes > limit.hardBytes) return true;
+    if (limit.hardBytes > 0 && buffered + connection.heldBytes + replyBytes > limit.hardBytes) return true;
     return exceedsOutputLimit(output, { pending, buffered, taken }, limit, now);
   }
 }

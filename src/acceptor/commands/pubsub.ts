@@ -87,7 +87,7 @@ function subscribing(kind: TopicKind): Handler<Parts> {
     for (const arg of args) {
       yield;
       // A subscription added after the client has closed would leak.
-      if (connection.closed) break;
+      if (client.isGone) break;
       const name = nameOf(arg);
       // The rules may change between slices. A subscriber who loses a channel is disconnected.
       if (user !== undefined && !user.isUnrestricted && !mayListen(user, name, kind === 'pattern')) {

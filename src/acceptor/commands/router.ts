@@ -97,6 +97,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
   }
 
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
+    // The server may have closed the client while this request waited for earlier ones.
+    if (this.#server.clients.find(connection) === undefined) return [];
     let answer: Answer | Promise<Answer>;
     try {
       answer = this.#decodeAndAnswer(connection, request);

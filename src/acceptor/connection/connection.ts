@@ -49,6 +49,10 @@ export class Connection {
   readonly exchanges: Exchange[] = [];
   /** How many of them are slots of units (turn/unit-replies.ts). */
   units = 0;
+  /** At this many slots, framing waits for their replies. It adapts to the size of those. */
+  unitWindow = 32;
+  /** The current acceptor command is a unit without a slot, and may write. */
+  isInUnit = false;
   /** Sends the collected replies of units, which precede all further output. */
   beforeSend: (() => void) | undefined;
   /** Set between MULTI and EXEC. */
@@ -261,6 +265,7 @@ export class Connection {
   /** Marks the current acceptor command as answered. */
   endCommand(): void {
     this.isInCommand = false;
+    this.isInUnit = false;
     this.afterRequest?.();
     this.onAnswered?.();
     if (this.exchanges.length === 0) this.#becomeIdle();

@@ -144,7 +144,7 @@ export class UnitApplier {
         done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
       });
     } else {
-      submitWork(server, { client, logged }, (loan) => runParts(server, loan, all, this.#guards, guard), done);
+      submitWork(server, { client, logged }, (loan) => runParts(server, loan, all, this.#guards, guard, client), done);
     }
   }
 

@@ -51,6 +51,7 @@ export function* runParts(
   parts: readonly CommittedPart[],
   guards: Guards,
   guard: string,
+  client: Client | undefined,
 ): Work<Outcome | typeof AGAIN> {
   if (!(yield* avoidsHolds(server, loan, parts))) return AGAIN;
   if (guard !== '') {
@@ -58,11 +59,12 @@ export function* runParts(
     guards.close(guard);
     if (!isIntact) return null;
   }
+  const reply = new ReplyBuilder(server.ports, client ?? { isGone: true, replyBytes: 0 });
   const results: PartResult[] = [];
   for (const part of parts) {
     if (results.length !== 0) yield;
     if (part instanceof Failure) results.push(part);
-    else if ('frames' in part) results.push(yield* runFrames(server, loan, part));
+    else if ('frames' in part) results.push(yield* runFrames(loan, part, reply));
     else
       results.push(part.room.charge((yield* settled(server.ladder.runInside(loan, part))) as ScriptResult | Failure));
   }
@@ -85,8 +87,7 @@ function* avoidsHolds({ ports }: Parts, { session }: Loan, parts: readonly Commi
   return true;
 }
 
-function* runFrames({ ports }: Parts, { session }: Loan, part: FramesPart): Steps<AcceptorReply> {
-  const reply = new ReplyBuilder(ports);
+function* runFrames({ session }: Loan, part: FramesPart, reply: ReplyBuilder): Steps<AcceptorReply> {
   const source = viewsOf(part);
   const end = part.frames.length;
   session.database = part.database;

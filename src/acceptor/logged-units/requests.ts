@@ -10,6 +10,7 @@ import { Failure } from '../../message/value.js';
 import { NO_WRITES } from '../../script/flags.js';
 import type { ScriptResult, ScriptRun } from '../../script/run.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../atomic/script-task.js';
+import { CLIENT_KILLED } from '../atomic/unit.js';
 import type { Client } from '../clients/client.js';
 import { encodeReply } from '../connection/resp.js';
 import type { Replication } from '../replicated/replication.js';
@@ -27,6 +28,7 @@ const A_READ = commandByName('get') as Command;
 /** After this many logged runs in a row without a write, a script is tried as a read again. */
 const IDLE_RUNS_MAX = 4;
 const WRITERS_MAX = 1024;
+const KILLED = new Failure(CLIENT_KILLED);
 const NOT_GUARDED = new Failure('CLUSTERDOWN the watched keys could not be checked in time: the write was not done');
 
 export class Requests {
@@ -106,7 +108,7 @@ export class Requests {
       request.done(result, micros);
       pipeline.end();
     };
-    const refusal = this.#levelRefusal('a script that writes');
+    const refusal = request.client?.isKilled ? KILLED : this.#levelRefusal('a script that writes');
     if (refusal !== undefined) settle(refusal, 0);
     else this.#proposer.unit([{ run }], '', { client: request.client as Client, isMonitored: run.isMonitored, settle });
     pipeline.pass();
@@ -140,6 +142,7 @@ export class Requests {
           pipeline.end();
         };
         let guard: string | null | Failure = admitted instanceof Failure ? admitted : '';
+        if (client.isKilled) guard = KILLED;
         if (guard === '' && watcher !== undefined) guard = await this.#guard(client, watcher);
         const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
         if (typeof guard === 'string') this.#proposer.unit(parts, guard, { client, isMonitored, settle });

@@ -17,6 +17,7 @@ interface Pending {
   readonly client: Client;
   readonly run: ScriptRun;
   readonly effects: readonly Effect[];
+  readonly done: () => void;
 }
 
 /** More effects are performed in slices. */
@@ -32,6 +33,8 @@ export class EffectQueue {
   readonly #server: EffectParts;
   readonly #pending = new Fifo<Pending>();
   #isDraining = false;
+  /** Resolves when the effects so far have been performed. Undefined if they have. */
+  performed: Promise<void> | undefined;
 
   constructor(server: EffectParts) {
     this.#server = server;
@@ -44,7 +47,8 @@ export class EffectQueue {
     }
     // The client's next PUBLISH must not overtake its script's messages.
     client.connection.hold();
-    this.#pending.push({ client, run, effects });
+    this.performed = new Promise((done) => this.#pending.push({ client, run, effects, done }));
+    void this.performed.then(() => client.connection.release());
     if (this.#isDraining) return;
     this.#isDraining = true;
     void this.#server.slices.run(this.#drain());
@@ -57,10 +61,10 @@ export class EffectQueue {
         this.#perform(client, run, effect);
         yield;
       }
-      // Releasing reads the client's next requests, which must not happen inside the current one.
-      queueMicrotask(() => client.connection.release());
+      next.done();
     }
     this.#isDraining = false;
+    this.performed = undefined;
   }
 
   #perform(client: Client, run: ScriptRun, effect: Effect): void {

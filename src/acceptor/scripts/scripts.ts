@@ -46,12 +46,12 @@ export class Scripts {
   /** DEBUG SET-DISABLE-DENY-SCRIPTS */
   allowsDebug = false;
   readonly #server: Parts;
-  readonly #effects: EffectQueue;
+  readonly effects: EffectQueue;
   #canCompile: boolean | undefined;
 
   constructor(server: Parts, { ask, findFunction }: ScriptsOptions) {
     this.#server = server;
-    this.#effects = new EffectQueue(server);
+    this.effects = new EffectQueue(server);
     this.ask = ask;
     this.findFunction = findFunction;
   }
@@ -111,7 +111,7 @@ export class Scripts {
 
   /** Performs a committed run's effects and counts its error. Only the node that has the client does this. */
   release(client: Client, run: ScriptRun, { effects, failure }: ScriptResult): void {
-    if (effects !== undefined) this.#effects.add(client, run, effects);
+    if (effects !== undefined) this.effects.add(client, run, effects);
     if (failure === undefined) return;
     const { stats, log } = this.#server;
     if (failure.isInvalid) this.cache.remove(run.code.sha);

@@ -2,8 +2,10 @@
 
 import type { PinnedBytes, ReplySink } from '../../atomic/types.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
+import type { Client } from '../clients/client.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
+import { releaseReferences } from '../shards/reference.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { ReplySlot, UnitReplies } from '../turn/unit-replies.js';
 
@@ -19,15 +21,20 @@ function newSlab(size: number): MemoryViews {
 let slab = newSlab(0);
 let used = 0;
 
+/** Its output limit applies to the collected bytes. Once it is gone, they are discarded. */
+type Receiver = Pick<Client, 'isGone' | 'replyBytes'>;
+
 export class ReplyBuilder implements ReplySink {
   readonly #ports: readonly ShardPort[];
+  readonly #receiver: Receiver | undefined;
   #pieces: (Buffer | Reference)[] | undefined;
   /** The text after `#pieces`. */
   #slab = slab;
   #start = 0;
   #end = 0;
 
-  constructor(ports: readonly ShardPort[]) {
+  constructor(ports: readonly ShardPort[], receiver?: Receiver) {
+    this.#receiver = receiver;
     this.#ports = ports;
   }
 
@@ -104,7 +111,10 @@ export class ReplyBuilder implements ReplySink {
   }
 
   #push(piece: Buffer | Reference): void {
-    if (this.#pieces === undefined) this.#pieces = [piece];
+    const receiver = this.#receiver;
+    if (receiver !== undefined && piece instanceof Uint8Array) receiver.replyBytes += piece.length;
+    if (receiver?.isGone === true) releaseReferences([piece]);
+    else if (this.#pieces === undefined) this.#pieces = [piece];
     else this.#pieces.push(piece);
   }
 }

@@ -240,7 +240,8 @@ export class Acceptor {
     let at = start;
     for (;;) {
       at = this.#takeBursts(connection, at, end);
-      if (connection.units !== 0 && at < end && exports.continuesUnits(record, at, end) === 0) {
+      const followsUnits = connection.units !== 0 && at < end;
+      if (followsUnits && (exports.continuesUnits(record, at, end) === 0 || this.units.fillsWindow(connection))) {
         connection.whenIdle(() => {});
         this.#pendingInput.keep(connection, at - start, length);
         return;

@@ -14,6 +14,8 @@ const BUFFER_BYTES = 32 * 1024;
 /** Up to this size, a loop over the bytes costs less than a view. */
 const LOOPED_MAX = 64;
 
+/** Roughly the bytes of replies that a connection's outstanding units may add to its output. */
+const WINDOW_BYTES = 4 * 1024 ** 2;
 const QUEUED = '+QUEUED\r\n';
 const QUEUED_MAX = 32;
 const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(QUEUED_MAX)));
@@ -86,7 +88,17 @@ export class UnitReplies {
     return slot;
   }
 
+  /** Whether framing must wait for the outstanding units. The window then doubles, until a long reply shrinks it. */
+  fillsWindow(connection: Connection): boolean {
+    if (connection.units < connection.unitWindow) return false;
+    connection.unitWindow *= 2;
+    return true;
+  }
+
   answer(connection: Connection, slot: ReplySlot, reply: readonly (Buffer | Reference)[]): void {
+    let bytes = 0;
+    for (const { length } of reply) bytes += length;
+    if (bytes * connection.unitWindow > WINDOW_BYTES) connection.unitWindow = Math.ceil(WINDOW_BYTES / bytes);
     slot.reply = reply;
     while (connection.units !== 0) {
       const first = connection.exchanges[0] as ReplySlot;

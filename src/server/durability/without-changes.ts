@@ -7,8 +7,6 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 
 const POLL_MS = 1;
-/** These may write, although they lack the flag. */
-const SCRIPTS: ReadonlySet<string | undefined> = new Set(['eval', 'evalsha', 'fcall']);
 
 type Parts = Pick<
   RequestParts & SchedulingParts & ClientParts,
@@ -44,10 +42,13 @@ export async function withoutChanges(
 function isAnyUnderWay(server: Parts): boolean {
   const { acceptor, clients, longChanges } = server;
   if (!longChanges.isIdle || [...clients].some((client) => isInChange(server, client))) return true;
+  // These include the connections of clients that have left.
   return acceptor.connections.some(
     (connection) =>
       connection !== undefined &&
-      (connection.deferred.length !== 0 || connection.exchanges.some(({ changes, isLogged }) => changes || isLogged)),
+      (connection.isInUnit ||
+        connection.deferred.length !== 0 ||
+        connection.exchanges.some(({ changes, isLogged }) => changes || isLogged)),
   );
 }
 
@@ -55,6 +56,5 @@ function isAnyUnderWay(server: Parts): boolean {
 export function isInChange({ blocked }: Pick<Parts, 'blocked'>, client: Client): boolean {
   const { connection, lastLocal } = client;
   if (!connection.isInCommand || blocked.isIdle(client)) return false;
-  if (connection.isMemcached || client.isChanging) return true;
-  return lastLocal?.flags.has('write') === true || SCRIPTS.has(lastLocal?.name);
+  return connection.isMemcached || connection.isInUnit || lastLocal?.flags.has('write') === true;
 }

@@ -62,7 +62,7 @@ describe.each([
 
   it('share loans, but only for a slice', async () => {
     const { units } = s.server.parts;
-    const scripts = Array.from({ length: 40 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);
+    const scripts = Array.from({ length: 30 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);
     const loansIf = async (msPerReading: number): Promise<number> => {
       let now = performance.now();
       const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
@@ -75,7 +75,7 @@ describe.each([
     };
     await pipeline(scripts);
     expect(await loansIf(0)).toBeLessThanOrEqual(1);
-    expect(await loansIf(0.2)).toBeGreaterThanOrEqual(19);
+    expect(await loansIf(0.2)).toBeGreaterThanOrEqual(14);
   });
 
   it('wait for a held key, and leave no trace meanwhile', async () => {

@@ -38,6 +38,7 @@ export class ScriptUnit implements Unit {
   readonly #need: Need | undefined;
   #long: LongScript | undefined;
   #misses = 0;
+  #loadError: unknown;
   #outcome: ScriptOutcome | undefined;
 
   constructor(parts: LadderParts, request: ScriptRequest) {
@@ -57,12 +58,19 @@ export class ScriptUnit implements Unit {
 
   run(loan: Loan): Progress | Promise<Progress> {
     const { inline, server } = this.#parts;
-    this.ready = inline === undefined ? this.#parts.load() : undefined;
+    if (this.#loadError !== undefined) throw this.#loadError;
+    this.ready = inline === undefined ? this.#load() : undefined;
     if (inline === undefined) return REVISED;
     if (this.isLong) return this.#runOnThread(loan);
     const result = inline.run(this.#request, loan, server.config.current.scriptMaxMemory);
     if (typeof result !== 'string') this.#need?.noteShort();
     return this.#review(result, loan.shards);
+  }
+
+  #load(): Promise<void> {
+    return this.#parts.load().catch((error: unknown) => {
+      this.#loadError = error;
+    });
   }
 
   #runOnThread(loan: Loan): Progress | Promise<Progress> {

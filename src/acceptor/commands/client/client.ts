@@ -1,14 +1,18 @@
 /** The simple CLIENT subcommands: identity, per-connection settings, PAUSE and UNBLOCK. */
 
+import { setTimeout as after } from 'node:timers/promises';
 import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../message/value.js';
+import type { UnitParts } from '../../atomic/parts.js';
 import type { ClientParts } from '../../clients/parts.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import { choice, integerOf, SYNTAX_ERROR, timeoutOf, wrongArguments } from '../arguments.js';
 import { BAD_NAME, isPrintableName } from './connection.js';
 
-type Parts = RequestParts & ClientParts;
+type Parts = RequestParts & ClientParts & UnitParts;
+
+const POLL_MS = 1;
 
 function getname({ client }: CommandContext<Parts>): Answer {
   return client.name === '' ? null : client.name;
@@ -62,11 +66,25 @@ function reply({ server, connection, words }: CommandContext<Parts>): Answer {
   return mode === 'off' ? NO_REPLY : OK;
 }
 
-function pause({ server, words }: CommandContext<Parts>): Answer {
+function pause(context: CommandContext<Parts>): Answer | Promise<Answer> {
+  const { server, words, isQueued } = context;
   if (words.length > 2) return wrongArguments('client', 'pause');
   const mode = words[1]?.toLowerCase() ?? 'all';
   if (mode !== 'write' && mode !== 'all') return new Failure('ERR CLIENT PAUSE mode must be WRITE or ALL');
   server.pause.start(mode, timeoutOf(words[0]));
+  return isQueued === true || !awaitsUnits(server) ? OK : confirmPause(context);
+}
+
+/** The caller relies on the data standing still. But an overdue script may never end. */
+function awaitsUnits({ pause, ladder, acceptor }: Parts): boolean {
+  if (pause.mode === undefined || [...ladder.long.running].some(({ isOverdue }) => isOverdue)) return false;
+  return acceptor.connections.some((one) => one !== undefined && (one.units !== 0 || one.isInUnit));
+}
+
+async function confirmPause(context: CommandContext<Parts>): Promise<Answer> {
+  const since = performance.now();
+  while (!context.client.isGone && awaitsUnits(context.server)) await after(POLL_MS);
+  context.waited = performance.now() - since;
   return OK;
 }
 

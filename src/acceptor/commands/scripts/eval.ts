@@ -37,7 +37,7 @@ function evaluate(context: CommandContext<Parts>): Answer | Promise<Answer> {
 
 function start(context: CommandContext<Parts>, words: readonly string[], isCurrent = false): Answer | Promise<Answer> {
   const { server, client, command } = context;
-  if (client.connection.closed) return NO_REPLY;
+  if (client.isGone) return NO_REPLY;
   const run = server.scripts.prepare(client, command, words);
   if (run instanceof Failure) {
     // Another node may have acknowledged the loading of this script or function.
@@ -58,6 +58,8 @@ function start(context: CommandContext<Parts>, words: readonly string[], isCurre
 
 function submit(context: CommandContext<Parts>, run: ScriptRun): Answer | Promise<Answer> {
   const { server, client } = context;
+  // A script that starts during a pause cannot write.
+  client.connection.isInUnit = server.pause.mode === undefined;
   if (client.debugMode !== undefined && run.functionName === undefined)
     return debugScript(context, run, client.debugMode);
   const since = performance.now();

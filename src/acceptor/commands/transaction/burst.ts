@@ -41,6 +41,7 @@ const confirmations = (commands: number): string => `+OK\r\n${'+QUEUED\r\n'.repe
 /** Takes the bursts at the start of the input. Returns where the rest begins. */
 export function takeBursts(server: TransactionParts, connection: Connection, at: number, end: number): number {
   if (server.replication() !== undefined || server.keyNotes.classes !== 0 || isObserved(server)) return at;
+  if (server.pause.mode !== undefined) return at;
   const client = server.clients.of(connection);
   const { engine, units } = server.acceptor;
   while (at < end && client.watcher === undefined) {

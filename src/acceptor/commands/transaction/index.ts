@@ -62,7 +62,8 @@ function* admit({ server, client, connection }: Context, queue: CommandQueue): W
   const { reservations } = server.dispatcher;
   if (reservations.busy.overlaps(queue.shards())) return execAbort(reservations.busyError);
   if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
-  const waits = server.pause.mode !== undefined && (yield* mayWrite(server, client, queue));
+  const waits =
+    server.pause.mode !== undefined && ((yield* mayWrite(server, client, queue)) || needsLog(server, queue));
   while (waits && server.pause.mode !== undefined) {
     if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
   }

@@ -38,7 +38,8 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   constructor({ server, client }: CommandContext<Parts>, queue: CommandQueue, handlers: Handlers<Parts>) {
     super(server, client, queue);
     this.#handlers = handlers;
-    client.isChanging = true;
+    // A transaction that starts during a pause cannot write.
+    client.connection.isInUnit = server.pause.mode === undefined;
   }
 
   /** Runs it on this node's shards. */
@@ -52,7 +53,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   }
 
   protected ended(micros: number): void {
-    this.client.isChanging = false;
+    this.client.connection.isInUnit = false;
     this.#onEnded?.(micros);
   }
 
@@ -60,6 +61,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   *finish(): Work<Answer> {
     if (this.#following.length !== 0) {
       const rest = this.reply.take();
+      this.client.replyBytes = 0;
       for (const { before, queued } of this.#following) {
         this.addAnswer(new Pieces(before));
         yield* this.runLocal(queued);
@@ -68,6 +70,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     }
     this.queue.free();
     const pieces = this.reply.take();
+    this.client.replyBytes = 0;
     if (this.failure !== undefined) releaseReferences(pieces);
     return this.failure ?? new Pieces(pieces);
   }
@@ -77,6 +80,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   }
 
   *runLocal(queued: QueuedCommand, loan?: Loan): Work<void> {
+    if (queued.command.name.endsWith('publish')) yield* settled(this.server.scripts.effects.performed);
     this.addAnswer(yield* runLocal(this.server, this.#handlers, this.client, queued, loan?.session));
   }
 

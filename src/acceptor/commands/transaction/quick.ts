@@ -86,5 +86,6 @@ class QuickTransaction extends Transaction {
       for (const piece of encodeAnswer(server, connection, this.failure)) this.reply.add(piece);
     }
     this.reply.send(units, connection, this.slot);
+    this.client.replyBytes = 0;
   }
 }

@@ -38,7 +38,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     this.watcher = client.watcher;
     this.shards = queue.shards();
     if (this.watcher !== undefined) this.shards.addAll(this.watcher.shards);
-    this.reply = new ReplyBuilder(server.ports);
+    this.reply = new ReplyBuilder(server.ports, client);
     client.watcher = undefined;
     detachQueue(server, client.connection);
   }
@@ -59,6 +59,8 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   protected abstract runCommands(loan: Loan): Work<void>;
 
   replyHeader(): void {
+    // Replies from the log are counted again as they are added.
+    this.client.replyBytes = 0;
     this.reply.writeText(`*${this.queue.length}\r\n`);
   }
 
