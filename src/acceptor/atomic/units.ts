@@ -184,7 +184,12 @@ export class Units implements Borrower {
     }
     if (!this.#owned.takeAll(unit.shards)) return REVISED;
     const progress = this.#runs.run(unit, this.#owned);
-    if (progress !== AGAIN) this.#unreserve(line);
+    // Between two attempts of a unit that waits for held keys, no new command may begin.
+    if (progress instanceof Promise && line.heldSince !== undefined) {
+      void progress.then((settled) => settled === AGAIN || this.#unreserve(line));
+    } else if (progress !== AGAIN) {
+      this.#unreserve(line);
+    }
     return progress;
   }
 

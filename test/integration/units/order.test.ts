@@ -1,6 +1,9 @@
 /** Units among other requests: shared loans, order, waiters and atomicity. */
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { AGAIN, DONE } from '../../../dist/acceptor/atomic/unit.js';
 import { withHeld } from '../../../dist/acceptor/commands/multi-shard/hold-keys.js';
+import { ShardSet } from '../../../dist/base/shard-set.js';
 import { plain, request, type Word } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';
@@ -125,4 +128,27 @@ describe.each([
       repeat(10, () => [['MULTI'], ['INCR', 'a'], ['EVAL', LONG + incr, 0, ...keys.slice(1)], ['EXEC']]),
     ]);
   });
+});
+
+it('a unit that keeps meeting held keys lets no new request pass, even if its attempts take several turns', async () => {
+  const s = await UnitServer.start({ shards: 1 });
+  onTestFinished(() => s.close());
+  const { units, dispatcher } = s.server.parts;
+  let attemptsLeft = Number.POSITIVE_INFINITY;
+  let hasReserved = false;
+  const order: string[] = [];
+  units.submit({
+    client: undefined,
+    shards: new ShardSet().add(0),
+    run: async () => {
+      hasReserved ||= dispatcher.reservations.reserved.has(0);
+      return --attemptsLeft > 0 ? AGAIN : DONE;
+    },
+    end: () => order.push('unit'),
+  });
+  await expect.poll(() => hasReserved).toBe(true);
+  const client = await s.open();
+  attemptsLeft = 10;
+  order.push(String(await client.call('SET', 'k', 1)));
+  expect(order).toEqual(['unit', 'OK']);
 });
