@@ -36,6 +36,32 @@ const FILLING: readonly (readonly Word[])[] = [
   ['MSET', 'm:1', 1, 'm:2', 2, 'm:3', 3],
 ];
 
+/** Stores what a script can observe. A later release must replay it to the same text. */
+const OBSERVE = `
+  redis.call('HSET', 'h', 'b', 2, 'a', 1, 'c', 3)
+  redis.call('ZADD', 'z', 0.1, 'x', 2 ^ 0.5, 'y')
+  local seen = {
+    redis.call('HGETALL', 'h'), redis.call('ZRANGE', 'z', 0, -1, 'WITHSCORES'), redis.call('KEYS', 'm:*'),
+    redis.pcall('INCR', 'h'), select(2, pcall(function() return {} .. 1 end)), { z = 1, a = math.sin(1) },
+    tostring({}), string.format('%q %5.2g', cmsgpack.pack({ k = ARGV }), 1 / 3), os.clock(),
+  }
+  redis.call('DEL', 'h', 'z')
+  return redis.call('APPEND', KEYS[1], cjson.encode(seen))`;
+
+const LIBRARY = "#!lua name=sums\nredis.register_function('add', function(k) return redis.call('INCR', k[1]) end)";
+
+/** Sent before and after a snapshot, so that entries use the script and the library that it holds. */
+const UNITS: readonly (readonly Word[])[] = [
+  ['EVAL', OBSERVE, 1, 'observed', 'é'],
+  ['WATCH', 'counter'],
+  ['MULTI'],
+  ['INCR', 'counter'],
+  ['FCALL', 'add', 1, 'called'],
+  ['EXEC'],
+];
+const FIRST = [...FILLING, ['FUNCTION', 'LOAD', LIBRARY], ...UNITS];
+const LAST = [...UNITS, ['SET', 'after-the-image', 'yes']];
+
 async function send(port: number, commands: readonly (readonly Word[])[]): Promise<void> {
   const client = await RawClient.open(port);
   try {
@@ -53,9 +79,9 @@ async function storeWith(dir: string, options: Options, then?: (port: number) =>
   mkdirSync(dir);
   const server = await startServer({ dir, ...options });
   try {
-    await send(server.port, FILLING);
+    await send(server.port, FIRST);
     await then?.(server.port);
-    await send(server.port, [['SET', 'after-the-image', 'yes'], ['SAVE']]);
+    await send(server.port, [...LAST, ['SAVE']]);
     return await contentsOf(server.port);
   } finally {
     server.signal('SIGTERM');
@@ -78,7 +104,7 @@ async function storeCluster(to: string): Promise<string> {
   const cluster = await Cluster.start(3, { shards: 2 }, false);
   try {
     const port = (await cluster.leader()).ports.client;
-    await send(port, [...FILLING, ['SET', 'after-the-image', 'yes']]);
+    await send(port, [...FIRST, ...LAST]);
     await cluster.settle();
     return await contentsOf(port);
   } finally {

@@ -13,6 +13,7 @@ import type { Callable } from '../callable.js';
 import { isError, replyOf } from '../convert/from-resp.js';
 import { headerOf, listReply, numberOf, stringsOf } from './replies.js';
 import { scanPage } from './scan.js';
+import { SearchWork } from './search-work.js';
 import { bytesOfWords, meterOf } from './stored-bytes.js';
 
 type Rewrite = (session: Session, command: Command, args: readonly string[]) => Reply;
@@ -91,6 +92,7 @@ const REWRITES: ReadonlyMap<string, Rewrite> = new Map([
 export class ReplicatedCalls {
   readonly #session: Session;
   readonly #isLogged: boolean;
+  readonly #searches = new SearchWork();
   readonly #storeLimit: number;
   storedBytes = 0;
 
@@ -101,7 +103,12 @@ export class ReplicatedCalls {
     this.#storeLimit = storeLimit ?? 0;
   }
 
-  call({ command, first, needsMemory }: Callable, words: readonly (string | number)[]): Reply {
+  call(callable: Callable, words: readonly (string | number)[]): Reply {
+    const reply = this.#run(callable, words);
+    return this.#isLogged ? this.#searches.charge(this.#session, callable.command, words, reply) : reply;
+  }
+
+  #run({ command, first, needsMemory }: Callable, words: readonly (string | number)[]): Reply {
     const session = this.#session;
     const rewrite = REWRITES.get(command.name);
     // A cursor may pass between runs that write and runs that don't.

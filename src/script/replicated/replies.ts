@@ -3,6 +3,7 @@ import type { Reply } from '../../atomic/types.js';
 import { replyOf } from '../convert/from-resp.js';
 
 const BULK = 0x24;
+const NULL = 0x5f;
 const LF = 0x0a;
 
 /** All bulk strings of a reply, at any depth. */
@@ -19,9 +20,9 @@ export function stringsOf({ bytes, start, end }: Reply): string[] {
   return strings;
 }
 
-/** An integer reply's value, or an aggregate's length. -1 for an error or a negative number. */
+/** An integer reply's value, or an aggregate's length. -1 for an error, null or a negative number. */
 export function numberOf({ bytes, start }: Reply): number {
-  return numberAt(bytes, start);
+  return bytes[start] === NULL ? -1 : numberAt(bytes, start);
 }
 
 function numberAt(bytes: Buffer, mark: number): number {

@@ -65,6 +65,12 @@ function lengthOf(session: Session, key: string): number {
   return Math.max(0, numberOf(read(session, 'strlen', key)));
 }
 
+/** A collection's elements, or a string's bytes. */
+export function countOf(session: Session, key: string): number {
+  const counter = MEASURES[headerOf(read(session, 'type', key))]?.[0];
+  return counter === undefined ? lengthOf(session, key) : numberOf(read(session, counter, key));
+}
+
 function sizeOf(session: Session, key: string): number {
   const measure = MEASURES[headerOf(read(session, 'type', key))];
   if (measure === undefined) return lengthOf(session, key);

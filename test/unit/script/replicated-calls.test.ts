@@ -183,3 +183,19 @@ it('only these commands are refused: audit a new one (commands/deterministic.ts)
   ).toBe('dbsize dump memory|usage object|encoding object|freq object|idletime pfdebug pfselftest randomkey');
   expect(new Replica(1, 128).begin().observe(['DBSIZE'])[0]).toMatch(/^-ERR 'dbsize' is not allowed in a script that/);
 });
+
+it.each([
+  ['LREM list 1 none', 1000],
+  ['LREM list 1 7', 0],
+  ['LPOS list none', 1000],
+  ['LPOS list 7', 0],
+  ['SORT list LIMIT 0 1', 1000],
+  ['BITCOUNT text', 100],
+  ['KEYS none', 6400],
+])('the 17th %s of a run costs %i steps more than the first', async (line, steps) => {
+  const replica = (await makeReplicas())[1].begin(1, START, 3);
+  replica.observe(['RPUSH', 'list', ...Array(1000).fill('7')]);
+  replica.observe(['SET', 'text', 'x'.repeat(6400)]);
+  const calls = Array.from({ length: 17 }, () => replica.observe(line.split(' ')).slice(0, 2));
+  expect(calls[16]).toEqual([calls[0]?.[0], Number(calls[0]?.[1]) + steps]);
+});
