@@ -2,7 +2,6 @@
 
 import type { PinnedBytes, ReplySink } from '../../atomic/types.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
-import type { Client } from '../clients/client.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import { releaseReferences } from '../shards/reference.js';
@@ -22,7 +21,10 @@ let slab = newSlab(0);
 let used = 0;
 
 /** Its output limit applies to the collected bytes. Once it is gone, they are discarded. */
-type Receiver = Pick<Client, 'isGone' | 'replyBytes'>;
+interface Receiver {
+  readonly isGone: boolean;
+  replyBytes: number;
+}
 
 export class ReplyBuilder implements ReplySink {
   readonly #ports: readonly ShardPort[];
