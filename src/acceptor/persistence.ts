@@ -69,8 +69,8 @@ export interface LogControl {
   follow(change: () => () => void): Promise<void>;
   /** Writes a one-off log with the current data while the log is off. */
   write(): Promise<void>;
-  /** DEBUG RELOAD: saves the data and loads it again. Rejects if the log is on. */
-  reload(): Promise<void>;
+  /** DEBUG RELOAD: loads the saved file, after writing it if `saves`. Rejects if the log is on. */
+  reload(saves: boolean): Promise<void>;
   /** Whether a log is being written, and the error of the last attempt ('' if none). */
   readonly isWriting: boolean;
   readonly problem: string;

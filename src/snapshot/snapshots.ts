@@ -81,7 +81,7 @@ export class Snapshots {
   isFresh = false;
   /** The shards have lost their data, so no snapshot may replace a file. */
   isDataLost = false;
-  /** Path of the saved file that was loaded at startup, if any. */
+  /** Path of the saved file that was loaded last, if any. */
   loadedPath: string | undefined;
 
   constructor(server: Parts, module: WebAssembly.Module) {
@@ -229,7 +229,7 @@ export class Snapshots {
     return stat.isFile() ? stat.size : Number.POSITIVE_INFINITY;
   }
 
-  /** Loads the saved file at startup. */
+  /** Loads the saved file into the empty shards. */
   async loadLast(): Promise<void> {
     const { config, log, now, toWallClock } = this.#server;
     const { path } = this;

@@ -29,7 +29,8 @@ export const MONITORING = {
   }),
   'notify-keyspace-events': effective(keyspaceEvents(), {
     default: '',
-    summary: 'keyspace notifications to publish: K and E select the channels; g $ x e m n or A select the events',
+    summary:
+      'keyspace notifications to publish: K and E select the channels; g $ l s h z t x e m n or A select the events',
     live: true,
   }),
   'latency-tracking': effective(boolean(), {

@@ -91,11 +91,11 @@ export class LogSwitch implements LogControl {
     return written;
   }
 
-  reload(): Promise<void> {
+  reload(saves: boolean): Promise<void> {
     const reloaded = this.#exclusively(async () => {
       if (this.#durability !== undefined)
         throw new Error('only the log may change the data: restart the server instead');
-      await reloadData(this.#options);
+      await reloadData(this.#options, saves);
     });
     this.#last = reloaded.catch(() => {});
     return reloaded;

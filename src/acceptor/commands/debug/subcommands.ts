@@ -54,14 +54,17 @@ const accept: Run = () => undefined;
 
 const NO_LOADAOF = new Failure('ERR DEBUG LOADAOF is not supported: restart the server to load its stored data');
 
-function reload({ server }: CommandContext<Parts>): Promise<Answer> {
-  return server
-    .logControl()
-    .reload()
-    .then(
-      () => OK,
-      (error: Error) => new Failure(`ERR DEBUG RELOAD failed: ${error.message}`),
-    );
+async function reload({ server }: CommandContext<Parts>, options: readonly string[]): Promise<Answer> {
+  if (options.some((word) => word.toLowerCase() !== 'nosave'))
+    return new Failure('ERR DEBUG RELOAD only supports the NOSAVE option');
+  const saves = options.length === 0;
+  try {
+    await server.logControl().reload(saves);
+  } catch (error) {
+    return new Failure(`ERR DEBUG RELOAD failed: ${(error as Error).message}`);
+  }
+  if (!saves) server.tracking.invalidateAll();
+  return OK;
 }
 
 /** Deliberately blocks the acceptor's thread, so that no client is served. */
@@ -108,7 +111,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is stored as a quicklist.',
     (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
   entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
-  entry('reload', [0, 0], '', 'Save the RDB file and load it again. Not with a log.', reload),
+  entry('reload', [0, 3], '[NOSAVE]', 'Save the RDB file, unless NOSAVE, and load it. Not with a log.', reload),
   entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Has no effect.', accept),
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
     (context, _, args) => sdslen(context, keyOf(args))),
