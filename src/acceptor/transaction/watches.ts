@@ -23,7 +23,7 @@ import type { ShardPort } from '../shards/shard-port.js';
 
 export const WATCHES_PER_STEP = 32;
 /** Roughly what a watch occupies besides its key. */
-export const WATCH_BYTES = 500;
+const WATCH_BYTES = 500;
 
 export interface Watch {
   readonly watcher: Watcher;
