@@ -1,4 +1,5 @@
 /** BullMQ from the first job added to the last one completed. The producer and the worker run in this process. */
+import { performance } from 'node:perf_hooks';
 import { Queue, Worker } from 'bullmq';
 import { cpuSeconds } from '../support/process-stats.js';
 import { withClient } from '../support/resp-client.js';
@@ -8,11 +9,19 @@ import type { Context } from './options.js';
 
 const BULK = 1000;
 const CONCURRENCY = 50;
+/** Near 100, a faster server would not help. */
+const CLIENT = { id: 'BullMQ/generator-busy', group: 'The BullMQ process', label: 'busy', unit: 'percent' } as const;
 
 export function measureBullmq({ options: { jobs, rounds }, metrics, contestants }: Context): Promise<void> {
   return withServers(contestants, async (servers) => {
-    for (const server of servers) await runJobs(server, Math.ceil(jobs / 2));
-    const measure = async (server: RunningServer): Promise<Measurement> => runJobs(server, jobs);
+    for (const server of servers) await runJobs(server, jobs);
+    const measure = async (server: RunningServer): Promise<Measurement> => {
+      const before = performance.eventLoopUtilization();
+      const measurement = await runJobs(server, jobs);
+      const round = metrics.get(CLIENT.id)?.samples[server.name]?.length ?? 0;
+      metrics.add(CLIENT, server.name, round, 100 * performance.eventLoopUtilization(before).utilization);
+      return measurement;
+    };
     await measureLoads(metrics, { rounds, cases: [{ name: 'BullMQ' }], servers, measure });
   });
 }

@@ -36,6 +36,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     const server = await Server.start({
       config: live,
       log,
+      preloadsLua: true,
       onEnd: (exitCode, reason) => {
         if (reason !== undefined) log.warning(`The server ends: ${reason}`);
         exit(pidFile, log, exitCode);

@@ -48,6 +48,8 @@ export interface ServerOptions {
   readonly onEnd?: (exitCode: number, reason?: string) => void;
   /** Starts empty even if there is a saved file. */
   readonly isFresh?: boolean;
+  /** Loads Lua at the start. Otherwise the first script does, and delays all clients for some milliseconds. */
+  readonly preloadsLua?: boolean;
   /** Uses the build of the engine that has assertions. */
   readonly checked?: boolean;
 }
@@ -100,6 +102,7 @@ export class Server {
       this.parts.gate.set({ isLoading: true });
       if (this.#snapshots.savedBytes <= SHORT_FILE_BYTES) this.parts.pause.start('all', SHORT_FILE_MS);
     }
+    if (this.#options.preloadsLua === true) await this.parts.ladder.load();
     await durability?.ready(config.current.clusterEnabled);
     await this.listeners.listen();
     durability?.announce();
