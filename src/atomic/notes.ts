@@ -58,6 +58,10 @@ export class UnitNotes {
     this.keep();
   }
 
+  get isEmpty(): boolean {
+    return this.#notes.length === 0;
+  }
+
   take(): readonly KeyNote[] {
     return this.#notes.length === 0 ? NONE : this.#notes.splice(0);
   }

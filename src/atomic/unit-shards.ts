@@ -50,6 +50,11 @@ export class UnitShards {
     return this.database | (this.protocol << CONTEXT_PROTOCOL_SHIFT);
   }
 
+  /** Whether the unit has notes, signals or a flush to report. */
+  get hasNews(): boolean {
+    return !this.#notes.isEmpty || this.flushed !== undefined;
+  }
+
   begin(unit: Unit): void {
     this.#connection = unit.connection;
     this.#flags = unit.flags;

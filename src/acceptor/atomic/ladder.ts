@@ -4,10 +4,12 @@
  *
  * Next: scripts/script-unit.ts.
  */
+import type { Client } from '../clients/client.js';
 import type { Environment } from '../environment.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Loan } from './loan.js';
 import type { ScriptOutcome, ScriptRequest, ScriptTask } from './script-task.js';
+import { ScriptBurst, type ScriptSource } from './scripts/burst.js';
 import type { Inline } from './scripts/inline.js';
 import { outcomeOf } from './scripts/limits.js';
 import { LongScripts } from './scripts/long-scripts.js';
@@ -51,6 +53,12 @@ export class Ladder implements LadderParts {
 
   submit(request: ScriptRequest): void {
     this.units.submit(new ScriptUnit(this, request));
+  }
+
+  /** Runs as many of the scripts as can end at once. Not with a log. */
+  runBurst(client: Client, source: ScriptSource): void {
+    const burst = new ScriptBurst(this, client, source);
+    if (!burst.isEmpty) this.units.tryNow(burst);
   }
 
   /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */

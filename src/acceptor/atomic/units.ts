@@ -71,6 +71,11 @@ export class Units implements Borrower {
     }
   }
 
+  /** Runs the unit at once or never. Only without a log, for a unit that starts with no shard and returns DONE. */
+  tryNow(unit: Unit): void {
+    if (!this.#lines.has(ownerOf(unit)) && this.#mayRunNow(unit)) this.#runNow(unit);
+  }
+
   /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
   #mayRunNow(unit: Unit): boolean {
     const { dispatcher, blocking } = this.#server;

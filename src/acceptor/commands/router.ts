@@ -77,7 +77,7 @@ type RouterParts = Environment &
   ClusterParts;
 
 /** `Parts` must also include the parts that the handlers use. */
-export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCommands, 'takeBursts'> {
+export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCommands, 'takeBursts' | 'takeScripts'> {
   readonly #server: Parts;
   readonly #handlers: Handlers<Parts>;
   readonly #spread: Handler<Parts>;

@@ -258,6 +258,7 @@ export class Acceptor {
       }
       if (result === FRAMED_PARKED) this.#parked.park(connection, exports.stoppedReason());
       else this.#handleStop(connection, result, at < end);
+      at = this.#takeScripts(connection, at, end);
       if (connection.closed) return;
       if (connection.isHeld || this.#mustPause(connection)) {
         this.#pendingInput.keep(connection, at - start, length);
@@ -269,6 +270,13 @@ export class Acceptor {
   #takeBursts(connection: Connection, at: number, end: number): number {
     if (!connection.transacts || connection.queue !== undefined || connection.staged !== 0) return at;
     return connection.exchanges.length === connection.units ? this.#commands.takeBursts(connection, at, end) : at;
+  }
+
+  #takeScripts(connection: Connection, at: number, end: number): number {
+    if (!connection.hasRunScript) return at;
+    connection.hasRunScript = false;
+    if (at === end || connection.closed || connection.isHeld || this.#mustPause(connection)) return at;
+    return this.#commands.takeScripts(connection, at, end);
   }
 
   #handleStop(connection: Connection, result: number, hasMore: boolean): void {

@@ -73,6 +73,16 @@ export function frameBurst(id: u32, start: usize, end: usize, multi: u32, exec: 
   return burst;
 }
 
+/**
+ * Frames one whole request of `command` at SCRATCH_LIST, for a burst of scripts. Returns where its input ends, or 0.
+ * The connection's state does not change.
+ */
+export function peekRequest(id: u32, start: usize, end: usize, command: u32): usize {
+  input = start;
+  output = SCRATCH_LIST;
+  return mayBeginBurst(recordOf(id)) && isCommand(readRequest(end), command) ? input : 0;
+}
+
 function mayBeginBurst(connection: usize): bool {
   const f = framer();
   if (f.checksReserved || f.mayBeFull || <u32>load<u16>(connection, CONN_FLAGS) != CONN_AUTHENTICATED) return false;

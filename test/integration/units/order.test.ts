@@ -37,6 +37,21 @@ describe.each([
     expect(await pipeline([...round, ...round])).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   });
 
+  it('run once each in a burst, which ends at a rerun, an error or a waiter', async () => {
+    const step = (rest = '') => ['EVAL', `local n = redis.call('incr', 'n') ${rest} return n`, 0];
+    const odd = [step(LONG), step('error(n)'), step("redis.call('lpush', 'list', n)")];
+    const pop = step("n = redis.call('lpop', 'list') or n");
+    // With the clock stopped, no slice ends a burst.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
+    const popped = s.call('BLPOP', 'list', 0);
+    await waitFor(() => s.server.parts.blocked.size === 1);
+    const replies: unknown[] = [];
+    for (const one of odd) replies.push(...(await pipeline([step(), step(), one, pop])));
+    expect(replies).toEqual([1, 2, 3, 4, 5, 6, expect.stringMatching(/^-ERR.* 7 /), 8, 9, 10, 11, 12]);
+    expect(await popped).toEqual(['list', '11']);
+  });
+
   it.each(['', LONG])('serve waiters after the whole script and before the next one: %#', async (prefix) => {
     const popped = s.call('BLPOP', 'list', 0);
     await waitFor(() => s.server.parts.blocked.size === 1);

@@ -18,6 +18,10 @@ export class Need {
   #longRuns = 0;
   #nextLongRuns = 0;
 
+  get wasLong(): boolean {
+    return this.#nextLongRuns !== 0;
+  }
+
   /** Each of these two counts as a run. */
   takeSpread(): boolean {
     return this.#spreadRuns !== 0 && this.#spreadRuns-- > 0;

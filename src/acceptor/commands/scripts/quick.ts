@@ -7,6 +7,7 @@
 import { type Command, commandByName } from '../../../commands/table.js';
 import { ARG_EXTERNAL, FRAME_ARGC, FRAME_HEADER } from '../../../engine/layout/batch.js';
 import { CONN_REDIRECTED, CONN_SINGLE, CONN_SUBSCRIBED } from '../../../engine/layout/connection.js';
+import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../message/value.js';
 import { textAt } from '../../../script/convert/text.js';
 import type { ScriptResult, ScriptRun } from '../../../script/run.js';
@@ -31,6 +32,13 @@ type Parts = Environment & RequestParts & SchedulingParts & ClientParts & StatsP
 
 const ARGS_MAX = 1024;
 const UNUSUAL = CONN_REDIRECTED | CONN_SINGLE | CONN_SUBSCRIBED;
+
+/** One of the commands that run a script. */
+interface Kind {
+  readonly command: Command;
+  readonly isReadOnly: boolean;
+  readonly recent: RecentScripts | undefined;
+}
 
 class QuickRequest implements ScriptRequest {
   readonly client: Client;
@@ -106,6 +114,8 @@ export class QuickScripts {
   readonly #sources: RecentScripts;
   /** The index of the next argument's length word. */
   #at = 0;
+  /** That of the last request. */
+  #kind: Kind | undefined;
 
   constructor(server: Parts) {
     const { bytes, words } = server.acceptor.engine;
@@ -125,8 +135,33 @@ export class QuickScripts {
     const command = commandByName(name) as Command;
     const isReadOnly = command.flags.has('readonly');
     const recent = name.startsWith('fcall') ? undefined : name.startsWith('evalsha') ? this.#digests : this.#sources;
-    return (connection, frame) =>
-      this.#isOrdinary(connection) && this.#take(connection, frame, command, isReadOnly, recent);
+    const kind = { command, isReadOnly, recent };
+    return (connection, frame) => {
+      const request = this.#isOrdinary(connection) ? this.#read(connection, frame, kind) : undefined;
+      request?.submit();
+      this.#kind = kind;
+      connection.hasRunScript = request !== undefined && connection.units === 0;
+      return request !== undefined;
+    };
+  }
+
+  /** Right after a script, runs further requests of the same command as a burst. Returns where the rest begins. */
+  takeScripts(connection: Connection, start: number, end: number): number {
+    const { acceptor, clients, ladder, replication } = this.#server;
+    if (replication() !== undefined) return start;
+    const kind = this.#kind as Kind;
+    let at = start;
+    let next = 0;
+    ladder.runBurst(clients.of(connection), {
+      peek: () => {
+        next = acceptor.engine.exports.peekRequest(connection.id, at, end, kind.command.id) >>> 0;
+        return next === 0 ? undefined : this.#read(connection, SCRATCH_LIST, kind);
+      },
+      take: () => {
+        at = next;
+      },
+    });
+    return at;
   }
 
   #isOrdinary(connection: Connection): boolean {
@@ -135,36 +170,29 @@ export class QuickScripts {
     return (acceptor.records.flags(connection) & UNUSUAL) === 0;
   }
 
-  #take(
-    connection: Connection,
-    frame: number,
-    command: Command,
-    isReadOnly: boolean,
-    recent: RecentScripts | undefined,
-  ): boolean {
+  #read(connection: Connection, frame: number, { command, isReadOnly, recent }: Kind): QuickRequest | undefined {
     const count = (this.#words[(frame + FRAME_ARGC) >>> 2] as number) - 2;
     const first = (frame + FRAME_HEADER) >>> 2;
     this.#at = first;
     const length = this.#skip();
     const keyCount = length < 0 || count > ARGS_MAX ? -1 : this.#readCount();
-    if (keyCount < 0 || keyCount > count) return false;
+    if (keyCount < 0 || keyCount > count) return undefined;
     const keys = this.#readStrings(keyCount);
     const args = keys && this.#readStrings(count - keyCount);
-    if (keys === undefined || args === undefined) return false;
+    if (keys === undefined || args === undefined) return undefined;
     const { user } = connection;
     if (user?.isUnrestricted === false) {
       const name = textAt(this.#bytes, 4 * (first + 1), length);
-      if (refusalOf(user, command, [name, `${keyCount}`, ...keys]) !== undefined) return false;
+      if (refusalOf(user, command, [name, `${keyCount}`, ...keys]) !== undefined) return undefined;
     }
     const server = this.#server;
     const client = server.clients.of(connection);
-    if (client.debugMode !== undefined) return false;
+    if (client.debugMode !== undefined) return undefined;
     const program = this.#find(first + 1, length, recent);
     const run = program && server.scripts.describe(client, program, isReadOnly, keys, args);
-    if (run === undefined || run instanceof Failure) return false;
+    if (run === undefined || run instanceof Failure) return undefined;
     client.lastLocal = command;
-    new QuickRequest(server, client, command, run).submit();
-    return true;
+    return new QuickRequest(server, client, command, run);
   }
 
   #find(at: number, length: number, recent: RecentScripts | undefined): Program | undefined {
