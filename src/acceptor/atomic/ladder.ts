@@ -39,7 +39,7 @@ export class Ladder implements LadderParts {
     }));
   }
 
-  /** Loads Lua, which a server without scripts does not need. */
+  /** Loads Lua. An embedded server does so only for its first script. */
   async load(): Promise<void> {
     const loaded = await import('./scripts/inline.js');
     this.inline ??= new loaded.Inline();
