@@ -11,7 +11,7 @@ import { type Command, commandByName } from '../../commands/table.js';
 import { allocate, step } from '../../lua/index.js';
 import type { Callable } from '../callable.js';
 import { isError, replyOf } from '../convert/from-resp.js';
-import { headerOf, listReply, numberOf, stringsOf } from './replies.js';
+import { copyReply, headerOf, listReply, numberOf, stringsOf } from './replies.js';
 import { scanPage } from './scan.js';
 import { SearchWork } from './search-work.js';
 import { bytesOfWords, meterOf } from './stored-bytes.js';
@@ -124,9 +124,9 @@ export class ReplicatedCalls {
     const meter = meterOf(session, command, words);
     const reply = session.call(command, words, first);
     if (meter === undefined || isError(reply)) return reply;
-    const bytes = Buffer.from(reply.bytes.subarray(reply.start, reply.end));
+    const kept = copyReply(reply);
     this.#store(meter());
-    return { bytes, start: 0, end: bytes.length };
+    return kept;
   }
 
   #store(bytes: number): void {

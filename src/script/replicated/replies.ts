@@ -6,6 +6,11 @@ const BULK = 0x24;
 const NULL = 0x5f;
 const LF = 0x0a;
 
+/** A reply is valid only until the session's next call. Its copy stays valid. */
+export function copyReply({ bytes, start, end }: Reply): Reply {
+  return { bytes: Buffer.from(bytes.subarray(start, end)), start: 0, end: end - start };
+}
+
 /** All bulk strings of a reply, at any depth. */
 export function stringsOf({ bytes, start, end }: Reply): string[] {
   const strings: string[] = [];

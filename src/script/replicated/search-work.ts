@@ -7,7 +7,7 @@ import type { Reply } from '../../atomic/types.js';
 import { eachKey } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { step } from '../../lua/index.js';
-import { numberOf } from './replies.js';
+import { copyReply, numberOf } from './replies.js';
 import { countOf } from './stored-bytes.js';
 
 /** Ordinary scripts stay below this many searches, and never measure a value. */
@@ -47,11 +47,11 @@ export class SearchWork {
     if (name === 'keys' || (name === 'scan' && Number(words[1]) === 0)) step(SWEEP_STEPS * this.#sweeps++);
     const cost = COSTS.get(name);
     if (cost === undefined || ++this.#searches <= FREE_SEARCHES) return reply;
-    const kept = Buffer.from(reply.bytes.subarray(reply.start, reply.end));
+    const kept = copyReply(reply);
     const args = words.slice(1).map(String);
     const keys = [...eachKey(command, args)].slice(name.endsWith('store') ? 1 : 0);
     const sizes = (): number[] => keys.map(({ key }) => countOf(session, key));
     step(cost(sizes, args, numberOf(reply)));
-    return { bytes: kept, start: 0, end: kept.length };
+    return kept;
   }
 }

@@ -1,24 +1,9 @@
 /** DEBUG: exposes server internals for tests. `enable-debug-command` controls which clients may use it. */
 
 import { Failure, OK, Status } from '../../../message/value.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
-import type { RequestParts } from '../../internal/parts.js';
-import type { PersistenceParts } from '../../persistence.js';
-import type { SchedulingParts } from '../../scheduling/parts.js';
-import type { ScriptParts } from '../../scripts/scripts.js';
-import type { TrackingParts } from '../../tracking/parts.js';
 import { wrongArguments } from '../arguments.js';
-import { SUBCOMMANDS } from './subcommands.js';
-
-type Parts = Environment &
-  RequestParts &
-  SchedulingParts &
-  ClientParts &
-  TrackingParts &
-  PersistenceParts &
-  ScriptParts;
+import { type Parts, SUBCOMMANDS } from './subcommands.js';
 
 const NOT_ALLOWED = new Failure(
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local ' +

@@ -19,7 +19,7 @@ import { populate } from './populate.js';
 import { protocolReply } from './protocol.js';
 import { failShard } from './shard.js';
 
-type Parts = Environment &
+export type Parts = Environment &
   RequestParts &
   SchedulingParts &
   ClientParts &

@@ -114,7 +114,7 @@ export class QuickScripts {
   readonly #sources: RecentScripts;
   /** The index of the next argument's length word. */
   #at = 0;
-  /** That of the last request. */
+  /** The last request's command, which a burst continues with. */
   #kind: Kind | undefined;
 
   constructor(server: Parts) {
