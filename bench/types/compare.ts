@@ -1,19 +1,22 @@
 /** Runs workloads on several servers in alternating rounds, and records throughput and CPU time. */
-import type { Outcome } from '../server/generator/messages.js';
 import type { Unit } from '../support/format.js';
 import { Random } from '../support/requests.js';
 import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import { type RunningServer, type ServerCommand, withServers } from '../support/servers.js';
+import { runAlternately, type Total } from './alternate.js';
 import { type Context, OURS, selected } from './context.js';
 import type { Fill } from './data.js';
-import { type Batch, batchesOf, drive, type Expected } from './drive.js';
+import { type Batch, batchesOf, type Expected } from './drive.js';
 import type { WorkloadName } from './options.js';
 
 export const CONNECTIONS = 50;
 export const PIPELINES = [16, 1] as const;
 /** The share of a core above which the client may be the limit. */
 const CLIENT_BOUND = 0.9;
+/** Round trips per connection before the next server's turn. Without a pipeline the servers differ by only a few %. */
+const SLICE_PIPELINED = 40;
+const SLICE_SINGLE = 10;
 
 export interface Workload {
   readonly name: WorkloadName;
@@ -92,36 +95,29 @@ async function runOnEach(
   what: Comparison,
   run: Run,
 ): Promise<void> {
-  const { name, peerShare = 1 } = run.workload;
-  for (const server of rotated(servers, run.round + 1)) {
-    const batches =
-      server.name === OURS ? run.batches : run.batches.slice(0, Math.ceil(run.batches.length * peerShare));
-    if (batches.length === 0) continue;
-    const outcome = await runOn(server, { ...run, batches }).catch((error: Error) => {
-      throw new Error(`${name}, ${server.name}: ${error.message}`);
-    });
-    if (run.round >= 0) record(context, what, run, server.name, outcome);
-  }
-}
-
-async function runOn(server: RunningServer, { workload: { reply, producer }, batches, depth }: Run): Promise<Outcome> {
-  if (producer === undefined) return drive(server, batches, reply, CONNECTIONS);
-  const count = batches.reduce((sum, { requests }) => sum + requests, 0);
-  const produced = [...batchesOf(count, depth, () => producer.request)];
-  // The consumers' outcome covers both sides: they finish last, and CPU time is taken per process.
-  const [outcome] = await Promise.all([
-    drive(server, batches, reply, CONNECTIONS),
-    drive(server, produced, producer.reply, CONNECTIONS),
-  ]);
-  return outcome;
+  const { workload, batches, depth, round } = run;
+  const { name, reply, producer, peerShare = 1 } = workload;
+  const shares = rotated(servers, round + 1).flatMap((server) => {
+    const own = server.name === OURS ? batches : batches.slice(0, Math.ceil(batches.length * peerShare));
+    if (own.length === 0) return [];
+    if (producer === undefined) return { server, loads: [{ batches: own, reply }] };
+    const count = own.reduce((sum, { requests }) => sum + requests, 0);
+    const produced = { batches: [...batchesOf(count, depth, () => producer.request)], reply: producer.reply };
+    return { server, loads: [{ batches: own, reply }, produced] };
+  });
+  const totals = await runAlternately(shares, CONNECTIONS, depth === 1 ? SLICE_SINGLE : SLICE_PIPELINED).catch(
+    (error: Error) => {
+      throw new Error(`${name}, ${error.message}`);
+    },
+  );
+  if (round >= 0) for (const total of totals) record(context, what, run, total);
 }
 
 function record(
   { metrics }: Context,
   { id, title }: Comparison,
   { workload: { name }, depth, round }: Run,
-  server: string,
-  { requests, seconds, serverCpuSeconds, own }: Outcome,
+  { server, requests, seconds, serverCpuSeconds, clientCpuSeconds }: Total,
 ): void {
   const prefix = `${id}/${name}-p${depth}`;
   const label = `${name}, pipeline ${depth}`;
@@ -129,5 +125,5 @@ function record(
     metrics.add({ id: `${prefix}/${quantity}`, group: `${title}: ${text}`, label, unit }, server, round, value);
   add('per-second', 'throughput', 'per second', requests / seconds);
   add('cpu', 'server CPU time per request', 'us', serverCpuSeconds && (serverCpuSeconds * 1e6) / requests);
-  if (own.cpuSeconds / seconds > CLIENT_BOUND) metrics.markBounded(`${prefix}/per-second`, server);
+  if (clientCpuSeconds / seconds > CLIENT_BOUND) metrics.markBounded(`${prefix}/per-second`, server);
 }

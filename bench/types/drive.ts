@@ -82,36 +82,65 @@ async function openLoops(
   return pool.map((one) => ({ start: () => send(one), close: () => one.close() }));
 }
 
-/** Sends every batch once, with one in flight per connection. Rejects on a wrong reply. */
+/** Connections that stay open between runs. */
+export interface LoadClient {
+  /** Sends every batch once, with one in flight per connection. Resolves to the requests; rejects on a wrong reply. */
+  run(batches: Iterable<Batch>): Promise<number>;
+  close(): void;
+}
+
+export async function openClient(port: number, reply: Expected, connections: number): Promise<LoadClient> {
+  const failure = deferred<never>();
+  // A failure between two runs rejects the next one.
+  failure.promise.catch(() => {});
+  let next = (): Batch | undefined => undefined;
+  const pool = await openLoops(port, connections, reply, () => next(), failure.reject);
+  const run = async (batches: Iterable<Batch>): Promise<number> => {
+    const done = deferred<void>();
+    const source = batches[Symbol.iterator]();
+    let active = connections;
+    let requests = 0;
+    let seen = 0;
+    next = () => {
+      const batch: Batch | undefined = source.next().value;
+      if (batch !== undefined) requests += batch.requests;
+      else if (--active === 0) done.resolve();
+      return batch;
+    };
+    const watchdog = setInterval(() => {
+      if (requests === seen) failure.reject(new Error('replies are missing or too short'));
+      seen = requests;
+    }, SILENCE_LIMIT_MS);
+    try {
+      for (const connection of pool) connection.start();
+      await Promise.race([failure.promise, done.promise]);
+      return requests;
+    } finally {
+      clearInterval(watchdog);
+    }
+  };
+  return {
+    run,
+    close: () => {
+      for (const connection of pool) connection.close();
+    },
+  };
+}
+
+/** One run on connections of its own. */
 export async function drive(
   { port, pid }: RunningServer,
   batches: Iterable<Batch>,
   reply: Expected,
   connections: number,
 ): Promise<Outcome> {
-  const { promise, resolve, reject } = deferred<void>();
-  const source = batches[Symbol.iterator]();
-  let active = connections;
-  const next = (): Batch | undefined => {
-    const batch: Batch | undefined = source.next().value;
-    if (batch !== undefined) meter.count(batch.requests);
-    else if (--active === 0) resolve();
-    return batch;
-  };
-  const pool = await openLoops(port, connections, reply, next, reject);
-  const meter = new RunMeter(pid);
-  let seen = 0;
-  const watchdog = setInterval(() => {
-    if (meter.requests === seen) reject(new Error('replies are missing or too short'));
-    seen = meter.requests;
-  }, SILENCE_LIMIT_MS);
+  const client = await openClient(port, reply, connections);
   try {
-    for (const connection of pool) connection.start();
-    await promise;
+    const meter = new RunMeter(pid);
+    meter.count(await client.run(batches));
     return meter.end();
   } finally {
-    clearInterval(watchdog);
-    for (const connection of pool) connection.close();
+    client.close();
   }
 }
 

@@ -43,6 +43,7 @@ const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
 const NOTES = [
   'Throughput: fields of 16 B, values and members of 64 B. All reads hit, HMGET reads 10 fields, HSET overwrites, SADD adds new members, and SPOP removes as many. GET reads as many strings as there are elements.',
   'Ordered types: pushed values of 64 B, other elements and members of 16 B, integer scores, stream entries of two fields. ZADD adds new members and ZPOPMIN removes as many; ZADD-update gives a member another score. LINDEX reads the middle hundredth of its list. Ten consumers hold the pending entries, read 100 at a time.',
+  'Within a round the servers take turns, of some milliseconds each.',
   'Replies are compared byte by byte; those of SPOP, HGETALL and SMEMBERS by type and length; those of pushes, ZPOPMIN, ZINCRBY and XADD with a pattern.',
   'A GET beside long commands is timed from when it was due, so its wait can span several of them.',
   'A baseline that does not choose shards by slot has both keys of about one COPY in four on the same shard.',
@@ -69,7 +70,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a tenth without a pipeline, a fifth over shards, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
+      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
       peers,
       metrics,
       columns: COLUMNS,

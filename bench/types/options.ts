@@ -36,7 +36,12 @@ export const COMMAND_LINE = commandLine(
       default: 5,
       smoke: 1,
     },
-    requests: { kind: 'whole', help: 'requests per run; a tenth without a pipeline', default: 200_000, smoke: 1000 },
+    requests: {
+      kind: 'whole',
+      help: 'requests per run; at most a fifth without a pipeline',
+      default: 200_000,
+      smoke: 1000,
+    },
     elements: {
       kind: 'whole',
       help: 'elements in a data set; delete takes 10 times as many, save 11 times',

@@ -75,7 +75,7 @@ export async function measureCollections(context: Context, id: 'small' | 'large'
   const keys = Math.ceil(elements / size);
   const title = `${countText(keys, 'key')} of ${countText(size, 'element')}`;
   const workloads = [getWorkload(elements), ...collectionWorkloads(keys, size)];
-  await compare(context, context.contestants, { id, title, workloads, pipelined: requests, single: requests / 10 });
+  await compare(context, context.contestants, { id, title, workloads, pipelined: requests, single: requests / 5 });
 }
 
 export async function measureStrings(context: Context): Promise<void> {
@@ -93,7 +93,7 @@ export async function measureStrings(context: Context): Promise<void> {
       title,
       workloads,
       pipelined: requests,
-      single: requests / 10,
+      single: requests / 5,
     });
   }
 }
