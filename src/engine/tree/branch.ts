@@ -99,10 +99,7 @@ export function slotBelowPrefix(branch: usize, prefix: u64): u32 {
 /** Call when the number of records in a child has changed. */
 @inline
 export function recount(branch: usize, slot: u32, change: i32): void {
-  if (slot + 1 == childrenIn(branch)) {
-    store<i32>(branch + (slot << 2), load<i32>(branch + (slot << 2), ENDS) + change, ENDS);
-    return;
-  }
+  if (slot + 1 == childrenIn(branch)) return recountLast(branch, change);
   // Masks instead of a loop, whose length the CPU could not predict.
   const before = i32x4.splat(slot - 1);
   const changes = i32x4.splat(change);
@@ -114,6 +111,20 @@ export function recount(branch: usize, slot: u32, change: i32): void {
   addToEnds(branch + 80, i32x4(20, 21, 22, 23), before, changes);
   addToEnds(branch + 96, i32x4(24, 25, 26, 27), before, changes);
   addToEnds(branch + 112, i32x4(28, 29, 30, -1), before, changes);
+}
+
+@inline
+export function recountLast(branch: usize, change: i32): void {
+  const at = branch + (childrenIn(branch) << 2);
+  store<i32>(at, load<i32>(at, ENDS - 4) + change, ENDS - 4);
+}
+
+@inline
+export function recountFirst(branch: usize, change: i32): void {
+  const end = branch + (childrenIn(branch) << 2);
+  let at = branch;
+  for (; at + 16 <= end; at += 16) v128.store(at, i32x4.add(v128.load(at, ENDS), i32x4.splat(change)), ENDS);
+  for (; at < end; at += 4) store<i32>(at, load<i32>(at, ENDS) + change, ENDS);
 }
 
 @inline

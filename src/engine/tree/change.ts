@@ -9,6 +9,7 @@ import { SCRATCH_RECORD } from "../layout/memory";
 import { sizeOf } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { childrenIn, recordsBefore, recordsBelow } from "./branch";
+import { LARGE_TREE, tryAddAtEnd, tryRemoveAtEnd } from "./ends";
 import { Tree } from "./header";
 import {
   bytesOfRecords, capacityOf, cutRecords, EMPTY_LEAF_BYTES, newTreeLeaf, putRecord, RECORD_OVERHEAD, RECORDS_MAX,
@@ -21,8 +22,6 @@ import { headAt, placeIn, RECORD_INLINE_MAX } from "./record";
 import { AT_BACK, AT_FRONT, canAddSibling, INSIDE, splitOnce, tidyNode } from "./reshape";
 import { clearTree } from "./version";
 
-/** From this size on, a tree that grows at an end gets leaves of full size, which saves copying them. */
-const LARGE_TREE: u32 = 16 * TREE_LEAF_MAX;
 /** A full leaf gives up this much unused space. */
 const SPARE_MIN: u32 = 256;
 /** Keeps `Node.size` within 32 bits. */
@@ -44,6 +43,7 @@ function fail(): bool {
 /** The new record gets this rank. */
 @inline
 export function insertRecord(tree: Tree, rank: u32, head: Span, tail: Span): bool {
+  if ((rank == 0 || rank == tree.count) && tryAddAtEnd(tree, rank != 0, head, tail)) return true;
   return spliceRecord(tree, rank, 0, head, tail);
 }
 
@@ -130,6 +130,7 @@ function addEndLeaf(tree: Tree, full: usize, where: u32, size: u32, withText: bo
 export function removeRecords(tree: Tree, rank: u32, records: u32): bool {
   assert(rank <= tree.count && records <= tree.count - rank);
   const remaining = tree.count - records;
+  if (records == 1 && (rank == 0 || rank == remaining) && tryRemoveAtEnd(tree, rank != 0)) return true;
   if (remaining == 0) clearTree(tree);
   while (tree.count > remaining) {
     const left = tree.count - remaining;

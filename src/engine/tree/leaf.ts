@@ -89,10 +89,40 @@ function moveRecords(leaf: usize, first: u32, end: u32, distance: i32): void {
   shiftOffsets(offsetField(leaf, first), offsetField(leaf, first), end - first + 1, distance);
 }
 
+/** Free bytes before the records once there is one more offset. Negative if that does not fit. */
+@inline
+function spaceBelow(leaf: usize): i32 {
+  return <i32>(recordOffset(leaf, 0) - EMPTY_LEAF_BYTES - (recordsIn(leaf) + 1) * RECORD_OVERHEAD);
+}
+
+/** Adds a last or first record without a text, for the caller to fill. Returns its address; 0 if it has no room there. */
+@inline
+export function extendLeaf(leaf: usize, isBack: bool, size: u32): usize {
+  const records = recordsIn(leaf);
+  if (records == RECORDS_MAX || spaceBelow(leaf) < <i32>(isBack ? 0 : size)) return 0;
+  const start = isBack ? recordOffset(leaf, records) : recordOffset(leaf, 0) - size;
+  if (isBack) {
+    if (start + size > capacityOf(leaf)) return 0;
+    store<u16>(offsetField(leaf, records + 1), start + size);
+  } else {
+    moveBytes(offsetField(leaf, 1), offsetField(leaf, 0), (records + 1) << 1);
+    store<u16>(offsetField(leaf, 0), start);
+  }
+  nodeAt(leaf).count++;
+  return leaf + start;
+}
+
+/** Removes the last or first record, which must have no text. */
+@inline
+export function shortenLeaf(leaf: usize, isBack: bool): void {
+  if (!isBack) moveBytes(offsetField(leaf, 0), offsetField(leaf, 1), recordsIn(leaf) << 1);
+  nodeAt(leaf).count--;
+}
+
 /** Inserts `size` bytes from `record` at position `i`, moving the shorter side if it can. The leaf must have space. */
 export function putRecord(leaf: usize, i: u32, record: usize, size: u32, withText: bool): void {
   const records = recordsIn(leaf);
-  let below = <i32>(recordOffset(leaf, 0) - EMPTY_LEAF_BYTES - (records + 1) * RECORD_OVERHEAD);
+  let below = spaceBelow(leaf);
   let above = <i32>(capacityOf(leaf) - recordOffset(leaf, records));
   const space = below + above;
   assert(space >= <i32>size && records < RECORDS_MAX);
