@@ -96,6 +96,22 @@ export function writeUnsigned(to: usize, n: u64): usize {
   return end;
 }
 
+export const EIGHT_DIGITS: u32 = 100_000_000;
+
+/** Like `writeUnsigned` for 0 < n < EIGHT_DIGITS, without a loop. It overwrites 8 bytes. */
+@inline
+export function writeShortUnsigned(to: usize, n: u32): usize {
+  // Splits the number into two, four and eight lanes. The products divide each lane by 100 and by 10.
+  const fours = <u64>(n / 10000) | (<u64>(n % 10000) << 32);
+  const hundreds = ((fours * 10486) >> 20) & 0x0000007f0000007f;
+  const twos = hundreds | ((fours - hundreds * 100) << 16);
+  const tens = ((twos * 103) >> 10) & 0x000f000f000f000f;
+  const digits = tens | ((twos - tens * 10) << 8);
+  const zeros = ctz(digits) >> 3;
+  store<u64>(to, (digits | 0x3030303030303030) >> (zeros << 3));
+  return to + 8 - <usize>zeros;
+}
+
 export function writeSigned(to: usize, n: i64): usize {
   if (n >= 0) return writeUnsigned(to, n);
   store<u8>(to, 0x2d);

@@ -6,6 +6,28 @@ import { Pair, pair } from "../base/pair";
 export const LINE_NEGATIVE: u32 = 0xfffffffe;
 const LINE_INVALID: u32 = 0xffffffff;
 
+/** Longest argument whose length has two digits. */
+export const SHORT_ARGUMENT_MAX: u32 = 99;
+
+/**
+ * Parses `$` and a length from 1 to SHORT_ARGUMENT_MAX. Returns (start of the bytes, length); the start is 0 for any
+ * other line, and if the argument is incomplete.
+ */
+@inline
+export function readShortArgument(at: usize, end: usize): Pair {
+  const word = load<u32>(at);
+  let length = ((word >> 8) & 0xff) - 0x30;
+  let data = at + 4;
+  if ((word & 0xff) != 0x24 || length - 1 >= 9) return 0;
+  const second = ((word >> 16) & 0xff) - 0x30;
+  if (second != <u32>(0x0d - 0x30)) {
+    if (second > 9 || word >> 24 != 0x0d) return 0;
+    length = length * 10 + second;
+    data++;
+  }
+  return data + length + 2 <= end ? pair(<u32>data, length) : 0;
+}
+
 /** Parses the line at `at`. Returns (start of the next line, number); the start is 0 if the line is incomplete. */
 @inline
 export function readLine(at: usize, end: usize): Pair {

@@ -85,6 +85,12 @@ export function reserveArgument(connection: usize, length: u32): bool {
   return moveToHeap(connection, length + 16);
 }
 
+/** An argument of up to `length` bytes needs no `reserveArgument` if it begins below this address. */
+@inline
+export function reservedUntil(length: u32): usize {
+  return inHeap ? 0 : frameAt + FRAME_MAX - 16 - length;
+}
+
 /** Starts an external argument; `appendExternal` adds its bytes. */
 export function beginExternal(connection: usize, length: u32): bool {
   if (!reserveArgument(connection, 8)) return false;

@@ -18,10 +18,10 @@ import {
 import { keepCarry, takeCarry } from "./carry";
 import { findCommand } from "./commands";
 import { frameInline, INLINE_BROKEN, INLINE_UNFINISHED } from "./inline";
-import { LINE_NEGATIVE, readLine } from "./line";
+import { LINE_NEGATIVE, readLine, readShortArgument, SHORT_ARGUMENT_MAX } from "./line";
 import {
   appendExternal, beginExternal, beginRequest, closeExternal, isExternalOpen, keepRequest, moveWrite, requestKept,
-  reserveArgument, resumeRequest, writeArgument, writeAt,
+  reserveArgument, reservedUntil, resumeRequest, writeArgument, writeAt,
 } from "./request";
 import { routeRequest } from "./route";
 import { beginFraming, closeBatches, framer } from "./staging";
@@ -62,6 +62,7 @@ export function frameResp(connection: usize, id: u32, start: usize, end: usize):
         if (outcome == BROKEN) return stop(FRAMED_BROKEN);
         if (outcome == UNFINISHED) return carry(connection, end);
         if (load<u32>(connection, CONN_ARGS_LEFT) == 0) continue;
+        readShortArguments(connection, end);
       } else {
         const next = frameInline(connection, cursor, end);
         if (next == INLINE_BROKEN) return stop(FRAMED_BROKEN);
@@ -72,7 +73,7 @@ export function frameResp(connection: usize, id: u32, start: usize, end: usize):
         if (load<u32>(connection, CONN_ARGC) == 0) continue;
       }
     }
-    const outcome = readArguments(connection, end);
+    const outcome = load<u32>(connection, CONN_ARGS_LEFT) == 0 ? COMPLETE : readArguments(connection, end);
     if (outcome == BROKEN) return stop(FRAMED_BROKEN);
     if (outcome == UNFINISHED) return keepRequest(connection) ? carry(connection, end) : broken(BROKEN_TOO_LARGE);
     const result = routeRequest(connection);
@@ -121,6 +122,37 @@ function readCount(connection: usize, end: usize): u32 {
   store<u32>(connection, CONN_NO_ARGUMENT, CONN_BYTES_LEFT);
   beginRequest();
   return COMPLETE;
+}
+
+/**
+ * Parses a known command's name and the short, whole arguments that follow it: all of most requests. It leaves anything
+ * else to `readArguments`, and so can keep its state in registers.
+ */
+@inline
+function readShortArguments(connection: usize, end: usize): void {
+  const name = readShortArgument(cursor, end);
+  const entry = name == 0 || framer().protoMaxBulk < SHORT_ARGUMENT_MAX ? 0 : findCommand(firstOf(name), secondOf(name));
+  if (entry == 0) return;
+  store<u16>(connection, load<u16>(entry, COMMAND_ID), CONN_COMMAND);
+  const limit = reservedUntil(SHORT_ARGUMENT_MAX);
+  let at: usize = firstOf(name) + secondOf(name) + 2;
+  let to = writeAt;
+  let left = load<u32>(connection, CONN_ARGS_LEFT) - 1;
+  for (; left != 0 && to < limit; left--) {
+    const argument = readShortArgument(at, end);
+    if (argument == 0) break;
+    const data: usize = firstOf(argument);
+    const length = secondOf(argument);
+    store<u32>(to, length);
+    // Copies up to 15 bytes too many, into space that is still free.
+    v128.store(to, v128.load(data), 4);
+    for (let i: u32 = 16; i < length; i += 16) v128.store(to + i, v128.load(data + i), 4);
+    to += 4 + ((length + 3) & ~3);
+    at = data + length + 2;
+  }
+  cursor = at;
+  moveWrite(to);
+  store<u32>(connection, left, CONN_ARGS_LEFT);
 }
 
 /** Parses the remaining arguments, each `$length` and its bytes. */

@@ -1,6 +1,6 @@
 /** Writes RESP2 and RESP3 replies into the reply area (reply.ts). Next: acceptor/turn/reply-delivery.ts. */
 import { copyBytes } from "../base/bytes";
-import { digitCount, writeSigned, writeUnsigned } from "../base/decimal";
+import { digitCount, EIGHT_DIGITS, writeShortUnsigned, writeSigned, writeUnsigned } from "../base/decimal";
 import { DOUBLE_TEXT_MAX, writeDouble } from "../base/print-double";
 import { protocol } from "../command/context";
 import { blobData } from "../keyspace/blob";
@@ -53,7 +53,7 @@ export function integer(n: i64): void {
     return;
   }
   store<u8>(out, 0x3a);
-  moveOut(crlf(writeSigned(out + 1, n)));
+  moveOut(crlf(<u64>n < EIGHT_DIGITS ? writeShortUnsigned(out + 1, <u32>n) : writeSigned(out + 1, n)));
 }
 
 @inline

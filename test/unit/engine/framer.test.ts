@@ -65,6 +65,29 @@ it('frames requests for several shards', async () => {
   for (const pieces of cuttings(all)) expect(await feed(stack, pieces)).toEqual({ output, ended: false });
 });
 
+it('frames arguments of every short length, also across the end of a batch frame', async () => {
+  const stack = new Stack();
+  const elements = Array.from({ length: 1000 }, (_, i) => `${i}`.padEnd(102, 'x').slice(0, (i % 101) + 1));
+  // A request of up to a read's length is parsed in one go.
+  for (const count of [1, 99, 101, 1000]) {
+    const some = elements.slice(0, count);
+    const input = Buffer.concat([request('RPUSH', 'a', ...some), request('LPOP', 'a', count)]);
+    expect(await feed(stack, [input])).toEqual({ output: `:${count}\r\n${request(...some)}`, ended: false });
+  }
+  const short = elements.map((element) => element.slice(0, 99));
+  expect(await stack.ask('RPUSH', 'a', ...short)).toBe(':1000\r\n');
+  expect(await stack.ask('LPOP', 'a', 1000)).toBe(`${request(...short)}`);
+});
+
+it('replies integers of every length', async () => {
+  const stack = new Stack();
+  const around = Array.from({ length: 11 }, (_, digits) => [-1, 0, 1].map((step) => 10 ** digits + step));
+  const spread = Array.from({ length: 10_000 }, (_, i) => i * 10_000 + ((i * 7919) % 10_000));
+  const numbers = [...around.flat(), ...spread, -1, -12_345];
+  const replies = await stack.askAll(...numbers.map((n, i) => ['INCRBY', 'n', n - (numbers[i - 1] ?? 0)]));
+  expect(replies).toEqual(numbers.map((n) => `:${n}\r\n`));
+});
+
 it('accepts as many arguments as Redis', async () => {
   const begun = Buffer.from('*2147483647\r\n$6\r\nEXISTS\r\n$1\r\na\r\n');
   expect(await feed(new Stack(), [begun])).toEqual({ output: '', ended: false });
