@@ -34,7 +34,19 @@ export const WORDS_MOST = 512;
  * BigInts here, and the loop is twice as fast as one over 4-byte words.
  */
 export function copyWords(to: BigInt64Array, at: number, from: BigInt64Array, start: number, count: number): void {
-  for (let i = 0; i < count; i++) to[at + i] = from[start + i] as bigint;
+  let i = 0;
+  // V8 checks the arrays and the stack once per iteration, which costs more than a word.
+  for (; i + 4 <= count; i += 4) {
+    const a = from[start + i] as bigint;
+    const b = from[start + i + 1] as bigint;
+    const c = from[start + i + 2] as bigint;
+    const d = from[start + i + 3] as bigint;
+    to[at + i] = a;
+    to[at + i + 1] = b;
+    to[at + i + 2] = c;
+    to[at + i + 3] = d;
+  }
+  for (; i < count; i++) to[at + i] = from[start + i] as bigint;
 }
 
 /** Views of one whole memory. */

@@ -2,12 +2,18 @@
  * Copies socket input into the engine's read buffer, for acceptor.ts to frame. The engine can read only its own memory,
  * which is shared. Node.js supports reads only into unshared memory, and some versions abort otherwise.
  */
-import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
+import { copyBytes, copyWords } from '../../wasm/copy.js';
+
+/** Reads of more than one block and up to BLOCKS_MOST are copied in whole blocks, through views that are made once. */
+const BLOCK = 128;
+const BLOCKS_MOST = 32;
 
 export class ReadWindow {
   /** For Node.js to read into. */
   readonly bytes: Buffer;
   readonly #words: BigInt64Array;
+  /** Views of the first n blocks. */
+  readonly #blocks: readonly Uint8Array[];
   readonly #target: Uint8Array;
   readonly #targetWords: BigInt64Array;
 
@@ -15,14 +21,16 @@ export class ReadWindow {
   constructor(target: Uint8Array) {
     this.bytes = Buffer.allocUnsafeSlow(target.length);
     this.#words = new BigInt64Array(this.bytes.buffer);
+    this.#blocks = Array.from({ length: BLOCKS_MOST + 1 }, (_, blocks) => this.bytes.subarray(0, blocks * BLOCK));
     this.#target = target;
     this.#targetWords = new BigInt64Array(target.buffer, target.byteOffset, target.length / 8);
   }
 
   /** Copies the first `length` bytes to the engine. */
   pass(length: number): void {
-    // May copy up to seven extra bytes, which are ignored.
-    if (length <= WORDS_MOST) copyWords(this.#targetWords, 0, this.#words, 0, (length + 7) >> 3);
+    // May copy extra bytes, which are ignored.
+    if (length <= BLOCK) copyWords(this.#targetWords, 0, this.#words, 0, (length + 7) >> 3);
+    else if (length <= BLOCK * BLOCKS_MOST) this.#target.set(this.#blocks[Math.ceil(length / BLOCK)] as Uint8Array);
     else copyBytes(this.#target, 0, this.bytes, 0, length);
   }
 
