@@ -5,24 +5,25 @@
 import { moveBytes } from "../base/bytes";
 import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
-import { cloneDict, releaseDict } from "../dict/version";
+import { cloneDict } from "../dict/version";
 import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
 import {
-  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_HASH, TYPE_LIST, TYPE_SET,
-  TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
+  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_LIST, TYPE_STREAM,
+  TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { noteValueSize } from "../memory/largest";
 import { nodeAt } from "../memory/node";
 import { state } from "../state";
 import { bytesOfTrees, TreeValue } from "../tree/header";
-import { adoptTrees, cloneTrees, releaseTrees } from "../tree/version";
+import { adoptTrees, cloneTrees } from "../tree/version";
+import { isDictType, releaseVersion, versionNodeBytes } from "./any-version";
 
 @inline
 export function isDict(item: usize): bool {
-  return typeOf(item) == TYPE_HASH || typeOf(item) == TYPE_SET;
+  return isDictType(typeOf(item));
 }
 
 @inline
@@ -50,12 +51,7 @@ export function treesOf(item: usize): TreeValue {
 @inline
 export function outsideBytes(item: usize): u32 {
   if ((flagsOf(item) & SEPARATE) != 0) return sizeOf(blobOfItem(item));
-  return typeOf(item) == TYPE_STRING ? 0 : bytesOfNodes(item);
-}
-
-function bytesOfNodes(item: usize): u32 {
-  if (hasTrees(item)) return bytesOfTrees(treesOf(item));
-  return isTrie(dictOf(item)) ? dictOf(item).bytes : 0;
+  return typeOf(item) == TYPE_STRING ? 0 : versionNodeBytes(valueField(item));
 }
 
 /** Memory of an item and its value. */
@@ -97,8 +93,7 @@ function dropElements(item: usize): void {
   stopFieldTimer(item);
   const s = state();
   const garbage = s.garbageNodes;
-  if (hasTrees(item)) releaseTrees(treesOf(item));
-  else releaseDict(dictOf(item));
+  releaseVersion(valueField(item));
   // The keys of a flushed database have been counted.
   if (s.garbageNodes != garbage && databaseRoot(item).use == USE_LIVE) s.garbageValues++;
 }
