@@ -5,9 +5,10 @@ import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import { type RunningServer, type ServerCommand, withServers } from '../support/servers.js';
 import { runAlternately, type Total } from './alternate.js';
-import { type Context, OURS, selected } from './context.js';
+import { type Context, FLOOR, OURS, selected } from './context.js';
 import type { Fill } from './data.js';
 import { type Batch, batchesOf, type Expected } from './drive.js';
+import { floorBatches } from './floor.js';
 import type { WorkloadName } from './options.js';
 
 export const CONNECTIONS = 50;
@@ -29,6 +30,8 @@ export interface Workload {
   /** Every workload gets the same `random` sequence. `serial` never repeats if `isFresh`. */
   readonly request: (random: Random, serial: number) => string[];
   readonly reply: Expected;
+  /** A typical reply, if the floor (floor.ts) is to run it too. */
+  readonly canned?: string;
   /** Encode new requests for every round. */
   readonly isFresh?: boolean;
   /** The share of the requests that other servers get, if they are far slower; 0 skips them. */
@@ -58,7 +61,7 @@ export async function compare(context: Context, commands: readonly ServerCommand
   if (workloads.length === 0) return;
   await withServers(commands, async (servers) => {
     for (const fill of new Set(workloads.map((workload) => workload.fill))) {
-      await Promise.all(servers.map((server) => fill?.(server)));
+      await Promise.all(servers.map((server) => server.name !== FLOOR && fill?.(server)));
     }
     await runRounds(context, servers, { ...what, workloads });
   });
@@ -96,9 +99,9 @@ async function runOnEach(
   run: Run,
 ): Promise<void> {
   const { workload, batches, depth, round } = run;
-  const { name, reply, producer, peerShare = 1 } = workload;
+  const { name, reply, producer } = workload;
   const shares = rotated(servers, round + 1).flatMap((server) => {
-    const own = server.name === OURS ? batches : batches.slice(0, Math.ceil(batches.length * peerShare));
+    const own = batchesFor(server, workload, batches);
     if (own.length === 0) return [];
     if (producer === undefined) return { server, loads: [{ batches: own, reply }] };
     const count = own.reduce((sum, { requests }) => sum + requests, 0);
@@ -113,8 +116,14 @@ async function runOnEach(
   if (round >= 0) for (const total of totals) record(context, what, run, total);
 }
 
+function batchesFor({ name }: RunningServer, workload: Workload, batches: readonly Batch[]): readonly Batch[] {
+  const { canned, peerShare = 1 } = workload;
+  if (name === FLOOR) return floorBatches(batches, canned);
+  return name === OURS ? batches : batches.slice(0, Math.ceil(batches.length * peerShare));
+}
+
 function record(
-  { metrics }: Context,
+  { metrics, options }: Context,
   { id, title }: Comparison,
   { workload: { name }, depth, round }: Run,
   { server, requests, seconds, serverCpuSeconds, clientCpuSeconds }: Total,
@@ -125,5 +134,6 @@ function record(
     metrics.add({ id: `${prefix}/${quantity}`, group: `${title}: ${text}`, label, unit }, server, round, value);
   add('per-second', 'throughput', 'per second', requests / seconds);
   add('cpu', 'server CPU time per request', 'us', serverCpuSeconds && (serverCpuSeconds * 1e6) / requests);
+  if (options.floor) add('generator', 'client CPU time per request', 'us', (clientCpuSeconds * 1e6) / requests);
   if (clientCpuSeconds / seconds > CLIENT_BOUND) metrics.markBounded(`${prefix}/per-second`, server);
 }

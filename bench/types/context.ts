@@ -8,11 +8,13 @@ import type { Options, WorkloadName } from './options.js';
 export const OURS = 'ringshard';
 export const PEER = 'redis';
 export const BASELINE = 'baseline';
+export const FLOOR = 'floor';
 
 export const COLUMNS: readonly Column[] = [
   { name: PEER, title: 'Redis', role: 'peer' },
   { name: BASELINE, title: 'baseline', role: 'peer' },
   { name: OURS, title: 'ringshard', role: 'ours' },
+  { name: FLOOR, title: 'floor', role: 'ours' },
 ];
 
 export interface Context {

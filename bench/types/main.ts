@@ -45,6 +45,7 @@ const NOTES = [
   'Ordered types: pushed values of 64 B, other elements and members of 16 B, integer scores, stream entries of two fields. ZADD adds new members and ZPOPMIN removes as many; ZADD-update gives a member another score. LINDEX reads the middle hundredth of its list. Ten consumers hold the pending entries, read 100 at a time.',
   'Within a round the servers take turns, of some milliseconds each.',
   'Replies are compared byte by byte; those of SPOP, HGETALL and SMEMBERS by type and length; those of pushes, ZPOPMIN, ZINCRBY and XADD with a pattern.',
+  'The floor (--floor) is a Node server that parses nothing and sends canned replies. Where the client limits it, no server can be faster in this benchmark.',
   'A GET beside long commands is timed from when it was due, so its wait can span several of them.',
   'A baseline that does not choose shards by slot has both keys of about one COPY in four on the same shard.',
 ];

@@ -4,6 +4,7 @@ import type { Random } from '../support/requests.js';
 import { CONNECTIONS, compare, type Workload } from './compare.js';
 import type { Context } from './context.js';
 import { type Fill, INTEGER, ONE, SMALL, VALUE, VALUE_REPLY } from './data.js';
+import { floorCommand } from './floor.js';
 import {
   arrayReply,
   bulk,
@@ -28,8 +29,20 @@ function listWorkloads(keys: number, size: number): Workload[] {
   const fill: Fill = (server) => storeLists(server, { prefix: 'list:', keys, size }, () => VALUE);
   const key = (random: Random): string => `list:${random.below(keys)}`;
   return (['L', 'R'] as const).flatMap((end): Workload[] => [
-    { name: `${end}PUSH`, fill, request: (random) => [`${end}PUSH`, key(random), VALUE], reply: INTEGER },
-    { name: `${end}POP`, needs: `${end}PUSH`, request: (random) => [`${end}POP`, key(random)], reply: VALUE_REPLY },
+    {
+      name: `${end}PUSH`,
+      fill,
+      request: (random) => [`${end}PUSH`, key(random), VALUE],
+      reply: INTEGER,
+      canned: `:${size}\r\n`,
+    },
+    {
+      name: `${end}POP`,
+      needs: `${end}PUSH`,
+      request: (random) => [`${end}POP`, key(random)],
+      reply: VALUE_REPLY,
+      canned: VALUE_REPLY,
+    },
   ]);
 }
 
@@ -94,6 +107,7 @@ function rankWorkloads(size: number): Workload[] {
       fill: (server) => storeLists(server, { prefix: 'indexed:', keys: 1, size }),
       request: (random) => ['LINDEX', 'indexed:0', String(Math.floor(size * 0.495) + random.below(size / 100))],
       reply: { type: '$', to: ([, , index]) => bulk(element(Number(index))) },
+      canned: bulk(element(0)),
       peerShare: 0.2,
     },
   ];
@@ -106,7 +120,8 @@ export function measureOrdered(context: Context, id: 'ordered-small' | 'ordered-
   const workloads = [...listWorkloads(keys, size), ...sortedSetWorkloads(keys, size), streamWorkload(keys, size)];
   if (id === 'ordered-large') workloads.push(...rankWorkloads(size));
   const title = `Lists, sorted sets and streams, ${countText(keys, 'key')} of ${countText(size, 'element')}`;
-  return compare(context, context.contestants, { id, title, workloads, pipelined: requests * 0.75 });
+  const floor = context.options.floor && id === 'ordered-large' ? [floorCommand(workloads)] : [];
+  return compare(context, [...context.contestants, ...floor], { id, title, workloads, pipelined: requests * 0.75 });
 }
 
 export function measureRanges(context: Context): Promise<void> {

@@ -7,10 +7,17 @@ import { call } from '../../bench/types/drive.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 it.runIf(process.platform === 'linux')('bench:types has a figure for every target', { timeout: LIMIT_MS }, async () => {
-  const { json } = await runBench<{ targets: Verdict[] }>('types', ['--smoke', '--no-redis', '--baseline', '.']);
+  const { json } = await runBench<{ targets: Verdict[] }>('types', [
+    '--smoke',
+    '--no-redis',
+    '--baseline',
+    '.',
+    '--floor',
+  ]);
   expect(json.failures).toEqual([]);
   expect(json.targets).toHaveLength(80);
   for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
+  expect(sampled(json, 'ordered-large/LINDEX-p16/per-second').floor).toBeGreaterThan(0);
   expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
 });
 

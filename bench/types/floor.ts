@@ -1,0 +1,25 @@
+/** The floor: a server that answers with canned bytes (floor.mjs). No server in Node can be faster with this client. */
+import { fileURLToPath } from 'node:url';
+import { encodeRequest, Random } from '../support/requests.js';
+import type { ServerCommand } from '../support/servers.js';
+import { FLOOR } from './context.js';
+import type { Batch } from './drive.js';
+
+interface Canned {
+  readonly request: (random: Random, serial: number) => string[];
+  readonly canned?: string;
+}
+
+export function floorCommand(workloads: readonly Canned[]): ServerCommand {
+  const pairs = workloads.flatMap(({ request, canned }) =>
+    canned === undefined ? [] : [[encodeRequest(request(new Random(1), 0)), canned]],
+  );
+  const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
+  return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(pairs)] };
+}
+
+/** The same requests, with the replies that the floor gives. The client checks them as it does the real ones. */
+export function floorBatches(batches: readonly Batch[], canned: string | undefined): Batch[] {
+  if (canned === undefined) return [];
+  return batches.map((batch) => ({ ...batch, replies: batch.replies && Buffer.from(canned.repeat(batch.requests)) }));
+}
