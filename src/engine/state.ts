@@ -117,6 +117,9 @@ export class State {
   readsPatterns: bool;
   /** A command over several shards is unfinished here, so a flush must wait. */
   holdsFlushes: bool;
+  /** job/held-tables.ts: whether a command with a table has begun, and the first table. */
+  isPuttingMany: bool;
+  heldTables: usize;
   startedJob: u32;
   /** Work has finished or been suspended, so waiting batches must be checked again. */
   rescan: u32;

@@ -9,7 +9,8 @@ import { hashOf } from "../index/hash";
 import { flagBusyKeys, isKeyBusy } from "../job/busy-keys";
 import { JOB_EACH_KEY, startJob } from "../job/job";
 import {
-  addKey, entryAt, hasFlag, isPending, KeyTable, newKeyTable, offsetOf, SETTLED, unlinkPending, WAS_BUSY,
+  addKey, entryAt, hasFlag, INDEXED_PER_STEP, isPending, KeyTable, newKeyTable, offsetOf, SETTLED, unlinkPending,
+  WAS_BUSY,
 } from "../job/key-table";
 import {
   BEGUN, BLOCKED, CANCELLED, dequeueJob, EachKeyJob, enqueueJob, FAILED, INDEXING, KEYS_AT_ONCE, READY, STARTED,
@@ -39,8 +40,6 @@ import { outOfMemory } from "./errors";
 /** A step ends after this many keys or value bytes. */
 const KEYS_PER_STEP: u32 = 128;
 const BYTES_PER_STEP: u32 = 128 * 1024;
-/** Keys added to the key table per step. */
-const INDEXED_PER_STEP: u32 = 1024;
 
 /** Result of `applyToKey`. */
 const NO_MEMORY: i32 = -1;

@@ -2,7 +2,8 @@
  * A counting filter of the keys and connections that suspended batches hold. A false positive only makes a command wait
  * needlessly. When work finishes, the filter is rebuilt in arrival order, so waiters resume first come, first served.
  *
- * A *wide* frame has too many keys to hash in one step, and they would fill the filter anyway. It stands for every key.
+ * A *wide* frame has too many keys to hash in one step, and they would fill the filter anyway. It stands for every key,
+ * unless it has a table of them (held-tables.ts).
  *
  * A SORT with patterns begins when no key is held. It holds the patterns' prefixes against writes.
  */
@@ -20,6 +21,7 @@ import { state } from "../state";
 import { commandEntry } from "../wire/commands";
 import { hasPatterns } from "../wire/key-patterns";
 import { firstKey, frameKeyCount, keyArgument, KeyCursor, keyHash, keysLeft, nextKey } from "../wire/keys";
+import { waitsForTable } from "./held-tables";
 import { KEYS_AT_ONCE } from "./many-keys";
 
 /** From this many keys on, a frame's counter indexes are cached instead of rehashed at each rebuild. */
@@ -54,6 +56,8 @@ export function clearFilter(): void {
   s.heldPrefixes = 0;
   s.readsPatterns = false;
   s.holdsFlushes = false;
+  s.isPuttingMany = false;
+  s.heldTables = 0;
 }
 
 /** A saturated counter cannot be decremented, so it forces a rebuild. */
@@ -149,6 +153,7 @@ export function waitsForShard(frame: usize): bool {
   const s = state();
   const flags: u32 = load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS);
   if (s.exclusiveJob != 0) return (flags & COMMAND_ANYWHERE) == 0;
+  if (s.heldTables != 0 && (flags & COMMAND_ANYWHERE) == 0 && waitsForTable(frame)) return true;
   if (s.heldPrefixes != 0 && mayChangeHeldPrefix(frame, flags)) return true;
   if (isFlush(frame)) return s.holdsFlushes;
   if (s.holdsEveryKey) return firstKey(frame) != 0;

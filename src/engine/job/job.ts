@@ -41,8 +41,8 @@ export class Job {
   pinsReads: bool;
   /** See `keepTime`. */
   keepsTime: bool;
-  /** It changes keys one by one, so even commands without keys wait for it (filter.ts). */
-  holdsShard: bool;
+  /** It is a long MSETNX or MSETEX. Without memory for a table (held-tables.ts), it holds the whole shard. */
+  putsMany: bool;
 }
 
 @unmanaged

@@ -17,12 +17,19 @@ export const SETTLED: u32 = 1;
 export const WAS_BUSY: u32 = 2;
 const FLAGS: u32 = 3;
 
+/** Keys added to a table per step. */
+export const INDEXED_PER_STEP: u32 = 1024;
+
 @unmanaged
 export class KeyTable {
   mask: u32;
   /** Number of entries, and how many of them the job has processed in order. */
   entered: u32;
   done: u32;
+  /** If it holds its keys (held-tables.ts): their frame, the next such table, and the low half of its start time. */
+  frame: usize;
+  nextHeld: usize;
+  since: u32;
 }
 
 /** Allocates an empty table for `keys` keys. Returns 0 if out of memory. */

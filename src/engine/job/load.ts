@@ -11,8 +11,10 @@ import {
 } from "../layout/batch";
 import { allocateRun, free } from "../memory/heap";
 import { state } from "../state";
+import { isWide } from "./filter";
+import { isPutMany } from "./held-tables";
 import { Job, JOB_LOAD, startJob } from "./job";
-import { batchOf, entryOfBatch, forgetSuspended, Suspended, suspendEmpty } from "./suspended";
+import { batchOf, entryOfBatch, forgetSuspended, indexFirstFrame, Suspended, suspendEmpty } from "./suspended";
 
 @unmanaged
 class LoadJob extends Job {
@@ -63,7 +65,7 @@ export function loadLength(entry: usize): u32 {
 
 /**
  * Call after copying the frame, and after each argument. Returns the destination of the next argument's bytes, or
- * LOAD_MORE if it must be called again to find it. Returns 0 when loading is complete or out of memory; the request
+ * LOAD_MORE if it must be called again first. Returns 0 when loading is complete or out of memory; the request
  * then runs or fails.
  */
 export function loadNext(entry: usize): usize {
@@ -95,6 +97,7 @@ export function loadNext(entry: usize): usize {
     }
     step(frame, job);
   }
+  if (isPutMany(frame) && isWide(frame) && !indexFirstFrame(changetype<Suspended>(entry))) return LOAD_MORE;
   free(changetype<usize>(job));
   changetype<Suspended>(entry).job = 0;
   state().rescan = 1;

@@ -57,9 +57,10 @@ export function isEachKeyJob(job: usize): bool {
 
 /** Whether the job can run a step. On a rescan, a blocked job tries again. */
 export function canStep(job: EachKeyJob, isRescan: bool): bool {
-  if (job.phase == READY || state().exclusiveJob != 0 || state().readsPatterns) return false;
+  const s = state();
+  if (job.phase == READY || s.exclusiveJob != 0 || s.isPuttingMany || s.readsPatterns) return false;
   if (job.phase < BEGUN) return job.phase != YIELDING || isRescan;
-  return state().firstEachKeyJob == <u32>changetype<usize>(job) && (job.phase != BLOCKED || isRescan);
+  return s.firstEachKeyJob == <u32>changetype<usize>(job) && (job.phase != BLOCKED || isRescan);
 }
 
 /** Appends the job to the queue. This is the moment at which it logically takes effect. */

@@ -26,7 +26,7 @@ import { freeJob, isHold, Job, JOB_EACH_KEY, JOB_LOAD } from "./job";
 import { canStep, EachKeyJob } from "./many-keys";
 import { partItems, STEP_DONE, STEP_PART, STEP_READY, stepJob } from "./step";
 import {
-  batchOf, hasBegun, hasPinnedReads, hold, isAnyHeld, mustWait, removeEntry, resetFilter, Suspended,
+  batchOf, forgetTable, hasBegun, hasPinnedReads, hold, isAnyHeld, mustWait, removeEntry, resetFilter, Suspended,
 } from "./suspended";
 
 /**
@@ -127,6 +127,7 @@ function resumeBatch(entry: Suspended, record: usize, areaEnd: usize): u32 {
   } else {
     answered += frames - restFrames;
   }
+  if (entry.frame != restFrame) forgetTable(entry);
   entry.frame = <u32>restFrame;
   entry.frames = restFrames;
   entry.job = s.startedJob;
@@ -183,6 +184,7 @@ function step(entry: Suspended, flags: u32): u32 {
   noteEnded(entry, job);
   freeJob(entry.job);
   entry.job = 0;
+  forgetTable(entry);
   if ((load<u32>(entry.frame, FRAME_JOIN) & FRAME_EXTERNALS) != 0) dropExternals(entry.frame);
   entry.frame += load<u32>(entry.frame, FRAME_SIZE);
   entry.frames--;

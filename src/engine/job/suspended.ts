@@ -2,12 +2,12 @@
  * The list of unfinished batches, in arrival order. The first frame of each either has a job, or waits for a held key
  * or for an earlier batch of its connection.
  *
- *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list | two bools
+ *   suspended   u32 next | u32 job | u32 frame | u32 frames left | u32 listed | u32 list | u32 table | two bools
  *               copy of the batch: header, and the frames from the first unfinished one on
  */
 import { EMPTY_SPAN } from "../base/span";
 import { isLogged, isWrite } from "../command/logged";
-import { MGET_PART } from "../generated/commands";
+import { BEGIN_SNAPSHOT, MGET_PART } from "../generated/commands";
 import {
   BATCH_CONNECTION, BATCH_FLAGS, BATCH_GATHER, BATCH_HEADER, BATCH_SIZE, BATCH_TOGETHER, FRAME_COMMAND, FRAME_JOIN,
   FRAME_SIZE, JOIN_NONE,
@@ -22,7 +22,9 @@ import {
   clearFilter, holdConnection, holdEveryKey, holdFlushes, holdKeys, holdListed, holdPrefix, isConnectionHeld, isFlush,
   isHeld, isListedHeld, isWide, keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
+import { fillSome, freeHeldTable, holdTable, newHeldTable } from "./held-tables";
 import { endExclusive, freeJob, isHold, isWaitingPart, Job, JOB_LOAD, JOB_PART } from "./job";
+import { KeyTable } from "./key-table";
 import { dequeueJob, EachKeyJob, isEachKeyJob, YIELDING } from "./many-keys";
 
 @unmanaged
@@ -34,6 +36,8 @@ export class Suspended {
   /** The frame for which `list` was computed (`listKeys` in filter.ts), or 0. */
   listed: u32;
   list: u32;
+  /** The keys of its first frame, if that is a long MSETNX or MSETEX (held-tables.ts). */
+  table: KeyTable | null;
   /** Its client has disconnected (abandon.ts). */
   isAbandoned: bool;
   /** See `preventStarvation`. */
@@ -43,6 +47,8 @@ export class Suspended {
 export const SUSPENDED_HEADER: u32 = 32;
 /** Batches that the acceptor sends for itself belong to no connection and don't wait for each other. */
 const NO_CONNECTION: u32 = 0;
+/** A wide frame starts when no key is held. With a table, it lets commands on other keys overtake it for this long. */
+const PATIENCE_MS: u32 = 1000;
 
 @inline
 export function batchOf(entry: Suspended): usize {
@@ -86,6 +92,7 @@ function fillIn(block: usize, batch: usize, bytes: u32, job: u32): Suspended {
   entry.frames = 1;
   entry.listed = 0;
   entry.list = 0;
+  entry.table = null;
   entry.isAbandoned = false;
   entry.wasOvertaken = false;
   appendEntry(entry);
@@ -126,6 +133,7 @@ export function prependEntry(entry: Suspended): void {
 export function removeEntry(entry: Suspended, previous: u32): u32 {
   const next = entry.next;
   unlinkEntry(entry, previous);
+  forgetTable(entry);
   free(changetype<usize>(entry));
   return next;
 }
@@ -201,6 +209,11 @@ export function resetFilter(): void {
 export function hold(entry: Suspended, hasFirstFrame: bool = false): void {
   const connection = load<u32>(batchOf(entry), BATCH_CONNECTION);
   if (connection != NO_CONNECTION) holdConnection(connection);
+  // A large frame has got its table in steps, while it was loaded.
+  const job = changetype<Job>(entry.job);
+  if (entry.job != 0 && job.putsMany && !isHold(entry.job) && state().exclusiveJob != entry.job) {
+    while (!indexFirstFrame(entry));
+  }
   holdShard(entry);
   if (!hasFirstFrame) holdFirstFrame(entry);
   holdSplitRequests(entry);
@@ -230,9 +243,10 @@ export function isSplitPart(frame: usize): bool {
   return load<u16>(frame, FRAME_JOIN) != JOIN_NONE || load<u16>(frame, FRAME_COMMAND) == MGET_PART;
 }
 
-/** Whether it is a waiting flush or divided command. Other shards have run theirs, so nothing may overtake it. */
+/** Whether it is a waiting flush, cut or divided command. Other shards have run theirs, so nothing may overtake it. */
 export function isBarrier(entry: Suspended): bool {
   if (entry.job == 0) {
+    if (load<u16>(entry.frame, FRAME_COMMAND) == BEGIN_SNAPSHOT) return true;
     // A client's own flush concerns one shard. It is a barrier only so that many-key jobs cannot starve it.
     const isOfAllShards = load<u32>(batchOf(entry), BATCH_CONNECTION) == NO_CONNECTION;
     return isFlush(entry.frame) && (isOfAllShards || state().firstEachKeyJob != 0);
@@ -241,7 +255,31 @@ export function isBarrier(entry: Suspended): bool {
   return isYielding && hasBatchFlag(entry, BATCH_TOGETHER);
 }
 
+/** One step of building the entry's table. Returns true when it is complete, or if there is no memory for it. */
+export function indexFirstFrame(entry: Suspended): bool {
+  if (entry.table == null) entry.table = newHeldTable(entry.frame);
+  const table = entry.table;
+  return table == null || fillSome(table);
+}
+
+/** Call when the entry's first frame has ended. */
+export function forgetTable(entry: Suspended): void {
+  const table = entry.table;
+  if (table != null) freeHeldTable(table);
+  entry.table = null;
+}
+
+/** The entry's table, unless it is still being built. */
+function tableOf(entry: Suspended): KeyTable | null {
+  return entry.job != 0 && changetype<Job>(entry.job).kind == JOB_LOAD ? null : entry.table;
+}
+
 function holdFirstFrame(entry: Suspended): void {
+  const table = tableOf(entry);
+  if (table != null) {
+    holdTable(table, hasBegun(entry));
+    return;
+  }
   const keys = keysHeldBy(entry);
   if (keys == 0) return;
   if (hasPinnedReads(entry)) {
@@ -272,15 +310,18 @@ function preventStarvation(entry: Suspended): void {
 /** The holds that concern more than the frame's own keys. */
 function holdShard(entry: Suspended): void {
   const job = changetype<Job>(entry.job);
+  const table = tableOf(entry);
   if (isWaitingPart(entry.job) || (entry.job != 0 && job.kind == JOB_PART && isWrite(entry.frame))) holdFlushes();
   if (isBarrier(entry)) {
     holdEveryKey();
     holdFlushes();
+  } else if (table != null) {
+    if (!hasBegun(entry) && <u32>state().nowMs - table.since > PATIENCE_MS) holdEveryKey();
   } else if (!hasBegun(entry)) {
     if (isWide(entry.frame)) holdEveryKey();
   } else if (job.pinsReads) {
     endExclusive(entry.job);
-  } else if (job.holdsShard || (job.kind != JOB_LOAD && isWide(entry.frame))) {
+  } else if (job.putsMany || (job.kind != JOB_LOAD && isWide(entry.frame))) {
     state().exclusiveJob = entry.job;
     holdEveryKey();
   }

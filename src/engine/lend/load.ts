@@ -3,7 +3,7 @@ import { argLength, isExternal, nextArg } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
 import { makeSpace } from "../eviction/reclaim";
 import { COPY_SLICE, JOB_WAITING_PART } from "../job/job";
-import { batchOf, SUSPENDED_HEADER } from "../job/suspended";
+import { batchOf, indexFirstFrame, SUSPENDED_HEADER } from "../job/suspended";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
 import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_LOGGED, BATCH_PROTOCOL, BATCH_SIZE,
@@ -35,7 +35,7 @@ export function openPart(
   part.source = source;
   part.bytes = bytes;
   part.isDivided = isDivided;
-  part.holdsShard = isDivided;
+  part.putsMany = isDivided;
   const entry = entryOfPart(part);
   entry.job = <u32>block;
   entry.frame = <u32>block + headers;
@@ -87,7 +87,8 @@ export function loadPart(part: Part, nowMs: f64): u32 {
     part.arg = nextArg(part.arg);
     part.argsLeft--;
   }
-  return part.argsLeft == 0 && part.chunk == 0 ? PART_LOADED : PART_LOADING;
+  if (part.argsLeft != 0 || part.chunk != 0) return PART_LOADING;
+  return !part.isDivided || indexFirstFrame(entryOfPart(part)) ? PART_LOADED : PART_LOADING;
 }
 
 /** Replaces the address of an argument's chunks by that of a new blob. */

@@ -14,7 +14,7 @@ import { sampleFrames } from "../hot/sample";
 import { isHeld } from "../job/filter";
 import { freeJob, Job } from "../job/job";
 import { STEP_DONE, stepJob } from "../job/step";
-import { batchOf } from "../job/suspended";
+import { batchOf, forgetTable } from "../job/suspended";
 import { HOME_STAYS } from "../layout/lending";
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
 import { REPLY_LAST } from "../layout/reply";
@@ -122,5 +122,6 @@ export function releasePart(part: Part): void {
   if (part.job != 0) freeJob(part.job);
   releaseKept(part);
   unlistPart(part);
+  forgetTable(entryOfPart(part));
   dropLoaded(part);
 }

@@ -132,7 +132,7 @@ function removeKey(offset: usize, _low: usize, _high: usize): i64 {
 function startPutMany(): PutManyJob | null {
   const job = startSteps<PutManyJob>(stepPutMany, (_: PutManyJob): void => {});
   if (job == null) outOfMemory();
-  else job.holdsShard = true;
+  else job.putsMany = true;
   return job;
 }
 

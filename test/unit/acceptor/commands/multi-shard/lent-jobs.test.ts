@@ -2,6 +2,7 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Engine } from '../../../../../src/wasm/engine.js';
+import { FakeClock } from '../../../../support/fake-clock.js';
 import { type Arg, request } from '../../../../support/resp.js';
 import { Stack, type StackOptions } from '../../../../support/stack.js';
 import { supervise } from '../../../../support/supervise.js';
@@ -182,6 +183,50 @@ describe.each([1, 3])('MSETNX with %i shards', (shards) => {
     await stack.settle();
     expect([client, ...others].map(reply)).toEqual([1, count, 0, 0, count].map((n) => `:${n}\r\n`));
     expect(await stack.ask('MSETNX', 'free', 'v', ...pairs(count, 'w'))).toBe(':0\r\n');
+  });
+
+  it.each([
+    ['MSETNX', 6000],
+    ['MSETNX', 27_000],
+    ['MSETEX', 27_000],
+  ])('%s of %i keys delays only commands on its own keys', async (name, count) => {
+    const stack = new Stack({ shards });
+    const rest = names('other', 300);
+    const client = send(stack, name, ...(name === 'MSETEX' ? [count] : []), ...pairs(count, 'v'));
+    await stepUntil(stack, () => stack.shards.some(({ exports }) => exports.keysIn(0) !== 0));
+    const own = send(stack, 'MGET', 'other0', `pair${count - 1}`);
+    const other = stack.connect();
+    other.send(
+      Buffer.concat([
+        request('MSET', ...rest.slice(1).flatMap((key) => [key, 'w'])),
+        request('MGET', 'other1', 'other2'),
+      ]),
+    );
+    let replies = '';
+    await stepUntil(stack, () => {
+      replies += reply(other);
+      return replies === '+OK\r\n*2\r\n$1\r\nw\r\n$1\r\nw\r\n';
+    });
+    expect(reply(client)).toBe('');
+    await stack.settle();
+    expect([client, own].map(reply)).toEqual([':1\r\n', '*2\r\n$-1\r\n$1\r\nv\r\n']);
+    await expectAllFreed(stack);
+  });
+
+  it('delays no others while it waits for a held key', async () => {
+    // Two steps per round of a shard.
+    const stack = new Stack({ shards, clock: new FakeClock(undefined, 0.2) });
+    const holder = await begin(stack, 'MSETNX', ...pairs(60_000, 'v'));
+    await stepUntil(stack, () => stack.shards.some(({ exports }) => exports.keysIn(0) !== 0));
+    const waiter = send(stack, 'MSETNX', ...names('second', 30_000).flatMap((key) => [key, 'w']), 'pair59999', 'w');
+    for (let i = 0; i < 100; i++) {
+      const other = send(stack, 'GET', `other${i}`);
+      await stepUntil(stack, () => reply(other) !== '');
+    }
+    expect(reply(holder)).toBe('');
+    await stack.settle();
+    expect([holder, waiter].map(reply)).toEqual([':1\r\n', ':0\r\n']);
+    await expectAllFreed(stack);
   });
 
   it('is flushed whole', async () => {
