@@ -24,7 +24,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     return;
   }
   for (const warning of warnings) log.warning(warning);
-  const pidFile = new PidFile();
+  const pidFile = new PidFile(config);
   const live = new LiveConfig(config, { file });
   live.on('loglevel', (level) => {
     log.level = level;
@@ -32,7 +32,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
   const signals = new StopSignals({ config: () => live.current, log, exit: (...how) => exit(pidFile, log, ...how) });
   onNpmGone(() => signals.abandoned(), true);
   try {
-    pidFile.write(config, log);
+    pidFile.create();
     const server = await Server.start({
       config: live,
       log,
@@ -42,6 +42,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
         exit(pidFile, log, exitCode);
       },
     });
+    pidFile.write(log);
     signals.started(server);
     reloadOnSignal(server, log);
     // Log readiness last: a supervisor waiting for that line may send a signal at once.

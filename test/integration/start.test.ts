@@ -106,6 +106,15 @@ describe('start', () => {
     expect(errors).toContain('RINGSHARD_MAXMEMORY');
   });
 
+  it("leaves another server's pidfile alone if it cannot start, and replaces a stale one if it can", async () => {
+    const pidfile = join(folder(), 'pid');
+    writeFileSync(pidfile, 'stale\n');
+    const { port, pid } = await servers.start({ pidfile });
+    const { code } = await runProgram(['--bind', '127.0.0.1', '--port', String(port), '--pidfile', pidfile]);
+    expect(code).toBe(1);
+    expect(readFileSync(pidfile, 'utf8')).toBe(`${pid}\n`);
+  });
+
   it('writes pidfile and logfile', async () => {
     const path = folder();
     const pidfile = join(path, 'pid');
