@@ -8,6 +8,7 @@ import { publish } from '../support/report.js';
 import { encodeRequest, keyOf, valueText } from '../support/requests.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type RunningServer, ringshardCommand, withServer } from '../support/servers.js';
+import { spreadOf } from '../support/statistics.js';
 import { COMMAND_LINE } from './options.js';
 import { PROBE, probeOf } from './read-probe.js';
 
@@ -15,7 +16,17 @@ type Options = OptionsOf<typeof COMMAND_LINE>;
 
 const VALUE_BYTES = 16;
 const PONG = '+PONG\r\n';
-const COLUMNS = ['acceptor', 'shard', 'whole command'] as const;
+const COLUMNS = ['acceptor', 'shard', 'consensus', 'median', 'worst', 'whole command'] as const;
+/** These rounds include compiling and the first use of memory. They count only for the least results. */
+const WARM_UP_ROUNDS = 1;
+
+/** One run of a command. Times are in microseconds. */
+interface Run {
+  /** The longest step of the acceptor, the shards and the consensus thread. */
+  readonly steps: readonly number[];
+  readonly collections: number;
+  readonly whole: number;
+}
 
 /** The commands that prepare the connection, by setup. */
 const PREPARE: Readonly<Record<string, readonly string[]>> = {
@@ -70,12 +81,12 @@ function roundOf({ keys: count, commands }: Options): (readonly [string, Buffer]
   return round;
 }
 
-/** Returns each command's least result over the rounds, for each of COLUMNS. */
+/** Returns each command's runs. */
 async function measure(server: RunningServer, setup: string, round: ReturnType<typeof roundOf>, rounds: number) {
   const socket = connect({ port: server.port, host: '127.0.0.1', noDelay: true });
   await once(socket, 'connect');
   const longestSteps = probeOf(server);
-  const least = new Map<string, number[]>();
+  const runs = new Map<string, Run[]>(round.map(([name]) => [name, []]));
   try {
     for (const line of PREPARE[setup] ?? []) await call(socket, encodeRequest(line.split(' ')));
     for (let i = 0; i < rounds; i++) {
@@ -86,20 +97,33 @@ async function measure(server: RunningServer, setup: string, round: ReturnType<t
         const whole = (performance.now() - since) * 1000;
         // A step may go on after the reply. DBSIZE waits for every shard.
         await call(socket, encodeRequest(['DBSIZE']));
-        const results = [...(await longestSteps()), whole].map((us, at) => Math.min(us, least.get(name)?.[at] ?? us));
-        least.set(name, results);
+        const results = await longestSteps();
+        runs.get(name)?.push({ steps: results.slice(0, 3), collections: results[3] as number, whole });
       }
     }
   } finally {
     socket.destroy();
   }
-  return least;
+  return runs;
+}
+
+function warm(runs: readonly Run[]): readonly Run[] {
+  return runs.length > WARM_UP_ROUNDS ? runs.slice(WARM_UP_ROUNDS) : runs;
+}
+
+/** The values of COLUMNS. A thread that does not exist has none. */
+function summaryOf(runs: readonly Run[], hasLog: boolean): (number | undefined)[] {
+  const least = (of: (run: Run) => number) => Math.min(...runs.map(of));
+  const [acceptor, shard, consensus] = [0, 1, 2].map((thread) => least(({ steps }) => steps[thread] as number));
+  const longest = spreadOf(warm(runs).map(({ steps }) => Math.max(...steps)));
+  return [acceptor, shard, hasLog ? consensus : undefined, longest?.median, longest?.max, least(({ whole }) => whole)];
 }
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   if (process.platform !== 'linux') throw new Error("a thread's CPU time is read from /proc, which needs Linux");
   const metrics = new Metrics();
   const round = roundOf(options);
+  const collected: string[] = [];
   for (const setup of options.only) {
     for (const shards of options.shards) {
       const group = `${setup}, ${countText(Number(shards), 'shard')}`;
@@ -107,25 +131,33 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       const flags = ['--shards', shards, '--maxmemory', '2gb', '--appendonly', setup === 'log' ? 'yes' : 'no'];
       const command = ringshardCommand('ringshard', flags, ['--import', PROBE]);
       await metrics.attempt(group, async () => {
-        const least = await withServer(command, (server) => measure(server, setup, round, options.rounds));
+        const runs = await withServer(command, (server) => measure(server, setup, round, options.rounds));
         for (const label of options.commands) {
           const metric = { id: `${setup}/${shards}/${label.toLowerCase()}`, group, label, unit: 'us' } as const;
-          for (const [at, column] of COLUMNS.entries()) metrics.add(metric, column, 0, least.get(label)?.[at]);
+          const summary = summaryOf(runs.get(label) ?? [], setup === 'log');
+          for (const [at, column] of COLUMNS.entries()) metrics.add(metric, column, 0, summary[at]);
         }
+        const all = [...runs].flatMap(([name, some]) => warm(some).map((run) => ({ name, ...run })));
+        const names = all.flatMap(({ name, collections }) => new Array<string>(collections).fill(name));
+        collected.push(
+          `Full collections in the acceptor, ${group}: ${names.length} in ${all.length} commands. ${names.join(' ')}`,
+        );
       });
     }
   }
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(options.keys, 'key')} of 16 B per command, values of ${VALUE_BYTES} B, the least of ${countText(options.rounds, 'round')}`,
+      setup: `${countText(options.keys, 'key')} of 16 B per command, values of ${VALUE_BYTES} B, ${countText(options.rounds, 'round')}`,
       metrics,
       columns: COLUMNS.map((name) => ({ name, title: name, role: 'aside' })),
       notes: [
-        'acceptor: CPU time of the longest event-loop iteration. shard: of the longest duty-cycle round on any shard.',
-        'Both include system calls and garbage collection. The whole command is in elapsed time, slowed by the probe.',
-        'Taking the least hides one-time costs, such as compiling and the first use of memory. `--rounds 1` shows them.',
+        'acceptor, consensus: CPU time of the longest event-loop iteration. shard: of the longest duty-cycle round.',
+        'They include system calls and garbage collection, and are the least of the rounds.',
+        'median, worst: of the longest step on any thread, over the rounds after the first, which compiles and touches memory.',
+        'The whole command is in elapsed time, slowed by the probe.',
         'With tracking, MGET enters the keys in the tracking table and DEL sends an invalidation for each.',
+        ...collected,
       ],
     },
     options,

@@ -5,12 +5,12 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:steps',
     about:
-      'CPU time of the longest uninterrupted step of a command with many keys, on the acceptor and on the shards. Other clients wait that long. Linux only.',
+      'CPU time of the longest uninterrupted step of a command with many keys, on each thread. Other clients wait that long. Linux only.',
     example: '--keys 1000000 --rounds 3 --only plain --commands MGET,MSET',
   },
   {
     keys: { kind: 'whole', help: 'keys per command', default: 100_000, smoke: 5000 },
-    rounds: { kind: 'whole', help: 'repetitions, of which the least result counts', default: 5, smoke: 1 },
+    rounds: { kind: 'whole', help: 'repetitions', default: 5, smoke: 1 },
     only: { kind: 'names', help: 'setups', of: ['plain', 'tracking', 'restricted', 'log'] },
     commands: {
       kind: 'names',

@@ -1,16 +1,20 @@
 /**
  * Preloaded into every thread of the server. Records the CPU time of the longest step: an event-loop iteration of the
- * acceptor, or a round of a shard's duty cycle. SIGUSR2 prints the maxima and resets them.
+ * acceptor or of the consensus thread, or a round of a shard's duty cycle. SIGUSR2 prints the maxima and the number of
+ * the acceptor's full garbage collections, and resets them.
  */
 import { openSync, readSync } from 'node:fs';
-import { getEnvironmentData, isMainThread, setEnvironmentData, threadId } from 'node:worker_threads';
+import { constants, PerformanceObserver } from 'node:perf_hooks';
+import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, workerData } from 'node:worker_threads';
 import { HEARTBEAT } from '../../dist/engine/layout/control.js';
 import { CONTROL } from '../../dist/engine/layout/memory.js';
 
 const THREADS_MAX = 256;
 if (isMainThread) setEnvironmentData('steps', new SharedArrayBuffer(4 * THREADS_MAX));
-/** Microseconds, by thread id. The acceptor's is 0. */
+/** Microseconds: the acceptor's, the consensus thread's, then the shards'. */
 const longest = new Uint32Array(getEnvironmentData('steps'));
+const isConsensus = workerData?.settings?.fsync !== undefined;
+const place = isMainThread ? 0 : isConsensus ? 1 : 1 + threadId;
 const schedstat = openSync('/proc/thread-self/schedstat');
 const text = Buffer.alloc(64);
 
@@ -25,7 +29,7 @@ let since = cpuMicros();
 
 function endStep() {
   const now = cpuMicros();
-  longest[threadId] = Math.max(longest[threadId], now - since);
+  longest[place] = Math.max(longest[place], now - since);
   since = now;
 }
 
@@ -38,12 +42,20 @@ function endIteration() {
 if (isMainThread) {
   endIteration();
   let reports = 0;
+  let collections = 0;
+  new PerformanceObserver((list) => {
+    collections += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length;
+  }).observe({ type: 'gc' });
   process.on('SIGUSR2', () => {
     endStep();
-    process.stdout.write(`steps ${++reports}: ${longest[0]} ${Math.max(...longest.subarray(1))}\n`);
+    const results = [longest[0], Math.max(...longest.subarray(2)), longest[1], collections];
+    process.stdout.write(`steps ${++reports}: ${results.join(' ')}\n`);
+    collections = 0;
     longest.fill(0);
     since = cpuMicros();
   });
+} else if (isConsensus) {
+  endIteration();
 } else {
   // The shard's code is bundled and cannot be wrapped, but each round starts by incrementing its heartbeat.
   const { add } = Atomics;

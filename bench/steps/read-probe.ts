@@ -5,11 +5,14 @@ import type { RunningServer } from '../support/servers.js';
 export const PROBE = new URL('./probe.mjs', import.meta.url).href;
 const REPORT_LIMIT_MS = 30_000;
 
-/** Returns a function that fetches the acceptor's and the shards' longest step since its last call, in microseconds. */
+/**
+ * Returns a function that fetches the results since its last call: the longest step of the acceptor, of the shards and
+ * of the consensus thread in microseconds, and the number of the acceptor's full collections.
+ */
 export function probeOf(server: RunningServer): () => Promise<number[]> {
   let reports = 0;
   return async () => {
-    const pattern = new RegExp(`steps ${++reports}: (\\d+) (\\d+)\n`);
+    const pattern = new RegExp(`steps ${++reports}: (\\d+) (\\d+) (\\d+) (\\d+)\n`);
     process.kill(server.pid, 'SIGUSR2');
     for (const until = performance.now() + REPORT_LIMIT_MS; performance.now() < until; await sleep(2)) {
       const found = pattern.exec(server.output());
