@@ -309,8 +309,9 @@ export class Server {
     this.#isReviewing = true;
     const { slices, clients, clientMemory } = this.parts;
     try {
-      for (const steps of [clients.enforceLimits(), clientMemory.measure(), this.listeners.count()])
-        await slices.run(steps);
+      await slices.run(clients.enforceLimits());
+      await slices.run(clientMemory.measure(clients.checked));
+      await slices.run(this.listeners.count(clients.checked));
     } finally {
       this.#isReviewing = false;
     }

@@ -29,6 +29,11 @@ export class Clients {
   /** The server's own connections, which do not count towards `maxclients`. */
   readonly #own = new Set<Connection>();
   readonly #byId = new Map<number, Client>();
+  /** Clients with input, output or work in progress since the last check. The others cost the checks nothing. */
+  #active = new Set<Client>();
+  #checked: ReadonlySet<Client> = new Set();
+  /** No client has been idle since before this time. */
+  #idleSinceLeast = Number.NEGATIVE_INFINITY;
   #nextId = 1;
   #failedAt = Number.NEGATIVE_INFINITY;
   /** Connections accepted and rejected since startup. */
@@ -101,6 +106,20 @@ export class Clients {
     client.mayBlock = !isOwn;
     this.#clients.set(connection, client);
     this.#byId.set(client.id, client);
+    this.#activate(connection);
+  }
+
+  readonly #activate = (connection: Connection): void => {
+    const client = this.#clients.get(connection);
+    if (client === undefined) return;
+    this.#active.add(client);
+    // No check has seen that it was blocked until now.
+    if (connection.isInCommand) client.idle.servedAt = this.#now();
+  };
+
+  /** The clients that the last `enforceLimits` found active. Some may have closed since. */
+  get checked(): Iterable<Client> {
+    return this.#checked;
   }
 
   /** Whether a connection is authenticated. */
@@ -113,6 +132,7 @@ export class Clients {
     client.isGone = true;
     this.#clients.delete(connection);
     this.#own.delete(connection);
+    this.#active.delete(client);
     this.#byId.delete(client.id);
     this.onClosed?.(client);
   }
@@ -146,15 +166,43 @@ export class Clients {
   /** Closes clients that exceed the idle timeout or an output buffer limit. Called periodically. */
   *enforceLimits(): Steps<void> {
     const now = this.#now();
-    for (const client of this.#clients.values()) {
-      if (this.#isTooIdle(client, now)) {
-        this.idleClosed++;
-        this.#disconnect(client, 'it was idle');
-      } else if (this.#exceedsOutputLimit(client, now)) {
-        this.#closeForOutputLimit(client);
-      }
+    const active = this.#active;
+    this.#checked = active;
+    this.#active = new Set();
+    for (const client of active) {
+      const { connection, isGone } = client;
+      if (isGone) continue;
+      connection.onActive = this.#activate;
+      if (this.#exceedsOutputLimit(client, now)) this.#closeForOutputLimit(client);
+      else if (isWorking(connection)) connection.noteActivity();
+      this.#closeIfIdle(client, now);
       yield;
     }
+    yield* this.#closeIdle(now);
+  }
+
+  /** Visits all clients, but only once the longest idle one may have reached the timeout. */
+  *#closeIdle(now: number): Steps<void> {
+    const { timeout } = this.#config.current;
+    if (timeout === 0 || now - this.#idleSinceLeast <= timeout * 1000) return;
+    let least = now;
+    for (const client of this.#clients.values()) {
+      least = Math.min(least, this.#closeIfIdle(client, now));
+      yield;
+    }
+    this.#idleSinceLeast = least;
+  }
+
+  /** Returns since when the client is idle, or `now` if it cannot time out or is closed. */
+  #closeIfIdle(client: Client, now: number): number {
+    const { connection, isListening, isGone, idle } = client;
+    const { timeout } = this.#config.current;
+    if (timeout === 0 || connection.socket.inProcess || isListening || isGone) return now;
+    const since = idleSince(idle, connection, now);
+    if (now - since <= timeout * 1000) return since;
+    this.idleClosed++;
+    this.#disconnect(client, 'it was idle');
+    return now;
   }
 
   #disconnect(client: Client, reason: string): void {
@@ -175,12 +223,6 @@ export class Clients {
     this.#disconnect(client, 'it does not read its replies');
   }
 
-  #isTooIdle({ connection, isListening, idle }: Client, now: number): boolean {
-    const { timeout } = this.#config.current;
-    if (timeout === 0 || connection.socket.inProcess || isListening) return false;
-    return now - idleSince(idle, connection, now) > timeout * 1000;
-  }
-
   #exceedsOutputLimit({ connection, isListening, replyBytes }: Client, now: number): boolean {
     const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
     const { output } = connection;
@@ -192,4 +234,9 @@ export class Clients {
     if (limit.hardBytes > 0 && buffered + connection.heldBytes + replyBytes > limit.hardBytes) return true;
     return exceedsOutputLimit(output, { pending, buffered, taken }, limit, now);
   }
+}
+
+/** Whether its replies may grow or drain without further input or output. */
+function isWorking({ isBusy, isInCommand, isAsleep }: Connection): boolean {
+  return isBusy || (isInCommand && !isAsleep);
 }

@@ -108,6 +108,16 @@ export class Connection {
     this.output = new Output(socket, pool);
   }
 
+  /** Called once, at the next input or output. */
+  onActive: ((connection: Connection) => void) | undefined;
+
+  noteActivity(): void {
+    const { onActive } = this;
+    if (onActive === undefined) return;
+    this.onActive = undefined;
+    onActive(this);
+  }
+
   get isHeld(): boolean {
     return this.#holds !== 0;
   }
@@ -299,12 +309,14 @@ export class Connection {
 
   /** Sends a copy of the bytes. */
   sendBytes(from: Uint8Array, start: number, end: number): void {
+    this.noteActivity();
     this.beforeSend?.();
     if (!this.#isSilent()) this.output.write(from, start, end - start);
   }
 
   /** Queues a message or short reply until pubsub/posts.ts flushes it, or until the next ordinary write. */
   post(text: Text, posts: { note(connection: Connection): void }): void {
+    this.noteActivity();
     this.beforeSend?.();
     if (!this.#isSilent() && this.output.post(text)) posts.note(this);
   }
@@ -339,6 +351,7 @@ export class Connection {
   }
 
   #sendAll(pieces: readonly (Buffer | Reference)[], muted: boolean): void {
+    this.noteActivity();
     if (!muted && !this.#isSilent()) {
       if (pieces.length !== 0) this.beforeSend?.();
       this.output.writeAll(pieces);

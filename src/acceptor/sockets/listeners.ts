@@ -8,6 +8,7 @@ import { ANY, AUTO, type Config } from '../../config/index.js';
 import { CONN_MEMCACHED, CONN_UNDECIDED } from '../../engine/layout/connection.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
+import type { Connection } from '../connection/connection.js';
 import type { Environment } from '../environment.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Address, Lifecycle } from '../lifecycle.js';
@@ -106,8 +107,11 @@ export class Listeners {
   }
 
   /** Updates the traffic counters. */
-  *count(): Steps<void> {
-    for (const listener of this.#tcp) yield* listener.count();
+  *count(clients: Iterable<{ readonly connection: Connection }>): Steps<void> {
+    for (const { connection } of clients) {
+      for (const listener of this.#tcp) listener.count(connection);
+      yield;
+    }
   }
 
   get traffic(): Traffic {

@@ -9,7 +9,6 @@ import { createServer, type OnReadOpts, type Server, Socket, type SocketConstruc
 import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
-import { atOnce, type Steps } from '../scheduling/slices.js';
 import { MEASURE_ON_DEMAND_MAX } from '../stats/client-memory.js';
 import type { TlsHandshaker } from '../tls/handshaker.js';
 import { beginsTls } from '../tls/hello.js';
@@ -58,8 +57,8 @@ export class TcpListener {
   bytesRead = 0;
   reads = 0;
   #bytesWritten = 0;
-  /** Each socket's `bytesWritten` when it was last counted. */
-  readonly #sockets = new Map<Socket, number>();
+  /** Each connection's `socket.bytesWritten` when it was last counted. */
+  readonly #counted = new Map<Connection, number>();
   #handshaker: TlsHandshaker | undefined;
 
   constructor(acceptor: Acceptor, options: TcpOptions) {
@@ -89,23 +88,20 @@ export class TcpListener {
     });
   }
 
-  /** Exact with few clients. With many, it is the total as of the last `count`. */
+  /** Exact with few clients. With many, it has what `count` has seen. */
   get bytesWritten(): number {
-    if (this.#sockets.size <= MEASURE_ON_DEMAND_MAX) atOnce(this.count());
+    if (this.#counted.size <= MEASURE_ON_DEMAND_MAX)
+      for (const connection of this.#counted.keys()) this.count(connection);
     return this.#bytesWritten;
   }
 
-  *count(): Steps<void> {
-    for (const socket of this.#sockets.keys()) {
-      this.#countOne(socket);
-      yield;
-    }
-  }
-
-  #countOne(socket: Socket): void {
-    const { bytesWritten } = socket;
-    this.#bytesWritten += bytesWritten - (this.#sockets.get(socket) ?? 0);
-    this.#sockets.set(socket, bytesWritten);
+  /** Ignores the connections of other listeners. */
+  count(connection: Connection): void {
+    const counted = this.#counted.get(connection);
+    if (counted === undefined) return;
+    const { bytesWritten } = connection.socket;
+    this.#bytesWritten += bytesWritten - counted;
+    this.#counted.set(connection, bytesWritten);
   }
 
   /** Stops the listener from keeping the process alive. Open connections still do. */
@@ -185,10 +181,10 @@ export class TcpListener {
     this.#options.opened(connection);
     socket.on('error', () => socket.destroy());
     socket.on('end', () => this.#options.ended(connection));
-    this.#sockets.set(socket, 0);
+    this.#counted.set(connection, 0);
     socket.on('close', () => {
-      this.#countOne(socket);
-      this.#sockets.delete(socket);
+      this.count(connection);
+      this.#counted.delete(connection);
       this.#acceptor.close(connection);
       this.#options.closed(connection, address);
     });

@@ -41,10 +41,13 @@ export class ClientMemory {
     this.#acceptor = acceptor;
   }
 
-  *measure(): Steps<void> {
+  /** `clients` must include all that use any memory. These are kept active, and so are passed again next time. */
+  *measure(clients: Iterable<Client>): Steps<void> {
     const seen = { total: 0, mostInput: 0, mostOutput: 0 };
-    for (const client of this.#clients) {
+    for (const client of clients) {
+      if (client.isGone) continue;
       const { input, request, output, total } = memoryOf(this.#acceptor, client);
+      if (total !== 0) client.connection.noteActivity();
       seen.total += total;
       seen.mostInput = Math.max(seen.mostInput, input + request);
       seen.mostOutput = Math.max(seen.mostOutput, output);
@@ -55,7 +58,7 @@ export class ClientMemory {
 
   /** Total bytes of all clients, and the largest input and output of any one client. */
   get current(): { readonly total: number; readonly mostInput: number; readonly mostOutput: number } {
-    if (this.#clients.size <= MEASURE_ON_DEMAND_MAX) atOnce(this.measure());
+    if (this.#clients.size <= MEASURE_ON_DEMAND_MAX) atOnce(this.measure(this.#clients));
     return this.#last;
   }
 }

@@ -192,6 +192,7 @@ export class Acceptor {
   /** Handles `length` bytes that a client's socket has put in the read buffer. */
   received(connection: Connection, length: number): void {
     connection.lastActive = this.time;
+    connection.noteActivity();
     if (connection.isHeld || connection.input !== undefined || this.#mustPause(connection)) {
       this.#pendingInput.keep(connection, 0, length);
       return;
