@@ -17,7 +17,10 @@ export interface Writing {
   readonly done: Promise<Done>;
 }
 
+const CANCELLED = 'it was cancelled, for example by FLUSHALL or a shutdown';
+
 interface Listener {
+  readonly worker: Worker;
   readonly take: (message: FromSnapshot) => void;
   readonly fail: (error: Error) => void;
 }
@@ -25,17 +28,22 @@ interface Listener {
 export class SnapshotThread {
   #worker: Worker | undefined;
   #listener: Listener | undefined;
+  /** Resolves when the threads that were told to end have done so. */
+  #ended: Promise<unknown> = Promise.resolve();
 
   /** Starts the thread unless it is running. Call it early if snapshots are expected. */
   start(): Worker {
     if (this.#worker !== undefined) return this.#worker;
     const worker = new Worker(new URL('./worker.js', import.meta.url));
     this.#worker = worker;
-    worker.on('message', (message: FromSnapshot) => this.#listener?.take(message));
-    worker.on('error', (error) => this.#listener?.fail(error as Error));
+    // A thread that has been replaced must not fail the next snapshot.
+    const listener = (): Listener | undefined => (this.#listener?.worker === worker ? this.#listener : undefined);
+    worker.on('message', (message: FromSnapshot) => listener()?.take(message));
+    worker.on('error', (error) => listener()?.fail(error as Error));
     worker.on('exit', () => {
-      this.#worker = undefined;
-      this.#listener?.fail(new SnapshotError('stopped', 'the snapshot thread has ended'));
+      const isAsked = this.#worker !== worker;
+      if (!isAsked) this.#worker = undefined;
+      listener()?.fail(new SnapshotError('stopped', isAsked ? CANCELLED : 'the snapshot thread has ended'));
     });
     // Must come last: adding a message listener makes the worker keep the process alive.
     worker.unref();
@@ -44,6 +52,7 @@ export class SnapshotThread {
 
   /** Begins a snapshot; one at a time. */
   write(task: SaveTask, onProgress: (progress: Progress) => void): Writing {
+    const worker = this.start();
     let isReady = () => {};
     const ready = new Promise<void>((resolve) => {
       isReady = resolve;
@@ -55,11 +64,11 @@ export class SnapshotThread {
         else if (message.type === 'done') resolve(message);
         else reject(new SnapshotError(message.code, message.message));
       };
-      this.#listener = { take, fail: reject };
+      this.#listener = { worker, take, fail: reject };
     });
     // Avoid an unhandled rejection if it fails before it is awaited.
     done.catch(() => {});
-    this.start().postMessage(task);
+    worker.postMessage(task);
     return { ready, done };
   }
 
@@ -70,6 +79,8 @@ export class SnapshotThread {
 
   /** Terminates the thread. Once this resolves, it no longer reads any shard's memory. */
   async end(): Promise<void> {
-    await this.#worker?.terminate();
+    this.#ended = Promise.all([this.#ended, this.#worker?.terminate()]);
+    this.#worker = undefined;
+    await this.#ended;
   }
 }
