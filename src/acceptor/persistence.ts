@@ -74,4 +74,6 @@ export interface LogControl {
   /** Whether a log is being written, and the error of the last attempt ('' if none). */
   readonly isWriting: boolean;
   readonly problem: string;
+  /** The snapshots of the logs that have ended since startup. */
+  readonly rewrites: number;
 }

@@ -41,6 +41,12 @@ export interface SnapshotStatus {
   readonly sentBytes: number;
   /** When the last snapshot completed, in Unix milliseconds; 0 if none has since startup. */
   readonly takenMs: number;
+  /** Snapshots taken since startup, failed attempts since the last of them, and the last attempt's duration or -1. */
+  readonly taken: number;
+  readonly failures: number;
+  readonly lastMs: number;
+  /** How long the running attempt has taken; -1 if there is none. */
+  readonly runningMs: number;
   /** Why the last attempt failed; '' if it succeeded. */
   readonly error: string;
   /** The latest index at which this node's digest matched a peer's; 0 if none yet. */

@@ -185,6 +185,7 @@ export class Compaction {
       received: this.#receiver.progress,
       sentBytes: this.#sender.sentBytes,
       takenMs: this.#taking.takenMs,
+      ...this.#taking.counts,
       error: this.#taking.error,
       agreedIndex,
       mismatches,

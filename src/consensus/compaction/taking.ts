@@ -1,4 +1,5 @@
 /** Decides when to take a snapshot, and compacts the log afterwards. */
+import type { SnapshotStatus } from '../../message/consensus.js';
 import type { SnapshotMeta } from '../../raft/entry.js';
 import type { Jobs } from './jobs.js';
 import { type CompactionParts, note, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
@@ -21,7 +22,8 @@ export class Taking {
   /** The applier's count of bytes at the last snapshot. */
   #bytesBefore = 0;
   #bytesAtCut = 0;
-  #begunAt = 0;
+  /** Undefined between attempts. */
+  #begunAt: number | undefined;
   #retryAt = Number.NEGATIVE_INFINITY;
   #waiting: TakenAnswer[] = [];
   limits: SnapshotLimits;
@@ -30,6 +32,9 @@ export class Taking {
   /** When the last snapshot completed, in Unix milliseconds, and the error of the last attempt. */
   takenMs = 0;
   error = '';
+  #taken = 0;
+  #failures = 0;
+  #lastMs = -1;
 
   constructor(settings: SnapshotSettings, parts: CompactionParts, store: SnapshotStore, jobs: Jobs) {
     this.#settings = settings;
@@ -37,6 +42,11 @@ export class Taking {
     this.#parts = parts;
     this.#store = store;
     this.#jobs = jobs;
+  }
+
+  get counts(): Pick<SnapshotStatus, 'taken' | 'failures' | 'lastMs' | 'runningMs'> {
+    const runningMs = this.#begunAt === undefined ? -1 : this.#parts.monotonic() - this.#begunAt;
+    return { taken: this.#taken, failures: this.#failures, lastMs: this.#lastMs, runningMs };
   }
 
   /** Takes a snapshot as soon as possible. */
@@ -129,14 +139,18 @@ export class Taking {
   #ended(error: string): void {
     this.error = error;
     this.isWanted = false;
+    const now = this.#parts.monotonic();
+    this.#lastMs = now - (this.#begunAt ?? now);
+    this.#begunAt = undefined;
+    this.#failures = error === '' ? 0 : this.#failures + 1;
     if (error === '') {
+      this.#taken++;
       this.takenMs = this.#parts.now();
       const [newest] = this.#store.snapshots;
       const fields = { index: newest?.index ?? 0, bytes: newest?.bytes ?? 0, log: this.#parts.log.sizeBytes };
       note(this.#parts, 'an image was taken', fields);
     } else {
-      const now = this.#parts.monotonic();
-      this.#retryAt = now + Math.max(RETRY_MS, (now - this.#begunAt) * RETRY_TIMES);
+      this.#retryAt = now + Math.max(RETRY_MS, this.#lastMs * RETRY_TIMES);
       warn(this.#parts, 'no image could be taken: the log stays as it is', { error });
     }
     for (const done of this.#waiting.splice(0)) done(error === '' ? undefined : `ERR ${error}`);

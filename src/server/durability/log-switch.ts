@@ -28,6 +28,7 @@ export class LogSwitch implements LogControl {
   #isUnref = false;
   isWriting = false;
   problem = '';
+  rewrites = 0;
   /** The last queued operation. Operations run one at a time. */
   #last: Promise<void> = Promise.resolve();
   /** Directories whose logs may be replaced. */
@@ -194,6 +195,7 @@ export class LogSwitch implements LogControl {
       durability.detach();
     }
     await durability.stop(true);
+    this.rewrites += durability.replication.status?.snapshots.taken ?? 0;
     clock.followLog(false);
   }
 

@@ -24,7 +24,7 @@ function fields({
 }: Environment & SchedulingParts & ClusterParts & PersistenceParts): Fields {
   const log = replication();
   const snapshots = cluster.status?.snapshots;
-  const { isWriting, problem } = logControl();
+  const { isWriting, problem, rewrites } = logControl();
   const { ms, keys, keysInAll, extraBytes } = saves.progress;
   return {
     loading: gate.isLoading ? 1 : 0,
@@ -48,11 +48,11 @@ function fields({
     aof_enabled: log === undefined || isWriting ? 0 : 1,
     aof_rewrite_in_progress: isWriting || snapshots?.isTaking === true ? 1 : 0,
     aof_rewrite_scheduled: 0,
-    aof_last_rewrite_time_sec: -1,
-    aof_current_rewrite_time_sec: -1,
+    aof_last_rewrite_time_sec: Math.floor((snapshots?.lastMs ?? -1) / 1000),
+    aof_current_rewrite_time_sec: Math.floor((snapshots?.runningMs ?? -1) / 1000),
     aof_last_bgrewrite_status: (snapshots?.error ?? problem) === '' ? 'ok' : 'err',
-    aof_rewrites: 0,
-    aof_rewrites_consecutive_failures: 0,
+    aof_rewrites: rewrites + (snapshots?.taken ?? 0),
+    aof_rewrites_consecutive_failures: snapshots?.failures ?? 0,
     aof_last_write_status: (cluster.status?.logError ?? '') === '' ? 'ok' : 'err',
     aof_last_cow_size: 0,
     module_fork_in_progress: 0,
