@@ -16,8 +16,7 @@ import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
-import { CONTROL, HEAP, PAGE, PAGE_ENTRY, PAGES, REQUESTS } from '../engine/layout/memory.js';
-import { KIND_FREE, KIND_MASK, KIND_RUN, NUMBER_SHIFT } from '../engine/layout/page.js';
+import { CONTROL, HEAP, PAGE, REQUESTS } from '../engine/layout/memory.js';
 import { isEmpty, type RingMemory } from '../ring/ring.js';
 import { commitRing, replyRing, requestRing } from '../ring/shard-rings.js';
 import type { ShardPool } from '../shard/pool.js';
@@ -25,6 +24,7 @@ import type { Snapshots } from '../snapshot/snapshots.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { copyBytes } from '../wasm/copy.js';
 import { Engine, reserveMemory } from '../wasm/engine.js';
+import { heapRanges } from '../wasm/heap-ranges.js';
 import type { ServerClock } from './clock.js';
 
 /** A move must free at least this much. */
@@ -175,7 +175,6 @@ export class SpareMemory {
     port.ownership.seize();
     const from = engine.bytes;
     const { bytes: to, exports: moved } = new Engine(this.#options.module, memory);
-    const top = HEAP / PAGE + (engine.exports.heapPages() >>> 0);
     const copy = async (start: number, end: number) => {
       for (let at = start; at < end; at += SLICE_BYTES) {
         if (performance.now() >= until) {
@@ -186,16 +185,9 @@ export class SpareMemory {
       }
     };
     let until = performance.now() + SLICE_MS;
-    await copy(PAGES + (HEAP / PAGE) * PAGE_ENTRY, PAGES + top * PAGE_ENTRY);
-    for (let page = HEAP / PAGE; page < top; ) {
-      const word = engine.unsigned[(PAGES + page * PAGE_ENTRY) >> 2] as number;
-      const kind = word & KIND_MASK;
-      const pages = kind === KIND_FREE || kind === KIND_RUN ? word >>> NUMBER_SHIFT : 1;
-      if (kind !== KIND_FREE) {
-        moved.touchPages(page, pages);
-        await copy(page * PAGE, (page + pages) * PAGE);
-      }
-      page += pages;
+    for (const [start, end] of heapRanges(engine)) {
+      if (start >= HEAP) moved.touchPages(start / PAGE, (end - start) / PAGE);
+      await copy(start, end);
     }
     port.publish();
     copyBytes(to, CONTROL, from, CONTROL, REQUESTS - CONTROL);

@@ -7,9 +7,11 @@ import { expect, it } from 'vitest';
 import { runScript } from '../../dist/cli/script/main.js';
 import { library } from '../support/functions.js';
 import { useSavingServers } from '../support/saving-servers.js';
+import { useTls } from '../support/tls.js';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const { start, newDirectory } = useSavingServers();
+const tls = useTls();
 
 /** Resolves to the exit code and the lines of output. */
 async function run(source: string, ...args: readonly string[]): Promise<unknown[]> {
@@ -61,4 +63,13 @@ it('logs in, calls functions and shows where errors are', async () => {
   );
   expect(await run('return 1', '--url', url)).toEqual([1, expect.stringContaining('NOAUTH')]);
   expect(await run(setter, ...server)).toEqual([2, expect.stringContaining('--function')]);
+});
+
+it('runs over TLS, with a client certificate', async () => {
+  const { path } = tls.world();
+  const { tlsUrl = '' } = await tls.start({ tlsAuthClients: 'yes' });
+  const server = ['--url', tlsUrl, '--cacert', path('ca.crt')];
+  const identity = ['--cert', path('server.crt'), '--key', path('server.key')];
+  expect(await run("return redis.call('INCR', KEYS[1])", ...server, ...identity, 'k')).toEqual([0, '(integer) 1']);
+  expect((await run('return 1', ...server))[0]).toBe(1);
 });
