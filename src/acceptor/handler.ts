@@ -23,7 +23,7 @@ export interface CommandContext<Parts = object> {
   readonly words: readonly string[];
   /** The command is applied from the log: on every node, with its entry's time (replicated/local-changes.ts). */
   readonly isLogged?: boolean;
-  /** The command is part of a transaction, and must not block. */
+  /** The command is part of a transaction or a script, and must not block. */
   readonly isQueued?: boolean;
   /** Milliseconds spent waiting, which do not count as execution time. Set by handlers that wait. */
   waited?: number;

@@ -51,7 +51,7 @@ export class OpenCall implements ShardLinks {
         engine.exports.openCall(end - DIRECT_IN);
       } else if (!(yield* openLongFrame(engine, command.id, args))) {
         this.#close();
-        unit.abortForMemory();
+        unit.abortForMemory(shard);
         return this.refuse(command, shard);
       }
       if (command.spec.keyPatterns !== true || engine.exports.callHasPatterns() === 0) continue;

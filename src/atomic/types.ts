@@ -19,8 +19,6 @@ export interface Unit {
   readonly connection: number;
   /** BATCH_NO_TOUCH, BATCH_TRACK, BATCH_LOGGED. A logged unit takes its time and version from the shards' last mark. */
   readonly flags: number;
-  /** It has BATCH_LOGGED, but is not in the log and will be rolled back. */
-  readonly isTrial?: boolean;
   readonly database: number;
   readonly protocol: number;
   readonly nowMs: number;

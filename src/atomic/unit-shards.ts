@@ -1,5 +1,4 @@
 /** The shards that a unit has used so far, with their journals and their notes. */
-import { BATCH_LOGGED } from '../engine/layout/batch.js';
 import { CONTEXT_PROTOCOL_SHIFT } from '../engine/layout/unit.js';
 import type { KeyNote } from '../message/notes.js';
 import type { Engine, OnNote } from '../wasm/engine.js';
@@ -20,9 +19,10 @@ export class UnitShards {
   /** The widest flush of the unit. The host must then invalidate tracked keys, as it must after dropped notes. */
   flushed: 'flushdb' | 'flushall' | undefined;
   nowMs = 0;
+  /** The cause of the last abort for memory. */
+  fullShard = 0;
   #connection = 0;
   #flags = 0;
-  #isTrial = false;
   /** The first `#count` elements are the shards in use. */
   readonly #used: Uint8Array;
   #count = 0;
@@ -58,7 +58,6 @@ export class UnitShards {
   begin(unit: Unit): void {
     this.#connection = unit.connection;
     this.#flags = unit.flags;
-    this.#isTrial = unit.isTrial === true;
     this.database = unit.database;
     this.protocol = unit.protocol;
     this.nowMs = unit.nowMs;
@@ -99,13 +98,15 @@ export class UnitShards {
   checkJournal(shard: number): void {
     const { exports } = this.use(shard);
     if (exports.isJournalFull() === 0) return;
-    this.abortForMemory();
+    this.abortForMemory(shard);
     exports.restartJournal();
   }
 
-  /** Throws if the unit is a script that this node may roll back by itself. */
-  abortForMemory(): void {
-    if (this.#hasJournal && ((this.#flags & BATCH_LOGGED) === 0 || this.#isTrial)) throw new Abort('full');
+  /** Throws if the unit is a script, unless it may go on without this shard's journal. */
+  abortForMemory(shard: number): void {
+    if (!this.#hasJournal || this.use(shard).exports.dropsJournal() !== 0) return;
+    this.fullShard = shard;
+    throw new Abort('full');
   }
 
   /** From here on, changes can be undone. Journals do not nest. */

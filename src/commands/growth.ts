@@ -1,5 +1,15 @@
 /** The writes that can store far more than their request, and what their arguments tell about the result's size. */
-import { GROWTH_COMPUTED, GROWTH_COPY, GROWTH_EDIT, GROWTH_MOVE } from '../engine/layout/growth.js';
+import {
+  GROWTH_COMPUTED,
+  GROWTH_COPY,
+  GROWTH_EDIT,
+  GROWTH_MOVE,
+  GROWTH_PAYLOAD,
+  GROWTH_SORT,
+  PAYLOAD_FACTOR,
+  STREAM_DIVISOR,
+  STREAM_TYPES,
+} from '../engine/layout/growth.js';
 import { latin1 } from './ascii.js';
 import { isWord, type Word } from './find-keys.js';
 import { COMMANDS, type Command } from './table.js';
@@ -9,8 +19,10 @@ const KINDS: ReadonlyMap<string, number> = new Map([
   ...named('append setrange setbit bitfield', GROWTH_EDIT),
   ...named('copy bitop lmovem', GROWTH_COPY),
   ...named('sinterstore sunionstore sdiffstore zinterstore zunionstore zdiffstore zrangestore', GROWTH_COMPUTED),
-  ...named('sort geosearchstore georadius georadiusbymember', GROWTH_COMPUTED),
+  ...named('geosearchstore georadius georadiusbymember', GROWTH_COMPUTED),
   ...named('rename renamenx move swapdb', GROWTH_MOVE),
+  ['sort', GROWTH_SORT],
+  ['restore', GROWTH_PAYLOAD],
 ]);
 const BY_ID = Uint8Array.from([0, ...COMMANDS.map(({ name }) => KINDS.get(name) ?? 0)]);
 const DIGITS_MAX = 20;
@@ -52,7 +64,7 @@ export function resultSize({ name }: Command, args: readonly Word[], sizes: read
 
 function elementLimit(name: string, args: readonly Word[]): number {
   const find = (option: string): number => args.findLastIndex((word, i) => i > 0 && isWord(word, option));
-  const counted = Math.max(find('count'), find('exactly'));
+  const counted = name === 'sort' ? -1 : Math.max(find('count'), find('exactly'));
   let count = 0;
   if (find('limit') > 0) {
     count = numberOf(args[find('limit') + 2]);
@@ -65,4 +77,19 @@ function elementLimit(name: string, args: readonly Word[]): number {
     if (start < 0 === stop < 0) count = stop - start + 1;
   }
   return count > 0 ? count : Number.POSITIVE_INFINITY;
+}
+
+/** For GROWTH_PAYLOAD: the most that it can unpack to, by its length and type. */
+export function payloadBound(payload: Uint8Array): number {
+  const bytes = payload.length * PAYLOAD_FACTOR;
+  const [type = 0] = payload;
+  return type >= 32 || ((STREAM_TYPES >> type) & 1) !== 0 ? bytes + bytes ** 2 / STREAM_DIVISOR : bytes;
+}
+
+/** For GROWTH_SORT: the most values that it looks up and keeps, if its source has this many elements. */
+export function lookupsOf(args: readonly Word[], elements: number): number {
+  const count = (option: string): number => args.filter((word, i) => i > 0 && isWord(word, option)).length;
+  // Only the weights of ALPHA are kept as text.
+  const weights = count('by') !== 0 && count('alpha') !== 0 ? elements : 0;
+  return weights + count('get') * Math.min(elements, elementLimit('sort', args));
 }

@@ -9,7 +9,14 @@
 export { ConfigError, systemErrorText } from './error.js';
 export { LiveConfig, refusal } from './live.js';
 export { type Machine, thisMachine } from './machine/machine.js';
-export { hasLog, memoryBudget, SHARD_MAX_BYTES, SHARD_MIN_BYTES, shardCapacity } from './machine/shard-memory.js';
+export {
+  hasLog,
+  longestString,
+  memoryBudget,
+  SHARD_MAX_BYTES,
+  SHARD_MIN_BYTES,
+  shardCapacity,
+} from './machine/shard-memory.js';
 export { defaultOf } from './options/option.js';
 export { snapshotMemory } from './options/snapshots.js';
 export {

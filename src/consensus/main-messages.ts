@@ -7,7 +7,7 @@ import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import type { ShardCommits } from './apply/shard-commits.js';
 import type { Duties } from './cluster/duties.js';
 import type { Driver } from './driver.js';
-import { PUBLISHED } from './peer-messages.js';
+import { PUBLISHED, QUESTION, REPLY } from './peer-messages.js';
 import { Peers } from './peers/peers.js';
 import type { Succession } from './succession.js';
 import { ALONE, type Transport } from './transport.js';
@@ -94,6 +94,15 @@ export class MainMessages {
         break;
       case 'publish':
         transport.broadcast({ kind: PUBLISHED, heads: message.heads }, message.bytes);
+        return;
+      case 'ask-peers': {
+        const { number, topic, bytes } = message;
+        const count = transport instanceof Peers ? transport.askAll({ kind: QUESTION, number, topic }, bytes) : 0;
+        post({ type: 'peers-asked', number, count });
+        return;
+      }
+      case 'answer-peer':
+        transport.control(message.to, { kind: REPLY, number: message.number }, message.bytes);
         return;
       case 'tls':
         if (transport instanceof Peers) transport.useTls(message.tls);

@@ -1,5 +1,5 @@
 /**
- * Routes input from other nodes. Raft messages and forwarded writes go to driver.ts, published messages to the main
+ * Routes input from other nodes. Raft messages and forwarded writes go to driver.ts, published messages and questions to the main
  * thread (acceptor/replicated/replication.ts), and other control frames to compaction or cluster/duties.ts.
  */
 import type { FromConsensus, PublishedHead } from '../message/consensus.js';
@@ -11,6 +11,9 @@ import type { TransportEvents } from './transport.js';
 
 /** Kind of the control frames that carry published messages. */
 export const PUBLISHED = 'published';
+/** Kinds of those for message/questions.ts. */
+export const QUESTION = 'question';
+export const REPLY = 'reply';
 
 export interface PeerMessagesParts {
   readonly raft: RaftNode;
@@ -34,6 +37,7 @@ export function peerEvents({ raft, driver, duties, post, wake }: PeerMessagesPar
     },
     control: (sender, value, payload) => {
       if (value.kind === PUBLISHED) postPublished(post, value, payload);
+      else if (value.kind === QUESTION || value.kind === REPLY) postQuestion(post, sender, value, payload);
       else if (!driver().compaction.control(sender, value, payload)) duties().take(sender, value);
       wake();
     },
@@ -52,4 +56,11 @@ function postPublished(post: PeerMessagesParts['post'], { heads }: ControlValue,
   const total = heads.reduce((sum, [, , length]) => sum + length, 0);
   if (total === bytes.byteLength && heads.every(([, , length]) => length >= 0))
     post({ type: 'published', heads, bytes });
+}
+
+function postQuestion(post: PeerMessagesParts['post'], from: string, value: ControlValue, bytes: Uint8Array): void {
+  const { kind, number, topic } = value;
+  if (typeof number !== 'number') return;
+  if (kind === REPLY) post({ type: 'peer-answers', number, bytes });
+  else if (typeof topic === 'string') post({ type: 'peer-asks', from, number, topic, bytes });
 }

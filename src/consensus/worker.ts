@@ -195,7 +195,7 @@ class ConsensusThread implements ThreadControl {
     const wake = () => this.wake();
     const peers = new Peers(
       {
-        own: { cluster, from, address, client, level: 1, maxLevel },
+        own: { cluster, from, address, client, level: 1, maxLevel, answers: true },
         random: Math.random,
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
         ...(settings.tls === undefined ? {} : { tls: settings.tls }),

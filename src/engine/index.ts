@@ -25,6 +25,7 @@ export { setEncodings } from "./command/encodings";
 export { configure } from "./command/configure";
 export { logFailures, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
 export { largestShared, largestValue } from "./memory/largest";
+export { longestFreeRun } from "./memory/pages";
 export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";
@@ -51,6 +52,7 @@ export * from "./atomic/exports";
 
 // The acceptor's memory.
 export { listShards } from "./lend/shards";
+export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
 export { chargedGrowth, clearGrowth, limitGrowth } from "./wire/growth";
 export { setReserved } from "./wire/reserved";
 export { routeParked } from "./wire/unpark";

@@ -56,6 +56,8 @@ export class State {
   journaling: u32;
   unitPages: u32;
   hasCall: bool;
+  /** A full journal is given up, and its script goes on (atomic/undo.ts). */
+  dropsJournal: bool;
   /** The bytes that the unit may evict for lack of addresses; the pages by which units have left the limit exceeded. */
   unitEvictable: u32;
   excessPages: u32;
@@ -168,6 +170,8 @@ export class State {
   logVersion: u64;
   /** The `databases` option of the node that wrote the entry. */
   logDatabases: u32;
+  /** Its `proto-max-bulk-len`, or 0 if the entry does not say. */
+  logStringMax: u32;
   /** Suspended log batches, and log commands that ran out of memory. */
   suspendedLogged: u32;
   logFailures: u32;

@@ -14,6 +14,7 @@ import {
   BATCH_TIME,
   BATCH_TRACK,
   BATCH_VERSION,
+  MARK_STRING_MAX,
 } from '../engine/layout/batch.js';
 
 export const MARK_SIZE = BATCH_HEADER;
@@ -33,6 +34,8 @@ export interface Mark {
   readonly aheadMs: number;
   /** The number of databases of the entry's writer. */
   readonly databases: number;
+  /** The writer's limit on strings (string-max.ts). */
+  readonly stringMax?: number;
   /** The low bits of the version, for a local change that its writer ran as a frame: see positionOf(). */
   readonly position?: number;
 }
@@ -43,11 +46,13 @@ export function positionOf(place: number, frameIndex: number): number {
 }
 
 /** Writes a mark at byte offset `at`. */
-export function writeMark(view: DataView, at: number, { index, timeMs, aheadMs, databases, position = 0 }: Mark): void {
+export function writeMark(view: DataView, at: number, mark: Mark): void {
+  const { index, timeMs, aheadMs, databases, stringMax = 0, position = 0 } = mark;
   for (let word = 0; word < MARK_SIZE; word += 4) view.setUint32(at + word, 0, true);
   view.setUint32(at + BATCH_SIZE, MARK_SIZE, true);
   view.setUint8(at + BATCH_FLAGS, BATCH_LOGGED | BATCH_SILENT);
   view.setUint8(at + BATCH_DATABASE, databases);
+  view.setUint32(at + MARK_STRING_MAX, stringMax, true);
   view.setFloat32(at + BATCH_AHEAD, aheadMs, true);
   view.setBigInt64(at + BATCH_TIME, BigInt(Math.floor(timeMs)), true);
   view.setBigUint64(at + BATCH_VERSION, BigInt(index) * BigInt(VERSION_SHIFT) + BigInt(position), true);

@@ -2,6 +2,7 @@
 import type { Mark } from './commit.js';
 import type { ConsensusStatus } from './consensus-status.js';
 import type { Genesis } from './genesis.js';
+import type { QuestionNews } from './questions.js';
 import type { PublishedHead } from './to-consensus.js';
 
 /** A proposal has failed or its outcome is unknown. Its clients get `error`. */
@@ -171,6 +172,7 @@ export interface LogLine {
 
 export type FromConsensus =
   | Published
+  | QuestionNews
   | Refused
   | LocalNext
   | UnitsNext

@@ -12,7 +12,7 @@ import { ENTRY_HEADER, ENTRY_KIND, LOG_LOCAL } from './log-entry.js';
 const NUMBER = ENTRY_HEADER;
 const DATABASE = ENTRY_HEADER + 4;
 const PROTOCOL = ENTRY_HEADER + 5;
-const FRAME = ENTRY_HEADER + 8;
+export const LOCAL_FRAME = ENTRY_HEADER + 8;
 
 export interface LocalChange {
   /** Lets the origin find the request to reply to. */
@@ -33,13 +33,13 @@ export interface FramedArguments {
 /** Returns the entry's data. The header is filled in later. */
 export function writeLocalChange({ number, database, protocol, command, args }: LocalChange): Uint8Array {
   const words = [Uint8Array.from(command, (character) => character.charCodeAt(0)), ...args];
-  const data = new Uint8Array(FRAME + frameSize(words));
+  const data = new Uint8Array(LOCAL_FRAME + frameSize(words));
   const view = new DataView(data.buffer);
   data[ENTRY_KIND] = LOG_LOCAL;
   view.setUint32(NUMBER, number, true);
   data[DATABASE] = database;
   data[PROTOCOL] = protocol;
-  writeFrame(new DataView(data.buffer, FRAME), 0, words, 0n);
+  writeFrame(new DataView(data.buffer, LOCAL_FRAME), 0, words, 0n);
   return data;
 }
 
@@ -53,35 +53,35 @@ export function writeFramedChange(change: Omit<LocalChange, 'args'>, { count, by
 
 /** Where a command's arguments start in its entry. */
 export function argumentsOffset(command: string): number {
-  return FRAME + FRAME_HEADER + 4 + ((command.length + 3) & ~3);
+  return LOCAL_FRAME + FRAME_HEADER + 4 + ((command.length + 3) & ~3);
 }
 
 /** Fills in what precedes the `count` arguments that `data` has at argumentsOffset(). Returns `data`. */
 export function completeChange(data: Uint8Array, change: Omit<LocalChange, 'args'>, count: number): Uint8Array {
   data.set(writeLocalChange({ ...change, args: [] }).subarray(0, argumentsOffset(change.command)));
-  const view = new DataView(data.buffer, FRAME);
-  view.setUint32(FRAME_SIZE, data.byteLength - FRAME, true);
+  const view = new DataView(data.buffer, LOCAL_FRAME);
+  view.setUint32(FRAME_SIZE, data.byteLength - LOCAL_FRAME, true);
   view.setUint32(FRAME_ARGC, count + 1, true);
   return data;
 }
 
 /** Offset of the first argument after the name. */
 function endOfName(data: Uint8Array): number {
-  const at = FRAME + FRAME_HEADER;
+  const at = LOCAL_FRAME + FRAME_HEADER;
   const length = new DataView(data.buffer, data.byteOffset).getUint32(at, true);
   return at + 4 + ((length + 3) & ~3);
 }
 
 /** The arguments of a change, still in their frame. */
 export function framedArguments(data: Uint8Array): FramedArguments {
-  const count = new DataView(data.buffer, data.byteOffset).getUint32(FRAME + FRAME_ARGC, true) - 1;
+  const count = new DataView(data.buffer, data.byteOffset).getUint32(LOCAL_FRAME + FRAME_ARGC, true) - 1;
   return { count, bytes: data.subarray(endOfName(data)) };
 }
 
 /** Decodes the arguments lazily. */
 export function readLocalChange(data: Uint8Array): LocalChange {
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
-  const nameAt = FRAME + FRAME_HEADER;
+  const nameAt = LOCAL_FRAME + FRAME_HEADER;
   const name = data.subarray(nameAt + 4, nameAt + 4 + view.getUint32(nameAt, true));
   let args: readonly Uint8Array[] | undefined;
   return {
@@ -90,7 +90,7 @@ export function readLocalChange(data: Uint8Array): LocalChange {
     protocol: data[PROTOCOL] as number,
     command: String.fromCharCode(...name),
     get args() {
-      args ??= readFrame(data, FRAME).args.slice(1);
+      args ??= readFrame(data, LOCAL_FRAME).args.slice(1);
       return args;
     },
   };

@@ -19,6 +19,8 @@
  *   LOG_LEVEL     u8 the feature level from this entry on (commands/levels.ts); never lowers it
  *   LOG_UNITS     transactions and scripts: see acceptor/logged-units/entry.ts
  *
+ * Entries of writes also record a limit of their origin: see string-max.ts.
+ *
  * Batches refer to the origin's connections and exchanges; other nodes run them without replies. An origin's entries
  * take effect exactly once and in sequence order. A duplicate or out-of-order entry is skipped, and the origin
  * retries every entry that it has not seen applied (Raft dissertation, section 6.3).

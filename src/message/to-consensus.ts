@@ -1,5 +1,6 @@
 /** Messages from the main thread to the consensus thread, which handles them in consensus/main-messages.ts. */
 import type { ClientAddress } from './client-address.js';
+import type { AnswerPeer, AskPeers } from './questions.js';
 
 /** Options for node:tls; strings and numbers only. */
 export type NodeTls = Readonly<Record<string, unknown>>;
@@ -151,6 +152,8 @@ export type ToConsensus =
   | NewTls
   | NewClientAddress
   | PublishRequest
+  | AskPeers
+  | AnswerPeer
   | LargeProposal
   | LocalDone
   | AdminRequest

@@ -2,8 +2,7 @@
 
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
 import { commandId } from '../commands/table.js';
-import { type Config, hasLog, type LiveConfig, memoryBudget, SHARD_MIN_BYTES } from '../config/index.js';
-import { ARG_LENGTH } from '../engine/layout/batch.js';
+import { type Config, hasLog, type LiveConfig, longestString, memoryBudget, SHARD_MIN_BYTES } from '../config/index.js';
 import { LIMIT_SHARED, SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import {
   POLICY_FIFO,
@@ -76,18 +75,13 @@ export function initShard(
 function settingsOf(current: Config, notify: number): [number, number, number, number, number, number, number] {
   const { pages, target, reserve } = limits(current);
   const byFrequency = current.maxmemoryPolicy.endsWith('lfu') ? 1 : 0;
-  return [pages, target, reserve, POLICIES[current.maxmemoryPolicy], byFrequency, longestArgument(current), notify];
-}
-
-/** Capped at the largest length that a frame can encode. */
-function longestArgument({ protoMaxBulkLen }: Config): number {
-  return Math.min(protoMaxBulkLen, ARG_LENGTH);
+  return [pages, target, reserve, POLICIES[current.maxmemoryPolicy], byFrequency, longestString(current), notify];
 }
 
 export function applyToAcceptor({ current }: LiveConfig, { exports, memory }: Engine): void {
   setBudget(memory, Math.floor(current.maxmemory / PAGE), current.shards);
   const held = Math.min(current.clientQueryBufferLimit, U32_MAX);
-  exports.setFramerLimits(longestArgument(current), current.protoMaxArgs, held);
+  exports.setFramerLimits(longestString(current), current.protoMaxArgs, held);
   exports.setMemcachedItemMax(current.memcachedItemSizeMax);
 }
 

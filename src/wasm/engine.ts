@@ -119,7 +119,7 @@ export interface EngineExports
   suspendedLogged(): number;
   /** Number of commands from the log that ran out of memory. Nonzero means that this replica has diverged. */
   logFailures(): number;
-  setMark(index: number, timeMs: number, aheadMs: number, databases: number): void;
+  setMark(index: number, timeMs: number, aheadMs: number, databases: number, stringMax: number): void;
   /** Time of the last log entry that was started. */
   logMs(): number;
 

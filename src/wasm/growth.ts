@@ -8,4 +8,10 @@ export interface GrowthExports {
   largestValue(): number;
   /** The same for a string that several keys share. */
   largestShared(): number;
+  /** The same for the most contiguous free pages, but a lower bound. */
+  longestFreeRun(): number;
+  /** Acceptor: see engine/serial/gauge.ts. */
+  beginGauge(payload: number, length: number): number;
+  stepGauge(gauge: number): number;
+  endGauge(gauge: number): number;
 }

@@ -16,6 +16,8 @@ export interface UnitExports {
   isJournalFull(): number;
   /** Commits and opens the journal again. A later rollback counts in `logFailures`. */
   restartJournal(): void;
+  setDropsJournal(on: boolean): void;
+  dropsJournal(): number;
   /** During a note, 0 also means that the change is another command's, which a rollback leaves in place. */
   isJournaling(): number;
 

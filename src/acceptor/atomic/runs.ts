@@ -52,8 +52,9 @@ export class Runs {
   #enterLog({ session }: Loan, logged: Logged): void {
     session.sequence = logged.sequence;
     if (logged.mark === undefined) return;
-    const { index, aheadMs, databases } = logged.mark;
-    for (const { engine } of this.#server.ports) engine.exports.setMark(index, logged.timeMs, aheadMs, databases);
+    const { index, aheadMs, databases, stringMax = 0 } = logged.mark;
+    for (const { engine } of this.#server.ports)
+      engine.exports.setMark(index, logged.timeMs, aheadMs, databases, stringMax);
     logged.mark = undefined;
   }
 

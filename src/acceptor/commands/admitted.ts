@@ -27,7 +27,10 @@ async function admit<P extends Parts>(
   const { engine, records } = server.acceptor;
   const count = frame === undefined ? context.args.length : (engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number);
   const args = count > READ_ARGS_MAX ? undefined : context.args;
-  const bytes = await admission.admitMeasured((growth) => growth.add(command, records.database(connection), args));
+  const bytes = await admission.admitMeasured((growth) => {
+    growth.addArguments(args?.reduce((sum, { length }) => sum + length, 0) ?? 0, count);
+    return growth.add(command, records.database(connection), args);
+  });
   if (bytes instanceof Failure) return bytes;
   try {
     const refusal = server.gate.refusal(command);

@@ -23,6 +23,7 @@ import { HELP_HANDLERS } from './help.js';
 import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
+import { PUBSUB_CENSUS_HANDLERS } from './pubsub-census.js';
 import { SCRIPT_DEBUG_HANDLERS } from './scripts/debug.js';
 import { EVAL_HANDLERS } from './scripts/eval.js';
 import { SCRIPT_HANDLERS } from './scripts/script.js';
@@ -58,6 +59,7 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...LOLWUT_HANDLERS,
   ...MEMORY_HANDLERS,
   ...PUBSUB_HANDLERS,
+  ...PUBSUB_CENSUS_HANDLERS,
   ...SERVER_HANDLERS,
   ...SAVE_HANDLERS,
   ...SYNC_HANDLERS,

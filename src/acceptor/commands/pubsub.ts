@@ -1,9 +1,8 @@
 /**
  * The pub/sub commands. PUBLISH normally takes the fast path in ../pubsub/quick-publish.ts instead. Both paths continue
- * in ../pubsub/publisher.ts.
+ * in ../pubsub/publisher.ts. For PUBSUB see pubsub-census.ts.
  */
 
-import { matchesGlob } from '../../base/glob.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
@@ -18,9 +17,7 @@ import { RespSubscriber } from '../pubsub/resp-subscriber.js';
 import type { OwnTopics } from '../pubsub/topics.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
-import { wrongArguments } from './arguments.js';
 import { inSlices } from './in-slices.js';
-import { LongArray } from './long-reply.js';
 
 type Parts = RequestParts & SchedulingParts & PubSubParts;
 
@@ -48,7 +45,7 @@ export function pongToSubscriber({ args }: CommandContext<Parts>): Answer {
   return ['pong', args[0] ?? ''];
 }
 
-function nameOf(bytes: Uint8Array): Name {
+export function nameOf(bytes: Uint8Array): Name {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 }
 
@@ -135,35 +132,6 @@ function spublish({ server, args: [channel, payload] }: CommandContext<Parts>): 
   return server.publisher.publishToShard(nameOf(channel as Uint8Array), bytes, 0, bytes.length);
 }
 
-function listing(kind: TopicKind): Handler<Parts> {
-  return inSlices<Parts>(function* (context) {
-    const { server, command, args } = context;
-    const [pattern] = args;
-    if (args.length > 1) return wrongArguments('pubsub', command.name.slice('pubsub|'.length));
-    const wanted = pattern === undefined ? undefined : nameOf(pattern);
-    const found = new LongArray(context);
-    // Topics added or removed between slices may or may not be listed.
-    for (const name of server.pubsub.names(kind)) {
-      if (wanted === undefined || matchesGlob(wanted, name)) found.add(Buffer.from(name, 'latin1'));
-      yield;
-    }
-    return found.end();
-  });
-}
-
-function counting(kind: TopicKind): Handler<Parts> {
-  return inSlices<Parts>(function* (context) {
-    const { server, args } = context;
-    const counts = new LongArray(context);
-    for (const name of args) {
-      counts.add(name);
-      counts.add(server.pubsub.subscribersOf(kind, nameOf(name)));
-      yield;
-    }
-    return counts.end();
-  });
-}
-
 export const PUBSUB_HANDLERS: Handlers<Parts> = {
   subscribe: subscribing('channel'),
   unsubscribe: unsubscribing('channel'),
@@ -173,9 +141,4 @@ export const PUBSUB_HANDLERS: Handlers<Parts> = {
   sunsubscribe: unsubscribing('shard'),
   publish,
   spublish,
-  'pubsub|channels': listing('channel'),
-  'pubsub|numsub': counting('channel'),
-  'pubsub|numpat': ({ server }) => server.pubsub.count('pattern'),
-  'pubsub|shardchannels': listing('shard'),
-  'pubsub|shardnumsub': counting('shard'),
 };

@@ -64,14 +64,16 @@ export class UnitApplier {
     let parts: CommittedPart[] = [];
     let room = new ScriptRoom(Number.POSITIVE_INFINITY);
     this.#bodies.age();
-    for (const record of yield* readUnits(data)) {
+    const records = yield* readUnits(data);
+    const settings = records.find((record) => record[0] === SETTINGS);
+    if (settings !== undefined) logged.mark = { ...entry, stringMax: this.#adopt(settings[1]).stringMax ?? 0 };
+    for (const record of records) {
       switch (record[0]) {
         case BODY:
           this.#bodies.add({ sha: record[1], source: record[2] });
           break;
         case SETTINGS:
-          if (record[1] !== this.#json) this.#settings = JSON.parse(Buffer.from(record[1], 'latin1').toString());
-          this.#json = record[1];
+          this.#adopt(record[1]);
           break;
         case ROOM:
           room = new ScriptRoom(record[1]);
@@ -93,6 +95,12 @@ export class UnitApplier {
       }
       yield;
     }
+  }
+
+  #adopt(json: string): Settings {
+    if (json !== this.#json) this.#settings = JSON.parse(Buffer.from(json, 'latin1').toString());
+    this.#json = json;
+    return this.#settings;
   }
 
   #taskOf(record: ScriptRecord, logged: Logged, ask: ScriptHost['ask'], room: ScriptRoom): CommittedScript | Failure {

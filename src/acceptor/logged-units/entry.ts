@@ -6,7 +6,8 @@
  *   bytes     u32 length | padding to 8 | bytes, a multiple of 8
  *
  *   BODY      text SHA-1 | text source
- *   SETTINGS  text JSON, for the entry's later scripts: their user, conditions and limits
+ *   SETTINGS  text JSON, for the entry's later scripts: their user, conditions and limits. The `stringMax` of an
+ *             entry's first one holds for all its commands
  *   FRAMES    u32 database | u32 protocol | bytes: frames (engine/layout/batch.ts) with inline arguments
  *   SCRIPT    u32 database | u32 protocol | u32 flags | u32 seed | text SHA-1 | texts keys | texts arguments
  *   FUNCTION  the same, with the function's name for the SHA-1

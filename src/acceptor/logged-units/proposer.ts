@@ -1,6 +1,7 @@
 /** Collects the units of a turn in one entry (entry.ts), and remembers who waits for them. Next: applier.ts. */
 
 import { Fifo } from '../../base/fifo.js';
+import { longestString } from '../../config/index.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptRun } from '../../script/run.js';
 import type { Replication } from '../replicated/replication.js';
@@ -136,7 +137,7 @@ export class Proposer {
       this.#bodyWeight += weight;
     }
     if (draft.lastRun === undefined || !haveSameSettings(draft.lastRun, run)) {
-      draft.add([SETTINGS, Buffer.from(JSON.stringify(this.#settingsOf(run))).toString('latin1')]);
+      draft.add(settingsRecord(this.#settingsOf(run)));
       draft.lastRun = run;
     }
     const tag = functionName === undefined ? SCRIPT : FUNCTION;
@@ -146,12 +147,13 @@ export class Proposer {
   #settingsOf({ user, conditions }: ScriptRun): Settings {
     const { current } = this.#server.config;
     const limits = { steps: current.scriptMaxSteps, bytes: current.scriptMaxMemory };
-    return { user, conditions: { ...conditions, hasLog: true, storeLimit: current.scriptMaxStored }, limits };
+    const logged = { ...conditions, hasLog: true, storeLimit: current.scriptMaxStored };
+    return { user, conditions: logged, limits, stringMax: longestString(current) };
   }
 
   /** Sets memory aside for the draft's scripts until its last unit has ended. Returns false if it must wait. */
   #grantRoom(draft: Draft): boolean {
-    const bytes = grantOf(this.#log.admission.room, this.#granted, this.#server.config.current.scriptMaxStored);
+    const bytes = grantOf(this.#log.admission.scriptRoom, this.#granted, this.#server.config.current.scriptMaxStored);
     if (bytes === undefined) return false;
     const record = [ROOM, bytes] as const;
     draft.records.unshift(record);
@@ -179,6 +181,8 @@ export class Proposer {
       this.#lacksRoom = draft.lastRun !== undefined && !this.#grantRoom(draft);
       if (this.#lacksRoom) return;
       if (draft === this.#draft) this.#draft = undefined;
+      if (draft.lastRun === undefined)
+        draft.add(settingsRecord({ stringMax: longestString(this.#server.config.current) }));
       lane.proposals.sendEntry(yield* writeUnits(draft.records, draft.bytes));
       lane.proposals.publish();
       lane.entries++;
@@ -186,6 +190,10 @@ export class Proposer {
       this.#drafts.shift();
     }
   }
+}
+
+function settingsRecord(settings: Partial<Settings>): UnitRecord {
+  return [SETTINGS, Buffer.from(JSON.stringify(settings)).toString('latin1')];
 }
 
 function bytesOf(part: TransactionPart): number {

@@ -22,8 +22,8 @@ export type Parts = Environment &
   WatchParts &
   Pick<StatsParts & ClusterParts, 'stats' | 'replication'>;
 
-/** The JSON of a SETTINGS record. */
-export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'>;
+/** The JSON of a SETTINGS record. One that no script follows may have only `stringMax` (message/string-max.ts). */
+export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & { readonly stringMax?: number };
 
 export type PartResult = AcceptorReply | ScriptResult | Failure;
 

@@ -2,6 +2,9 @@
  * Keeps writes that store far more than their request from exhausting a shard: once in the log, they cannot be refused.
  * They pass at once while their upper bounds fit an allowance (engine/wire/growth.ts). Any other one waits until the
  * earlier ones are applied. Then its sources are measured, and it is proposed or refused.
+ *
+ * In a cluster each node has a share of the room. For more, it reserves the bytes and then asks the others what they
+ * have reserved. Of two nodes that do so at the same time, at least one counts the other's write.
  */
 import { commandId } from '../../commands/table.js';
 import { memoryBudget, SHARD_MAX_BYTES } from '../../config/index.js';
@@ -14,8 +17,10 @@ import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import { SerialQueue } from '../scheduling/serial-queue.js';
 import { runWork, settled, type Work } from '../scheduling/work.js';
+import { gaugePayload } from './gauge.js';
 import { Growth } from './growth.js';
 import type { LogLane } from './log-lane.js';
+import type { PeerQuestions } from './peer-questions.js';
 
 const USAGE = commandId('memory|usage');
 /** Kept free for ordinary writes in flight. */
@@ -23,10 +28,17 @@ const MARGIN = 64 * MIB;
 /** Writes in flight may exceed `maxmemory` by 1/OVERSHOOT_SHARE of it, or by OVERSHOOT_MIN if that is more. */
 const OVERSHOOT_SHARE = 4;
 const OVERSHOOT_MIN = 64 * MIB;
-/** The part of a shard's room for unmeasured writes. In a cluster, other nodes admit writes too. */
+/** The part of a shard's room for unmeasured writes. The nodes of a cluster divide it. */
 const ROOM_SHARE = { single: 2, cluster: 4 };
+/** A request is checked for its own size from this size on, or from this part of the longest free run. */
+const REQUEST_MIN = 4 * MIB;
+const RUN_SHARE = 16;
+/** The topic of the question to other nodes. The answer is a number in decimal. */
+const IN_FLIGHT = 'in-flight';
 /** A measurement ignores this much in flight. */
 const NEGLIGIBLE = MIB;
+/** A string gets up to an eighth of spare capacity. */
+const CAPACITY_FACTOR = 9 / 8;
 const ITEM_BYTES = 16 * 1024;
 const NO_ROOM = new Failure('OOM command not allowed because its result may not fit into a shard.');
 const NOT_CHECKED = new Failure('CLUSTERDOWN the free memory could not be checked in time: the write was not done');
@@ -36,6 +48,11 @@ export interface AdmissionOptions {
   readonly lane: LogLane;
   /** Resolves when this node's proposals so far have been applied, or to a Failure. */
   readonly barrier: () => Promise<unknown>;
+  /** Resolves when the shards have all committed writes. */
+  readonly confirmed: () => Promise<void>;
+  /** The number of nodes that propose writes. */
+  readonly nodes: () => number;
+  readonly peers: PeerQuestions;
   /** Updates the gate, and calls `review`. */
   readonly checkMemory: () => void;
 }
@@ -58,6 +75,7 @@ export class Admission {
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
+    options.peers.answer(IN_FLIGHT, () => Buffer.from(String(this.#reserved + options.lane.unanswered)));
   }
 
   get isIdle(): boolean {
@@ -72,12 +90,30 @@ export class Admission {
     return Math.max(0, SHARD_MAX_BYTES - MARGIN - pages * PAGE - lane.unanswered - this.#reserved);
   }
 
+  /** This node's part of it. */
+  get scriptRoom(): number {
+    return this.room / this.#options.nodes();
+  }
+
+  /** The longest string that every shard can take. Values stay in place, so their gaps may all be shorter. */
+  get #longestRun(): number {
+    let pages = Number.POSITIVE_INFINITY;
+    for (const { engine } of this.#options.server.ports) pages = Math.min(pages, engine.exports.longestFreeRun());
+    return pages * PAGE;
+  }
+
+  /** The part of the room that this node uses without measuring, or asking others. */
+  get #share(): number {
+    const nodes = this.#options.nodes();
+    return 1 / (nodes === 1 ? ROOM_SHARE.single : ROOM_SHARE.cluster * nodes);
+  }
+
   /** Call when the shards' memory use may have changed. */
   review(usedBytes: number): void {
     const { server, lane } = this.#options;
     const { current } = server.config;
     const budget = memoryBudget(current);
-    const most = this.room / (current.clusterEnabled ? ROOM_SHARE.cluster : ROOM_SHARE.single);
+    const most = Math.min(this.room, this.#longestRun) * this.#share;
     const free = Math.max(0, budget - usedBytes) + Math.max(budget / OVERSHOOT_SHARE, OVERSHOOT_MIN);
     let largest = ITEM_BYTES;
     this.#shared = 0;
@@ -105,8 +141,17 @@ export class Admission {
     return runWork(this.#admit(describe));
   }
 
+  /** For a request that may be large itself. */
+  admitArguments(bytes: number, count: number): Admitted | Promise<Admitted> {
+    if (bytes < Math.min(REQUEST_MIN, this.#longestRun / RUN_SHARE)) return 0;
+    return this.admit(function* (growth) {
+      growth.addArguments(bytes, count);
+      yield;
+    });
+  }
+
   *#admit(describe: Describe): Work<Admitted> {
-    const bytes = yield* this.#estimate(describe, false);
+    const { bytes } = yield* this.#estimate(describe, false);
     if (bytes === 0) return 0;
     const charged = this.#options.server.acceptor.engine.exports.chargedGrowth();
     if ((bytes + this.#reserved) * COMPUTED_FACTOR + charged >= this.#allowance) {
@@ -136,7 +181,7 @@ export class Admission {
   }
 
   async #decide(describe: Describe): Promise<Admitted> {
-    const { server, barrier } = this.#options;
+    const { server, barrier, nodes } = this.#options;
     const { exports } = server.acceptor.engine;
     if (exports.chargedGrowth() > NEGLIGIBLE) {
       const answer = await barrier();
@@ -148,24 +193,47 @@ export class Admission {
         this.#onReleased = resolve;
       });
     }
-    const bytes = await runWork(this.#estimate(describe, true));
-    // A string gets up to an eighth of spare capacity.
-    if (bytes + bytes / 8 > this.room) return NO_ROOM;
+    if (nodes() > 1 && !(await this.#catchUp())) return NOT_CHECKED;
+    const { bytes, longest } = await runWork(this.#estimate(describe, true));
+    const needed = bytes * CAPACITY_FACTOR;
+    const { room } = this;
+    if (needed > room || longest * CAPACITY_FACTOR > this.#longestRun) return NO_ROOM;
     this.#reserved += bytes;
-    return bytes;
+    const refusal = nodes() > 1 && needed > room * this.#share ? await this.#checkOthers(needed - bytes) : undefined;
+    if (refusal !== undefined) this.release(bytes);
+    return refusal ?? bytes;
   }
 
-  *#estimate(describe: Describe, measures: boolean): Work<number> {
-    const { config, internal } = this.#options.server;
+  /** Whether there is room for the other nodes' writes, and for `spare` bytes beyond this node's reservations. */
+  async #checkOthers(spare: number): Promise<Failure | undefined> {
+    const { peers, nodes } = this.#options;
+    const answers = await peers.ask(IN_FLIGHT, new Uint8Array(0));
+    // What a node no longer counts has been committed.
+    if (!(await this.#catchUp())) return NOT_CHECKED;
+    const elsewhere = answers.reduce((sum, answer) => sum + (Number(Buffer.from(answer).toString()) || 0), 0);
+    const shares = (this.room + this.#reserved) * this.#share * (nodes() - 1);
+    return spare + elsewhere + shares > this.room ? NO_ROOM : undefined;
+  }
+
+  #catchUp(): Promise<boolean> {
+    return this.#options.confirmed().then(
+      () => true,
+      () => false,
+    );
+  }
+
+  *#estimate(describe: Describe, measures: boolean): Work<Pick<Growth, 'bytes' | 'longest'>> {
+    const { config, internal, acceptor, slices } = this.#options.server;
     const growth = new Growth({
       stringMax: config.current.protoMaxBulkLen,
       largest: this.#largest,
       shared: this.#shared,
       shardOf: (key) => internal.shardOf(key),
       measure: measures ? (database, key) => this.#measure(database, key) : undefined,
+      gauge: (payload) => settled(slices.run(gaugePayload(acceptor.engine, payload))),
     });
     yield* describe(growth);
-    return Math.ceil(growth.bytes);
+    return { bytes: Math.ceil(growth.bytes), longest: growth.longest };
   }
 
   *#measure(database: number, key: Uint8Array): Work<number> {

@@ -1,9 +1,17 @@
 /** Estimates the memory that a command or a transaction will take beyond its request (commands/growth.ts). */
 import { eachKey } from '../../commands/find-keys.js';
-import { editedOffset, growthOf, resultSize } from '../../commands/growth.js';
+import { editedOffset, growthOf, lookupsOf, payloadBound, resultSize } from '../../commands/growth.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { GROWTH_EDIT, GROWTH_MOVE } from '../../engine/layout/growth.js';
+import {
+  COMPUTED_FACTOR,
+  FOUND_MEMORY_MAX,
+  GROWTH_COMPUTED,
+  GROWTH_EDIT,
+  GROWTH_MOVE,
+  GROWTH_PAYLOAD,
+  GROWTH_SORT,
+} from '../../engine/layout/growth.js';
 import { FrameArguments } from '../../message/frames.js';
 import type { Work } from '../scheduling/work.js';
 
@@ -16,13 +24,22 @@ export interface Sizes {
   readonly shared: number;
   /** The size of a stored value. Without this, the estimate is a quick upper bound. */
   readonly measure: ((database: number, key: Uint8Array) => Work<number>) | undefined;
+  /** With `measure`: the size of the value in a DUMP payload. */
+  readonly gauge: (payload: Uint8Array) => Work<number>;
 }
 
-/** A request with more arguments is not read, and counts as one largest value. */
+/** A request with more arguments is not read, and counts as the worst of its kind. */
 export const READ_ARGS_MAX = 1024;
 const FRAMES_PER_STEP = 1024;
 /** Keys that differ only beyond this length count as one. */
 const NAME_MAX = 4096;
+/** The least that an element takes, and the most that one takes beside its bytes. */
+const ELEMENT_MIN = 2;
+const ELEMENT_OVERHEAD = 32;
+/** A block can be this much larger than what it holds. */
+const BLOCK_FACTOR = 1.5;
+/** These keep scores or weights beside their result, and may turn members of sets into those of sorted sets. */
+const WORKERS: ReadonlySet<string> = new Set(['zunionstore', 'zinterstore', 'zdiffstore']);
 
 interface Value {
   size: number;
@@ -32,6 +49,8 @@ interface Value {
 
 export class Growth {
   bytes = 0;
+  /** The most of them that may have to be contiguous. */
+  longest = 0;
   /** One of the counted commands is refused when memory is full. */
   needsMemory = false;
   readonly #sizes: Sizes;
@@ -40,6 +59,8 @@ export class Growth {
   #inputBytes = 0;
   /** Any source may have been written by this frame of the transaction. */
   #largestFrame = 0;
+  /** The part of `bytes` that commands take only while they run, one after another. */
+  #workBytes = 0;
 
   constructor(sizes: Sizes) {
     this.#sizes = sizes;
@@ -63,20 +84,55 @@ export class Growth {
 
   *add(command: Command, database: number, args: readonly Uint8Array[] | undefined): Work<void> {
     this.needsMemory ||= command.flags.has('denyoom');
-    if (args === undefined) this.bytes += this.#sizes.largest;
-    else if (growthOf(command.id) === GROWTH_EDIT) yield* this.#addEdit(command, database, args);
+    const kind = growthOf(command.id);
+    if (args === undefined) this.bytes += this.#worstOf(kind);
+    else if (kind === GROWTH_EDIT) yield* this.#addEdit(command, database, args);
+    else if (kind === GROWTH_PAYLOAD) yield* this.#addPayload(database, args);
+    else if (kind === GROWTH_SORT) yield* this.#addSort(command, database, args);
     else yield* this.#addStore(command, database, args);
     yield;
+  }
+
+  /** For what a request stores of its own arguments. */
+  addArguments(bytes: number, count: number): void {
+    this.bytes += bytes + count * ELEMENT_OVERHEAD;
+    this.longest = Math.max(this.longest, bytes);
+  }
+
+  #worstOf(kind: number): number {
+    if (kind === GROWTH_PAYLOAD) return Number.POSITIVE_INFINITY;
+    return this.#sizes.largest + (kind === GROWTH_SORT ? FOUND_MEMORY_MAX : 0);
+  }
+
+  *#addPayload(database: number, [key, , payload]: readonly Uint8Array[]): Work<void> {
+    const { measure, gauge } = this.#sizes;
+    const size = measure === undefined ? payloadBound(payload as Uint8Array) : yield* gauge(payload as Uint8Array);
+    this.#inputBytes += size;
+    this.#count(yield* this.#find(database, key as Uint8Array), size, true);
+  }
+
+  *#addSort(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
+    // Earlier commands of a transaction may have written the source, and what the patterns name.
+    const largest = Math.max(this.#sizes.largest, this.#largestFrame, this.bytes - this.#workBytes);
+    const size = Math.max((yield* this.#find(database, args[0] as Uint8Array)).size, this.#largestFrame);
+    const lookups = lookupsOf(args, size / ELEMENT_MIN);
+    const found = Math.min(lookups * (largest * BLOCK_FACTOR + ELEMENT_OVERHEAD), FOUND_MEMORY_MAX);
+    const [, destination] = eachKey(command, args);
+    this.#countWork(size * (COMPUTED_FACTOR - 1) + (destination === undefined ? size + found : 0));
+    if (destination === undefined) return;
+    yield* this.#addStore(command, database, args);
+    this.#inputBytes += found;
+    this.#count(yield* this.#find(database, destination.key), found, false);
   }
 
   *#addEdit(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
     const length = editedOffset(command, args);
     if (length > this.#sizes.stringMax) return;
     const value = yield* this.#find(database, args[0] as Uint8Array);
-    this.#count(value, Math.min(value.size, this.#sizes.shared));
+    this.#count(value, Math.min(value.size, this.#sizes.shared), true);
     if (length <= value.size && this.#sizes.measure !== undefined) return;
     this.#inputBytes += length;
-    this.#count(value, length);
+    this.#count(value, length, true);
   }
 
   *#addStore(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
@@ -88,16 +144,24 @@ export class Growth {
     const value = yield* this.#find(database, destination.key);
     const sizes = sources.map(({ size }) => size);
     const size = Math.max(Math.min(resultSize(command, args, sizes), this.#inputBytes), this.#largestFrame);
-    if (growthOf(command.id) === GROWTH_MOVE) {
+    const kind = growthOf(command.id);
+    if (WORKERS.has(command.name)) this.#countWork(size * (COMPUTED_FACTOR - 1));
+    if (kind === GROWTH_MOVE) {
       const { shardOf } = this.#sizes;
       Object.assign(sources[0] as Value, { size: 0, counted: 0 });
       value.size = size;
       if (shardOf(args[0] as Uint8Array) === shardOf(destination.key)) return;
     }
-    this.#count(value, size);
+    this.#count(value, size, kind !== GROWTH_COMPUTED && kind !== GROWTH_SORT);
   }
 
-  #count(value: Value, size: number): void {
+  #countWork(bytes: number): void {
+    this.bytes += Math.max(0, bytes - this.#workBytes);
+    this.#workBytes = Math.max(this.#workBytes, bytes);
+  }
+
+  #count(value: Value, size: number, mayBeString: boolean): void {
+    if (mayBeString) this.longest = Math.max(this.longest, Math.min(size, this.#sizes.stringMax));
     this.bytes += Math.max(0, size - value.counted);
     value.counted = Math.max(value.counted, size);
     value.size = Math.max(value.size, size);

@@ -4,6 +4,7 @@
  * it as it would without a log. Later entries wait until it is done.
  */
 
+import { growthOf } from '../../commands/growth.js';
 import { COMMANDS, type Command, runsAsFrame } from '../../commands/table.js';
 import { textOfBytes } from '../../config/index.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
@@ -28,6 +29,7 @@ import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
 import { releaseReferences } from '../shards/reference.js';
+import type { Admission } from './admission.js';
 import { copyArguments, copyInSteps } from './frame-copy.js';
 
 /** The database, reply protocol and client of a change. */
@@ -46,6 +48,7 @@ export interface LocalChangesOptions {
   readonly server: RequestParts & SchedulingParts & ClientParts;
   /** Runs the change's command. */
   readonly handler: (change: Omit<CommandContext, 'server'>) => Answer | Promise<Answer>;
+  readonly admission: Admission;
   /** Proposes an entry's data. */
   readonly propose: (data: Uint8Array) => void;
   /** Resolves when the shards have applied their commit rings. */
@@ -74,7 +77,17 @@ export class LocalChanges {
       typeof args === 'number'
         ? await this.#options.server.slices.run(this.#entryOf(change, args))
         : writeLocalChange({ ...change, args });
-    return new Promise((resolve) => {
+    const { admission } = this.#options;
+    // Commands that can grow have been admitted with their arguments. A shard holds the frame and what it stores.
+    const stores = command.flags.has('denyoom') && growthOf(command.id) === 0;
+    const admitting = stores ? admission.admitArguments(2 * data.length, framedArguments(data).count) : 0;
+    const admitted = admitting instanceof Promise ? await admitting : admitting;
+    if (admitted instanceof Failure) return admitted;
+    return new Promise((settle) => {
+      const resolve = (answer: Answer): void => {
+        admission.release(admitted);
+        settle(answer);
+      };
       this.#pending.set(number, { client, resolve });
       this.#options.propose(data);
     });

@@ -10,17 +10,28 @@
  */
 
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
-import { BATCH_HEADER, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE, JOIN_NONE } from '../../engine/layout/batch.js';
+import { commandById } from '../../commands/table.js';
+import {
+  BATCH_HEADER,
+  FRAME_ARGC,
+  FRAME_COMMAND,
+  FRAME_HEADER,
+  FRAME_JOIN,
+  FRAME_SIZE,
+  JOIN_NONE,
+} from '../../engine/layout/batch.js';
 import { PLACES_MAX } from '../../message/commit.js';
 import type { Refused, ToConsensus } from '../../message/consensus.js';
 import { EntryWriter } from '../../message/entry-writer.js';
 import { writeBatchHeader } from '../../message/frames.js';
 import { ENTRY_KIND, LOG_BATCHES, readSections } from '../../message/log-entry.js';
+import { Failure } from '../../message/value.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { DeferredBatch, Exchange } from '../connection/exchange.js';
 import type { Slices, Steps } from '../scheduling/slices.js';
+import { runWork, settled, type Work } from '../scheduling/work.js';
 import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
@@ -43,6 +54,11 @@ export interface LogLaneOptions {
   readonly slices: Slices;
   /** Sends the consensus thread a message. */
   readonly post: (message: ToConsensus) => void;
+  /** Reserves memory for a large request, or refuses it (admission.ts). */
+  readonly admit: (bytes: number, count: number) => number | Failure | Promise<number | Failure>;
+  readonly release: (bytes: number) => void;
+  /** The limit on strings that entries record. */
+  readonly stringMax: () => number;
   readonly connection: (id: number) => Connection | undefined;
   /** Fails one shard's part of an exchange. */
   readonly fail: (connection: Connection, shard: number, exchange: number, error: Buffer) => void;
@@ -66,6 +82,8 @@ export class LogLane implements LogRoute {
   readonly pause: LogPause;
   readonly #stagedReads: StagedReads;
   readonly #options: LogLaneOptions;
+  /** What has been reserved for large writes in flight. */
+  readonly #reserved = new Map<Exchange, number>();
   /** Entries proposed, and batches in them, for INFO. */
   entries = 0;
   batches = 0;
@@ -76,7 +94,7 @@ export class LogLane implements LogRoute {
 
   constructor(options: LogLaneOptions) {
     this.#options = options;
-    this.proposals = new Proposals(options.lane, options.post);
+    this.proposals = new Proposals(options.lane, options.post, options.stringMax);
     this.reads = new ParkedReads({
       ...options,
       ask: (number) => this.proposals.askRead(number),
@@ -178,8 +196,12 @@ export class LogLane implements LogRoute {
   }
 
   /** Called when an exchange ends. Proposes the batches that were deferred for it. */
-  noteEnded(connection: Connection, { logBytes }: Exchange): void {
-    this.unanswered -= logBytes;
+  noteEnded(connection: Connection, exchange: Exchange): void {
+    this.unanswered -= exchange.logBytes;
+    if (this.#reserved.size !== 0) {
+      this.#options.release(this.#reserved.get(exchange) ?? 0);
+      this.#reserved.delete(exchange);
+    }
     if (connection.deferred.length === 0 || connection.exchanges[0]?.isLogged === false) return;
     this.#propose(connection.deferred);
     connection.deferred = [];
@@ -196,16 +218,35 @@ export class LogLane implements LogRoute {
 
   /**
    * Proposes a frame that is too large for staging, and frees it. Its connection must have no other request in flight,
-   * and is held while the frame is copied.
+   * and is held while the frame is copied and admitted.
    */
   proposeLarge(connection: Connection, write: LargeWrite): void {
-    const copying = this.#options.slices.run(this.#proposeInSteps(write));
+    const copying = runWork(this.#admitLarge(connection, write));
     if (!(copying instanceof Promise)) return;
     connection.hold();
     void copying.then(() => connection.release());
   }
 
-  *#proposeInSteps({ shard, frame, header, exchange }: LargeWrite): Steps<void> {
+  *#admitLarge(connection: Connection, write: LargeWrite): Work<void> {
+    const { engine, slices, admit, release } = this.#options;
+    const { frame, exchange } = write;
+    const count = engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number;
+    const stores = commandById(engine.halves[(frame + FRAME_COMMAND) >>> 1] as number)?.flags.has('denyoom');
+    const data = yield* settled(slices.run(this.#entryOf(write)));
+    const admitted = stores ? yield* settled(admit(data.byteLength, count)) : 0;
+    if (admitted instanceof Failure) {
+      this.refuse({ data, error: admitted.text });
+      return;
+    }
+    if (admitted !== 0 && connection.exchanges.includes(exchange)) this.#reserved.set(exchange, admitted);
+    else release(admitted);
+    this.batches++;
+    this.entries++;
+    this.proposals.sendEntry(data);
+    this.proposals.publish();
+  }
+
+  *#entryOf({ shard, frame, header, exchange }: LargeWrite): Steps<Uint8Array> {
     const { engine } = this.#options;
     const batchAt = EntryWriter.bound(0, 1);
     const frameAt = batchAt + BATCH_HEADER;
@@ -221,10 +262,7 @@ export class LogLane implements LogRoute {
     view.setUint32(FRAME_JOIN, JOIN_NONE, true);
     writeBatchHeader(new DataView(data.buffer, batchAt), header, data.byteLength - batchAt);
     new EntryWriter(data).addInPlace(shard, data.byteLength - batchAt);
-    this.batches++;
-    this.entries++;
-    this.proposals.sendEntry(data);
-    this.proposals.publish();
+    return data;
   }
 
   /** Proposes the batch of an internal request. */
@@ -246,7 +284,7 @@ export class LogLane implements LogRoute {
   }
 
   /** Fails the requests of an entry that was rejected or whose outcome is unknown. */
-  refuse({ data, error }: Refused): void {
+  refuse({ data, error }: Pick<Refused, 'data' | 'error'>): void {
     if (data[ENTRY_KIND] !== LOG_BATCHES) return;
     const text = Buffer.from(`-${error}\r\n`);
     const sections = [...readSections(data)];

@@ -16,6 +16,7 @@ import {
   PROPOSAL_READ,
   PROPOSAL_SIZE,
 } from '../../message/proposal.js';
+import { setStringMax } from '../../message/string-max.js';
 import { Doorbell } from '../../ring/doorbell.js';
 import type { LaneMemory } from '../../ring/lane-memory.js';
 import { RingProducer, recordSize } from '../../ring/ring.js';
@@ -37,12 +38,14 @@ export class Proposals {
   readonly #bell: Doorbell;
   readonly #view: DataView;
   readonly #post: (message: ToConsensus) => void;
+  readonly #stringMax: () => number;
   #nextLarge = 1;
   /** Proposals that did not fit in the ring, in order. */
   readonly #backlog: Waiting[] = [];
 
   /** `post` sends a message to the consensus thread, outside the ring. */
-  constructor(lane: LaneMemory, post: (message: ToConsensus) => void) {
+  constructor(lane: LaneMemory, post: (message: ToConsensus) => void, stringMax: () => number) {
+    this.#stringMax = stringMax;
     this.#lane = lane;
     this.#ring = new RingProducer(lane.proposals);
     this.#bell = new Doorbell(lane.words, lane.bell);
@@ -67,13 +70,17 @@ export class Proposals {
       return;
     }
     const body = room + PROPOSAL_HEADER;
-    const writer = new EntryWriter(this.#lane.bytes.subarray(body, body + bound));
+    const data = this.#lane.bytes.subarray(body, body + bound);
+    const writer = new EntryWriter(data);
     write(writer);
-    if (!writer.isEmpty) this.#commit(room, PROPOSAL_ENTRY, writer.length, 0);
+    if (writer.isEmpty) return;
+    setStringMax(data, this.#stringMax());
+    this.#commit(room, PROPOSAL_ENTRY, writer.length, 0);
   }
 
   /** Sends an entry, and takes over its buffer. Its header is filled in later. */
   sendEntry(data: Uint8Array): void {
+    setStringMax(data, this.#stringMax());
     if (data.byteLength <= COPIED_MAX) {
       this.#send({ kind: PROPOSAL_ENTRY, number: 0, data });
       return;

@@ -4,6 +4,7 @@
  */
 
 import { type Command, commandByName } from '../../commands/table.js';
+import { longestString } from '../../config/index.js';
 import type {
   AdminAction,
   AdminOutcome,
@@ -28,10 +29,12 @@ import type { SchedulingParts } from '../scheduling/parts.js';
 import type { StatsParts } from '../stats/parts.js';
 import { Admission } from './admission.js';
 import { Broadcast } from './broadcast.js';
+import { answerCensus } from './census.js';
 import { Evictor } from './evictor.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogLane } from './log-lane.js';
+import { PeerQuestions } from './peer-questions.js';
 import { noteRefused } from './refused-requests.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & StatsParts;
@@ -62,6 +65,7 @@ export class Replication {
   readonly lane: LogLane;
   readonly evictor: Evictor;
   readonly admission: Admission;
+  readonly peers: PeerQuestions;
   readonly #broadcast: Broadcast;
   readonly #changes: LocalChanges;
   readonly #options: ReplicationOptions;
@@ -83,12 +87,16 @@ export class Replication {
     const { acceptor, dispatcher } = server;
     this.#options = options;
     this.cut = options.cut;
+    this.peers = new PeerQuestions(post);
     this.lane = new LogLane({
       engine: acceptor.engine,
       ports: server.ports,
       lane,
       slices: server.slices,
       post,
+      admit: (bytes, count) => this.admission.admitArguments(bytes, count),
+      release: (bytes) => this.admission.release(bytes),
+      stringMax: () => longestString(server.config.current),
       connection: (id) => acceptor.connections[id],
       fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
       refused: (batches, error) => noteRefused(server.stats, batches, error),
@@ -111,6 +119,9 @@ export class Replication {
     this.admission = new Admission({
       server,
       lane: this.lane,
+      peers: this.peers,
+      nodes: () => this.status?.peers.length || 1,
+      confirmed: () => this.confirmed(),
       checkMemory: () => this.evictor.check(),
       barrier: () => {
         dispatcher.turn();
@@ -119,6 +130,7 @@ export class Replication {
     });
     this.#changes = new LocalChanges({
       server,
+      admission: this.admission,
       handler: options.handler,
       propose: (data) => {
         this.lane.proposals.sendEntry(data);
@@ -128,7 +140,10 @@ export class Replication {
       done: (index) => post({ type: 'local-done', index }),
     });
     this.#broadcast = new Broadcast(post);
-    if (server.config.current.clusterEnabled) server.publisher.forward = this.#broadcast.forward;
+    if (server.config.current.clusterEnabled) {
+      server.publisher.forward = this.#broadcast.forward;
+      answerCensus(this.peers, server);
+    }
   }
 
   /** Routes writes through the log from now on. No write may be in flight. */
@@ -310,6 +325,11 @@ export class Replication {
         break;
       case 'published':
         this.#broadcast.deliver(this.#options.server.pubsub, message);
+        break;
+      case 'peer-asks':
+      case 'peers-asked':
+      case 'peer-answers':
+        this.peers.take(message);
         break;
       case 'fatal':
         fatal(message.reason);

@@ -1,4 +1,5 @@
 /** Memory limits of a shard, and the defaults of `shards` and `maxmemory` that follow from them. */
+import { ARG_LENGTH } from '../../engine/layout/batch.js';
 import { SHARD_MAX_PAGES } from '../../engine/layout/budget.js';
 import { PAGE } from '../../engine/layout/memory.js';
 import type { Machine } from './machine.js';
@@ -69,4 +70,9 @@ export function shardCapacity(config: LogModes): number {
 /** The bytes that all shards together may hold. */
 export function memoryBudget(config: Sizes & LogModes): number {
   return Math.min(config.maxmemory, config.shards * shardCapacity(config));
+}
+
+/** `proto-max-bulk-len`, capped at the largest length that a frame can encode. */
+export function longestString({ protoMaxBulkLen }: { readonly protoMaxBulkLen: number }): number {
+  return Math.min(protoMaxBulkLen, ARG_LENGTH);
 }

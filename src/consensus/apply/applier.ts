@@ -22,6 +22,7 @@ import {
   readEntryHead,
   readSections,
 } from '../../message/log-entry.js';
+import { stringMaxOf } from '../../message/string-max.js';
 import type { Entry } from '../../raft/entry.js';
 import { ENTRY_COMMANDS } from '../../raft/entry.js';
 import type { CommitLock } from '../../ring/commit-lock.js';
@@ -81,6 +82,7 @@ export class Applier {
   #rerouting: Rerouting | undefined;
   /** The number of databases of the latest entry's origin. */
   #databases = 0;
+  #stringMax = 0;
   /** A local client or the acceptor is waiting for an entry of the current step. */
   #isAwaited = false;
   /** Set on an idle follower: other nodes' writes wake the shards only once per tick. */
@@ -248,6 +250,7 @@ export class Applier {
     if (head.format > ENTRY_FORMAT) throw new Error(`entry ${index} of the log was written by a later version`);
     this.timeMs = Math.max(this.timeMs, head.timeMs);
     this.aheadMs = head.aheadMs;
+    this.#stringMax = stringMaxOf(data);
     return head;
   }
 
@@ -345,7 +348,13 @@ export class Applier {
   }
 
   #mark(index: number): Mark {
-    return { index, timeMs: this.timeMs, aheadMs: this.aheadMs, databases: this.#databases };
+    return {
+      index,
+      timeMs: this.timeMs,
+      aheadMs: this.aheadMs,
+      databases: this.#databases,
+      stringMax: this.#stringMax,
+    };
   }
 
   /** Only waits for the backlogs to drain. The acceptor waits for the shards itself, as it may have to run them. */

@@ -27,6 +27,8 @@ export interface Hello {
   readonly level: number;
   /** The highest level that the sender supports. */
   readonly maxLevel: number;
+  /** The sender answers questions (message/questions.ts). Earlier releases ignore them. */
+  readonly answers?: true;
 }
 
 /** The same syntax as the cluster-name option. */
@@ -65,6 +67,7 @@ export function readHello(body: Uint8Array): Hello {
     isOwnWish,
     level,
     maxLevel,
+    ...(value?.answers === true && { answers: true }),
   };
 }
 

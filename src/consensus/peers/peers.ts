@@ -116,6 +116,12 @@ export class Peers implements Transport {
     return [...this.#members.keys()].filter((id) => this.control(id, value, payload)).length;
   }
 
+  /** Like `broadcast`, but only to the nodes that answer questions. */
+  askAll(value: ControlValue, payload: Uint8Array): number {
+    const able = [...this.#members.keys()].filter((id) => this.#hellos.get(id)?.answers === true);
+    return able.filter((id) => this.control(id, value, payload)).length;
+  }
+
   isConnected(id: NodeId): boolean {
     return this.#outgoing.get(id)?.isOpen === true;
   }

@@ -7,6 +7,7 @@ import { PLACES_MAX } from '../../message/commit.js';
 import { EntryWriter } from '../../message/entry-writer.js';
 import { eachBatch } from '../../message/frames.js';
 import { readSections } from '../../message/log-entry.js';
+import { setStringMax, stringMaxOf } from '../../message/string-max.js';
 import { ownBytes } from '../own-bytes.js';
 
 /** An entry of this size cannot exceed PLACES_MAX batches. */
@@ -25,5 +26,6 @@ export function joinEntries(entries: readonly Uint8Array[]): Uint8Array {
   for (const { data, shard, start, end } of parts) {
     eachBatch(data, start, end, (at, size) => writer.add(shard, data, at, size));
   }
+  setStringMax(joined, stringMaxOf(entries.at(-1) as Uint8Array));
   return joined.subarray(0, writer.length);
 }

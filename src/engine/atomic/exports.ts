@@ -4,5 +4,5 @@ export {
 } from "./open-call";
 export { isJournalFull, isJournaling, openJournal } from "./records";
 export { runCalls } from "./short-calls";
-export { closeJournal, restartJournal } from "./undo";
+export { closeJournal, dropsJournal, restartJournal, setDropsJournal } from "./undo";
 export { enterUnit, hasHolds, leaveUnit, repayOverdraft, unitHasRoom } from "./unit";

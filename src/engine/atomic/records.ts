@@ -22,7 +22,7 @@ export const RECORD_BLOB: u32 = 3;
 export const RECORD_BLOCK: u32 = 4;
 
 const BLOCK_SIZE: u32 = 128 * 1024;
-/** A logged command must not fail. A script that has taken LOGGED_PAGES gives up its journal when few are left. */
+/** A logged command must not fail. So the journal of a script that has taken LOGGED_PAGES is full when few are left. */
 const LOGGED_PAGES: u32 = 16 * (MIB / PAGE);
 const LOGGED_FREE_PAGES: u32 = 256 * (MIB / PAGE);
 
@@ -90,7 +90,7 @@ export function countKept(bytes: u32): void {
   j.keptBytes += bytes;
   // An eighth is for the unused ends of blocks.
   s.unitPages = <u32>min<u64>((j.keptBytes + (j.keptBytes >> 3)) / PAGE + j.overdraft, ALL_PAGES - 1);
-  if (s.replicated == 0 || s.usedPages + LOGGED_FREE_PAGES < s.limitPages) return;
+  if (s.replicated == 0 || (!s.dropsJournal && s.usedPages + LOGGED_FREE_PAGES < s.limitPages)) return;
   if (s.usedPages > j.pagesBefore + LOGGED_PAGES) j.isFull = true;
 }
 

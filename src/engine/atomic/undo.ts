@@ -43,10 +43,16 @@ export function closeJournal(rollsBack: bool): void {
   s.changing = 0;
 }
 
-/**
- * For a script from the log whose journal is full. Other replicas may have more room, so it must go on. If it is rolled
- * back later, this replica has diverged.
- */
+/** For a script from the log that is expected to commit (acceptor/atomic/thread/rehearsal.ts). */
+export function setDropsJournal(on: bool): void {
+  state().dropsJournal = on;
+}
+
+export function dropsJournal(): bool {
+  return state().dropsJournal;
+}
+
+/** Gives up a full journal. If its script is rolled back later, this replica has diverged. */
 export function restartJournal(): void {
   closeJournal(false);
   openJournal();

@@ -7,6 +7,7 @@ import { countCall, countError, countRefusal } from "../stats";
 import { binaryOutOfMemory } from "../type/memcached/binary";
 import { text, textNaming } from "../wire/resp";
 import { argData, argLength, attributeTo, command, connection, frame, frameVersion, protocol } from "./context";
+import { isWriteCommand } from "./logged";
 
 export function error(id: u32): void {
   countError(command, id);
@@ -27,9 +28,16 @@ export function syntaxError(): void {
   error(SYNTAX);
 }
 
-export function outOfMemory(): void {
-  if (frameVersion() != 0) state().logFailures++;
+/** A script is rolled back for this. Otherwise a write of the log is lost, or a unit's read has another result here. */
+export function noteNoMemory(): void {
+  const s = state();
   if (isJournaling()) journal().isFull = true;
+  if (frameVersion() == 0 || (isJournaling() && !s.dropsJournal)) return;
+  if (s.unitPages != 0 || isWriteCommand(command)) s.logFailures++;
+}
+
+export function outOfMemory(): void {
+  noteNoMemory();
   // A split request does not count as rejected: its other parts may have run.
   if (connection != 0 && load<u16>(frame, FRAME_JOIN) == JOIN_NONE) countRefusal(command);
   if (protocol < PROTOCOL_MEMCACHED) {

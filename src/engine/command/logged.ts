@@ -8,7 +8,7 @@
  */
 import {
   BATCH_AHEAD, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_LOGGED, BATCH_PLACE, BATCH_TIME, BATCH_VERSION,
-  FRAME_COMMAND,
+  FRAME_COMMAND, MARK_STRING_MAX,
 } from "../layout/batch";
 import { COMMAND_FLAGS, COMMAND_WRITE } from "../layout/command";
 import { state } from "../state";
@@ -26,6 +26,7 @@ export function enterLogged(batch: usize): bool {
     s.logAhead = load<f32>(batch, BATCH_AHEAD);
     s.logVersion = load<u64>(batch, BATCH_VERSION);
     s.logDatabases = load<u8>(batch, BATCH_DATABASE);
+    s.logStringMax = load<u32>(batch, MARK_STRING_MAX);
     return true;
   }
   store<i64>(batch, s.logMs, BATCH_TIME);
@@ -35,12 +36,13 @@ export function enterLogged(batch: usize): bool {
 }
 
 /** A mark for an entry that runs on lent shards. */
-export function setMark(index: f64, timeMs: f64, aheadMs: f32, databases: u8): void {
+export function setMark(index: f64, timeMs: f64, aheadMs: f32, databases: u8, stringMax: u32): void {
   const s = state();
   s.logMs = <i64>timeMs;
   s.logAhead = aheadMs;
   s.logVersion = <u64>index << INDEX_SHIFT;
   s.logDatabases = databases;
+  s.logStringMax = stringMax;
 }
 
 @inline
@@ -51,7 +53,12 @@ export function isLogged(batch: usize): bool {
 /** Whether a frame changes data. Other frames of a log batch run only on the sender's replica. */
 @inline
 export function isWrite(frame: usize): bool {
-  return (<u32>load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS) & COMMAND_WRITE) != 0;
+  return isWriteCommand(load<u16>(frame, FRAME_COMMAND));
+}
+
+@inline
+export function isWriteCommand(id: u32): bool {
+  return (<u32>load<u16>(commandEntry(id), COMMAND_FLAGS) & COMMAND_WRITE) != 0;
 }
 
 /**
@@ -60,6 +67,12 @@ export function isWrite(frame: usize): bool {
  */
 export function databaseLimit(): u32 {
   return frameVersion() != 0 ? state().logDatabases : state().databases;
+}
+
+/** The longest string that a command may create: likewise the writer's `proto-max-bulk-len`, if its entry has that. */
+export function stringLimit(): u32 {
+  const s = state();
+  return frameVersion() != 0 && s.logStringMax != 0 ? s.logStringMax : s.protoMaxBulk;
 }
 
 /** While on, only batches from the log may change data. */

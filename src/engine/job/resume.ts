@@ -4,15 +4,17 @@
  * ones and running jobs hold. Other rounds keep the filter, because rehashing all keys at every step would cost more
  * than the command.
  */
-import { enterFrame } from "../command/context";
+import { enterFrame, freeze } from "../command/context";
 import { outOfMemory } from "../command/errors";
 import {
   AREA_FULL, closeGathered, closeRecord, dropExternals, dropRecord, ENDED, framesLeft, HOLDING, openRecord, runFrames,
   stopCause, stopFrame,
 } from "../command/execute";
+import { isWrite } from "../command/logged";
 import { reviewBudget } from "../eviction/budget";
 import {
-  BATCH_CONNECTION, BATCH_FLAGS, BATCH_FORCE, BATCH_GATHER, BATCH_SILENT, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE,
+  BATCH_CONNECTION, BATCH_FLAGS, BATCH_FORCE, BATCH_GATHER, BATCH_LOGGED, BATCH_SILENT, FRAME_EXTERNALS, FRAME_JOIN,
+  FRAME_SIZE,
 } from "../layout/batch";
 import { ENDED_FRAME, ENDED_FRAME_SIZE } from "../layout/memory";
 import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/reply";
@@ -157,6 +159,7 @@ function step(entry: Suspended, flags: u32): u32 {
   const referencesBefore = references;
   s.currentFrame = entry.frame;
   enterFrame(entry.frame);
+  if ((flags & BATCH_LOGGED) != 0) freeze(!isWrite(entry.frame));
   if (gather) moveOut(start + GATHER_HEADER);
   const job = changetype<Job>(entry.job);
   job.steps++;

@@ -1,7 +1,9 @@
 /** Calls the step function for a job's kind. */
+import { isFrozen } from "../command/context";
 import { dispatch } from "../command/dispatch";
 import { stepEachKey } from "../command/each-key";
 import { KeysJob, stepKeys } from "../command/scan";
+import { keepForWrites, restoreLimit } from "../memory/reads";
 import { EDIT_RERUN, EDIT_UNFINISHED, EditJob, stepEdit } from "../type/string/edit";
 import { Job, JOB_EACH_KEY, JOB_EDIT, JOB_KEYS, JOB_STEPS, runStep, SteppedJob } from "./job";
 import { EachKeyJob, READY } from "./many-keys";
@@ -33,7 +35,12 @@ export function stepJob(job: Job): u32 {
       if (outcome == EDIT_RERUN) dispatch();
       return doneIf(outcome != EDIT_UNFINISHED);
     }
-    case JOB_STEPS: return doneIf(runStep(changetype<SteppedJob>(job)));
+    case JOB_STEPS: {
+      const kept = keepForWrites(isFrozen);
+      const done = runStep(changetype<SteppedJob>(job));
+      restoreLimit(kept);
+      return doneIf(done);
+    }
     case JOB_KEYS: {
       const keys = changetype<KeysJob>(job);
       const done = stepKeys(keys);

@@ -12,6 +12,24 @@ export const GROWTH_COPY: u32 = 2;
 export const GROWTH_COMPUTED: u32 = 3;
 /** It gives values other keys, which copies them only between shards. */
 export const GROWTH_MOVE: u32 = 4;
+/** Its options can add any number of other values for each element of its source. */
+export const GROWTH_SORT: u32 = 5;
+/** It unpacks its third argument. */
+export const GROWTH_PAYLOAD: u32 = 6;
 
 /** Scores, indexes and work memory can make a computed value this much larger than its sources. */
 export const COMPUTED_FACTOR: u32 = 3;
+
+/** What SORT's patterns may find (type/sort/job.ts), and the memory that this can take. */
+export const FOUND_BYTES_MAX: u32 = 1 << 30;
+export const FOUND_MEMORY_MAX: u32 = 1536 * 1024 * 1024;
+
+/** LZF makes up to 88 bytes of one, and an element of 2 bytes there can take 6. */
+export const PAYLOAD_FACTOR: u32 = 264;
+/**
+ * In a payload, a stream's entries share their field names. If half of its n plain bytes are a name and the rest are
+ * entries of 10 bytes, it takes 1.5 * n^2 / 40. That is the square of its size by PAYLOAD_FACTOR, 3n, divided by this.
+ */
+export const STREAM_DIVISOR: u32 = 240;
+/** A bit for each RDB type below 32 that is a stream. Higher ones may hide one. */
+export const STREAM_TYPES: u32 = (1 << 15) | (1 << 19) | (1 << 21) | (1 << 26) | (1 << 27);

@@ -169,6 +169,19 @@ export function hasPages(count: u32): bool {
   return mayUse(count, 0) && (findFree(count) != 0 || mayGrow(count, 0));
 }
 
+/** A lower bound on the most contiguous pages that are free. It follows no list, so it needs no ownership. */
+export function longestFreeRun(): u32 {
+  const s = state();
+  const untouched = s.limitPages - min(s.limitPages, s.topPage - FIRST_PAGE);
+  for (let index: i32 = RUN_BIN_COUNT / 64 - 1; index >= 0; index--) {
+    const word = load<u64>(RUN_BITMAP + (index << 3));
+    if (word == 0) continue;
+    const bin = <u32>(index << 6) + 63 - <u32>clz<u64>(word);
+    return max(untouched, bin < EXACT_BINS ? bin : (8 + (bin & 7)) << (3 + ((bin - EXACT_BINS) >> 3)));
+  }
+  return untouched;
+}
+
 function takeFree(count: u32): u32 {
   const page = findFree(count);
   if (page == 0) return 0;

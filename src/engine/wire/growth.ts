@@ -3,13 +3,19 @@
  * size is charged an upper bound. Once the allowance is spent, such requests go to the acceptor.
  */
 import { parsedInteger, readSigned } from "../base/decimal";
+import { GET, wordOf } from "../base/words";
 import { argLength, isExternal, nextArg } from "../command/context";
 import { APPEND, BITFIELD, SETBIT } from "../generated/commands";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from "../layout/batch";
+import { CHUNK_HEADER } from "../layout/chunk";
 import { COMMAND_GROWTH } from "../layout/command";
 import { CONN_DATABASE } from "../layout/connection";
-import { COMPUTED_FACTOR, GROWTH_COMPUTED, GROWTH_MOVE, GROWTH_EDIT } from "../layout/growth";
+import {
+  COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_COMPUTED, GROWTH_EDIT, GROWTH_MOVE, GROWTH_PAYLOAD, GROWTH_SORT,
+  PAYLOAD_FACTOR, STREAM_DIVISOR, STREAM_TYPES,
+} from "../layout/growth";
 import { UNIT } from "../layout/memory";
+import { hasPatterns } from "./key-patterns";
 import { frameKeyCount } from "./keys";
 import { frameAt } from "./request";
 import { hashOfArgument } from "./sharding";
@@ -34,7 +40,7 @@ class Account {
 /** A direct-mapped table, u64 key | f64 length, so that many edits of one string are charged once. */
 const LENGTHS: usize = UNIT + 64;
 const LENGTH_SLOTS: u32 = 1024;
-/** A BITFIELD with more arguments is not searched. */
+/** A BITFIELD or SORT with more arguments is not searched. */
 const SEARCHED_MAX: u32 = 8192;
 
 @inline
@@ -67,7 +73,40 @@ export function clearGrowth(): void {
 @inline
 export function admitGrowth(connection: usize, entry: usize): bool {
   const kind: u32 = load<u8>(entry, COMMAND_GROWTH);
-  return kind == 0 || !account().isOn || (kind == GROWTH_EDIT ? chargeEdit(connection) : chargeSources(kind));
+  return kind == 0 || !account().isOn || charge(connection, kind);
+}
+
+function charge(connection: usize, kind: u32): bool {
+  if (kind == GROWTH_EDIT) return chargeEdit(connection);
+  if (kind == GROWTH_PAYLOAD) return spendOnValue(payloadBound(nextArg(nextArg(frameAt + FRAME_HEADER))));
+  if (kind != GROWTH_SORT) return chargeSources(kind);
+  return hasLookups() ? spendOnValue(<f64>FOUND_MEMORY_MAX + sortBytes()) : spend(sortBytes());
+}
+
+function sortBytes(): f64 {
+  return largestSource() * <f64>COMPUTED_FACTOR;
+}
+
+function largestSource(): f64 {
+  return max(account().largestStored, account().largestCharged);
+}
+
+/** Whether a SORT may have a pattern, or `GET #`. */
+function hasLookups(): bool {
+  let left = load<u32>(frameAt, FRAME_ARGC);
+  if (left > SEARCHED_MAX) return true;
+  for (let arg = nextArg(frameAt + FRAME_HEADER); left > 2; left--, arg = nextArg(arg)) {
+    if (wordOf(arg) == GET) return true;
+  }
+  return hasPatterns(frameAt);
+}
+
+/** The same as `payloadBound` in commands/growth.ts. */
+function payloadBound(payload: usize): f64 {
+  const bytes = <f64>argLength(payload) * <f64>PAYLOAD_FACTOR;
+  const type: u32 = load<u8>(isExternal(payload) ? load<u32>(payload, 4) + CHUNK_HEADER : payload + 4);
+  const mayBeStream = type >= 32 || ((STREAM_TYPES >> type) & 1) != 0;
+  return mayBeStream ? bytes + bytes * bytes / <f64>STREAM_DIVISOR : bytes;
 }
 
 function chargeSources(kind: u32): bool {
@@ -75,7 +114,7 @@ function chargeSources(kind: u32): bool {
   const keys = frameKeyCount(frameAt);
   if (kind == GROWTH_MOVE) a.era++;
   if (keys < 2 || (kind == GROWTH_MOVE && framer().shards == 1)) return true;
-  const largest = max(a.largestStored, a.largestCharged);
+  const largest = largestSource();
   return spend(kind == GROWTH_COMPUTED ? largest * <f64>(keys - 1) * <f64>COMPUTED_FACTOR : largest);
 }
 
@@ -90,6 +129,13 @@ function chargeEdit(connection: usize): bool {
   store<u64>(slot, key);
   store<f64>(slot, length, 8);
   a.largestCharged = max(a.largestCharged, length);
+  return true;
+}
+
+/** For a new value, which may be the source of the next write. */
+function spendOnValue(bytes: f64): bool {
+  if (!spend(bytes)) return false;
+  account().largestCharged = max(account().largestCharged, bytes);
   return true;
 }
 

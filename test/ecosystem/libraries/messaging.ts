@@ -3,14 +3,14 @@ import { createServer } from 'node:http';
 import { createAdapter } from '@socket.io/redis-adapter';
 import { createAdapter as createStreamsAdapter } from '@socket.io/redis-streams-adapter';
 import { RedisPubSub } from 'graphql-redis-subscriptions';
-import type { Redis } from 'ioredis';
+import { Cluster, type Redis } from 'ioredis';
 import { Server, type ServerOptions } from 'socket.io';
 import { io } from 'socket.io-client';
 import { expect } from 'vitest';
-import { type Address, closing, ioredis, type Library } from '../library.js';
+import { type Address, closing, ioredis, type Library, type Target } from '../library.js';
 import { listen } from '../listen.js';
 
-type Connect = () => Redis;
+type Connect = () => Redis | Cluster;
 
 function socketIo(name: string, adapterOf: (connect: Connect) => ServerOptions['adapter']): Library {
   /** A server with one client in the room. */
@@ -23,7 +23,16 @@ function socketIo(name: string, adapterOf: (connect: Connect) => ServerOptions['
     const client = closing(io(await listen(http), { transports: ['websocket'] }), (one) => one.close());
     const heard: unknown[] = [];
     client.on('news', (news) => heard.push(news));
+    client.on('ask', (answer) => answer('here'));
     return { room: server.in('room'), heard };
+  }
+  /** The adapters wait for as many servers as PUBSUB NUMSUB counts. A cluster client adds up all nodes' counts. */
+  async function askBoth({ first, second }: Target, connect: (address: Address) => Redis | Cluster) {
+    const servers = [await serve(() => connect(first)), await serve(() => connect(second))];
+    for (const { room } of servers) {
+      await expect.poll(async () => (await room.fetchSockets()).length, { timeout: 30_000 }).toBe(2);
+      expect(await room.timeout(30_000).emitWithAck('ask')).toEqual(['here', 'here']);
+    }
   }
   return {
     packages: [name],
@@ -35,11 +44,11 @@ function socketIo(name: string, adapterOf: (connect: Connect) => ServerOptions['
         await expect.poll(() => one.room.emit('news', news) && other.heard[0]).toEqual(news);
       },
 
-      // The adapters count servers with PUBSUB NUMSUB, which covers one node.
-      async 'finds the sockets of another server on the same node'({ second }) {
-        const [{ room }] = [await serve(() => ioredis(second)), await serve(() => ioredis(second))];
-        await expect.poll(async () => (await room.fetchSockets()).length).toBe(2);
-      },
+      'finds the sockets of another server, and collects their acknowledgements': (target) => askBoth(target, ioredis),
+    },
+    clusterCases: {
+      'does so with cluster clients': (target) =>
+        askBoth(target, (address) => closing(new Cluster([address]), (client) => client.disconnect())),
     },
   };
 }

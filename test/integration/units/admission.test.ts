@@ -1,7 +1,9 @@
 /** With a log: writes that store far more than their request must be refused before they are committed. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Replication } from '../../../dist/acceptor/replicated/replication.js';
-import { MIB } from '../../../src/engine/layout/memory.js';
+import type { ShardPort } from '../../../dist/acceptor/shards/shard-port.js';
+import type { Engine } from '../../../dist/wasm/engine.js';
+import { MIB, PAGE } from '../../../src/engine/layout/memory.js';
 import { plain, request } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 
@@ -90,4 +92,128 @@ it('rolls back the scripts beyond the room of their entry, also at replay', asyn
   await s.server.stop({ saves: false });
   const again = await start({ dir: s.server.parts.config.current.dir, shards: 3 });
   expect(await again.send(['GET n', 'DBSIZE'])).toEqual([String(5 + stored), 7 + stored]);
+});
+
+it('counts what the patterns of SORT can find', async () => {
+  const { send, setRoom } = await start({});
+  await send([`SETRANGE {a}v ${MIB} x`, ...times(100, 'RPUSH {a}list v'), 'RPUSH {a}short v']);
+  setRoom(64 * MIB);
+  const sorts = ['BY nosort GET {a}* STORE {a}d', 'BY nosort GET {a}*', 'BY {a}* ALPHA STORE {a}d'];
+  expect(await send(sorts.map((options) => `SORT {a}list ${options}`))).toEqual([OOM, OOM, OOM]);
+  expect((await send(['MULTI', `SORT {a}list ${sorts[0]}`, 'EXEC'])).at(-1)).toEqual(OOM);
+  expect(await send([`SORT {a}list ${sorts[0]} LIMIT 0 3`, 'SORT {a}list ALPHA STORE {a}d'])).toEqual([3, 100]);
+});
+
+const length32 = (n: number): Buffer => Buffer.from(`80${n.toString(16).padStart(8, '0')}`, 'hex');
+
+/** An RDB string of `head`, then its last byte 264 times for each run, then `tail`. LZF takes 3 bytes for a run. */
+function compressed(head: readonly number[], runs: number, tail: readonly number[] = []): Buffer {
+  const literal = (bytes: readonly number[]) => Buffer.from(bytes.length === 0 ? [] : [bytes.length - 1, ...bytes]);
+  const lzf = Buffer.concat([literal(head), Buffer.alloc(3 * runs, 'e0ff00', 'hex'), literal(tail)]);
+  return Buffer.concat([Buffer.of(0xc3), length32(lzf.length), length32(head.length + 264 * runs + tail.length), lzf]);
+}
+
+/** A listpack of 6601 times the number 1, each of which is the bytes 1, 1. */
+const ONES = compressed([0x99, 0x33, 0, 0, 0xc9, 0x19, 1, 1], 50, [0xff]);
+const repeated = (count: number, part: (i: number) => Buffer[]): Buffer[] => [
+  length32(count),
+  ...Array.from({ length: count }, (_, i) => part(i)).flat(),
+];
+
+it.each([
+  ['a string', 0, [compressed([7], 32_000)]],
+  ['a list', 18, repeated(200, () => [Buffer.of(2), ONES])],
+  ['a hash', 4, repeated(200, (i) => [Buffer.of(1, i), compressed([7], 150)])],
+])('counts what RESTORE unpacks of %s', async (_, type, value) => {
+  const { s, setRoom } = await start({});
+  const client = await s.open();
+  // Version 11, and no checksum.
+  const payload = Buffer.concat([Buffer.of(type), ...value, Buffer.of(11), Buffer.alloc(9)]);
+  setRoom(6 * MIB);
+  expect(await client.call('RESTORE', 'copy', 0, payload)).toEqual(OOM);
+  await client.call('MULTI');
+  await client.call('RESTORE', 'copy', 0, payload);
+  expect(await client.call('EXEC')).toEqual(OOM);
+  setRoom(20 * MIB);
+  expect(
+    await client.call('RESTORE', 'copy', 0, Buffer.concat([payload.subarray(0, 1000), payload.subarray(-10)])),
+  ).toMatch(/^-ERR Bad data/);
+  expect(await client.call('RESTORE', 'copy', 0, payload)).toBe('OK');
+  await s.server.stop({ saves: false });
+  const again = await start({ dir: s.server.parts.config.current.dir });
+  expect(await again.send(['EXISTS copy'])).toEqual([1]);
+});
+
+it('counts the field names that the entries of a stream share in a payload', async () => {
+  const { s, send, setRoom } = await start({});
+  await send([`for i = 1, 100 do redis.call('xadd', 'k', '*', string.rep('x', 30), 1) end`]);
+  const client = await s.open();
+  client.send(request('DUMP', 'k'));
+  const [payload] = (await client.replies(1)) as [Buffer];
+  setRoom(2 * payload.length);
+  expect(await client.call('RESTORE', 'copy', 0, payload)).toEqual(OOM);
+  setRoom(20 * payload.length);
+  expect([await client.call('RESTORE', 'copy', 0, payload), await send(['XLEN copy'])]).toEqual(['OK', [100]]);
+});
+
+it('refuses a large request that does not fit, and keeps the order of its connection', async () => {
+  const { s, log, send, setRoom } = await start({});
+  const [a, b] = s.keys;
+  const value = 'x'.repeat(5 * MIB);
+  const lines = [`SET ${a} ${value}`, `APPEND ${a} y`, `MSET ${a} ${value} ${b} 1`, `STRLEN ${a}`];
+  setRoom(4 * MIB);
+  expect(await send(lines)).toEqual([OOM, 1, OOM, 1]);
+  setRoom(16 * MIB);
+  expect(await send(lines)).toEqual(['OK', value.length + 1, 'OK', value.length]);
+  vi.restoreAllMocks();
+  const { room } = log.admission;
+  await send(times(3, `SET ${a} ${value}`));
+  expect(log.admission.room).toBeGreaterThan(room - 2 * value.length);
+});
+
+/** Makes shard 0 as small as this. */
+function shrink(s: UnitServer, bytes: number): Engine['exports'] {
+  const { exports } = (s.server.parts.ports[0] as ShardPort).engine;
+  exports.configure(bytes / PAGE, bytes / PAGE, 256, 0, 0, 512 * MIB, 0);
+  return exports;
+}
+
+it('refuses a string that is longer than the gaps between the others', async () => {
+  const { s, log, send } = await start({ shards: 1 });
+  const exports = shrink(s, 64 * MIB);
+  await send([...times(28, `SETRANGE kept% ${MIB} x`, `SETRANGE gap% ${MIB - 200_000} x`), ...times(28, 'DEL gap%')]);
+  log.evictor.check();
+  expect(await send([`SETRANGE k ${16 * MIB} x`, `SET k ${'x'.repeat(16 * MIB)}`, 'SET k 1'])).toEqual([
+    OOM,
+    OOM,
+    'OK',
+  ]);
+  expect(exports.logFailures()).toBe(0);
+});
+
+it('reads leave memory to writes, and do not end the server when they find none', async () => {
+  const { s, send } = await start({ shards: 1 });
+  await send(['SETRANGE v 16000 x', `RPUSH list${' v'.repeat(3400)}`, 'SETRANGE a 3700 x']);
+  const exports = shrink(s, 64 * MIB);
+  const reads = ['SORT_RO list BY nosort GET *', 'LCS a a LEN'];
+  const head = (reply: unknown) => (Array.isArray(reply) ? reply.length : reply);
+  const refusals = [OOM, expect.stringMatching(/^-.*memory/)];
+  expect((await send(reads)).map(head)).toEqual(refusals);
+  // After a write, they travel with it through the log.
+  expect((await send(['INCR n', ...reads])).map(head)).toEqual([1, ...refusals]);
+  expect(exports.logFailures()).toBe(0);
+});
+
+it('a script whose journal outgrows its shard is applied whole or not at all', async () => {
+  const { s, send } = await start({ scriptMaxSteps: 20_000_000 });
+  const [a, b] = s.keys;
+  await send(times(4000, `SETRANGE {${a}}% 16000 x`));
+  const exports = shrink(s, 96 * MIB);
+  const script = `redis.call('incr', '${b}') for i = 0, 3999 do redis.call('setrange', '{${a}}' .. i, 0, 'y') end `;
+  const state = [`GET ${b}`, `GETRANGE {${a}}0 0 0`, `GETRANGE {${a}}3999 0 0`];
+  const tooLong = expect.stringMatching(/script-max-steps/);
+  expect(await send([`${script} while true do end`, ...state])).toEqual([tooLong, null, '\0', '\0']);
+  const parts = [`INCR ${b}`, `${script} while true do end`, `${script} return 7`, `INCR ${b}`];
+  expect((await send(['MULTI', ...parts, 'EXEC'])).at(-1)).toEqual([1, tooLong, 7, 3]);
+  expect([await send(state), exports.logFailures(), exports.dropsJournal()]).toEqual([['3', 'y', 'y'], 0, 0]);
 });

@@ -111,7 +111,7 @@ it("a script's notes are bounded, but WATCH misses nothing", async () => {
   expect(session.end().length).toBeLessThan(9000);
 });
 
-it('a logged script goes on without its journal when addresses run out', async () => {
+it('a logged script is aborted when addresses run out, unless it may give up its journal', async () => {
   const stack = new Stack({ maxmemory: SHARD_MAX_BYTES });
   const { exports } = stack.shards[0] as Engine;
   const keys = names('key', 3000);
@@ -119,6 +119,9 @@ it('a logged script goes on without its journal when addresses run out', async (
   while (exports.usedBytes() < SHARD_MAX_BYTES - 24 * MIB) exports.takeRoom(MIB);
   exports.setReplicated(1);
   const session = new TestSession(stack).start({ flags: BATCH_LOGGED });
+  expectFull(session, (i) => session.ask('SET', keys[i] as string, 'y'.repeat(16_000)));
+  exports.setDropsJournal(true);
+  session.start({ flags: BATCH_LOGGED });
   for (const key of keys) expect(session.ask('SET', key, 'y'.repeat(16_000))).toBe('+OK\r\n');
   expect(exports.logFailures()).toBe(0);
   session.undo();

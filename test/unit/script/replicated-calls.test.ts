@@ -40,7 +40,7 @@ class Replica {
   begin(index = 1, timeMs = START, protocol = 2, storeLimit = Number.POSITIVE_INFINITY): this {
     for (const { exports } of this.stack.shards) {
       exports.setReplicated(1);
-      exports.setMark(index, timeMs, 0, 16);
+      exports.setMark(index, timeMs, 0, 16, 0);
     }
     this.session.sequence = 0;
     this.session.start({ flags: BATCH_LOGGED, protocol, nowMs: timeMs });

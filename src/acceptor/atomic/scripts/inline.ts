@@ -42,6 +42,8 @@ export class Inline implements ScriptHost, Supervisor {
     const result = attempt(task, loan.session, this);
     loan.onStep = undefined;
     this.#task = undefined;
+    // Other nodes may have more room, so only a rehearsal can tell how it ends.
+    if (result === 'full' && task.logged !== undefined) return 'long';
     if (result !== 'stack') return result;
     if (loan.ports.some(({ engine }) => engine.exports.isChanging() !== 0))
       throw new Error('stack overflow in the engine');

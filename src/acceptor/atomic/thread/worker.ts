@@ -19,6 +19,7 @@ import { attempt } from '../scripts/attempt.js';
 import { checkLimits } from '../scripts/limits.js';
 import { HeapLimit } from './heap-limit.js';
 import { Control, type Done, type FromThread, type Job, type Question, type ThreadSetup } from './messages.js';
+import { runRehearsed } from './rehearsal.js';
 
 /** How much nicer this thread is than the others, which should get a core at once. */
 const NICENESS = 5;
@@ -35,17 +36,25 @@ class Host implements SessionHost, ScriptHost, Supervisor {
   #job!: Job;
 
   run(job: Job): Done {
-    const session = this.#session;
     const since = performance.now();
     this.#job = job;
-    this.#heap.begin(job.maxMemory);
-    session.sequence = job.sequence;
-    session.begin(settingsOf(job));
-    const result = attempt(job, session, this, job.history && debugRunner(job.history, pause));
+    const session = this.#session;
+    let result = this.#attempt(session);
+    if (result === 'full' && (job.settings.flags & BATCH_LOGGED) !== 0) {
+      result = runRehearsed({ module, session, attempt: this.#attempt });
+    }
     const { flushed, sequence } = session;
     const notes = packNotes(session.end(job.continues));
     return { type: 'done', result, notes, flushed, sequence, ms: performance.now() - since };
   }
+
+  readonly #attempt = (session: Session): Done['result'] => {
+    const job = this.#job;
+    this.#heap.begin(job.maxMemory);
+    session.sequence = job.sequence;
+    session.begin(settingsOf(job));
+    return attempt(job, session, this, job.history && debugRunner(job.history, pause));
+  };
 
   get maxBytes(): number {
     return this.#job.limits?.bytes ?? this.#heap.nextCheck;
@@ -89,7 +98,7 @@ class Host implements SessionHost, ScriptHost, Supervisor {
 /** With a log, shards take writes only from logged units. A debugged script may pass for one: it never commits. */
 function settingsOf({ settings, history, run }: Job): Job['settings'] {
   return history?.mode === 'yes' && run.conditions.hasLog
-    ? { ...settings, flags: settings.flags | BATCH_LOGGED, isTrial: true }
+    ? { ...settings, flags: settings.flags | BATCH_LOGGED }
     : settings;
 }
 

@@ -66,6 +66,7 @@ export class ScriptAnswers<Parts extends RequestParts & PubSubParts> {
       const context = new RequestContext(this.#server, client, command, {
         args: args.map((arg) => Buffer.from(arg, 'latin1')),
       });
+      context.isQueued = true;
       return handler === undefined ? NOT_ALLOWED : handler(context);
     } catch (error) {
       if (error instanceof Failure) return error;

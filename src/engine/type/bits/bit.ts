@@ -5,10 +5,10 @@ import { isInteger, lastInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, nextArg } from "../../command/context";
 import { error, wrongType } from "../../command/errors";
 import { findKey, readKey } from "../../command/key";
+import { stringLimit } from "../../command/logged";
 import { BIT_OFFSET, BIT_VALUE } from "../../generated/texts";
 import { noteChange } from "../../keyspace/keys";
 import { NOTE_SETBIT } from "../../layout/note";
-import { state } from "../../state";
 import { integer } from "../../wire/resp";
 import { lengthen } from "../string/edit";
 import { isString, stringData, stringLength } from "../string/value";
@@ -23,7 +23,7 @@ export function readBitOffset(arg: usize, width: u32): i64 {
     length--;
   }
   if (readSigned(data, length)) {
-    const limit = <i64>state().protoMaxBulk << 3;
+    const limit = <i64>stringLimit() << 3;
     // Do not multiply a number that is already over the limit: the product could overflow.
     const n = byField && parsedInteger() < limit ? parsedInteger() * width : parsedInteger();
     if (n >= 0 && n < limit) return n;

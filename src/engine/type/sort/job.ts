@@ -6,6 +6,7 @@ import { advance, cursorEntry, seek } from "../../dict/cursor";
 import { entryName } from "../../dict/entry";
 import { Dict } from "../../dict/header";
 import { TYPE_ZSET } from "../../keyspace/item";
+import { FOUND_BYTES_MAX } from "../../layout/growth";
 import { hasTreeFailed, setTreeFailed } from "../../tree/change";
 import { placeOfRank, stepPlace } from "../../tree/cursor";
 import { TreeValue } from "../../tree/header";
@@ -19,11 +20,6 @@ import { foundValue, lookUp, Lookup, lookupCost } from "./lookup";
 /** A step ends at this cost, which is roughly in nanoseconds. */
 const STEP_COST: i32 = 150_000;
 const ELEMENT_COST: i32 = 64;
-/**
- * Patterns can multiply little data beyond any memory, and a logged write that runs out of memory stops every node.
- * All replicas reach this limit alike.
- */
-const FOUND_BYTES_MAX: u64 = 1 << 30;
 const FOUND_OVERHEAD: u32 = 16;
 
 @unmanaged
@@ -127,6 +123,7 @@ export function applyPattern(job: SortJob, pattern: u32, element: Span): bool {
   return isUsable;
 }
 
+/** Patterns can multiply little data beyond any memory. All replicas reach this limit alike. */
 export function hasFoundTooMuch(job: SortJob): bool {
   return job.foundBytes > FOUND_BYTES_MAX;
 }

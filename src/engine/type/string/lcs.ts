@@ -5,8 +5,9 @@
  */
 import { IDX, LEN, wordOf } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
-import { argc, argData, argLength, database, firstArg, nextArg } from "../../command/context";
+import { argc, argData, argLength, database, firstArg, isFrozen, nextArg } from "../../command/context";
 import { error, syntaxError } from "../../command/errors";
+import { stringLimit } from "../../command/logged";
 import {
   LCS_BOTH, LCS_MEMORY_LIMIT, LCS_NOT_STRINGS, LCS_OUT_OF_MEMORY, LCS_WORD_LEN, LCS_WORD_MATCHES,
 } from "../../generated/texts";
@@ -15,7 +16,7 @@ import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob
 import { TYPE_STRING } from "../../keyspace/item";
 import { copyFrom } from "../../lend/remote";
 import { allocateWork, free } from "../../memory/heap";
-import { state } from "../../state";
+import { keepForWrites, restoreLimit } from "../../memory/reads";
 import { isOtherType, locate } from "../../value/located";
 import { failReply } from "../../wire/reply";
 import { array, bulkOfBlob, integer, map, text } from "../../wire/resp";
@@ -140,7 +141,9 @@ function enter(space: Space): void {
 
 /** An empty work space; null when there is no memory for it. */
 function newSpace(tableBytes: u32): Space | null {
+  const kept = keepForWrites(isFrozen);
   const block = allocateWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
+  restoreLimit(kept);
   if (block == 0) return null;
   memory.fill(block, 0, SPACE_HEADER);
   const space = changetype<Space>(block);
@@ -172,7 +175,7 @@ export function lcs(): void {
   }
   if (!readOptions()) return;
   const bytes = (<u64>aLength + 1) * (<u64>bLength + 1) * 4;
-  if (bytes > state().protoMaxBulk) {
+  if (bytes > stringLimit()) {
     error(LCS_MEMORY_LIMIT);
     return;
   }

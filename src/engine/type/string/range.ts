@@ -3,11 +3,11 @@ import { lastInteger, readInteger } from "../../command/arguments";
 import { argLength, firstArg, hash, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, readKey } from "../../command/key";
+import { stringLimit } from "../../command/logged";
 import { OFFSET_OUT_OF_RANGE, STRING_TOO_LONG } from "../../generated/texts";
 import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
 import { NOTE_APPEND } from "../../layout/note";
-import { state } from "../../state";
 import { bulk, bulkOfBlob, integer } from "../../wire/resp";
 import { writeAt } from "./edit";
 import { putArgument } from "./put";
@@ -45,7 +45,7 @@ export function getrange(): void {
 
 /** Whether a string may be that long; replies with an error when not. */
 export function allowsLength(offset: i64, bytes: u32): bool {
-  if (offset <= i64.MAX_VALUE - bytes && offset + bytes <= <i64>state().protoMaxBulk) return true;
+  if (offset <= i64.MAX_VALUE - bytes && offset + bytes <= <i64>stringLimit()) return true;
   error(STRING_TOO_LONG);
   return false;
 }

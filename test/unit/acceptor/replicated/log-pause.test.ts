@@ -27,6 +27,9 @@ async function setUp(dispatch: 'direct' | 'ring') {
   lane.setFresh(monotonicMs(), HOUR_MS);
   const unused = (): never => expect.unreachable();
   dispatcher.log = new LogLane({
+    stringMax: () => 0,
+    admit: () => 0,
+    release: () => {},
     ...{ post: unused, fail: unused, refused: unused, holdUntilRoom: unused, failInternal: unused },
     engine,
     ports,

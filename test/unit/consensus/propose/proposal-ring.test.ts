@@ -25,7 +25,15 @@ function setUp() {
     read: (number) => taken.push(number),
     large: () => new Uint8Array(0),
   });
-  return { proposals: new Proposals(lane, () => {}), ring, taken };
+  return {
+    proposals: new Proposals(
+      lane,
+      () => {},
+      () => 0,
+    ),
+    ring,
+    taken,
+  };
 }
 
 /** Proposes one turn's batches, grouped by shard as the acceptor does. */

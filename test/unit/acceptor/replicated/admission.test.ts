@@ -1,0 +1,54 @@
+/** Nodes that admit large writes at the same time. */
+import { expect, it } from 'vitest';
+import { Admission, type AdmissionOptions } from '../../../../src/acceptor/replicated/admission.js';
+import type { LogLane } from '../../../../src/acceptor/replicated/log-lane.js';
+import { PeerQuestions } from '../../../../src/acceptor/replicated/peer-questions.js';
+import { MIB } from '../../../../src/engine/layout/memory.js';
+import { Failure } from '../../../../src/message/value.js';
+import { Stack } from '../../../support/stack.js';
+
+function threeNodes(): Admission[] {
+  const all: PeerQuestions[] = Array.from({ length: 3 }, (_, own) => {
+    return new PeerQuestions((message) => {
+      if (message.type === 'answer-peer') all[Number(message.to)]?.take({ ...message, type: 'peer-answers' });
+      if (message.type !== 'ask-peers') return;
+      all[own]?.take({ type: 'peers-asked', number: message.number, count: 2 });
+      for (const [i, other] of all.entries()) {
+        if (i !== own) setImmediate(() => other.take({ ...message, type: 'peer-asks', from: String(own) }));
+      }
+    });
+  });
+  const server = new Stack({ maxmemory: 4000 * MIB }).parts as unknown as AdmissionOptions['server'];
+  const lane = { unanswered: 0 } as LogLane;
+  const nothing = async (): Promise<void> => {};
+  return all.map(
+    (peers) =>
+      new Admission({
+        server,
+        lane,
+        peers,
+        nodes: () => 3,
+        barrier: nothing,
+        confirmed: nothing,
+        checkMemory: nothing,
+      }),
+  );
+}
+
+const admit = (node: Admission, bytes: number) =>
+  node.admitMeasured(function* (growth) {
+    growth.bytes = bytes;
+    yield;
+  });
+
+it('do not together take more than a shard has', async () => {
+  const nodes = threeNodes();
+  const [first, second] = nodes as [Admission, Admission];
+  const outcomes = await Promise.all(nodes.map((node) => admit(node, 2000 * MIB)));
+  expect(outcomes.filter((outcome) => !(outcome instanceof Failure)).length).toBeLessThan(2);
+  for (const [i, outcome] of outcomes.entries()) if (typeof outcome === 'number') nodes[i]?.release(outcome);
+  expect(await admit(first, 2000 * MIB)).toBe(2000 * MIB);
+  expect(await admit(second, 2000 * MIB)).toBeInstanceOf(Failure);
+  first.release(2000 * MIB);
+  expect(await Promise.all(nodes.map((node) => admit(node, 900 * MIB)))).toEqual(nodes.map(() => 900 * MIB));
+});
