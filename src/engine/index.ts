@@ -3,6 +3,7 @@
  * memory's role. Requests enter at wire/resp-framer.ts on the acceptor, and at command/execute.ts on a shard.
  */
 import { initEncodings } from "./command/encodings";
+import { forgetNames } from "./dict/hashed-names";
 import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
@@ -113,8 +114,9 @@ export function initShard(
   initDatabases(databases);
   initEncodings();
   initWheels(<i64>nowMs);
-  // A failure may have interrupted a command on lent shards.
+  // A failure may have interrupted a command on lent shards, or a pipeline.
   setCurrentPart(0);
+  forgetNames();
   const s = state();
   s.lastCas = lastCas;
   s.shard = shard;

@@ -85,7 +85,13 @@ export function freeze(on: bool): void {
 /** The version that the current frame's changes have, 0 when there is no log. */
 @inline
 export function frameVersion(): u64 {
-  return logVersion == 0 ? 0 : logVersion | <u64>load<u16>(frame, FRAME_INDEX);
+  return versionOfFrame(frame);
+}
+
+/** `frameVersion` for any frame of the current batch. */
+@inline
+export function versionOfFrame(request: usize): u64 {
+  return logVersion == 0 ? 0 : logVersion | <u64>load<u16>(request, FRAME_INDEX);
 }
 
 export function enterSender(sender: u32, tracked: bool): void {

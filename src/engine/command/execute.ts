@@ -2,6 +2,7 @@
  * The inner loop of a shard. Runs each frame of each batch through dispatch.ts, and writes one reply record per batch
  * (layout/reply.ts) into an area that the caller provides.
  */
+import { forgetNames } from "../dict/hashed-names";
 import { reviewBudget } from "../eviction/budget";
 import { sampleFrames } from "../hot/sample";
 import { AHEAD, prefetchBatches, prefetchFrames } from "../index/prefetch";
@@ -100,6 +101,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   }
   s.consumed = <u32>batch;
   s.currentBatch = 0;
+  forgetNames();
   reviewBudget();
   return <u32>(record - area);
 }
@@ -201,6 +203,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
     frame += load<u32>(frame, FRAME_SIZE);
     frames--;
   }
+  if (before > 1) forgetNames();
   // The acceptor's own requests do not count as client commands.
   if (connection != 0) {
     const ran = before - frames;

@@ -6,6 +6,7 @@
  * As in extendible hashing, a leaf with a shorter prefix occupies a run of 2, 4 or 8 slots. The run is one reference.
  */
 import { copyBytes } from "../base/bytes";
+import { pair, Pair } from "../base/pair";
 import {
   addToGarbage, allocateNode, freeNode, Node, NODE_BRANCH, nodeAt, releaseNode, shareNode,
 } from "../memory/node";
@@ -51,6 +52,34 @@ export function slotsOfChild(branch: usize, child: usize): u32 {
 @inline
 export function beginsChild(branch: usize, slot: u32): bool {
   return slot == 0 || childAt(branch, slot) != childAt(branch, slot - 1);
+}
+
+/** The child that has the element of this rank below the branch, and the element's rank below that child. */
+export function childOfRank(branch: usize, rank: u32): Pair {
+  // Ranks are often random, so a search with conditional jumps would be mispredicted at every level.
+  const limit = i32x4.splat(rank);
+  let passed = i32x4.splat(0);
+  let before = i32x4.splat(0);
+  let total = i32x4.splat(0);
+  for (let at: u32 = 0; at < BRANCH_SLOTS * 4; at += 16) {
+    const counts = v128.load(branch + at, COUNTS);
+    const sums = i32x4.add(runningSums(counts), total);
+    const isPassed = i32x4.le_u(sums, limit);
+    passed = i32x4.sub(passed, isPassed);
+    before = i32x4.add(before, v128.and(counts, isPassed));
+    total = i32x4.shuffle(sums, sums, 3, 3, 3, 3);
+  }
+  let slot = <u32>i32x4.extract_lane(runningSums(passed), 3);
+  rank -= i32x4.extract_lane(runningSums(before), 3);
+  while (!beginsChild(branch, slot)) rank += countAt(branch, --slot);
+  return pair(<u32>childAt(branch, slot), rank);
+}
+
+@inline
+function runningSums(lanes: v128): v128 {
+  const zero = i32x4.splat(0);
+  const pairs = i32x4.add(lanes, i32x4.shuffle(zero, lanes, 3, 4, 5, 6));
+  return i32x4.add(pairs, i32x4.shuffle(zero, pairs, 2, 3, 4, 5));
 }
 
 /** Puts a child into the run of slots that contains `slot`. Reference counts do not change. */

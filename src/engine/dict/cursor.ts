@@ -5,7 +5,7 @@
  *   for (let rank = from, cursor = seek(dict, rank); cursor != END; cursor = advance(dict, cursor, ++rank))
  */
 import { firstOf, pair, Pair, secondOf } from "../base/pair";
-import { beginsChild, branchSlot, childAt, countAt, isBranch } from "./branch";
+import { branchSlot, childAt, childOfRank, countAt, isBranch } from "./branch";
 import { entryName, plainEntrySize } from "./entry";
 import { asTrie, Dict, hashOfName, isTrie, Trie } from "./header";
 import { leafCount, leafEntry, leafHash, lowerBound, lowestEntry } from "./leaf";
@@ -45,10 +45,9 @@ export function seek(dict: Dict, rank: u32): Cursor {
   }
   let node = asTrie(dict).root;
   while (isBranch(node)) {
-    let slot: u32 = 0;
-    while (rank >= countAt(node, slot)) rank -= countAt(node, slot++);
-    while (!beginsChild(node, slot)) rank += countAt(node, --slot);
-    node = childAt(node, slot);
+    const below = childOfRank(node, rank);
+    node = firstOf(below);
+    rank = secondOf(below);
     prefetchNode(node);
   }
   // For a removal, which moves the lowest entry.

@@ -9,6 +9,7 @@ import { SCRATCH_ENTRY, SCRATCH_TRIE } from "../layout/memory";
 import { blockSize } from "../memory/slab";
 import { encodingWith } from "./encoding";
 import { dropTexts, entryExpires, entryHasTexts, entryName, entrySize, plainEntrySize, writeEntry } from "./entry";
+import { recallHash } from "./hashed-names";
 import {
   ABSENT, ADDED, asTrie, Dict, EXISTED, hashOfName, HASHTABLE, INTSET, isTrie, NOT_ALLOCATED, OVER_CAPACITY, PACKED_MAX,
   REMOVED, Trie,
@@ -26,7 +27,7 @@ const UNORDERED_COUNT_MAX: u32 = 16;
 /** The entry of that name, or 0. */
 @inline
 export function findEntry(dict: Dict, name: Span): usize {
-  return isTrie(dict) ? findInTrie(asTrie(dict), hashOfName(name), name) : findPacked(dict, name);
+  return isTrie(dict) ? findInTrie(asTrie(dict), recallHash(name), name) : findPacked(dict, name);
 }
 
 /** Adds or replaces an element. The spans may point into the dict. Returns ADDED, EXISTED or a failure. */
@@ -39,8 +40,14 @@ export function putInDict(dict: Dict, name: Span, value: Span, expiry: i64): i32
 
 /** `putInDict` with an entry of another dict in this memory. Its texts are shared. */
 export function putEntry(dict: Dict, entry: usize): i32 {
+  return putNamedEntry(dict, entry, entryName(entry));
+}
+
+/** `name` has the same bytes as the entry's name. Its hash may be known. */
+@inline
+export function putNamedEntry(dict: Dict, entry: usize, name: Span): i32 {
   if (!isTrie(dict)) return putPacked(dict, entry);
-  const result = putInTrie(asTrie(dict), hashOfName(entryName(entry)), entry);
+  const result = putInTrie(asTrie(dict), recallHash(name), entry);
   if (result >= 0 && dict.encoding != HASHTABLE) dict.encoding = encodingWith(dict, entry, dict.count);
   return result;
 }
@@ -109,7 +116,7 @@ export function convertToTrie(dict: Dict): bool {
 
 /** Returns REMOVED, ABSENT, or NOT_ALLOCATED if shared nodes could not be copied. `name` may point into the dict. */
 export function removeFromDict(dict: Dict, name: Span): i32 {
-  if (isTrie(dict)) return removeFromTrie(asTrie(dict), hashOfName(name), name);
+  if (isTrie(dict)) return removeFromTrie(asTrie(dict), recallHash(name), name);
   const entry = findPacked(dict, name);
   if (entry == 0) return ABSENT;
   dict.count--;

@@ -86,11 +86,23 @@ export function guessPosition(leaf: usize, nameHash: u32): u32 {
   return <u32>((<u64>(nameHash << <u32>nodeAt(leaf).depth) * leafCount(leaf)) >> 32);
 }
 
+/** How many of the four index entries at `at` have a lower hash. */
+@inline
+function countBelow(at: usize, nameHash: u32): u32 {
+  return <u32>(load<u32>(at) < nameHash) + <u32>(load<u32>(at, INDEX_ENTRY) < nameHash)
+    + <u32>(load<u32>(at, 2 * INDEX_ENTRY) < nameHash) + <u32>(load<u32>(at, 3 * INDEX_ENTRY) < nameHash);
+}
+
 /** Position of the first entry whose hash is at least `nameHash`. */
 @inline
 export function lowerBound(leaf: usize, nameHash: u32): u32 {
   const entries = leafCount(leaf);
   let i = guessPosition(leaf, nameHash);
+  // Counting the hashes around the guess has no jump to mispredict, and mostly leaves nothing for the loops to do.
+  if (entries >= 8) {
+    i = min(max(i, 4) - 4, entries - 8);
+    i += countBelow(indexAt(leaf, i), nameHash) + countBelow(indexAt(leaf, i + 4), nameHash);
+  }
   while (i < entries && leafHash(leaf, i) < nameHash) i++;
   while (i != 0 && leafHash(leaf, i - 1) >= nameHash) i--;
   return i;

@@ -3,6 +3,7 @@
  * (branch.ts). A write copies the shared nodes on its path (reshape.ts), so other versions do not see it. The order of
  * the elements depends only on their names.
  */
+import { firstOf, pair, Pair, secondOf } from "../base/pair";
 import { Span } from "../base/span";
 import { TYPE_SET } from "../keyspace/item";
 import { addToGarbage, nodeAt, releaseNode } from "../memory/node";
@@ -26,6 +27,20 @@ export function leafFor(trie: Trie, nameHash: u32): usize {
   return node;
 }
 
+/** Like `leafFor`, and second the leaf's parent; NO_PATH if a write needs `unsharePath` first. */
+@inline
+function leafAndParent(trie: Trie, nameHash: u32): Pair {
+  let node = trie.root;
+  let parent: usize = 0;
+  let differences: u32 = 0;
+  for (; isBranch(node); nameHash <<= BRANCH_BITS) {
+    parent = node;
+    node = childAt(parent, nameHash >> (32 - BRANCH_BITS));
+    differences |= (nodeAt(parent).references ^ 1) | <u32>(nodeAt(node).parent ^ parent);
+  }
+  return pair(<u32>node, <u32>(differences == 0 ? parent : NO_PATH));
+}
+
 export function findInTrie(trie: Trie, nameHash: u32, name: Span): usize {
   const leaf = leafFor(trie, nameHash);
   const i = searchLeaf(leaf, nameHash, name);
@@ -34,11 +49,12 @@ export function findInTrie(trie: Trie, nameHash: u32, name: Span): usize {
 
 /** Adds a copy of an entry that is not stored in this trie, or replaces the entry of that name. */
 export function putInTrie(trie: Trie, nameHash: u32, entry: usize): i32 {
-  let leaf = leafFor(trie, nameHash);
+  const found = leafAndParent(trie, nameHash);
+  let leaf: usize = firstOf(found);
   const i = searchLeaf(leaf, nameHash, entryName(entry));
   const isNew = i < 0;
   if (!isNew && trie.type == TYPE_SET) return EXISTED;
-  const parent = unsharePath(trie, nameHash);
+  const parent: usize = secondOf(found) != NO_PATH ? secondOf(found) : unsharePath(trie, nameHash);
   if (parent == NO_PATH) return NOT_ALLOCATED;
 
   const size = entrySize(entry);
@@ -71,10 +87,11 @@ export function putInTrie(trie: Trie, nameHash: u32, entry: usize): i32 {
 }
 
 export function removeFromTrie(trie: Trie, nameHash: u32, name: Span): i32 {
-  let leaf = leafFor(trie, nameHash);
+  const found = leafAndParent(trie, nameHash);
+  let leaf: usize = firstOf(found);
   const i = searchLeaf(leaf, nameHash, name);
   if (i < 0) return ABSENT;
-  const parent = unsharePath(trie, nameHash);
+  const parent: usize = secondOf(found) != NO_PATH ? secondOf(found) : unsharePath(trie, nameHash);
   if (parent == NO_PATH) return NOT_ALLOCATED;
   if (nodeAt(leaf).references != 1) {
     leaf = renewLeaf(trie, parent, nameHash, leaf, 0);
@@ -125,9 +142,10 @@ function account(trie: Trie, entry: usize, sign: i32): void {
   if (entryHasTexts(entry)) trie.bytes += sign * bytesOfTexts(entry);
 }
 
+@inline
 function updatePath(trie: Trie, nameHash: u32, change: i32, expiry: i64): void {
-  for (let node = trie.root; isBranch(node); ) {
-    const slot = branchSlot(node, nameHash);
+  for (let node = trie.root; isBranch(node); nameHash <<= BRANCH_BITS) {
+    const slot = nameHash >> (32 - BRANCH_BITS);
     addToCount(node, slot, change);
     if (expiry != NEVER) widenBounds(trieNodeAt(node), expiry);
     node = childAt(node, slot);

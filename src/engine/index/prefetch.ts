@@ -3,20 +3,23 @@
  * Lookups of different commands are independent, so the CPU overlaps their misses if the loads are issued close
  * together.
  */
-import { nextArg } from "../command/context";
+import { argSpan, isExternal, nextArg } from "../command/context";
+import { forgetNames, rememberName } from "../dict/hashed-names";
 import { asTrie, isTrie } from "../dict/header";
-import { keepLoads, LOOKUPS_MAX, prefetchPacked, prefetchQueued, queueLookup } from "../dict/prefetch";
+import { keepLoads, LINE, LOOKUPS_MAX, prefetchPacked, prefetchQueued, queueLookup } from "../dict/prefetch";
+import { SPOP } from "../generated/commands";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { flagsOf, TYPE_MASK, TYPE_STRING, TYPE_ZSET, typeOf } from "../keyspace/item";
 import {
-  BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_ARGC, FRAME_HASH,
-  FRAME_HEADER, FRAME_SIZE,
+  BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_ARGC, FRAME_COMMAND,
+  FRAME_HASH, FRAME_HEADER, FRAME_SIZE,
 } from "../layout/batch";
 import { SCRATCH_UPCOMING } from "../layout/memory";
 import { RING_PAD } from "../layout/ring";
 import { entryOf, pageOf } from "../memory/pages";
 import { treeOf } from "../tree/header";
 import { prefetchRoots, queueRoot } from "../tree/prefetch";
+import { prefetchPops, queuePop } from "../type/set/prefetch";
 import { prefetchMembers, queueMember } from "../type/zset/prefetch";
 import { dictOf, hasTrees, isDict, treesOf } from "../value/value";
 import { matches, slotAt, usedSlots } from "./bucket";
@@ -25,8 +28,6 @@ import { entryOfPrefix, highOf, Root, segmentOf } from "./table";
 
 /** Commands to prefetch: about as many loads as a core keeps in flight. */
 export const AHEAD: u32 = LOOKUPS_MAX;
-/** Cache line size. Even a short item usually spans two lines. */
-const LINE: usize = 64;
 
 /** An upcoming command: u32 frame | u32 its key's bucket, later the item that probably has the key. */
 const UPCOMING_SIZE: usize = 8;
@@ -56,14 +57,16 @@ function prefetchUpcoming(end: usize): void {
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) {
     const item: usize = load<u32>(at, 4);
     types |= flagsOf(item);
-    // A write reads the size of the item's block from the page table.
+    // Even a short item usually spans two lines. A write reads the size of the item's block from the page table.
     sum += load<u32>(item + LINE) + load<u32>(entryOf(pageOf(item)));
   }
   keepLoads(sum);
   if ((types & TYPE_MASK) <= TYPE_STRING) return;
+  forgetNames();
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) queueElement(load<u32>(at, 4), load<u32>(at));
   prefetchRoots();
   prefetchQueued();
+  prefetchPops();
   prefetchMembers();
 }
 
@@ -75,7 +78,12 @@ function queueElement(item: usize, request: usize): void {
   if (!isDict(item)) return;
   const dict = dictOf(item);
   if (!isTrie(dict)) prefetchPacked(dict);
-  else if (load<u32>(request, FRAME_ARGC) >= 2) queueLookup(asTrie(dict), nextArg(request + FRAME_HEADER));
+  if (load<u32>(request, FRAME_ARGC) < 2) {
+    if (<u32>load<u16>(request, FRAME_COMMAND) == SPOP) queuePop(dict, request);
+  } else if (isTrie(dict)) {
+    const name = nextArg(request + FRAME_HEADER);
+    if (!isExternal(name)) queueLookup(asTrie(dict), rememberName(argSpan(name)));
+  }
 }
 
 /** Prefetches the items of a bucket. */

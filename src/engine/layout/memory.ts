@@ -72,9 +72,12 @@ export const SCRATCH_PATH: u32 = SCRATCH_TRIE + 512;
 export const SCRATCH_RECORD: u32 = SCRATCH_EMPTY + 512;
 /** The head of a record of a sorted set (type/zset). */
 export const SCRATCH_SCORE: u32 = SCRATCH_RECORD - 16;
-/** The lookups and commands being prefetched (dict/prefetch.ts, index/prefetch.ts). */
+/** The lookups and commands being prefetched (dict/prefetch.ts, index/prefetch.ts, type/set/prefetch.ts). */
 export const SCRATCH_LOOKUPS: u32 = SCRATCH + 83 * KIB;
 export const SCRATCH_UPCOMING: u32 = SCRATCH_LOOKUPS + 256;
+export const SCRATCH_POPS: u32 = SCRATCH_LOOKUPS + 512;
+/** The hashes of their names (dict/hashed-names.ts). */
+export const SCRATCH_NAMES: u32 = SCRATCH_LOOKUPS + 768;
 
 /** CRC tables (built on first use), the compressor's hash table, and the codec's state. */
 export const RDB_CRC: u32 = SCRATCH + SCRATCH_SIZE;

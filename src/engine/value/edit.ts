@@ -6,22 +6,23 @@
 import { Span } from "../base/span";
 import { argData, argLength, argSpan, noTouch, now, root } from "../command/context";
 import { outOfMemory, wrongType } from "../command/errors";
-import { findEntry, putEntry, removeFromDict } from "../dict/dict";
-import { copyEntry, dropTexts, entryExpires, entryHasTexts, writeEntry } from "../dict/entry";
+import { findEntry, putEntry, putNamedEntry, removeFromDict } from "../dict/dict";
+import { copyEntry, dropTexts, entryExpires, entryHasTexts, entryName, writeEntry } from "../dict/entry";
 import { findLiveEntry, hasLiveEntry, isLiveEntry } from "../dict/expiry";
-import { ADDED, Dict, isTrie, OVER_CAPACITY, PACKED_MAX, REMOVED, timerSize } from "../dict/header";
+import { ADDED, asTrie, Dict, isTrie, OVER_CAPACITY, PACKED_MAX, REMOVED, timerSize, Trie } from "../dict/header";
 import { packedStart } from "../dict/packed";
 import { cloneDict, formatDraft, releaseDict } from "../dict/version";
 import { reweigh } from "../eviction/queues";
-import { stopFieldTimer } from "../expiry/field-timer";
+import { hasFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { purgeOnAccess } from "../expiry/fields";
-import { itemBytes, typeOf } from "../keyspace/item";
+import { inlineLength, itemBytes, typeOf } from "../keyspace/item";
 import { find, lastSlot, removeItem, setLastSlot, touch } from "../keyspace/keys";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { moveItem } from "../keyspace/move";
 import { SCRATCH_DRAFT, SCRATCH_ENTRY } from "../layout/memory";
 import { STAT_EXPIRED_FIELDS } from "../layout/stats";
 import { sizeOf } from "../memory/heap";
+import { nodeAt } from "../memory/node";
 import { fitsWithReserve } from "../memory/pages";
 import { preserve } from "../snapshot/copy-on-write";
 import { count, countMany } from "../stats";
@@ -79,10 +80,13 @@ export function openForWrite(key: usize, keyHash: u64, type: u32, elements: u32,
     return true;
   }
   preserve(item);
-  bytesBefore = outsideBytes(item);
-  stopFieldTimer(item);
-  const space = <u32>(item + sizeOf(item) - packedStart(dict)) - timerSize(dict);
-  if (!isTrie(dict)) dict.capacity = <u16>min(space, PACKED_MAX);
+  if (hasFieldTimer(item)) stopFieldTimer(item);
+  if (isTrie(dict)) {
+    bytesBefore = dict.bytes;
+  } else {
+    bytesBefore = 0;
+    dict.capacity = <u16>min(<u32>(item + sizeOf(item) - packedStart(dict)) - timerSize(dict), PACKED_MAX);
+  }
   editDraft(dict);
   isInPlace = true;
   return true;
@@ -104,7 +108,7 @@ export function findElement(name: Span): usize {
 /** Adds or replaces an element; `expiry` may be NEVER. Returns whether the name is new. */
 export function putElement(name: Span, value: Span, expiry: i64): bool {
   const wasExpired = dropsExpired(name);
-  if (writeEntry(SCRATCH_ENTRY, name, value, expiry)) return putScratchEntry() || wasExpired;
+  if (writeEntry(SCRATCH_ENTRY, name, value, expiry)) return putScratchEntry(name) || wasExpired;
   hasEditFailed = true;
   return false;
 }
@@ -112,13 +116,13 @@ export function putElement(name: Span, value: Span, expiry: i64): bool {
 /** Changes the expiry of a result of `findElement`. A long name or value is not copied. */
 export function setElementExpiry(entry: usize, expiry: i64): void {
   copyEntry(SCRATCH_ENTRY, entry, expiry);
-  putScratchEntry();
+  putScratchEntry(entryName(SCRATCH_ENTRY));
 }
 
 /** Releases the entry's texts. Returns whether it was added. */
-function putScratchEntry(): bool {
+function putScratchEntry(name: Span): bool {
   const needsTimer = entryExpires(SCRATCH_ENTRY) && isInPlace && edited.expiring == 0;
-  let result = needsTimer ? OVER_CAPACITY : putEntry(edited, SCRATCH_ENTRY);
+  let result = needsTimer ? OVER_CAPACITY : putNamedEntry(edited, SCRATCH_ENTRY, name);
   if (result == OVER_CAPACITY) {
     endInPlace();
     edited = cloneDict(SCRATCH_DRAFT, edited);
@@ -162,6 +166,13 @@ export function clearIfExpired(): void {
   formatDraft(changetype<usize>(edited), edited.type);
 }
 
+/** Whether the open item's size, weight and timer need no update, as after most writes to a trie. */
+@inline
+function isItemUnaffected(): bool {
+  return isTrie(edited) && edited.bytes == bytesBefore && edited.expiring == 0
+    && inlineLength(openItem) == <u32>offsetof<Trie>();
+}
+
 /** Results of `closeWrite`. */
 export const WRITE_FAILED: u32 = 0;
 export const WRITE_DONE: u32 = 1;
@@ -178,6 +189,9 @@ export function closeWrite(): u32 {
     const expiry = item == 0 ? NO_EXPIRY : expiryOrNone(item);
     hasEditFailed = hasEditFailed || !storeDict(item, openKey, openHash, edited, expiry);
     releaseDict(edited);
+  } else if (!isEmptied && isItemUnaffected()) {
+    isInPlace = false;
+    nodeAt(asTrie(edited).root).parent = changetype<usize>(edited);
   } else {
     endInPlace();
     if (isEmptied) removeItem(root, openSlot, openHash, item);

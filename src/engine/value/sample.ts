@@ -17,7 +17,7 @@ import { mayReply, tryAtOnce } from "../job/at-once";
 import { cancelStartedJob, keepTime, startSteps, SteppedJob } from "../job/job";
 import { TYPE_HASH, TYPE_SET } from "../keyspace/item";
 import { PROTOCOL_RESP3 } from "../layout/batch";
-import { SCRATCH_TEXT } from "../layout/memory";
+import { SCRATCH_DIGITS } from "../layout/memory";
 import { allocateWork, free } from "../memory/heap";
 import { COPY_MAX } from "../wire/reply";
 import { array, nil } from "../wire/resp";
@@ -59,9 +59,13 @@ export function distinctRank(seed: u64, size: u32, picks: u32, i: u32): u32 {
 /** In the log, a draw depends only on the command's position, the hash key and the live elements. */
 @inline
 export function newSeed(): u64 {
-  if (frameVersion() == 0) return random64();
-  store<u64>(SCRATCH_TEXT, frameVersion());
-  return hashOf(SCRATCH_TEXT, 8);
+  return seedFor(frameVersion());
+}
+
+export function seedFor(version: u64): u64 {
+  if (version == 0) return random64();
+  store<u64>(SCRATCH_DIGITS, version);
+  return hashOf(SCRATCH_DIGITS, 8);
 }
 
 /** Prepares `entryOfRank`. */

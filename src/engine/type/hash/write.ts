@@ -12,8 +12,14 @@ import { writeElements } from "../../value/elements";
 import { integer, ok } from "../../wire/resp";
 
 export function hset(): void {
-  if ((argc & 1) == 0) error(command == HMSET ? WRONG_ARITY_HMSET : WRONG_ARITY_HSET);
-  else writeElements(TYPE_HASH, true, nextArg(firstArg), argc >> 1, 2, setField, finishSet);
+  if ((argc & 1) == 0) {
+    error(command == HMSET ? WRONG_ARITY_HMSET : WRONG_ARITY_HSET);
+  } else if (argc > 3) {
+    writeElements(TYPE_HASH, true, nextArg(firstArg), argc >> 1, 2, setField, finishSet);
+  } else if (openForWrite(firstArg, hash, TYPE_HASH, 1, true)) {
+    const added = setField(nextArg(firstArg));
+    if (closeWrite() != WRITE_FAILED) finishSet(added);
+  }
 }
 
 function setField(arg: usize): u32 {
