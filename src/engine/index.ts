@@ -45,6 +45,7 @@ export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loa
 export { holdPart, nextUnanswered, queuePart, reviewParts } from "./lend/holds";
 export { loadPart, openPart } from "./lend/load";
 export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/run";
+export { runShortPart } from "./lend/short";
 export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
 export { describeKey } from "./wait/describe";
 

@@ -37,6 +37,16 @@ export interface LendingExports {
   reviewParts(): void;
   /** Home: runs the handler or a step of its job, and writes a reply record at DIRECT_OUT. */
   runPart(part: number, nowMs: number): number;
+  /** From `openPart` to `closePart` in one call, for a short command on one shard (engine/lend/short.ts). */
+  runShortPart(
+    frame: number,
+    bytes: number,
+    connection: number,
+    flags: number,
+    database: number,
+    protocol: number,
+    nowMs: number,
+  ): number;
   /** Home: whether the job has pinned the values that it reads. */
   pinsReads(part: number): number;
   /** Holds the part's keys while the job runs. */

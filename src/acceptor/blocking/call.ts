@@ -100,6 +100,8 @@ export interface Place {
   readonly key: WaitedKey;
   /** The key's position among the call's keys. */
   readonly index: number;
+  /** Places are numbered as they are made, so the numbers in a line ascend. */
+  readonly serial: number;
   /** The call's place for the key before. */
   readonly sibling: Place | undefined;
   /** Like the call's `triedAfter`, for an attempt that may have covered only this key. */
@@ -160,11 +162,12 @@ export class WaitedKey {
     return this.waiters[database] === this.#length && (this.groupReaders[database] ?? 0) === 0;
   }
 
-  append(call: Call, index: number): void {
+  append(call: Call, index: number, serial: number): void {
     const place: Place = {
       call,
       key: this,
       index,
+      serial,
       sibling: call.places,
       triedAfter: -1,
       previous: this.last,

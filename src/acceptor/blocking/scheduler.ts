@@ -5,6 +5,7 @@
  * Next: attempts.ts.
  */
 
+import { performance } from 'node:perf_hooks';
 import { Fifo } from '../../base/fifo.js';
 import { WAITS_FOR_STREAM } from '../../engine/layout/wait.js';
 import { type Answer, NO_REPLY } from '../handler.js';
@@ -47,6 +48,8 @@ export class Scheduler {
   #unfinished = 0;
   /** Signals so far. They are numbered, so that each causes at most one attempt for each waiter. */
   #signals = 0;
+  /** The highest serial of a place whose call has begun an attempt. Later places need no turn: their calls will start. */
+  #lastTried = 0;
   #hasLog = false;
   /** The last reading of the clock. */
   #time = 0;
@@ -187,7 +190,10 @@ export class Scheduler {
   /** Gives the next waiter its turn. Returns false if there is none, or if it must wait for unfinished writes. */
   #serveNext(key: WaitedKey): boolean {
     const place = key.cursor;
-    if (place === undefined) return false;
+    if (place === undefined || place.serial > this.#lastTried) {
+      key.cursor = undefined;
+      return false;
+    }
     const { call, next } = place;
     if (Math.max(call.triedAfter, place.triedAfter) >= key.lastSignal || key.busyGroups?.has(call.group)) {
       key.cursor = next;
@@ -230,6 +236,7 @@ export class Scheduler {
     const cause = served === undefined ? call : served.key.cause;
     const refusal = call.isBlocked || this.#server.gate.isLoading ? this.#sleepers.screen(call) : undefined;
     call.state = 'running';
+    this.#lastTried = Math.max(this.#lastTried, call.places?.serial ?? 0);
     // A logged pop may be narrowed to one key (attempts.ts).
     if (!this.#hasLog || call.type === WAITS_FOR_STREAM) call.triedAfter = this.#signals;
     else if (served !== undefined) served.triedAfter = this.#signals;

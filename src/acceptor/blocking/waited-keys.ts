@@ -20,6 +20,8 @@ export class WaitedKeys {
   readonly #ports: readonly ShardPort[];
   /** By bit of the filter. Keys that share a bit are chained. */
   readonly #chains = new Map<number, WaitedKey>();
+  /** Places made so far. */
+  #places = 0;
   /** For INFO: pairs of database and key with waiters, and with readers of a consumer group. */
   total = 0;
   withGroupReaders = 0;
@@ -78,7 +80,7 @@ export class WaitedKeys {
       const key = this.#keyFor(words[at] as number, words[at + 1] as number, words[at + 2] as number);
       const index = call.keyCount++;
       if (key.last?.call === call) continue;
-      key.append(call, index);
+      key.append(call, index, ++this.#places);
       this.#count(key, call, 1);
     }
     const end = listed(count);

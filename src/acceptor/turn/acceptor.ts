@@ -292,7 +292,7 @@ export class Acceptor {
     if (skips !== 0) this.#endSkip(connection);
     afterRequest?.();
     // Yielding after a parked request would let only one request pass between two long scripts.
-    if (!wasParked && !connection.closed && this.#isLong(connection, result)) this.#yieldToOthers(connection);
+    if (!wasParked && !connection.closed && this.#isLong(connection, result, hasMore)) this.#yieldToOthers(connection);
   }
 
   #takeRequest(connection: Connection, hasMore: boolean): void {
@@ -307,8 +307,10 @@ export class Acceptor {
   }
 
   /** Whether this read has used up its budget. Called at each stop of the framer. */
-  #isLong(connection: Connection, result: number): boolean {
+  #isLong(connection: Connection, result: number, hasMore: boolean): boolean {
     if (result === FRAMED_FULL) return true;
+    // A read of one request needs no clock.
+    if (this.#stops === 0 && !hasMore) return false;
     if (++this.#stops === 1) this.#firstStop = performance.now();
     if (this.#stops >= CORK_FROM && connection.beforeSend === undefined && connection.units === 0)
       this.#cork(connection);

@@ -17,5 +17,9 @@ export const PART_LOADED: u32 = 0;
 export const PART_LOADING: u32 = 1;
 export const PART_NO_MEMORY: u32 = 2;
 
+/** Results of `runShortPart`: a bit beside a part's address, and a value that is no address. */
+export const SHORT_HAS_RUN: u32 = 1;
+export const SHORT_ENDED: u32 = 2;
+
 /** The result of `runPart`, unless it is the shard that has become the home. */
 export const HOME_STAYS: u32 = 255;

@@ -5,8 +5,16 @@
  * Next: engine/lend/run.ts.
  */
 
-import { FRAME_SIZE } from '../../../engine/layout/batch.js';
-import { ACCEPTOR, HOME_STAYS, PART_LOADING, PART_NO_MEMORY } from '../../../engine/layout/lending.js';
+import { FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../../engine/layout/batch.js';
+import {
+  ACCEPTOR,
+  HOME_STAYS,
+  PART_LOADING,
+  PART_NO_MEMORY,
+  SHORT_ENDED,
+  SHORT_HAS_RUN,
+  UNDIVIDED_MAX,
+} from '../../../engine/layout/lending.js';
 import { DIRECT_OUT, SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../message/frames.js';
@@ -54,6 +62,8 @@ interface Part {
 }
 
 const MINUS = 0x2d;
+/** Never changed. */
+const NONE: never[] = [];
 
 export class LentCommand implements ShardLinks {
   readonly request: LentRequest;
@@ -67,8 +77,9 @@ export class LentCommand implements ShardLinks {
   hasJob = false;
   readonly #acceptor: Engine;
   readonly #notes: KeyNote[];
-  readonly #parts: Part[];
-  readonly #byShard: (Part | undefined)[];
+  /** Both stay empty if the command ends in `#runShort`. */
+  #parts: Part[] = NONE;
+  #byShard: (Part | undefined)[] = NONE;
   /** Number of parts that have their whole frame. */
   #loaded = 0;
   #nowMs = 0;
@@ -78,30 +89,27 @@ export class LentCommand implements ShardLinks {
     this.#notes = notes;
     this.#acceptor = acceptor;
     this.request = request;
-    this.#byShard = new Array(ports.length);
+    const { frames } = request;
     // Sized in advance: the first push would allocate space for 17 elements.
-    this.ports = new Array(request.frames.length);
-    this.#parts = new Array(request.frames.length);
-    let index = 0;
-    for (const { shard, frame } of request.frames) {
-      const part = { port: ports[shard] as ShardPort, frame, address: 0, epoch: 0 };
-      this.ports[index] = part.port;
-      this.#parts[index++] = part;
-      this.#byShard[shard] = part;
-    }
+    this.ports = new Array(frames.length);
+    for (let i = 0; i < frames.length; i++) this.ports[i] = ports[(frames[i] as FramedPart).shard] as ShardPort;
   }
 
   /** It has started or waits in line, so later commands on its keys follow it. */
   get isPlaced(): boolean {
-    return this.#loaded === this.#parts.length;
+    return this.#loaded === this.ports.length;
   }
 
   /** Does one step. All its shards must be lent. */
   advance(nowMs: number): Progress {
-    const parts = this.#parts;
     this.#nowMs = nowMs;
     if (this.request.sender.closed && !this.request.writes) return this.#end();
     if (!this.hasJob && this.request.isWithdrawn === true) return this.#end();
+    if (this.#parts === NONE) {
+      if (this.#isShort()) return this.#runShort();
+      this.#makeParts();
+    }
+    const parts = this.#parts;
     for (const { port, address, epoch } of parts) {
       if (address !== 0 && epoch !== port.epoch) return this.fail(`ERR shard ${port.shard} failed and was emptied`);
     }
@@ -111,8 +119,48 @@ export class LentCommand implements ShardLinks {
       if (result === PART_LOADING) return 'running';
     }
     if (this.hasJob || this.#mayStart()) return this.#run();
-    // Queued on all shards at one moment, so any two commands have the same order everywhere and cannot deadlock.
-    for (const { port, address } of parts) port.engine.exports.queuePart(address);
+    return this.#queue();
+  }
+
+  /** Whether it has one shard, and a frame that loads in one step. */
+  #isShort(): boolean {
+    const { frames, isDivided } = this.request;
+    if (frames.length !== 1 || isDivided) return false;
+    const { frame } = frames[0] as FramedPart;
+    const { unsigned } = this.#acceptor;
+    const hasExternals = ((unsigned[(frame + FRAME_JOIN) >> 2] as number) & FRAME_EXTERNALS) !== 0;
+    return !hasExternals && (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= UNDIVIDED_MAX;
+  }
+
+  #runShort(): Progress {
+    const { frames, sender, flags, database, protocol } = this.request;
+    const { frame } = frames[0] as FramedPart;
+    const port = this.ports[0] as ShardPort;
+    const bytes = this.#acceptor.unsigned[(frame + FRAME_SIZE) >> 2] as number;
+    const result = port.engine.exports.runShortPart(frame, bytes, sender.id, flags, database, protocol, this.#nowMs);
+    if (result === SHORT_ENDED) return this.#collect(port);
+    if (result === 0) return this.fail(OOM);
+    this.#makeParts();
+    Object.assign(this.#parts[0] as Part, { address: result & ~SHORT_HAS_RUN, epoch: port.epoch });
+    this.#loaded = 1;
+    return (result & SHORT_HAS_RUN) === 0 ? this.#queue() : this.#collect(port);
+  }
+
+  #makeParts(): void {
+    const { frames } = this.request;
+    this.#parts = new Array(frames.length);
+    this.#byShard = [];
+    for (let i = 0; i < frames.length; i++) {
+      const { shard, frame } = frames[i] as FramedPart;
+      const part = { port: this.ports[i] as ShardPort, frame, address: 0, epoch: 0 };
+      this.#parts[i] = part;
+      this.#byShard[shard] = part;
+    }
+  }
+
+  /** Queued on all shards at one moment, so any two commands have the same order everywhere and cannot deadlock. */
+  #queue(): Progress {
+    for (const { port, address } of this.#parts) port.engine.exports.queuePart(address);
     return 'blocked';
   }
 
@@ -137,22 +185,26 @@ export class LentCommand implements ShardLinks {
 
   #run(): Progress {
     const home = this.#parts[0] as Part;
-    const { exports, bytes, halves, unsigned, view } = home.port.engine;
-    const nextHome = exports.runPart(home.address, this.#nowMs);
-    if (nextHome !== HOME_STAYS) return this.#runOn(this.#byShard[nextHome] as Part);
+    const nextHome = home.port.engine.exports.runPart(home.address, this.#nowMs);
+    return nextHome === HOME_STAYS ? this.#collect(home.port) : this.#runOn(this.#byShard[nextHome] as Part);
+  }
+
+  /** Takes the results of the step that the home has just run. */
+  #collect(home: ShardPort): Progress {
+    const { exports, bytes, halves, unsigned, view } = home.engine;
     if (this.request.mayWait === true) this.wait = readWaitRequest(view, unsigned);
     if (this.wait !== undefined) return this.#end();
     const start = DIRECT_OUT + REPLY_HEADER;
     const end = start + (unsigned[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
-    const references = readReferences(home.port, DIRECT_OUT);
+    const references = readReferences(home, DIRECT_OUT);
     // The error of a job replaces the elements that it has written.
     if (this.hasJob && end > start && bytes[start] === MINUS) releaseReferences(this.reply.splice(0));
-    const chunks = chunksOf({ shard: home.port.shard, from: bytes, start, end, references });
+    const chunks = chunksOf({ shard: home.shard, from: bytes, start, end, references });
     if (this.reply.length === 0) this.reply = chunks;
     else for (const chunk of chunks) this.reply.push(chunk);
     if (((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0) return this.#end();
     this.hasJob = true;
-    const pinsReads = exports.pinsReads(home.address) !== 0;
+    const pinsReads = exports.pinsReads((this.#parts[0] as Part).address) !== 0;
     for (const { port, address } of this.#parts) port.engine.exports.holdPart(address, pinsReads);
     return 'running';
   }
