@@ -27,7 +27,7 @@ export function copyOf(from: Uint8Array, start: number, end: number): Buffer {
 }
 
 /** Bytes up to which `copyWords` is faster than the others. */
-export const WORDS_MOST = 512;
+export const WORDS_MOST = 2048;
 
 /**
  * Copies 8-byte words without allocating: creating a view costs as much as copying a few hundred bytes. V8 allocates no

@@ -13,8 +13,6 @@ const SLAB_SIZE = 1024 * 1024;
 export const WRITE_MAX = SLAB_SIZE / 4;
 /** Maximum number of free slabs to keep. */
 const FREE_MAX = 32;
-/** Longest write whose view is cached. */
-const PREFIX_MAX = 2048;
 const NOTHING = Buffer.alloc(0);
 
 export interface ByteRange {
@@ -26,7 +24,7 @@ export interface ByteRange {
 interface Slab {
   readonly bytes: Buffer;
   readonly words: BigInt64Array;
-  /** Cached views of the slab's first n bytes, for n up to PREFIX_MAX. Created lazily. */
+  /** Cached views of the slab's first n bytes, for n up to WORDS_MOST. Created lazily. */
   readonly prefixes: (Buffer | undefined)[];
   /** Sockets may still need the bytes before this offset. */
   used: number;
@@ -119,7 +117,7 @@ export class WritePool {
   }
 
   #view({ bytes, used, prefixes }: Slab, length: number): Buffer {
-    if (used !== 0 || length > PREFIX_MAX) return bytes.subarray(used, used + length);
+    if (used !== 0 || length > WORDS_MOST) return bytes.subarray(used, used + length);
     const known = prefixes[length];
     if (known !== undefined) return known;
     const made = bytes.subarray(0, length);
@@ -132,7 +130,7 @@ export class WritePool {
     const slab: Slab = {
       bytes,
       words: new BigInt64Array(bytes.buffer),
-      prefixes: new Array(PREFIX_MAX + 1).fill(undefined),
+      prefixes: new Array(WORDS_MOST + 1).fill(undefined),
       used: 0,
       writes: 0,
       taken: () => {

@@ -12,9 +12,13 @@ import { framer } from "../wire/staging";
 import { hasWaitedKeys, mayBeWaited } from "./signal";
 
 /** For a frame with COMMAND_BLOCKING or COMMAND_FEEDS: whether it may block, or writes a waited key. */
-export function concernsWaiters(frame: usize): bool {
-  if (mayBlock(frame)) return true;
-  if (!hasWaitedKeys() || load<u32>(WAITS + STAGES_WRITES) != 0) return false;
+@inline
+export function concernsWaiters(frame: usize, flags: u32): bool {
+  if ((flags & COMMAND_BLOCKING) != 0 && mayBlock(frame)) return true;
+  return hasWaitedKeys() && load<u32>(WAITS + STAGES_WRITES) == 0 && writesWaitedKey(frame);
+}
+
+function writesWaitedKey(frame: usize): bool {
   let key = writtenKeys(frame);
   if (keysLeft(key) > HASHES_PER_STEP) return true;
   for (; key != 0; key = nextKey(frame, key)) {

@@ -110,7 +110,7 @@ function readTransaction(end: usize, exec: u32): u32 {
     if ((flags & COMMAND_FEEDS) != 0) {
       // Waiters must be served between two transactions.
       store<u64>(output, hashOfArgument(keyArgument(keys)), FRAME_HASH);
-      if (concernsWaiters(output)) break;
+      if (concernsWaiters(output, flags)) break;
     }
     store<u16>(output, f.shards == 1 ? 1 : shardOfArgument(f, keyArgument(keys)) + 1, FRAME_INDEX);
     output += load<u32>(output, FRAME_SIZE);

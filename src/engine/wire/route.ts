@@ -79,7 +79,7 @@ export function routeRequest(connection: usize): u32 {
   if (keys != 0) {
     const key = keyArgument(keys);
     store<u64>(frameAt, hashOfArgument(key), FRAME_HASH);
-    if ((flags & (COMMAND_BLOCKING | COMMAND_FEEDS)) != 0 && concernsWaiters(frameAt)) {
+    if ((flags & (COMMAND_BLOCKING | COMMAND_FEEDS)) != 0 && concernsWaiters(frameAt, flags)) {
       return localSealed(connection, id, LOCAL_SPREAD);
     }
     if (f.shards > 1) {
