@@ -25,7 +25,7 @@ export class MatchingConnection {
     const callback = (length: number): boolean => {
       this.#text += READ.toString('latin1', 0, length);
       const text = this.#text;
-      // Lines are counted only after a mismatch, which saves the client a tenth of its time.
+      // A mismatch is an error once all lines are there.
       if (this.#replies.test(text)) onAnswered(this);
       else if (text[0] === '-' || text.split('\n').length > this.#requests * linesPerReply)
         onError(new Error(`a wrong reply: ${JSON.stringify(text.slice(0, 100))}`));
